@@ -11,31 +11,32 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // world is an Authority over accounts that a test changes, with a clock of its own.
 type world struct {
 	*Authority
-	accounts *registry.Accounts
+	accounts *account.Accounts
 	clock    time.Time
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{accounts: &registry.Accounts{Key: NewKey()}, clock: time.Unix(1_800_000_000, 0)}
-	w.Authority = New(Options{Accounts: func() *registry.Accounts { return w.accounts }, Cost: bcrypt.MinCost,
+	w := &world{accounts: &account.Accounts{Key: NewKey()}, clock: time.Unix(1_800_000_000, 0)}
+	w.Authority = New(Options{Accounts: func() *account.Accounts { return w.accounts }, Cost: bcrypt.MinCost,
 		Now: func() time.Time { return w.clock }})
 	w.set(t, "alice", "secret")
 	return w
 }
 
-func (w *world) set(t *testing.T, name, password string) registry.User {
+func (w *world) set(t *testing.T, name, password string) account.User {
 	t.Helper()
 	hash, err := w.Hash(context.Background(), password)
 	if err != nil {
 		t.Fatal(err)
 	}
-	u := registry.User{Name: name, Hash: hash}
+	u := account.User{Name: name, Hash: hash}
 	next, err := w.accounts.SetUser(u)
 	if errors.Is(err, registry.ErrUserNotFound) {
 		next, err = w.accounts.AddUser(u)
@@ -108,7 +109,7 @@ func TestToken(t *testing.T) {
 	if _, err := w.Verify(token); !errors.Is(err, ErrTokenInvalid) {
 		t.Errorf("after a change of the password: %v", err)
 	}
-	w.accounts = &registry.Accounts{Users: w.accounts.Users}
+	w.accounts = &account.Accounts{Users: w.accounts.Users}
 	if _, err := w.Verify(token); !errors.Is(err, ErrTokenInvalid) || w.Token(alice) != "" {
 		t.Errorf("without a key: %v", err)
 	}
@@ -116,9 +117,9 @@ func TestToken(t *testing.T) {
 
 func TestAllowed(t *testing.T) {
 	t.Parallel()
-	a := &registry.Accounts{
-		Bindings:    []registry.RoleBinding{{Role: registry.RoleAdmin, User: "root"}, {Role: "dev", User: "alice"}, {Role: "watch", User: "bob"}},
-		Permissions: []registry.Permission{{Role: "dev", Resource: "dev:*:*", Action: "rw"}, {Role: "watch", Resource: "dev:*:*", Action: "r"}},
+	a := &account.Accounts{
+		Bindings:    []account.RoleBinding{{Role: account.RoleAdmin, User: "root"}, {Role: "dev", User: "alice"}, {Role: "watch", User: "bob"}},
+		Permissions: []account.Permission{{Role: "dev", Resource: "dev:*:*", Action: "rw"}, {Role: "watch", Resource: "dev:*:*", Action: "r"}},
 	}
 	dev := Namespace("dev")
 	for _, tc := range []struct {

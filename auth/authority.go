@@ -9,12 +9,13 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Options of an Authority. Accounts is required.
 type Options struct {
 	// Accounts are the present accounts. It is called for every check and must be cheap.
-	Accounts func() *registry.Accounts
+	Accounts func() *account.Accounts
 	// TokenTTL is how long a token is good; 0 means DefaultTokenTTL.
 	TokenTTL time.Duration
 	// Cost is bcrypt's; 0 means its default.
@@ -28,7 +29,7 @@ const DefaultTokenTTL = 18_000 * time.Second
 
 // Authority proves callers. Its methods are safe for concurrent use.
 type Authority struct {
-	accounts func() *registry.Accounts
+	accounts func() *account.Accounts
 	ttl      time.Duration
 	cost     int
 	now      func() time.Time
@@ -100,48 +101,48 @@ func (a *Authority) Hash(ctx context.Context, password string) (string, error) {
 // turn until ctx ends or for maxWait at most, and after wrong tries of the same user or
 // address a little more. The error is ErrUnknownUser, possibly as a *SlowedError; that of
 // ctx; or registry.ErrOverloaded when the turn did not come.
-func (a *Authority) Password(ctx context.Context, user, password, address string) (registry.User, error) {
-	account, found := a.accounts().User(user)
-	if a.proven.has(account, password) && found {
-		return account, nil
+func (a *Authority) Password(ctx context.Context, user, password, address string) (account.User, error) {
+	stored, found := a.accounts().User(user)
+	if a.proven.has(stored, password) && found {
+		return stored, nil
 	}
 	// What no account can have costs no turn. It says nothing of any account.
-	if CheckPassword("password", password) != nil || user == "" || len(user) > registry.MaxUserName {
-		return registry.User{}, ErrUnknownUser
+	if CheckPassword("password", password) != nil || user == "" || len(user) > account.MaxUserName {
+		return account.User{}, ErrUnknownUser
 	}
 	c := caller{user, place(address)}
 	if err := a.turns.take(ctx, c); err != nil {
-		return registry.User{}, err
+		return account.User{}, err
 	}
-	account, right := a.check(user, password)
+	stored, right := a.check(user, password)
 	if right {
 		a.turns.right(c)
-		return account, nil
+		return stored, nil
 	}
 	wait := a.turns.wrong(c)
 	a.turns.hold(ctx)
 	if wait > 0 {
-		return registry.User{}, &SlowedError{wait, c.address}
+		return account.User{}, &SlowedError{wait, c.address}
 	}
-	return registry.User{}, ErrUnknownUser
+	return account.User{}, ErrUnknownUser
 }
 
 // check compares a password in its turn, against the account as it is now. A user that is
 // not there takes as long as one that is.
-func (a *Authority) check(user, password string) (registry.User, bool) {
-	account, found := a.accounts().User(user)
-	if a.proven.has(account, password) && found {
-		return account, true // proven while this one waited
+func (a *Authority) check(user, password string) (account.User, bool) {
+	stored, found := a.accounts().User(user)
+	if a.proven.has(stored, password) && found {
+		return stored, true // proven while this one waited
 	}
-	hash := account.Hash
+	hash := stored.Hash
 	if !found {
 		hash = nobody(a.cost)
 	}
 	if !a.matches(hash, password) || !found {
-		return registry.User{}, false
+		return account.User{}, false
 	}
-	a.proven.add(account, password)
-	return account, true
+	a.proven.add(stored, password)
+	return stored, true
 }
 
 // nobody is a hash that no password is known for, of the given cost.

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // A star is any text, everything else is itself: regular expressions say the same.
@@ -36,14 +36,14 @@ func FuzzGlob(f *testing.F) {
 
 // No text but one of ours is a token.
 func FuzzVerify(f *testing.F) {
-	accounts := &registry.Accounts{Key: strings.Repeat("k", 32)}
-	a := New(Options{Accounts: func() *registry.Accounts { return accounts }, Cost: bcrypt.MinCost})
+	accounts := &account.Accounts{Key: strings.Repeat("k", 32)}
+	a := New(Options{Accounts: func() *account.Accounts { return accounts }, Cost: bcrypt.MinCost})
 	hash, err := a.Hash(context.Background(), "secret")
 	if err != nil {
 		f.Fatal(err)
 	}
-	alice := registry.User{Name: "alice", Hash: hash}
-	accounts.Users = []registry.User{alice}
+	alice := account.User{Name: "alice", Hash: hash}
+	accounts.Users = []account.User{alice}
 	token := a.Token(alice)
 	f.Add(token)
 	f.Add(token[:len(token)-1])

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Credentials are what a caller shows, taken from wherever the protocol has them. A token
@@ -29,7 +30,7 @@ type Identity struct {
 // which may wait: see Password. No credentials are an ErrUnknownUser. Errors for which
 // Refused is false say that this node cannot tell now.
 func (a *Authority) Authenticate(ctx context.Context, c Credentials) (Identity, error) {
-	var u registry.User
+	var u account.User
 	var err error
 	if c.Token != "" {
 		u, err = a.Verify(c.Token)
@@ -80,7 +81,7 @@ func (a *Authority) Present(id Identity) error {
 	return err
 }
 
-func (a *Authority) present(id Identity) (*registry.Accounts, error) {
+func (a *Authority) present(id Identity) (*account.Accounts, error) {
 	accounts := a.accounts()
 	if id.Name == "" {
 		return accounts, ErrUnknownUser

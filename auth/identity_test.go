@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 func (w *world) prove(c Credentials) (Identity, error) {
@@ -19,8 +20,8 @@ func TestAuthority_AuthenticateAndAuthorize(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.set(t, "root", "r")
-	w.accounts.Bindings = []registry.RoleBinding{{Role: registry.RoleAdmin, User: "root"}, {Role: "dev", User: "alice"}}
-	w.accounts.Permissions = []registry.Permission{{Role: "dev", Resource: "prod:DEFAULT_GROUP:naming/a", Action: "r"}}
+	w.accounts.Bindings = []account.RoleBinding{{Role: account.RoleAdmin, User: "root"}, {Role: "dev", User: "alice"}}
+	w.accounts.Permissions = []account.Permission{{Role: "dev", Resource: "prod:DEFAULT_GROUP:naming/a", Action: "r"}}
 	account, _ := w.accounts.User("alice")
 	alice, err := w.prove(Credentials{User: "alice", Password: "secret", Address: "192.0.2.1"})
 	if err != nil || alice.Name != "alice" {

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // hashTime is what a check of a password takes in the tests whose time is a bubble's.
@@ -24,14 +25,14 @@ const hashTime = 60 * time.Millisecond
 func inSlowWorld(t *testing.T, passwords map[string]string, test func(t *testing.T, w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{accounts: &registry.Accounts{Key: NewKey()}}
-		w.Authority = New(Options{Accounts: func() *registry.Accounts { return w.accounts }, Cost: bcrypt.MinCost})
+		w := &world{accounts: &account.Accounts{Key: NewKey()}}
+		w.Authority = New(Options{Accounts: func() *account.Accounts { return w.accounts }, Cost: bcrypt.MinCost})
 		w.matches = func(hash, password string) bool {
 			time.Sleep(hashTime)
 			return strings.TrimRight(hash[7:], "-") == password
 		}
 		for user, password := range passwords {
-			next, err := w.accounts.AddUser(registry.User{Name: user, Hash: slowHash(password)})
+			next, err := w.accounts.AddUser(account.User{Name: user, Hash: slowHash(password)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -306,13 +307,13 @@ func TestProven_Bounded(t *testing.T) {
 	var p proven
 	p.init()
 	for i := range maxProven + 100 {
-		p.add(registry.User{Name: fmt.Sprint(i), Hash: "h"}, "x")
+		p.add(account.User{Name: fmt.Sprint(i), Hash: "h"}, "x")
 	}
 	if len(p.last) > maxProven {
 		t.Errorf("%d are remembered", len(p.last))
 	}
-	last := registry.User{Name: fmt.Sprint(maxProven + 99), Hash: "h"}
-	if !p.has(last, "x") || p.has(last, "y") || p.has(registry.User{Name: last.Name, Hash: "other"}, "x") || p.has(registry.User{}, "x") {
+	last := account.User{Name: fmt.Sprint(maxProven + 99), Hash: "h"}
+	if !p.has(last, "x") || p.has(last, "y") || p.has(account.User{Name: last.Name, Hash: "other"}, "x") || p.has(account.User{}, "x") {
 		t.Error("what was added last is not known, or more")
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Any, as a part of a Resource, is all there are: a permission covers it only with a `*`.
@@ -33,10 +34,10 @@ const (
 )
 
 // Admin tells whether a user may do everything.
-func Admin(a *registry.Accounts, user string) bool { return a.Has(user, registry.RoleAdmin) }
+func Admin(a *account.Accounts, user string) bool { return a.Has(user, account.RoleAdmin) }
 
 // Allowed tells whether one of the user's roles permits an action on a resource.
-func Allowed(a *registry.Accounts, user string, r Resource, action Action) bool {
+func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
 	if Admin(a, user) {
 		return true
 	}

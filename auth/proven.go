@@ -6,12 +6,12 @@ import (
 	"crypto/sha256"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // maxProven bounds the users whose password is remembered: all there can be, so that none
 // is forgotten for another's sake.
-const maxProven = registry.MaxUsers
+const maxProven = account.MaxUsers
 
 // proven remembers passwords that were right, since some clients send theirs with every
 // request and bcrypt is slow on purpose. It keeps keyed digests, under a key that lives as
@@ -41,7 +41,7 @@ func (p *proven) digest(password string) (sum [sha256.Size]byte) {
 
 // has tells whether the password was right for the hash that the user has now. It takes as
 // long for a user that is not there, the zero User.
-func (p *proven) has(u registry.User, password string) bool {
+func (p *proven) has(u account.User, password string) bool {
 	sum := p.digest(password)
 	p.mu.Lock()
 	known, found := p.last[u.Name]
@@ -49,7 +49,7 @@ func (p *proven) has(u registry.User, password string) bool {
 	return found && known.hash == u.Hash && hmac.Equal(known.digest[:], sum[:])
 }
 
-func (p *proven) add(u registry.User, password string) {
+func (p *proven) add(u account.User, password string) {
 	sum := p.digest(password)
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // header is that of every token. A token with another one was not made here, so that no
@@ -36,7 +36,7 @@ func NewKey() string {
 
 // Token is a JSON web token, signed with the cluster's key, that proves the user to every
 // node until it expires or the password changes. Without a key it is "".
-func (a *Authority) Token(u registry.User) string {
+func (a *Authority) Token(u account.User) string {
 	key := a.accounts().Key
 	if key == "" {
 		return ""
@@ -47,34 +47,34 @@ func (a *Authority) Token(u registry.User) string {
 }
 
 // Verify is the user whom a token proves; the error is ErrTokenInvalid or ErrTokenExpired.
-func (a *Authority) Verify(token string) (registry.User, error) {
+func (a *Authority) Verify(token string) (account.User, error) {
 	accounts := a.accounts()
 	at := strings.LastIndexByte(token, '.')
 	if at < 0 || len(token) > maxToken || accounts.Key == "" {
-		return registry.User{}, ErrTokenInvalid
+		return account.User{}, ErrTokenInvalid
 	}
 	// Compared as text: decoding would take several texts for one signature.
 	if !hmac.Equal([]byte(token[at+1:]), []byte(encode(sign(accounts.Key, token[:at])))) {
-		return registry.User{}, ErrTokenInvalid
+		return account.User{}, ErrTokenInvalid
 	}
 	first, body, _ := strings.Cut(token[:at], ".")
 	text, err := base64.RawURLEncoding.DecodeString(body)
 	var c claims
 	if first != header || err != nil || json.Unmarshal(text, &c) != nil {
-		return registry.User{}, ErrTokenInvalid
+		return account.User{}, ErrTokenInvalid
 	}
 	if a.now().Unix() >= c.Expires {
-		return registry.User{}, ErrTokenExpired
+		return account.User{}, ErrTokenExpired
 	}
 	u, found := accounts.User(c.Subject)
 	if !found || version(u) != c.Version {
-		return registry.User{}, ErrTokenInvalid
+		return account.User{}, ErrTokenInvalid
 	}
 	return u, nil
 }
 
 // version names the password that a user has now.
-func version(u registry.User) string {
+func version(u account.User) string {
 	sum := sha256.Sum256([]byte(u.Hash))
 	return hex.EncodeToString(sum[:8])
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/apply"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestRegister_KeepsIDAndLeaseOfAnInstance(t *testing.T) {
@@ -38,17 +39,17 @@ func TestRegister_KeepsIDAndLeaseOfAnInstance(t *testing.T) {
 func TestRegister_Refusals(t *testing.T) {
 	n := newNode(t)
 	n.ok(register("orders", "10.0.0.1", 80))
-	for name, change := range map[string]func(*registry.Register){
-		"service":  func(c *registry.Register) { c.Service.Grouped = "no group" },
-		"empty":    func(c *registry.Register) { *c = registry.Register{} },
-		"ip":       func(c *registry.Register) { c.Spec.IP = "" },
-		"cluster":  func(c *registry.Register) { c.Spec.Cluster = "a b" },
-		"nan":      func(c *registry.Register) { c.Spec.Weight = math.NaN() },
-		"negative": func(c *registry.Register) { c.Spec.Weight = -1 },
-		"timeout": func(c *registry.Register) {
+	for name, change := range map[string]func(*command.Register){
+		"service":  func(c *command.Register) { c.Service.Grouped = "no group" },
+		"empty":    func(c *command.Register) { *c = command.Register{} },
+		"ip":       func(c *command.Register) { c.Spec.IP = "" },
+		"cluster":  func(c *command.Register) { c.Spec.Cluster = "a b" },
+		"nan":      func(c *command.Register) { c.Spec.Weight = math.NaN() },
+		"negative": func(c *command.Register) { c.Spec.Weight = -1 },
+		"timeout": func(c *command.Register) {
 			c.Spec.Metadata = registry.Metadata{{Key: registry.KeyBeatTimeout, Value: "1"}}
 		},
-		"metadata": func(c *registry.Register) {
+		"metadata": func(c *command.Register) {
 			c.Spec.Metadata = registry.Metadata{{Key: "k", Value: strings.Repeat("v", registry.MaxMetadata)}}
 		},
 	} {
@@ -79,7 +80,7 @@ func TestRegister_WeightsAreClamped(t *testing.T) {
 
 func TestRegister_FullServiceAndTooManyClusters(t *testing.T) {
 	n := newNode(t)
-	var commands []registry.Command
+	var commands []command.Command
 	for i := range registry.MaxInstances {
 		commands = append(commands, register("full", fmt.Sprintf("10.0.%d.%d", i>>8, i&255), 80))
 	}
@@ -95,7 +96,7 @@ func TestRegister_FullServiceAndTooManyClusters(t *testing.T) {
 	}
 	n.Apply(n.entry(commands...))
 	n.refused(register("wide", "10.0.0.2", 80), registry.ErrInvalid)
-	n.refused(registry.ClusterUpdate{Key: key("wide"), Cluster: registry.NewCluster("one-more")}, registry.ErrInvalid)
+	n.refused(command.ClusterUpdate{Key: key("wide"), Cluster: registry.NewCluster("one-more")}, registry.ErrInvalid)
 	c := register("wide", "10.0.0.2", 80)
 	c.Spec.Cluster = "c7"
 	n.ok(c)
@@ -109,7 +110,7 @@ func TestTombstone_Life(t *testing.T) {
 	beat.FromBeat = true
 
 	n.ok(c)
-	n.ok(registry.Deregister{Key: k})
+	n.ok(command.Deregister{Key: k})
 	if until, found := n.Tombstone(k); !found || until != n.time+10*second {
 		t.Fatalf("tombstone until %d, %t, want %d", until, found, n.time+10*second)
 	}
@@ -118,7 +119,7 @@ func TestTombstone_Life(t *testing.T) {
 	if _, found := n.Tombstone(k); found {
 		t.Error("a registration left the tombstone")
 	}
-	n.ok(registry.Deregister{Key: k})
+	n.ok(command.Deregister{Key: k})
 	for range 9 {
 		if r := n.do(beat); r.Err == nil {
 			t.Fatal("registered by a beat while the tombstone stands")
@@ -138,10 +139,10 @@ func TestTombstone_NoneForPersistentOrEvicted(t *testing.T) {
 	persistent := register("orders", "10.0.0.1", 80)
 	persistent.Spec.Ephemeral = false
 	n.ok(persistent)
-	n.ok(registry.Deregister{Key: persistent.Spec.In(persistent.Service), Kind: registry.KindPersistent})
+	n.ok(command.Deregister{Key: persistent.Spec.In(persistent.Service), Kind: registry.KindPersistent})
 	n.ok(register("orders", "10.0.0.2", 80))
 	l, _ := n.Lease(1)
-	if r := n.ok(registry.EvictBatch{Term: n.term, Items: []registry.LeaseRef{l.LeaseRef}}); !r.Changed || r.Skipped != 0 {
+	if r := n.ok(command.EvictBatch{Term: n.term, Items: []registry.LeaseRef{l.LeaseRef}}); !r.Changed || r.Skipped != 0 {
 		t.Errorf("eviction: %+v", r)
 	}
 	if n.state.Tombs.Len() != 0 || n.Service(key("orders")).Len() != 0 {
@@ -154,19 +155,19 @@ func TestTombstone_NoneForPersistentOrEvicted(t *testing.T) {
 func TestTombstone_ManyEndAtOnce(t *testing.T) {
 	n := newNode(t)
 	const many = apply.MaxDropped + 10
-	var in, out []registry.Command
+	var in, out []command.Command
 	for i := range many {
 		c := register("orders", fmt.Sprintf("10.0.%d.%d", i>>8, i&255), 80)
-		in, out = append(in, c), append(out, registry.Deregister{Key: c.Spec.In(c.Service)})
+		in, out = append(in, c), append(out, command.Deregister{Key: c.Spec.In(c.Service)})
 	}
 	n.Apply(n.entry(in...))
 	n.Apply(n.entry(out...))
 	n.time += 60 * second
-	n.ok(registry.NoOp{})
+	n.ok(command.NoOp{})
 	if left := n.state.Tombs.Len(); left != many-apply.MaxDropped {
 		t.Fatalf("%d tombstones left, want %d", left, many-apply.MaxDropped)
 	}
-	last := in[many-1].(registry.Register)
+	last := in[many-1].(command.Register)
 	last.FromBeat = true
 	n.ok(last)
 	if left := n.state.Tombs.Len(); left != 0 {
@@ -181,7 +182,7 @@ func TestLease_LowestFreeNumber(t *testing.T) {
 		n.ok(register("orders", ip, 80))
 	}
 	for _, ip := range []string{"c", "a", "b"} {
-		n.ok(registry.Deregister{Key: spec(ip, 80).In(key("orders"))})
+		n.ok(command.Deregister{Key: spec(ip, 80).In(key("orders"))})
 	}
 	restored := newFSM(t, Options{})
 	load(t, restored, save(t, n.FSM))
@@ -201,20 +202,20 @@ func TestGuards_LeaveWhatChangedMeanwhile(t *testing.T) {
 	n.ok(register("orders", "10.0.0.1", 80))
 	l, _ := n.Lease(1)
 	n.ok(register("orders", "10.0.0.1", 80)) // granted again
-	for _, c := range []registry.Command{
-		registry.EvictBatch{Term: n.term, Items: []registry.LeaseRef{l.LeaseRef, {Number: 9}, {}}},
-		registry.HealthBatch{Term: n.term, Items: []registry.HealthItem{{Lease: 1, Grant: l.Grant}, {Lease: 1 << 31}, {}}},
-		registry.ProbeBatch{Term: n.term, Items: []registry.ProbeItem{{Key: l.Key, Generation: l.Grant}, {}, {}}},
+	for _, c := range []command.Command{
+		command.EvictBatch{Term: n.term, Items: []registry.LeaseRef{l.LeaseRef, {Number: 9}, {}}},
+		command.HealthBatch{Term: n.term, Items: []command.HealthItem{{Lease: 1, Grant: l.Grant}, {Lease: 1 << 31}, {}}},
+		command.ProbeBatch{Term: n.term, Items: []command.ProbeItem{{Key: l.Key, Generation: l.Grant}, {}, {}}},
 	} {
 		if r := n.ok(c); r.Changed || r.Skipped != 3 {
 			t.Errorf("%T: %+v, want 3 skipped", c, r)
 		}
 	}
 	l, _ = n.Lease(1)
-	if r := n.ok(registry.EvictBatch{Term: n.term - 1, Items: []registry.LeaseRef{l.LeaseRef}}); r.Changed || r.Skipped != 1 {
+	if r := n.ok(command.EvictBatch{Term: n.term - 1, Items: []registry.LeaseRef{l.LeaseRef}}); r.Changed || r.Skipped != 1 {
 		t.Errorf("batch of an older term: %+v", r)
 	}
-	n.refused(registry.TermStart{Term: n.term - 1}, registry.ErrGuardFailed)
+	n.refused(command.TermStart{Term: n.term - 1}, registry.ErrGuardFailed)
 }
 
 func TestProbeBatch_LeavesANewerRegistration(t *testing.T) {
@@ -222,13 +223,13 @@ func TestProbeBatch_LeavesANewerRegistration(t *testing.T) {
 	c := register("orders", "10.0.0.1", 80)
 	c.Spec.Ephemeral = false
 	n.ok(c)
-	item := registry.ProbeItem{Key: c.Spec.In(c.Service), Generation: n.Instance(c.Spec.In(c.Service)).Generation}
+	item := command.ProbeItem{Key: c.Spec.In(c.Service), Generation: n.Instance(c.Spec.In(c.Service)).Generation}
 	n.ok(c)
-	if r := n.ok(registry.ProbeBatch{Term: n.term, Items: []registry.ProbeItem{item}}); r.Changed || r.Skipped != 1 {
+	if r := n.ok(command.ProbeBatch{Term: n.term, Items: []command.ProbeItem{item}}); r.Changed || r.Skipped != 1 {
 		t.Errorf("a probe of the registration before: %+v", r)
 	}
 	item.Generation = n.Instance(item.Key).Generation
-	if r := n.ok(registry.ProbeBatch{Term: n.term, Items: []registry.ProbeItem{item}}); !r.Changed || n.Instance(item.Key).Healthy {
+	if r := n.ok(command.ProbeBatch{Term: n.term, Items: []command.ProbeItem{item}}); !r.Changed || n.Instance(item.Key).Healthy {
 		t.Errorf("a probe of the present one: %+v", r)
 	}
 }
@@ -237,19 +238,19 @@ func TestProbeBatch_LeavesANewerRegistration(t *testing.T) {
 // clock; deleting another, older service must not lower what a new service starts from.
 func TestStamp_OutlivesTheDeletionOfOthers(t *testing.T) {
 	n := newNode(t)
-	n.ok(registry.ServiceCreate{Key: key("old")})
-	n.ok(registry.ServiceCreate{Key: key("busy")})
-	var changes []registry.Command
+	n.ok(command.ServiceCreate{Key: key("old")})
+	n.ok(command.ServiceCreate{Key: key("busy")})
+	var changes []command.Command
 	for i := range 5000 {
-		changes = append(changes, registry.ServiceUpdate{
+		changes = append(changes, command.ServiceUpdate{
 			Key: key("busy"), Spec: registry.ServiceSpec{ProtectThreshold: float64(i%2+1) / 2},
 		})
 	}
 	n.Apply(n.entry(changes...))
 	before := n.Service(key("busy")).Stamp
-	n.ok(registry.ServiceDelete{Key: key("busy")})
-	n.ok(registry.ServiceDelete{Key: key("old")})
-	n.ok(registry.ServiceCreate{Key: key("busy")})
+	n.ok(command.ServiceDelete{Key: key("busy")})
+	n.ok(command.ServiceDelete{Key: key("old")})
+	n.ok(command.ServiceCreate{Key: key("busy")})
 	if after := n.Service(key("busy")).Stamp; after <= before || before <= n.time {
 		t.Errorf("stamp %d after %d at %d", after, before, n.time)
 	}
@@ -268,9 +269,9 @@ func TestStamp_NeverGoesBack(t *testing.T) {
 	if after <= before || n.LastTime() != 5_001_000 {
 		t.Errorf("stamp %d after %d, time %d", after, before, n.LastTime())
 	}
-	n.ok(registry.Deregister{Key: c.Spec.In(c.Service)})
+	n.ok(command.Deregister{Key: c.Spec.In(c.Service)})
 	last := n.Service(key("orders")).Stamp
-	n.ok(registry.ServiceDelete{Key: key("orders")})
+	n.ok(command.ServiceDelete{Key: key("orders")})
 	n.ok(c)
 	if again := n.Service(key("orders")).Stamp; again <= last {
 		t.Errorf("stamp of a service made anew is %d, before it was %d", again, last)
@@ -279,7 +280,7 @@ func TestStamp_NeverGoesBack(t *testing.T) {
 
 // A kind that the codec reads and Apply has no function for would stop every node.
 func TestApply_EveryKindHasAFunction(t *testing.T) {
-	for k := registry.CommandRegister; k < registry.CommandEnd; k++ {
+	for k := command.KindRegister; k < command.KindEnd; k++ {
 		if !apply.Known(k) {
 			t.Errorf("no function for %s", codec.KindName(k))
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestFatal_NothingOfTheBatchIsApplied(t *testing.T) {
@@ -16,7 +17,7 @@ func TestFatal_NothingOfTheBatchIsApplied(t *testing.T) {
 	n.ok(register("orders", "10.0.0.1", 80))
 	before, applied := contents(t, n.FSM), n.Applied()
 
-	good, bad := n.entry(register("orders", "10.0.0.2", 80)), n.entry(registry.NoOp{})
+	good, bad := n.entry(register("orders", "10.0.0.2", 80)), n.entry(command.NoOp{})
 	bad.Data = append(bad.Data, 0x38, 1)
 	responses := n.ApplyBatch([]*raft.Log{good, n.configuration(), bad})
 	if len(responses) != 3 || len(fatal) != 1 || contents(t, n.FSM) != before || n.Applied() != applied {
@@ -38,7 +39,7 @@ func TestFatal_NothingOfTheBatchIsApplied(t *testing.T) {
 func TestFatal_FeatureLevelOfANewerBuild(t *testing.T) {
 	var fatal error
 	n := &node{newFSM(t, Options{Fatal: func(err error) { fatal = err }}), newScript(t)}
-	n.Apply(n.entry(registry.FeatureLevel{Level: Level + 1}))
+	n.Apply(n.entry(command.FeatureLevel{Level: Level + 1}))
 	if fatal == nil || n.FeatureLevel() != 1 {
 		t.Fatalf("fatal %v, level %d", fatal, n.FeatureLevel())
 	}
@@ -56,11 +57,11 @@ func TestFatal_PanicsByDefault(t *testing.T) {
 
 func TestApplyBatch_ConfigurationEntries(t *testing.T) {
 	n := newNode(t)
-	responses := n.ApplyBatch([]*raft.Log{n.configuration(), n.entry(), n.entry(registry.NoOp{}, registry.NoOp{}), n.configuration()})
+	responses := n.ApplyBatch([]*raft.Log{n.configuration(), n.entry(), n.entry(command.NoOp{}, command.NoOp{}), n.configuration()})
 	if len(responses) != 4 || responses[0] != nil || responses[3] != nil {
 		t.Fatalf("responses %v", responses)
 	}
-	if none, two := responses[1].([]registry.Result), responses[2].([]registry.Result); len(none) != 0 || len(two) != 2 {
+	if none, two := responses[1].([]command.Result), responses[2].([]command.Result); len(none) != 0 || len(two) != 2 {
 		t.Errorf("results %v and %v", none, two)
 	}
 	if n.Applied() != n.index {
@@ -77,14 +78,14 @@ func TestDigestCheck_FindsDivergence(t *testing.T) {
 	n := newNode(t)
 	n.ok(register("orders", "10.0.0.1", 80))
 	index, d := n.Digest()
-	n.ok(registry.DigestCheck{At: index, Digest: d})
-	n.ok(registry.DigestCheck{At: 5, Digest: registry.Digest{}})
+	n.ok(command.DigestCheck{At: index, Digest: d})
+	n.ok(command.DigestCheck{At: 5, Digest: registry.Digest{}})
 	if _, yes := n.Diverged(); yes {
 		t.Fatal("diverged from itself")
 	}
 	file := save(t, n.FSM)
-	n.ok(registry.DigestCheck{At: index, Digest: registry.Digest{1}})
-	n.ok(registry.DigestCheck{At: index + 1, Digest: registry.Digest{1}})
+	n.ok(command.DigestCheck{At: index, Digest: registry.Digest{1}})
+	n.ok(command.DigestCheck{At: index + 1, Digest: registry.Digest{1}})
 	if at, yes := n.Diverged(); !yes || at != index {
 		t.Errorf("diverged at %d, %t, want %d", at, yes, index)
 	}

@@ -10,10 +10,11 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // benchInstance is the n-th instance of a fleet of services with ten instances each.
-func benchInstance(n int) registry.Register {
+func benchInstance(n int) command.Register {
 	c := register(fmt.Sprintf("service-%d", n/10), fmt.Sprintf("10.%d.%d.%d", n>>16&255, n>>8&255, n&255), 8080)
 	c.Spec.Metadata = registry.Metadata{
 		{Key: "preserved.register.source", Value: "SPRING_CLOUD"}, {Key: "version", Value: "1.4.2"},
@@ -22,10 +23,10 @@ func benchInstance(n int) registry.Register {
 }
 
 // packed makes entries of up to 256 registrations each.
-func packed(s *script, from, to int, make func(int) registry.Command) []*raft.Log {
+func packed(s *script, from, to int, make func(int) command.Command) []*raft.Log {
 	var logs []*raft.Log
 	for from < to {
-		var commands []registry.Command
+		var commands []command.Command
 		for ; from < to && len(commands) < 256; from++ {
 			commands = append(commands, make(from))
 		}
@@ -39,7 +40,7 @@ func fleet(tb testing.TB, n int) (*FSM, *script) {
 	tb.Helper()
 	f, s := newFSM(tb, Options{}), newScript(tb)
 	for at := 0; at < n; at += 1 << 14 {
-		f.ApplyBatch(packed(s, at, min(n, at+1<<14), func(i int) registry.Command { return benchInstance(i) }))
+		f.ApplyBatch(packed(s, at, min(n, at+1<<14), func(i int) command.Command { return benchInstance(i) }))
 	}
 	return f, s
 }
@@ -47,19 +48,19 @@ func fleet(tb testing.TB, n int) (*FSM, *script) {
 // BenchmarkApply is the cost of one registration in packed entries: of new instances,
 // of instances that are there and changed, and of services with many instances.
 func BenchmarkApply(b *testing.B) {
-	changed := func(n int) registry.Command {
+	changed := func(n int) command.Command {
 		c := benchInstance(n % 10_000)
 		c.Spec.Weight = float64(n%7 + 1)
 		return c
 	}
-	large := func(n int) registry.Command {
+	large := func(n int) command.Command {
 		c := benchInstance(n % 10_000)
 		c.Service = key(fmt.Sprintf("large-%d", n%10))
 		c.Spec.Weight = float64(n%7 + 1)
 		return c
 	}
-	for name, command := range map[string]func(int) registry.Command{
-		"new":     func(n int) registry.Command { return benchInstance(n) },
+	for name, command := range map[string]func(int) command.Command{
+		"new":     func(n int) command.Command { return benchInstance(n) },
 		"changed": changed,
 		"large":   large,
 	} {
@@ -172,13 +173,13 @@ func BenchmarkService(b *testing.B) {
 // BenchmarkApplySessions is the cost of one publish of one instance by a session of its
 // own: of new ones, and of sessions that take over what others publish.
 func BenchmarkApplySessions(b *testing.B) {
-	command := func(n int) registry.Command {
+	encoded := func(n int) command.Command {
 		r := benchInstance(n % 20_000)
-		return registry.SessionPublish{Session: session(fmt.Sprintf("%013d_10.0.0.9_40000_n1_7", 1_800_000_000_000+n)), Service: r.Service, Specs: []registry.Spec{r.Spec}}
+		return command.SessionPublish{Session: session(fmt.Sprintf("%013d_10.0.0.9_40000_n1_7", 1_800_000_000_000+n)), Service: r.Service, Specs: []registry.Spec{r.Spec}}
 	}
 	f, s := newFSM(b, Options{}), newScript(b)
-	f.Apply(s.entry(registry.FeatureLevel{Level: registry.LevelSessions}))
-	logs := packed(s, 0, b.N, command)
+	f.Apply(s.entry(command.FeatureLevel{Level: command.LevelSessions}))
+	logs := packed(s, 0, b.N, encoded)
 	b.ReportAllocs()
 	b.ResetTimer()
 	for _, l := range logs {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func hex(d registry.Digest) string { return fmt.Sprintf("%x", d[:]) }
@@ -55,7 +56,7 @@ func (f *FSM) Diverged() (index uint64, yes bool) {
 }
 
 // check compares the leader's digest with this node's own. It never touches state.
-func (f *FSM) check(c registry.DigestCheck) {
+func (f *FSM) check(c command.DigestCheck) {
 	own, found := f.ring.at(c.At)
 	switch {
 	case !found:

@@ -3,16 +3,16 @@ package fsm
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // eventBook counts events and keeps the last reason.
 type eventBook struct {
 	count int
-	last  registry.Reason
+	last  notify.Reason
 }
 
-func (b *eventBook) EventsApplied(_ time.Time, events []registry.ServiceEvent) {
+func (b *eventBook) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
 	b.count += len(events)
 	for _, e := range events {
 		for _, c := range e.Changes {

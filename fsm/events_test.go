@@ -9,15 +9,17 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // recorder keeps the events that it is told of.
 type recorder struct {
-	events []registry.ServiceEvent
+	events []notify.ServiceEvent
 	resets []uint64
 }
 
-func (r *recorder) EventsApplied(_ time.Time, events []registry.ServiceEvent) {
+func (r *recorder) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
 	r.events = append(r.events, events...)
 }
 func (r *recorder) EventsReset(applied uint64) { r.resets = append(r.resets, applied) }
@@ -65,34 +67,34 @@ func TestEvents_ReasonsFollowFromTheCommands(t *testing.T) {
 	lease := func() registry.LeaseRef { return n.Instance(at).LeaseRef() }
 	for _, step := range []struct {
 		want string
-		make func() registry.Command
+		make func() command.Command
 	}{
-		{"orders: registered(>1*1)", func() registry.Command { return first }},
-		{"", func() registry.Command { return first }},
-		{"orders: updated(1*1>1*2)", func() registry.Command { return heavier }},
-		{"orders: edited(1*2>1*3)", func() registry.Command { return registry.Patch{Key: at, Weight: &weight} }},
-		{"orders: unhealthy(1*3>1*3!)", func() registry.Command { return registry.Patch{Key: at, Healthy: &sick} }},
-		{"orders: recovered(1*3!>1*3)", func() registry.Command {
+		{"orders: registered(>1*1)", func() command.Command { return first }},
+		{"", func() command.Command { return first }},
+		{"orders: updated(1*1>1*2)", func() command.Command { return heavier }},
+		{"orders: edited(1*2>1*3)", func() command.Command { return command.Patch{Key: at, Weight: &weight} }},
+		{"orders: unhealthy(1*3>1*3!)", func() command.Command { return command.Patch{Key: at, Healthy: &sick} }},
+		{"orders: recovered(1*3!>1*3)", func() command.Command {
 			l := lease()
-			return registry.HealthBatch{Term: n.term, Items: []registry.HealthItem{{Lease: l.Number, Grant: l.Grant, Healthy: true}}}
+			return command.HealthBatch{Term: n.term, Items: []command.HealthItem{{Lease: l.Number, Grant: l.Grant, Healthy: true}}}
 		}},
-		{"orders: edited(1*3>1*3)", func() registry.Command {
-			return registry.MetadataBatch{Service: key("orders"), Metadata: registry.Metadata{{Key: "a", Value: "b"}}}
+		{"orders: edited(1*3>1*3)", func() command.Command {
+			return command.MetadataBatch{Service: key("orders"), Metadata: registry.Metadata{{Key: "a", Value: "b"}}}
 		}},
-		{"orders: expired(1*3>)", func() registry.Command {
-			return registry.EvictBatch{Term: n.term, Items: []registry.LeaseRef{lease()}}
+		{"orders: expired(1*3>)", func() command.Command {
+			return command.EvictBatch{Term: n.term, Items: []registry.LeaseRef{lease()}}
 		}},
-		{"orders: edited", func() registry.Command {
-			return registry.ServiceUpdate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 0.5}}
+		{"orders: edited", func() command.Command {
+			return command.ServiceUpdate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 0.5}}
 		}},
-		{"orders: edited", func() registry.Command {
-			return registry.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("blue")}
+		{"orders: edited", func() command.Command {
+			return command.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("blue")}
 		}},
-		{"orders: edited deleted", func() registry.Command { return registry.ServiceDelete{Key: key("orders")} }},
-		{"orders: registered(>1*1)", func() registry.Command { return first }},
-		{"orders: deregistered(1*1>)", func() registry.Command { return registry.Deregister{Key: at} }},
-		{"made: edited", func() registry.Command { return registry.ServiceCreate{Key: key("made")} }},
-		{"", func() registry.Command { return registry.NoOp{} }},
+		{"orders: edited deleted", func() command.Command { return command.ServiceDelete{Key: key("orders")} }},
+		{"orders: registered(>1*1)", func() command.Command { return first }},
+		{"orders: deregistered(1*1>)", func() command.Command { return command.Deregister{Key: at} }},
+		{"made: edited", func() command.Command { return command.ServiceCreate{Key: key("made")} }},
+		{"", func() command.Command { return command.NoOp{} }},
 	} {
 		c := step.make()
 		n.ok(c)
@@ -111,7 +113,7 @@ func TestEvents_DoNotDependOnBatches(t *testing.T) {
 		r := &recorder{}
 		f.ListenEvents(r)
 		one := s.entry(register("a", "10.0.0.1", 80), register("b", "10.0.0.2", 80), register("a", "10.0.0.3", 80))
-		two := s.entry(registry.Deregister{Key: spec("10.0.0.1", 80).In(key("a"))}, registry.NamespaceDelete{ID: "none"}, register("a", "10.0.0.1", 80))
+		two := s.entry(command.Deregister{Key: spec("10.0.0.1", 80).In(key("a"))}, command.NamespaceDelete{ID: "none"}, register("a", "10.0.0.1", 80))
 		if together {
 			f.ApplyBatch([]*raft.Log{one, two})
 		} else {
@@ -149,8 +151,8 @@ func TestEvents_RestoreIsAReset(t *testing.T) {
 // discard is a listener that keeps nothing.
 type discard struct{}
 
-func (discard) EventsApplied(time.Time, []registry.ServiceEvent) {}
-func (discard) EventsReset(uint64)                               {}
+func (discard) EventsApplied(time.Time, []notify.ServiceEvent) {}
+func (discard) EventsReset(uint64)                             {}
 
 func BenchmarkApplyEvents(b *testing.B) {
 	for _, listeners := range []int{0, 1} {
@@ -162,7 +164,7 @@ func BenchmarkApplyEvents(b *testing.B) {
 			const commands = 64
 			entries := make([]*raft.Log, 2)
 			for i := range entries {
-				list := make([]registry.Command, commands)
+				list := make([]command.Command, commands)
 				for k := range list {
 					c := register(fmt.Sprintf("svc-%d", k), "10.0.0.1", 80)
 					c.Spec.Weight = float64(i + 1)

@@ -8,18 +8,19 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // hearer records tasks and can be held up.
 type hearer struct {
 	mu    sync.Mutex
-	tasks []registry.ChangeTask
+	tasks []notify.ChangeTask
 	hold  chan struct{} // when set, each call takes one
 	panic bool
 }
 
-func (h *hearer) ServiceChanged(task registry.ChangeTask) {
+func (h *hearer) ServiceChanged(task notify.ChangeTask) {
 	if h.hold != nil {
 		<-h.hold
 	}
@@ -31,10 +32,10 @@ func (h *hearer) ServiceChanged(task registry.ChangeTask) {
 	}
 }
 
-func (h *hearer) heard() []registry.ChangeTask {
+func (h *hearer) heard() []notify.ChangeTask {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return append([]registry.ChangeTask(nil), h.tasks...)
+	return append([]notify.ChangeTask(nil), h.tasks...)
 }
 
 // await polls until the condition holds.
@@ -64,17 +65,17 @@ func TestFeed_MergesAndHandsOutCurrentValues(t *testing.T) {
 	c.Spec.Weight = 2
 	last := n.ok(c)
 	n.ok(register("gone", "10.0.0.1", 80))
-	n.ok(registry.Deregister{Key: spec("10.0.0.1", 80).In(key("gone"))})
-	deleted := n.ok(registry.ServiceDelete{Key: key("gone")})
+	n.ok(command.Deregister{Key: spec("10.0.0.1", 80).In(key("gone"))})
+	deleted := n.ok(command.ServiceDelete{Key: key("gone")})
 	if depth, age := n.feed.Load(); depth != 2 || age < 0 {
 		t.Errorf("depth %d, age %s", depth, age)
 	}
 	close(h.hold)
 	await(t, "three tasks", func() bool { return len(h.heard()) == 3 })
-	want := []registry.ChangeTask{
-		{Kind: registry.TaskChange, Key: key("first"), Revision: 11},
-		{Kind: registry.TaskChange, Key: key("orders"), Revision: last.Index},
-		{Kind: registry.TaskDelete, Key: key("gone"), Revision: deleted.Index},
+	want := []notify.ChangeTask{
+		{Kind: notify.TaskChange, Key: key("first"), Revision: 11},
+		{Kind: notify.TaskChange, Key: key("orders"), Revision: last.Index},
+		{Kind: notify.TaskDelete, Key: key("gone"), Revision: deleted.Index},
 	}
 	for i, task := range h.heard() {
 		if task.Since.IsZero() || time.Since(task.Since) > time.Minute {
@@ -100,7 +101,7 @@ func TestFeed_OverflowBecomesOneResync(t *testing.T) {
 	close(h.hold)
 	await(t, "three tasks", func() bool { return len(h.heard()) == 3 })
 	heard := h.heard()
-	if heard[1].Kind != registry.TaskResync || heard[1].Revision != n.Applied() || heard[2].Key != key("s3") {
+	if heard[1].Kind != notify.TaskResync || heard[1].Revision != n.Applied() || heard[2].Key != key("s3") {
 		t.Errorf("%+v", heard)
 	}
 	if dropped := metric(t, reg, "rollcall_fsm_feed_dropped_total"); dropped != 3 {
@@ -130,7 +131,7 @@ func TestFeed_RestoreAsksForAResync(t *testing.T) {
 	m.Listen(h)
 	load(t, m, save(t, n.FSM))
 	await(t, "a resync", func() bool { return len(h.heard()) == 1 })
-	if task := h.heard()[0]; task.Kind != registry.TaskResync || task.Revision != n.Applied() {
+	if task := h.heard()[0]; task.Kind != notify.TaskResync || task.Revision != n.Applied() {
 		t.Errorf("%+v", task)
 	}
 }

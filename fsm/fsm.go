@@ -14,7 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Level is the highest feature level that this build can apply.
@@ -90,7 +90,7 @@ func (f *FSM) Close() { f.feed.Close() }
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 // ApplyBatch applies committed entries in order, under one lock, and returns one
-// response for each: of a command entry []registry.Result, one for each command; of
+// response for each: of a command entry []command.Result, one for each command; of
 // others nil. All entries are decoded before any is applied: one that cannot be goes to
 // Options.Fatal, and the responses are that error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
@@ -123,11 +123,11 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 
 // decode reads every command entry of a batch, or reports the first that this build
 // cannot apply.
-func (f *FSM) decode(logs []*raft.Log) ([]registry.Entry, error) {
+func (f *FSM) decode(logs []*raft.Log) ([]command.Entry, error) {
 	if f.broken != nil {
 		return nil, f.broken
 	}
-	entries := make([]registry.Entry, len(logs))
+	entries := make([]command.Entry, len(logs))
 	for i, l := range logs {
 		if l.Type != raft.LogCommand {
 			continue
@@ -149,9 +149,9 @@ func (f *FSM) decode(logs []*raft.Log) ([]registry.Entry, error) {
 }
 
 // tooNew reports an entry that raises the feature level beyond this build.
-func tooNew(entry registry.Entry) error {
+func tooNew(entry command.Entry) error {
 	for _, c := range entry.Commands {
-		if level, is := c.(registry.FeatureLevel); is && level.Level > Level {
+		if level, is := c.(command.FeatureLevel); is && level.Level > Level {
 			return fmt.Errorf("feature level %d is unknown, the highest known is %d", level.Level, Level)
 		}
 	}

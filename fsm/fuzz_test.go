@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func FuzzReadSnapshot(f *testing.F) {
@@ -114,10 +115,10 @@ func headerOf(block []byte) (h codec.SnapshotHeader) {
 // other node.
 func FuzzApply(f *testing.F) {
 	s := newScript(f)
-	f.Add(s.entry(register("orders", "10.0.0.1", 80), registry.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))}).Data)
-	f.Add(s.entry(registry.ServiceCreate{Key: key("orders")}, registry.NamespaceDelete{ID: "public"}).Data)
-	f.Add(s.entry(registry.FeatureLevel{Level: Level}, publish("c1", 80, 81), publish("c2", 80),
-		registry.SessionClose{Items: []registry.SessionRef{{ID: "c2", Published: 99}}}, publish("c1")).Data)
+	f.Add(s.entry(register("orders", "10.0.0.1", 80), command.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))}).Data)
+	f.Add(s.entry(command.ServiceCreate{Key: key("orders")}, command.NamespaceDelete{ID: "public"}).Data)
+	f.Add(s.entry(command.FeatureLevel{Level: Level}, publish("c1", 80, 81), publish("c2", 80),
+		command.SessionClose{Items: []registry.SessionRef{{ID: "c2", Published: 99}}}, publish("c1")).Data)
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var fatal error
 		n := &node{newFSM(t, Options{Fatal: func(err error) { fatal = err }}), newScript(t)}

@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // The generators draw from few keys, so that commands meet one another.
@@ -64,9 +65,9 @@ func genKind(t *rapid.T) registry.Kind {
 	return registry.Kind(rapid.IntRange(0, 2).Draw(t, "kind asked for"))
 }
 
-func genPatch(t *rapid.T) registry.Patch {
+func genPatch(t *rapid.T) command.Patch {
 	s := genSpec(t)
-	p := registry.Patch{Key: genAddress(t).In(genServiceKey(t))}
+	p := command.Patch{Key: genAddress(t).In(genServiceKey(t))}
 	bits := rapid.IntRange(0, 63).Draw(t, "given")
 	p.Merge = bits&32 > 0
 	if bits&1 > 0 {
@@ -87,8 +88,8 @@ func genPatch(t *rapid.T) registry.Patch {
 	return p
 }
 
-func genMetadataBatch(t *rapid.T) registry.MetadataBatch {
-	c := registry.MetadataBatch{
+func genMetadataBatch(t *rapid.T) command.MetadataBatch {
+	c := command.MetadataBatch{
 		Service: genServiceKey(t), Delete: rapid.Bool().Draw(t, "delete"), Kind: genKind(t), Metadata: genMetadata(t),
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "targets") {
@@ -113,42 +114,42 @@ func genNamespace(t *rapid.T) registry.Namespace {
 }
 
 // genInstanceCommand draws what clients and operators do to instances.
-func genInstanceCommand(t *rapid.T) registry.Command {
+func genInstanceCommand(t *rapid.T) command.Command {
 	switch rapid.IntRange(0, 9).Draw(t, "command") {
 	case 0, 1:
-		return registry.Deregister{Key: genAddress(t).In(genServiceKey(t)), Kind: genKind(t)}
+		return command.Deregister{Key: genAddress(t).In(genServiceKey(t)), Kind: genKind(t)}
 	case 2:
-		return registry.Update{Service: genServiceKey(t), Spec: genSpec(t)}
+		return command.Update{Service: genServiceKey(t), Spec: genSpec(t)}
 	case 3:
 		return genPatch(t)
 	case 4:
 		return genMetadataBatch(t)
 	}
-	return registry.Register{Service: genServiceKey(t), Spec: genSpec(t), FromBeat: rapid.IntRange(0, 3).Draw(t, "beat") == 0}
+	return command.Register{Service: genServiceKey(t), Spec: genSpec(t), FromBeat: rapid.IntRange(0, 3).Draw(t, "beat") == 0}
 }
 
 // genLeaderCommand draws what the leader proposes.
-func genLeaderCommand(t *rapid.T, f *FSM, s *script) registry.Command {
+func genLeaderCommand(t *rapid.T, f *FSM, s *script) command.Command {
 	term := genTerm(t, s)
 	switch rapid.IntRange(0, 4).Draw(t, "leader's command") {
 	case 0:
-		return registry.EvictBatch{Term: term, Items: []registry.LeaseRef{genRef(t, f), genRef(t, f)}}
+		return command.EvictBatch{Term: term, Items: []registry.LeaseRef{genRef(t, f), genRef(t, f)}}
 	case 1:
 		ref := genRef(t, f)
-		return registry.HealthBatch{Term: term, Items: []registry.HealthItem{
+		return command.HealthBatch{Term: term, Items: []command.HealthItem{
 			{Lease: ref.Number, Grant: ref.Grant, Healthy: rapid.Bool().Draw(t, "health")},
 		}}
 	case 2:
 		k := genAddress(t).In(genServiceKey(t))
-		item := registry.ProbeItem{Key: k, Healthy: rapid.Bool().Draw(t, "health")}
+		item := command.ProbeItem{Key: k, Healthy: rapid.Bool().Draw(t, "health")}
 		if in := f.Instance(k); in != nil {
 			item.Generation = in.Generation
 		}
-		return registry.ProbeBatch{Term: term, Items: []registry.ProbeItem{item}}
+		return command.ProbeBatch{Term: term, Items: []command.ProbeItem{item}}
 	case 3:
-		return registry.TermStart{Term: term, Node: "n1", Level: 1}
+		return command.TermStart{Term: term, Node: "n1", Level: 1}
 	}
-	c := registry.ServiceDelete{Key: genServiceKey(t)}
+	c := command.ServiceDelete{Key: genServiceKey(t)}
 	if svc := f.Service(c.Key); svc != nil && rapid.Bool().Draw(t, "guarded") {
 		c.IfRevision = svc.Revision
 	}
@@ -156,32 +157,32 @@ func genLeaderCommand(t *rapid.T, f *FSM, s *script) registry.Command {
 }
 
 // genSettingsCommand draws what operators set.
-func genSettingsCommand(t *rapid.T) registry.Command {
+func genSettingsCommand(t *rapid.T) command.Command {
 	switch rapid.IntRange(0, 12).Draw(t, "settings") {
 	case 0:
-		return registry.ServiceCreate{Key: genServiceKey(t), Spec: genServiceSpec(t)}
+		return command.ServiceCreate{Key: genServiceKey(t), Spec: genServiceSpec(t)}
 	case 1:
-		return registry.ServiceUpdate{Key: genServiceKey(t), Spec: genServiceSpec(t)}
+		return command.ServiceUpdate{Key: genServiceKey(t), Spec: genServiceSpec(t)}
 	case 2:
 		c := registry.NewCluster(rapid.SampledFrom([]string{"DEFAULT", "c2", "a b"}).Draw(t, "cluster"))
 		c.CheckPort = uint16(rapid.IntRange(80, 81).Draw(t, "check port"))
-		return registry.ClusterUpdate{Key: genServiceKey(t), Cluster: c}
+		return command.ClusterUpdate{Key: genServiceKey(t), Cluster: c}
 	case 3:
 		entry := rapid.SampledFrom([]string{"check", "pushEnabled", "nonsense"}).Draw(t, "entry")
-		return registry.SwitchSet{Entry: entry, Value: fmt.Sprint(rapid.Bool().Draw(t, "value"))}
+		return command.SwitchSet{Entry: entry, Value: fmt.Sprint(rapid.Bool().Draw(t, "value"))}
 	case 4:
-		return registry.NamespaceCreate{Namespace: genNamespace(t)}
+		return command.NamespaceCreate{Namespace: genNamespace(t)}
 	case 5:
-		return registry.NamespaceUpdate{Namespace: genNamespace(t)}
+		return command.NamespaceUpdate{Namespace: genNamespace(t)}
 	case 6:
-		return registry.NamespaceDelete{ID: rapid.SampledFrom([]string{"dev", "prod", "public"}).Draw(t, "id")}
+		return command.NamespaceDelete{ID: rapid.SampledFrom([]string{"dev", "prod", "public"}).Draw(t, "id")}
 	case 7:
-		return registry.ClusterInit{ClusterID: rapid.SampledFrom([]string{"one", "two", ""}).Draw(t, "cluster id")}
+		return command.ClusterInit{ClusterID: rapid.SampledFrom([]string{"one", "two", ""}).Draw(t, "cluster id")}
 	}
 	if rapid.IntRange(0, 4).Draw(t, "accounts") > 0 {
 		return genAccountsCommand(t)
 	}
-	return registry.FeatureLevel{Level: uint32(rapid.IntRange(0, 2).Draw(t, "level"))}
+	return command.FeatureLevel{Level: uint32(rapid.IntRange(0, 2).Draw(t, "level"))}
 }
 
 // genSession draws a connection: a few ids, nodes and epochs, mostly of the same node.
@@ -202,10 +203,10 @@ func genSession(t *rapid.T) registry.SessionInfo {
 
 // genSessionCommand draws what nodes propose for their connections, and the leader for
 // those of others.
-func genSessionCommand(t *rapid.T, f *FSM, s *script) registry.Command {
+func genSessionCommand(t *rapid.T, f *FSM, s *script) command.Command {
 	switch rapid.IntRange(0, 9).Draw(t, "session command") {
 	case 0, 1:
-		c := registry.SessionClose{Lost: rapid.Bool().Draw(t, "lost")}
+		c := command.SessionClose{Lost: rapid.Bool().Draw(t, "lost")}
 		if rapid.Bool().Draw(t, "leader's") {
 			c.Term = genTerm(t, s)
 		}
@@ -218,12 +219,12 @@ func genSessionCommand(t *rapid.T, f *FSM, s *script) registry.Command {
 		}
 		return c
 	case 2:
-		return registry.SessionCloseEpochs{
+		return command.SessionCloseEpochs{
 			Node:  rapid.SampledFrom([]string{"n1", "n2"}).Draw(t, "node"),
 			Epoch: rapid.SampledFrom([]uint64{7, 8, 8, 9}).Draw(t, "epoch"),
 		}
 	}
-	c := registry.SessionPublish{Session: genSession(t), Service: genServiceKey(t)}
+	c := command.SessionPublish{Session: genSession(t), Service: genServiceKey(t)}
 	for range rapid.IntRange(0, 3).Draw(t, "instances") {
 		spec := genSpec(t)
 		spec.Ephemeral = rapid.IntRange(0, 19).Draw(t, "persistent") > 0
@@ -232,7 +233,7 @@ func genSessionCommand(t *rapid.T, f *FSM, s *script) registry.Command {
 	return c
 }
 
-func genCommand(t *rapid.T, f *FSM, s *script) registry.Command {
+func genCommand(t *rapid.T, f *FSM, s *script) command.Command {
 	switch n := rapid.IntRange(0, 12).Draw(t, "family"); {
 	case n > 9:
 		return genSessionCommand(t, f, s)

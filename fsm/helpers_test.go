@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -28,7 +29,7 @@ type script struct {
 func newScript(tb testing.TB) *script { return &script{tb: tb, index: 10, term: 3, time: 1_000_000} }
 
 // entry is the next log entry with some commands.
-func (s *script) entry(commands ...registry.Command) *raft.Log {
+func (s *script) entry(commands ...command.Command) *raft.Log {
 	s.tb.Helper()
 	s.index++
 	s.time += second
@@ -71,13 +72,13 @@ func newNode(tb testing.TB) *node {
 }
 
 // do applies one entry with one command.
-func (n *node) do(c registry.Command) registry.Result {
+func (n *node) do(c command.Command) command.Result {
 	n.tb.Helper()
-	return n.Apply(n.entry(c)).([]registry.Result)[0]
+	return n.Apply(n.entry(c)).([]command.Result)[0]
 }
 
 // ok is do for a command that must be carried out.
-func (n *node) ok(c registry.Command) registry.Result {
+func (n *node) ok(c command.Command) command.Result {
 	n.tb.Helper()
 	r := n.do(c)
 	if r.Err != nil {
@@ -88,9 +89,9 @@ func (n *node) ok(c registry.Command) registry.Result {
 
 // refused is do for a command that must be refused with an error that is want, and
 // must leave the state as it is.
-func (n *node) refused(c registry.Command, want error) *registry.Error {
+func (n *node) refused(c command.Command, want error) *registry.Error {
 	n.tb.Helper()
-	n.ok(registry.NoOp{})
+	n.ok(command.NoOp{})
 	before := contents(n.tb, n.FSM)
 	n.time -= second // at the same entry time, so that no tombstone ends in between
 	r := n.do(c)
@@ -115,8 +116,8 @@ func spec(ip string, port uint16) registry.Spec {
 	}
 }
 
-func register(service, ip string, port uint16) registry.Register {
-	return registry.Register{Service: key(service), Spec: spec(ip, port)}
+func register(service, ip string, port uint16) command.Register {
+	return command.Register{Service: key(service), Spec: spec(ip, port)}
 }
 
 // sink is a raft.SnapshotSink in memory.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // metric is the value of a counter or gauge, of the one that has all the label values.
@@ -38,12 +38,12 @@ func TestMetrics(t *testing.T) {
 	reg := prometheus.NewPedanticRegistry()
 	n := &node{newFSM(t, Options{Metrics: reg}), newScript(t)}
 	n.ok(register("a", "10.0.0.1", 80))
-	n.do(registry.Register{})
+	n.do(command.Register{})
 	n.ok(register("b", "10.0.0.1", 80))
-	n.ok(registry.Deregister{Key: spec("10.0.0.1", 80).In(key("b"))})
+	n.ok(command.Deregister{Key: spec("10.0.0.1", 80).In(key("b"))})
 	index, d := n.Digest()
 	d[0]++
-	n.ok(registry.DigestCheck{At: index, Digest: d})
+	n.ok(command.DigestCheck{At: index, Digest: d})
 	for name, want := range map[string]float64{
 		"applied_index": 15, "entries_total": 5, "services": 2, "instances": 1, "leases": 1, "tombstones": 1,
 		"empty_services": 1, "diverged": 1, "feed_dropped_total": 0,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func (m *model) String() string {
@@ -56,8 +57,8 @@ func TestApply_AgreesWithTheModel(t *testing.T) {
 		book := &sessionBook{}
 		defer f.ObserveSessions(book)()
 		if rapid.IntRange(0, 9).Draw(rt, "old level") > 0 {
-			f.Apply(s.entry(registry.FeatureLevel{Level: registry.LevelSessions}))
-			m.level = registry.LevelSessions
+			f.Apply(s.entry(command.FeatureLevel{Level: command.LevelSessions}))
+			m.level = command.LevelSessions
 		}
 		for range rapid.IntRange(1, 40).Draw(rt, "commands") {
 			c := genInstanceCommand(rt)
@@ -68,12 +69,12 @@ func TestApply_AgreesWithTheModel(t *testing.T) {
 				c = genSessionCommand(rt, f, s)
 			}
 			unchanged := false
-			if r, is := c.(registry.Register); is {
+			if r, is := c.(command.Register); is {
 				_, unchanged = f.Unchanged(r)
 			}
 			l := s.entry(c)
 			m.index, m.term, m.now = l.Index, l.Term, s.time
-			r := f.Apply(l).([]registry.Result)[0]
+			r := f.Apply(l).([]command.Result)[0]
 			got := verdict{changed: r.Changed}
 			if r.Err != nil {
 				got.code = r.Err.Code

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // sessionModel states naively what sessions mean: of every key a list of claims, the
@@ -151,9 +152,9 @@ func (m *model) patchOwned(key registry.InstanceKey, in registry.Instance, s reg
 	return m.shown(key.Service)
 }
 
-func (m *model) publish(c registry.SessionPublish) verdict {
+func (m *model) publish(c command.SessionPublish) verdict {
 	i := c.Session
-	if m.level < registry.LevelSessions {
+	if m.level < command.LevelSessions {
 		return no(registry.ErrUnsupported)
 	}
 	if registry.ValidateServiceKey(c.Service) != nil {
@@ -212,18 +213,18 @@ func (m *model) end(id string) (changed bool) {
 	return changed
 }
 
-func (m *model) applySessions(c registry.Command) (v verdict, is bool) {
+func (m *model) applySessions(c command.Command) (v verdict, is bool) {
 	switch c := c.(type) {
-	case registry.FeatureLevel:
+	case command.FeatureLevel:
 		if c.Level < m.level {
 			return no(registry.ErrGuardFailed), true
 		}
 		v.changed = c.Level > m.level
 		m.level = c.Level
-	case registry.SessionPublish:
+	case command.SessionPublish:
 		return m.publish(c), true
-	case registry.SessionClose:
-		if m.level < registry.LevelSessions {
+	case command.SessionClose:
+		if m.level < command.LevelSessions {
 			return no(registry.ErrUnsupported), true
 		}
 		for _, item := range c.Items {
@@ -239,8 +240,8 @@ func (m *model) applySessions(c registry.Command) (v verdict, is bool) {
 				}
 			}
 		}
-	case registry.SessionCloseEpochs:
-		if m.level < registry.LevelSessions {
+	case command.SessionCloseEpochs:
+		if m.level < command.LevelSessions {
 			return no(registry.ErrUnsupported), true
 		}
 		var ids []string

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // model is a second, naive statement of what the commands about instances mean: maps,
@@ -116,7 +117,7 @@ func (m *model) register(k registry.ServiceKey, s registry.Spec, fromBeat bool) 
 	return m.shown(k)
 }
 
-func (m *model) update(c registry.Update) verdict {
+func (m *model) update(c command.Update) verdict {
 	if _, known := m.manual[c.Service]; !known {
 		return no(registry.ErrServiceNotFound)
 	}
@@ -128,7 +129,7 @@ func (m *model) update(c registry.Update) verdict {
 	return no(registry.ErrInstanceNotFound)
 }
 
-func (m *model) deregister(c registry.Deregister) verdict {
+func (m *model) deregister(c command.Deregister) verdict {
 	in, there := m.instances[c.Key]
 	if !there {
 		return verdict{}
@@ -144,7 +145,7 @@ func (m *model) deregister(c registry.Deregister) verdict {
 	return m.shown(c.Key.Service)
 }
 
-func (m *model) patch(c registry.Patch) verdict {
+func (m *model) patch(c command.Patch) verdict {
 	if _, known := m.manual[c.Key.Service]; !known {
 		return no(registry.ErrServiceNotFound)
 	}
@@ -184,7 +185,7 @@ func (m *model) patch(c registry.Patch) verdict {
 	return v
 }
 
-func (m *model) metadataBatch(c registry.MetadataBatch) verdict {
+func (m *model) metadataBatch(c command.MetadataBatch) verdict {
 	next := maps.Clone(m.instances)
 	v := verdict{}
 	for key, in := range m.instances {
@@ -215,7 +216,7 @@ func (m *model) metadataBatch(c registry.MetadataBatch) verdict {
 	return v
 }
 
-func wanted(c registry.MetadataBatch, in registry.Instance) bool {
+func wanted(c command.MetadataBatch, in registry.Instance) bool {
 	if len(c.Targets) > 0 {
 		return slices.Contains(c.Targets, registry.Target{Address: in.Address, Ephemeral: in.Ephemeral})
 	}
@@ -243,23 +244,23 @@ func (m *model) setHealth(key registry.InstanceKey, healthy bool) bool {
 	return changed
 }
 
-func (m *model) leaderBatch(c registry.Command) verdict {
+func (m *model) leaderBatch(c command.Command) verdict {
 	v := verdict{}
 	switch c := c.(type) {
-	case registry.HealthBatch:
+	case command.HealthBatch:
 		for _, item := range c.Items {
 			if key, there := m.lease(item.Lease, item.Grant); there && c.Term == m.term {
 				v.changed = m.setHealth(key, item.Healthy) || v.changed
 			}
 		}
-	case registry.ProbeBatch:
+	case command.ProbeBatch:
 		for _, item := range c.Items {
 			in, there := m.instances[item.Key]
 			if there && !in.Ephemeral && in.Generation == item.Generation && c.Term == m.term {
 				v.changed = m.setHealth(item.Key, item.Healthy) || v.changed
 			}
 		}
-	case registry.EvictBatch:
+	case command.EvictBatch:
 		for _, item := range c.Items {
 			if key, there := m.lease(item.Number, item.Grant); there && c.Term == m.term {
 				v.changed = m.leave(key, "") || v.changed
@@ -269,7 +270,7 @@ func (m *model) leaderBatch(c registry.Command) verdict {
 	return v
 }
 
-func (m *model) serviceDelete(c registry.ServiceDelete) verdict {
+func (m *model) serviceDelete(c command.ServiceDelete) verdict {
 	if _, known := m.manual[c.Key]; !known {
 		return no(registry.ErrServiceNotFound)
 	}
@@ -288,24 +289,24 @@ func (m *model) serviceDelete(c registry.ServiceDelete) verdict {
 	return verdict{changed: true}
 }
 
-func (m *model) apply(c registry.Command) verdict {
+func (m *model) apply(c command.Command) verdict {
 	switch c := c.(type) {
-	case registry.Register:
+	case command.Register:
 		if registry.ValidateServiceKey(c.Service) != nil {
 			return no(registry.ErrInvalid)
 		}
 		return m.register(c.Service, c.Spec, c.FromBeat)
-	case registry.Update:
+	case command.Update:
 		return m.update(c)
-	case registry.Deregister:
+	case command.Deregister:
 		return m.deregister(c)
-	case registry.Patch:
+	case command.Patch:
 		return m.patch(c)
-	case registry.MetadataBatch:
+	case command.MetadataBatch:
 		return m.metadataBatch(c)
-	case registry.ServiceDelete:
+	case command.ServiceDelete:
 		return m.serviceDelete(c)
-	case registry.TermStart:
+	case command.TermStart:
 		if c.Term != m.term {
 			return no(registry.ErrGuardFailed)
 		}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // EventListener is told of every visible change, in log order and without a gap, inside
@@ -13,7 +15,7 @@ import (
 type EventListener interface {
 	// EventsApplied reports the events of whole entries, in ascending order of indexes. The
 	// slice is the listener's to keep. at is now, by this node's clock.
-	EventsApplied(at time.Time, events []registry.ServiceEvent)
+	EventsApplied(at time.Time, events []notify.ServiceEvent)
 	// EventsReset reports that all state was replaced by that of a later index.
 	EventsReset(applied uint64)
 }
@@ -103,11 +105,11 @@ func (f told) SessionLost(id string, key registry.InstanceKey) {
 
 func (f told) ServiceChanged(key registry.ServiceKey, index uint64) { f.feed.Changed(key, index) }
 
-func (f told) DigestChecked(c registry.DigestCheck) { f.check(c) }
+func (f told) DigestChecked(c command.DigestCheck) { f.check(c) }
 
 func (f told) WantsEvents() bool { return len(f.events) > 0 }
 
-func (f told) EventsApplied(list []registry.ServiceEvent) {
+func (f told) EventsApplied(list []notify.ServiceEvent) {
 	at := measure.Now()
 	for i, l := range f.events {
 		events := list

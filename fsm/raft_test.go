@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // raftNode is a one-node cluster in memory that outlives its Raft.
@@ -38,7 +38,7 @@ func (n *raftNode) start(t *testing.T, f *FSM) (r *raft.Raft, stop func()) {
 	}
 }
 
-func propose(t *testing.T, r *raft.Raft, c registry.Command) registry.Result {
+func propose(t *testing.T, r *raft.Raft, c command.Command) command.Result {
 	t.Helper()
 	b, err := codec.EncodeCommand(c)
 	if err != nil {
@@ -48,7 +48,7 @@ func propose(t *testing.T, r *raft.Raft, c registry.Command) registry.Result {
 	if err := future.Error(); err != nil {
 		t.Fatal(err)
 	}
-	return future.Response().([]registry.Result)[0]
+	return future.Response().([]command.Result)[0]
 }
 
 // Under Raft itself: results come back, configuration entries count, and a restart
@@ -69,7 +69,7 @@ func TestFSM_UnderRaft(t *testing.T) {
 	if err := r.Snapshot().Error(); err != nil {
 		t.Fatal(err)
 	}
-	propose(t, r, registry.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))})
+	propose(t, r, command.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))})
 	if err := r.RemoveServer("n2", 0, time.Second).Error(); err != nil {
 		t.Fatal(err)
 	}

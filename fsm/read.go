@@ -7,6 +7,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Reader is the replicated state for those who read it. Its methods are safe for
@@ -87,7 +89,7 @@ func (r *Reader) Switches() registry.Switches {
 }
 
 // Accounts are the users, roles and permissions. The value is immutable.
-func (r *Reader) Accounts() *registry.Accounts {
+func (r *Reader) Accounts() *account.Accounts {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.state.Accounts
@@ -126,7 +128,7 @@ func (r *Reader) LastTime() int64 {
 // Unchanged tells whether a registration would change nothing that a client can see, so
 // that its lease need only be renewed; ref is that lease, zero for a persistent instance.
 // Of an instance that a session owns a registration is a takeover, even an equal one.
-func (r *Reader) Unchanged(c registry.Register) (ref registry.LeaseRef, same bool) {
+func (r *Reader) Unchanged(c command.Register) (ref registry.LeaseRef, same bool) {
 	in := r.Instance(c.Spec.Address.In(c.Service))
 	if in == nil || in.Session != "" {
 		return registry.LeaseRef{}, false
@@ -144,7 +146,7 @@ func (r *Reader) Unchanged(c registry.Register) (ref registry.LeaseRef, same boo
 // before, a time in milliseconds, or longer and were not made by hand, the longest empty
 // first. Each names the revision at which the service was found, so that a registration
 // in between lets it stay.
-func (r *Reader) EmptyServices(before int64, max int) []registry.ServiceDelete {
+func (r *Reader) EmptyServices(before int64, max int) []command.ServiceDelete {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	var due []*registry.Service
@@ -156,9 +158,9 @@ func (r *Reader) EmptyServices(before int64, max int) []registry.ServiceDelete {
 	slices.SortFunc(due, func(a, b *registry.Service) int {
 		return cmp.Or(cmp.Compare(a.EmptySince, b.EmptySince), a.Key.Compare(b.Key))
 	})
-	list := make([]registry.ServiceDelete, 0, min(max, len(due)))
+	list := make([]command.ServiceDelete, 0, min(max, len(due)))
 	for _, svc := range due[:cap(list)] {
-		list = append(list, registry.ServiceDelete{Key: svc.Key, IfRevision: svc.Revision})
+		list = append(list, command.ServiceDelete{Key: svc.Key, IfRevision: svc.Revision})
 	}
 	return list
 }

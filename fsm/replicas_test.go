@@ -9,12 +9,13 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // genLog draws a log, applied entry by entry to f as it grows, with the responses.
 func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 	if rapid.IntRange(0, 3).Draw(t, "old level") > 0 {
-		logs = append(logs, s.entry(registry.FeatureLevel{Level: registry.LevelSessions}))
+		logs = append(logs, s.entry(command.FeatureLevel{Level: command.LevelSessions}))
 		responses = append(responses, f.Apply(logs[0]))
 	}
 	for range rapid.IntRange(1, 25).Draw(t, "entries") {
@@ -29,12 +30,12 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 			s.time -= int64(rapid.IntRange(0, 20).Draw(t, "clock steps back")) * second
 			fallthrough
 		default:
-			var commands []registry.Command
+			var commands []command.Command
 			for range rapid.IntRange(0, 5).Draw(t, "commands") {
 				commands = append(commands, genCommand(t, f, s))
 			}
 			if index, d := f.Digest(); index > 0 && rapid.Bool().Draw(t, "check") {
-				commands = append(commands, registry.DigestCheck{At: index, Digest: d})
+				commands = append(commands, command.DigestCheck{At: index, Digest: d})
 			}
 			l = s.entry(commands...)
 		}

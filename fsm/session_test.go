@@ -9,13 +9,15 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // sessionNode is a node whose state allows sessions.
 func sessionNode(tb testing.TB) *node {
 	tb.Helper()
 	n := newNode(tb)
-	n.ok(registry.FeatureLevel{Level: registry.LevelSessions})
+	n.ok(command.FeatureLevel{Level: command.LevelSessions})
 	return n
 }
 
@@ -25,8 +27,8 @@ func session(id string) registry.SessionInfo {
 
 // publish is a publish of a session in the service orders: of instances at 10.0.0.1 with
 // the ports, whose metadata names the session.
-func publish(id string, ports ...uint16) registry.SessionPublish {
-	c := registry.SessionPublish{Session: session(id), Service: key("orders")}
+func publish(id string, ports ...uint16) command.SessionPublish {
+	c := command.SessionPublish{Session: session(id), Service: key("orders")}
 	for _, port := range ports {
 		s := spec("10.0.0.1", port)
 		s.Metadata = registry.Metadata{{Key: "by", Value: id}}
@@ -35,9 +37,9 @@ func publish(id string, ports ...uint16) registry.SessionPublish {
 	return c
 }
 
-func (n *node) closeSession(id string) registry.Result {
+func (n *node) closeSession(id string) command.Result {
 	n.tb.Helper()
-	return n.ok(registry.SessionClose{Items: []registry.SessionRef{{ID: id, Published: n.index}}})
+	return n.ok(command.SessionClose{Items: []registry.SessionRef{{ID: id, Published: n.index}}})
 }
 
 // shown are the instances of the service orders, as port:owner:who published what is seen.
@@ -64,9 +66,9 @@ func (n *node) wantShown(want string) {
 func TestSession_LevelIsNeeded(t *testing.T) {
 	n := newNode(t)
 	n.refused(publish("c1", 80), registry.ErrUnsupported)
-	n.refused(registry.SessionClose{}, registry.ErrUnsupported)
-	n.refused(registry.SessionCloseEpochs{Node: "n1", Epoch: 9}, registry.ErrUnsupported)
-	n.ok(registry.FeatureLevel{Level: registry.LevelSessions})
+	n.refused(command.SessionClose{}, registry.ErrUnsupported)
+	n.refused(command.SessionCloseEpochs{Node: "n1", Epoch: 9}, registry.ErrUnsupported)
+	n.ok(command.FeatureLevel{Level: command.LevelSessions})
 	n.ok(publish("c1", 80))
 }
 
@@ -99,7 +101,7 @@ func TestSession_LateCloseHarmsNobody(t *testing.T) {
 	n.wantShown("80:new:new")
 	// A close that was made before the session's last publish.
 	n.ok(publish("new", 80, 81))
-	if r := n.ok(registry.SessionClose{Items: []registry.SessionRef{{ID: "new", Published: n.index - 1}}}); r.Skipped != 1 {
+	if r := n.ok(command.SessionClose{Items: []registry.SessionRef{{ID: "new", Published: n.index - 1}}}); r.Skipped != 1 {
 		t.Errorf("%d skipped, want 1", r.Skipped)
 	}
 	n.wantShown("80:new:new 81:new:new")
@@ -131,7 +133,7 @@ func TestSession_BeatsAreAnOwner(t *testing.T) {
 		t.Fatalf("leases %v of an instance that a session owns", book.leases)
 	}
 	n.wantShown("80:c1:c1")
-	n.ok(registry.Register{Service: key("orders"), Spec: spec("10.0.0.1", 80), FromBeat: true})
+	n.ok(command.Register{Service: key("orders"), Spec: spec("10.0.0.1", 80), FromBeat: true})
 	n.wantShown("80:c1:c1")
 	n.closeSession("c1")
 	n.wantShown("80::")
@@ -144,7 +146,7 @@ func TestSession_BeatsAreAnOwner(t *testing.T) {
 	n.ok(register("orders", "10.0.0.1", 80))
 	n.wantShown("80::")
 	in = n.Instance(spec("10.0.0.1", 80).In(key("orders")))
-	n.ok(registry.EvictBatch{Term: n.term, Items: []registry.LeaseRef{{Number: in.Lease, Grant: in.Grant}}})
+	n.ok(command.EvictBatch{Term: n.term, Items: []registry.LeaseRef{{Number: in.Lease, Grant: in.Grant}}})
 	n.wantShown("80:c2:c2")
 	if len(book.leases) != 0 || len(book.faults) > 0 {
 		t.Errorf("leases %v, faults %v", book.leases, book.faults)
@@ -160,11 +162,11 @@ func TestSession_SameDataIsNoChange(t *testing.T) {
 	before := n.Service(key("orders")).Revision
 	events := &eventBook{}
 	n.ListenEvents(events)
-	for _, step := range []func() registry.Result{
-		func() registry.Result { return n.ok(c) },
-		func() registry.Result { return n.ok(c) },
-		func() registry.Result { return n.ok(register("orders", "10.0.0.1", 80)) },
-		func() registry.Result { return n.closeSession("c1") },
+	for _, step := range []func() command.Result{
+		func() command.Result { return n.ok(c) },
+		func() command.Result { return n.ok(c) },
+		func() command.Result { return n.ok(register("orders", "10.0.0.1", 80)) },
+		func() command.Result { return n.closeSession("c1") },
 	} {
 		if r := step(); r.Changed || n.Service(key("orders")).Revision != before {
 			t.Fatalf("result %+v, revision %d", r, n.Service(key("orders")).Revision)
@@ -184,7 +186,7 @@ func TestSession_DeregisterEndsAllOwners(t *testing.T) {
 	n.ok(register("orders", "10.0.0.1", 80))
 	n.ok(publish("c1", 80, 81))
 	n.ok(publish("c2", 80))
-	n.ok(registry.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))})
+	n.ok(command.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))})
 	n.wantShown("81:c1:c1")
 	k := spec("10.0.0.1", 80).In(key("orders")).String()
 	if want := []string{"lost c2 " + k, "lost c1 " + k}; !slices.Equal(book.told, want) {
@@ -289,14 +291,14 @@ func TestSession_ClosedByTheLeader(t *testing.T) {
 	defer n.ObserveSessions(book)()
 	n.ok(publish("c1", 80))
 	n.ListenEvents(events)
-	c := registry.SessionClose{Term: n.term - 1, Items: []registry.SessionRef{{ID: "c1", Published: n.index}}, Lost: true}
+	c := command.SessionClose{Term: n.term - 1, Items: []registry.SessionRef{{ID: "c1", Published: n.index}}, Lost: true}
 	if r := n.ok(c); r.Skipped != 1 {
 		t.Errorf("another term's: %+v", r)
 	}
 	c.Term = n.term
 	n.ok(c)
 	n.wantShown("")
-	if want := []string{"closed c1"}; !slices.Equal(book.told, want) || events.last != registry.ReasonLost {
+	if want := []string{"closed c1"}; !slices.Equal(book.told, want) || events.last != notify.ReasonLost {
 		t.Errorf("told %q, want %q; reason %s", book.told, want, events.last)
 	}
 }
@@ -315,7 +317,7 @@ func TestSession_CloseEpochs(t *testing.T) {
 	if got, want := fmt.Sprint(n.SessionNodes()), "[{n1 7 1} {n1 8 1} {n2 7 1}]"; got != want {
 		t.Errorf("nodes %s, want %s", got, want)
 	}
-	n.ok(registry.SessionCloseEpochs{Node: "n1", Epoch: 8})
+	n.ok(command.SessionCloseEpochs{Node: "n1", Epoch: 8})
 	n.wantShown("81:d1:d1 82:c2:c2")
 	if want := []string{"closed c1"}; !slices.Equal(book.told, want) {
 		t.Errorf("told %q, want %q", book.told, want)
@@ -334,7 +336,7 @@ func TestSession_PatchKeepsTheOwner(t *testing.T) {
 	n := sessionNode(t)
 	n.ok(publish("c1", 80))
 	weight := 5.0
-	n.ok(registry.Patch{Key: spec("10.0.0.1", 80).In(key("orders")), Weight: &weight})
+	n.ok(command.Patch{Key: spec("10.0.0.1", 80).In(key("orders")), Weight: &weight})
 	in := n.Instance(spec("10.0.0.1", 80).In(key("orders")))
 	if in.Weight != 5 || in.Session != "c1" || in.Lease != 0 {
 		t.Fatalf("patched %+v", in)
@@ -346,22 +348,22 @@ func TestSession_PatchKeepsTheOwner(t *testing.T) {
 }
 
 // genClaim draws what happens to two keys of one service.
-func genClaim(t *rapid.T, n *node) registry.Command {
+func genClaim(t *rapid.T, n *node) command.Command {
 	id := fmt.Sprintf("c%d", rapid.IntRange(1, 11).Draw(t, "session"))
 	ports := rapid.SampledFrom([][]uint16{{1}, {2}, {1, 2}, {1}, nil}).Draw(t, "ports")
 	k := spec("10.0.0.1", rapid.SampledFrom([]uint16{1, 1, 2}).Draw(t, "port")).In(key("orders"))
 	switch rapid.IntRange(0, 11).Draw(t, "claim") {
 	case 0:
-		return registry.SessionClose{Items: []registry.SessionRef{{ID: id, Published: n.index}}}
+		return command.SessionClose{Items: []registry.SessionRef{{ID: id, Published: n.index}}}
 	case 1:
-		return registry.Register{Service: key("orders"), Spec: spec(k.IP, k.Port)}
+		return command.Register{Service: key("orders"), Spec: spec(k.IP, k.Port)}
 	case 2:
 		if in := n.Instance(k); in != nil && in.Lease != 0 {
-			return registry.EvictBatch{Term: n.term, Items: []registry.LeaseRef{{Number: in.Lease, Grant: in.Grant}}}
+			return command.EvictBatch{Term: n.term, Items: []registry.LeaseRef{{Number: in.Lease, Grant: in.Grant}}}
 		}
 	case 3:
 		if rapid.IntRange(0, 3).Draw(t, "deregister") == 0 {
-			return registry.Deregister{Key: k}
+			return command.Deregister{Key: k}
 		}
 	}
 	return publish(id, ports...)
@@ -374,8 +376,8 @@ func TestSession_ClaimsLikeAList(t *testing.T) {
 		n := &node{New(Options{}), newScript(t)}
 		defer n.Close()
 		m := newModel()
-		m.level = registry.LevelSessions
-		n.ok(registry.FeatureLevel{Level: registry.LevelSessions})
+		m.level = command.LevelSessions
+		n.ok(command.FeatureLevel{Level: command.LevelSessions})
 		for range rapid.IntRange(10, 60).Draw(rt, "commands") {
 			n.time += rapid.SampledFrom([]int64{0, 0, registry.SessionTombstone}).Draw(rt, "pause")
 			c := genClaim(rt, n)

@@ -7,27 +7,28 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestService_ByHand(t *testing.T) {
 	n := newNode(t)
-	n.refused(registry.ServiceUpdate{Key: key("orders")}, registry.ErrServiceNotFound)
-	n.refused(registry.ServiceDelete{Key: key("orders")}, registry.ErrServiceNotFound)
-	n.refused(registry.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("c1")}, registry.ErrServiceNotFound)
-	n.refused(registry.ServiceCreate{Key: registry.ServiceKey{}}, registry.ErrInvalid)
-	n.refused(registry.ServiceCreate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 2}}, registry.ErrInvalid)
-	n.ok(registry.ServiceCreate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 0.5}})
-	n.refused(registry.ServiceCreate{Key: key("orders")}, registry.ErrServiceExists)
-	n.refused(registry.ServiceUpdate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: -1}}, registry.ErrInvalid)
-	n.refused(registry.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("a b")}, registry.ErrInvalid)
+	n.refused(command.ServiceUpdate{Key: key("orders")}, registry.ErrServiceNotFound)
+	n.refused(command.ServiceDelete{Key: key("orders")}, registry.ErrServiceNotFound)
+	n.refused(command.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("c1")}, registry.ErrServiceNotFound)
+	n.refused(command.ServiceCreate{Key: registry.ServiceKey{}}, registry.ErrInvalid)
+	n.refused(command.ServiceCreate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 2}}, registry.ErrInvalid)
+	n.ok(command.ServiceCreate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 0.5}})
+	n.refused(command.ServiceCreate{Key: key("orders")}, registry.ErrServiceExists)
+	n.refused(command.ServiceUpdate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: -1}}, registry.ErrInvalid)
+	n.refused(command.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("a b")}, registry.ErrInvalid)
 	if svc := n.Service(key("orders")); svc.ProtectThreshold != 0.5 || svc.Selector.Type != registry.SelectorNone || !svc.Manual {
 		t.Errorf("%+v", svc)
 	}
-	same := registry.ServiceUpdate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 0.5}}
+	same := command.ServiceUpdate{Key: key("orders"), Spec: registry.ServiceSpec{ProtectThreshold: 0.5}}
 	if r := n.ok(same); r.Changed {
 		t.Error("an update with the same settings changed them")
 	}
-	c := registry.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("c1")}
+	c := command.ClusterUpdate{Key: key("orders"), Cluster: registry.NewCluster("c1")}
 	c.Cluster.CheckPort = 99
 	if first, second := n.ok(c), n.ok(c); !first.Changed || second.Changed {
 		t.Errorf("changed %t, then %t", first.Changed, second.Changed)
@@ -38,7 +39,7 @@ func TestService_ByHand(t *testing.T) {
 	if got, _ := n.Service(key("orders")).Cluster("c1"); got.CheckPort != 99 {
 		t.Errorf("a registration replaced the cluster's settings: %+v", got)
 	}
-	if err := n.refused(registry.ServiceDelete{Key: key("orders")}, registry.ErrServiceNotEmpty); !strings.Contains(err.Reason, "1") {
+	if err := n.refused(command.ServiceDelete{Key: key("orders")}, registry.ErrServiceNotEmpty); !strings.Contains(err.Reason, "1") {
 		t.Errorf("reason %q does not say how many", err.Reason)
 	}
 }
@@ -48,13 +49,13 @@ func TestEmptyServices_CleanUp(t *testing.T) {
 	leave := func(name string) int64 {
 		c := register(name, "10.0.0.1", 80)
 		n.ok(c)
-		n.ok(registry.Deregister{Key: c.Spec.In(c.Service)})
+		n.ok(command.Deregister{Key: c.Spec.In(c.Service)})
 		return n.time
 	}
 	first, second := leave("b"), leave("a")
 	leave("updated")
-	n.ok(registry.ServiceUpdate{Key: key("updated"), Spec: registry.ServiceSpec{ProtectThreshold: 1}})
-	n.ok(registry.ServiceCreate{Key: key("by-hand")})
+	n.ok(command.ServiceUpdate{Key: key("updated"), Spec: registry.ServiceSpec{ProtectThreshold: 1}})
+	n.ok(command.ServiceCreate{Key: key("by-hand")})
 	n.ok(register("in-use", "10.0.0.1", 80))
 
 	if got := n.EmptyServices(first-1, 9); len(got) != 0 {
@@ -88,19 +89,19 @@ func TestEmptyServices_CleanUp(t *testing.T) {
 func TestNamespaces(t *testing.T) {
 	n := newNode(t)
 	dev := registry.Namespace{ID: "dev", Name: "Dev"}
-	n.refused(registry.NamespaceUpdate{Namespace: dev}, registry.ErrNamespaceNotFound)
-	n.refused(registry.NamespaceDelete{ID: "dev"}, registry.ErrNamespaceNotFound)
-	n.refused(registry.NamespaceCreate{}, registry.ErrInvalid)
-	n.ok(registry.NamespaceCreate{Namespace: dev})
-	n.refused(registry.NamespaceCreate{Namespace: dev}, registry.ErrNamespaceExists)
+	n.refused(command.NamespaceUpdate{Namespace: dev}, registry.ErrNamespaceNotFound)
+	n.refused(command.NamespaceDelete{ID: "dev"}, registry.ErrNamespaceNotFound)
+	n.refused(command.NamespaceCreate{}, registry.ErrInvalid)
+	n.ok(command.NamespaceCreate{Namespace: dev})
+	n.refused(command.NamespaceCreate{Namespace: dev}, registry.ErrNamespaceExists)
 	dev.Name = "Development"
-	n.ok(registry.NamespaceUpdate{Namespace: dev})
-	n.refused(registry.NamespaceUpdate{Namespace: registry.Namespace{ID: "dev", Name: "\n"}}, registry.ErrInvalid)
+	n.ok(command.NamespaceUpdate{Namespace: dev})
+	n.refused(command.NamespaceUpdate{Namespace: registry.Namespace{ID: "dev", Name: "\n"}}, registry.ErrInvalid)
 
 	c := register("orders", "10.0.0.1", 80)
 	c.Service.Namespace = "dev"
-	results := n.Apply(n.entry(c, registry.NamespaceDelete{ID: "dev"},
-		registry.Deregister{Key: c.Spec.In(c.Service)}, registry.ServiceDelete{Key: c.Service})).([]registry.Result)
+	results := n.Apply(n.entry(c, command.NamespaceDelete{ID: "dev"},
+		command.Deregister{Key: c.Spec.In(c.Service)}, command.ServiceDelete{Key: c.Service})).([]command.Result)
 	if err := results[1].Err; err == nil || err.Code != registry.CodeNamespaceNotEmpty || !strings.Contains(err.Reason, "1") {
 		t.Errorf("deleting a namespace with a service of the same entry: %v", err)
 	}
@@ -110,7 +111,7 @@ func TestNamespaces(t *testing.T) {
 	if got := n.NamespaceIDs(); !reflect.DeepEqual(got, []string{"dev"}) {
 		t.Errorf("known %q", got)
 	}
-	n.ok(registry.NamespaceDelete{ID: "dev"})
+	n.ok(command.NamespaceDelete{ID: "dev"})
 	if records, known := n.Namespaces(), n.NamespaceIDs(); len(records)+len(known) != 0 {
 		t.Errorf("left: %v %v", records, known)
 	}
@@ -118,16 +119,16 @@ func TestNamespaces(t *testing.T) {
 
 func TestClusterSettings(t *testing.T) {
 	n := newNode(t)
-	n.refused(registry.ClusterInit{}, registry.ErrInvalid)
-	n.ok(registry.ClusterInit{ClusterID: "one"})
-	n.ok(registry.ClusterInit{ClusterID: "one"})
-	n.refused(registry.ClusterInit{ClusterID: "two"}, registry.ErrGuardFailed)
-	n.refused(registry.FeatureLevel{Level: 0}, registry.ErrGuardFailed)
-	n.ok(registry.FeatureLevel{Level: 1})
-	n.refused(registry.SwitchSet{Entry: "check", Value: "perhaps"}, registry.ErrInvalid)
-	n.refused(registry.SwitchSet{Entry: "nonsense", Value: "true"}, registry.ErrInvalid)
-	n.ok(registry.SwitchSet{Entry: "check", Value: "false"})
-	if r := n.ok(registry.SwitchSet{Entry: "check", Value: "false"}); r.Changed {
+	n.refused(command.ClusterInit{}, registry.ErrInvalid)
+	n.ok(command.ClusterInit{ClusterID: "one"})
+	n.ok(command.ClusterInit{ClusterID: "one"})
+	n.refused(command.ClusterInit{ClusterID: "two"}, registry.ErrGuardFailed)
+	n.refused(command.FeatureLevel{Level: 0}, registry.ErrGuardFailed)
+	n.ok(command.FeatureLevel{Level: 1})
+	n.refused(command.SwitchSet{Entry: "check", Value: "perhaps"}, registry.ErrInvalid)
+	n.refused(command.SwitchSet{Entry: "nonsense", Value: "true"}, registry.ErrInvalid)
+	n.ok(command.SwitchSet{Entry: "check", Value: "false"})
+	if r := n.ok(command.SwitchSet{Entry: "check", Value: "false"}); r.Changed {
 		t.Error("the same value changed the switch")
 	}
 	if n.ClusterID() != "one" || n.FeatureLevel() != 1 || n.Switches().HealthCheckEnabled {
@@ -141,12 +142,12 @@ func TestMetadataBatch_AllOrNothing(t *testing.T) {
 	slow.Spec.Metadata = registry.Metadata{{Key: registry.KeyBeatInterval, Value: "14000"}}
 	n.ok(slow)
 	n.ok(register("orders", "10.0.0.2", 80))
-	n.refused(registry.MetadataBatch{
+	n.refused(command.MetadataBatch{
 		Service: key("orders"), Metadata: registry.Metadata{{Key: registry.KeyBeatTimeout, Value: "9000"}},
 	}, registry.ErrInvalid)
 
 	ref, _ := n.Lease(2)
-	r := n.ok(registry.MetadataBatch{
+	r := n.ok(command.MetadataBatch{
 		Service: key("orders"), Targets: []registry.Target{
 			{Address: spec("10.0.0.2", 80).Address, Ephemeral: true}, {Address: spec("10.0.0.2", 80).Address, Ephemeral: true},
 			{Address: slow.Spec.Address, Ephemeral: false}, {},
@@ -158,11 +159,11 @@ func TestMetadataBatch_AllOrNothing(t *testing.T) {
 	if len(r.Touched) != 1 || in.Timeouts.Beat != 9000 || len(in.Metadata) != 2 || l.Grant == ref.Grant {
 		t.Errorf("%+v: %+v", r, in)
 	}
-	n.ok(registry.MetadataBatch{Service: key("orders"), Metadata: registry.Metadata{{Key: "zone", Value: "b"}}})
+	n.ok(command.MetadataBatch{Service: key("orders"), Metadata: registry.Metadata{{Key: "zone", Value: "b"}}})
 	if again, _ := n.Lease(2); again.Grant != l.Grant {
 		t.Error("metadata that says nothing of timeouts granted the lease anew")
 	}
-	if r := n.ok(registry.MetadataBatch{Service: key("none")}); r.Changed || len(r.Touched) != 0 {
+	if r := n.ok(command.MetadataBatch{Service: key("none")}); r.Changed || len(r.Touched) != 0 {
 		t.Errorf("on a service that is not there: %+v", r)
 	}
 }
@@ -172,15 +173,15 @@ func TestPatch_TimeoutsAreReadAgain(t *testing.T) {
 	n.ok(register("orders", "10.0.0.1", 80))
 	before, _ := n.Lease(1)
 	bad := registry.Metadata{{Key: registry.KeyDeleteTimeout, Value: "1"}}
-	n.refused(registry.Patch{Key: before.Key, Metadata: &bad}, registry.ErrInvalid)
+	n.refused(command.Patch{Key: before.Key, Metadata: &bad}, registry.ErrInvalid)
 	good := registry.Metadata{{Key: registry.KeyDeleteTimeout, Value: "60000"}}
-	n.ok(registry.Patch{Key: before.Key, Metadata: &good})
+	n.ok(command.Patch{Key: before.Key, Metadata: &good})
 	after, _ := n.Lease(1)
 	if after.Timeouts.Delete != 60_000 || after.Grant == before.Grant {
 		t.Errorf("lease %+v after %+v", after, before)
 	}
-	n.refused(registry.Patch{Key: spec("10.0.0.9", 80).In(key("orders"))}, registry.ErrInstanceNotFound)
-	n.refused(registry.Patch{Key: spec("10.0.0.9", 80).In(key("none"))}, registry.ErrServiceNotFound)
+	n.refused(command.Patch{Key: spec("10.0.0.9", 80).In(key("orders"))}, registry.ErrInstanceNotFound)
+	n.refused(command.Patch{Key: spec("10.0.0.9", 80).In(key("none"))}, registry.ErrServiceNotFound)
 }
 
 // Every namespace that a client ever named used to stay known for ever, with no way to be
@@ -191,7 +192,7 @@ func TestNamespace_MadeByUseGoesWithItsLastService(t *testing.T) {
 		c := register(service, "10.0.0.1", 80)
 		c.Service.Namespace = namespace
 		n.ok(c)
-		n.ok(registry.Deregister{Key: c.Spec.Address.In(c.Service)})
+		n.ok(command.Deregister{Key: c.Spec.Address.In(c.Service)})
 		return c.Service
 	}
 	want := func(known ...string) {
@@ -204,23 +205,23 @@ func TestNamespace_MadeByUseGoesWithItsLastService(t *testing.T) {
 		}
 	}
 	old, kept := use("typo", "a"), use("typo-2", "a")
-	n.ok(registry.ServiceDelete{Key: old})
+	n.ok(command.ServiceDelete{Key: old})
 	want("typo", "typo-2")
-	n.ok(registry.NamespaceCreate{Namespace: registry.Namespace{ID: "made", Name: "Made"}})
+	n.ok(command.NamespaceCreate{Namespace: registry.Namespace{ID: "made", Name: "Made"}})
 	made := use("made", "a")
-	n.ok(registry.ServiceDelete{Key: made})
-	n.ok(registry.FeatureLevel{Level: registry.LevelSessions}) // forgets what level 1 kept
+	n.ok(command.ServiceDelete{Key: made})
+	n.ok(command.FeatureLevel{Level: command.LevelSessions}) // forgets what level 1 kept
 	want("made", "typo-2")
 
-	n.ok(registry.ServiceDelete{Key: kept})
+	n.ok(command.ServiceDelete{Key: kept})
 	want("made")
 	one, two := use("x", "one"), use("x", "two")
-	n.ok(registry.ServiceDelete{Key: one})
+	n.ok(command.ServiceDelete{Key: one})
 	want("made", "x")
 	again := register("three", "10.0.0.1", 80)
 	again.Service.Namespace = "x"
-	n.Apply(n.entry(registry.ServiceDelete{Key: two}, again)) // in use again in the same entry
+	n.Apply(n.entry(command.ServiceDelete{Key: two}, again)) // in use again in the same entry
 	want("made", "x")
-	n.Apply(n.entry(registry.Deregister{Key: again.Spec.Address.In(again.Service)}, registry.ServiceDelete{Key: again.Service}))
+	n.Apply(n.entry(command.Deregister{Key: again.Spec.Address.In(again.Service)}, command.ServiceDelete{Key: again.Service}))
 	want("made")
 }

@@ -19,6 +19,8 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -27,33 +29,33 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 func rich(t testing.TB) *node {
 	t.Helper()
 	n := newNode(t)
-	n.ok(registry.ClusterInit{ClusterID: "0123456789abcdef"})
-	n.ok(registry.TermStart{Term: n.term, Node: "n1", Level: 1})
-	n.ok(registry.NamespaceCreate{Namespace: registry.Namespace{ID: "dev", Name: "Dev", Description: "for tests"}})
-	n.ok(registry.SwitchSet{Entry: "clientBeatInterval", Value: "6000"})
-	n.ok(registry.ServiceCreate{Key: key("by-hand"), Spec: registry.ServiceSpec{
+	n.ok(command.ClusterInit{ClusterID: "0123456789abcdef"})
+	n.ok(command.TermStart{Term: n.term, Node: "n1", Level: 1})
+	n.ok(command.NamespaceCreate{Namespace: registry.Namespace{ID: "dev", Name: "Dev", Description: "for tests"}})
+	n.ok(command.SwitchSet{Entry: "clientBeatInterval", Value: "6000"})
+	n.ok(command.ServiceCreate{Key: key("by-hand"), Spec: registry.ServiceSpec{
 		ProtectThreshold: 0.25, Metadata: registry.Metadata{{Key: "owner", Value: "ops"}},
 		Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"},
 	}})
 	c := registry.NewCluster("c1")
 	c.Checker = registry.Checker{Type: registry.CheckHTTP, Path: "/up", ExpectedCode: 200}
-	n.ok(registry.ClusterUpdate{Key: key("by-hand"), Cluster: c})
+	n.ok(command.ClusterUpdate{Key: key("by-hand"), Cluster: c})
 	for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
 		n.ok(register("orders", ip, 8080))
 	}
-	n.ok(registry.Deregister{Key: spec("10.0.0.2", 8080).In(key("orders"))})
+	n.ok(command.Deregister{Key: spec("10.0.0.2", 8080).In(key("orders"))})
 	numbered := register("orders", "10.0.0.4", 0)
 	numbered.Spec.Ephemeral, numbered.Spec.Healthy = false, false
 	numbered.Spec.Metadata = registry.Metadata{{Key: registry.KeyIDGenerator, Value: "snowflake"}}
 	numbered.Service.Namespace = "dev"
 	n.ok(numbered)
 	n.ok(register("gone", "10.0.0.1", 1))
-	n.ok(registry.Deregister{Key: spec("10.0.0.1", 1).In(key("gone"))})
-	n.ok(registry.ServiceDelete{Key: key("gone")})
-	n.ok(registry.AuthInit{Key: testAuthKey, Admin: testUser("admin")})
-	n.ok(registry.UserCreate{User: testUser("alice")})
-	n.ok(registry.RoleAdd{Binding: registry.RoleBinding{Role: "ops", User: "alice"}})
-	n.ok(registry.PermissionAdd{Permission: registry.Permission{Role: "ops", Resource: "dev:*:*", Action: "rw"}})
+	n.ok(command.Deregister{Key: spec("10.0.0.1", 1).In(key("gone"))})
+	n.ok(command.ServiceDelete{Key: key("gone")})
+	n.ok(command.AuthInit{Key: testAuthKey, Admin: testUser("admin")})
+	n.ok(command.UserCreate{User: testUser("alice")})
+	n.ok(command.RoleAdd{Binding: account.RoleBinding{Role: "ops", User: "alice"}})
+	n.ok(command.PermissionAdd{Permission: account.Permission{Role: "ops", Resource: "dev:*:*", Action: "rw"}})
 	n.Apply(n.configuration())
 	return n
 }
@@ -62,7 +64,7 @@ func rich(t testing.TB) *node {
 func richSessions(t testing.TB) *node {
 	t.Helper()
 	n := rich(t)
-	n.ok(registry.FeatureLevel{Level: registry.LevelSessions})
+	n.ok(command.FeatureLevel{Level: command.LevelSessions})
 	n.ok(publish("c1", 8080, 8081))
 	n.ok(publish("c2", 8080, 8082))
 	other := publish("d1", 1)
@@ -70,7 +72,7 @@ func richSessions(t testing.TB) *node {
 	n.ok(other)
 	n.ok(publish("c3", 9))
 	n.closeSession("c3")
-	n.ok(registry.SessionCloseEpochs{Node: "n3", Epoch: 9})
+	n.ok(command.SessionCloseEpochs{Node: "n3", Epoch: 9})
 	return n
 }
 
@@ -227,9 +229,9 @@ func TestRestore_ContradictoryRecords(t *testing.T) {
 
 // contradictorySessions does the same for the records of sessions.
 func contradictorySessions(t *testing.T) {
-	h := codec.SnapshotHeader{ClusterID: "c", Index: 9, Term: 2, Level: registry.LevelSessions, Time: 5}
+	h := codec.SnapshotHeader{ClusterID: "c", Index: 9, Term: 2, Level: command.LevelSessions, Time: 5}
 	start := [][]byte{
-		codec.AppendGlobals(nil, codec.Globals{ClusterID: "c", Level: registry.LevelSessions, LastTime: 5}),
+		codec.AppendGlobals(nil, codec.Globals{ClusterID: "c", Level: command.LevelSessions, LastTime: 5}),
 		codec.AppendSwitches(nil, registry.DefaultSwitches()), codec.AppendKnown(nil, "public"),
 		codec.AppendService(nil, &registry.Service{Key: key("a"), Clusters: []registry.Cluster{registry.NewCluster("DEFAULT")}}),
 	}
@@ -328,10 +330,10 @@ func TestSnapshot_BesideApply(t *testing.T) {
 	})
 	group.Go(func() {
 		for i := range 10 {
-			f.ApplyBatch(packed(s, 0, 3000, func(n int) registry.Command {
+			f.ApplyBatch(packed(s, 0, 3000, func(n int) command.Command {
 				c := benchInstance(n)
 				if n%7 == i%7 {
-					return registry.Deregister{Key: c.Spec.In(c.Service)}
+					return command.Deregister{Key: c.Spec.In(c.Service)}
 				}
 				c.Spec.Weight = float64(i + 2)
 				return c

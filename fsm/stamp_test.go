@@ -3,7 +3,7 @@ package fsm
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestFSM_DeletedStampIsThatOfTheLastServiceThatLeft(t *testing.T) {
@@ -12,9 +12,9 @@ func TestFSM_DeletedStampIsThatOfTheLastServiceThatLeft(t *testing.T) {
 		t.Fatalf("%d before anything was deleted", got)
 	}
 	n.ok(register("orders", "10.0.0.1", 80))
-	n.ok(registry.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))})
+	n.ok(command.Deregister{Key: spec("10.0.0.1", 80).In(key("orders"))})
 	last := n.Service(key("orders")).Stamp
-	n.ok(registry.ServiceDelete{Key: key("orders")})
+	n.ok(command.ServiceDelete{Key: key("orders")})
 	if got := n.DeletedStamp(); got != last {
 		t.Errorf("%d, want %d", got, last)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestWaitApplied_WakesThoseDue(t *testing.T) {
@@ -30,7 +31,7 @@ func TestWaitApplied_WakesThoseDue(t *testing.T) {
 		}
 	}
 	for range entries {
-		n.ok(registry.NoOp{})
+		n.ok(command.NoOp{})
 	}
 	group.Wait()
 	if groups, waiting := n.waiters.Load(); groups+waiting != 0 {
@@ -52,8 +53,8 @@ func TestWaitApplied_EndsWithItsContext(t *testing.T) {
 		_, waiting := n.waiters.Load()
 		return waiting == 3
 	})
-	n.ok(registry.NoOp{})
-	n.ok(registry.NoOp{})
+	n.ok(command.NoOp{})
+	n.ok(command.NoOp{})
 	if err := <-done; err != nil {
 		t.Errorf("index 12 is applied: %v", err)
 	}
@@ -73,7 +74,7 @@ func BenchmarkWaitApplied(b *testing.B) {
 	const callers = 256
 	b.ReportAllocs()
 	for b.Loop() {
-		l := s.entry(registry.NoOp{})
+		l := s.entry(command.NoOp{})
 		var group sync.WaitGroup
 		for range callers {
 			group.Go(func() {

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // serverCheck tells a client its connection's id. It needs no stream and no account.
@@ -147,16 +148,16 @@ func (c *call) persistent() (*payload.Payload, error) {
 	if err != nil {
 		return nil, err
 	}
-	var command registry.Command
+	var change command.Command
 	switch r.Type {
 	case message.Register:
-		command = registry.Register{Service: key, Spec: spec}
+		change = command.Register{Service: key, Spec: spec}
 	case message.Deregister:
-		command = registry.Deregister{Key: spec.Address.In(key), Kind: registry.KindPersistent}
+		change = command.Deregister{Key: spec.Address.In(key), Kind: registry.KindPersistent}
 	default:
 		return nil, badType(r.Type)
 	}
-	if err := c.sessions.Persist(c.ctx, command); err != nil {
+	if err := c.sessions.Persist(c.ctx, change); err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil

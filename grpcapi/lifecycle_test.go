@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -192,7 +193,7 @@ func TestLifecycle_AKickClosesTheTCPConnectionAndKeepsWhatIsPublished(t *testing
 	}
 	again := w.dial()
 	again.Register("orders", "10.0.0.1")
-	w.apply(registry.SessionClose{Items: []registry.SessionRef{{ID: id, Published: 1 << 60}}})
+	w.apply(command.SessionClose{Items: []registry.SessionRef{{ID: id, Published: 1 << 60}}})
 	same(t, "after the old session ran out", w.instances("orders"), "10.0.0.1")
 }
 
@@ -203,7 +204,7 @@ func TestLifecycle_AnEndThatComesLateRemovesNothing(t *testing.T) {
 	old.Register("orders", "10.0.0.1")
 	fresh.Register("orders", "10.0.0.1")
 	old.Close()
-	w.until("the close", func() bool { return proposed[registry.SessionClose](w) == 1 })
+	w.until("the close", func() bool { return proposed[command.SessionClose](w) == 1 })
 	same(t, "what is published", w.instances("orders"), "10.0.0.1")
 }
 
@@ -258,8 +259,8 @@ func TestLifecycle_AFencedNodeSendsPublishersAwayAndKeepsReaders(t *testing.T) {
 func TestLifecycle_AFaultInACallIsAnAnswer(t *testing.T) {
 	w := start(t, nil)
 	w.set(func() {
-		w.before = func(c registry.Command) error {
-			if _, is := c.(registry.Register); is {
+		w.before = func(c command.Command) error {
+			if _, is := c.(command.Register); is {
 				panic("planted")
 			}
 			return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -39,9 +40,9 @@ func TestPublish_DeregisteringWithdrawsTheWholeSetWhateverItNames(t *testing.T) 
 	c.Batch("orders", "10.0.0.1", "10.0.0.2")
 	c.OK("InstanceRequest", `{"requestId":"","namespace":"public","serviceName":"orders","groupName":"DEFAULT_GROUP","module":"naming","type":"deregisterInstance","instance":{"instanceId":"","ip":"10.0.0.77","port":1,"weight":0,"healthy":false,"enabled":false,"ephemeral":true,"clusterName":"","serviceName":"","metadata":null,"instanceHeartBeatInterval":0,"ipDeleteTimeout":0,"instanceHeartBeatTimeOut":0}}`)
 	same(t, "after a deregistration", w.instances("orders"))
-	n := proposed[registry.SessionPublish](w)
+	n := proposed[command.SessionPublish](w)
 	c.Deregister("never", "10.0.0.1")
-	if got := proposed[registry.SessionPublish](w); got != n {
+	if got := proposed[command.SessionPublish](w); got != n {
 		t.Error("a deregistration of nothing became a command")
 	}
 }
@@ -52,13 +53,13 @@ func TestPublish_WhatIsThereNeedsNoCommand(t *testing.T) {
 	for range 5 {
 		c.Register("orders", "10.0.0.1")
 	}
-	if n := proposed[registry.SessionPublish](w); n != 1 {
+	if n := proposed[command.SessionPublish](w); n != 1 {
 		t.Errorf("%d commands for the same registration five times", n)
 	}
 	other := w.dial()
 	other.Register("orders", "10.0.0.1")
 	c.Register("orders", "10.0.0.1")
-	if s := w.Service(key("orders")); proposed[registry.SessionPublish](w) != 3 || s.Len() != 1 {
+	if s := w.Service(key("orders")); proposed[command.SessionPublish](w) != 3 || s.Len() != 1 {
 		t.Error("an instance that another connection owns meanwhile was taken for one's own")
 	}
 }
@@ -68,7 +69,7 @@ func TestPublish_TheSameWishTwiceAtOnceIsOneCommand(t *testing.T) {
 	w := start(t, nil)
 	begun, release := make(chan struct{}, 10), make(chan struct{})
 	w.set(func() {
-		w.before = func(registry.Command) error { begun <- struct{}{}; <-release; return nil }
+		w.before = func(command.Command) error { begun <- struct{}{}; <-release; return nil }
 	})
 	c := w.dial()
 	var both sync.WaitGroup
@@ -78,7 +79,7 @@ func TestPublish_TheSameWishTwiceAtOnceIsOneCommand(t *testing.T) {
 	w.until("the second call waits too", func() bool { return gauge(w, "rollcall_grpc_publishes_held") == 2 })
 	close(release)
 	both.Wait()
-	if n := proposed[registry.SessionPublish](w); n != 1 {
+	if n := proposed[command.SessionPublish](w); n != 1 {
 		t.Errorf("%d commands", n)
 	}
 }
@@ -92,14 +93,14 @@ func TestPublish_TheEndOfTheConnectionIsTheEndOfWhatItPublished(t *testing.T) {
 	c.Close()
 	w.until("removal", func() bool { return len(w.instances("a")) == 1 && len(w.instances("b")) == 0 })
 	same(t, "what the other published", w.instances("a"), "10.0.0.2")
-	if n := proposed[registry.SessionClose](w); n != 1 {
+	if n := proposed[command.SessionClose](w); n != 1 {
 		t.Errorf("%d closes", n)
 	}
 	reader := w.dial()
 	reader.Subscribe("a", "")
 	reader.Close()
 	w.until("the connection's end", func() bool { return w.server.Status().Connections == 1 })
-	if n := proposed[registry.SessionClose](w); n != 1 {
+	if n := proposed[command.SessionClose](w); n != 1 {
 		t.Error("a connection that published nothing was closed in the log")
 	}
 }
@@ -107,7 +108,7 @@ func TestPublish_TheEndOfTheConnectionIsTheEndOfWhatItPublished(t *testing.T) {
 // An ErrorResponse makes Go register anew for ever, a typed failure never again.
 func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
 	w := start(t, func(o *grpcapi.Options) { o.Publish.Hold = 200 * time.Millisecond })
-	w.set(func() { w.before = func(registry.Command) error { return registry.ErrNoLeader } })
+	w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
 	c := w.dial()
 	begun := time.Now()
 	answer, got := c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "registerInstance", "10.0.0.1", 8080))
@@ -117,7 +118,7 @@ func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
 	w.set(func() { w.before = nil })
 	w.until("the registration without another call", func() bool { return len(w.instances("orders")) == 1 })
 
-	w.set(func() { w.before = func(registry.Command) error { return registry.ErrUncertain } })
+	w.set(func() { w.before = func(command.Command) error { return registry.ErrUncertain } })
 	if answer, _ := c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "deregisterInstance", "10.0.0.1", 8080)); answer != "ErrorResponse" {
 		t.Errorf("a deregistration without a leader is answered %s", answer)
 	}
@@ -127,14 +128,14 @@ func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
 
 func TestPublish_ANewerWishReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
 	w := start(t, func(o *grpcapi.Options) { o.Publish.Hold = 50 * time.Millisecond })
-	w.set(func() { w.before = func(registry.Command) error { return registry.ErrNoLeader } })
+	w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
 	c := w.dial()
 	for i := range 3 {
 		c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "registerInstance", fmt.Sprintf("10.0.0.%d", i+1), 8080))
 	}
 	w.set(func() { w.before, w.commands = nil, nil })
 	w.until("the newest", func() bool { return slices.Equal(w.instances("orders"), []string{"10.0.0.3"}) })
-	if n := proposed[registry.SessionPublish](w); n != 1 {
+	if n := proposed[command.SessionPublish](w); n != 1 {
 		t.Errorf("%d commands for three wishes of which the last counts", n)
 	}
 }
@@ -142,8 +143,8 @@ func TestPublish_ANewerWishReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
 func TestPublish_WhatIsRefusedForGoodIsToldInTheCallsOwnType(t *testing.T) {
 	w := start(t, nil)
 	w.set(func() {
-		w.before = func(c registry.Command) error {
-			if p, is := c.(registry.SessionPublish); is && p.Service.Name() == "full" {
+		w.before = func(c command.Command) error {
+			if p, is := c.(command.SessionPublish); is && p.Service.Name() == "full" {
 				return registry.ErrTooManyInstances
 			}
 			return nil
@@ -186,17 +187,17 @@ func TestPublish_ASessionThatTheClusterClosedEndsItsConnection(t *testing.T) {
 	if len(refs) != 2 {
 		t.Fatalf("%v", refs)
 	}
-	w.apply(registry.SessionClose{Items: refs[:1]})
+	w.apply(command.SessionClose{Items: refs[:1]})
 	w.observer.SessionClosed(refs[0].ID)
 	w.until("the end of that connection", func() bool { return c.Gone() != other.Gone() })
-	if n := proposed[registry.SessionClose](w); n != 0 {
+	if n := proposed[command.SessionClose](w); n != 0 {
 		t.Error("a session that is no more was closed again")
 	}
 }
 
 func TestPublish_AClosedSessionIsTold301AndLosesItsConnection(t *testing.T) {
 	w := start(t, nil)
-	w.set(func() { w.before = func(registry.Command) error { return registry.ErrSessionClosed } })
+	w.set(func() { w.before = func(command.Command) error { return registry.ErrSessionClosed } })
 	c := w.dial()
 	if answer, got := c.Call("InstanceRequest", grpcclient.InstanceBody("a", "registerInstance", "10.0.0.1", 1)); answer != "ErrorResponse" || got["errorCode"] != 301.0 {
 		t.Errorf("%s %v", answer, got)
@@ -217,10 +218,10 @@ func TestPublish_WhatAnOperatorDeregisteredIsForgotten(t *testing.T) {
 	})
 	w.changed(key("orders"), func(d *registry.Draft) { d.Remove(gone, 0) })
 	w.observer.SessionLost(id, gone.In(key("orders")))
-	n := proposed[registry.SessionPublish](w)
+	n := proposed[command.SessionPublish](w)
 	w.until("what is left is as it is wanted", func() bool {
 		c.Batch("orders", "10.0.0.2")
-		return proposed[registry.SessionPublish](w) == n
+		return proposed[command.SessionPublish](w) == n
 	})
 	c.Batch("orders", "10.0.0.1", "10.0.0.2")
 	same(t, "what the client asks for again", w.instances("orders"), "10.0.0.1", "10.0.0.2")
@@ -251,10 +252,10 @@ func TestPublish_ClosesWaitForALeader(t *testing.T) {
 	w := start(t, nil)
 	c := w.dial()
 	c.Register("orders", "10.0.0.1")
-	w.set(func() { w.before = func(registry.Command) error { return registry.ErrNoLeader } })
+	w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
 	c.Close()
 	w.until("an exception of the renewals", func() bool { return len(w.server.Exceptions()) == 1 })
-	w.until("a try", func() bool { return proposed[registry.SessionClose](w) > 0 })
+	w.until("a try", func() bool { return proposed[command.SessionClose](w) > 0 })
 	w.set(func() { w.before = nil })
 	w.until("removal", func() bool { return len(w.instances("orders")) == 0 })
 }
@@ -263,8 +264,8 @@ func TestPublish_ACommandInFlightIsAwaitedBeforeTheClose(t *testing.T) {
 	w := start(t, nil)
 	begun, release := make(chan struct{}, 10), make(chan struct{})
 	w.set(func() {
-		w.before = func(c registry.Command) error {
-			if _, is := c.(registry.SessionPublish); is {
+		w.before = func(c command.Command) error {
+			if _, is := c.(command.SessionPublish); is {
 				begun <- struct{}{}
 				<-release
 			}
@@ -278,9 +279,9 @@ func TestPublish_ACommandInFlightIsAwaitedBeforeTheClose(t *testing.T) {
 	<-begun
 	c.Close()
 	w.until("the connection's end", func() bool { return w.server.Status().Connections == 0 })
-	if n := proposed[registry.SessionClose](w); n != 0 {
+	if n := proposed[command.SessionClose](w); n != 0 {
 		t.Error("closed before the publish had its outcome")
 	}
 	close(release)
-	w.until("the close", func() bool { return proposed[registry.SessionClose](w) == 1 && len(w.instances("orders")) == 0 })
+	w.until("the close", func() bool { return proposed[command.SessionClose](w) == 1 && len(w.instances("orders")) == 0 })
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -193,7 +194,7 @@ func TestPush_AServiceThatIsGoneIsEmptyAndNotOlder(t *testing.T) {
 		w.deleted = w.services[key("orders")].Stamp + 5
 		delete(w.services, key("orders"))
 	})
-	w.streams.ServiceChanged(registry.ChangeTask{Kind: registry.TaskDelete, Key: key("orders")})
+	w.streams.ServiceChanged(notify.ChangeTask{Kind: notify.TaskDelete, Key: key("orders")})
 	after := c.Told("orders")
 	if after["lastRefTime"].(float64) <= before["lastRefTime"].(float64) {
 		t.Errorf("%v after %v", after["lastRefTime"], before["lastRefTime"])

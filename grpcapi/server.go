@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/render"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Server is the gRPC port of one node. Make it with New, open it with Listen, run it with Run; all other methods
@@ -158,7 +159,7 @@ func (s *Server) Drain(ctx context.Context) error {
 
 // ServiceChanged takes a task of the change feed, for the fuzzy watches. Subscribers hear
 // of changes by Options.Pushes.
-func (s *Server) ServiceChanged(task registry.ChangeTask) { s.watches.ServiceChanged(task) }
+func (s *Server) ServiceChanged(task notify.ChangeTask) { s.watches.ServiceChanged(task) }
 
 // Sessions is what the state tells of sessions that ended without this node.
 func (s *Server) Sessions() registry.SessionObserver { return s.sessions }

@@ -15,6 +15,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -36,10 +38,10 @@ type world struct {
 	deleted  int64
 	index    uint64
 	clock    int64
-	commands []registry.Command
+	commands []command.Command
 	// before is called with each command before it is applied, without the lock. An error
 	// is the command's outcome.
-	before func(registry.Command) error
+	before func(command.Command) error
 }
 
 // start runs a Server over a new world until the test ends.
@@ -142,31 +144,31 @@ func (w *world) SessionsOf(node string, epoch uint64, _ int) (refs []registry.Se
 }
 
 // Propose applies a command at once.
-func (w *world) Propose(_ context.Context, c registry.Command) (registry.Result, error) {
+func (w *world) Propose(_ context.Context, c command.Command) (command.Result, error) {
 	w.mu.Lock()
 	w.commands = append(w.commands, c)
 	before := w.before
 	w.mu.Unlock()
 	if before != nil {
 		if err := before(c); err != nil {
-			return registry.Result{}, err
+			return command.Result{}, err
 		}
 	}
 	for _, key := range w.apply(c) {
-		task := registry.ChangeTask{Kind: registry.TaskChange, Key: key, Since: time.Now()}
+		task := notify.ChangeTask{Kind: notify.TaskChange, Key: key, Since: time.Now()}
 		w.streams.ServiceChanged(task)
 		w.server.ServiceChanged(task)
 	}
-	return registry.Result{Index: w.index}, nil
+	return command.Result{Index: w.index}, nil
 }
 
 // apply carries a command out and tells what changed.
-func (w *world) apply(c registry.Command) (changed []registry.ServiceKey) {
+func (w *world) apply(c command.Command) (changed []registry.ServiceKey) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.index++
 	switch c := c.(type) {
-	case registry.SessionPublish:
+	case command.SessionPublish:
 		s := registry.Session{SessionInfo: c.Session}
 		if had := w.sessions[c.Session.ID]; had != nil {
 			s = *had
@@ -174,7 +176,7 @@ func (w *world) apply(c registry.Command) (changed []registry.ServiceKey) {
 		s.Published = w.index
 		w.sessions[s.ID] = &s
 		return w.publish(&s, c.Service, c.Specs)
-	case registry.SessionClose:
+	case command.SessionClose:
 		for _, item := range c.Items {
 			if s := w.sessions[item.ID]; s != nil && s.Published <= item.Published {
 				for _, p := range slices.Clone(s.Services) {
@@ -183,9 +185,9 @@ func (w *world) apply(c registry.Command) (changed []registry.ServiceKey) {
 				delete(w.sessions, item.ID)
 			}
 		}
-	case registry.Register:
+	case command.Register:
 		return w.edit(c.Service, func(d *registry.Draft) { d.Put(&registry.Instance{Spec: c.Spec}) })
-	case registry.Deregister:
+	case command.Deregister:
 		return w.edit(c.Key.Service, func(d *registry.Draft) { d.Remove(c.Key.Address(), w.clock) })
 	}
 	return changed
@@ -235,7 +237,7 @@ func (w *world) changed(key registry.ServiceKey, change func(*registry.Draft)) {
 	w.index++
 	w.edit(key, change)
 	w.mu.Unlock()
-	task := registry.ChangeTask{Kind: registry.TaskChange, Key: key, Since: time.Now()}
+	task := notify.ChangeTask{Kind: notify.TaskChange, Key: key, Since: time.Now()}
 	w.streams.ServiceChanged(task)
 	w.server.ServiceChanged(task)
 }
@@ -262,7 +264,7 @@ func (w *world) instances(name string) []string {
 }
 
 // proposed is how many commands of the type of c were proposed.
-func proposed[C registry.Command](w *world) (n int) {
+func proposed[C command.Command](w *world) (n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.commands {

@@ -8,14 +8,16 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
-func (n *node) light(key registry.InstanceKey) (registry.BeatReply, error) {
-	return n.monitor.Beat(context.Background(), registry.Beat{Key: key})
+func (n *node) light(key registry.InstanceKey) (liveness.BeatReply, error) {
+	return n.monitor.Beat(context.Background(), liveness.Beat{Key: key})
 }
 
-func (n *node) full(s registry.Spec) (registry.BeatReply, error) {
-	return n.monitor.Beat(context.Background(), registry.Beat{Key: s.Address.In(testService), Full: &s})
+func (n *node) full(s registry.Spec) (liveness.BeatReply, error) {
+	return n.monitor.Beat(context.Background(), liveness.Beat{Key: s.Address.In(testService), Full: &s})
 }
 
 func TestBeat_Outcomes(t *testing.T) {
@@ -24,7 +26,7 @@ func TestBeat_Outcomes(t *testing.T) {
 		persistent.Ephemeral = false
 		for _, n := range []*node{n1, n2} {
 			gone := w.register(specOf(address(3)))
-			w.apply("client", 0, registry.Deregister{Key: gone})
+			w.apply("client", 0, command.Deregister{Key: gone})
 			w.register(specOf(address(1)))
 			w.register(persistent)
 			for _, row := range []struct {
@@ -41,7 +43,7 @@ func TestBeat_Outcomes(t *testing.T) {
 				{"deregistered a moment ago, full", 3, true, true},
 				{"unknown, light", 4, false, false},
 			} {
-				beat := registry.Beat{Key: address(row.address).In(testService)}
+				beat := liveness.Beat{Key: address(row.address).In(testService)}
 				if row.full {
 					spec := specOf(address(row.address))
 					beat.Full = &spec
@@ -128,11 +130,11 @@ func TestBeat_LaggingNodeNamesTheInstancesOwnInterval(t *testing.T) {
 		if reply, err := n2.full(spec); err != nil || !reply.Known || reply.Interval != 1000 {
 			t.Errorf("full beat: %+v, %v", reply, err)
 		}
-		w.apply("client", 0, registry.Deregister{Key: key})
+		w.apply("client", 0, command.Deregister{Key: key})
 		if reply, err := n2.full(spec); err != nil || !reply.Known || reply.Interval != 1000 {
 			t.Errorf("full beat of an instance removed a moment ago: %+v, %v", reply, err)
 		}
-		w.apply("client", 0, registry.Register{Service: testService, Spec: spec})
+		w.apply("client", 0, command.Register{Service: testService, Spec: spec})
 		go func() { // the node catches up while the beat waits; the world's clock is virtual
 			time.Sleep(300 * time.Millisecond)
 			w.with(func() { n2.sees = nil })
@@ -160,7 +162,7 @@ func TestBeat_OfWhatASessionOwnsIsTakenAtOnce(t *testing.T) {
 		})
 		for _, n := range []*node{n1, n2} {
 			began := time.Now()
-			for _, beat := range []registry.Beat{{Key: key}, {Key: key, Full: &spec}} {
+			for _, beat := range []liveness.Beat{{Key: key}, {Key: key, Full: &spec}} {
 				if reply, err := n.monitor.Beat(context.Background(), beat); err != nil || !reply.Known {
 					t.Errorf("on %s: %+v, %v", n.id, reply, err)
 				}
@@ -179,11 +181,11 @@ func TestBeat_OfWhatASessionOwnsIsTakenAtOnce(t *testing.T) {
 func TestHandleBeats_WaitsForTheSendersIndex(t *testing.T) {
 	inWorld(t, func(w *world, n1, _, _ *node) {
 		key := w.register(specOf(address(1)))
-		batch := registry.BeatBatch{Node: "n2", Applied: w.Applied() + 1, Keys: []registry.InstanceKey{key}}
+		batch := liveness.BeatBatch{Node: "n2", Applied: w.Applied() + 1, Keys: []registry.InstanceKey{key}}
 		if _, err := n1.monitor.HandleBeats(context.Background(), batch); !errors.Is(err, registry.ErrTimeout) {
 			t.Errorf("handled without having applied it: %v", err)
 		}
-		go w.apply("client", 0, registry.NoOp{})
+		go w.apply("client", 0, command.NoOp{})
 		if _, err := n1.monitor.HandleBeats(context.Background(), batch); err != nil {
 			t.Errorf("after applying: %v", err)
 		}
@@ -192,7 +194,7 @@ func TestHandleBeats_WaitsForTheSendersIndex(t *testing.T) {
 
 func TestHandleBeats_OnlyOnTheLeader(t *testing.T) {
 	inWorld(t, func(_ *world, _, n2, _ *node) {
-		if _, err := n2.monitor.HandleBeats(context.Background(), registry.BeatBatch{}); !errors.Is(err, registry.ErrNotLeader) {
+		if _, err := n2.monitor.HandleBeats(context.Background(), liveness.BeatBatch{}); !errors.Is(err, registry.ErrNotLeader) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -202,7 +204,7 @@ func TestHandleBeats_ListsTheSilentAgainAndAgain(t *testing.T) {
 	inWorld(t, func(w *world, n1, _, _ *node) {
 		w.register(specOf(address(1)))
 		time.Sleep(6500 * time.Millisecond)
-		batch := registry.BeatBatch{Node: "n9"}
+		batch := liveness.BeatBatch{Node: "n9"}
 		lists := 0
 		for range 20 {
 			a, err := n1.monitor.HandleBeats(context.Background(), batch)
@@ -247,7 +249,7 @@ func TestRenew(t *testing.T) {
 		}
 		tried := 0
 		w.with(func() {
-			w.before = func(c registry.Command) {
+			w.before = func(c command.Command) {
 				if tried++; n1.monitor.Renew(ref) {
 					t.Errorf("taken with %T in flight", c)
 				}

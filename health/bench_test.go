@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -54,13 +56,13 @@ func (b *benchNode) ObserveLeases(o registry.LeaseObserver) (s func()) {
 	}
 	return func() {}
 }
-func (b *benchNode) Propose(context.Context, registry.Command) (registry.Result, error) {
-	return registry.Result{}, nil
+func (b *benchNode) Propose(context.Context, command.Command) (command.Result, error) {
+	return command.Result{}, nil
 }
-func (b *benchNode) ProposeAsLeader(context.Context, uint64, registry.Command) (registry.Result, error) {
-	return registry.Result{}, nil
+func (b *benchNode) ProposeAsLeader(context.Context, uint64, command.Command) (command.Result, error) {
+	return command.Result{}, nil
 }
-func (b *benchNode) SendBeats(ctx context.Context, batch registry.BeatBatch) (registry.BeatAnswer, error) {
+func (b *benchNode) SendBeats(ctx context.Context, batch liveness.BeatBatch) (liveness.BeatAnswer, error) {
 	return b.leader.HandleBeats(ctx, batch)
 }
 
@@ -79,7 +81,7 @@ func benchMonitor(tb testing.TB, n *benchNode) (k *Monitor, stop func()) {
 		group.Go(func() { k.Lead(ctx, 1) })
 		wait.Until(tb, "leader work", func() bool { return k.term.Load() != nil })
 	} else {
-		wait.Until(tb, "beat taken", func() bool { _, err := k.Beat(ctx, registry.Beat{Key: n.leases[0].Key}); return err == nil })
+		wait.Until(tb, "beat taken", func() bool { _, err := k.Beat(ctx, liveness.Beat{Key: n.leases[0].Key}); return err == nil })
 	}
 	return k, func() { cancel(); group.Wait() }
 }
@@ -93,7 +95,7 @@ func benchBeats(b *testing.B, k *Monitor, n *benchNode) {
 	b.RunParallel(func(pb *testing.PB) {
 		for i := 0; pb.Next(); i++ {
 			key := n.leases[i%benchInstances].Key
-			if reply, err := k.Beat(ctx, registry.Beat{Key: key}); err != nil || !reply.Known {
+			if reply, err := k.Beat(ctx, liveness.Beat{Key: key}); err != nil || !reply.Known {
 				b.Errorf("beat: %+v, %v", reply, err)
 				return
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 
 // loadCheckpoints is what this node and the others know of silent leases as a term begins.
 func (m *Monitor) loadCheckpoints(ctx context.Context, term uint64) checkpoint.Restored {
-	var all []registry.SilentNotes
+	var all []liveness.SilentNotes
 	if m.opts.Peers != nil {
 		ctx, cancel := context.WithTimeout(ctx, askPatience)
 		defer cancel()
@@ -37,10 +38,10 @@ func (m *Monitor) loadCheckpoints(ctx context.Context, term uint64) checkpoint.R
 // Silent is what this node knows of silent leases, for another that takes over: from the
 // last scan while it leads, or believes so, and else from the lists of leaders. It does not
 // block.
-func (m *Monitor) Silent() registry.SilentNotes {
+func (m *Monitor) Silent() liveness.SilentNotes {
 	if t := m.term.Load(); t != nil {
 		list, at := t.silent()
-		return registry.SilentNotes{Term: t.number, Age: checkpoint.Milliseconds(m.opts.Now() - at), Leases: list}
+		return liveness.SilentNotes{Term: t.number, Age: checkpoint.Milliseconds(m.opts.Now() - at), Leases: list}
 	}
 	return m.notes.List(m.opts.Now())
 }
@@ -91,7 +92,7 @@ func (t *leaderTerm) firstLook() {
 
 // silent lists the silent leases, and tells as of when: now, unless the next scan is
 // overdue. Then the process stood still, and ages end there.
-func (t *leaderTerm) silent() (list []registry.SilentLease, at time.Duration) {
+func (t *leaderTerm) silent() (list []liveness.SilentLease, at time.Duration) {
 	t.lists.mu.Lock()
 	candidates, last, lastNow := t.lists.candidates, t.lists.scanAt, t.lists.scanNow
 	t.lists.mu.Unlock()
@@ -100,7 +101,7 @@ func (t *leaderTerm) silent() (list []registry.SilentLease, at time.Duration) {
 }
 
 // silentFor is the list for a node, and whether it is due.
-func (t *leaderTerm) silentFor(node string) ([]registry.SilentLease, bool) {
+func (t *leaderTerm) silentFor(node string) ([]liveness.SilentLease, bool) {
 	if !t.lists.due(node, t.opts.Now()) {
 		return nil, false
 	}

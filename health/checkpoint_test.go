@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func TestBeat_OfAListedLeaseIsAnsweredWhenOthersKnow(t *testing.T) {
@@ -40,5 +40,5 @@ func TestBeat_OfAListedLeaseIsAnsweredWhenOthersKnow(t *testing.T) {
 
 // notesSilent tells whether the node notes a lease that was not renewed since.
 func (n *node) notesSilent() bool {
-	return slices.ContainsFunc(n.monitor.Silent().Leases, func(l registry.SilentLease) bool { return l.Age > 0 })
+	return slices.ContainsFunc(n.monitor.Silent().Leases, func(l liveness.SilentLease) bool { return l.Age > 0 })
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // leaderless is how long it takes to replace a leader here; a crashed node is back after
@@ -62,7 +64,7 @@ func (f *fleet) beatOnce(r *rand.Rand, key registry.InstanceKey, ref registry.Le
 	for _, i := range r.Perm(3) {
 		f.heard(ref)
 		n := f.node(fmt.Sprintf("n%d", i+1))
-		_, err := n.monitor.Beat(f.ctx, registry.Beat{Key: key})
+		_, err := n.monitor.Beat(f.ctx, liveness.Beat{Key: key})
 		if err == nil && !n.crashed() { // who crashed meanwhile answered nothing
 			return
 		}
@@ -134,13 +136,13 @@ func (c churnCase) run(t *testing.T, seed uint64) {
 func (c churnCase) judge(t *testing.T, f *fleet, living, dead map[uint32]bool) {
 	for _, l := range f.commands() {
 		switch b := l.command.(type) {
-		case registry.HealthBatch:
+		case command.HealthBatch:
 			for _, item := range b.Items {
 				if living[item.Lease] {
 					t.Errorf("%s: lease %d that beats was called healthy %v", l.at.Format("04:05.000"), item.Lease, item.Healthy)
 				}
 			}
-		case registry.EvictBatch:
+		case command.EvictBatch:
 			for _, ref := range b.Items {
 				if living[ref.Number] {
 					t.Errorf("%s: lease %d that beats was evicted", l.at.Format("04:05.000"), ref.Number)

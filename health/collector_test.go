@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func TestCollector_NoLeaderGate(t *testing.T) {
@@ -86,7 +87,7 @@ func TestMonitor_RefusesBeforeAndAfterRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		beat := registry.Beat{Key: address(1).In(testService)}
+		beat := liveness.Beat{Key: address(1).In(testService)}
 		if _, err := k.Beat(t.Context(), beat); !errors.Is(err, registry.ErrNotReady) {
 			t.Errorf("before Run: %v", err)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // batchItems is how many flips or evictions go into one command.
@@ -56,11 +57,11 @@ func (t *leaderTerm) flip(ctx context.Context, numbers []uint32, at time.Duratio
 	if len(claims) == 0 {
 		return nil
 	}
-	items := make([]registry.HealthItem, len(claims))
+	items := make([]command.HealthItem, len(claims))
 	for i, c := range claims {
-		items[i] = registry.HealthItem{Lease: c.Ref.Number, Grant: c.Ref.Grant}
+		items[i] = command.HealthItem{Lease: c.Ref.Number, Grant: c.Ref.Grant}
 	}
-	res, err := t.proposer.Propose(ctx, registry.HealthBatch{Term: t.number, Items: items})
+	res, err := t.proposer.Propose(ctx, command.HealthBatch{Term: t.number, Items: items})
 	if err != nil && !propose.Settled(err) {
 		return err // the term is over, and the table with it
 	}
@@ -87,7 +88,7 @@ func (t *leaderTerm) evict(ctx context.Context, numbers []uint32, at time.Durati
 		items[i] = c.Ref
 	}
 	first := t.nameOf(items[0].Number)
-	res, err := t.proposer.Propose(ctx, registry.EvictBatch{Term: t.number, Items: items})
+	res, err := t.proposer.Propose(ctx, command.EvictBatch{Term: t.number, Items: items})
 	if err != nil && !propose.Settled(err) {
 		return err
 	}

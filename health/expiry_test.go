@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // inWorld runs a test in virtual time with n1 leading; n2 and n3 follow.
@@ -23,14 +25,14 @@ func inWorld(t *testing.T, test func(w *world, n1, n2, n3 *node), change ...func
 	})
 }
 
-func isFlip(healthy bool) func(registry.Command) bool {
-	return func(c registry.Command) bool {
-		b, ok := c.(registry.HealthBatch)
+func isFlip(healthy bool) func(command.Command) bool {
+	return func(c command.Command) bool {
+		b, ok := c.(command.HealthBatch)
 		return ok && b.Items[0].Healthy == healthy
 	}
 }
 
-func isEvict(c registry.Command) bool { _, ok := c.(registry.EvictBatch); return ok }
+func isEvict(c command.Command) bool { _, ok := c.(command.EvictBatch); return ok }
 
 func TestExpiry_StrictlyAfterTheTimeouts(t *testing.T) {
 	inWorld(t, func(w *world, _, n2, _ *node) {
@@ -158,7 +160,7 @@ func TestExpiry_ReregistrationBeforeApplySurvives(t *testing.T) {
 		spec := specOf(address(1))
 		key := w.register(spec)
 		w.with(func() {
-			w.before = func(c registry.Command) {
+			w.before = func(c command.Command) {
 				if isEvict(c) {
 					w.register(spec)
 				}
@@ -177,7 +179,7 @@ func TestFlip_BeatInFlightRecovers(t *testing.T) {
 	inWorld(t, func(w *world, n1, n2, _ *node) {
 		key := w.register(specOf(address(1)))
 		w.with(func() {
-			w.before = func(c registry.Command) {
+			w.before = func(c command.Command) {
 				if isFlip(false)(c) {
 					n2.beat(key)
 				}
@@ -197,15 +199,15 @@ func TestFlip_BeatInFlightRecovers(t *testing.T) {
 func TestEvict_BeatInFlightWaitsForTheOutcome(t *testing.T) {
 	inWorld(t, func(w *world, n1, n2, _ *node) {
 		key := w.register(specOf(address(1)))
-		var reply registry.BeatReply
+		var reply liveness.BeatReply
 		var err error
 		done := make(chan struct{})
 		w.with(func() {
-			w.before = func(c registry.Command) {
+			w.before = func(c command.Command) {
 				if isEvict(c) {
 					go func() {
 						defer close(done)
-						reply, err = n2.monitor.Beat(context.Background(), registry.Beat{Key: key})
+						reply, err = n2.monitor.Beat(context.Background(), liveness.Beat{Key: key})
 					}()
 					time.Sleep(100 * time.Millisecond)
 				}
@@ -225,11 +227,11 @@ func TestEvict_UnknownOutcomeStaysInFlight(t *testing.T) {
 			key := w.register(specOf(address(1)))
 			barrier := errors.New("barrier not through")
 			w.with(func() {
-				w.proposeErr = func(c registry.Command) (error, bool) {
+				w.proposeErr = func(c command.Command) (error, bool) {
 					switch c.(type) {
-					case registry.EvictBatch:
+					case command.EvictBatch:
 						return registry.ErrUncertain, applied
-					case registry.NoOp:
+					case command.NoOp:
 						return barrier, false
 					}
 					return nil, false
@@ -237,7 +239,7 @@ func TestEvict_UnknownOutcomeStaysInFlight(t *testing.T) {
 			})
 			time.Sleep(33 * time.Second)
 			began := time.Now()
-			_, err := n1.monitor.Beat(context.Background(), registry.Beat{Key: key})
+			_, err := n1.monitor.Beat(context.Background(), liveness.Beat{Key: key})
 			if took := time.Since(began); err != nil || !applied && took < time.Second {
 				t.Errorf("applied %v: beat answered after %s, %v", applied, took, err)
 			}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestPause_BeatingInstancesStay(t *testing.T) {
@@ -141,7 +142,7 @@ func TestStorm_FewOrSmallShareIsNone(t *testing.T) {
 func TestLease_LogRefusalIsTriedAgain(t *testing.T) {
 	inWorld(t, func(w *world, n1, _, _ *node) {
 		key := w.register(specOf(address(1)))
-		w.with(func() { w.proposeErr = func(registry.Command) (error, bool) { return registry.ErrOverloaded, false } })
+		w.with(func() { w.proposeErr = func(command.Command) (error, bool) { return registry.ErrOverloaded, false } })
 		time.Sleep(20 * time.Second)
 		n1.beat(key) // nothing is in flight: no waiting
 		w.with(func() { w.proposeErr = nil })

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // applyPatience bounds the wait for the sender's applied index. It is shorter than the
@@ -17,21 +18,21 @@ const applyPatience = 500 * time.Millisecond
 // what the sender had, and gives a verdict for each beat. The beats count from the
 // moment when it judges them. ErrNotLeader when this node has no complete table, or lost
 // it meanwhile; the sender then keeps the beats.
-func (m *Monitor) HandleBeats(ctx context.Context, b registry.BeatBatch) (registry.BeatAnswer, error) {
+func (m *Monitor) HandleBeats(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 	t := m.term.Load()
 	if t == nil {
-		return registry.BeatAnswer{}, registry.ErrNotLeader
+		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	}
 	if b.Applied > m.state.Applied() {
 		if err := m.waitApplied(ctx, b.Applied); err != nil {
-			return registry.BeatAnswer{}, fmt.Errorf("beats of %s: wait for index %d: %w", b.Node, b.Applied, err)
+			return liveness.BeatAnswer{}, fmt.Errorf("beats of %s: wait for index %d: %w", b.Node, b.Applied, err)
 		}
 	}
 	a := t.judge(b)
 	a.Silent, a.HasSilent = t.silentFor(b.Node)
 	a.Term = t.number
 	if m.term.Load() != t {
-		return registry.BeatAnswer{}, registry.ErrNotLeader
+		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	}
 	return a, nil
 }
@@ -51,10 +52,10 @@ func (m *Monitor) judge() forward.Judge {
 }
 
 // judge gives a verdict for each beat of a batch.
-func (t *leaderTerm) judge(b registry.BeatBatch) registry.BeatAnswer {
+func (t *leaderTerm) judge(b liveness.BeatBatch) liveness.BeatAnswer {
 	now := t.table.Now()
-	verdicts := make([]registry.Verdict, len(b.Leases)+len(b.Keys))
-	a := registry.BeatAnswer{Leases: verdicts[:len(b.Leases)], Keys: verdicts[len(b.Leases):]}
+	verdicts := make([]liveness.Verdict, len(b.Leases)+len(b.Keys))
+	a := liveness.BeatAnswer{Leases: verdicts[:len(b.Leases)], Keys: verdicts[len(b.Leases):]}
 	for i, ref := range b.Leases {
 		a.Leases[i] = t.table.Beat(ref, now)
 	}
@@ -65,7 +66,7 @@ func (t *leaderTerm) judge(b registry.BeatBatch) registry.BeatAnswer {
 }
 
 // verdict judges the beat of a lease, or of a key when ref is zero.
-func (t *leaderTerm) verdict(ref registry.LeaseRef, key registry.InstanceKey, now time.Duration) registry.Verdict {
+func (t *leaderTerm) verdict(ref registry.LeaseRef, key registry.InstanceKey, now time.Duration) liveness.Verdict {
 	if ref.Number != 0 {
 		return t.table.Beat(ref, now)
 	}
@@ -75,15 +76,15 @@ func (t *leaderTerm) verdict(ref registry.LeaseRef, key registry.InstanceKey, no
 		switch {
 		case in == nil:
 			if until, found := t.state.Tombstone(key); found && t.opts.WallMs() < until {
-				return registry.BeatTombstoned
+				return liveness.BeatTombstoned
 			}
-			return registry.BeatUnknown
+			return liveness.BeatUnknown
 		case !beats(in):
-			return registry.BeatRenewed
+			return liveness.BeatRenewed
 		}
-		if v := t.table.Beat(in.LeaseRef(), now); v != registry.BeatStale {
+		if v := t.table.Beat(in.LeaseRef(), now); v != liveness.BeatStale {
 			return v
 		}
 	}
-	return registry.BeatStale
+	return liveness.BeatStale
 }

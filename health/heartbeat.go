@@ -10,6 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // pendingPoll is how often a beat asks for the outcome of an eviction in flight.
@@ -21,7 +23,7 @@ const pendingPoll = 20 * time.Millisecond
 //
 // Errors: ErrNoLeader when none was heard for too long, ErrOverloaded, ErrShuttingDown,
 // ErrNotReady before Run, ctx's, and those of a registration.
-func (m *Monitor) Beat(ctx context.Context, b registry.Beat) (registry.BeatReply, error) {
+func (m *Monitor) Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error) {
 	in := m.state.Instance(b.Key)
 	if in != nil && !beats(in) {
 		m.metrics.beatKnown.Inc()
@@ -30,16 +32,16 @@ func (m *Monitor) Beat(ctx context.Context, b registry.Beat) (registry.BeatReply
 	verdict, err := m.ask(ctx, b.Key, in)
 	if err != nil {
 		m.metrics.beatRefused.Inc()
-		return registry.BeatReply{}, err
+		return liveness.BeatReply{}, err
 	}
-	if verdict == registry.BeatPending || verdict == registry.BeatStale {
+	if verdict == liveness.BeatPending || verdict == liveness.BeatStale {
 		// The second is over without an outcome: what the state says now counts.
-		verdict = registry.BeatUnknown
+		verdict = liveness.BeatUnknown
 		if in = m.state.Instance(b.Key); in != nil {
-			verdict = registry.BeatRenewed
+			verdict = liveness.BeatRenewed
 		}
 	}
-	if verdict == registry.BeatUnknown {
+	if verdict == liveness.BeatUnknown {
 		return m.unknown(ctx, b)
 	}
 	m.metrics.beatKnown.Inc()
@@ -55,7 +57,7 @@ func beats(in *registry.Instance) bool { return in.Ephemeral && in.Session == ""
 // caughtUp is the instance that the leader knows and this node, behind it, did not. A
 // light beat waits for it: the answer must name the instance's own interval, or a client
 // with a short one waits too long for its next beat. A full beat names it itself.
-func (m *Monitor) caughtUp(ctx context.Context, b registry.Beat) *registry.Instance {
+func (m *Monitor) caughtUp(ctx context.Context, b liveness.Beat) *registry.Instance {
 	deadline := m.opts.Now() + forward.Patience
 	in := m.state.Instance(b.Key)
 	for in == nil && b.Full == nil && m.opts.Now() < deadline && clock.Sleep(ctx, pendingPoll) {
@@ -66,7 +68,7 @@ func (m *Monitor) caughtUp(ctx context.Context, b registry.Beat) *registry.Insta
 
 // ask gets the leader's verdict on a beat. A stale lease is asked for again by key, a
 // pending one until its eviction is decided, for a second in all.
-func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registry.Instance) (registry.Verdict, error) {
+func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registry.Instance) (liveness.Verdict, error) {
 	b := forward.Beat{Key: key}
 	if in != nil {
 		b.Known = in.LeaseRef()
@@ -77,7 +79,7 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 	}
 	deadline := m.opts.Now() + forward.Patience
 	for {
-		if b.ByKey || verdict == registry.BeatPending {
+		if b.ByKey || verdict == liveness.BeatPending {
 			if !clock.Sleep(ctx, pendingPoll) {
 				return 0, fmt.Errorf("beat of %s: %w", key, registry.ErrTimeout)
 			}
@@ -93,10 +95,10 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 	}
 }
 
-func decided(v registry.Verdict) bool { return v != registry.BeatStale && v != registry.BeatPending }
+func decided(v liveness.Verdict) bool { return v != liveness.BeatStale && v != liveness.BeatPending }
 
-func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (registry.Verdict, error) {
-	var verdict registry.Verdict
+func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (liveness.Verdict, error) {
+	var verdict liveness.Verdict
 	var err error
 	if t := m.term.Load(); t == nil {
 		verdict, err = m.collector.Submit(ctx, b)
@@ -107,24 +109,24 @@ func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (registry.Verdict
 		}
 		verdict = t.verdict(ref, b.Key, t.table.Now())
 	}
-	if t := m.term.Load(); t != nil && verdict == registry.BeatRenewed {
+	if t := m.term.Load(); t != nil && verdict == liveness.BeatRenewed {
 		t.acks.Wait(ctx, b.Known.Number)
 	}
 	return verdict, err
 }
 
 // unknown answers the beat of an instance that the leader does not know.
-func (m *Monitor) unknown(ctx context.Context, b registry.Beat) (registry.BeatReply, error) {
+func (m *Monitor) unknown(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error) {
 	if b.Full == nil {
 		m.metrics.beatUnknown.Inc()
-		return registry.BeatReply{Interval: m.state.Switches().ClientBeatInterval}, nil
+		return liveness.BeatReply{Interval: m.state.Switches().ClientBeatInterval}, nil
 	}
-	_, err := m.cluster.Propose(ctx, registry.Register{Service: b.Key.Service, Spec: *b.Full, FromBeat: true})
+	_, err := m.cluster.Propose(ctx, command.Register{Service: b.Key.Service, Spec: *b.Full, FromBeat: true})
 	// Deregistered a moment ago, or registered as the other kind meanwhile: answered as
 	// known, without effect, so that the client does not register again.
 	if err != nil && !errors.Is(err, registry.ErrTombstoned) && !errors.Is(err, registry.ErrKindMismatch) {
 		m.metrics.beatRefused.Inc()
-		return registry.BeatReply{}, fmt.Errorf("register %s by its beat: %w", b.Key, err)
+		return liveness.BeatReply{}, fmt.Errorf("register %s by its beat: %w", b.Key, err)
 	}
 	m.metrics.beatRegistered.Inc()
 	return m.reply(m.state.Instance(b.Key), b.Full), nil
@@ -132,7 +134,7 @@ func (m *Monitor) unknown(ctx context.Context, b registry.Beat) (registry.BeatRe
 
 // reply is the answer to a beat that was taken; in is nil when the instance is not, or
 // not yet, in this node's state. Then a full beat's own metadata names the interval.
-func (m *Monitor) reply(in *registry.Instance, full *registry.Spec) registry.BeatReply {
+func (m *Monitor) reply(in *registry.Instance, full *registry.Spec) liveness.BeatReply {
 	sw := m.state.Switches()
 	interval := sw.ClientBeatInterval
 	if in != nil {
@@ -146,7 +148,7 @@ func (m *Monitor) reply(in *registry.Instance, full *registry.Spec) registry.Bea
 			}
 		}
 	}
-	return registry.BeatReply{Known: true, Interval: interval, LightEnabled: sw.LightBeatEnabled}
+	return liveness.BeatReply{Known: true, Interval: interval, LightEnabled: sw.LightBeatEnabled}
 }
 
 // ownInterval is the beat interval that metadata sets, t being what was parsed from it.

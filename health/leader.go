@@ -10,7 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/health/propose"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // leaderTerm is one term of this node as the leader: the table and the work done on it.
@@ -90,8 +91,8 @@ func (m *Monitor) handOver(t *leaderTerm) {
 }
 
 // proposeProbes is the probes' way to the log.
-func (t *leaderTerm) proposeProbes(ctx context.Context, items []registry.ProbeItem) error {
-	_, err := t.proposer.Once(ctx, registry.ProbeBatch{Term: t.number, Items: items})
+func (t *leaderTerm) proposeProbes(ctx context.Context, items []command.ProbeItem) error {
+	_, err := t.proposer.Once(ctx, command.ProbeBatch{Term: t.number, Items: items})
 	return err
 }
 
@@ -106,7 +107,7 @@ func (t *leaderTerm) broadcastLoop(ctx context.Context) {
 		}
 		refs, acked := t.acks.Take()
 		for rest := refs; len(rest) > 0 && ctx.Err() == nil; {
-			n := min(len(rest), registry.MaxSilentLeases)
+			n := min(len(rest), liveness.MaxSilentLeases)
 			sending, cancel := context.WithTimeout(ctx, checkpoint.Patience)
 			t.opts.Peers.TellRenewed(sending, rest[:n])
 			cancel()

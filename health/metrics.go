@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/health/probe"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // metrics are the package's series, all named rollcall_health_….
@@ -72,7 +72,7 @@ func newMetrics(reg prometheus.Registerer, m *Monitor) *metrics {
 }
 
 // setGroups shows these groups of a storm and no others.
-func (m *metrics) setGroups(groups []registry.StormGroup) {
+func (m *metrics) setGroups(groups []report.StormGroup) {
 	m.groups.Reset()
 	for _, g := range groups {
 		m.groups.WithLabelValues(g.By, g.Name).Set(float64(g.Leases))

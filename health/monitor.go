@@ -11,6 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Monitor takes beats on every node and keeps the leases on the leader. All methods are
@@ -72,11 +74,11 @@ func (m *Monitor) LastBeats(refs []registry.LeaseRef) (ages []time.Duration, lea
 
 // ServiceChanged is told of each change of a service by the state's change feed, on
 // every node, so that probes follow. It does not block.
-func (m *Monitor) ServiceChanged(task registry.ChangeTask) {
+func (m *Monitor) ServiceChanged(task notify.ChangeTask) {
 	t := m.term.Load()
 	switch {
 	case t == nil: // a new leader looks at all services
-	case task.Kind == registry.TaskResync:
+	case task.Kind == notify.TaskResync:
 		t.prober.Resync()
 	default:
 		t.prober.Changed(task.Key)
@@ -97,7 +99,7 @@ type Status struct {
 	// largest groups of leases that fell silent together.
 	Storm       bool
 	StormHeld   int
-	StormGroups []registry.StormGroup
+	StormGroups []report.StormGroup
 	// LastScan is how long the last scan took.
 	LastScan time.Duration
 	// Compensated is the time that pauses took out of this term's lease time.
@@ -110,7 +112,7 @@ type Status struct {
 type scanned struct {
 	silent, held int
 	storm        bool
-	groups       []registry.StormGroup
+	groups       []report.StormGroup
 	took         time.Duration
 }
 

@@ -13,6 +13,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Reader is what the monitor reads of this node's applied state.
@@ -49,15 +51,15 @@ type Cluster interface {
 	forward.Cluster
 	propose.Log
 	// Propose takes a command from any node and returns once it is applied here.
-	Propose(ctx context.Context, c registry.Command) (registry.Result, error)
+	Propose(ctx context.Context, c command.Command) (command.Result, error)
 }
 
 // Peers are the other nodes.
 type Peers interface {
 	// AskSilent returns what each of them answers to Monitor.Silent, as far as it comes
 	// before ctx ends.
-	AskSilent(ctx context.Context) []registry.SilentNotes
-	// TellRenewed calls Monitor.Renewed on each, with at most registry.MaxSilentLeases, and
+	AskSilent(ctx context.Context) []liveness.SilentNotes
+	// TellRenewed calls Monitor.Renewed on each, with at most liveness.MaxSilentLeases, and
 	// returns when all have heard it or ctx ends.
 	TellRenewed(ctx context.Context, refs []registry.LeaseRef)
 }

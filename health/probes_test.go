@@ -7,6 +7,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // refusing is a checker to which every host says no.
@@ -19,25 +21,25 @@ func TestProbes_ReachTheLogAndFollowTheFeed(t *testing.T) {
 		spec := specOf(address(1))
 		spec.Ephemeral = false
 		key := w.register(spec)
-		n2.monitor.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: testService}) // no leader: no matter
+		n2.monitor.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: testService}) // no leader: no matter
 		time.Sleep(5 * time.Second)
 		if got := w.health(key); got != "up" {
 			t.Fatalf("%s: nobody told of the change", got)
 		}
-		n1.monitor.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: testService})
+		n1.monitor.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: testService})
 		time.Sleep(3 * time.Second)
 		if got := w.health(key); got != "down" {
 			t.Errorf("%s after a refused probe", got)
 		}
 		spec.Address = address(2)
 		other := w.register(spec)
-		n1.monitor.ServiceChanged(registry.ChangeTask{Kind: registry.TaskResync})
+		n1.monitor.ServiceChanged(notify.ChangeTask{Kind: notify.TaskResync})
 		time.Sleep(3 * time.Second)
 		if got := w.health(other); got != "down" {
 			t.Errorf("%s after a resync and a refused probe", got)
 		}
 		for _, l := range w.commands() {
-			if b, ok := l.command.(registry.ProbeBatch); !ok || b.Term != 1 {
+			if b, ok := l.command.(command.ProbeBatch); !ok || b.Term != 1 {
 				t.Errorf("unexpected %#v", l.command)
 			}
 		}

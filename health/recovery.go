@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // recoverMerge is how long recoveries are gathered into one command.
@@ -38,7 +39,7 @@ func (t *leaderTerm) recoverBatch(ctx context.Context, refs []registry.LeaseRef)
 	if len(items) == 0 {
 		return nil
 	}
-	res, err := t.proposer.Propose(ctx, registry.HealthBatch{Term: t.number, Items: items})
+	res, err := t.proposer.Propose(ctx, command.HealthBatch{Term: t.number, Items: items})
 	if err != nil && !propose.Settled(err) {
 		return err
 	}

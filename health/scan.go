@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/lease"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // scanLoop scans at each interval until ctx ends. It never waits for a proposal, so that
@@ -39,7 +39,7 @@ type scanner struct {
 	expired bool
 	// storm is what is held back, nil when there is none.
 	storm storm
-	shown []registry.StormGroup
+	shown []report.StormGroup
 }
 
 func (s *scanner) pass() {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // A storm is when at least stormLeases leases and more than stormPercent of all would
@@ -96,12 +97,12 @@ func (s storm) holds(k registry.InstanceKey) bool {
 }
 
 // largest lists the groups for people.
-func (s storm) largest() []registry.StormGroup {
-	list := make([]registry.StormGroup, 0, len(s))
+func (s storm) largest() []report.StormGroup {
+	list := make([]report.StormGroup, 0, len(s))
 	for g, n := range s {
-		list = append(list, registry.StormGroup{By: g.by, Name: g.name, Leases: n})
+		list = append(list, report.StormGroup{By: g.by, Name: g.name, Leases: n})
 	}
-	slices.SortFunc(list, func(a, b registry.StormGroup) int {
+	slices.SortFunc(list, func(a, b report.StormGroup) int {
 		return cmp.Or(cmp.Compare(b.Leases, a.Leases), cmp.Compare(a.By, b.By), cmp.Compare(a.Name, b.Name))
 	})
 	return list[:min(len(list), maxGroups)]

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // registerIn puts an instance into a service of its own.
@@ -14,7 +16,7 @@ func (w *world) registerIn(service, ip string) registry.InstanceKey {
 	w.t.Helper()
 	s := specOf(registry.Address{Cluster: registry.DefaultCluster, IP: ip, Port: 80})
 	k := registry.NewServiceKey("", "", service)
-	if res := w.apply("client", 0, registry.Register{Service: k, Spec: s}); res.Err != nil {
+	if res := w.apply("client", 0, command.Register{Service: k, Spec: s}); res.Err != nil {
 		w.t.Fatal(res.Err)
 	}
 	return s.Address.In(k)
@@ -68,7 +70,7 @@ func TestStorm_AnUnrelatedInstanceDoesNotWait(t *testing.T) {
 					}
 				}
 				s := n1.monitor.Status()
-				if !s.Storm || s.StormHeld != 300 || !slices.ContainsFunc(s.StormGroups, func(g registry.StormGroup) bool {
+				if !s.Storm || s.StormHeld != 300 || !slices.ContainsFunc(s.StormGroups, func(g report.StormGroup) bool {
 					return g.By == row.by && g.Name == row.name && g.Leases >= 150
 				}) {
 					t.Errorf("status %+v", s)
@@ -101,7 +103,7 @@ func TestStorm_SpreadOverTheClusterHoldsEverything(t *testing.T) {
 				t.Fatalf("%s is %s", key, got)
 			}
 		}
-		want := []registry.StormGroup{{By: "cluster", Leases: 150}}
+		want := []report.StormGroup{{By: "cluster", Leases: 150}}
 		if s := n1.monitor.Status(); s.StormHeld != 150 || !slices.Equal(s.StormGroups, want) {
 			t.Errorf("status %+v, want groups %+v", s, want)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // churn kills the leader every 10 s, with 2 s without one, and returns when the deadline
@@ -56,7 +57,7 @@ func (w *world) beating(interval time.Duration, keys ...registry.InstanceKey) (s
 func (w *world) beatSomewhere(i int, key registry.InstanceKey) {
 	for try := range 3 {
 		n := w.node(fmt.Sprintf("n%d", (i+try)%3+1))
-		if _, err := n.monitor.Beat(w.t.Context(), registry.Beat{Key: key}); err == nil {
+		if _, err := n.monitor.Beat(w.t.Context(), liveness.Beat{Key: key}); err == nil {
 			return
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // others are the nodes that this one can reach, but itself.
@@ -20,7 +21,7 @@ func (n *node) others() (all []*node) {
 	return all
 }
 
-func (n *node) AskSilent(ctx context.Context) (all []registry.SilentNotes) {
+func (n *node) AskSilent(ctx context.Context) (all []liveness.SilentNotes) {
 	if !clock.Sleep(ctx, time.Millisecond) {
 		return nil
 	}

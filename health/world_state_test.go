@@ -6,6 +6,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func (w *world) Instance(key registry.InstanceKey) *registry.Instance {
@@ -106,24 +108,24 @@ func (w *world) tell(what func(registry.LeaseObserver)) {
 }
 
 // apply puts a command into the log and the state.
-func (w *world) apply(node string, term uint64, c registry.Command) registry.Result {
+func (w *world) apply(node string, term uint64, c command.Command) command.Result {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.index++
-	res := registry.Result{Index: w.index}
+	res := command.Result{Index: w.index}
 	switch c := c.(type) {
-	case registry.Register:
+	case command.Register:
 		res.Err = w.put(c)
-	case registry.Deregister:
+	case command.Deregister:
 		w.take(c.Key)
 		w.tombs[c.Key] = time.Now().Add(10 * time.Second).UnixMilli()
-	case registry.HealthBatch:
+	case command.HealthBatch:
 		for _, item := range c.Items {
 			if c.Term != w.term || !w.flip(item) {
 				res.Skipped++
 			}
 		}
-	case registry.EvictBatch:
+	case command.EvictBatch:
 		for _, ref := range c.Items {
 			l, found := w.leases[ref.Number]
 			if c.Term != w.term || !found || l.Grant != ref.Grant {
@@ -132,7 +134,7 @@ func (w *world) apply(node string, term uint64, c registry.Command) registry.Res
 			}
 			w.take(l.Key)
 		}
-	case registry.ProbeBatch:
+	case command.ProbeBatch:
 		for _, item := range c.Items {
 			w.edit(item.Key, func(in *registry.Instance) { in.Healthy = item.Healthy })
 		}
@@ -141,7 +143,7 @@ func (w *world) apply(node string, term uint64, c registry.Command) registry.Res
 	return res
 }
 
-func (w *world) put(c registry.Register) *registry.Error {
+func (w *world) put(c command.Register) *registry.Error {
 	key := c.Spec.Address.In(c.Service)
 	old := w.state.Instance(key)
 	switch until, tombed := w.tombs[key]; {
@@ -212,7 +214,7 @@ func (w *world) take(key registry.InstanceKey) {
 	}
 }
 
-func (w *world) flip(item registry.HealthItem) bool {
+func (w *world) flip(item command.HealthItem) bool {
 	l, found := w.leases[item.Lease]
 	if !found || l.Grant != item.Grant {
 		return false
@@ -260,7 +262,7 @@ func (n *node) VerifyLeader(context.Context) error {
 	return n.verifyErr
 }
 
-func (n *node) Propose(_ context.Context, c registry.Command) (registry.Result, error) {
+func (n *node) Propose(_ context.Context, c command.Command) (command.Result, error) {
 	res := n.apply(n.id, 0, c)
 	if res.Err != nil {
 		return res, res.Err
@@ -268,12 +270,12 @@ func (n *node) Propose(_ context.Context, c registry.Command) (registry.Result, 
 	return res, nil
 }
 
-func (n *node) ProposeAsLeader(ctx context.Context, term uint64, c registry.Command) (registry.Result, error) {
+func (n *node) ProposeAsLeader(ctx context.Context, term uint64, c command.Command) (command.Result, error) {
 	n.mu.Lock()
 	before, fail, leads := n.before, n.proposeErr, n.leader == n.id && n.term == term
 	n.mu.Unlock()
 	if !leads {
-		return registry.Result{}, registry.ErrNotLeader
+		return command.Result{}, registry.ErrNotLeader
 	}
 	if before != nil {
 		before(c)
@@ -283,35 +285,35 @@ func (n *node) ProposeAsLeader(ctx context.Context, term uint64, c registry.Comm
 			if applied {
 				n.apply(n.id, term, c)
 			}
-			return registry.Result{}, err
+			return command.Result{}, err
 		}
 	}
 	return n.apply(n.id, term, c), ctx.Err()
 }
 
-func (n *node) SendBeats(ctx context.Context, b registry.BeatBatch) (registry.BeatAnswer, error) {
+func (n *node) SendBeats(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 	n.mu.Lock()
 	to, fail, unfit := n.nodes[n.leader], n.sendErr, n.unfit
 	n.mu.Unlock()
 	if unfit {
-		return registry.BeatAnswer{}, nil
+		return liveness.BeatAnswer{}, nil
 	}
 	if fail != nil {
 		if err := fail(n.id); err != nil {
-			return registry.BeatAnswer{}, err
+			return liveness.BeatAnswer{}, err
 		}
 	}
 	if to == nil {
-		return registry.BeatAnswer{}, registry.ErrNoLeader
+		return liveness.BeatAnswer{}, registry.ErrNoLeader
 	}
 	if !clock.Sleep(ctx, time.Millisecond) {
-		return registry.BeatAnswer{}, registry.ErrUncertain
+		return liveness.BeatAnswer{}, registry.ErrUncertain
 	}
 	return to.monitor.HandleBeats(ctx, b)
 }
 
 // count is the number of applied commands that suit.
-func (w *world) count(suits func(registry.Command) bool) (n int) {
+func (w *world) count(suits func(command.Command) bool) (n int) {
 	for _, l := range w.commands() {
 		if suits(l.command) {
 			n++

@@ -12,6 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // world stands for the cluster beside the package: one replicated state that all nodes
@@ -38,8 +40,8 @@ type world struct {
 	// after the command was applied if applied is set.
 	verifyErr  error
 	verifying  func() // runs without the lock
-	proposeErr func(registry.Command) (err error, applied bool)
-	before     func(registry.Command)
+	proposeErr func(command.Command) (err error, applied bool)
+	before     func(command.Command)
 	sendErr    func(from string) error
 	unfit      bool          // answers to batches are cut short
 	apart      bool          // nodes cannot ask each other
@@ -50,7 +52,7 @@ type world struct {
 type logged struct {
 	at      time.Time
 	node    string
-	command registry.Command
+	command command.Command
 	skipped int
 }
 
@@ -203,7 +205,7 @@ func timeouts(interval, beat, expire int) []registry.Pair {
 // register puts an instance and returns its key.
 func (w *world) register(s registry.Spec) registry.InstanceKey {
 	w.t.Helper()
-	if res := w.apply("client", 0, registry.Register{Service: testService, Spec: s}); res.Err != nil {
+	if res := w.apply("client", 0, command.Register{Service: testService, Spec: s}); res.Err != nil {
 		w.t.Fatal(res.Err)
 	}
 	return s.Address.In(testService)
@@ -212,7 +214,7 @@ func (w *world) register(s registry.Spec) registry.InstanceKey {
 // beat sends a light beat and wants it known.
 func (n *node) beat(key registry.InstanceKey) {
 	n.t.Helper()
-	reply, err := n.monitor.Beat(context.Background(), registry.Beat{Key: key})
+	reply, err := n.monitor.Beat(context.Background(), liveness.Beat{Key: key})
 	if err != nil || !reply.Known {
 		n.t.Fatalf("beat of %s on %s at %s: %+v, %v", key, n.id, time.Now().Format("05.000"), reply, err)
 	}

@@ -16,6 +16,8 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // newGuardedServer asks for accounts: admin, whose password is `root`, and alice with the
@@ -30,20 +32,20 @@ func newGuardedServer(t *testing.T, change func(*Options)) (*Server, *fake) {
 			change(o)
 		}
 	})
-	user := func(name, password string) registry.User {
+	user := func(name, password string) account.User {
 		hash, err := s.opts.Auth.Hash(context.Background(), password)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return registry.User{Name: name, Hash: hash}
+		return account.User{Name: name, Hash: hash}
 	}
-	for _, c := range []registry.Command{
-		registry.AuthInit{Key: auth.NewKey(), Admin: user("admin", "root")},
-		registry.UserCreate{User: user("alice", "secret")},
-		registry.RoleAdd{Binding: registry.RoleBinding{Role: "dev", User: "alice"}},
-		registry.PermissionAdd{Permission: registry.Permission{Role: "dev", Resource: "dev:*:*", Action: "rw"}},
-		registry.PermissionAdd{Permission: registry.Permission{Role: "dev", Resource: ":G:naming/shown", Action: "r"}},
-		registry.NamespaceCreate{Namespace: registry.Namespace{ID: "dev", Name: "Dev"}},
+	for _, c := range []command.Command{
+		command.AuthInit{Key: auth.NewKey(), Admin: user("admin", "root")},
+		command.UserCreate{User: user("alice", "secret")},
+		command.RoleAdd{Binding: account.RoleBinding{Role: "dev", User: "alice"}},
+		command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: "dev:*:*", Action: "rw"}},
+		command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: ":G:naming/shown", Action: "r"}},
+		command.NamespaceCreate{Namespace: registry.Namespace{ID: "dev", Name: "Dev"}},
 	} {
 		if _, err := f.Propose(context.Background(), c); err != nil {
 			t.Fatal(err)

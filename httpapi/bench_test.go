@@ -15,6 +15,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // discard is a response writer that costs nothing, so that a benchmark shows the
@@ -53,12 +55,12 @@ func benchServer(b *testing.B) *Server {
 
 type nothing struct{}
 
-func (nothing) Propose(context.Context, registry.Command) (registry.Result, error) {
-	return registry.Result{}, nil
+func (nothing) Propose(context.Context, command.Command) (command.Result, error) {
+	return command.Result{}, nil
 }
 
-func (nothing) Beat(context.Context, registry.Beat) (registry.BeatReply, error) {
-	return registry.BeatReply{Known: true, Interval: 5000, LightEnabled: true}, nil
+func (nothing) Beat(context.Context, liveness.Beat) (liveness.BeatReply, error) {
+	return liveness.BeatReply{Known: true, Interval: 5000, LightEnabled: true}, nil
 }
 
 // BenchmarkHandler calls the handlers directly.

@@ -10,6 +10,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // fake is a one-node registry without a log: it applies commands at once. It stands for
@@ -22,19 +26,19 @@ type fake struct {
 	settings fakeSettings
 
 	// The functions replace what the fake does when they are set.
-	propose   func(context.Context, registry.Command) (registry.Result, error)
-	beat      func(context.Context, registry.Beat) (registry.BeatReply, error)
+	propose   func(context.Context, command.Command) (command.Result, error)
+	beat      func(context.Context, liveness.Beat) (liveness.BeatReply, error)
 	readIndex func(context.Context) (uint64, error)
 	notReady  error
 	leader    string
-	proposed  []registry.Command
+	proposed  []command.Command
 }
 
 const fakeTime = 1_700_000_000_000
 
 func newFake() *fake {
 	return &fake{state: registry.NewState(), index: 7, switches: registry.DefaultSwitches(), leader: "n1",
-		settings: fakeSettings{accounts: new(registry.Accounts)}}
+		settings: fakeSettings{accounts: new(account.Accounts)}}
 }
 
 // newTestServer is a Server over a new fake; change tunes its options.
@@ -120,28 +124,28 @@ func (f *fake) ReadIndex(ctx context.Context) (uint64, error) {
 	return f.Applied(), nil
 }
 
-func (f *fake) Members() []registry.Member {
-	return []registry.Member{
-		{ID: "n1", Address: "10.0.0.1:8848", PeerAddress: "10.0.0.1:7848", State: registry.MemberUp, Leader: true, Voter: true},
-		{ID: "n2", PeerAddress: "10.0.0.2:7848", State: registry.MemberDown, Voter: true},
+func (f *fake) Members() []report.Member {
+	return []report.Member{
+		{ID: "n1", Address: "10.0.0.1:8848", PeerAddress: "10.0.0.1:7848", State: report.MemberUp, Leader: true, Voter: true},
+		{ID: "n2", PeerAddress: "10.0.0.2:7848", State: report.MemberDown, Voter: true},
 	}
 }
 
-func (f *fake) Beat(ctx context.Context, b registry.Beat) (registry.BeatReply, error) {
+func (f *fake) Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error) {
 	if f.beat != nil {
 		return f.beat(ctx, b)
 	}
-	reply := registry.BeatReply{Known: true, Interval: f.Switches().ClientBeatInterval, LightEnabled: f.Switches().LightBeatEnabled}
+	reply := liveness.BeatReply{Known: true, Interval: f.Switches().ClientBeatInterval, LightEnabled: f.Switches().LightBeatEnabled}
 	in := f.Instance(b.Key)
 	switch {
 	case in == nil && b.Full == nil:
-		return registry.BeatReply{Interval: reply.Interval}, nil
+		return liveness.BeatReply{Interval: reply.Interval}, nil
 	case in == nil:
-		_, err := f.Propose(ctx, registry.Register{Service: b.Key.Service, Spec: *b.Full, FromBeat: true})
+		_, err := f.Propose(ctx, command.Register{Service: b.Key.Service, Spec: *b.Full, FromBeat: true})
 		return reply, err
 	case !in.Healthy && in.Ephemeral:
 		healthy := true
-		_, err := f.Propose(ctx, registry.Patch{Key: b.Key, Healthy: &healthy})
+		_, err := f.Propose(ctx, command.Patch{Key: b.Key, Healthy: &healthy})
 		return reply, err
 	}
 	if v, found := in.Metadata.Get(registry.KeyBeatInterval); found && jsonscan.Digits(v, 0) == len(v) {
@@ -150,7 +154,7 @@ func (f *fake) Beat(ctx context.Context, b registry.Beat) (registry.BeatReply, e
 	return reply, nil
 }
 
-func (f *fake) Propose(ctx context.Context, c registry.Command) (registry.Result, error) {
+func (f *fake) Propose(ctx context.Context, c command.Command) (command.Result, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.proposed = append(f.proposed, c)
@@ -158,7 +162,7 @@ func (f *fake) Propose(ctx context.Context, c registry.Command) (registry.Result
 		return f.propose(ctx, c)
 	}
 	f.index++
-	r := registry.Result{Index: f.index, Changed: true}
+	r := command.Result{Index: f.index, Changed: true}
 	r.Err = f.apply(c, &r)
 	if r.Err != nil {
 		return r, r.Err
@@ -179,13 +183,13 @@ func (f *fake) edit(k registry.ServiceKey, change func(*registry.Draft)) {
 	f.state.Publish(d.Service())
 }
 
-func (f *fake) apply(c registry.Command, r *registry.Result) *registry.Error {
+func (f *fake) apply(c command.Command, r *command.Result) *registry.Error {
 	switch c := c.(type) {
-	case registry.Register:
+	case command.Register:
 		return f.put(c.Service, c.Spec)
-	case registry.Update:
+	case command.Update:
 		return f.update(c)
-	case registry.Deregister:
+	case command.Deregister:
 		in := f.state.Instance(c.Key)
 		if in != nil && c.Kind != registry.AnyKind && (c.Kind == registry.KindEphemeral) != in.Ephemeral {
 			return kindMismatch(in)
@@ -193,11 +197,11 @@ func (f *fake) apply(c registry.Command, r *registry.Result) *registry.Error {
 		if in != nil {
 			f.edit(c.Key.Service, func(d *registry.Draft) { d.Remove(in.Address, fakeTime) })
 		}
-	case registry.Patch:
+	case command.Patch:
 		return f.patch(c)
-	case registry.MetadataBatch:
+	case command.MetadataBatch:
 		f.merge(c, r)
-	case registry.SwitchSet:
+	case command.SwitchSet:
 		next, err := f.switches.With(c.Entry, c.Value)
 		if err != nil {
 			return registry.ErrInvalid
@@ -209,19 +213,19 @@ func (f *fake) apply(c registry.Command, r *registry.Result) *registry.Error {
 	return nil
 }
 
-func (f *fake) applyService(c registry.Command) *registry.Error {
+func (f *fake) applyService(c command.Command) *registry.Error {
 	switch c := c.(type) {
-	case registry.ServiceCreate:
+	case command.ServiceCreate:
 		if f.state.Service(c.Key) != nil {
 			return registry.ErrServiceExists
 		}
 		f.edit(c.Key, func(d *registry.Draft) { d.SetSpec(c.Spec); d.SetManual() })
-	case registry.ServiceUpdate:
+	case command.ServiceUpdate:
 		if f.state.Service(c.Key) == nil {
 			return registry.ErrServiceNotFound
 		}
 		f.edit(c.Key, func(d *registry.Draft) { d.SetSpec(c.Spec) })
-	case registry.ServiceDelete:
+	case command.ServiceDelete:
 		s := f.state.Service(c.Key)
 		if s == nil {
 			return registry.ErrServiceNotFound
@@ -230,7 +234,7 @@ func (f *fake) applyService(c registry.Command) *registry.Error {
 			return registry.ErrServiceNotEmpty
 		}
 		f.state.Delete(c.Key)
-	case registry.ClusterUpdate:
+	case command.ClusterUpdate:
 		if f.state.Service(c.Key) == nil {
 			return registry.ErrServiceNotFound
 		}
@@ -252,7 +256,7 @@ func (f *fake) put(k registry.ServiceKey, spec registry.Spec) *registry.Error {
 	return nil
 }
 
-func (f *fake) update(c registry.Update) *registry.Error {
+func (f *fake) update(c command.Update) *registry.Error {
 	s := f.state.Service(c.Service)
 	if s == nil {
 		return registry.ErrServiceNotFound
@@ -265,7 +269,7 @@ func (f *fake) update(c registry.Update) *registry.Error {
 	return registry.ErrInstanceNotFound
 }
 
-func (f *fake) patch(c registry.Patch) *registry.Error {
+func (f *fake) patch(c command.Patch) *registry.Error {
 	old := f.state.Instance(c.Key)
 	if old == nil {
 		return registry.ErrInstanceNotFound
@@ -290,7 +294,7 @@ func set[T any](into *T, value *T) {
 	}
 }
 
-func (f *fake) merge(c registry.MetadataBatch, r *registry.Result) {
+func (f *fake) merge(c command.MetadataBatch, r *command.Result) {
 	s := f.state.Service(c.Service)
 	if s == nil {
 		return

@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // fakeSettings is the part of the fake's state that is about no service.
 type fakeSettings struct {
 	namespaces []registry.Namespace // sorted by id
-	accounts   *registry.Accounts
+	accounts   *account.Accounts
 }
 
 func (f *fake) Namespaces() []registry.Namespace {
@@ -20,26 +22,26 @@ func (f *fake) Namespaces() []registry.Namespace {
 	return slices.Clone(f.settings.namespaces)
 }
 
-func (f *fake) Accounts() *registry.Accounts {
+func (f *fake) Accounts() *account.Accounts {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	return f.settings.accounts
 }
 
-func (f *fake) applySettings(c registry.Command) *registry.Error {
+func (f *fake) applySettings(c command.Command) *registry.Error {
 	switch c := c.(type) {
-	case registry.NamespaceCreate:
+	case command.NamespaceCreate:
 		return f.createNamespace(c.Namespace)
-	case registry.NamespaceUpdate:
+	case command.NamespaceUpdate:
 		i, found := f.namespace(c.Namespace.ID)
 		if !found {
 			return registry.ErrNamespaceNotFound
 		}
 		f.settings.namespaces[i] = c.Namespace
-	case registry.NamespaceDelete:
+	case command.NamespaceDelete:
 		return f.deleteNamespace(c.ID)
 	default:
-		next, _, err := f.settings.accounts.Apply(c)
+		next, _, err := command.ApplyToAccounts(f.settings.accounts, c)
 		if err != nil {
 			return err.(*registry.Error)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // A follower that has not applied yet what another node has acknowledged catches up
@@ -20,7 +21,7 @@ func TestSetHealth_CatchesUpBeforeItRefuses(t *testing.T) {
 			f.readIndex = nil
 			cluster := registry.NewCluster("DEFAULT")
 			cluster.Checker.Type = registry.CheckNone
-			for _, c := range []registry.Command{registry.ServiceCreate{Key: key}, registry.ClusterUpdate{Key: key, Cluster: cluster}} {
+			for _, c := range []command.Command{command.ServiceCreate{Key: key}, command.ClusterUpdate{Key: key, Cluster: cluster}} {
 				if _, err := f.Propose(ctx, c); err != nil {
 					return 0, err
 				}

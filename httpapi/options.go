@@ -11,6 +11,11 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Reader reads the state of this node. Services and instances that it returns are
@@ -31,7 +36,7 @@ type Reader interface {
 	// Switches are the replicated settings.
 	Switches() registry.Switches
 	// Accounts are the users, roles and permissions; the value is immutable.
-	Accounts() *registry.Accounts
+	Accounts() *account.Accounts
 	// Applied is the Raft index up to which this node's state goes.
 	Applied() uint64
 	// WaitApplied returns when Applied has reached index, or ErrTimeout with ctx.
@@ -41,14 +46,14 @@ type Reader interface {
 // Writer commits commands. Propose returns once the command is applied on this node;
 // a refusal comes back as the error, a *registry.Error. It blocks until ctx ends at most.
 type Writer interface {
-	Propose(ctx context.Context, c registry.Command) (registry.Result, error)
+	Propose(ctx context.Context, c command.Command) (command.Result, error)
 }
 
 // Beater takes beats. The strings of a Beat may share memory with the request: an
 // implementation that keeps them longer than the call clones them. Beat bounds its
 // own waiting and returns early when ctx ends.
 type Beater interface {
-	Beat(ctx context.Context, b registry.Beat) (registry.BeatReply, error)
+	Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error)
 }
 
 // Cluster tells where this node stands in its cluster. All methods are safe for
@@ -67,7 +72,7 @@ type Cluster interface {
 	// linearizable.
 	ReadIndex(ctx context.Context) (uint64, error)
 	// Members are all nodes of the cluster.
-	Members() []registry.Member
+	Members() []report.Member
 }
 
 // Pusher tells clients of changes by UDP. All methods are safe for concurrent use;
@@ -75,11 +80,11 @@ type Cluster interface {
 type Pusher interface {
 	// Subscribe adds a subscriber or renews it and tells whether it will be pushed to.
 	// told is the service as the answer shows it, nil for an unknown one.
-	Subscribe(s registry.Subscriber, told *registry.Service) bool
+	Subscribe(s notify.Subscriber, told *registry.Service) bool
 	// Subscribers are those that a query asks for, in order; of this node or of all.
-	Subscribers(ctx context.Context, q registry.SubscriberQuery, everywhere bool) []registry.Subscriber
+	Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber
 	// Counts are the pushes of all nodes; reset sets them to zero after reading.
-	Counts(ctx context.Context, reset bool) registry.PushCounts
+	Counts(ctx context.Context, reset bool) notify.PushCounts
 }
 
 // WatchStream is one watch, for one goroutine.
@@ -99,7 +104,7 @@ type Options struct {
 	Watcher watch.Watcher
 
 	// Status tells how this node is; nil means the little that Cluster knows.
-	Status func() registry.NodeStatus
+	Status func() report.NodeStatus
 
 	// LastBeats are when leases were last renewed, in milliseconds since 1970 and 0 where that
 	// cannot be told. It may wait for other nodes. Nil tells nothing.

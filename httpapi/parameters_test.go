@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // routeCase is a route of testdata/parameters.txt with a request that it answers.
@@ -57,14 +59,14 @@ func parameterServer(t *testing.T) (*Server, *fake, *fakePusher) {
 	t.Helper()
 	p := new(fakePusher)
 	s, f := newTestServer(t, func(o *Options) { o.Pusher = p })
-	for _, c := range []registry.Command{
+	for _, c := range []command.Command{
 		put("svc", "10.0.0.1", "DEFAULT", true), put("svc", "10.0.0.2", "c1", false), put("svc", "10.0.0.3", "none", true),
-		registry.ClusterUpdate{Key: registry.NewServiceKey("", "", "svc"), Cluster: registry.Cluster{Name: "none", Checker: registry.Checker{Type: registry.CheckNone}}},
-		registry.ServiceCreate{Key: registry.NewServiceKey("", "", "empty")},
-		registry.NamespaceCreate{Namespace: registry.Namespace{ID: "ns1", Name: "one"}},
-		registry.UserCreate{User: registry.User{Name: "alice", Hash: "$2a$10$aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"}},
-		registry.RoleAdd{Binding: registry.RoleBinding{Role: "r", User: "alice"}},
-		registry.PermissionAdd{Permission: registry.Permission{Role: "r", Resource: "public:*:*", Action: "r"}},
+		command.ClusterUpdate{Key: registry.NewServiceKey("", "", "svc"), Cluster: registry.Cluster{Name: "none", Checker: registry.Checker{Type: registry.CheckNone}}},
+		command.ServiceCreate{Key: registry.NewServiceKey("", "", "empty")},
+		command.NamespaceCreate{Namespace: registry.Namespace{ID: "ns1", Name: "one"}},
+		command.UserCreate{User: account.User{Name: "alice", Hash: "$2a$10$aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"}},
+		command.RoleAdd{Binding: account.RoleBinding{Role: "r", User: "alice"}},
+		command.PermissionAdd{Permission: account.Permission{Role: "r", Resource: "public:*:*", Action: "r"}},
 	} {
 		if _, err := f.Propose(t.Context(), c); err != nil {
 			t.Fatalf("%T: %v", c, err)
@@ -74,8 +76,8 @@ func parameterServer(t *testing.T) (*Server, *fake, *fakePusher) {
 	return s, f, p
 }
 
-func put(service, ip, cluster string, healthy bool) registry.Register {
-	return registry.Register{Service: registry.NewServiceKey("", "", service), Spec: registry.Spec{
+func put(service, ip, cluster string, healthy bool) command.Register {
+	return command.Register{Service: registry.NewServiceKey("", "", service), Spec: registry.Spec{
 		Address: registry.Address{IP: ip, Port: 80, Cluster: cluster}, Weight: 1, Healthy: healthy, Enabled: true, Ephemeral: true,
 	}}
 }
@@ -111,8 +113,8 @@ func outcomeOf(t *testing.T, c routeCase, extra, form string) string {
 }
 
 // dump shows a command with what its pointers point to.
-func dump(c registry.Command) string {
-	if p, ok := c.(registry.Patch); ok {
+func dump(c command.Command) string {
+	if p, ok := c.(command.Patch); ok {
 		text := fmt.Sprintf("%v", p.Key)
 		for _, v := range []any{p.Weight, p.Enabled, p.Healthy, p.App, p.Metadata} {
 			switch v := v.(type) {

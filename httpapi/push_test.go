@@ -10,30 +10,32 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // fakePusher remembers who subscribed.
 type fakePusher struct {
 	refuse bool
-	subs   []registry.Subscriber
+	subs   []notify.Subscriber
 	told   []*registry.Service
-	query  registry.SubscriberQuery
+	query  notify.SubscriberQuery
 	all    bool
-	counts registry.PushCounts
+	counts notify.PushCounts
 	reset  bool
 }
 
-func (p *fakePusher) Subscribe(s registry.Subscriber, told *registry.Service) bool {
+func (p *fakePusher) Subscribe(s notify.Subscriber, told *registry.Service) bool {
 	p.subs, p.told = append(p.subs, s), append(p.told, told)
 	return !p.refuse
 }
 
-func (p *fakePusher) Subscribers(_ context.Context, q registry.SubscriberQuery, everywhere bool) []registry.Subscriber {
+func (p *fakePusher) Subscribers(_ context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber {
 	p.query, p.all = q, everywhere
 	return p.subs
 }
 
-func (p *fakePusher) Counts(_ context.Context, reset bool) registry.PushCounts {
+func (p *fakePusher) Counts(_ context.Context, reset bool) notify.PushCounts {
 	p.reset = reset
 	return p.counts
 }
@@ -94,7 +96,7 @@ func TestSubscribe_ByKindOfClientAndAddress(t *testing.T) {
 		if strings.Contains(strings.ToLower(row.agent), "go") {
 			limit = 4024
 		}
-		if got, want := p.subs[0], (registry.Subscriber{
+		if got, want := p.subs[0], (notify.Subscriber{
 			Service: registry.NewServiceKey("", "", "orders"), Clusters: "c1,c2", Addr: netip.MustParseAddrPort(row.want),
 			Agent: row.agent, App: "shop", Grouped: row.agent == java, MaxPacket: limit,
 			Named: !strings.HasPrefix(row.want, "10.1.1.1:"),
@@ -118,7 +120,7 @@ func TestSubscribe_RefusedOrBadPort(t *testing.T) {
 func TestPushList_IsTheListOfThatKindOfClient(t *testing.T) {
 	s, f := newTestServer(t, nil)
 	key := registry.NewServiceKey("", "", "orders")
-	_, _ = f.Propose(t.Context(), registry.Register{Service: key, Spec: registry.Spec{
+	_, _ = f.Propose(t.Context(), command.Register{Service: key, Spec: registry.Spec{
 		Address: registry.Address{Cluster: "c1", IP: "10.0.0.1", Port: 80}, Enabled: true, Healthy: true, Weight: 1, Ephemeral: true}})
 	svc := f.Service(key)
 	grouped := string(s.PushList(svc, "", true))
@@ -144,14 +146,14 @@ func TestSubscribers_RowsAndPages(t *testing.T) {
 	p := &fakePusher{}
 	s, _ := newTestServer(t, func(o *Options) { o.Pusher = p })
 	for _, addr := range []string{"10.0.0.1:1", "10.0.0.1:1", "10.0.0.2:1", "[::1]:9"} {
-		p.subs = append(p.subs, registry.Subscriber{Service: registry.NewServiceKey("", "", "orders"),
+		p.subs = append(p.subs, notify.Subscriber{Service: registry.NewServiceKey("", "", "orders"),
 			Addr: netip.MustParseAddrPort(addr), Agent: "a", Clusters: strings.Repeat("c", len(p.subs))})
 	}
 	_, body := askAs(s, "/nacos/v1/ns/service/subscribers?serviceName=orders&pageNo=2&pageSize=2", "curl")
 	if body != `{"subscribers":[{"addrStr":"[::1]:9","agent":"a","app":"","ip":"::1","namespaceId":"public","serviceName":"DEFAULT_GROUP@@orders"}],"count":3}` {
 		t.Error(body)
 	}
-	if !p.all || p.query != (registry.SubscriberQuery{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}) {
+	if !p.all || p.query != (notify.SubscriberQuery{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}) {
 		t.Errorf("%+v %t", p.query, p.all)
 	}
 	if _, body := askAs(s, "/nacos/v1/ns/service/subscribers?serviceName=orders&pageNo=9&aggregation=false", "curl"); p.all || body != `{"subscribers":[],"count":3}` {
@@ -174,11 +176,11 @@ func TestPushState_Forms(t *testing.T) {
 			t.Errorf("%s: %s", target, body)
 		}
 	}
-	p.counts = registry.PushCounts{Total: 4, Failed: 1, Waiting: []string{"a \"b\""}}
+	p.counts = notify.PushCounts{Total: 4, Failed: 1, Waiting: []string{"a \"b\""}}
 	if _, body := askAs(s, request.NamingPrefix+"/operator/push/state?detail=1", "curl"); body != `{"succeed":3,"total":4,"data":["a \"b\""],"ratio":0.75,"reset":false}` {
 		t.Error(body)
 	}
-	p.counts = registry.PushCounts{Total: 1, Failed: 2} // sent before a reset
+	p.counts = notify.PushCounts{Total: 1, Failed: 2} // sent before a reset
 	if _, body := askAs(s, request.NamingPrefix+"/operator/push/state", "curl"); !strings.Contains(body, `"succeed":0,"total":1,"ratio":0.0`) {
 		t.Error(body)
 	}

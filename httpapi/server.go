@@ -21,6 +21,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // PushList is the list of a service as a push carries it, in shared bytes.
@@ -69,8 +71,8 @@ func New(opts Options) (*Server, error) {
 		return nil, fmt.Errorf("http api options: %w", err)
 	}
 	if opts.Status == nil {
-		opts.Status = func() registry.NodeStatus {
-			return registry.NodeStatus{ID: opts.Cluster.NodeID(), Members: opts.Cluster.Members()}
+		opts.Status = func() report.NodeStatus {
+			return report.NodeStatus{ID: opts.Cluster.NodeID(), Members: opts.Cluster.Members()}
 		}
 	}
 	m, err := newMetrics(opts.Metrics)
@@ -124,7 +126,7 @@ type boundWriter struct {
 }
 
 // Propose commits a command within the deadline.
-func (w boundWriter) Propose(ctx context.Context, c registry.Command) (registry.Result, error) {
+func (w boundWriter) Propose(ctx context.Context, c command.Command) (command.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
 	return w.writer.Propose(ctx, c)

@@ -19,6 +19,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -99,7 +101,7 @@ func TestErrorTable_Answers(t *testing.T) {
 		{&registry.Error{Code: 255}, 500, "caused: " + internalText + ";", ""},
 	} {
 		s, f := newTestServer(t, nil)
-		f.propose = func(context.Context, registry.Command) (registry.Result, error) { return registry.Result{}, tc.err }
+		f.propose = func(context.Context, command.Command) (command.Result, error) { return command.Result{}, tc.err }
 		w := do(s, http.MethodPost, registerPath)
 		wantAnswer(t, w, tc.status, tc.body)
 		if got := w.Header().Get("Retry-After"); got != tc.retry {
@@ -132,9 +134,9 @@ func TestServer_Readiness(t *testing.T) {
 func TestServer_WriteDeadline(t *testing.T) {
 	t.Parallel()
 	s, f := newTestServer(t, func(o *Options) { o.WriteTimeout = 20 * time.Millisecond })
-	f.propose = func(ctx context.Context, _ registry.Command) (registry.Result, error) {
+	f.propose = func(ctx context.Context, _ command.Command) (command.Result, error) {
 		<-ctx.Done()
-		return registry.Result{}, registry.ErrUncertain
+		return command.Result{}, registry.ErrUncertain
 	}
 	wantAnswer(t, do(s, http.MethodPost, registerPath), 503, "caused: "+uncertainText+";")
 }
@@ -164,7 +166,7 @@ func TestServer_Consistency(t *testing.T) {
 func TestServer_Panic(t *testing.T) {
 	t.Parallel()
 	s, f := newTestServer(t, nil)
-	f.beat = func(context.Context, registry.Beat) (registry.BeatReply, error) { panic("boom") }
+	f.beat = func(context.Context, liveness.Beat) (liveness.BeatReply, error) { panic("boom") }
 	wantAnswer(t, do(s, http.MethodPut, request.NamingPrefix+"/instance/beat?serviceName=a&ip=10.0.0.1&port=1"), 500, "caused: "+internalText+";")
 	if got := metric(t, s, "rollcall_http_panics_total"); got != 1 {
 		t.Errorf("%v panics counted", got)
@@ -260,10 +262,10 @@ func TestServer_BaseContext(t *testing.T) {
 	s, f := newTestServer(t, func(o *Options) { o.WriteTimeout = time.Hour })
 	waiting := make(chan struct{})
 	var once sync.Once
-	f.propose = func(ctx context.Context, _ registry.Command) (registry.Result, error) {
+	f.propose = func(ctx context.Context, _ command.Command) (command.Result, error) {
 		once.Do(func() { close(waiting) })
 		<-ctx.Done()
-		return registry.Result{}, registry.ErrUncertain
+		return command.Result{}, registry.ErrUncertain
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	server := httptest.NewUnstartedServer(s.Handler())

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // statusRoutes are the routes of the status.
@@ -49,7 +49,7 @@ type silentNodeAnswer struct {
 	AgeMs int64  `json:"ageMs"`
 }
 
-func sessionsOf(s registry.SessionStatus) sessionAnswer {
+func sessionsOf(s report.SessionStatus) sessionAnswer {
 	a := sessionAnswer{Total: s.Total, Own: s.Own, Fenced: s.Fenced}
 	for _, n := range s.Silent {
 		a.Silent = append(a.Silent, silentNodeAnswer{n.Node, n.Epoch, n.Age.Milliseconds()})
@@ -86,7 +86,7 @@ type stormGroupAnswer struct {
 	Leases int    `json:"leases"`
 }
 
-func leasesOf(l registry.LeaseStatus) leaseAnswer {
+func leasesOf(l report.LeaseStatus) leaseAnswer {
 	a := leaseAnswer{
 		Leading: l.Leading, Total: l.Total, Unhealthy: l.Unhealthy, Silent: l.Silent, Storm: l.Storm, Held: l.Held,
 		CompensatedMs: l.CompensatedMs, Kept: l.Kept,
@@ -118,6 +118,6 @@ func (s *Server) status(r *request.Context) error {
 	return r.JSON(append(r.Buffer(), body...))
 }
 
-func memberOf(m registry.Member) memberAnswer {
+func memberOf(m report.Member) memberAnswer {
 	return memberAnswer{ID: m.ID, Address: m.Address, PeerAddress: m.PeerAddress, State: m.State, Leader: m.Leader, Voter: m.Voter}
 }

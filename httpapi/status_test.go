@@ -7,20 +7,21 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 func TestStatus_TellsEverythingInEveryState(t *testing.T) {
-	want := registry.NodeStatus{
+	want := report.NodeStatus{
 		ID: "n1", ClusterID: "c", Version: "v1", NotReady: "node is not ready", State: "Follower", Leader: "n2", Term: 7,
 		Applied: 9, Snapshot: 5, LagMs: 12, FreeDisk: 1 << 30, Diverged: true, Services: 3, Instances: 4,
-		Members: []registry.Member{{ID: "n2", Address: "b:1", PeerAddress: "b:2", State: registry.MemberUp, Leader: true, Voter: true}},
-		Leases:  registry.LeaseStatus{Leading: true, Total: 4, Unhealthy: 1, Silent: 2, Storm: true, Held: 2, Groups: []registry.StormGroup{{By: "service", Name: "public/a", Leases: 2}}, CompensatedMs: 10, Kept: 1},
-		Sessions: registry.SessionStatus{Total: 9, Own: 3, Fenced: true, Silent: []registry.SilentNode{
+		Members: []report.Member{{ID: "n2", Address: "b:1", PeerAddress: "b:2", State: report.MemberUp, Leader: true, Voter: true}},
+		Leases:  report.LeaseStatus{Leading: true, Total: 4, Unhealthy: 1, Silent: 2, Storm: true, Held: 2, Groups: []report.StormGroup{{By: "service", Name: "public/a", Leases: 2}}, CompensatedMs: 10, Kept: 1},
+		Sessions: report.SessionStatus{Total: 9, Own: 3, Fenced: true, Silent: []liveness.SilentNode{
 			{Node: "n3", Epoch: 17, Age: 4500 * time.Millisecond, GraceUsed: time.Second},
 		}},
 	}
-	s, _ := newTestServer(t, func(o *Options) { o.Status = func() registry.NodeStatus { return want } })
+	s, _ := newTestServer(t, func(o *Options) { o.Status = func() report.NodeStatus { return want } })
 	code, body := askAs(s, "/api/v1/status", "curl")
 	var got statusAnswer
 	if err := json.Unmarshal([]byte(body), &got); err != nil || code != 200 {

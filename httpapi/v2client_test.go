@@ -8,16 +8,17 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // The list holds the subscribers of one service, where the query that finds them matches
 // parts of names, and one row for an address with two lists of clusters.
 func TestV2Subscribers(t *testing.T) {
 	t.Parallel()
-	sub := func(name, addr, clusters string) registry.Subscriber {
-		return registry.Subscriber{Service: registry.NewServiceKey("", "", name), Addr: netip.MustParseAddrPort(addr), Clusters: clusters}
+	sub := func(name, addr, clusters string) notify.Subscriber {
+		return notify.Subscriber{Service: registry.NewServiceKey("", "", name), Addr: netip.MustParseAddrPort(addr), Clusters: clusters}
 	}
-	p := &fakePusher{subs: []registry.Subscriber{
+	p := &fakePusher{subs: []notify.Subscriber{
 		sub("svc", "10.0.0.1:5000", ""), sub("svc", "10.0.0.1:5000", "a"), sub("svc", "10.0.0.2:5001", ""), sub("svc-2", "10.0.0.3:5002", ""),
 	}}
 	s, _ := newTestServer(t, func(o *Options) { o.Pusher = p })
@@ -44,7 +45,7 @@ func TestV2List_SubscribesByUDP(t *testing.T) {
 	if code, body := askAs(s, list+"&ip=10.0.0.9&port=5000&app=shop", "Nacos-Java-Client:v2.5.1"); code != http.StatusOK {
 		t.Fatalf("%d %s", code, body)
 	}
-	want := registry.Subscriber{Service: registry.NewServiceKey("", "", "svc"), Clusters: "DEFAULT", Addr: netip.MustParseAddrPort("10.0.0.9:5000"),
+	want := notify.Subscriber{Service: registry.NewServiceKey("", "", "svc"), Clusters: "DEFAULT", Addr: netip.MustParseAddrPort("10.0.0.9:5000"),
 		Agent: "Nacos-Java-Client:v2.5.1", App: "shop", Grouped: true, Named: true}
 	if len(p.subs) != 1 || p.subs[0] != want || p.told[0] == nil {
 		t.Errorf("subscribed %+v, told of %v, want %+v", p.subs, p.told, want)
@@ -53,8 +54,8 @@ func TestV2List_SubscribesByUDP(t *testing.T) {
 
 func TestV2Clients_SubscribersAreClients(t *testing.T) {
 	t.Parallel()
-	sub := registry.Subscriber{Service: registry.NewServiceKey("dev", "G", "svc"), Addr: netip.MustParseAddrPort("10.0.0.9:5000"), Agent: "Nacos-Go-Client:v1.0.1", App: "shop"}
-	s, f := newTestServer(t, func(o *Options) { o.Pusher = &fakePusher{subs: []registry.Subscriber{sub}} })
+	sub := notify.Subscriber{Service: registry.NewServiceKey("dev", "G", "svc"), Addr: netip.MustParseAddrPort("10.0.0.9:5000"), Agent: "Nacos-Go-Client:v1.0.1", App: "shop"}
+	s, f := newTestServer(t, func(o *Options) { o.Pusher = &fakePusher{subs: []notify.Subscriber{sub}} })
 	if _, err := f.Propose(t.Context(), put("svc", "10.0.0.1", "DEFAULT", true)); err != nil {
 		t.Fatal(err)
 	}

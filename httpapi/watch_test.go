@@ -14,30 +14,31 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // fakeWatch hands out what the test puts in.
 type fakeWatch struct {
-	asked   registry.Watch
+	asked   notify.Watch
 	err     error
-	batches chan registry.WatchBatch
+	batches chan notify.WatchBatch
 	sent    int
 	closed  chan struct{}
 }
 
 func newFakeWatch() *fakeWatch {
-	return &fakeWatch{batches: make(chan registry.WatchBatch, 10), closed: make(chan struct{})}
+	return &fakeWatch{batches: make(chan notify.WatchBatch, 10), closed: make(chan struct{})}
 }
 
-func (f *fakeWatch) Watch(q registry.Watch) (watch.Stream, error) { f.asked = q; return f, f.err }
+func (f *fakeWatch) Watch(q notify.Watch) (watch.Stream, error) { f.asked = q; return f, f.err }
 
 func (f *fakeWatch) Index() uint64 { return 99 }
 
-func (f *fakeWatch) Sent(registry.WatchBatch) { f.sent++ }
+func (f *fakeWatch) Sent(notify.WatchBatch) { f.sent++ }
 
 func (f *fakeWatch) Close() { close(f.closed) }
 
-func (f *fakeWatch) Next(ctx context.Context) (registry.WatchBatch, error) {
+func (f *fakeWatch) Next(ctx context.Context) (notify.WatchBatch, error) {
 	select {
 	case b, ok := <-f.batches:
 		if !ok {
@@ -45,7 +46,7 @@ func (f *fakeWatch) Next(ctx context.Context) (registry.WatchBatch, error) {
 		}
 		return b, nil
 	case <-ctx.Done():
-		return registry.WatchBatch{}, ctx.Err()
+		return notify.WatchBatch{}, ctx.Err()
 	}
 }
 
@@ -54,15 +55,15 @@ func watched(ip string, weight float64) *registry.Instance {
 }
 
 // manyReasons is a batch of two services, one of which changed for two reasons.
-func manyReasons() registry.WatchBatch {
-	return registry.WatchBatch{Index: 12, Events: []registry.ServiceEvent{
-		{Service: registry.NewServiceKey("", "", "a"), Index: 11, Changes: []registry.InstanceEvent{
-			{Reason: registry.ReasonRegistered, After: watched("10.0.0.1", 1)},
-			{Reason: registry.ReasonExpired, Before: watched("10.0.0.2", 1)},
-			{Reason: registry.ReasonRegistered, After: watched("10.0.0.3", 1)},
+func manyReasons() notify.WatchBatch {
+	return notify.WatchBatch{Index: 12, Events: []notify.ServiceEvent{
+		{Service: registry.NewServiceKey("", "", "a"), Index: 11, Changes: []notify.InstanceEvent{
+			{Reason: notify.ReasonRegistered, After: watched("10.0.0.1", 1)},
+			{Reason: notify.ReasonExpired, Before: watched("10.0.0.2", 1)},
+			{Reason: notify.ReasonRegistered, After: watched("10.0.0.3", 1)},
 		}},
-		{Service: registry.NewServiceKey("", "blue", "b"), Index: 12, Edited: true, Deleted: true, Changes: []registry.InstanceEvent{
-			{Reason: registry.ReasonUpdated, Before: watched("10.0.0.1", 1), After: watched("10.0.0.1", 2)},
+		{Service: registry.NewServiceKey("", "blue", "b"), Index: 12, Edited: true, Deleted: true, Changes: []notify.InstanceEvent{
+			{Reason: notify.ReasonUpdated, Before: watched("10.0.0.1", 1), After: watched("10.0.0.1", 2)},
 		}},
 	}}
 }
@@ -106,7 +107,7 @@ func TestWatchJSON_OneObjectForEachServiceAndReason(t *testing.T) {
 }
 
 func TestWatchJSON_FullStateComesInParts(t *testing.T) {
-	batch := registry.WatchBatch{Index: 5, Reset: true}
+	batch := notify.WatchBatch{Index: 5, Reset: true}
 	for i := range 450 {
 		batch.Services = append(batch.Services, registry.Assemble(registry.Service{Key: registry.NewServiceKey("", "", fmt.Sprint("s", i))}, nil))
 	}
@@ -123,7 +124,7 @@ func TestWatchJSON_FullStateComesInParts(t *testing.T) {
 	if parts != 3 || services != 450 {
 		t.Errorf("%d parts with %d services", parts, services)
 	}
-	_ = encode.EachObject(nil, registry.WatchBatch{Index: 5, Reset: true}, func(object []byte, last bool) error {
+	_ = encode.EachObject(nil, notify.WatchBatch{Index: 5, Reset: true}, func(object []byte, last bool) error {
 		if string(object) != `{"index":5,"reset":true,"part":0,"services":[]}` || !last {
 			t.Errorf("%s", object)
 		}

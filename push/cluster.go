@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 const (
@@ -21,14 +22,14 @@ const (
 // question is what one node's pusher asks another's. Unknown fields are ignored and
 // missing ones are zero, so that nodes of different versions understand each other.
 type question struct {
-	Subscribers *registry.SubscriberQuery `json:",omitempty"`
-	Counts      bool                      `json:",omitempty"`
-	Reset       bool                      `json:",omitempty"`
+	Subscribers *notify.SubscriberQuery `json:",omitempty"`
+	Counts      bool                    `json:",omitempty"`
+	Reset       bool                    `json:",omitempty"`
 }
 
 type answer struct {
-	Subscribers []listed             `json:",omitempty"`
-	Counts      *registry.PushCounts `json:",omitempty"`
+	Subscribers []listed           `json:",omitempty"`
+	Counts      *notify.PushCounts `json:",omitempty"`
 }
 
 // listed is a subscriber as it is sent to another node.
@@ -85,26 +86,26 @@ func (p *Pusher) ask(ctx context.Context, q question) []answer {
 // Subscribers are the subscribers that a query asks for, each once and in order: of this
 // node alone, or of all nodes that answer within the peer timeout. It lists at most
 // 20,000 of each node.
-func (p *Pusher) Subscribers(ctx context.Context, q registry.SubscriberQuery, everywhere bool) []registry.Subscriber {
+func (p *Pusher) Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber {
 	list := p.local(q)
 	if everywhere {
 		for _, a := range p.ask(ctx, question{Subscribers: &q}) {
 			for _, l := range a.Subscribers {
-				list = append(list, registry.Subscriber{
+				list = append(list, notify.Subscriber{
 					Service:  registry.ServiceKey{Namespace: l.Namespace, Grouped: l.Grouped},
 					Clusters: l.Clusters, Addr: l.Addr, Agent: l.Agent, App: l.App,
 				})
 			}
 		}
 	}
-	slices.SortFunc(list, registry.Subscriber.Compare)
-	return slices.CompactFunc(list, func(a, b registry.Subscriber) bool { return a.Compare(b) == 0 })
+	slices.SortFunc(list, notify.Subscriber.Compare)
+	return slices.CompactFunc(list, func(a, b notify.Subscriber) bool { return a.Compare(b) == 0 })
 }
 
-func (p *Pusher) local(q registry.SubscriberQuery) []registry.Subscriber {
+func (p *Pusher) local(q notify.SubscriberQuery) []notify.Subscriber {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	var list []registry.Subscriber
+	var list []notify.Subscriber
 	for k, t := range p.topics {
 		if !q.Matches(k) {
 			continue
@@ -121,7 +122,7 @@ func (p *Pusher) local(q registry.SubscriberQuery) []registry.Subscriber {
 
 // Counts are the pushes of all nodes that answer within the peer timeout; reset sets
 // them to zero after reading.
-func (p *Pusher) Counts(ctx context.Context, reset bool) registry.PushCounts {
+func (p *Pusher) Counts(ctx context.Context, reset bool) notify.PushCounts {
 	sum := p.counts(reset)
 	for _, a := range p.ask(ctx, question{Counts: true, Reset: reset}) {
 		if a.Counts != nil {
@@ -134,10 +135,10 @@ func (p *Pusher) Counts(ctx context.Context, reset bool) registry.PushCounts {
 	return sum
 }
 
-func (p *Pusher) counts(reset bool) registry.PushCounts {
+func (p *Pusher) counts(reset bool) notify.PushCounts {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c := registry.PushCounts{Total: p.total.Load(), Failed: p.failed.Load()}
+	c := notify.PushCounts{Total: p.total.Load(), Failed: p.failed.Load()}
 	if reset {
 		p.total.Store(0)
 		p.failed.Store(0)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -29,7 +29,7 @@ func (w *world) counted(sent, acked, superseded, unacked float64) {
 func TestCounts_APushThatFailsTwiceIsNeitherSentNorSuperseded(t *testing.T) {
 	w := newWorld(t, func(o *Options) { o.AckTimeout = time.Minute }) // the sweeps are the test's
 	nowhere := netip.MustParseAddrPort("127.0.0.1:0")                 // no packet can be sent there
-	w.pusher.Subscribe(registry.Subscriber{Service: key("orders"), Addr: nowhere}, nil)
+	w.pusher.Subscribe(notify.Subscriber{Service: key("orders"), Addr: nowhere}, nil)
 	refused := func(n float64) {
 		t.Helper()
 		wait.Until(t, "the socket refuses", func() bool { return testutil.ToFloat64(w.pusher.metrics.dropSocket) == n })

@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -22,7 +22,7 @@ func TestPusher_DeadSubscribersLeaveNothingBehind(t *testing.T) {
 	w := newWorld(t, func(o *Options) { o.AckTimeout = 2 * time.Second })
 	for i := range dead { // nobody listens there
 		addr := netip.MustParseAddrPort(fmt.Sprintf("127.7.%d.%d:9", i/250, 1+i%250))
-		w.pusher.Subscribe(registry.Subscriber{Service: key("orders"), Addr: addr}, nil)
+		w.pusher.Subscribe(notify.Subscriber{Service: key("orders"), Addr: addr}, nil)
 	}
 	before, sent := 0, 0.0
 	for i := range changes {

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -82,7 +83,7 @@ func TestPusher_PacketTooLongForItsClientIsNoFault(t *testing.T) {
 	w := newWorld(t, func(o *Options) { o.AckTimeout = 50 * time.Millisecond })
 	w.padding.Store(8000)
 	c := newClient(t, "127.0.0.1")
-	c.subscribe(w, key("orders"), func(s *registry.Subscriber) { s.MaxPacket = 4024 })
+	c.subscribe(w, key("orders"), func(s *notify.Subscriber) { s.MaxPacket = 4024 })
 	w.put(key("orders"), "10.0.0.1", 80)
 	c.receive()
 	if r, came := c.receiveWithin(200 * time.Millisecond); came {
@@ -121,8 +122,8 @@ func TestPusher_LeaseIsRenewedByEachQuery(t *testing.T) {
 
 func TestPusher_TablesAreBounded(t *testing.T) {
 	w := newWorld(t, func(o *Options) { o.MaxSubscribers, o.MaxPerAddr = 3, 2 })
-	at := func(name, addr string) registry.Subscriber {
-		return registry.Subscriber{Service: key(name), Addr: netip.MustParseAddrPort(addr)}
+	at := func(name, addr string) notify.Subscriber {
+		return notify.Subscriber{Service: key(name), Addr: netip.MustParseAddrPort(addr)}
 	}
 	for i, want := range []bool{true, true, false} {
 		if got := w.pusher.Subscribe(at(fmt.Sprint("s", i), "127.0.0.1:9"), nil); got != want {
@@ -145,7 +146,7 @@ func TestPusher_TablesAreBounded(t *testing.T) {
 func TestPusher_DeadSubscribersCostTheLivingNothing(t *testing.T) {
 	w := newWorld(t, func(o *Options) { o.AckTimeout = 200 * time.Millisecond })
 	for i := range 2000 { // nobody listens there
-		w.pusher.Subscribe(registry.Subscriber{Service: key("orders"), Addr: netip.MustParseAddrPort(fmt.Sprintf("127.7.%d.%d:9", i/250, 1+i%250))}, nil)
+		w.pusher.Subscribe(notify.Subscriber{Service: key("orders"), Addr: netip.MustParseAddrPort(fmt.Sprintf("127.7.%d.%d:9", i/250, 1+i%250))}, nil)
 	}
 	var living []*client
 	for range 5 {

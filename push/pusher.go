@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/push/udp"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Pusher keeps this node's UDP subscribers and sends them packets. Make one with New and
@@ -85,4 +86,4 @@ func (p *Pusher) Run(ctx context.Context) error {
 }
 
 // ServiceChanged takes a task of the change feed: the service's subscribers are due.
-func (p *Pusher) ServiceChanged(task registry.ChangeTask) { p.schedule.Changed(task) }
+func (p *Pusher) ServiceChanged(task notify.ChangeTask) { p.schedule.Changed(task) }

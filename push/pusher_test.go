@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -19,7 +20,7 @@ func TestPusher_TellsOfEachChangeInTheFormOfTheClient(t *testing.T) {
 	w := newWorld(t, nil)
 	java, old := newClient(t, "127.0.0.1"), newClient(t, "127.0.0.9")
 	java.subscribe(w, key("orders"), nil)
-	old.subscribe(w, key("orders"), func(s *registry.Subscriber) { s.Grouped = false; s.Agent = "Nacos-Go-Client:v1.0.1" })
+	old.subscribe(w, key("orders"), func(s *notify.Subscriber) { s.Grouped = false; s.Agent = "Nacos-Go-Client:v1.0.1" })
 
 	first := w.put(key("orders"), "10.0.0.1", 80)
 	for c, name := range map[*client]string{java: "DEFAULT_GROUP@@orders", old: "orders"} {
@@ -40,7 +41,7 @@ func TestPusher_NothingIsSentThatTheQueryTold(t *testing.T) {
 	w.put(key("orders"), "10.0.0.1", 80)
 	c := newClient(t, "127.0.0.1")
 	c.subscribe(w, key("orders"), nil)
-	w.pusher.ServiceChanged(registry.ChangeTask{Kind: registry.TaskResync}) // as after a restored snapshot
+	w.pusher.ServiceChanged(notify.ChangeTask{Kind: notify.TaskResync}) // as after a restored snapshot
 	if r, came := c.receiveWithin(100 * time.Millisecond); came {
 		t.Errorf("%+v", r)
 	}
@@ -51,7 +52,7 @@ func TestPusher_ChangeBetweenTheAnswerAndTheTableIsPushed(t *testing.T) {
 	told := w.put(key("orders"), "10.0.0.1", 80)
 	w.editQuietly(key("orders"), func(d *registry.Draft) { d.Put(instance("DEFAULT", "10.0.0.2", 80)) })
 	c := newClient(t, "127.0.0.1")
-	w.pusher.Subscribe(registry.Subscriber{Service: key("orders"), Addr: c.addr}, told)
+	w.pusher.Subscribe(notify.Subscriber{Service: key("orders"), Addr: c.addr}, told)
 	if r := c.receive(); len(r.list.Hosts) != 2 {
 		t.Errorf("%+v", r)
 	}
@@ -63,7 +64,7 @@ func TestPusher_AnswerThatIsOlderThanAPushIsFollowedByThePresentState(t *testing
 	c.subscribe(w, key("orders"), nil)
 	w.put(key("orders"), "10.0.0.1", 80)
 	c.ack(c.receive(), `%d`)
-	w.pusher.Subscribe(registry.Subscriber{Service: key("orders"), Addr: c.addr, Agent: "Nacos-Java-Client:v1.4.7", Grouped: true}, nil)
+	w.pusher.Subscribe(notify.Subscriber{Service: key("orders"), Addr: c.addr, Agent: "Nacos-Java-Client:v1.4.7", Grouped: true}, nil)
 	if r := c.receive(); len(r.list.Hosts) != 1 {
 		t.Errorf("%+v", r)
 	}
@@ -140,7 +141,7 @@ func TestPusher_EachClusterFilterGetsItsOwnView(t *testing.T) {
 	w := newWorld(t, nil)
 	all, one := newClient(t, "127.0.0.1"), newClient(t, "127.0.0.1")
 	all.subscribe(w, key("orders"), nil)
-	one.subscribe(w, key("orders"), func(s *registry.Subscriber) { s.Clusters = "c1" })
+	one.subscribe(w, key("orders"), func(s *notify.Subscriber) { s.Clusters = "c1" })
 	w.edit(key("orders"), func(d *registry.Draft) {
 		d.Put(instance("c1", "10.0.0.1", 80))
 		d.Put(instance("c2", "10.0.0.2", 80))
@@ -205,7 +206,7 @@ func TestPusher_SwitchedOffRefusesAndSendsNothing(t *testing.T) {
 	w.mu.Lock()
 	w.switches.PushEnabled = false
 	w.mu.Unlock()
-	if w.pusher.Subscribe(registry.Subscriber{Service: key("orders"), Addr: c.addr}, nil) {
+	if w.pusher.Subscribe(notify.Subscriber{Service: key("orders"), Addr: c.addr}, nil) {
 		t.Error("a subscription was granted")
 	}
 	w.put(key("orders"), "10.0.0.1", 80)
@@ -255,8 +256,8 @@ func TestPusher_ListsSubscribersOfAllNodesOnce(t *testing.T) {
 	both, there := newClient(t, "127.0.0.1"), newClient(t, "127.0.0.1")
 	both.subscribe(w, key("orders"), nil)
 	both.subscribe(other, key("orders"), nil)
-	there.subscribe(other, key("orders-2"), func(s *registry.Subscriber) { s.App = "shop" })
-	q := registry.SubscriberQuery{Namespace: "public", Group: "DEFAULT", Name: "orders"}
+	there.subscribe(other, key("orders-2"), func(s *notify.Subscriber) { s.App = "shop" })
+	q := notify.SubscriberQuery{Namespace: "public", Group: "DEFAULT", Name: "orders"}
 	if got := w.pusher.Subscribers(t.Context(), q, false); len(got) != 1 {
 		t.Errorf("here alone: %+v", got)
 	}

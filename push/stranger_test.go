@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/rollcall-io/rollcall/push/udp"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -21,7 +21,7 @@ func TestPusher_NamedAddressIsNotFlooded(t *testing.T) {
 	victim, asker := newClient(t, "127.0.7.7"), newClient(t, "127.0.8.8")
 	const subscriptions = 100
 	for i := range subscriptions {
-		victim.subscribe(w, key("fat"), func(s *registry.Subscriber) { s.Clusters, s.Named = fmt.Sprint(i), true })
+		victim.subscribe(w, key("fat"), func(s *notify.Subscriber) { s.Clusters, s.Named = fmt.Sprint(i), true })
 	}
 	asker.subscribe(w, key("fat"), nil)
 	for i := range 3 {
@@ -44,7 +44,7 @@ func TestPusher_NamedAddressThatAcknowledgesIsSentAll(t *testing.T) {
 	w := newWorld(t, nil)
 	w.padding.Store(20_000)
 	c := newClient(t, "127.0.7.9")
-	c.subscribe(w, key("fat"), func(s *registry.Subscriber) { s.Named = true })
+	c.subscribe(w, key("fat"), func(s *notify.Subscriber) { s.Named = true })
 	for i := range 2 * udp.StrangerBurst / 20_000 {
 		w.put(key("fat"), "10.0.0.1", 80+i)
 		c.ack(c.receive(), `"%d"`)

@@ -9,12 +9,13 @@ import (
 	"github.com/rollcall-io/rollcall/push/ring"
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Stream is one watch. Next and Close are for one goroutine.
 type Stream struct {
 	w      *Watches
-	watch  registry.Watch
+	watch  notify.Watch
 	wakeCh chan struct{} // holds one
 	pace   schedule.Pace
 	closed sync.Once
@@ -84,7 +85,7 @@ func (s *Stream) wake() {
 // Next waits for something to tell and returns it, merged: what the watcher missed before
 // it came, the full state, or new events. While changes go on it waits for the end of
 // the merge window. Errors: that of ctx, registry.ErrShuttingDown.
-func (s *Stream) Next(ctx context.Context) (registry.WatchBatch, error) {
+func (s *Stream) Next(ctx context.Context) (notify.WatchBatch, error) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
@@ -97,15 +98,15 @@ func (s *Stream) Next(ctx context.Context) (registry.WatchBatch, error) {
 		case <-s.wakeCh:
 		case <-timer.C:
 		case <-s.w.doneCh:
-			return registry.WatchBatch{}, registry.ErrShuttingDown
+			return notify.WatchBatch{}, registry.ErrShuttingDown
 		case <-ctx.Done():
-			return registry.WatchBatch{}, ctx.Err()
+			return notify.WatchBatch{}, ctx.Err()
 		}
 	}
 }
 
 // take is the next batch, or for how long there is none.
-func (s *Stream) take() (batch registry.WatchBatch, wait time.Duration, ok bool) {
+func (s *Stream) take() (batch notify.WatchBatch, wait time.Duration, ok bool) {
 	now := time.Now()
 	if s.first != nil {
 		events := s.first
@@ -150,21 +151,21 @@ func (s *Stream) takeWaiting(now time.Time) (events []ring.Event, lost bool, ind
 }
 
 // batch merges events; false when nothing is left of them.
-func (s *Stream) batch(events []ring.Event, index uint64) (registry.WatchBatch, bool) {
+func (s *Stream) batch(events []ring.Event, index uint64) (notify.WatchBatch, bool) {
 	if len(events) == 0 {
-		return registry.WatchBatch{}, false
+		return notify.WatchBatch{}, false
 	}
 	merged, since := ring.Merge(events)
-	return registry.WatchBatch{Index: index, Events: merged, Since: since}, len(merged) > 0
+	return notify.WatchBatch{Index: index, Events: merged, Since: since}, len(merged) > 0
 }
 
 // full is the full state of what is watched. Everything after its index comes as events:
 // the mark goes before the look, so that a jump in between sets it again.
-func (s *Stream) full() registry.WatchBatch {
+func (s *Stream) full() notify.WatchBatch {
 	s.w.mu.Lock()
 	s.lost = false
 	s.w.mu.Unlock()
-	batch := registry.WatchBatch{Reset: true, Since: time.Now()}
+	batch := notify.WatchBatch{Reset: true, Since: time.Now()}
 	if key, one := s.watch.Key(); one {
 		svc, index := s.w.opts.State.ServiceAt(key)
 		if batch.Index = index; svc != nil {
@@ -201,7 +202,7 @@ func (s *Stream) Index() uint64 {
 }
 
 // Sent notes that a batch has been handed to the network.
-func (s *Stream) Sent(b registry.WatchBatch) {
+func (s *Stream) Sent(b notify.WatchBatch) {
 	s.w.metrics.batches.Inc()
 	if !b.Reset {
 		s.w.metrics.commitToSent.Observe(time.Since(b.Since).Seconds())

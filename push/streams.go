@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // StreamsOptions configure Streams. State and Current are as in Options and required; for
@@ -61,7 +62,7 @@ func NewStreams(o StreamsOptions) *Streams {
 func (s *Streams) Run(ctx context.Context) error { return s.schedule.Run(ctx) }
 
 // ServiceChanged takes a task of the change feed.
-func (s *Streams) ServiceChanged(task registry.ChangeTask) { s.schedule.Changed(task) }
+func (s *Streams) ServiceChanged(task notify.ChangeTask) { s.schedule.Changed(task) }
 
 // Subscribe has due called when the service changed, and soon again while it goes on
 // changing, with when this node applied the oldest change since the call before. due must

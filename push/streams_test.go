@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -31,11 +32,11 @@ func TestStreams_SubscribersOfAServiceAreCalledUntilTheyCancel(t *testing.T) {
 	cancelFirst := s.Subscribe(key, func(time.Time) { first.Add(1) })
 	cancelSecond := s.Subscribe(key, func(time.Time) { second.Add(1) })
 	defer s.Subscribe(other, func(time.Time) { strange.Add(1) })()
-	s.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: key})
+	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	wait.Until(t, "both are called", func() bool { return first.Load() == 1 && second.Load() == 1 })
 	cancelFirst()
 	cancelFirst()
-	s.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: key})
+	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	wait.Until(t, "who is left is called", func() bool { return second.Load() == 2 })
 	cancelSecond()
 	if first.Load() != 1 || strange.Load() != 0 {
@@ -46,7 +47,7 @@ func TestStreams_SubscribersOfAServiceAreCalledUntilTheyCancel(t *testing.T) {
 		defer s.mu.Unlock()
 		return len(s.topics) == 1
 	})
-	s.ServiceChanged(registry.ChangeTask{Kind: registry.TaskResync})
+	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskResync})
 	wait.Until(t, "a resync calls everybody", func() bool { return strange.Load() == 1 })
 }
 
@@ -58,10 +59,10 @@ func TestStreams_ManyChangesAreFewCallsAndTheOldestIsNamed(t *testing.T) {
 	var since atomic.Pointer[time.Time]
 	defer s.Subscribe(key, func(at time.Time) { calls.Add(1); since.Store(&at) })()
 	for range 1000 {
-		s.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: key})
+		s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	}
 	oldest := time.Now().Add(-time.Hour)
-	s.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: key, Since: oldest})
+	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key, Since: oldest})
 	wait.Until(t, "all is told", func() bool { return calls.Load() > 0 && s.Depth() == 0 })
 	if n := calls.Load(); n > 50 {
 		t.Errorf("%d calls for 1001 changes", n)
@@ -79,7 +80,7 @@ func TestStreams_NothingIsLostWhilePushesAreOff(t *testing.T) {
 	key := registry.NewServiceKey("", "", "a")
 	var calls atomic.Int64
 	defer s.Subscribe(key, func(time.Time) { calls.Add(1) })()
-	s.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: key})
+	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	wait.Until(t, "the change waits", func() bool { return s.Depth() == 1 })
 	if calls.Load() != 0 {
 		t.Fatal("called while pushes are off")

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // sweepInterval is how often leases and acknowledgements are looked at.
@@ -28,7 +29,7 @@ type subscriberKey struct {
 // subscriber is one client that wants to hear of one service. Its fields are guarded by
 // the Pusher's lock.
 type subscriber struct {
-	registry.Subscriber
+	notify.Subscriber
 	topic   *topic
 	expires time.Time
 	// told is the change stamp of the newest state that the client was given, and empty
@@ -51,7 +52,7 @@ type waiting struct {
 	sends int
 }
 
-func keyOf(s *registry.Subscriber) subscriberKey {
+func keyOf(s *notify.Subscriber) subscriberKey {
 	return subscriberKey{s.Service, s.Clusters, s.Addr, s.Agent}
 }
 
@@ -59,7 +60,7 @@ func keyOf(s *registry.Subscriber) subscriberKey {
 // told is the service as the client is about to be told it, nil for an unknown one: what
 // changed since then is pushed. It is refused while pushes are switched off and when the
 // table is full. The strings of s may share memory with a request: they are copied.
-func (p *Pusher) Subscribe(s registry.Subscriber, told *registry.Service) (granted bool) {
+func (p *Pusher) Subscribe(s notify.Subscriber, told *registry.Service) (granted bool) {
 	if !p.opts.State.Switches().PushEnabled {
 		return false
 	}
@@ -111,7 +112,7 @@ func (p *Pusher) lookAgain(sub *subscriber) {
 }
 
 // add needs mu. It is nil when there is no room.
-func (p *Pusher) add(s registry.Subscriber) *subscriber {
+func (p *Pusher) add(s notify.Subscriber) *subscriber {
 	if len(p.subs) >= p.opts.MaxSubscribers || len(p.byAddr[s.Addr]) >= p.opts.MaxPerAddr {
 		return nil
 	}

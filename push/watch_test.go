@@ -14,11 +14,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/push/ring"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // nextOf waits for a batch, or fails the test.
-func nextOf(t *testing.T, s *Stream) registry.WatchBatch {
+func nextOf(t *testing.T, s *Stream) notify.WatchBatch {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -30,7 +31,7 @@ func nextOf(t *testing.T, s *Stream) registry.WatchBatch {
 	return b
 }
 
-func open(t *testing.T, l *log, w registry.Watch) *Stream {
+func open(t *testing.T, l *log, w notify.Watch) *Stream {
 	t.Helper()
 	s, err := l.watches.Watch(w)
 	if err != nil {
@@ -191,7 +192,7 @@ func TestWatch_ReconnectingWatchersRebuildTheState(t *testing.T) {
 	done := make(chan struct{})
 	var group sync.WaitGroup
 	var followers []*follower
-	for i, w := range []registry.Watch{one("s0"), one("s1"), many("s"), many("s1"), many("none"), {Namespace: "public", Group: registry.AnyGroup, Prefix: true}} {
+	for i, w := range []notify.Watch{one("s0"), one("s1"), many("s"), many("s1"), many("none"), {Namespace: "public", Group: registry.AnyGroup, Prefix: true}} {
 		f := newFollower(t, w)
 		followers = append(followers, f)
 		group.Go(func() { f.follow(l, rand.New(rand.NewPCG(seed, uint64(i+1))), done) })
@@ -242,7 +243,7 @@ func TestMerge_Law(t *testing.T) {
 		}
 		merged, _ := ring.Merge(events)
 		if len(merged) > 0 {
-			f.take(registry.WatchBatch{Index: upTo, Events: merged})
+			f.take(notify.WatchBatch{Index: upTo, Events: merged})
 		}
 		after, _ := l.contents(w)
 		if fmt.Sprint(f.state) != fmt.Sprint(after) {

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // log is a state that tells Watches of its changes as the state machine does: inside its
@@ -82,7 +83,7 @@ func (l *log) entry(changes ...change) uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.index++
-	var events []registry.ServiceEvent
+	var events []notify.ServiceEvent
 	at := make(map[string]int)
 	for _, c := range changes {
 		ev, ok := l.apply(c)
@@ -93,7 +94,7 @@ func (l *log) entry(changes ...change) uint64 {
 		if !known {
 			i = len(events)
 			at[c.service] = i
-			events = append(events, registry.ServiceEvent{Service: key(c.service), Index: l.index})
+			events = append(events, notify.ServiceEvent{Service: key(c.service), Index: l.index})
 		}
 		events[i].Changes = append(events[i].Changes, ev)
 	}
@@ -103,22 +104,22 @@ func (l *log) entry(changes ...change) uint64 {
 	return l.index
 }
 
-func (l *log) apply(c change) (ev registry.InstanceEvent, ok bool) {
+func (l *log) apply(c change) (ev notify.InstanceEvent, ok bool) {
 	d := registry.NewDraft(key(c.service), 1)
 	if s := l.services[key(c.service)]; s != nil {
 		d = registry.Edit(s)
 	}
 	in := instance("DEFAULT", c.ip, 80)
 	if c.weight == 0 {
-		ev = registry.InstanceEvent{Reason: registry.ReasonDeregistered, Before: d.Remove(in.Address, 1)}
+		ev = notify.InstanceEvent{Reason: notify.ReasonDeregistered, Before: d.Remove(in.Address, 1)}
 		if ev.Before == nil {
 			return ev, false
 		}
 	} else {
 		in.Weight = c.weight
-		ev = registry.InstanceEvent{Reason: registry.ReasonRegistered, After: in}
+		ev = notify.InstanceEvent{Reason: notify.ReasonRegistered, After: in}
 		if ev.Before = d.Put(in); ev.Before != nil {
-			ev.Reason = registry.ReasonUpdated
+			ev.Reason = notify.ReasonUpdated
 		}
 	}
 	d.Touch(l.index, 1)
@@ -138,7 +139,7 @@ func (l *log) jump(changes ...change) {
 }
 
 // contents is what the state holds of the watched services.
-func (l *log) contents(w registry.Watch) (map[string]float64, uint64) {
+func (l *log) contents(w notify.Watch) (map[string]float64, uint64) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	all := make(map[string]float64)
@@ -155,17 +156,17 @@ func (l *log) contents(w registry.Watch) (map[string]float64, uint64) {
 // follower is a watcher that builds up the state from what it is told.
 type follower struct {
 	tb      testing.TB
-	watch   registry.Watch
+	watch   notify.Watch
 	state   map[string]float64
 	resets  int
 	batches int
 }
 
-func newFollower(tb testing.TB, w registry.Watch) *follower {
+func newFollower(tb testing.TB, w notify.Watch) *follower {
 	return &follower{tb: tb, watch: w, state: make(map[string]float64)}
 }
 
-func (f *follower) take(b registry.WatchBatch) {
+func (f *follower) take(b notify.WatchBatch) {
 	f.tb.Helper()
 	if f.watch.Resume && b.Index <= f.watch.After && !b.Reset || b.Index < f.watch.After {
 		f.tb.Errorf("index %d after %d", b.Index, f.watch.After)
@@ -195,7 +196,7 @@ func (f *follower) take(b registry.WatchBatch) {
 	f.watch.After, f.watch.Resume = b.Index, true
 }
 
-func (f *follower) change(k registry.ServiceKey, c registry.InstanceEvent) {
+func (f *follower) change(k registry.ServiceKey, c notify.InstanceEvent) {
 	f.tb.Helper()
 	at := c.After
 	if at == nil {
@@ -259,17 +260,17 @@ func randomChanges(random *rand.Rand, services int) []change {
 	return list
 }
 
-func one(name string) registry.Watch {
-	return registry.Watch{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}
+func one(name string) notify.Watch {
+	return notify.Watch{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}
 }
 
-func many(prefix string) registry.Watch {
+func many(prefix string) notify.Watch {
 	w := one(prefix)
 	w.Prefix = true
 	return w
 }
 
-func reasons(e registry.ServiceEvent) (list []string) {
+func reasons(e notify.ServiceEvent) (list []string) {
 	for _, c := range e.Changes {
 		list = append(list, c.Reason.String())
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/push/ring"
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // WatchState reads the applied state together with the index at which it was so.
@@ -94,7 +95,7 @@ func NewWatches(o WatchOptions) (*Watches, error) {
 }
 
 // EventsApplied takes the events of whole entries. It is called inside Apply.
-func (w *Watches) EventsApplied(at time.Time, events []registry.ServiceEvent) {
+func (w *Watches) EventsApplied(at time.Time, events []notify.ServiceEvent) {
 	w.ring.Add(at, events)
 	w.kick()
 }
@@ -172,7 +173,7 @@ func (w *Watches) each(do func(*Stream)) {
 
 // Watch opens a stream; the caller closes it. Errors: registry.ErrOverloaded when there
 // are too many, registry.ErrShuttingDown after Close.
-func (w *Watches) Watch(q registry.Watch) (*Stream, error) {
+func (w *Watches) Watch(q notify.Watch) (*Stream, error) {
 	select {
 	case <-w.doneCh:
 		return nil, registry.ErrShuttingDown

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -135,7 +136,7 @@ func key(name string) registry.ServiceKey { return registry.NewServiceKey("", ""
 // edit changes a service as Apply would and feeds the change.
 func (w *world) edit(k registry.ServiceKey, change func(*registry.Draft)) *registry.Service {
 	s := w.editQuietly(k, change)
-	w.pusher.ServiceChanged(registry.ChangeTask{Kind: registry.TaskChange, Key: k, Revision: s.Revision, Since: time.Now()})
+	w.pusher.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: k, Revision: s.Revision, Since: time.Now()})
 	return s
 }
 
@@ -169,7 +170,7 @@ func (w *world) delete(k registry.ServiceKey) {
 	w.deleted = max(w.deleted, w.services[k].Stamp)
 	delete(w.services, k)
 	w.mu.Unlock()
-	w.pusher.ServiceChanged(registry.ChangeTask{Kind: registry.TaskDelete, Key: k, Since: time.Now()})
+	w.pusher.ServiceChanged(notify.ChangeTask{Kind: notify.TaskDelete, Key: k, Since: time.Now()})
 }
 
 func instance(cluster, ip string, port int) *registry.Instance {
@@ -197,9 +198,9 @@ func newClient(tb testing.TB, host string) *client {
 }
 
 // subscribe makes the client a subscriber that has just been told the present state.
-func (c *client) subscribe(w *world, k registry.ServiceKey, change func(*registry.Subscriber)) {
+func (c *client) subscribe(w *world, k registry.ServiceKey, change func(*notify.Subscriber)) {
 	c.tb.Helper()
-	s := registry.Subscriber{Service: k, Addr: c.addr, Agent: "Nacos-Java-Client:v1.4.7", Grouped: true}
+	s := notify.Subscriber{Service: k, Addr: c.addr, Agent: "Nacos-Java-Client:v1.4.7", Grouped: true}
 	if change != nil {
 		change(&s)
 	}

@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/freeport"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -257,8 +258,8 @@ func eventually(t testing.TB, within time.Duration, what string, cond func() err
 }
 
 // instance is a registration like those of clients.
-func instance(i int) registry.Register {
-	return registry.Register{
+func instance(i int) command.Register {
+	return command.Register{
 		Service: registry.NewServiceKey("public", "", "svc"),
 		Spec: registry.Spec{
 			Address: registry.Address{Cluster: "DEFAULT", IP: fmt.Sprintf("10.0.%d.%d", i/250, i%250), Port: 8080},

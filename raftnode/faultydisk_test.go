@@ -13,6 +13,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // faultyDisk is a log store whose appends hang or take long.
@@ -72,7 +74,7 @@ type faultyCluster struct {
 	frees  [3]atomic.Uint64
 	next   atomic.Int64
 	mu     sync.Mutex
-	acked  []registry.Register
+	acked  []command.Register
 	failed []error
 }
 
@@ -144,8 +146,8 @@ func (f *faultyCluster) holdAll() {
 // ready, although its Raft cannot learn that it was replaced until the disk returns.
 func TestHungDisk_LeaderIsReplacedAndFollowsLater(t *testing.T) {
 	f := startFaulty(t, func(o *Options) {
-		o.OnBeats = func(context.Context, registry.BeatBatch) (registry.BeatAnswer, error) {
-			return registry.BeatAnswer{}, nil
+		o.OnBeats = func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error) {
+			return liveness.BeatAnswer{}, nil
 		}
 	})
 	l := f.leader()
@@ -172,7 +174,7 @@ func TestHungDisk_LeaderIsReplacedAndFollowsLater(t *testing.T) {
 	if err := old.Ready(); !errors.Is(err, registry.ErrNotReady) {
 		t.Errorf("the old one is ready: %v", err)
 	}
-	if _, err := old.SendBeats(context.Background(), registry.BeatBatch{}); err == nil {
+	if _, err := old.SendBeats(context.Background(), liveness.BeatBatch{}); err == nil {
 		t.Error("the old one acknowledges beats that nobody else hears of")
 	}
 	if _, err := old.ReadIndex(context.Background()); err == nil {

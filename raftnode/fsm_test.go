@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // testFSM counts registrations by address and keeps what a Node asks of it.
@@ -48,31 +49,31 @@ func (f *testFSM) ApplyBatch(logs []*raft.Log) []any {
 	return answers
 }
 
-func (f *testFSM) apply(l *raft.Log) []registry.Result {
+func (f *testFSM) apply(l *raft.Log) []command.Result {
 	entry, err := codec.DecodeEntry(l.Data)
 	if err != nil {
 		panic(err)
 	}
-	results := make([]registry.Result, len(entry.Commands))
+	results := make([]command.Result, len(entry.Commands))
 	for i, c := range entry.Commands {
-		results[i] = registry.Result{Index: l.Index}
+		results[i] = command.Result{Index: l.Index}
 		switch c := c.(type) {
-		case registry.TermStart:
+		case command.TermStart:
 			f.terms = append(f.terms, c.Term)
-		case registry.ClusterInit:
+		case command.ClusterInit:
 			f.state.Cluster = c.ClusterID
-		case registry.Register:
+		case command.Register:
 			f.state.Instances[nameOf(c)]++
 			results[i].Changed = true
-		case registry.ServiceDelete:
+		case command.ServiceDelete:
 			results[i].Err = registry.ErrServiceNotFound
 		}
 	}
 	return results
 }
 
-func nameOf(c registry.Register) string {
-	key, _ := registry.KeyOf(c)
+func nameOf(c command.Register) string {
+	key, _ := command.KeyOf(c)
 	return key.String()
 }
 
@@ -157,7 +158,7 @@ func (f *testFSM) count() int {
 }
 
 // times tells how often an instance was registered.
-func (f *testFSM) times(c registry.Register) int {
+func (f *testFSM) times(c command.Register) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.state.Instances[nameOf(c)]

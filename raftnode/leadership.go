@@ -17,7 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 	"github.com/rollcall-io/rollcall/raftnode/visibility"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -68,13 +68,13 @@ func newLeadership(n *Node) *leadership {
 func (l *leadership) assemble(n *Node) {
 	l.observer, l.proposer, l.transfer, l.visible = n.observer, n.proposer, n.transfer, n.visible
 	digest := func(ctx context.Context, term uint64) {
-		maintenance.CompareReplicas(ctx, l.opts.DigestInterval, l.log, n.fsm.Digest, func(c registry.DigestCheck) (registry.Result, error) {
+		maintenance.CompareReplicas(ctx, l.opts.DigestInterval, l.log, n.fsm.Digest, func(c command.DigestCheck) (command.Result, error) {
 			return n.ProposeAsLeader(ctx, term, c)
 		})
 	}
 	name := func(ctx context.Context, term uint64) {
 		n.bootstrap.NameCluster(ctx, n.fsm.ClusterID, func(id string) error {
-			_, err := n.ProposeAsLeader(ctx, term, registry.ClusterInit{ClusterID: id})
+			_, err := n.ProposeAsLeader(ctx, term, command.ClusterInit{ClusterID: id})
 			return err
 		}, l.opts.ElectionTimeout)
 	}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // jobLog records the jobs of terms and fails when two run at once.
@@ -64,15 +66,15 @@ func TestLeadership_ProposeAsLeaderOnlyInItsTerm(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	l := c.leader()
 	_, term, _ := c.nodes[l].Leader()
-	if _, err := c.nodes[l].ProposeAsLeader(context.Background(), term, registry.NoOp{}); err != nil {
+	if _, err := c.nodes[l].ProposeAsLeader(context.Background(), term, command.NoOp{}); err != nil {
 		t.Fatal(err)
 	}
 	for _, wrong := range []uint64{term - 1, term + 1} {
-		if _, err := c.nodes[l].ProposeAsLeader(context.Background(), wrong, registry.NoOp{}); !errors.Is(err, registry.ErrNotLeader) {
+		if _, err := c.nodes[l].ProposeAsLeader(context.Background(), wrong, command.NoOp{}); !errors.Is(err, registry.ErrNotLeader) {
 			t.Errorf("term %d of %d: %v", wrong, term, err)
 		}
 	}
-	if _, err := c.nodes[(l+1)%3].ProposeAsLeader(context.Background(), term, registry.NoOp{}); !errors.Is(err, registry.ErrNotLeader) {
+	if _, err := c.nodes[(l+1)%3].ProposeAsLeader(context.Background(), term, command.NoOp{}); !errors.Is(err, registry.ErrNotLeader) {
 		t.Errorf("on a follower: %v", err)
 	}
 }
@@ -158,27 +160,27 @@ func TestVerifyLeader_IsSharedAndRefusedOnFollowers(t *testing.T) {
 }
 
 func TestBeats_ReachTheLeaderFromEveryNode(t *testing.T) {
-	answer := registry.BeatAnswer{
-		Leases: []registry.Verdict{registry.BeatRenewed, registry.BeatStale}, Keys: []registry.Verdict{registry.BeatUnknown},
-		HasSilent: true, Silent: []registry.SilentLease{{LeaseRef: registry.LeaseRef{Number: 3}, Age: 9000}},
+	answer := liveness.BeatAnswer{
+		Leases: []liveness.Verdict{liveness.BeatRenewed, liveness.BeatStale}, Keys: []liveness.Verdict{liveness.BeatUnknown},
+		HasSilent: true, Silent: []liveness.SilentLease{{LeaseRef: registry.LeaseRef{Number: 3}, Age: 9000}},
 	}
 	var mu sync.Mutex
-	var got []registry.BeatBatch
+	var got []liveness.BeatBatch
 	c := startCluster(t, 3, func(_ int, o *Options) {
-		o.OnBeats = func(_ context.Context, b registry.BeatBatch) (registry.BeatAnswer, error) {
+		o.OnBeats = func(_ context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 			mu.Lock()
 			got = append(got, b)
 			mu.Unlock()
 			return answer, nil
 		}
 	})
-	key, _ := registry.KeyOf(instance(1))
+	key, _ := command.KeyOf(instance(1))
 	for _, n := range c.nodes {
-		batch := registry.BeatBatch{
+		batch := liveness.BeatBatch{
 			Node: n.opts.NodeID, Applied: 7, Keys: []registry.InstanceKey{key},
 			Leases: []registry.LeaseRef{{Number: 1, Grant: registry.Position{Index: 5, Seq: 2}}, {Number: 2}},
 		}
-		var back registry.BeatAnswer
+		var back liveness.BeatAnswer
 		eventually(t, 15*time.Second, "answer", func() (err error) {
 			back, err = n.SendBeats(context.Background(), batch)
 			return err
@@ -198,8 +200,8 @@ func TestBeats_ReachTheLeaderFromEveryNode(t *testing.T) {
 // connection to come back.
 func TestBeats_FailAtOnceWhenTheLeaderCannotBeReached(t *testing.T) {
 	c := startCluster(t, 3, func(_ int, o *Options) {
-		o.OnBeats = func(context.Context, registry.BeatBatch) (registry.BeatAnswer, error) {
-			return registry.BeatAnswer{}, nil
+		o.OnBeats = func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error) {
+			return liveness.BeatAnswer{}, nil
 		}
 	})
 	f, l := c.follower(), c.leader()
@@ -207,7 +209,7 @@ func TestBeats_FailAtOnceWhenTheLeaderCannotBeReached(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		start := time.Now()
-		_, err := c.nodes[f].SendBeats(ctx, registry.BeatBatch{})
+		_, err := c.nodes[f].SendBeats(ctx, liveness.BeatBatch{})
 		return time.Since(start), err
 	}
 	eventually(t, 15*time.Second, "answer", func() error { _, err := send(); return err })

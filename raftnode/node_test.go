@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestNode_OneNodeWritesAndRestarts(t *testing.T) {
@@ -41,7 +42,7 @@ func TestNode_FollowerWriteIsVisibleThere(t *testing.T) {
 func TestNode_RefusalOfApplyIsAnError(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	for _, n := range c.nodes {
-		result, err := n.Propose(context.Background(), registry.ServiceDelete{Key: registry.NewServiceKey("public", "", "svc")})
+		result, err := n.Propose(context.Background(), command.ServiceDelete{Key: registry.NewServiceKey("public", "", "svc")})
 		if !errors.Is(err, registry.ErrServiceNotFound) || result.Err == nil || result.Index == 0 {
 			t.Fatalf("%s: result %+v, error %v", n.opts.NodeID, result, err)
 		}

@@ -16,6 +16,8 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Exit codes that Options.Fatal is given.
@@ -96,7 +98,7 @@ type Options struct {
 	MinFreeWrites, MinFreeLead uint64
 
 	// OnBeats handles a batch of beats on the leader.
-	OnBeats func(context.Context, registry.BeatBatch) (registry.BeatAnswer, error)
+	OnBeats func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error)
 	// QueryHandlers answer questions of other nodes, by topic; see Node.QueryPeers. A topic
 	// that is not there is refused.
 	QueryHandlers map[string]QueryHandler
@@ -104,7 +106,7 @@ type Options struct {
 	LeaderJobs []LeaderJob
 	// Unchanged answers a registration that would change nothing, refreshing its lease.
 	// It is asked on a leader whose leadership was checked. Nil: all go through the log.
-	Unchanged func(registry.Register) (registry.Result, bool)
+	Unchanged func(command.Register) (command.Result, bool)
 
 	// Fatal ends the process with a code; it is called when going on would do harm, and must
 	// be given: a library does not end a process.

@@ -12,6 +12,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Propose takes a command into the log from any node and returns once it is applied on
@@ -23,9 +25,9 @@ import (
 // and registry.ErrUncertain when the command may or may not take effect; such a command
 // is never proposed again by this node. A command above the cluster's feature level is
 // refused with registry.ErrUnsupported and not proposed: an older member could not read it.
-func (n *Node) Propose(ctx context.Context, cmd registry.Command) (registry.Result, error) {
+func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
 	if err := allowed(n.fsm, cmd); err != nil {
-		return registry.Result{}, err
+		return command.Result{}, err
 	}
 	return n.router.Propose(ctx, cmd)
 }
@@ -33,15 +35,15 @@ func (n *Node) Propose(ctx context.Context, cmd registry.Command) (registry.Resu
 // ProposeAsLeader takes a command of a leader's own work into the log: only while this
 // node leads in that term, else registry.ErrNotLeader. Such commands wait behind those
 // of clients, and get at least one entry in eight. Errors are those of Propose.
-func (n *Node) ProposeAsLeader(ctx context.Context, term uint64, cmd registry.Command) (registry.Result, error) {
+func (n *Node) ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error) {
 	if err := allowed(n.fsm, cmd); err != nil {
-		return registry.Result{}, err
+		return command.Result{}, err
 	}
 	return n.router.ProposeAsLeader(ctx, term, cmd)
 }
 
 // allowed refuses a command that needs a feature level which the state has not reached. Levels never fall, so what is reached here is reached everywhere.
-func allowed(state FSM, cmd registry.Command) error {
+func allowed(state FSM, cmd command.Command) error {
 	if cmd == nil {
 		return nil // refused where it is encoded
 	}
@@ -65,13 +67,13 @@ func (n *Node) ReadIndex(ctx context.Context) (uint64, error) { return n.reader.
 // the leader itself that is Options.OnBeats. It waits for no leader and for no lost
 // connection, and repeats nothing: registry.ErrNoLeader when none is known,
 // registry.ErrNotLeader when the one that was asked does not lead, else what went wrong.
-func (n *Node) SendBeats(ctx context.Context, batch registry.BeatBatch) (registry.BeatAnswer, error) {
+func (n *Node) SendBeats(ctx context.Context, batch liveness.BeatBatch) (liveness.BeatAnswer, error) {
 	v := n.observer.Load()
 	switch {
 	case v.ID == "":
-		return registry.BeatAnswer{}, registry.ErrNoLeader
+		return liveness.BeatAnswer{}, registry.ErrNoLeader
 	case v.Self && n.opts.OnBeats == nil:
-		return registry.BeatAnswer{}, registry.ErrNotLeader
+		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	case v.Self:
 		return n.opts.OnBeats(ctx, batch)
 	}
@@ -83,17 +85,17 @@ func (n *Node) SendBeats(ctx context.Context, batch registry.BeatBatch) (registr
 	// wait for the connection to a leader that has died would hold up every client.
 	client, err := n.peers.Client(v.Address)
 	if err != nil {
-		return registry.BeatAnswer{}, registry.ErrNoLeader.Because("leader " + v.ID + " cannot be reached")
+		return liveness.BeatAnswer{}, registry.ErrNoLeader.Because("leader " + v.ID + " cannot be reached")
 	}
 	resp, err := client.Beats(ctx, codec.EncodeBeats(batch))
 	if err != nil {
-		return registry.BeatAnswer{}, fmt.Errorf("send beats to %s: %w", v.ID, err)
+		return liveness.BeatAnswer{}, fmt.Errorf("send beats to %s: %w", v.ID, err)
 	}
 	if resp.NotLeader {
-		return registry.BeatAnswer{}, registry.ErrNotLeader
+		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	}
 	if err := codec.DecodeFault(resp.Fault); err != nil {
-		return registry.BeatAnswer{}, err
+		return liveness.BeatAnswer{}, err
 	}
 	return codec.DecodeBeatAnswer(resp, len(batch.Leases), len(batch.Keys))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestPropose_PacksAndForwardsManyCallers(t *testing.T) {
@@ -46,13 +47,13 @@ func TestPropose_UnchangedNeedsNoEntry(t *testing.T) {
 	var asked atomic.Int64
 	var c *testCluster
 	c = newTestCluster(t, 3, func(i int, o *Options) {
-		o.Unchanged = func(r registry.Register) (registry.Result, bool) {
+		o.Unchanged = func(r command.Register) (command.Result, bool) {
 			asked.Add(1)
 			f := c.nodes[i].fsm
 			if f.times(r) == 0 {
-				return registry.Result{}, false
+				return command.Result{}, false
 			}
-			return registry.Result{Index: f.Applied()}, true
+			return command.Result{Index: f.Applied()}, true
 		}
 	})
 	c.form()
@@ -144,7 +145,7 @@ func TestPropose_FullDiskRefusesClientsOnly(t *testing.T) {
 		}
 	}
 	_, term, _ := l.Leader()
-	if _, err := l.ProposeAsLeader(context.Background(), term, registry.NoOp{}); err != nil {
+	if _, err := l.ProposeAsLeader(context.Background(), term, command.NoOp{}); err != nil {
 		t.Errorf("leader work: %v", err)
 	}
 	setFree(600 << 20)

@@ -6,7 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/raftnode/member"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Status is what an operator wants to know of a node. It is a copy.
@@ -25,7 +25,7 @@ type Status struct {
 	LastContact time.Duration
 	Lag         time.Duration
 	FreeDisk    uint64
-	Members     []registry.Member
+	Members     []report.Member
 }
 
 // Status collects the node's status from memory.
@@ -48,18 +48,18 @@ func (n *Node) Status() Status {
 }
 
 // Members are the nodes of the configuration as this node sees them, in its order.
-func (n *Node) Members() []registry.Member {
+func (n *Node) Members() []report.Member {
 	v := n.observer.Load()
-	var members []registry.Member
+	var members []report.Member
 	for _, s := range n.local.Servers() {
-		m := registry.Member{
+		m := report.Member{
 			ID: member.NodeOf(s.ID), PeerAddress: string(s.Address), Leader: member.NodeOf(s.ID) == v.ID,
 			Voter: s.Suffrage == raft.Voter,
 		}
 		if s.ID == n.local.ID() {
-			m.Address, m.State = n.opts.HTTPAddr, registry.MemberStarting
+			m.Address, m.State = n.opts.HTTPAddr, report.MemberStarting
 			if n.Ready() == nil {
-				m.State = registry.MemberUp
+				m.State = report.MemberUp
 			}
 		} else {
 			m.Address, m.State = n.readiness.HeardOf(m.ID)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // establish proposes the first command of the term and waits until it is applied:
@@ -37,7 +37,7 @@ func (l *leadership) establish(ctx context.Context, r *raft.Raft, number uint64)
 }
 
 func (l *leadership) startTerm(r *raft.Raft, number uint64) error {
-	command, err := codec.EncodeCommand(registry.TermStart{Term: number, Node: l.local.Node, Level: featureLevel})
+	command, err := codec.EncodeCommand(command.TermStart{Term: number, Node: l.local.Node, Level: featureLevel})
 	if err != nil {
 		return fmt.Errorf("start term %d: %w", number, err)
 	}

@@ -1,6 +1,6 @@
 // Package registry is the domain of rollcall: keys, instances, services, the
-// double map that holds them, the instance-list diff, selection, validation, the
-// commands that change state and the errors that everybody matches.
+// double map that holds them, the instance-list diff, selection, validation and the
+// errors that everybody matches. Its sub-packages build on these and are as pure.
 //
 // It is pure. It reads no clock, draws no random number, takes no lock, starts no
 // goroutine and does no I/O; it imports the standard library only. Time comes in as

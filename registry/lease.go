@@ -1,6 +1,103 @@
 package registry
 
-import "time"
+import (
+	"fmt"
+	"strconv"
+)
+
+// Metadata keys that Nacos clients use to set the life of an ephemeral instance,
+// in milliseconds, and to choose how its id is made.
+const (
+	KeyBeatInterval  = "preserved.heart.beat.interval"
+	KeyBeatTimeout   = "preserved.heart.beat.timeout"
+	KeyDeleteTimeout = "preserved.ip.delete.timeout"
+	KeyIDGenerator   = "preserved.instance.id.generator"
+)
+
+// Defaults of an instance's timeouts, in milliseconds, and the largest value kept
+// (a larger one is lowered to it): 24 days.
+const (
+	DefaultBeatInterval  = 5_000
+	DefaultBeatTimeout   = 15_000
+	DefaultDeleteTimeout = 30_000
+	MaxTimeout           = 24 * 24 * 3600 * 1000
+)
+
+// Timeouts are an ephemeral instance's beat interval, beat timeout and delete
+// timeout in milliseconds. Strictly more than Beat without a beat makes it
+// unhealthy, strictly more than Delete removes it.
+type Timeouts struct {
+	Interval uint32
+	Beat     uint32
+	Delete   uint32
+}
+
+// DefaultTimeouts are those of an instance whose metadata says nothing.
+func DefaultTimeouts() Timeouts {
+	return Timeouts{DefaultBeatInterval, DefaultBeatTimeout, DefaultDeleteTimeout}
+}
+
+// ParseTimeouts reads the timeouts out of an instance's metadata. A value that is no
+// number of milliseconds means the default, as in Nacos; its key is returned in bad
+// so that the caller can log it. An interval of 0 means the default too, since a
+// client must be told to wait. The error, an ErrInvalid that names the key, says that
+// a timeout lies below the interval (refused by Nacos since 2.0).
+func ParseTimeouts(m Metadata) (t Timeouts, bad []string, err error) {
+	t = DefaultTimeouts()
+	if len(m) == 0 {
+		return t, nil, nil
+	}
+	for _, f := range []struct {
+		key  string
+		into *uint32
+	}{{KeyBeatInterval, &t.Interval}, {KeyBeatTimeout, &t.Beat}, {KeyDeleteTimeout, &t.Delete}} {
+		text, found := m.Get(f.key)
+		if !found {
+			continue
+		}
+		ms, ok := parseMillis(text)
+		if !ok || (ms == 0 && f.key == KeyBeatInterval) {
+			bad = append(bad, f.key)
+			continue
+		}
+		*f.into = ms
+	}
+	if t.Beat < t.Interval {
+		return t, bad, invalidTimeout(KeyBeatTimeout, t.Beat, t.Interval)
+	}
+	if t.Delete < t.Interval {
+		return t, bad, invalidTimeout(KeyDeleteTimeout, t.Delete, t.Interval)
+	}
+	return t, bad, nil
+}
+
+func invalidTimeout(key string, ms, interval uint32) error {
+	return Invalid(key, strconv.Itoa(int(ms)),
+		fmt.Sprintf("must not be below %s (%d ms)", KeyBeatInterval, interval))
+}
+
+// parseMillis reads digits only, as Nacos does: no sign, no blank, no fraction.
+func parseMillis(text string) (uint32, bool) {
+	if text == "" {
+		return 0, false
+	}
+	var n uint64
+	for i := 0; i < len(text); i++ {
+		if text[i] < '0' || text[i] > '9' {
+			return 0, false
+		}
+		if n <= MaxTimeout {
+			n = n*10 + uint64(text[i]-'0')
+		}
+	}
+	return uint32(min(n, MaxTimeout)), true
+}
+
+// LeaseRef names one grant of a lease.
+type LeaseRef struct {
+	Number uint32
+	Grant  Position
+}
 
 // Lease is the replicated record that keeps one ephemeral instance: number, grant and
 // timeouts. When it was last renewed is known to the leader alone and never replicated.
@@ -25,122 +122,3 @@ type LeaseObserver interface {
 	// a LeaseGranted for each lease follows.
 	LeasesReset()
 }
-
-// Verdict is the leader's answer to one beat.
-type Verdict uint8
-
-// The verdicts.
-const (
-	// BeatRenewed: the lease is renewed, or the instance is persistent and needs none.
-	BeatRenewed Verdict = 1
-	// BeatUnknown: no such instance. A light beat is answered 20404; a full beat registers.
-	BeatUnknown Verdict = 2
-	// BeatTombstoned: deregistered a moment ago. Answered as renewed, without effect.
-	BeatTombstoned Verdict = 3
-	// BeatPending: an eviction of the lease is in flight; ask again.
-	BeatPending Verdict = 4
-	// BeatStale: the lease number was granted to another meanwhile; ask again by key.
-	BeatStale Verdict = 5
-)
-
-// BeatBatch is what a follower collected for the leader.
-type BeatBatch struct {
-	// Node is the sender. Applied is its applied index when it looked the leases up: the
-	// leader handles the batch once its own applied index has reached it.
-	Node    string
-	Applied uint64
-	// Leases are beats of instances that the sender knows; Keys those that it doesn't.
-	Leases []LeaseRef
-	Keys   []InstanceKey
-}
-
-// BeatAnswer holds a verdict for each beat of a batch, in its order.
-type BeatAnswer struct {
-	Leases []Verdict
-	Keys   []Verdict
-	// Silent lists, at most once a second, the leases whose beat is late, so that a new
-	// leader need not start them fresh; nil when not due.
-	Silent []SilentLease
-	// HasSilent tells an empty list from one that is not due.
-	HasSilent bool
-	// Term is the leader's, 0 from a node that does not tell.
-	Term uint64
-}
-
-// MaxSilentLeases bounds every list of silent leases that travels between nodes, to some
-// 64 KiB.
-const MaxSilentLeases = 3000
-
-// SilentLease is a lease without beats and for how long, in milliseconds. An Age of 0 says
-// that it was renewed.
-type SilentLease struct {
-	LeaseRef
-	Age uint32
-	// Given is how much of that time, in milliseconds, was spent under leaders that took the
-	// lease over silent: it counts towards the grace that is owed before anything is
-	// proposed about the lease. Never more than Age.
-	Given uint32
-}
-
-// SilentNotes is what one node knows of silent leases.
-type SilentNotes struct {
-	// Term is that of the leader who made the list, Age how old the list is in milliseconds.
-	Term uint64
-	Age  uint32
-	// Leases are the silent ones when the list was made, and with an age of 0 those of them
-	// of which the node knows a later beat.
-	Leases []SilentLease
-}
-
-// Beat is one proof of life as a client sent it. Full is the instance that a full beat
-// describes, nil for a light one.
-type Beat struct {
-	Key  InstanceKey
-	Full *Spec
-}
-
-// BeatReply is what the client is told.
-type BeatReply struct {
-	// Known is false when a light beat named an unknown instance: code 20404.
-	Known bool
-	// Interval is the time to the next beat in milliseconds.
-	Interval uint32
-	// LightEnabled tells the client that light beats will do.
-	LightEnabled bool
-}
-
-// SessionRenewal renews all sessions that one start of a node holds, but the exceptions. It is
-// sent to the leader once a second and never enters the log.
-type SessionRenewal struct {
-	Node  string
-	Epoch uint64
-	// Exceptions are the ids of sessions that the node holds no more while their close is
-	// still on its way, at most MaxSessionExceptions.
-	Exceptions []string
-}
-
-// SessionRenewalAnswer is the leader's answer to a renewal.
-type SessionRenewalAnswer struct {
-	Term uint64
-	// Silent are the nodes that do not renew their sessions, so that a new leader need not
-	// start them fresh; at most MaxSilentNodes.
-	Silent []SilentNode
-}
-
-// SilentNode is one start of a node that holds sessions and does not renew them.
-type SilentNode struct {
-	Node  string
-	Epoch uint64
-	// Age is for how long it has been silent, GraceUsed how much of that passed under leaders
-	// that took it over silent. Whole milliseconds travel.
-	Age       time.Duration
-	GraceUsed time.Duration
-}
-
-// Limits of what nodes tell each other of sessions.
-const (
-	MaxSessionExceptions = 10_000
-	// MaxSilentNodes bounds a list of silent nodes, and the starts of nodes that a leader keeps
-	// the renewals of.
-	MaxSilentNodes = 256
-)

@@ -133,3 +133,6 @@ func Page(count, page, size int) (from, to int) {
 	}
 	return int(start), int(min(start+int64(size), int64(count)))
 }
+
+// AnyGroup as the group of a list or a watch means all groups.
+const AnyGroup = "*"

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -135,4 +136,56 @@ func (s *Service) Cluster(name string) (Cluster, bool) {
 
 func (s *Service) search(a Address) (int, bool) {
 	return slices.BinarySearchFunc(s.instances, a, func(in *Instance, a Address) int { return in.Address.Compare(a) })
+}
+
+// ValidateServiceSpec checks the settings of a service: protect threshold, metadata and
+// selector.
+func ValidateServiceSpec(s ServiceSpec) error {
+	if err := ValidateProtectThreshold(s.ProtectThreshold); err != nil {
+		return err
+	}
+	if err := ValidateMetadata(s.Metadata); err != nil {
+		return err
+	}
+	if s.Selector.Type != SelectorNone && s.Selector.Type != SelectorLabel {
+		return Invalid("selector", s.Selector.Type, "must be of type none or label")
+	}
+	return validateSetting("selector", s.Selector.Expression)
+}
+
+// ValidateClusterSettings checks the settings of a cluster: name, metadata and checker.
+func ValidateClusterSettings(c Cluster) error {
+	if err := ValidateCluster(c.Name); err != nil {
+		return err
+	}
+	if err := ValidateMetadata(c.Metadata); err != nil {
+		return err
+	}
+	switch c.Checker.Type {
+	case CheckTCP, CheckHTTP, CheckMySQL, CheckNone:
+	default:
+		return Invalid("healthChecker", c.Checker.Type, "must be of type TCP, HTTP, MYSQL or NONE")
+	}
+	if n := c.Checker.ExpectedCode; n < 0 || n > 999 {
+		return Invalid("expectedResponseCode", strconv.Itoa(n), "must be a number from 0 to 999")
+	}
+	for _, f := range []struct{ field, value string }{
+		{"path", c.Checker.Path}, {"headers", c.Checker.Headers}, {"user", c.Checker.User},
+		{"pwd", c.Checker.Password}, {"cmd", c.Checker.Command},
+	} {
+		if err := validateSetting(f.field, f.value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func validateSetting(field, value string) error {
+	if len(value) > MaxSetting {
+		return TooLong(field, value, MaxSetting)
+	}
+	if !Plain(value) {
+		return Invalid(field, value, "holds control characters or is not UTF-8")
+	}
+	return nil
 }

@@ -2,7 +2,6 @@ package registry
 
 import (
 	"slices"
-	"strconv"
 )
 
 // Session is the replicated record of one client connection that publishes instances over
@@ -82,40 +81,6 @@ const (
 	SessionTombstone = 60_000
 )
 
-// SessionPublish makes Specs the session's whole set in a service: what it published there
-// before and is not among them goes. An empty list withdraws the set. The session is made
-// when it is not there.
-//
-// An instance has one owner. Of an ephemeral instance that somebody else owns the session
-// becomes the owner, and the other waits behind it (at most MaxCovered do) until the session
-// lets go of the key. A key that is registered as persistent: ErrKindMismatch, and nothing
-// of the command is carried out, as when one of the specs is invalid. A session that was
-// closed, or one of an epoch that its node has left: ErrSessionClosed.
-type SessionPublish struct {
-	Session SessionInfo
-	Service ServiceKey
-	Specs   []Spec // all ephemeral
-}
-
-// SessionClose ends sessions: what they own goes, or returns to who waits behind them. An
-// item whose session has published after the index that it names is skipped; so is the
-// whole command when Term is neither 0 nor the entry's term. Term is 0 from the node that
-// holds the connections; the leader that closes what a dead node left gives its own.
-type SessionClose struct {
-	Term  uint64
-	Items []SessionRef
-	// Lost tells that the node was lost, not the connection: the reason that is shown.
-	Lost bool
-}
-
-// SessionCloseEpochs ends all sessions of a node whose epoch is another than Epoch: what
-// its starts before this one left. For SessionTombstone the node's sessions of an epoch
-// below Epoch may not publish.
-type SessionCloseEpochs struct {
-	Node  string
-	Epoch uint64
-}
-
 // SessionObserver is told, inside Apply and in log order, of what happened to sessions
 // without the node that holds them: so that it ends the connection, or forgets the
 // instance instead of publishing it again. Its methods run under the state's lock: they
@@ -146,38 +111,13 @@ func ValidateSession(i SessionInfo) error {
 		case text.needed && text.value == "":
 			return Invalid(text.field, "", "must not be empty")
 		case len(text.value) > MaxSessionText:
-			return tooLong(text.field, text.value, MaxSessionText)
-		case !plain(text.value):
+			return TooLong(text.field, text.value, MaxSessionText)
+		case !Plain(text.value):
 			return Invalid(text.field, text.value, "holds control characters or is not UTF-8")
 		}
 	}
 	if i.Epoch == 0 {
 		return Invalid("epoch", "0", "must be the time of the node's start")
-	}
-	return nil
-}
-
-// Validate checks everything of a publish that does not depend on the state, save the
-// specs. The error is an ErrInvalid that names field and value.
-func (c SessionPublish) Validate() error {
-	if err := ValidateSession(c.Session); err != nil {
-		return err
-	}
-	if n := len(c.Specs); n > MaxPublish {
-		return Invalid("instances", strconv.Itoa(n), "the limit is "+strconv.Itoa(MaxPublish)+" in one publish")
-	}
-	return ValidateServiceKey(c.Service)
-}
-
-// Validate checks a close. The error is an ErrInvalid that names field and value.
-func (c SessionClose) Validate() error {
-	if n := len(c.Items); n > MaxSessionClose {
-		return Invalid("sessions", strconv.Itoa(n), "the limit is "+strconv.Itoa(MaxSessionClose)+" in one command")
-	}
-	for _, item := range c.Items {
-		if item.ID == "" || len(item.ID) > MaxSessionText {
-			return Invalid("connectionId", item.ID, "must have 1 to "+strconv.Itoa(MaxSessionText)+" bytes")
-		}
 	}
 	return nil
 }

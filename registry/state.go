@@ -108,3 +108,31 @@ func (s *State) DropNamespace(id string) bool {
 	delete(s.namespaces, id)
 	return true
 }
+
+// Namespace is a namespace's record. Instances may be registered in namespaces that
+// have none.
+type Namespace struct {
+	ID          string
+	Name        string
+	Description string
+}
+
+// Digest is a digest over the whole replicated state.
+type Digest [16]byte
+
+// ValidateNamespaceRecord checks a namespace's record.
+func ValidateNamespaceRecord(n Namespace) error {
+	if n.ID == "" {
+		return Invalid("namespaceId", n.ID, "must not be empty")
+	}
+	if len(n.ID) > MaxNamespace {
+		return TooLong("namespaceId", n.ID, MaxNamespace)
+	}
+	if !Plain(n.ID) {
+		return Invalid("namespaceId", n.ID, "holds control characters or is not UTF-8")
+	}
+	if err := validateSetting("namespaceName", n.Name); err != nil {
+		return err
+	}
+	return validateSetting("namespaceDesc", n.Description)
+}

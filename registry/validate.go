@@ -31,16 +31,16 @@ const (
 // name are those of Nacos 1.4.7: letters, digits, `@ . : _ -`.
 func ValidateServiceKey(k ServiceKey) error {
 	if len(k.Namespace) > MaxNamespace {
-		return tooLong("namespaceId", k.Namespace, MaxNamespace)
+		return TooLong("namespaceId", k.Namespace, MaxNamespace)
 	}
-	if !plain(k.Namespace) {
+	if !Plain(k.Namespace) {
 		return Invalid("namespaceId", k.Namespace, "holds control characters or is not UTF-8")
 	}
 	if len(k.Group()) > MaxGroup {
-		return tooLong("groupName", k.Group(), MaxGroup)
+		return TooLong("groupName", k.Group(), MaxGroup)
 	}
 	if len(k.Grouped)-len(k.Group())-len(groupSeparator) > MaxName {
-		return tooLong("serviceName", k.Name(), MaxName)
+		return TooLong("serviceName", k.Name(), MaxName)
 	}
 	if !strings.Contains(k.Grouped, groupSeparator) || k.Group() == "" || k.Name() == "" {
 		return Invalid("serviceName", k.Grouped, "must be group@@name, both not empty")
@@ -54,7 +54,7 @@ func ValidateServiceKey(k ServiceKey) error {
 // ValidateCluster checks a cluster name: letters, digits and `-`, as Nacos 1.4.7.
 func ValidateCluster(name string) error {
 	if len(name) > MaxCluster {
-		return tooLong("clusterName", name, MaxCluster)
+		return TooLong("clusterName", name, MaxCluster)
 	}
 	if name == "" || !onlyRunes(name, "-") {
 		return Invalid("clusterName", name, "may only have letters, digits and -")
@@ -87,9 +87,9 @@ func ValidateMetadata(m Metadata) error {
 // UTF-8 and without control characters; empty is fine.
 func ValidateApp(app string) error {
 	if len(app) > MaxApp {
-		return tooLong("app", app, MaxApp)
+		return TooLong("app", app, MaxApp)
 	}
-	if !plain(app) {
+	if !Plain(app) {
 		return Invalid("app", app, "holds control characters or is not UTF-8")
 	}
 	return nil
@@ -135,7 +135,8 @@ func ValidateLoggedSpec(s Spec) (bad []string, err error) {
 	return bad, err
 }
 
-func tooLong(field, value string, limit int) error {
+// TooLong is the ErrInvalid for a value of more than limit bytes.
+func TooLong(field, value string, limit int) error {
 	return Invalid(field, value, fmt.Sprintf("has %d bytes, the limit is %d", len(value), limit))
 }
 
@@ -157,8 +158,8 @@ next:
 	return true
 }
 
-// plain tells whether s is UTF-8 without control characters.
-func plain(s string) bool {
+// Plain tells whether s is UTF-8 without control characters.
+func Plain(s string) bool {
 	for i := 0; i < len(s); i++ {
 		if s[i] < ' ' || s[i] == 0x7f {
 			return false
@@ -175,7 +176,7 @@ func ValidateIP(ip string) error {
 		return Invalid("ip", ip, "must not be empty")
 	}
 	if len(ip) > MaxIP {
-		return tooLong("ip", ip, MaxIP)
+		return TooLong("ip", ip, MaxIP)
 	}
 	if reason := malformed(ip); reason != "" {
 		return Invalid("ip", ip, reason)

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // firstAccount is the administrator that the first start with accounts makes.
@@ -31,7 +32,7 @@ func (n *Node) setUpAccounts(ctx context.Context) error {
 	if err != nil {
 		return nil // ctx ended
 	}
-	first := registry.AuthInit{Key: auth.NewKey(), Admin: registry.User{Name: firstAccount, Hash: hash}}
+	first := command.AuthInit{Key: auth.NewKey(), Admin: account.User{Name: firstAccount, Hash: hash}}
 	ticker := time.NewTicker(setUpEvery)
 	defer ticker.Stop()
 	for {

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
 )
@@ -30,10 +31,10 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 	return map[string]raftnode.QueryHandler{
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		levelTopic:         answerLevel,
-		peers.TopicSilent:  peers.AnswerSilent(func() registry.SilentNotes { return n.monitor.Silent() }),
+		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),
 		lastbeats.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return lastBeats(n).Answer(ctx, q) },
-		peers.TopicRenewSessions: peers.AnswerRenewal(func(r registry.SessionRenewal) (registry.SessionRenewalAnswer, error) {
+		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 			return n.sessions.HandleRenewal(r)
 		}),
 		peers.TopicLeader: func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },

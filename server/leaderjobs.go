@@ -9,6 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 const (
@@ -43,7 +45,7 @@ func (n *Node) cleanEmptyServices(ctx context.Context, term uint64) {
 }
 
 // cleanOne is false when the rest of the round had better wait.
-func (n *Node) cleanOne(ctx context.Context, term uint64, c registry.ServiceDelete) bool {
+func (n *Node) cleanOne(ctx context.Context, term uint64, c command.ServiceDelete) bool {
 	_, err := n.raft.ProposeAsLeader(ctx, term, c)
 	if refused, ok := err.(*registry.Error); ok && refused.Code == registry.CodeGuardFailed {
 		return true
@@ -68,9 +70,9 @@ const (
 // levelNode is what raising the level needs of the node; *raftnode.Node has it.
 type levelNode interface {
 	ID() string
-	Members() []registry.Member
+	Members() []report.Member
 	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
-	ProposeAsLeader(ctx context.Context, term uint64, cmd registry.Command) (registry.Result, error)
+	ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error)
 }
 
 func answerLevel(context.Context, []byte) ([]byte, error) {
@@ -85,7 +87,7 @@ func raiseLevel(ctx context.Context, term uint64, node levelNode, present func()
 	pause := levelFirstPause
 	for present() < fsm.Level {
 		if level := levelOfAll(ctx, node); level > present() {
-			_, err := node.ProposeAsLeader(ctx, term, registry.FeatureLevel{Level: level})
+			_, err := node.ProposeAsLeader(ctx, term, command.FeatureLevel{Level: level})
 			if err == nil {
 				log.Info("feature level raised", "level", level)
 				continue

@@ -10,7 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // levelWorld is a cluster of three as raiseLevel sees it from n1.
@@ -22,8 +23,8 @@ type levelWorld struct {
 }
 
 func (w *levelWorld) ID() string { return "n1" }
-func (w *levelWorld) Members() []registry.Member {
-	return []registry.Member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
+func (w *levelWorld) Members() []report.Member {
+	return []report.Member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
 }
 func (w *levelWorld) QueryPeers(context.Context, string, []byte) map[string][]byte {
 	w.mu.Lock()
@@ -31,11 +32,11 @@ func (w *levelWorld) QueryPeers(context.Context, string, []byte) map[string][]by
 	w.rounds++
 	return w.answers
 }
-func (w *levelWorld) ProposeAsLeader(_ context.Context, _ uint64, c registry.Command) (registry.Result, error) {
+func (w *levelWorld) ProposeAsLeader(_ context.Context, _ uint64, c command.Command) (command.Result, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.level = c.(registry.FeatureLevel).Level
-	return registry.Result{}, nil
+	w.level = c.(command.FeatureLevel).Level
+	return command.Result{}, nil
 }
 
 func (w *levelWorld) answer(answers map[string][]byte) {

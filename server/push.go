@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 const (
@@ -47,7 +48,7 @@ func (n *Node) newWatches(metrics prometheus.Registerer) (*push.Watches, error) 
 type watcher struct{ watches *push.Watches }
 
 // Watch is httpapi.Watcher.
-func (w watcher) Watch(q registry.Watch) (httpapi.WatchStream, error) {
+func (w watcher) Watch(q notify.Watch) (httpapi.WatchStream, error) {
 	s, err := w.watches.Watch(q)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
@@ -153,7 +154,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.ElectionTimeout, o.CommitTimeout = n.opts.ElectionTimeout, n.opts.commitTimeout(o.CommitTimeout)
 	o.SnapshotInterval, o.SnapshotEntries = n.opts.SnapshotInterval, n.opts.SnapshotEntries
 	o.TrailingLogs = n.opts.TrailingLogs
-	o.OnBeats = func(ctx context.Context, b registry.BeatBatch) (registry.BeatAnswer, error) {
+	o.OnBeats = func(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 		return n.monitor.HandleBeats(ctx, b)
 	}
 	o.QueryHandlers = queryHandlers(n)
@@ -179,13 +180,13 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 // unchanged answers a registration that would change nothing from the applied state,
 // refreshing its lease. raftnode asks it on a verified leader with nothing in flight for
 // the key.
-func (n *Node) unchanged(r registry.Register) (registry.Result, bool) {
+func (n *Node) unchanged(r command.Register) (command.Result, bool) {
 	index := n.state.Applied()
 	ref, same := n.state.Unchanged(r)
 	if !same || ref.Number != 0 && !n.monitor.Renew(ref) {
-		return registry.Result{}, false
+		return command.Result{}, false
 	}
-	return registry.Result{Index: index}, true
+	return command.Result{Index: index}, true
 }
 
 // Start opens the HTTP port, starts Raft and returns once both run, which may be long

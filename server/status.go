@@ -2,17 +2,17 @@ package server
 
 import (
 	"github.com/rollcall-io/rollcall/raftnode"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 )
 
 // status puts together what the parts know of this node.
-func (n *Node) status() registry.NodeStatus {
+func (n *Node) status() report.NodeStatus {
 	r, k := n.raft.Status(), n.monitor.Status()
-	s := registry.NodeStatus{
+	s := report.NodeStatus{
 		ID: r.ID, ClusterID: r.ClusterID, Version: n.opts.Version, State: r.State, Leader: r.Leader, Term: r.Term,
 		Applied: r.Applied, Snapshot: r.SnapshotIndex, LagMs: r.Lag.Milliseconds(), FreeDisk: r.FreeDisk, Members: r.Members,
-		Leases: registry.LeaseStatus{
+		Leases: report.LeaseStatus{
 			Leading: k.Leading, Total: k.Leases, Unhealthy: k.Unhealthy, Silent: k.Silent,
 			Storm: k.Storm, Held: k.StormHeld, Groups: k.StormGroups, CompensatedMs: k.Compensated.Milliseconds(), Kept: k.BufferedBeats,
 		},
@@ -21,7 +21,7 @@ func (n *Node) status() registry.NodeStatus {
 		s.NotReady = err.Error()
 	}
 	c := n.sessions.Status()
-	s.Sessions = registry.SessionStatus{Total: c.Sessions, Own: c.Own, Fenced: c.Fenced, Silent: c.Silent}
+	s.Sessions = report.SessionStatus{Total: c.Sessions, Own: c.Own, Fenced: c.Fenced, Silent: c.Silent}
 	_, s.Diverged = n.state.Diverged()
 	s.Services, s.Instances = n.state.Counts()
 	return s

@@ -5,14 +5,14 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // accounts carries out a command about accounts. The rules are those of
-// registry.Accounts.
-func (t *Tx) accounts(c registry.Command) registry.Result {
+// account.Accounts.
+func (t *Tx) accounts(c command.Command) command.Result {
 	before := t.state.Accounts
-	next, _, err := before.Apply(ownAccounts(c))
+	next, _, err := command.ApplyToAccounts(before, ownAccounts(c))
 	if err != nil {
 		return t.refuse(err)
 	}
@@ -62,18 +62,18 @@ func compareLists[T interface {
 }
 
 // ownAccounts is a command whose texts are no parts of its log entry.
-func ownAccounts(c registry.Command) registry.Command {
+func ownAccounts(c command.Command) command.Command {
 	switch c := c.(type) {
-	case registry.AuthInit:
-		return registry.AuthInit{Key: strings.Clone(c.Key), Admin: c.Admin.Clone()}
-	case registry.UserCreate:
-		return registry.UserCreate{User: c.User.Clone()}
-	case registry.UserUpdate:
-		return registry.UserUpdate{User: c.User.Clone()}
-	case registry.RoleAdd:
-		return registry.RoleAdd{Binding: c.Binding.Clone()}
-	case registry.PermissionAdd:
-		return registry.PermissionAdd{Permission: c.Permission.Clone()}
+	case command.AuthInit:
+		return command.AuthInit{Key: strings.Clone(c.Key), Admin: c.Admin.Clone()}
+	case command.UserCreate:
+		return command.UserCreate{User: c.User.Clone()}
+	case command.UserUpdate:
+		return command.UserUpdate{User: c.User.Clone()}
+	case command.RoleAdd:
+		return command.RoleAdd{Binding: c.Binding.Clone()}
+	case command.PermissionAdd:
+		return command.PermissionAdd{Permission: c.Permission.Clone()}
 	}
 	return c
 }

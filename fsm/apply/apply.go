@@ -9,53 +9,54 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // commands is the table of all commands there are, by kind, one function for each; what
 // they do is written at the types in registry.
-var commands = [registry.CommandEnd]func(*Tx, registry.Command) registry.Result{
-	registry.CommandRegister:         on((*Tx).register),
-	registry.CommandDeregister:       on((*Tx).deregister),
-	registry.CommandUpdate:           on((*Tx).update),
-	registry.CommandPatch:            on((*Tx).patch),
-	registry.CommandMetadataBatch:    on((*Tx).metadataBatch),
-	registry.CommandHealthBatch:      on((*Tx).healthBatch),
-	registry.CommandProbeBatch:       on((*Tx).probeBatch),
-	registry.CommandEvictBatch:       on((*Tx).evictBatch),
-	registry.CommandServiceCreate:    on((*Tx).serviceCreate),
-	registry.CommandServiceUpdate:    on((*Tx).serviceUpdate),
-	registry.CommandServiceDelete:    on((*Tx).serviceDelete),
-	registry.CommandClusterUpdate:    on((*Tx).clusterUpdate),
-	registry.CommandSwitchSet:        on((*Tx).switchSet),
-	registry.CommandNamespaceCreate:  on((*Tx).namespaceCreate),
-	registry.CommandNamespaceUpdate:  on((*Tx).namespaceUpdate),
-	registry.CommandNamespaceDelete:  on((*Tx).namespaceDelete),
-	registry.CommandClusterInit:      on((*Tx).clusterInit),
-	registry.CommandTermStart:        on((*Tx).termStart),
-	registry.CommandDigestCheck:      on(digestCheck),
-	registry.CommandFeatureLevel:     on((*Tx).featureLevel),
-	registry.CommandNoOp:             on(noOp),
-	registry.CommandAuthInit:         (*Tx).accounts,
-	registry.CommandUserCreate:       (*Tx).accounts,
-	registry.CommandUserUpdate:       (*Tx).accounts,
-	registry.CommandUserDelete:       (*Tx).accounts,
-	registry.CommandRoleAdd:          (*Tx).accounts,
-	registry.CommandRoleRemove:       (*Tx).accounts,
-	registry.CommandPermissionAdd:    (*Tx).accounts,
-	registry.CommandPermissionRemove: (*Tx).accounts,
+var commands = [command.KindEnd]func(*Tx, command.Command) command.Result{
+	command.KindRegister:         on((*Tx).register),
+	command.KindDeregister:       on((*Tx).deregister),
+	command.KindUpdate:           on((*Tx).update),
+	command.KindPatch:            on((*Tx).patch),
+	command.KindMetadataBatch:    on((*Tx).metadataBatch),
+	command.KindHealthBatch:      on((*Tx).healthBatch),
+	command.KindProbeBatch:       on((*Tx).probeBatch),
+	command.KindEvictBatch:       on((*Tx).evictBatch),
+	command.KindServiceCreate:    on((*Tx).serviceCreate),
+	command.KindServiceUpdate:    on((*Tx).serviceUpdate),
+	command.KindServiceDelete:    on((*Tx).serviceDelete),
+	command.KindClusterUpdate:    on((*Tx).clusterUpdate),
+	command.KindSwitchSet:        on((*Tx).switchSet),
+	command.KindNamespaceCreate:  on((*Tx).namespaceCreate),
+	command.KindNamespaceUpdate:  on((*Tx).namespaceUpdate),
+	command.KindNamespaceDelete:  on((*Tx).namespaceDelete),
+	command.KindClusterInit:      on((*Tx).clusterInit),
+	command.KindTermStart:        on((*Tx).termStart),
+	command.KindDigestCheck:      on(digestCheck),
+	command.KindFeatureLevel:     on((*Tx).featureLevel),
+	command.KindNoOp:             on(noOp),
+	command.KindAuthInit:         (*Tx).accounts,
+	command.KindUserCreate:       (*Tx).accounts,
+	command.KindUserUpdate:       (*Tx).accounts,
+	command.KindUserDelete:       (*Tx).accounts,
+	command.KindRoleAdd:          (*Tx).accounts,
+	command.KindRoleRemove:       (*Tx).accounts,
+	command.KindPermissionAdd:    (*Tx).accounts,
+	command.KindPermissionRemove: (*Tx).accounts,
 
-	registry.CommandSessionPublish:     on(sessionPublish),
-	registry.CommandSessionClose:       on(sessionClose),
-	registry.CommandSessionCloseEpochs: on(sessionCloseEpochs),
+	command.KindSessionPublish:     on(sessionPublish),
+	command.KindSessionClose:       on(sessionClose),
+	command.KindSessionCloseEpochs: on(sessionCloseEpochs),
 }
 
 // on makes a row of a function for commands of type C.
-func on[C registry.Command](do func(*Tx, C) registry.Result) func(*Tx, registry.Command) registry.Result {
-	return func(t *Tx, c registry.Command) registry.Result { return do(t, c.(C)) }
+func on[C command.Command](do func(*Tx, C) command.Result) func(*Tx, command.Command) command.Result {
+	return func(t *Tx, c command.Command) command.Result { return do(t, c.(C)) }
 }
 
 // apply carries out one command.
-func (t *Tx) apply(c registry.Command) registry.Result {
+func (t *Tx) apply(c command.Command) command.Result {
 	do := commands[t.kind]
 	if do == nil {
 		// The decoder makes no other types: going on would let replicas drift apart.
@@ -68,12 +69,12 @@ func (t *Tx) apply(c registry.Command) registry.Result {
 	return do(t, c)
 }
 
-func noOp(t *Tx, _ registry.NoOp) registry.Result { return t.done(false) }
+func noOp(t *Tx, _ command.NoOp) command.Result { return t.done(false) }
 
-func digestCheck(t *Tx, c registry.DigestCheck) registry.Result {
+func digestCheck(t *Tx, c command.DigestCheck) command.Result {
 	t.told.DigestChecked(c)
 	return t.done(false)
 }
 
 // Known tells whether there is a function for a kind of command.
-func Known(k registry.CommandKind) bool { return k < registry.CommandEnd && commands[k] != nil }
+func Known(k command.Kind) bool { return k < command.KindEnd && commands[k] != nil }

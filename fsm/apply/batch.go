@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // merged is an instance that a MetadataBatch found, before and after.
@@ -11,7 +12,7 @@ type merged struct{ old, next *registry.Instance }
 
 // metadataBatch works all instances out before it changes one: a result that is not
 // valid refuses the whole command.
-func (t *Tx) metadataBatch(c registry.MetadataBatch) registry.Result {
+func (t *Tx) metadataBatch(c command.MetadataBatch) command.Result {
 	svc := t.service(c.Service)
 	if svc == nil {
 		return t.done(false)
@@ -50,7 +51,7 @@ func (t *Tx) metadataBatch(c registry.MetadataBatch) registry.Result {
 
 // found lists the instances that a MetadataBatch names, each once, in the order of its
 // targets, or all of its kind in the order of addresses.
-func found(svc *registry.Service, c *registry.MetadataBatch) []*registry.Instance {
+func found(svc *registry.Service, c *command.MetadataBatch) []*registry.Instance {
 	var list []*registry.Instance
 	if len(c.Targets) == 0 {
 		for _, in := range svc.Instances() {
@@ -73,13 +74,13 @@ func found(svc *registry.Service, c *registry.MetadataBatch) []*registry.Instanc
 }
 
 // skipped is the result of a batch of which n items were left out.
-func (t *Tx) skipped(n int, changed bool) registry.Result {
+func (t *Tx) skipped(n int, changed bool) command.Result {
 	r := t.done(changed)
 	r.Skipped = n
 	return r
 }
 
-func (t *Tx) healthBatch(c registry.HealthBatch) registry.Result {
+func (t *Tx) healthBatch(c command.HealthBatch) command.Result {
 	if c.Term != t.term {
 		return t.skipped(len(c.Items), false)
 	}
@@ -95,7 +96,7 @@ func (t *Tx) healthBatch(c registry.HealthBatch) registry.Result {
 	return t.skipped(skipped, changed)
 }
 
-func (t *Tx) probeBatch(c registry.ProbeBatch) registry.Result {
+func (t *Tx) probeBatch(c command.ProbeBatch) command.Result {
 	if c.Term != t.term {
 		return t.skipped(len(c.Items), false)
 	}
@@ -121,7 +122,7 @@ func (t *Tx) setHealth(k registry.ServiceKey, old *registry.Instance, healthy bo
 	return true
 }
 
-func (t *Tx) evictBatch(c registry.EvictBatch) registry.Result {
+func (t *Tx) evictBatch(c command.EvictBatch) command.Result {
 	if c.Term != t.term {
 		return t.skipped(len(c.Items), false)
 	}

@@ -6,9 +6,10 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-func (t *Tx) switchSet(c registry.SwitchSet) registry.Result {
+func (t *Tx) switchSet(c command.SwitchSet) command.Result {
 	next, err := t.state.Switches.With(c.Entry, c.Value)
 	if err != nil {
 		return t.refuse(err)
@@ -27,7 +28,7 @@ func (t *Tx) hashSwitches() state.Sum {
 	return state.HashOf(t.buf)
 }
 
-func (t *Tx) namespaceCreate(c registry.NamespaceCreate) registry.Result {
+func (t *Tx) namespaceCreate(c command.NamespaceCreate) command.Result {
 	if err := registry.ValidateNamespaceRecord(c.Namespace); err != nil {
 		return t.refuse(err)
 	}
@@ -38,7 +39,7 @@ func (t *Tx) namespaceCreate(c registry.NamespaceCreate) registry.Result {
 	return t.done(true)
 }
 
-func (t *Tx) namespaceUpdate(c registry.NamespaceUpdate) registry.Result {
+func (t *Tx) namespaceUpdate(c command.NamespaceUpdate) command.Result {
 	before, found := t.state.Namespaces[c.Namespace.ID]
 	if !found {
 		return t.refuse(registry.ErrNamespaceNotFound)
@@ -54,7 +55,7 @@ func (t *Tx) namespaceUpdate(c registry.NamespaceUpdate) registry.Result {
 	return t.done(true)
 }
 
-func (t *Tx) namespaceDelete(c registry.NamespaceDelete) registry.Result {
+func (t *Tx) namespaceDelete(c command.NamespaceDelete) command.Result {
 	// The services at work count as well.
 	t.settleEdits()
 	record, found := t.state.Namespaces[c.ID]
@@ -86,7 +87,7 @@ func forget(t *Tx, id string) {
 // for ever. A namespace that has a record stays. Below LevelSessions all stay.
 func forgetBereft(t *Tx) {
 	for _, id := range t.bereft {
-		if t.state.Globals.Level >= registry.LevelSessions {
+		if t.state.Globals.Level >= command.LevelSessions {
 			forgetEmpty(t, id)
 		}
 	}
@@ -121,7 +122,7 @@ func (t *Tx) hashNamespace(n registry.Namespace) state.Sum {
 	return state.HashOf(t.buf)
 }
 
-func (t *Tx) clusterInit(c registry.ClusterInit) registry.Result {
+func (t *Tx) clusterInit(c command.ClusterInit) command.Result {
 	own := &t.state.Globals.ClusterID
 	switch {
 	case c.ClusterID == "":
@@ -135,7 +136,7 @@ func (t *Tx) clusterInit(c registry.ClusterInit) registry.Result {
 	return t.done(true)
 }
 
-func (t *Tx) termStart(c registry.TermStart) registry.Result {
+func (t *Tx) termStart(c command.TermStart) command.Result {
 	if c.Term != t.term {
 		return t.refuse(registry.ErrGuardFailed.Because("entry belongs to term " + strconv.FormatUint(t.term, 10)))
 	}
@@ -143,13 +144,13 @@ func (t *Tx) termStart(c registry.TermStart) registry.Result {
 	return t.done(false)
 }
 
-func (t *Tx) featureLevel(c registry.FeatureLevel) registry.Result {
+func (t *Tx) featureLevel(c command.FeatureLevel) command.Result {
 	own := &t.state.Globals.Level
 	if c.Level < *own {
 		return t.refuse(registry.ErrGuardFailed.Because("feature level is " + strconv.Itoa(int(*own)) + " already"))
 	}
 	changed := c.Level > *own
-	if *own < registry.LevelSessions && c.Level >= registry.LevelSessions {
+	if *own < command.LevelSessions && c.Level >= command.LevelSessions {
 		for _, id := range t.state.Reg.Namespaces() {
 			forgetEmpty(t, id) // those that the level before kept
 		}

@@ -3,6 +3,8 @@ package apply
 import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // record notes a visible change of an instance for the entry's event.
@@ -10,29 +12,29 @@ func (t *Tx) record(e *edit, before, after *registry.Instance) {
 	if !t.wanted {
 		return
 	}
-	e.changes = append(e.changes, registry.InstanceEvent{Reason: reasonOf(t.kind, t.lost, before, after), Before: before, After: after})
+	e.changes = append(e.changes, notify.InstanceEvent{Reason: reasonOf(t.kind, t.lost, before, after), Before: before, After: after})
 }
 
 // reasonOf follows from the kind of command and what it did. lost tells that the command
 // ends sessions whose node was lost.
-func reasonOf(kind registry.CommandKind, lost bool, before, after *registry.Instance) registry.Reason {
+func reasonOf(kind command.Kind, lost bool, before, after *registry.Instance) notify.Reason {
 	switch {
 	case after == nil && lost:
-		return registry.ReasonLost
-	case after == nil && kind == registry.CommandEvictBatch:
-		return registry.ReasonExpired
+		return notify.ReasonLost
+	case after == nil && kind == command.KindEvictBatch:
+		return notify.ReasonExpired
 	case after == nil:
-		return registry.ReasonDeregistered
+		return notify.ReasonDeregistered
 	case before == nil:
-		return registry.ReasonRegistered
+		return notify.ReasonRegistered
 	case onlyHealth(before, after) && after.Healthy:
-		return registry.ReasonRecovered
+		return notify.ReasonRecovered
 	case onlyHealth(before, after):
-		return registry.ReasonUnhealthy
-	case kind == registry.CommandPatch || kind == registry.CommandMetadataBatch:
-		return registry.ReasonEdited
+		return notify.ReasonUnhealthy
+	case kind == command.KindPatch || kind == command.KindMetadataBatch:
+		return notify.ReasonEdited
 	}
-	return registry.ReasonUpdated
+	return notify.ReasonUpdated
 }
 
 // onlyHealth tells whether health is all that differs.
@@ -52,7 +54,7 @@ func (t *Tx) emit(e *edit) {
 	if !t.wanted || len(e.changes) == 0 && !edited {
 		return
 	}
-	t.events = append(t.events, registry.ServiceEvent{
+	t.events = append(t.events, notify.ServiceEvent{
 		Service: e.key, Index: t.index, Changes: e.changes, Edited: edited, Deleted: e.draft == nil,
 	})
 	e.changes = nil

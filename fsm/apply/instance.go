@@ -5,16 +5,17 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-func (t *Tx) register(c registry.Register) registry.Result {
+func (t *Tx) register(c command.Register) command.Result {
 	if err := registry.ValidateServiceKey(c.Service); err != nil {
 		return t.refuse(err)
 	}
 	return t.put(c.Service, &c.Spec, c.FromBeat)
 }
 
-func (t *Tx) update(c registry.Update) registry.Result {
+func (t *Tx) update(c command.Update) command.Result {
 	svc := t.service(c.Service)
 	if svc == nil {
 		return t.refuse(registry.ErrServiceNotFound)
@@ -52,7 +53,7 @@ func normal(s *registry.Spec) (registry.Timeouts, error) {
 }
 
 // put registers an instance, new or in place of the one with its address.
-func (t *Tx) put(k registry.ServiceKey, spec *registry.Spec, fromBeat bool) registry.Result {
+func (t *Tx) put(k registry.ServiceKey, spec *registry.Spec, fromBeat bool) command.Result {
 	timeouts, err := normal(spec)
 	if err != nil {
 		return t.refuse(err)
@@ -103,7 +104,7 @@ func (t *Tx) position() registry.Position {
 
 // putNew registers an instance at a free address of a service, nil when that is new too.
 func (t *Tx) putNew(k registry.ServiceKey, svc *registry.Service, spec *registry.Spec,
-	timeouts registry.Timeouts, fromBeat bool) registry.Result {
+	timeouts registry.Timeouts, fromBeat bool) command.Result {
 	key := spec.Address.In(k)
 	if fromBeat && t.buried(key) {
 		return t.refuse(registry.ErrTombstoned)
@@ -163,7 +164,7 @@ func (t *Tx) remove(k registry.ServiceKey, old *registry.Instance) *edit {
 	return e
 }
 
-func (t *Tx) deregister(c registry.Deregister) registry.Result {
+func (t *Tx) deregister(c command.Deregister) command.Result {
 	old := t.instance(c.Key)
 	if old == nil {
 		return t.done(false)
@@ -188,7 +189,7 @@ func (t *Tx) instance(k registry.InstanceKey) *registry.Instance {
 	return svc.Instance(k.Address())
 }
 
-func (t *Tx) patch(c registry.Patch) registry.Result {
+func (t *Tx) patch(c command.Patch) command.Result {
 	svc := t.service(c.Key.Service)
 	if svc == nil {
 		return t.refuse(registry.ErrServiceNotFound)
@@ -218,7 +219,7 @@ func (t *Tx) patch(c registry.Patch) registry.Result {
 }
 
 // patched sets the fields that a patch gives.
-func patched(s *registry.Spec, c *registry.Patch) {
+func patched(s *registry.Spec, c *command.Patch) {
 	if c.Weight != nil {
 		s.Weight = *c.Weight
 	}

@@ -4,6 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // ownership carries out who owns an ephemeral instance: one session, or the beats, which
@@ -163,7 +164,7 @@ func (o ownership) sumCovered(key registry.InstanceKey, list []table.Claim, came
 }
 
 // putBack registers an instance that a session owns: beats take it over, with a lease.
-func (o ownership) putBack(k registry.ServiceKey, old *registry.Instance, spec *registry.Spec, timeouts registry.Timeouts) registry.Result {
+func (o ownership) putBack(k registry.ServiceKey, old *registry.Instance, spec *registry.Spec, timeouts registry.Timeouts) command.Result {
 	lease := o.state.Leases.Lowest()
 	if lease == 0 {
 		return o.refuse(errNoLease)

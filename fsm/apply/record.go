@@ -6,11 +6,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // begin is the record of a session as it publishes, new or the one of before, to be filled
 // in. It is put into the state by setPublication.
-func (w sessionWork) begin(c *registry.SessionPublish, before *registry.Session) *registry.Session {
+func (w sessionWork) begin(c *command.SessionPublish, before *registry.Session) *registry.Session {
 	s := &registry.Session{Published: w.index}
 	if before != nil {
 		*s = *before

@@ -4,9 +4,10 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-func (t *Tx) serviceCreate(c registry.ServiceCreate) registry.Result {
+func (t *Tx) serviceCreate(c command.ServiceCreate) command.Result {
 	if err := registry.ValidateServiceKey(c.Key); err != nil {
 		return t.refuse(err)
 	}
@@ -27,7 +28,7 @@ func (t *Tx) serviceCreate(c registry.ServiceCreate) registry.Result {
 
 // serviceUpdate makes the service one that was made by hand: its clean-up would lose
 // what an operator set.
-func (t *Tx) serviceUpdate(c registry.ServiceUpdate) registry.Result {
+func (t *Tx) serviceUpdate(c command.ServiceUpdate) command.Result {
 	svc := t.service(c.Key)
 	if svc == nil {
 		return t.refuse(registry.ErrServiceNotFound)
@@ -65,7 +66,7 @@ func (t *Tx) normalService(s registry.ServiceSpec) (registry.ServiceSpec, error)
 	return s, nil
 }
 
-func (t *Tx) serviceDelete(c registry.ServiceDelete) registry.Result {
+func (t *Tx) serviceDelete(c command.ServiceDelete) command.Result {
 	svc := t.service(c.Key)
 	switch {
 	case svc == nil:
@@ -86,7 +87,7 @@ func (t *Tx) serviceDelete(c registry.ServiceDelete) registry.Result {
 }
 
 // clusterUpdate, like serviceUpdate, makes the service one that was made by hand.
-func (t *Tx) clusterUpdate(c registry.ClusterUpdate) registry.Result {
+func (t *Tx) clusterUpdate(c command.ClusterUpdate) command.Result {
 	svc := t.service(c.Key)
 	if svc == nil {
 		return t.refuse(registry.ErrServiceNotFound)

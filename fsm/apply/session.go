@@ -7,13 +7,14 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // sessionWork carries out the commands about sessions.
 type sessionWork struct{ *Tx }
 
 // sessionPublish works everything out before it changes anything.
-func sessionPublish(t *Tx, c registry.SessionPublish) registry.Result {
+func sessionPublish(t *Tx, c command.SessionPublish) command.Result {
 	w := sessionWork{t}
 	if err := c.Validate(); err != nil {
 		return t.refuse(err)
@@ -49,7 +50,7 @@ func sessionPublish(t *Tx, c registry.SessionPublish) registry.Result {
 }
 
 // mayPublish refuses a session that is over, and one that is another than it was.
-func (w sessionWork) mayPublish(c *registry.SessionPublish) error {
+func (w sessionWork) mayPublish(c *command.SessionPublish) error {
 	s := &c.Session
 	if mark := w.state.Closed.Get(state.SessionMark{ID: s.ID}); mark != nil && w.now < mark.Until {
 		return registry.ErrSessionClosed
@@ -74,7 +75,7 @@ func (w sessionWork) mayPublish(c *registry.SessionPublish) error {
 
 // claims are what a publish puts, sorted by address. Of an address that it names twice
 // the last one counts.
-func (w sessionWork) claims(c *registry.SessionPublish) ([]claim, error) {
+func (w sessionWork) claims(c *command.SessionPublish) ([]claim, error) {
 	svc := w.service(c.Service)
 	claims := make([]claim, 0, len(c.Specs))
 	for i := range c.Specs {
@@ -112,7 +113,7 @@ func isAmong(claims []claim, a registry.Address) bool {
 
 // room tells whether the service may take the set in place of the one that the session
 // had: more instances than leave, and new clusters.
-func (w sessionWork) room(c *registry.SessionPublish, had []registry.Address, claims []claim) error {
+func (w sessionWork) room(c *command.SessionPublish, had []registry.Address, claims []claim) error {
 	svc := w.service(c.Service)
 	if svc == nil {
 		svc = new(registry.Service)
@@ -146,7 +147,7 @@ func (w sessionWork) room(c *registry.SessionPublish, had []registry.Address, cl
 	return nil
 }
 
-func sessionClose(t *Tx, c registry.SessionClose) registry.Result {
+func sessionClose(t *Tx, c command.SessionClose) command.Result {
 	if err := c.Validate(); err != nil {
 		return t.refuse(err)
 	}
@@ -175,7 +176,7 @@ func sessionClose(t *Tx, c registry.SessionClose) registry.Result {
 	return t.skipped(skipped, changed)
 }
 
-func sessionCloseEpochs(t *Tx, c registry.SessionCloseEpochs) registry.Result {
+func sessionCloseEpochs(t *Tx, c command.SessionCloseEpochs) command.Result {
 	if err := registry.ValidateSession(registry.SessionInfo{ID: "all", Node: c.Node, Epoch: c.Epoch}); err != nil {
 		return t.refuse(err)
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Tx applies the entries of one batch. Services are edited as drafts, one for each
@@ -32,10 +34,10 @@ type Tx struct {
 	term  uint64
 	now   int64
 	seq   uint32
-	kind  registry.CommandKind
+	kind  command.Kind
 	lost  bool // the command ends sessions of a node that was lost
 
-	events []registry.ServiceEvent // of the batch so far
+	events []notify.ServiceEvent // of the batch so far
 
 	texts intern.Table
 	buf   []byte
@@ -54,7 +56,7 @@ type edit struct {
 	changed uint64 // index of the last one
 
 	// changes and edited are what the entry at work did, for its event.
-	changes []registry.InstanceEvent
+	changes []notify.InstanceEvent
 	edited  bool
 }
 
@@ -72,11 +74,11 @@ type Observer interface {
 	// and the index of its last change.
 	ServiceChanged(key registry.ServiceKey, index uint64)
 	// DigestChecked reports the leader's digest.
-	DigestChecked(c registry.DigestCheck)
+	DigestChecked(c command.DigestCheck)
 	// WantsEvents tells whether anybody hears events; EventsApplied hands over those of a
 	// batch, to keep.
 	WantsEvents() bool
-	EventsApplied(events []registry.ServiceEvent)
+	EventsApplied(events []notify.ServiceEvent)
 }
 
 // New makes a Tx that works on s.
@@ -88,13 +90,13 @@ func New(s *state.State, told Observer) *Tx {
 func (t *Tx) Restart(s *state.State, texts intern.Table) { t.state, t.texts = s, texts }
 
 // Entry applies the entry at an index and returns a result for each of its commands.
-func (t *Tx) Entry(index, term uint64, e *registry.Entry) []registry.Result {
+func (t *Tx) Entry(index, term uint64, e *command.Entry) []command.Result {
 	t.index, t.term, t.wanted = index, term, t.told.WantsEvents()
 	t.now = max(e.Time, t.state.Globals.LastTime)
 	t.state.Globals.LastTime = t.now
 	t.dropPast()
 	sessionWork{t}.dropPast()
-	results := make([]registry.Result, len(e.Commands))
+	results := make([]command.Result, len(e.Commands))
 	for i, c := range e.Commands {
 		t.seq, t.kind = uint32(i), c.CommandKind()
 		results[i] = t.apply(c)
@@ -231,15 +233,15 @@ func (t *Tx) hashInstance(k registry.ServiceKey, in *registry.Instance) state.Su
 }
 
 // done is the result of a command that was carried out.
-func (t *Tx) done(changed bool) registry.Result {
-	return registry.Result{Index: t.index, Changed: changed}
+func (t *Tx) done(changed bool) command.Result {
+	return command.Result{Index: t.index, Changed: changed}
 }
 
 // refuse is the result of a command that left the state as it was.
-func (t *Tx) refuse(err error) registry.Result {
+func (t *Tx) refuse(err error) command.Result {
 	var e *registry.Error
 	if !errors.As(err, &e) {
 		e = registry.ErrInvalid.Because(err.Error())
 	}
-	return registry.Result{Index: t.index, Err: e}
+	return command.Result{Index: t.index, Err: e}
 }

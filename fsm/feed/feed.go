@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // DefaultCapacity is how many services may wait in the change feed: what the original's
@@ -23,7 +24,7 @@ const DefaultCapacity = 1 << 20
 // read the FSM. A slow one makes tasks of a service merge; one that panics is counted
 // and called again with the next task.
 type Listener interface {
-	ServiceChanged(task registry.ChangeTask)
+	ServiceChanged(task notify.ChangeTask)
 }
 
 // Source is the state of which the feed tells.
@@ -163,11 +164,11 @@ func (f *Feed) handOut() bool {
 	if !found {
 		return false
 	}
-	if task.Kind == registry.TaskResync {
+	if task.Kind == notify.TaskResync {
 		task.Revision = f.opts.Source.Applied()
 		f.opts.Resynced()
 	} else if svc := f.opts.Source.Service(task.Key); svc != nil {
-		task.Kind, task.Revision = registry.TaskChange, svc.Revision
+		task.Kind, task.Revision = notify.TaskChange, svc.Revision
 	}
 	for _, l := range listeners {
 		f.tell(l, task)
@@ -177,12 +178,12 @@ func (f *Feed) handOut() bool {
 
 // next takes the first task out. Whether a service changed or is gone is for the caller
 // to see from its current value.
-func (f *Feed) next() (task registry.ChangeTask, listeners []Listener, found bool) {
+func (f *Feed) next() (task notify.ChangeTask, listeners []Listener, found bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.resync {
 		f.resync = false
-		return registry.ChangeTask{Kind: registry.TaskResync, Since: f.resyncAt}, f.listeners, true
+		return notify.ChangeTask{Kind: notify.TaskResync, Since: f.resyncAt}, f.listeners, true
 	}
 	if len(f.queue) == 0 {
 		return task, nil, false
@@ -191,12 +192,12 @@ func (f *Feed) next() (task registry.ChangeTask, listeners []Listener, found boo
 	f.queue[0] = nil
 	f.queue = f.queue[1:]
 	delete(f.waiting, t.key)
-	task = registry.ChangeTask{Kind: registry.TaskDelete, Key: t.key, Revision: t.revision, Since: t.since}
+	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: t.key, Revision: t.revision, Since: t.since}
 	return task, f.listeners, true
 }
 
 // tell calls a listener and survives its panic.
-func (f *Feed) tell(l Listener, task registry.ChangeTask) {
+func (f *Feed) tell(l Listener, task notify.ChangeTask) {
 	defer func() {
 		if p := recover(); p != nil {
 			f.opts.Panicked()

@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Now is this node's clock, for durations and for the time that listeners are told. What
@@ -16,10 +16,10 @@ import (
 func Now() time.Time { return time.Now() }
 
 // Counts are commands by kind and outcome.
-type Counts [registry.CommandEnd][outcomes]int
+type Counts [command.KindEnd][outcomes]int
 
 // Add counts one command.
-func (c *Counts) Add(k registry.CommandKind, r *registry.Result) { c[k][outcomeOf(r)]++ }
+func (c *Counts) Add(k command.Kind, r *command.Result) { c[k][outcomeOf(r)]++ }
 
 // The outcomes of a command.
 const (
@@ -31,7 +31,7 @@ const (
 
 var outcomeNames = [outcomes]string{"changed", "unchanged", "refused"}
 
-func outcomeOf(r *registry.Result) int {
+func outcomeOf(r *command.Result) int {
 	switch {
 	case r.Err != nil:
 		return outcomeRefused
@@ -46,7 +46,7 @@ type Metrics struct {
 	batchSize     prometheus.Histogram
 	applySeconds  prometheus.Histogram
 	entries       prometheus.Counter
-	commands      [registry.CommandEnd][outcomes]prometheus.Counter
+	commands      [command.KindEnd][outcomes]prometheus.Counter
 	DigestEqual   prometheus.Counter
 	DigestDiffers prometheus.Counter
 	DigestUnknown prometheus.Counter
@@ -82,7 +82,7 @@ func New(reg prometheus.Registerer, gauges []Gauge) *Metrics {
 			prometheus.ExponentialBuckets(0.001, 4, 9)),
 	}
 	commands := list.vector("commands_total", "Commands applied, by kind and outcome.", "kind", "outcome")
-	for k := registry.CommandRegister; k < registry.CommandEnd; k++ {
+	for k := command.KindRegister; k < command.KindEnd; k++ {
 		for o, name := range outcomeNames {
 			m.commands[k][o] = commands.WithLabelValues(codec.KindName(k), name)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // The frame of a snapshot file: the magic, the format version, then frames of
@@ -72,7 +73,7 @@ func NewWriter(to io.Writer, h codec.SnapshotHeader) (*Writer, error) {
 // versionOf is the format version of a state of a feature level: members that do not know
 // a level yet read the files of those that do, for as long as the level is not reached.
 func versionOf(level uint32) uint32 {
-	if level < registry.LevelSessions {
+	if level < command.LevelSessions {
 		return 1
 	}
 	return newest

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // builder makes a state out of the records of a snapshot. It trusts none of them.
@@ -23,7 +24,7 @@ type builder struct {
 	service   *registry.Service // whose instances are being read
 	instances []*registry.Instance
 	leases    []table.LeaseSlot // in no order
-	accounts  registry.Accounts
+	accounts  account.Accounts
 	session   *registry.Session      // whose publications are being read
 	owned     []registry.InstanceKey // by a session
 	ids       map[string]string      // of sessions

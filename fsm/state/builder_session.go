@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // sessionID is the one copy of a session's id that the state keeps.
@@ -142,7 +143,7 @@ func (b *builder) checkOwners() error {
 	if owned != published {
 		return errors.New("a session publishes what it neither owns nor waits for")
 	}
-	if b.header.Level < registry.LevelSessions && published+len(b.state.Covered)+b.state.Closed.Len() > 0 {
+	if b.header.Level < command.LevelSessions && published+len(b.state.Covered)+b.state.Closed.Len() > 0 {
 		return fmt.Errorf("sessions at feature level %d", b.header.Level)
 	}
 	return nil

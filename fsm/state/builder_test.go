@@ -6,12 +6,13 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 const testAuthKey = "0123456789abcdef0123456789abcdef"
 
-func testUser(name string) registry.User {
-	return registry.User{Name: name, Hash: "$2a$10$" + strings.Repeat("x", 53)}
+func testUser(name string) account.User {
+	return account.User{Name: name, Hash: "$2a$10$" + strings.Repeat("x", 53)}
 }
 
 // A snapshot's records of accounts are checked like all others.
@@ -19,10 +20,10 @@ func TestAccounts_BadRecords(t *testing.T) {
 	alice := codec.Record{Kind: codec.RecordUser, User: testUser("alice")}
 	for name, records := range map[string][]codec.Record{
 		"twice":           {alice, alice},
-		"no hash":         {{Kind: codec.RecordUser, User: registry.User{Name: "alice"}}},
-		"role of nobody":  {alice, {Kind: codec.RecordBinding, Binding: registry.RoleBinding{Role: "ops", User: "bob"}}},
+		"no hash":         {{Kind: codec.RecordUser, User: account.User{Name: "alice"}}},
+		"role of nobody":  {alice, {Kind: codec.RecordBinding, Binding: account.RoleBinding{Role: "ops", User: "bob"}}},
 		"unsorted":        {{Kind: codec.RecordUser, User: testUser("bob")}, alice},
-		"permission":      {{Kind: codec.RecordPermission, Permission: registry.Permission{Role: "r", Resource: "x", Action: "all"}}},
+		"permission":      {{Kind: codec.RecordPermission, Permission: account.Permission{Role: "r", Resource: "x", Action: "all"}}},
 		"short key":       {{Kind: codec.RecordAuthKey, AuthKey: "k"}},
 		"a key and a key": {{Kind: codec.RecordAuthKey, AuthKey: testAuthKey}, {Kind: codec.RecordAuthKey, AuthKey: testAuthKey}},
 	} {

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Capture is the state at one index, by pointers to what is immutable. Raft persists it
@@ -18,7 +19,7 @@ type Capture struct {
 	reg        *registry.State
 	namespaces []registry.Namespace
 	tombs      []table.Mark[registry.InstanceKey]
-	accounts   *registry.Accounts
+	accounts   *account.Accounts
 	sessions   []*registry.Session
 	covered    table.Covered
 	closed     []table.Mark[SessionMark]
@@ -98,7 +99,7 @@ func (s *Capture) writeSessions(w *snapshot.Writer) {
 }
 
 // writeAccounts writes the records of the accounts, in their own order.
-func writeAccounts(w *snapshot.Writer, a *registry.Accounts) {
+func writeAccounts(w *snapshot.Writer, a *account.Accounts) {
 	for _, u := range a.Users {
 		w.Record(codec.AppendUser(w.Scratch(), u))
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Read reads and checks a whole snapshot file. texts are those that the state shares. The
@@ -58,19 +58,19 @@ func (b *builder) account(r codec.Record) (err error) {
 	a := &b.accounts
 	switch r.Kind {
 	case codec.RecordUser:
-		a.Users, err = ascending(a.Users, r.User.Clone(), registry.ValidateUser(r.User))
+		a.Users, err = ascending(a.Users, r.User.Clone(), account.ValidateUser(r.User))
 	case codec.RecordBinding:
 		a.Bindings, err = ascending(a.Bindings, r.Binding.Clone(), nil)
 		if _, found := a.User(r.Binding.User); err == nil && !found {
 			err = fmt.Errorf("role %q belongs to user %q, who is not there", r.Binding.Role, r.Binding.User)
 		}
 	case codec.RecordPermission:
-		a.Permissions, err = ascending(a.Permissions, r.Permission.Clone(), registry.ValidatePermission(r.Permission))
+		a.Permissions, err = ascending(a.Permissions, r.Permission.Clone(), account.ValidatePermission(r.Permission))
 	case codec.RecordAuthKey:
 		if a.Key != "" {
 			return fmt.Errorf("the key of tokens is there twice")
 		}
-		a.Key, err = strings.Clone(r.AuthKey), registry.ValidateAuthKey(r.AuthKey)
+		a.Key, err = strings.Clone(r.AuthKey), account.ValidateAuthKey(r.AuthKey)
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // State is everything that is replicated. All of it stands in a snapshot and, save for
@@ -20,7 +21,7 @@ type State struct {
 	Tombs      table.Marks[registry.InstanceKey]
 	Namespaces map[string]registry.Namespace
 	Switches   registry.Switches
-	Accounts   *registry.Accounts // immutable
+	Accounts   *account.Accounts // immutable
 	Sessions   table.Sessions
 	Covered    table.Covered
 	Closed     table.Marks[SessionMark]
@@ -43,7 +44,7 @@ func New() *State {
 		Tombs:      table.NewMarks(registry.InstanceKey.Compare),
 		Namespaces: make(map[string]registry.Namespace),
 		Switches:   registry.DefaultSwitches(),
-		Accounts:   new(registry.Accounts),
+		Accounts:   new(account.Accounts),
 		Sessions:   table.NewSessions(),
 		Covered:    make(table.Covered),
 		Closed:     table.NewMarks(SessionMark.Compare),

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 const (
@@ -165,13 +166,13 @@ func (w *Watches) cancel(to Sender, text string) {
 }
 
 // ServiceChanged takes a task of the change feed.
-func (w *Watches) ServiceChanged(task registry.ChangeTask) {
+func (w *Watches) ServiceChanged(task notify.ChangeTask) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.patterns) == 0 {
 		return
 	}
-	if task.Kind == registry.TaskResync {
+	if task.Kind == notify.TaskResync {
 		for _, pat := range w.patterns {
 			w.match(pat)
 			w.due(pat)

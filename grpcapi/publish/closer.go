@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // anyPublish as the index of a close means whatever the session published: its connection
@@ -100,7 +101,7 @@ func (c *closer) closeBatch(ctx context.Context) bool {
 	items := c.batch()
 	limited, cancel := context.WithTimeout(ctx, c.m.opts.CommandTimeout)
 	defer cancel()
-	_, err := c.m.opts.Writer.Propose(limited, registry.SessionClose{Items: items})
+	_, err := c.m.opts.Writer.Propose(limited, command.SessionClose{Items: items})
 	var refused *registry.Error
 	if err != nil && !(errors.As(err, &refused) && permanent(err)) {
 		c.m.opts.Logger.Debug("sessions are not closed yet", "sessions", len(items), "err", err)

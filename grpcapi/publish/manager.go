@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Manager knows what all connections of this node publish. Open and Close frame a
@@ -129,7 +130,7 @@ func (m *Manager) Publish(ctx context.Context, id string, key registry.ServiceKe
 }
 
 // Persist commits a command that belongs to no connection, within Options.Hold.
-func (m *Manager) Persist(ctx context.Context, c registry.Command) error {
+func (m *Manager) Persist(ctx context.Context, c command.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.Hold)
 	defer cancel()
 	m.held.Add(1)

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // State is the applied state of this node.
@@ -23,7 +24,7 @@ type State interface {
 // Writer commits commands. Propose returns once the command is applied on this node; a
 // refusal comes back as the error. It blocks until ctx ends at most.
 type Writer interface {
-	Propose(ctx context.Context, c registry.Command) (registry.Result, error)
+	Propose(ctx context.Context, c command.Command) (command.Result, error)
 }
 
 // Options configure a Manager. State, Writer, Node and Epoch are required; for the

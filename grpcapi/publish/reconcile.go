@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // reconcile publishes what is wanted until nothing is left or the connection has ended.
@@ -63,7 +64,7 @@ func (s *session) propose(key registry.ServiceKey, specs []registry.Spec) error 
 	ctx, cancel := context.WithTimeout(context.Background(), s.m.opts.CommandTimeout)
 	defer cancel()
 	s.m.metrics.commands.Inc()
-	_, err := s.m.opts.Writer.Propose(ctx, registry.SessionPublish{Session: s.info, Service: key, Specs: slices.Clone(specs)})
+	_, err := s.m.opts.Writer.Propose(ctx, command.SessionPublish{Session: s.info, Service: key, Specs: slices.Clone(specs)})
 	return err
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -52,7 +53,7 @@ func (r Restored) Silent() (n int) {
 // Merge makes one view of what several nodes note as a term begins. It keeps the newest
 // list of the highest term; a lease with a later beat on any node starts afresh. Lists that
 // are too old, too long or not of an earlier term are left out.
-func Merge(all []registry.SilentNotes, term uint64) Restored {
+func Merge(all []liveness.SilentNotes, term uint64) Restored {
 	newest := -1
 	for i, n := range all {
 		if !usable(n, term) {
@@ -87,8 +88,8 @@ func Merge(all []registry.SilentNotes, term uint64) Restored {
 	return Restored{leases}
 }
 
-func usable(n registry.SilentNotes, term uint64) bool {
-	return n.Term < term && ms(n.Age) <= Valid && len(n.Leases) <= registry.MaxSilentLeases
+func usable(n liveness.SilentNotes, term uint64) bool {
+	return n.Term < term && ms(n.Age) <= Valid && len(n.Leases) <= liveness.MaxSilentLeases
 }
 
 func ms(n uint32) time.Duration { return time.Duration(n) * time.Millisecond }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Notes are what this node knows of silent leases while another leads: the latest
@@ -15,12 +16,12 @@ type Notes struct {
 	mu     sync.Mutex
 	term   uint64
 	at     time.Duration
-	leases map[uint32]registry.SilentLease
+	leases map[uint32]liveness.SilentLease
 }
 
 // Set replaces the notes by a list of a term's leader that came at time now.
-func (n *Notes) Set(term uint64, list []registry.SilentLease, now time.Duration) {
-	leases := make(map[uint32]registry.SilentLease, len(list))
+func (n *Notes) Set(term uint64, list []liveness.SilentLease, now time.Duration) {
+	leases := make(map[uint32]liveness.SilentLease, len(list))
 	for _, l := range list {
 		leases[l.Number] = l
 	}
@@ -47,14 +48,14 @@ func (n *Notes) Forget(refs ...registry.LeaseRef) {
 }
 
 // ForgetRenewed is Forget for those of refs whose verdict says that they were renewed.
-func (n *Notes) ForgetRenewed(refs []registry.LeaseRef, verdicts []registry.Verdict) {
+func (n *Notes) ForgetRenewed(refs []registry.LeaseRef, verdicts []liveness.Verdict) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.leases) == 0 {
 		return
 	}
 	for i, ref := range refs {
-		if verdicts[i] == registry.BeatRenewed {
+		if verdicts[i] == liveness.BeatRenewed {
 			n.forgetLocked(ref)
 		}
 	}
@@ -62,18 +63,18 @@ func (n *Notes) ForgetRenewed(refs []registry.LeaseRef, verdicts []registry.Verd
 
 func (n *Notes) forgetLocked(ref registry.LeaseRef) {
 	if l, noted := n.leases[ref.Number]; noted && l.Grant == ref.Grant {
-		n.leases[ref.Number] = registry.SilentLease{LeaseRef: ref}
+		n.leases[ref.Number] = liveness.SilentLease{LeaseRef: ref}
 	}
 }
 
 // List is what the notes say at time now.
-func (n *Notes) List(now time.Duration) registry.SilentNotes {
+func (n *Notes) List(now time.Duration) liveness.SilentNotes {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.leases == nil {
-		return registry.SilentNotes{Age: math.MaxUint32} // no list ever came
+		return liveness.SilentNotes{Age: math.MaxUint32} // no list ever came
 	}
-	s := registry.SilentNotes{Term: n.term, Age: Milliseconds(now - n.at), Leases: make([]registry.SilentLease, 0, len(n.leases))}
+	s := liveness.SilentNotes{Term: n.term, Age: Milliseconds(now - n.at), Leases: make([]liveness.SilentLease, 0, len(n.leases))}
 	for _, l := range n.leases {
 		s.Leases = append(s.Leases, l)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // batch is what the collector has in hand. Its slices are used again once
@@ -41,7 +42,7 @@ func (c *Collector) flush(ctx context.Context) bool {
 	c.drain()
 	sending, cancel := context.WithTimeout(ctx, SendTimeout)
 	defer cancel()
-	answer, err := c.opts.Cluster.SendBeats(sending, registry.BeatBatch{
+	answer, err := c.opts.Cluster.SendBeats(sending, liveness.BeatBatch{
 		Node: c.opts.Node, Applied: c.opts.Applied(), Leases: c.out.leases, Keys: c.out.keys,
 	})
 	if err == nil {
@@ -79,7 +80,7 @@ func (c *Collector) drain() {
 	}
 }
 
-func (c *Collector) validate(a registry.BeatAnswer) error {
+func (c *Collector) validate(a liveness.BeatAnswer) error {
 	if len(a.Leases) != len(c.out.leases) || len(a.Keys) != len(c.out.keys) {
 		return fmt.Errorf("answer holds %d and %d verdicts for %d and %d beats",
 			len(a.Leases), len(a.Keys), len(c.out.leases), len(c.out.keys))
@@ -88,7 +89,7 @@ func (c *Collector) validate(a registry.BeatAnswer) error {
 }
 
 // delivered hands the verdicts out. It tells whether more beats wait.
-func (c *Collector) delivered(a registry.BeatAnswer) bool {
+func (c *Collector) delivered(a liveness.BeatAnswer) bool {
 	o := &c.out
 	c.opts.Metrics.Batches.Inc()
 	c.opts.Metrics.Beats.Observe(float64(len(o.leases) + len(o.keys)))
@@ -103,10 +104,10 @@ func (c *Collector) delivered(a registry.BeatAnswer) bool {
 // applyLocally judges the batch here, on the leader.
 func (c *Collector) applyLocally(judge Judge) bool {
 	c.drain()
-	return c.handOut(judge(registry.BeatBatch{Leases: c.out.leases, Keys: c.out.keys}))
+	return c.handOut(judge(liveness.BeatBatch{Leases: c.out.leases, Keys: c.out.keys}))
 }
 
-func (c *Collector) handOut(a registry.BeatAnswer) bool {
+func (c *Collector) handOut(a liveness.BeatAnswer) bool {
 	c.MarkContact(c.opts.Now())
 	o := &c.out
 	for i, w := range o.byLease {
@@ -149,7 +150,7 @@ func (c *Collector) completeLocked(w *waiter, now time.Duration) {
 	switch {
 	case known && c.acceptsLocked(now):
 		c.bufferLocked(w.Known)
-		w.answer(registry.BeatRenewed, nil)
+		w.answer(liveness.BeatRenewed, nil)
 	case known && c.hadContact, now-w.since >= Patience:
 		if known {
 			c.bufferLocked(w.Known) // refused, and yet a sign of life

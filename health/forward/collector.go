@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -42,11 +43,11 @@ type Cluster interface {
 	Leader() (id string, term uint64, self bool)
 	// SendBeats passes a batch to the present leader. It blocks until the answer is there or
 	// ctx ends; after an error the batch may have arrived.
-	SendBeats(ctx context.Context, b registry.BeatBatch) (registry.BeatAnswer, error)
+	SendBeats(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error)
 }
 
 // Judge gives a verdict for each beat of a batch.
-type Judge func(registry.BeatBatch) registry.BeatAnswer
+type Judge func(liveness.BeatBatch) liveness.BeatAnswer
 
 // Options make a Collector. All fields are needed.
 type Options struct {
@@ -109,12 +110,12 @@ const (
 type waiter struct {
 	Beat
 	since   time.Duration
-	verdict registry.Verdict
+	verdict liveness.Verdict
 	err     error
 	done    chan struct{}
 }
 
-func (w *waiter) answer(v registry.Verdict, err error) {
+func (w *waiter) answer(v liveness.Verdict, err error) {
 	w.verdict, w.err = v, err
 	w.done <- struct{}{}
 }
@@ -131,7 +132,7 @@ func New(o Options) *Collector {
 //
 // Errors: ErrNotReady before Run, ErrShuttingDown after it, ErrNoLeader when none was heard
 // for AcceptWithoutLeader, ErrOverloaded when too many wait, ErrTimeout when ctx ended.
-func (c *Collector) Submit(ctx context.Context, b Beat) (registry.Verdict, error) {
+func (c *Collector) Submit(ctx context.Context, b Beat) (liveness.Verdict, error) {
 	w, verdict, err := c.enqueue(b)
 	if w == nil {
 		return verdict, err
@@ -149,7 +150,7 @@ func (c *Collector) Submit(ctx context.Context, b Beat) (registry.Verdict, error
 }
 
 // enqueue queues a beat, or answers it at once: then the waiter is nil.
-func (c *Collector) enqueue(b Beat) (*waiter, registry.Verdict, error) {
+func (c *Collector) enqueue(b Beat) (*waiter, liveness.Verdict, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.opts.Now()
@@ -164,7 +165,7 @@ func (c *Collector) enqueue(b Beat) (*waiter, registry.Verdict, error) {
 			return nil, 0, registry.ErrNoLeader
 		}
 		c.bufferLocked(b.Known)
-		return nil, registry.BeatRenewed, nil
+		return nil, liveness.BeatRenewed, nil
 	case len(c.queue) >= maxQueue:
 		return nil, 0, registry.ErrOverloaded
 	}

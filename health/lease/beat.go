@@ -4,14 +4,15 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Beat renews a lease at lease time now: one atomic store. It takes no lock unless the
 // instance is unhealthy.
-func (t *Table) Beat(ref registry.LeaseRef, now time.Duration) registry.Verdict {
+func (t *Table) Beat(ref registry.LeaseRef, now time.Duration) liveness.Verdict {
 	s := t.slots.at(ref.Number)
 	if s == nil || !s.holds(ref.Grant) {
-		return registry.BeatStale
+		return liveness.BeatStale
 	}
 	s.seen.Store(int64(now))
 	state := s.state.Load()
@@ -20,13 +21,13 @@ func (t *Table) Beat(ref registry.LeaseRef, now time.Duration) registry.Verdict 
 	}
 	switch {
 	case state&flagUsed == 0:
-		return registry.BeatStale
+		return liveness.BeatStale
 	case state&flagEvicting != 0:
-		return registry.BeatPending
+		return liveness.BeatPending
 	case state&(flagHealthy|flagRecovering) == 0:
 		t.wantRecovery(ref)
 	}
-	return registry.BeatRenewed
+	return liveness.BeatRenewed
 }
 
 // Renew is a beat that succeeds only if nothing about the lease is in flight or wrong:

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Claim is a lease that is marked as having a flip or an eviction in flight, until it is
@@ -78,10 +79,10 @@ func (t *Table) ReleaseEvicts(claims []Claim) {
 }
 
 // Recoverable is what of refs is still unhealthy and waits for its recovery.
-func (t *Table) Recoverable(refs []registry.LeaseRef) []registry.HealthItem {
+func (t *Table) Recoverable(refs []registry.LeaseRef) []command.HealthItem {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	items := make([]registry.HealthItem, 0, len(refs))
+	items := make([]command.HealthItem, 0, len(refs))
 	for _, ref := range refs {
 		s := t.slots.at(ref.Number)
 		if !s.holds(ref.Grant) {
@@ -90,7 +91,7 @@ func (t *Table) Recoverable(refs []registry.LeaseRef) []registry.HealthItem {
 		state := s.state.Load()
 		const all = flagUsed | flagHealthy | flagRecovering | flagEvicting
 		if state&all == flagUsed|flagRecovering {
-			items = append(items, registry.HealthItem{Lease: ref.Number, Grant: ref.Grant, Healthy: true})
+			items = append(items, command.HealthItem{Lease: ref.Number, Grant: ref.Grant, Healthy: true})
 		} else {
 			s.state.Store(state &^ flagRecovering)
 		}

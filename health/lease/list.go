@@ -5,21 +5,22 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Expiring lists those of numbers that are silent at lease time now, or had no beat since
 // this leader took over: should the term end before an interval is over, the next leader
 // must not start all of them afresh again. What is listed is marked, so that the other
 // nodes are told when it is renewed.
-func (t *Table) Expiring(numbers []uint32, now time.Duration) []registry.SilentLease {
+func (t *Table) Expiring(numbers []uint32, now time.Duration) []liveness.SilentLease {
 	if len(numbers) == 0 {
 		return nil
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	list := make([]registry.SilentLease, 0, min(len(numbers), registry.MaxSilentLeases))
+	list := make([]liveness.SilentLease, 0, min(len(numbers), liveness.MaxSilentLeases))
 	for _, number := range numbers {
-		if len(list) == registry.MaxSilentLeases {
+		if len(list) == liveness.MaxSilentLeases {
 			break
 		}
 		s := t.slots.at(number)
@@ -35,7 +36,7 @@ func (t *Table) Expiring(numbers []uint32, now time.Duration) []registry.SilentL
 			s.state.Store(state)
 			continue
 		}
-		list = append(list, registry.SilentLease{
+		list = append(list, liveness.SilentLease{
 			LeaseRef: s.ref(number), Age: max(checkpoint.Milliseconds(age), 1), Given: checkpoint.Milliseconds(min(given, age)),
 		})
 	}

@@ -6,14 +6,15 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 var noted = registry.LeaseRef{Number: 7, Grant: registry.Position{Index: 9}}
 
 func TestSilence_GraceAddsUpUntilABeat(t *testing.T) {
 	now := time.Minute
-	known := checkpoint.Merge([]registry.SilentNotes{{
-		Term: 3, Leases: []registry.SilentLease{{LeaseRef: noted, Age: 9000, Given: 3000}},
+	known := checkpoint.Merge([]liveness.SilentNotes{{
+		Term: 3, Leases: []liveness.SilentLease{{LeaseRef: noted, Age: 9000, Given: 3000}},
 	}}, 9)
 	table := NewTable(Options{
 		Clock: NewClock(func() time.Duration { return now }), Restored: known, Recover: func(registry.LeaseRef) {},
@@ -27,14 +28,14 @@ func TestSilence_GraceAddsUpUntilABeat(t *testing.T) {
 	grant(noted)
 	grant(unseen)
 	table.Complete()
-	list := func() []registry.SilentLease {
+	list := func() []liveness.SilentLease {
 		var f Findings
 		table.Scan(now, &f)
 		return table.Expiring(append(f.Candidates, f.Sample...), now)
 	}
 	now += 2 * time.Second
 	got := list()
-	want := []registry.SilentLease{{LeaseRef: noted, Age: 11_000, Given: 5000}, {LeaseRef: unseen, Age: 2000, Given: 2000}}
+	want := []liveness.SilentLease{{LeaseRef: noted, Age: 11_000, Given: 5000}, {LeaseRef: unseen, Age: 2000, Given: 2000}}
 	if len(got) != 2 || got[0] != want[0] || got[1] != want[1] {
 		t.Fatalf("got %+v, want %+v", got, want)
 	}
@@ -63,7 +64,7 @@ func TestRace_BeatBesideTheListIsTold(t *testing.T) {
 	for round := range raceRounds {
 		s.seen.Store(int64(at - 8*time.Second))
 		told = 0
-		var list []registry.SilentLease
+		var list []liveness.SilentLease
 		together(round,
 			func() { table.Beat(ref, at) },
 			func() { list = table.Expiring([]uint32{ref.Number}, at) },
@@ -76,15 +77,15 @@ func TestRace_BeatBesideTheListIsTold(t *testing.T) {
 
 func TestFindings_SampleTakesEverybodyInTurn(t *testing.T) {
 	var f Findings
-	const n = 20 * registry.MaxSilentLeases
+	const n = 20 * liveness.MaxSilentLeases
 	high := 0
 	for range 20 {
 		f.reset(0)
 		for i := range uint32(n) {
 			f.sample(i)
 		}
-		if len(f.Sample) != registry.MaxSilentLeases || f.unseen != n {
-			t.Fatalf("%d of %d drawn, want %d", len(f.Sample), f.unseen, registry.MaxSilentLeases)
+		if len(f.Sample) != liveness.MaxSilentLeases || f.unseen != n {
+			t.Fatalf("%d of %d drawn, want %d", len(f.Sample), f.unseen, liveness.MaxSilentLeases)
 		}
 		for _, number := range f.Sample {
 			if number >= n/2 {
@@ -92,7 +93,7 @@ func TestFindings_SampleTakesEverybodyInTurn(t *testing.T) {
 			}
 		}
 	}
-	if share := float64(high) / (20 * registry.MaxSilentLeases); share < 0.45 || share > 0.55 {
+	if share := float64(high) / (20 * liveness.MaxSilentLeases); share < 0.45 || share > 0.55 {
 		t.Errorf("%.2f of those drawn have a high number, want half", share)
 	}
 }

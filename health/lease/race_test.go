@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // raceRounds is how often each race is run. The two sides need only start together;
@@ -58,7 +59,7 @@ func TestRace_NoBeatIsAcceptedAndEvictedAllTheSame(t *testing.T) {
 	claims := 0
 	for round := range raceRounds {
 		s.seen.Store(int64(at - 31*time.Second))
-		var verdict registry.Verdict
+		var verdict liveness.Verdict
 		var claimed []Claim
 		together(round,
 			func() { verdict = table.Beat(ref, at+time.Millisecond) },
@@ -66,7 +67,7 @@ func TestRace_NoBeatIsAcceptedAndEvictedAllTheSame(t *testing.T) {
 		)
 		if len(claimed) > 0 {
 			claims++
-			if verdict == registry.BeatRenewed {
+			if verdict == liveness.BeatRenewed {
 				t.Fatal("the beat was told that the lease is renewed, and the lease is being evicted")
 			}
 			table.ReleaseEvicts(claimed)

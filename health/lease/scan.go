@@ -3,14 +3,14 @@ package lease
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // maxDue bounds what one scan hands on of each sort; the next scan finds the rest.
 const maxDue = 32 * 512 // entries of the log
 
 // maxCandidates bounds the leases that a scan notes as candidates for the list of silent ones.
-const maxCandidates = 4 * registry.MaxSilentLeases
+const maxCandidates = 4 * liveness.MaxSilentLeases
 
 // maxFuture is how far ahead of a scan a beat may be stamped. Beats that come between a
 // pause and its discovery are stamped with the pause in them; they are brought back.
@@ -49,17 +49,17 @@ func (f *Findings) reset(at time.Duration) {
 	f.Flips, f.Evicts, f.Candidates, f.Sample = f.Flips[:0], f.Evicts[:0], f.Candidates[:0], f.Sample[:0]
 }
 
-// sample notes a lease without a beat since the take-over, as one of registry.MaxSilentLeases that are
+// sample notes a lease without a beat since the take-over, as one of liveness.MaxSilentLeases that are
 // drawn by lot when there are more. Were the first ones taken, a dead instance with a
 // high number would never be noted by leaders that don't live for an interval.
 func (f *Findings) sample(number uint32) {
 	f.unseen++
-	if len(f.Sample) < registry.MaxSilentLeases {
+	if len(f.Sample) < liveness.MaxSilentLeases {
 		f.Sample = append(f.Sample, number)
 		return
 	}
 	f.draw = f.draw*1664525 + 1013904223
-	if i := uint64(f.draw) * uint64(f.unseen) >> 32; i < registry.MaxSilentLeases {
+	if i := uint64(f.draw) * uint64(f.unseen) >> 32; i < liveness.MaxSilentLeases {
 		f.Sample[i] = number
 	}
 }

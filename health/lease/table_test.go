@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -114,15 +115,15 @@ func (m *tableModel) grant(t *rapid.T) {
 func (m *tableModel) beat(t *rapid.T) {
 	n, l := m.pick(t)
 	ref := registry.LeaseRef{Number: n, Grant: l.grant}
-	want := registry.BeatRenewed
+	want := liveness.BeatRenewed
 	if rapid.IntRange(0, 4).Draw(t, "stale") == 0 {
 		ref.Grant.Index--
-		want = registry.BeatStale
+		want = liveness.BeatStale
 	} else {
 		l.seen, l.beats = m.leaseTime(), m.leaseTime() > m.start
 		switch {
 		case l.evicts:
-			want = registry.BeatPending
+			want = liveness.BeatPending
 		case !l.healthy && !l.recovers:
 			l.recovers = true
 			m.expects = append(m.expects, ref)

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -29,7 +31,7 @@ type Services interface {
 }
 
 // Propose brings verdicts into the log and returns once they are applied or failed.
-type Propose func(ctx context.Context, items []registry.ProbeItem) error
+type Propose func(ctx context.Context, items []command.ProbeItem) error
 
 // Prober probes the persistent instances for one term. Changed and Resync may be called
 // from anywhere.

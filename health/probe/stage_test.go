@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // stage holds services, answers probes and applies what is proposed.
@@ -25,7 +26,7 @@ type stage struct {
 	probes   map[string][]time.Time
 	running  int
 	most     int
-	batches  [][]registry.ProbeItem
+	batches  [][]command.ProbeItem
 	refuse   error
 	log      bytes.Buffer
 	prober   *Prober
@@ -85,7 +86,7 @@ func (b *stage) Check(ctx context.Context, address string, _ registry.Checker) O
 	return outcome
 }
 
-func (b *stage) propose(_ context.Context, items []registry.ProbeItem) error {
+func (b *stage) propose(_ context.Context, items []command.ProbeItem) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.refuse != nil {

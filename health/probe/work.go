@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // ripen queues the targets that are due.
@@ -76,9 +76,9 @@ func (p *Prober) send(ctx context.Context, group *sync.WaitGroup) {
 		return
 	}
 	n := min(len(p.pending), batchItems)
-	items, targets := make([]registry.ProbeItem, n), make([]*target, n)
+	items, targets := make([]command.ProbeItem, n), make([]*target, n)
 	for i, v := range p.pending[:n] {
-		items[i] = registry.ProbeItem{Key: v.target.key, Generation: v.target.generation, Healthy: v.healthy}
+		items[i] = command.ProbeItem{Key: v.target.key, Generation: v.target.generation, Healthy: v.healthy}
 		targets[i] = v.target
 	}
 	p.pending = append(p.pending[:0], p.pending[n:]...)

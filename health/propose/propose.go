@@ -11,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -25,7 +26,7 @@ type Log interface {
 	VerifyLeader(ctx context.Context) error
 	// ProposeAsLeader takes a command only if this node leads in that term; it returns
 	// once the command is applied here. Commands are appended in the order of the calls.
-	ProposeAsLeader(ctx context.Context, term uint64, c registry.Command) (registry.Result, error)
+	ProposeAsLeader(ctx context.Context, term uint64, c command.Command) (command.Result, error)
 }
 
 // Proposer proposes in one term. Safe for concurrent use.
@@ -47,7 +48,7 @@ func New(log Log, term uint64, logger hclog.Logger, unknown func()) *Proposer {
 // at first it waits until a later command of this term is applied: the log keeps their
 // order, so the first one is decided then. The error is nil when the command was
 // proposed; it is ctx's when the term ended with the outcome open, which Settled tells.
-func (p *Proposer) Propose(ctx context.Context, c registry.Command) (registry.Result, error) {
+func (p *Proposer) Propose(ctx context.Context, c command.Command) (command.Result, error) {
 	res, err := p.Once(ctx, c)
 	if err == nil || Settled(err) {
 		return res, err
@@ -58,14 +59,14 @@ func (p *Proposer) Propose(ctx context.Context, c registry.Command) (registry.Re
 		if !clock.Sleep(ctx, barrierRetry) {
 			return res, context.Cause(ctx)
 		}
-		if _, err := p.Once(ctx, registry.NoOp{}); err == nil {
+		if _, err := p.Once(ctx, command.NoOp{}); err == nil {
 			return res, nil
 		}
 	}
 }
 
 // Once proposes a command and returns what is known within five seconds.
-func (p *Proposer) Once(ctx context.Context, c registry.Command) (registry.Result, error) {
+func (p *Proposer) Once(ctx context.Context, c command.Command) (command.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	return p.log.ProposeAsLeader(ctx, p.term, c)

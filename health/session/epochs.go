@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -34,7 +35,7 @@ func (m *Manager) closeOtherEpochs(ctx context.Context) {
 	failing := false
 	for m.hasOtherEpochs() {
 		proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
-		_, err := m.opts.Cluster.Propose(proposing, registry.SessionCloseEpochs{Node: m.opts.Node, Epoch: m.opts.Epoch})
+		_, err := m.opts.Cluster.Propose(proposing, command.SessionCloseEpochs{Node: m.opts.Node, Epoch: m.opts.Epoch})
 		cancel()
 		switch {
 		case err == nil:

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // term is one term of this node as the leader.
@@ -157,7 +158,7 @@ func (t *term) closeExcepted(ctx context.Context, key start, ids []string, at ti
 
 // propose closes sessions and tells how many were.
 func (t *term) propose(ctx context.Context, items []registry.SessionRef, lost bool) (int, error) {
-	res, err := t.proposer.Propose(ctx, registry.SessionClose{Term: t.number, Items: items, Lost: lost})
+	res, err := t.proposer.Propose(ctx, command.SessionClose{Term: t.number, Items: items, Lost: lost})
 	if err != nil {
 		return 0, err
 	}

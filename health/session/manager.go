@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Manager renews this node's sessions, on every node, and closes those of dead nodes while
@@ -45,22 +46,22 @@ func (m *Manager) Run(ctx context.Context) error {
 // HandleRenewal is the leader's side of a renewal. It does not block. ErrNotLeader when this
 // node does not lead, ErrInvalid for a renewal that no node sends, ErrOverloaded when too many
 // nodes renew.
-func (m *Manager) HandleRenewal(r registry.SessionRenewal) (registry.SessionRenewalAnswer, error) {
+func (m *Manager) HandleRenewal(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 	if r.Node == "" || r.Epoch == 0 {
-		return registry.SessionRenewalAnswer{}, registry.Invalid("node", r.Node, "a renewal names node and epoch")
+		return liveness.SessionRenewalAnswer{}, registry.Invalid("node", r.Node, "a renewal names node and epoch")
 	}
 	t := m.term.Load()
 	if t == nil {
-		return registry.SessionRenewalAnswer{}, registry.ErrNotLeader
+		return liveness.SessionRenewalAnswer{}, registry.ErrNotLeader
 	}
 	if err := t.table.renew(r); err != nil {
-		return registry.SessionRenewalAnswer{}, fmt.Errorf("renewal of %s: %w", r.Node, err)
+		return liveness.SessionRenewalAnswer{}, fmt.Errorf("renewal of %s: %w", r.Node, err)
 	}
 	list, _ := t.table.silent()
 	if m.term.Load() != t {
-		return registry.SessionRenewalAnswer{}, registry.ErrNotLeader
+		return liveness.SessionRenewalAnswer{}, registry.ErrNotLeader
 	}
-	return registry.SessionRenewalAnswer{Term: t.number, Silent: list}, nil
+	return liveness.SessionRenewalAnswer{Term: t.number, Silent: list}, nil
 }
 
 // Status is what an operator wants to know of the sessions.
@@ -71,7 +72,7 @@ type Status struct {
 	// Fenced tells that this node sends its publishers away, because it cannot renew.
 	Fenced bool
 	// Silent are the nodes that do not renew, as the leader knows them; empty elsewhere.
-	Silent []registry.SilentNode
+	Silent []liveness.SilentNode
 }
 
 // Status is the present state of the sessions. It does not block.

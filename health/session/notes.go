@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -30,12 +30,12 @@ type notes struct {
 	mu   sync.Mutex
 	term uint64
 	at   time.Duration
-	list []registry.SilentNode
+	list []liveness.SilentNode
 }
 
 // set replaces the list by that of a term's leader, as of now on the clock; one of an
 // earlier term changes nothing.
-func (n *notes) set(term uint64, list []registry.SilentNode, now time.Duration) {
+func (n *notes) set(term uint64, list []liveness.SilentNode, now time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if term >= n.term {

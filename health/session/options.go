@@ -11,6 +11,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // State is what is read of this node's applied state. Its methods do not block.
@@ -27,10 +29,10 @@ type State interface {
 type Cluster interface {
 	propose.Log
 	// Propose takes a command from any node and returns once it is applied here.
-	Propose(ctx context.Context, c registry.Command) (registry.Result, error)
+	Propose(ctx context.Context, c command.Command) (command.Result, error)
 	// RenewSessions passes a renewal to Manager.HandleRenewal on the present leader. It blocks
 	// until the answer is there or ctx ends; after an error the renewal may have counted.
-	RenewSessions(ctx context.Context, r registry.SessionRenewal) (registry.SessionRenewalAnswer, error)
+	RenewSessions(ctx context.Context, r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error)
 	// LeaderKnown asks the other nodes, until ctx ends at most, whether one of them follows a
 	// leader, or is one.
 	LeaderKnown(ctx context.Context) bool

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/clock"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -69,11 +69,11 @@ func (m *Manager) idle() bool {
 	return len(m.opts.State.SessionNodes()) == 0 && (m.opts.Connections == nil || m.opts.Connections.Publishing() == 0)
 }
 
-func (m *Manager) renewAtLeader(ctx context.Context) (registry.SessionRenewalAnswer, error) {
-	r := registry.SessionRenewal{Node: m.opts.Node, Epoch: m.opts.Epoch}
+func (m *Manager) renewAtLeader(ctx context.Context) (liveness.SessionRenewalAnswer, error) {
+	r := liveness.SessionRenewal{Node: m.opts.Node, Epoch: m.opts.Epoch}
 	if m.opts.Connections != nil {
 		r.Exceptions = m.opts.Connections.Exceptions()
-		r.Exceptions = r.Exceptions[:min(len(r.Exceptions), registry.MaxSessionExceptions)]
+		r.Exceptions = r.Exceptions[:min(len(r.Exceptions), liveness.MaxSessionExceptions)]
 	}
 	if m.term.Load() != nil {
 		return m.HandleRenewal(r)

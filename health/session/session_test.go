@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // within wants a time from DefaultTTL on, and at most by more later.
@@ -33,7 +35,7 @@ func TestSessions_OfADeadNodeAreClosedAfterTheTTL(t *testing.T) {
 			t.Errorf("%d commands for 1200 sessions, want 3", len(closes))
 		}
 		for _, l := range closes {
-			if c, ok := l.command.(registry.SessionClose); !ok || c.Term != 1 || !c.Lost || len(c.Items) > registry.MaxSessionClose {
+			if c, ok := l.command.(command.SessionClose); !ok || c.Term != 1 || !c.Lost || len(c.Items) > registry.MaxSessionClose {
 				t.Errorf("proposed %T of %d", l.command, len(c.Items))
 			}
 		}
@@ -153,7 +155,7 @@ func TestRenewal_DuringTheProofOfLeadershipCounts(t *testing.T) {
 		w.with(func() {
 			n2.cut, n2.blind = true, true
 			w.verifying = func() {
-				if _, err := n1.manager.HandleRenewal(registry.SessionRenewal{Node: "n2", Epoch: 1}); err != nil {
+				if _, err := n1.manager.HandleRenewal(liveness.SessionRenewal{Node: "n2", Epoch: 1}); err != nil {
 					t.Error(err)
 				}
 			}
@@ -181,7 +183,7 @@ func TestExceptions_AreClosedWhenListedForTheTTL(t *testing.T) {
 		if _, there := w.Session(ids[0]); there || w.left(n2) != 2 || w.left(n3) != 1 {
 			t.Errorf("left: excepted %v, own %d, another node's %d", there, w.left(n2), w.left(n3))
 		}
-		if c, ok := w.commands()[0].command.(registry.SessionClose); !ok || c.Lost || c.Term != 1 || len(c.Items) != 1 {
+		if c, ok := w.commands()[0].command.(command.SessionClose); !ok || c.Lost || c.Term != 1 || len(c.Items) != 1 {
 			t.Errorf("proposed %#v", c)
 		}
 		if got := n1.metric("rollcall_session_closes_total", "excepted"); got != 1 {
@@ -277,7 +279,7 @@ func TestEpochs_OfEarlierStartsAreClosedByTheNodeItself(t *testing.T) {
 			t.Errorf("left: earlier start %d, this one %d, other node %d, want 0, 2, 4", w.left(n2), w.left(again), w.left(n3))
 		}
 		time.Sleep(time.Minute)
-		if got := w.commands(); len(got) != 1 || got[0].command != (registry.SessionCloseEpochs{Node: "n2", Epoch: 2}) {
+		if got := w.commands(); len(got) != 1 || got[0].command != (command.SessionCloseEpochs{Node: "n2", Epoch: 2}) {
 			t.Errorf("commands %v", got)
 		}
 	})
@@ -297,24 +299,24 @@ func TestHandleRenewal_Refusals(t *testing.T) {
 	inWorld(t, func(w *world, n1, n2, _ *node) {
 		w.publish(n2, 1)
 		time.Sleep(time.Second)
-		renew := func(n *node, r registry.SessionRenewal) error { _, err := n.manager.HandleRenewal(r); return err }
-		if err := renew(n2, registry.SessionRenewal{Node: "n2", Epoch: 1}); !errors.Is(err, registry.ErrNotLeader) {
+		renew := func(n *node, r liveness.SessionRenewal) error { _, err := n.manager.HandleRenewal(r); return err }
+		if err := renew(n2, liveness.SessionRenewal{Node: "n2", Epoch: 1}); !errors.Is(err, registry.ErrNotLeader) {
 			t.Errorf("on a follower: %v", err)
 		}
-		for _, r := range []registry.SessionRenewal{{Epoch: 1}, {Node: "n2"}, {Node: "n2", Epoch: 1, Exceptions: make([]string, registry.MaxSessionExceptions+1)}} {
+		for _, r := range []liveness.SessionRenewal{{Epoch: 1}, {Node: "n2"}, {Node: "n2", Epoch: 1, Exceptions: make([]string, liveness.MaxSessionExceptions+1)}} {
 			var e *registry.Error
 			if err := renew(n1, r); !errors.As(err, &e) || e.Code != registry.CodeInvalid {
 				t.Errorf("%s %d with %d exceptions: %v", r.Node, r.Epoch, len(r.Exceptions), err)
 			}
 		}
-		for i := range registry.MaxSilentNodes + 1 {
-			err := renew(n1, registry.SessionRenewal{Node: "made-up", Epoch: uint64(i + 1)})
-			if i == registry.MaxSilentNodes && !errors.Is(err, registry.ErrOverloaded) {
+		for i := range liveness.MaxSilentNodes + 1 {
+			err := renew(n1, liveness.SessionRenewal{Node: "made-up", Epoch: uint64(i + 1)})
+			if i == liveness.MaxSilentNodes && !errors.Is(err, registry.ErrOverloaded) {
 				t.Errorf("of so many nodes: %v", err)
 			}
 		}
 		time.Sleep(DefaultTTL + 2*time.Second)
-		if err := renew(n1, registry.SessionRenewal{Node: "made-up", Epoch: 1}); err != nil {
+		if err := renew(n1, liveness.SessionRenewal{Node: "made-up", Epoch: 1}); err != nil {
 			t.Errorf("nodes without sessions are not forgotten: %v", err)
 		}
 	})

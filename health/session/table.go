@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (
@@ -56,16 +57,16 @@ func newTable(o Options, clock *lease.Clock, known map[start]silence) *table {
 }
 
 // renew takes a renewal. It is refused when too many nodes renew, or too much of it is excepted.
-func (t *table) renew(r registry.SessionRenewal) error {
-	if len(r.Exceptions) > registry.MaxSessionExceptions {
-		return registry.Invalid("exceptions", strconv.Itoa(len(r.Exceptions)), "at most "+strconv.Itoa(registry.MaxSessionExceptions)+" sessions")
+func (t *table) renew(r liveness.SessionRenewal) error {
+	if len(r.Exceptions) > liveness.MaxSessionExceptions {
+		return registry.Invalid("exceptions", strconv.Itoa(len(r.Exceptions)), "at most "+strconv.Itoa(liveness.MaxSessionExceptions)+" sessions")
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now, key := t.clock.Now(), start{r.Node, r.Epoch}
 	e := t.entries[key]
 	if e == nil {
-		if len(t.entries) >= registry.MaxSilentNodes {
+		if len(t.entries) >= liveness.MaxSilentNodes {
 			return registry.ErrOverloaded
 		}
 		e = &entry{}
@@ -184,7 +185,7 @@ func (t *table) overdue(key start, ids []string, at time.Duration) []string {
 // silent lists the starts that hold sessions and are silent, or were not renewed since the
 // take-over: should the term end soon, the next leader must not start them afresh again. The
 // ages end where the next scan is overdue: then the process stood still. as is that time.
-func (t *table) silent() (list []registry.SilentNode, as time.Duration) {
+func (t *table) silent() (list []liveness.SilentNode, as time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := min(t.clock.Now(), t.scanned+t.pacing+lease.MaxLate)
@@ -193,16 +194,16 @@ func (t *table) silent() (list []registry.SilentNode, as time.Duration) {
 		if e.sessions == 0 || e.renewed && age <= silentAfter {
 			continue
 		}
-		s := registry.SilentNode{Node: key.node, Epoch: key.epoch, Age: age}
+		s := liveness.SilentNode{Node: key.node, Epoch: key.epoch, Age: age}
 		if !e.renewed {
 			s.GraceUsed = min(e.graceUsed+now-t.began, age)
 		}
 		list = append(list, s)
 	}
-	slices.SortFunc(list, func(a, b registry.SilentNode) int {
+	slices.SortFunc(list, func(a, b liveness.SilentNode) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Epoch, b.Epoch))
 	})
-	return list[:min(len(list), registry.MaxSilentNodes)], now
+	return list[:min(len(list), liveness.MaxSilentNodes)], now
 }
 
 // ages is for how long each node with sessions has not renewed them, the latest of its starts.

@@ -14,6 +14,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -38,7 +40,7 @@ type world struct {
 // logged is an applied command with the time of its application.
 type logged struct {
 	at      time.Time
-	command registry.Command
+	command command.Command
 }
 
 // node is one node's view: State, Cluster and Connections of its Manager.
@@ -204,14 +206,14 @@ func (w *world) Session(id string) (*registry.Session, bool) {
 	return s, found
 }
 
-func (w *world) apply(term uint64, c registry.Command) (res registry.Result) {
+func (w *world) apply(term uint64, c command.Command) (res command.Result) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.index++
 	res.Index = w.index
 	w.log = append(w.log, logged{time.Now(), c})
 	switch c := c.(type) {
-	case registry.SessionClose:
+	case command.SessionClose:
 		for _, ref := range c.Items {
 			if s := w.sessions[ref.ID]; c.Term != term || s == nil || s.Published > ref.Published {
 				res.Skipped++
@@ -219,7 +221,7 @@ func (w *world) apply(term uint64, c registry.Command) (res registry.Result) {
 				delete(w.sessions, ref.ID)
 			}
 		}
-	case registry.SessionCloseEpochs:
+	case command.SessionCloseEpochs:
 		for id, s := range w.sessions {
 			if s.Node == c.Node && s.Epoch != c.Epoch {
 				delete(w.sessions, id)
@@ -250,32 +252,32 @@ func (n *node) VerifyLeader(context.Context) error {
 	return nil
 }
 
-func (n *node) Propose(_ context.Context, c registry.Command) (registry.Result, error) {
+func (n *node) Propose(_ context.Context, c command.Command) (command.Result, error) {
 	n.mu.Lock()
 	err, term := n.proposeErr, n.term
 	n.mu.Unlock()
 	if err != nil {
-		return registry.Result{}, err
+		return command.Result{}, err
 	}
 	return n.apply(term, c), nil
 }
 
-func (n *node) ProposeAsLeader(ctx context.Context, term uint64, c registry.Command) (registry.Result, error) {
+func (n *node) ProposeAsLeader(ctx context.Context, term uint64, c command.Command) (command.Result, error) {
 	n.mu.Lock()
 	leads := n.leader == n.id && n.term == term
 	n.mu.Unlock()
 	if !leads {
-		return registry.Result{}, registry.ErrNotLeader
+		return command.Result{}, registry.ErrNotLeader
 	}
 	return n.Propose(ctx, c)
 }
 
-func (n *node) RenewSessions(_ context.Context, r registry.SessionRenewal) (registry.SessionRenewalAnswer, error) {
+func (n *node) RenewSessions(_ context.Context, r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 	n.mu.Lock()
 	leader, cut := n.nodes[n.leader], n.cut
 	n.mu.Unlock()
 	if leader == nil || cut {
-		return registry.SessionRenewalAnswer{}, registry.ErrNoLeader
+		return liveness.SessionRenewalAnswer{}, registry.ErrNoLeader
 	}
 	return leader.manager.HandleRenewal(r)
 }

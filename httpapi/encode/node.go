@@ -6,11 +6,12 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // AppendMembers appends the array of the members whose client address starts with prefix.
 // One without a known client address is left out.
-func AppendMembers(b []byte, members []registry.Member, prefix string) []byte {
+func AppendMembers(b []byte, members []report.Member, prefix string) []byte {
 	b = append(b, '[')
 	first := true
 	for _, m := range members {
@@ -27,7 +28,7 @@ func AppendMembers(b []byte, members []registry.Member, prefix string) []byte {
 }
 
 // AppendMember appends a member of the cluster in the shape of Nacos.
-func AppendMember(b []byte, m registry.Member) []byte {
+func AppendMember(b []byte, m report.Member) []byte {
 	host, portText, err := net.SplitHostPort(m.Address)
 	if err != nil {
 		host, portText = m.Address, ""

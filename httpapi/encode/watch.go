@@ -4,17 +4,18 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // watchLine is one JSON object of a watch: what happened to a service for one reason.
 type watchLine struct {
-	event  *registry.ServiceEvent
-	reason registry.Reason
+	event  *notify.ServiceEvent
+	reason notify.Reason
 }
 
 // watchLines takes events apart by reason, each in the order in which it first occurs. A
 // change of settings is a line of its own.
-func watchLines(events []registry.ServiceEvent) []watchLine {
+func watchLines(events []notify.ServiceEvent) []watchLine {
 	var lines []watchLine
 	for i := range events {
 		e := &events[i]
@@ -25,8 +26,8 @@ func watchLines(events []registry.ServiceEvent) []watchLine {
 				lines = append(lines, watchLine{e, c.Reason})
 			}
 		}
-		if e.Edited && !seen[registry.ReasonEdited] {
-			lines = append(lines, watchLine{e, registry.ReasonEdited})
+		if e.Edited && !seen[notify.ReasonEdited] {
+			lines = append(lines, watchLine{e, notify.ReasonEdited})
 		}
 	}
 	return lines
@@ -39,19 +40,19 @@ func (l watchLine) append(b []byte, more bool) []byte {
 	b = AppendInt(append(b, `{"index":`...), int64(l.event.Index))
 	b = appendServiceName(append(b, ','), key)
 	b = append(append(append(b, `,"reason":"`...), l.reason.String()...), '"')
-	b = l.hosts(append(b, `,"added":[`...), func(c registry.InstanceEvent) *registry.Instance {
+	b = l.hosts(append(b, `,"added":[`...), func(c notify.InstanceEvent) *registry.Instance {
 		if c.Before != nil {
 			return nil
 		}
 		return c.After
 	})
-	b = l.hosts(append(b, `,"removed":[`...), func(c registry.InstanceEvent) *registry.Instance {
+	b = l.hosts(append(b, `,"removed":[`...), func(c notify.InstanceEvent) *registry.Instance {
 		if c.After != nil {
 			return nil
 		}
 		return c.Before
 	})
-	b = l.hosts(append(b, `,"modified":[`...), func(c registry.InstanceEvent) *registry.Instance {
+	b = l.hosts(append(b, `,"modified":[`...), func(c notify.InstanceEvent) *registry.Instance {
 		if c.Before == nil {
 			return nil
 		}
@@ -68,7 +69,7 @@ func (l watchLine) append(b []byte, more bool) []byte {
 
 // hosts appends the instances that pick takes out of the line's changes, and the end of
 // the list.
-func (l watchLine) hosts(b []byte, pick func(registry.InstanceEvent) *registry.Instance) []byte {
+func (l watchLine) hosts(b []byte, pick func(notify.InstanceEvent) *registry.Instance) []byte {
 	first := true
 	for _, c := range l.event.Changes {
 		if c.Reason != l.reason {
@@ -148,7 +149,7 @@ func appendReset(b []byte, index uint64, part int, services []*registry.Service,
 
 // EachObject calls do with the JSON objects of a batch in order; the bytes are good until
 // it returns. It stops when do fails.
-func EachObject(buffer []byte, batch registry.WatchBatch, do func(object []byte, last bool) error) error {
+func EachObject(buffer []byte, batch notify.WatchBatch, do func(object []byte, last bool) error) error {
 	if batch.Reset {
 		parts := resetParts(batch.Services)
 		for i, part := range parts {

@@ -4,6 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // Codes of a beat's answer.
@@ -14,7 +15,7 @@ const (
 
 // ReadBeat makes the beat of a request; nameless is a light one without an address,
 // which no instance can answer to.
-func ReadBeat(r *request.Context, key registry.ServiceKey, w *Warnings) (beat registry.Beat, nameless bool, err error) {
+func ReadBeat(r *request.Context, key registry.ServiceKey, w *Warnings) (beat liveness.Beat, nameless bool, err error) {
 	cluster := clusterName(r)
 	if cluster == "" {
 		cluster = registry.DefaultCluster
@@ -34,10 +35,10 @@ func ReadBeat(r *request.Context, key registry.ServiceKey, w *Warnings) (beat re
 		return beat, false, err
 	}
 	full := spec
-	return registry.Beat{Key: spec.Address.In(key), Full: &full}, false, nil
+	return liveness.Beat{Key: spec.Address.In(key), Full: &full}, false, nil
 }
 
-func lightBeat(r *request.Context, key registry.ServiceKey, cluster string) (beat registry.Beat, nameless bool, err error) {
+func lightBeat(r *request.Context, key registry.ServiceKey, cluster string) (beat liveness.Beat, nameless bool, err error) {
 	a := registry.Address{Cluster: cluster, IP: r.Optional("ip", "")}
 	text := r.Optional("port", "")
 	if text != "" {
@@ -45,7 +46,7 @@ func lightBeat(r *request.Context, key registry.ServiceKey, cluster string) (bea
 			return beat, false, err
 		}
 	}
-	return registry.Beat{Key: a.In(key)}, a.IP == "" || text == "", nil
+	return liveness.Beat{Key: a.In(key)}, a.IP == "" || text == "", nil
 }
 
 // parseBeat reads a beat's JSON. Other members, the service name among them, do not

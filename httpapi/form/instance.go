@@ -3,6 +3,7 @@ package form
 import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Instance reads the instance that POST and PUT describe, checked in Nacos' order.
@@ -61,7 +62,7 @@ func checkBeat(key registry.ServiceKey, spec registry.Spec, w *Warnings) error {
 }
 
 // PatchFields reads the fields that a PATCH gives.
-func PatchFields(r *request.Context, p *registry.Patch) error {
+func PatchFields(r *request.Context, p *command.Patch) error {
 	if v := r.Optional("metadata", ""); v != "" {
 		m, err := ParseMetadata(v)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Kinds of a namespace as the console shows them.
@@ -57,19 +58,19 @@ func RandomUUID() string {
 }
 
 // DeleteNamespace is the command that removes a namespace, which must not be the default one.
-func DeleteNamespace(id string) (registry.NamespaceDelete, error) {
+func DeleteNamespace(id string) (command.NamespaceDelete, error) {
 	if id == "" || id == registry.DefaultNamespace {
-		return registry.NamespaceDelete{}, registry.Invalid("namespaceId", id, "the default namespace cannot be deleted")
+		return command.NamespaceDelete{}, registry.Invalid("namespaceId", id, "the default namespace cannot be deleted")
 	}
-	return registry.NamespaceDelete{ID: id}, nil
+	return command.NamespaceDelete{ID: id}, nil
 }
 
 // SwitchCommand is the command that sets an entry of sw. An entry that there is not and a
 // value out of range are refused by name.
-func SwitchCommand(sw registry.Switches, entry, value string) (registry.SwitchSet, error) {
+func SwitchCommand(sw registry.Switches, entry, value string) (command.SwitchSet, error) {
 	if entry == "pushCacheMillis" { // Nacos' name for it
 		entry = "defaultPushCacheMillis"
 	}
 	_, err := sw.With(entry, value)
-	return registry.SwitchSet{Entry: entry, Value: value}, err
+	return command.SwitchSet{Entry: entry, Value: value}, err
 }

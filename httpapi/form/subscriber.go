@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // goPacket is what the Go client 1.x reads of a datagram.
@@ -21,7 +22,7 @@ var (
 
 // Subscriber is the client of a list request as a subscriber; wanted tells that it asks
 // for pushes with a port and is of a kind that understands them.
-func Subscriber(r *request.Context, key registry.ServiceKey, clusters string, names PushNames) (sub registry.Subscriber, wanted bool, err error) {
+func Subscriber(r *request.Context, key registry.ServiceKey, clusters string, names PushNames) (sub notify.Subscriber, wanted bool, err error) {
 	text := r.Optional(names.Port, "")
 	if text == "" {
 		return sub, false, nil
@@ -38,7 +39,7 @@ func Subscriber(r *request.Context, key registry.ServiceKey, clusters string, na
 	if !found {
 		return sub, false, nil
 	}
-	sub = registry.Subscriber{
+	sub = notify.Subscriber{
 		Service: key, Clusters: clusters, Addr: netip.AddrPortFrom(ip, uint16(port)),
 		Agent: header, App: r.Optional("app", ""), Grouped: agent.Grouped(), Named: named,
 	}

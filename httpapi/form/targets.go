@@ -4,10 +4,11 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Targets reads which instances a batch is for; meant is false for none.
-func Targets(r *request.Context, batch *registry.MetadataBatch) (meant bool, err error) {
+func Targets(r *request.Context, batch *command.MetadataBatch) (meant bool, err error) {
 	switch r.Optional("consistencyType", "") {
 	case "ephemeral":
 		batch.Kind = registry.KindEphemeral

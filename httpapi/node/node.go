@@ -3,7 +3,7 @@
 package node
 
 import (
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Cluster tells of the members of the cluster. It is safe for concurrent use.
@@ -11,17 +11,17 @@ type Cluster interface {
 	// NodeID is the id of this node.
 	NodeID() string
 	// Members are all nodes of the cluster.
-	Members() []registry.Member
+	Members() []report.Member
 }
 
 // Self is this node among the members. Before the node knows the membership it is a
 // member without addresses.
-func Self(h Cluster) registry.Member {
+func Self(h Cluster) report.Member {
 	id := h.NodeID()
 	for _, m := range h.Members() {
 		if m.ID == id {
 			return m
 		}
 	}
-	return registry.Member{ID: id, State: registry.MemberStarting}
+	return report.Member{ID: id, State: report.MemberStarting}
 }

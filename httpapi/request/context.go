@@ -14,7 +14,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Env is what all requests of a server share. It is not changed once requests run.
@@ -101,12 +101,12 @@ func (r *Context) Context() context.Context { return r.Gin.Request.Context() }
 // registry.ErrUncertain; a refusal comes back as the error. It bounds its own waiting and
 // returns early when ctx ends.
 type Proposer interface {
-	Propose(ctx context.Context, c registry.Command) (registry.Result, error)
+	Propose(ctx context.Context, c command.Command) (command.Result, error)
 }
 
 // Commit commits a command and answers `ok`. It fails with what Propose fails with, and
 // then nothing is answered.
-func (r *Context) Commit(w Proposer, c registry.Command) error {
+func (r *Context) Commit(w Proposer, c command.Command) error {
 	if _, err := w.Propose(r.Context(), c); err != nil {
 		return err
 	}

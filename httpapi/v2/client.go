@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Clients answer the routes of clients, which register or subscribe.
@@ -24,7 +25,7 @@ type Clients struct {
 type SubscriberLister interface {
 	// Subscribers are those that a query asks for, in order; of this node or of all. It
 	// waits for other nodes, as long as ctx at most.
-	Subscribers(ctx context.Context, q registry.SubscriberQuery, everywhere bool) []registry.Subscriber
+	Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber
 }
 
 // Routes are the routes of clients.
@@ -46,16 +47,16 @@ func clientID(in *registry.Instance) string {
 }
 
 // subscriberID is the id of a client that subscribes: always an ephemeral one.
-func subscriberID(s registry.Subscriber) string {
+func subscriberID(s notify.Subscriber) string {
 	return s.Addr.Addr().String() + ":" + strconv.Itoa(int(s.Addr.Port())) + "#true"
 }
 
 // subscriptions are those of all clients, of all nodes that answer in time.
-func (h *Clients) subscriptions(r *request.Context) []registry.Subscriber {
+func (h *Clients) subscriptions(r *request.Context) []notify.Subscriber {
 	if h.Pusher == nil {
 		return nil
 	}
-	return h.Pusher.Subscribers(r.Context(), registry.SubscriberQuery{AllNamespaces: true}, true)
+	return h.Pusher.Subscribers(r.Context(), notify.SubscriberQuery{AllNamespaces: true}, true)
 }
 
 // eachInstance calls f for every instance of every namespace, until f says false.
@@ -145,7 +146,7 @@ func (w wantedClient) id() string {
 }
 
 // subscribes tells whether a subscription is the client's.
-func (w wantedClient) subscribes(s registry.Subscriber) bool {
+func (w wantedClient) subscribes(s notify.Subscriber) bool {
 	return w.valid && w.ephemeral && s.Addr.Port() == w.port && s.Addr.Addr().String() == w.ip
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const namespacePath = request.V2ConsolePrefix + "/namespace"
@@ -122,7 +123,7 @@ func (h *Console) createNamespace(r *request.Context) error {
 	if n.ID == registry.DefaultNamespace {
 		err = registry.ErrNamespaceExists
 	} else if err = registry.ValidateNamespaceRecord(n); err == nil {
-		_, err = h.Writer.Propose(r.Context(), registry.NamespaceCreate{Namespace: n})
+		_, err = h.Writer.Propose(r.Context(), command.NamespaceCreate{Namespace: n})
 	}
 	if errors.Is(err, registry.ErrNamespaceExists) {
 		return failure(http.StatusBadRequest, CodeNamespaceIllegal, "the namespaceId is existed, namespaceId: "+n.ID)
@@ -138,7 +139,7 @@ func (h *Console) updateNamespace(r *request.Context) error {
 	if n.ID == "" {
 		return failure(http.StatusBadRequest, codeMissing, "required parameter 'namespaceId' is missing")
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.NamespaceUpdate{Namespace: n})
+	_, err = h.Writer.Propose(r.Context(), command.NamespaceUpdate{Namespace: n})
 	return done(r, err)
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Fail answers an error in the envelope.
@@ -31,7 +31,7 @@ func answerOK(r *request.Context) error { return r.JSON(append(begin(r), `"ok"}`
 func answerTrue(r *request.Context) error { return r.JSON(append(begin(r), `true}`...)) }
 
 // commit commits a command and answers `"ok"`.
-func commit(r *request.Context, w request.Proposer, c registry.Command) error {
+func commit(r *request.Context, w request.Proposer, c command.Command) error {
 	if _, err := w.Propose(r.Context(), c); err != nil {
 		return err
 	}

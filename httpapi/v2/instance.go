@@ -9,6 +9,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Reader reads the state of this node. All methods are safe for concurrent use and none
@@ -32,14 +35,14 @@ type Reader interface {
 // implementation that keeps them longer than the call clones them. Beat bounds its
 // own waiting and returns early when ctx ends.
 type Beater interface {
-	Beat(ctx context.Context, b registry.Beat) (registry.BeatReply, error)
+	Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error)
 }
 
 // Subscribing takes subscribers of UDP pushes. It is safe for concurrent use.
 type Subscribing interface {
 	// Subscribe adds a subscriber or renews it and tells whether it will be pushed to.
 	// told is the service as the answer shows it, nil for an unknown one.
-	Subscribe(s registry.Subscriber, told *registry.Service) bool
+	Subscribe(s notify.Subscriber, told *registry.Service) bool
 }
 
 // Instances answer the routes of instances and of their beats, the lists among them.
@@ -77,7 +80,7 @@ func (h *Instances) register(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	return commit(r, h.Writer, registry.Register{Service: key, Spec: spec})
+	return commit(r, h.Writer, command.Register{Service: key, Spec: spec})
 }
 
 // update is PUT: weight and enabled are set, to their defaults when they are left out;
@@ -87,7 +90,7 @@ func (h *Instances) update(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	p := registry.Patch{Key: spec.Address.In(key), Weight: &spec.Weight, Enabled: &spec.Enabled, Merge: true}
+	p := command.Patch{Key: spec.Address.In(key), Weight: &spec.Weight, Enabled: &spec.Enabled, Merge: true}
 	if r.Optional("metadata", "") != "" {
 		p.Metadata = &spec.Metadata
 	}
@@ -122,7 +125,7 @@ func (h *Instances) deregister(r *request.Context) error {
 			kind = registry.KindEphemeral
 		}
 	}
-	return commit(r, h.Writer, registry.Deregister{Key: address.In(key), Kind: kind})
+	return commit(r, h.Writer, command.Deregister{Key: address.In(key), Kind: kind})
 }
 
 // patch is PATCH, which answers a bare `ok` and wants all of its parameters; metadata is
@@ -141,7 +144,7 @@ func (h *Instances) patch(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	p := registry.Patch{Key: address.In(key), Merge: true}
+	p := command.Patch{Key: address.In(key), Merge: true}
 	if err := form.PatchFields(r, &p); err != nil {
 		var e *request.Error
 		if errors.As(err, &e) { // v1's own refusals are 500
@@ -176,7 +179,7 @@ func (h *Instances) beat(r *request.Context) error {
 		return err
 	}
 	sw := h.Reader.Switches()
-	answer := registry.BeatReply{Interval: sw.ClientBeatInterval, LightEnabled: sw.LightBeatEnabled}
+	answer := liveness.BeatReply{Interval: sw.ClientBeatInterval, LightEnabled: sw.LightBeatEnabled}
 	if !nameless {
 		if answer, err = h.Beater.Beat(r.Context(), beat); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // mergeMetadata and dropMetadata are PUT and DELETE /instance/metadata/batch.
@@ -17,7 +18,7 @@ func (h *Instances) dropMetadata(r *request.Context) error { return h.metadataBa
 
 // metadataBatch works on the instances that are listed, else on all of a kind.
 func (h *Instances) metadataBatch(r *request.Context, drop bool) error {
-	batch := registry.MetadataBatch{Delete: drop, Kind: registry.KindEphemeral}
+	batch := command.MetadataBatch{Delete: drop, Kind: registry.KindEphemeral}
 	var err error
 	if batch.Service, err = serviceOf(r, missing("serviceName", "String")); err != nil {
 		return err

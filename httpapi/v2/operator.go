@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Operator answers the routes of operators.
@@ -90,7 +91,7 @@ func (h *Operator) clients(r *request.Context) (subscriptions, ephemeral, persis
 		return true
 	})
 	if h.Pusher != nil {
-		list := h.Pusher.Subscribers(r.Context(), registry.SubscriberQuery{AllNamespaces: true}, false)
+		list := h.Pusher.Subscribers(r.Context(), notify.SubscriberQuery{AllNamespaces: true}, false)
 		subscriptions = int64(len(list))
 		for _, sub := range list {
 			kinds[subscriberID(sub)] = true

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Services answer the routes of services and of the health that is set by hand.
@@ -62,7 +63,7 @@ func (h *Services) create(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	err = commit(r, h.Writer, registry.ServiceCreate{Key: key, Spec: spec})
+	err = commit(r, h.Writer, command.ServiceCreate{Key: key, Spec: spec})
 	if errors.Is(err, registry.ErrServiceExists) {
 		return failure(http.StatusBadRequest, CodeServiceExists, "specified service "+key.Grouped+" already exists!")
 	}
@@ -75,7 +76,7 @@ func (h *Services) update(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	return noService(key, commit(r, h.Writer, registry.ServiceUpdate{Key: key, Spec: spec}))
+	return noService(key, commit(r, h.Writer, command.ServiceUpdate{Key: key, Spec: spec}))
 }
 
 func (h *Services) delete(r *request.Context) error {
@@ -83,7 +84,7 @@ func (h *Services) delete(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	err = commit(r, h.Writer, registry.ServiceDelete{Key: key})
+	err = commit(r, h.Writer, command.ServiceDelete{Key: key})
 	if errors.Is(err, registry.ErrServiceNotEmpty) {
 		return failure(http.StatusBadRequest, CodeServiceDelete,
 			"Service "+key.Grouped+" is not empty, can't be delete. Please unregister instance first")
@@ -202,7 +203,7 @@ func (h *Services) setHealth(r *request.Context) error {
 	if !form.Unprobed(h.Reader.Service(key), address.Cluster) {
 		return failure(http.StatusBadRequest, codeServer, "health check is still working, service: "+key.Grouped+", cluster: "+address.Cluster)
 	}
-	err = commit(r, h.Writer, registry.Patch{Key: address.In(key), Healthy: &healthy})
+	err = commit(r, h.Writer, command.Patch{Key: address.In(key), Healthy: &healthy})
 	if errors.Is(err, registry.ErrInstanceNotFound) {
 		return answerOK(r)
 	}

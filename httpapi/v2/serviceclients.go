@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // publishers is GET /client/service/publisher/list. As in Nacos both ip and port must
@@ -48,9 +48,9 @@ func (h *Clients) subscribers(r *request.Context) error {
 	if _, err := r.Flag("ephemeral", true); err != nil {
 		return err
 	}
-	var list []registry.Subscriber
+	var list []notify.Subscriber
 	if h.Pusher != nil {
-		query := registry.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
+		query := notify.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
 		list = h.Pusher.Subscribers(r.Context(), query, true)
 	}
 	b := append(begin(r), '[')

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Namespace is the namespace that a watch names, else the default one.
@@ -24,7 +25,7 @@ func Service(r *request.Context) (key registry.ServiceKey, one bool) {
 func serviceName(r *request.Context) string { return r.Either("service", "serviceName", "") }
 
 // watchQuery reads what is watched and from where on.
-func watchQuery(r *request.Context) (q registry.Watch, err error) {
+func watchQuery(r *request.Context) (q notify.Watch, err error) {
 	q.Namespace, q.Group = Namespace(r), r.Either("group", "groupName", registry.DefaultGroup)
 	one, many := serviceName(r), r.Optional("services", "")
 	switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // streamWriteTimeout bounds one write of a stream: who does not read for so long is cut
@@ -79,7 +79,7 @@ func (h *Watches) streamWatch(r *request.Context, stream Stream) error {
 	}
 }
 
-func next(ctx context.Context, stream Stream, wait time.Duration) (registry.WatchBatch, error) {
+func next(ctx context.Context, stream Stream, wait time.Duration) (notify.WatchBatch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	return stream.Next(ctx)
@@ -87,7 +87,7 @@ func next(ctx context.Context, stream Stream, wait time.Duration) (registry.Watc
 
 // batch writes a batch, one event for each object. Only the last has an id: who loses the
 // connection in between asks for the whole batch again.
-func (e *eventStream) batch(batch registry.WatchBatch) error {
+func (e *eventStream) batch(batch notify.WatchBatch) error {
 	e.turns <- struct{}{}
 	defer func() { <-e.turns }()
 	err := encode.EachObject(nil, batch, func(object []byte, last bool) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // slowClient is a client that reads nothing until it is let go.
@@ -28,15 +29,15 @@ func (s *slowClient) Write(b []byte) (int, error) {
 }
 
 // batchOf is one event whose metadata has so many bytes.
-func batchOf(index uint64, bytes int) registry.WatchBatch {
+func batchOf(index uint64, bytes int) notify.WatchBatch {
 	in := &registry.Instance{Spec: registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "10.0.0.1", Port: 80}}}
 	in.Metadata = registry.NewMetadata([]registry.Pair{{Key: "k", Value: strings.Repeat("x", bytes)}})
-	return registry.WatchBatch{Index: index, Events: []registry.ServiceEvent{{Service: registry.NewServiceKey("", "", "a"), Index: index,
-		Changes: []registry.InstanceEvent{{Reason: registry.ReasonRegistered, After: in}}}}}
+	return notify.WatchBatch{Index: index, Events: []notify.ServiceEvent{{Service: registry.NewServiceKey("", "", "a"), Index: index,
+		Changes: []notify.InstanceEvent{{Reason: notify.ReasonRegistered, After: in}}}}}
 }
 
 // longBatch is one event of more than a stream sends at a time.
-func longBatch() registry.WatchBatch { return batchOf(5, 3*streamChunk) }
+func longBatch() notify.WatchBatch { return batchOf(5, 3*streamChunk) }
 
 // Thousands of clients that read nothing must neither hold up those who do nor fill the
 // memory: each held all that it was to be told.

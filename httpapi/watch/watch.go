@@ -13,22 +13,23 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Watcher opens watches. It does not wait. Errors: registry.ErrOverloaded when there are
 // too many, registry.ErrShuttingDown.
 type Watcher interface {
-	Watch(registry.Watch) (Stream, error)
+	Watch(notify.Watch) (Stream, error)
 }
 
 // Stream is one watch, for one goroutine.
 type Stream interface {
 	// Next waits for something to tell: until ctx ends, or registry.ErrShuttingDown.
-	Next(ctx context.Context) (registry.WatchBatch, error)
+	Next(ctx context.Context) (notify.WatchBatch, error)
 	// Index is up to where everything has been told.
 	Index() uint64
 	// Sent notes that a batch has been handed to the network.
-	Sent(registry.WatchBatch)
+	Sent(notify.WatchBatch)
 	// Close ends the watch.
 	Close()
 }
@@ -120,7 +121,7 @@ func answerHead(r *request.Context, polls bool) error {
 
 // reached waits until this node is where the watcher was on another: what is told must
 // never run backwards.
-func (h *Watches) reached(r *request.Context, q registry.Watch) error {
+func (h *Watches) reached(r *request.Context, q notify.Watch) error {
 	if !q.Resume || h.State.Applied() >= q.After {
 		return nil
 	}

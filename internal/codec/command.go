@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // MaxCommand bounds an encoded command, in bytes.
@@ -17,60 +17,60 @@ const MaxCommand = 1 << 20
 type body struct {
 	name   string
 	newest uint64
-	encode func(*encoder, registry.Command)
-	decode func(*decoder) registry.Command
+	encode func(*encoder, command.Command)
+	decode func(*decoder) command.Command
 }
 
 // row is the body of commands of type C. encode is only given commands of that type.
-func row[C registry.Command](name string, newest uint64, encode func(*encoder, C), decode func(*decoder) C) body {
+func row[C command.Command](name string, newest uint64, encode func(*encoder, C), decode func(*decoder) C) body {
 	return body{
 		name: name, newest: newest,
-		encode: func(e *encoder, c registry.Command) { encode(e, c.(C)) },
-		decode: func(d *decoder) registry.Command { return decode(d) },
+		encode: func(e *encoder, c command.Command) { encode(e, c.(C)) },
+		decode: func(d *decoder) command.Command { return decode(d) },
 	}
 }
 
 // bodies is the table of all commands, by kind.
-var bodies = [registry.CommandEnd]body{
-	registry.CommandRegister:         row("register", 1, writeRegister, readRegister),
-	registry.CommandDeregister:       row("deregister", 1, writeDeregister, readDeregister),
-	registry.CommandUpdate:           row("update", 1, writeUpdate, readUpdate),
-	registry.CommandPatch:            row("patch", 1, writePatch, readPatch),
-	registry.CommandMetadataBatch:    row("metadata_batch", 1, writeMetadataBatch, readMetadataBatch),
-	registry.CommandHealthBatch:      row("health_batch", 1, writeHealthBatch, readHealthBatch),
-	registry.CommandProbeBatch:       row("probe_batch", 1, writeProbeBatch, readProbeBatch),
-	registry.CommandEvictBatch:       row("evict_batch", 1, writeEvictBatch, readEvictBatch),
-	registry.CommandServiceCreate:    row("service_create", 1, writeServiceCreate, readServiceCreate),
-	registry.CommandServiceUpdate:    row("service_update", 1, writeServiceUpdate, readServiceUpdate),
-	registry.CommandServiceDelete:    row("service_delete", 1, writeServiceDelete, readServiceDelete),
-	registry.CommandClusterUpdate:    row("cluster_update", 1, writeClusterUpdate, readClusterUpdate),
-	registry.CommandSwitchSet:        row("switch_set", 1, writeSwitchSet, readSwitchSet),
-	registry.CommandNamespaceCreate:  row("namespace_create", 1, writeNamespaceCreate, readNamespaceCreate),
-	registry.CommandNamespaceUpdate:  row("namespace_update", 1, writeNamespaceUpdate, readNamespaceUpdate),
-	registry.CommandNamespaceDelete:  row("namespace_delete", 1, writeNamespaceDelete, readNamespaceDelete),
-	registry.CommandClusterInit:      row("cluster_init", 1, writeClusterInit, readClusterInit),
-	registry.CommandTermStart:        row("term_start", 1, writeTermStart, readTermStart),
-	registry.CommandDigestCheck:      row("digest_check", 1, writeDigestCheck, readDigestCheck),
-	registry.CommandFeatureLevel:     row("feature_level", 1, writeFeatureLevel, readFeatureLevel),
-	registry.CommandNoOp:             row("no_op", 1, writeNoOp, readNoOp),
-	registry.CommandAuthInit:         row("auth_init", 1, writeAuthInit, readAuthInit),
-	registry.CommandUserCreate:       row("user_create", 1, writeUserCreate, readUserCreate),
-	registry.CommandUserUpdate:       row("user_update", 1, writeUserUpdate, readUserUpdate),
-	registry.CommandUserDelete:       row("user_delete", 1, writeUserDelete, readUserDelete),
-	registry.CommandRoleAdd:          row("role_add", 1, writeRoleAdd, readRoleAdd),
-	registry.CommandRoleRemove:       row("role_remove", 1, writeRoleRemove, readRoleRemove),
-	registry.CommandPermissionAdd:    row("permission_add", 1, writePermissionAdd, readPermissionAdd),
-	registry.CommandPermissionRemove: row("permission_remove", 1, writePermissionRemove, readPermissionRemove),
+var bodies = [command.KindEnd]body{
+	command.KindRegister:         row("register", 1, writeRegister, readRegister),
+	command.KindDeregister:       row("deregister", 1, writeDeregister, readDeregister),
+	command.KindUpdate:           row("update", 1, writeUpdate, readUpdate),
+	command.KindPatch:            row("patch", 1, writePatch, readPatch),
+	command.KindMetadataBatch:    row("metadata_batch", 1, writeMetadataBatch, readMetadataBatch),
+	command.KindHealthBatch:      row("health_batch", 1, writeHealthBatch, readHealthBatch),
+	command.KindProbeBatch:       row("probe_batch", 1, writeProbeBatch, readProbeBatch),
+	command.KindEvictBatch:       row("evict_batch", 1, writeEvictBatch, readEvictBatch),
+	command.KindServiceCreate:    row("service_create", 1, writeServiceCreate, readServiceCreate),
+	command.KindServiceUpdate:    row("service_update", 1, writeServiceUpdate, readServiceUpdate),
+	command.KindServiceDelete:    row("service_delete", 1, writeServiceDelete, readServiceDelete),
+	command.KindClusterUpdate:    row("cluster_update", 1, writeClusterUpdate, readClusterUpdate),
+	command.KindSwitchSet:        row("switch_set", 1, writeSwitchSet, readSwitchSet),
+	command.KindNamespaceCreate:  row("namespace_create", 1, writeNamespaceCreate, readNamespaceCreate),
+	command.KindNamespaceUpdate:  row("namespace_update", 1, writeNamespaceUpdate, readNamespaceUpdate),
+	command.KindNamespaceDelete:  row("namespace_delete", 1, writeNamespaceDelete, readNamespaceDelete),
+	command.KindClusterInit:      row("cluster_init", 1, writeClusterInit, readClusterInit),
+	command.KindTermStart:        row("term_start", 1, writeTermStart, readTermStart),
+	command.KindDigestCheck:      row("digest_check", 1, writeDigestCheck, readDigestCheck),
+	command.KindFeatureLevel:     row("feature_level", 1, writeFeatureLevel, readFeatureLevel),
+	command.KindNoOp:             row("no_op", 1, writeNoOp, readNoOp),
+	command.KindAuthInit:         row("auth_init", 1, writeAuthInit, readAuthInit),
+	command.KindUserCreate:       row("user_create", 1, writeUserCreate, readUserCreate),
+	command.KindUserUpdate:       row("user_update", 1, writeUserUpdate, readUserUpdate),
+	command.KindUserDelete:       row("user_delete", 1, writeUserDelete, readUserDelete),
+	command.KindRoleAdd:          row("role_add", 1, writeRoleAdd, readRoleAdd),
+	command.KindRoleRemove:       row("role_remove", 1, writeRoleRemove, readRoleRemove),
+	command.KindPermissionAdd:    row("permission_add", 1, writePermissionAdd, readPermissionAdd),
+	command.KindPermissionRemove: row("permission_remove", 1, writePermissionRemove, readPermissionRemove),
 
-	registry.CommandSessionPublish:     row("session_publish", 1, writeSessionPublish, readSessionPublish),
-	registry.CommandSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
-	registry.CommandSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
+	command.KindSessionPublish:     row("session_publish", 1, writeSessionPublish, readSessionPublish),
+	command.KindSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
+	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
 }
 
 // KindName is a kind's name as metrics and errors show it, "" for a kind that this build
 // does not know.
-func KindName(k registry.CommandKind) string {
-	if k < registry.CommandEnd {
+func KindName(k command.Kind) string {
+	if k < command.KindEnd {
 		return bodies[k].name
 	}
 	return ""
@@ -79,7 +79,7 @@ func KindName(k registry.CommandKind) string {
 // EncodeCommand is a command as a log entry holds it. The error, an ErrInvalid, says
 // that it holds something that has no encoding: a text that is no UTF-8, metadata out
 // of order, more than MaxCommand bytes.
-func EncodeCommand(c registry.Command) ([]byte, error) {
+func EncodeCommand(c command.Command) ([]byte, error) {
 	if c == nil || bodyOf(c.CommandKind()) == nil {
 		return nil, fmt.Errorf("encode command: %T is not a command", c)
 	}
@@ -106,8 +106,8 @@ func EncodeCommand(c registry.Command) ([]byte, error) {
 }
 
 // bodyOf is a kind's row, nil for a kind that this build does not know.
-func bodyOf(k registry.CommandKind) *body {
-	if k >= registry.CommandEnd || bodies[k].decode == nil {
+func bodyOf(k command.Kind) *body {
+	if k >= command.KindEnd || bodies[k].decode == nil {
 		return nil
 	}
 	return &bodies[k]
@@ -115,7 +115,7 @@ func bodyOf(k registry.CommandKind) *body {
 
 // DecodeCommand is the inverse of EncodeCommand. Whatever EncodeCommand would not have
 // written is an *Error.
-func DecodeCommand(b []byte) (registry.Command, error) {
+func DecodeCommand(b []byte) (command.Command, error) {
 	d := newDecoder(string(b))
 	c := d.command()
 	if d.err != nil {
@@ -125,7 +125,7 @@ func DecodeCommand(b []byte) (registry.Command, error) {
 }
 
 // command reads the fields of a Command up to the decoder's end.
-func (d *decoder) command() registry.Command {
+func (d *decoder) command() command.Command {
 	version := d.uint64(1)
 	at := d.pos
 	tag := d.varint()
@@ -134,7 +134,7 @@ func (d *decoder) command() registry.Command {
 		return nil
 	}
 	kind := tag >> 3
-	if kind >= uint64(registry.CommandEnd) || bodies[kind].decode == nil {
+	if kind >= uint64(command.KindEnd) || bodies[kind].decode == nil {
 		d.fail("Command", kind, "unknown kind of command")
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // position writes a position as two fields, num and num+1.
@@ -16,7 +17,7 @@ func (d *decoder) position(num protowire.Number) registry.Position {
 	return registry.Position{Index: d.uint64(num), Seq: d.uint32(num + 1)}
 }
 
-func writeHealthBatch(e *encoder, c registry.HealthBatch) {
+func writeHealthBatch(e *encoder, c command.HealthBatch) {
 	e.uint(1, c.Term)
 	for _, item := range c.Items {
 		mark := e.begin(2)
@@ -27,20 +28,20 @@ func writeHealthBatch(e *encoder, c registry.HealthBatch) {
 	}
 }
 
-func readHealthBatch(d *decoder) registry.HealthBatch {
-	c := registry.HealthBatch{Term: d.uint64(1)}
+func readHealthBatch(d *decoder) command.HealthBatch {
+	c := command.HealthBatch{Term: d.uint64(1)}
 	if n := d.count(2); n > 0 {
-		c.Items = make([]registry.HealthItem, 0, n)
+		c.Items = make([]command.HealthItem, 0, n)
 		for range n {
 			outer, _ := d.begin(2)
-			c.Items = append(c.Items, registry.HealthItem{Lease: d.uint32(1), Grant: d.position(2), Healthy: d.bool(4)})
+			c.Items = append(c.Items, command.HealthItem{Lease: d.uint32(1), Grant: d.position(2), Healthy: d.bool(4)})
 			d.finish("HealthItem", outer)
 		}
 	}
 	return c
 }
 
-func writeProbeBatch(e *encoder, c registry.ProbeBatch) {
+func writeProbeBatch(e *encoder, c command.ProbeBatch) {
 	e.uint(1, c.Term)
 	for _, item := range c.Items {
 		mark := e.begin(2)
@@ -51,13 +52,13 @@ func writeProbeBatch(e *encoder, c registry.ProbeBatch) {
 	}
 }
 
-func readProbeBatch(d *decoder) registry.ProbeBatch {
-	c := registry.ProbeBatch{Term: d.uint64(1)}
+func readProbeBatch(d *decoder) command.ProbeBatch {
+	c := command.ProbeBatch{Term: d.uint64(1)}
 	if n := d.count(2); n > 0 {
-		c.Items = make([]registry.ProbeItem, 0, n)
+		c.Items = make([]command.ProbeItem, 0, n)
 		for range n {
 			outer, _ := d.begin(2)
-			item := registry.ProbeItem{Key: d.instanceKey(), Generation: d.position(6), Healthy: d.bool(8)}
+			item := command.ProbeItem{Key: d.instanceKey(), Generation: d.position(6), Healthy: d.bool(8)}
 			c.Items = append(c.Items, item)
 			d.finish("ProbeItem", outer)
 		}
@@ -65,7 +66,7 @@ func readProbeBatch(d *decoder) registry.ProbeBatch {
 	return c
 }
 
-func writeEvictBatch(e *encoder, c registry.EvictBatch) {
+func writeEvictBatch(e *encoder, c command.EvictBatch) {
 	e.uint(1, c.Term)
 	for _, item := range c.Items {
 		mark := e.begin(2)
@@ -75,8 +76,8 @@ func writeEvictBatch(e *encoder, c registry.EvictBatch) {
 	}
 }
 
-func readEvictBatch(d *decoder) registry.EvictBatch {
-	c := registry.EvictBatch{Term: d.uint64(1)}
+func readEvictBatch(d *decoder) command.EvictBatch {
+	c := command.EvictBatch{Term: d.uint64(1)}
 	if n := d.count(2); n > 0 {
 		c.Items = make([]registry.LeaseRef, 0, n)
 		for range n {

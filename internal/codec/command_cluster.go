@@ -6,15 +6,16 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-func writeSwitchSet(e *encoder, c registry.SwitchSet) {
+func writeSwitchSet(e *encoder, c command.SwitchSet) {
 	e.str(1, c.Entry)
 	e.str(2, c.Value)
 }
 
-func readSwitchSet(d *decoder) registry.SwitchSet {
-	return registry.SwitchSet{Entry: d.str(1), Value: d.str(2)}
+func readSwitchSet(d *decoder) command.SwitchSet {
+	return command.SwitchSet{Entry: d.str(1), Value: d.str(2)}
 }
 
 func (e *encoder) namespace(n registry.Namespace) {
@@ -27,58 +28,58 @@ func (d *decoder) namespace() registry.Namespace {
 	return registry.Namespace{ID: d.str(1), Name: d.str(2), Description: d.str(3)}
 }
 
-func writeNamespaceCreate(e *encoder, c registry.NamespaceCreate) { e.namespace(c.Namespace) }
+func writeNamespaceCreate(e *encoder, c command.NamespaceCreate) { e.namespace(c.Namespace) }
 
-func readNamespaceCreate(d *decoder) registry.NamespaceCreate {
-	return registry.NamespaceCreate{Namespace: d.namespace()}
+func readNamespaceCreate(d *decoder) command.NamespaceCreate {
+	return command.NamespaceCreate{Namespace: d.namespace()}
 }
 
-func writeNamespaceUpdate(e *encoder, c registry.NamespaceUpdate) { e.namespace(c.Namespace) }
+func writeNamespaceUpdate(e *encoder, c command.NamespaceUpdate) { e.namespace(c.Namespace) }
 
-func readNamespaceUpdate(d *decoder) registry.NamespaceUpdate {
-	return registry.NamespaceUpdate{Namespace: d.namespace()}
+func readNamespaceUpdate(d *decoder) command.NamespaceUpdate {
+	return command.NamespaceUpdate{Namespace: d.namespace()}
 }
 
-func writeNamespaceDelete(e *encoder, c registry.NamespaceDelete) { e.str(1, c.ID) }
+func writeNamespaceDelete(e *encoder, c command.NamespaceDelete) { e.str(1, c.ID) }
 
-func readNamespaceDelete(d *decoder) registry.NamespaceDelete {
-	return registry.NamespaceDelete{ID: d.str(1)}
+func readNamespaceDelete(d *decoder) command.NamespaceDelete {
+	return command.NamespaceDelete{ID: d.str(1)}
 }
 
-func writeClusterInit(e *encoder, c registry.ClusterInit) { e.str(1, c.ClusterID) }
+func writeClusterInit(e *encoder, c command.ClusterInit) { e.str(1, c.ClusterID) }
 
-func readClusterInit(d *decoder) registry.ClusterInit {
-	return registry.ClusterInit{ClusterID: d.str(1)}
+func readClusterInit(d *decoder) command.ClusterInit {
+	return command.ClusterInit{ClusterID: d.str(1)}
 }
 
-func writeTermStart(e *encoder, c registry.TermStart) {
+func writeTermStart(e *encoder, c command.TermStart) {
 	e.uint(1, c.Term)
 	e.str(2, c.Node)
 	e.uint(3, uint64(c.Level))
 }
 
-func readTermStart(d *decoder) registry.TermStart {
-	return registry.TermStart{Term: d.uint64(1), Node: d.str(2), Level: d.uint32(3)}
+func readTermStart(d *decoder) command.TermStart {
+	return command.TermStart{Term: d.uint64(1), Node: d.str(2), Level: d.uint32(3)}
 }
 
-func writeDigestCheck(e *encoder, c registry.DigestCheck) {
+func writeDigestCheck(e *encoder, c command.DigestCheck) {
 	e.uint(1, c.At)
 	e.str16(2, c.Digest)
 }
 
-func readDigestCheck(d *decoder) registry.DigestCheck {
-	return registry.DigestCheck{At: d.uint64(1), Digest: d.bytes16(2)}
+func readDigestCheck(d *decoder) command.DigestCheck {
+	return command.DigestCheck{At: d.uint64(1), Digest: d.bytes16(2)}
 }
 
-func writeFeatureLevel(e *encoder, c registry.FeatureLevel) { e.uint(1, uint64(c.Level)) }
+func writeFeatureLevel(e *encoder, c command.FeatureLevel) { e.uint(1, uint64(c.Level)) }
 
-func readFeatureLevel(d *decoder) registry.FeatureLevel {
-	return registry.FeatureLevel{Level: d.uint32(1)}
+func readFeatureLevel(d *decoder) command.FeatureLevel {
+	return command.FeatureLevel{Level: d.uint32(1)}
 }
 
-func writeNoOp(*encoder, registry.NoOp) {}
+func writeNoOp(*encoder, command.NoOp) {}
 
-func readNoOp(*decoder) registry.NoOp { return registry.NoOp{} }
+func readNoOp(*decoder) command.NoOp { return command.NoOp{} }
 
 // str16 writes a digest as a bytes field of exactly 16, zeros included.
 func (e *encoder) str16(num protowire.Number, v registry.Digest) {

@@ -4,9 +4,10 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-func writeRegister(e *encoder, c registry.Register) {
+func writeRegister(e *encoder, c command.Register) {
 	e.serviceKey(c.Service)
 	mark := e.begin(3)
 	e.spec(&c.Spec)
@@ -14,8 +15,8 @@ func writeRegister(e *encoder, c registry.Register) {
 	e.bool(4, c.FromBeat)
 }
 
-func readRegister(d *decoder) registry.Register {
-	var c registry.Register
+func readRegister(d *decoder) command.Register {
+	var c command.Register
 	c.Service = d.serviceKey()
 	d.nestedSpec(&c.Spec)
 	c.FromBeat = d.bool(4)
@@ -33,27 +34,27 @@ func (d *decoder) nestedSpec(s *registry.Spec) {
 	d.finish("Spec", outer)
 }
 
-func writeUpdate(e *encoder, c registry.Update) {
+func writeUpdate(e *encoder, c command.Update) {
 	e.serviceKey(c.Service)
 	mark := e.begin(3)
 	e.spec(&c.Spec)
 	e.end(mark)
 }
 
-func readUpdate(d *decoder) registry.Update {
-	var c registry.Update
+func readUpdate(d *decoder) command.Update {
+	var c command.Update
 	c.Service = d.serviceKey()
 	d.nestedSpec(&c.Spec)
 	return c
 }
 
-func writeDeregister(e *encoder, c registry.Deregister) {
+func writeDeregister(e *encoder, c command.Deregister) {
 	e.instanceKey(c.Key)
 	e.kind(6, c.Kind)
 }
 
-func readDeregister(d *decoder) registry.Deregister {
-	return registry.Deregister{Key: d.instanceKey(), Kind: d.kind(6)}
+func readDeregister(d *decoder) command.Deregister {
+	return command.Deregister{Key: d.instanceKey(), Kind: d.kind(6)}
 }
 
 func (e *encoder) kind(num protowire.Number, k registry.Kind) {
@@ -68,7 +69,7 @@ func (d *decoder) kind(num protowire.Number) registry.Kind {
 }
 
 // patch writes the optional fields 6 to 10 only when they are given, defaults included.
-func writePatch(e *encoder, c registry.Patch) {
+func writePatch(e *encoder, c command.Patch) {
 	e.instanceKey(c.Key)
 	if c.Weight != nil {
 		e.optionalDouble(6, *c.Weight)
@@ -88,8 +89,8 @@ func writePatch(e *encoder, c registry.Patch) {
 	e.bool(11, c.Merge)
 }
 
-func readPatch(d *decoder) registry.Patch {
-	c := registry.Patch{Key: d.instanceKey(), Weight: d.optionalDouble(6)}
+func readPatch(d *decoder) command.Patch {
+	c := command.Patch{Key: d.instanceKey(), Weight: d.optionalDouble(6)}
 	c.Enabled = d.optionalBool(7)
 	c.Healthy = d.optionalBool(8)
 	if outer, found := d.begin(9); found {
@@ -135,7 +136,7 @@ func (d *decoder) optionalDouble(num protowire.Number) *float64 {
 	return &v
 }
 
-func writeMetadataBatch(e *encoder, c registry.MetadataBatch) {
+func writeMetadataBatch(e *encoder, c command.MetadataBatch) {
 	e.serviceKey(c.Service)
 	e.bool(3, c.Delete)
 	e.kind(4, c.Kind)
@@ -150,8 +151,8 @@ func writeMetadataBatch(e *encoder, c registry.MetadataBatch) {
 	e.metadata(6, c.Metadata)
 }
 
-func readMetadataBatch(d *decoder) registry.MetadataBatch {
-	c := registry.MetadataBatch{Service: d.serviceKey(), Delete: d.bool(3), Kind: d.kind(4)}
+func readMetadataBatch(d *decoder) command.MetadataBatch {
+	c := command.MetadataBatch{Service: d.serviceKey(), Delete: d.bool(3), Kind: d.kind(4)}
 	if n := d.count(5); n > 0 {
 		c.Targets = make([]registry.Target, 0, n)
 		for range n {

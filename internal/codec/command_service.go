@@ -6,19 +6,20 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-func writeServiceCreate(e *encoder, c registry.ServiceCreate) {
+func writeServiceCreate(e *encoder, c command.ServiceCreate) {
 	e.serviceKey(c.Key)
 	e.serviceSpec(&c.Spec)
 }
 
-func writeServiceUpdate(e *encoder, c registry.ServiceUpdate) {
+func writeServiceUpdate(e *encoder, c command.ServiceUpdate) {
 	e.serviceKey(c.Key)
 	e.serviceSpec(&c.Spec)
 }
 
-func writeServiceDelete(e *encoder, c registry.ServiceDelete) {
+func writeServiceDelete(e *encoder, c command.ServiceDelete) {
 	e.serviceKey(c.Key)
 	e.uint(3, c.IfRevision)
 }
@@ -39,25 +40,25 @@ func (d *decoder) serviceSpec() registry.ServiceSpec {
 	}
 }
 
-func readServiceCreate(d *decoder) registry.ServiceCreate {
-	return registry.ServiceCreate{Key: d.serviceKey(), Spec: d.serviceSpec()}
+func readServiceCreate(d *decoder) command.ServiceCreate {
+	return command.ServiceCreate{Key: d.serviceKey(), Spec: d.serviceSpec()}
 }
 
-func readServiceUpdate(d *decoder) registry.ServiceUpdate {
-	return registry.ServiceUpdate{Key: d.serviceKey(), Spec: d.serviceSpec()}
+func readServiceUpdate(d *decoder) command.ServiceUpdate {
+	return command.ServiceUpdate{Key: d.serviceKey(), Spec: d.serviceSpec()}
 }
 
-func readServiceDelete(d *decoder) registry.ServiceDelete {
-	return registry.ServiceDelete{Key: d.serviceKey(), IfRevision: d.uint64(3)}
+func readServiceDelete(d *decoder) command.ServiceDelete {
+	return command.ServiceDelete{Key: d.serviceKey(), IfRevision: d.uint64(3)}
 }
 
-func writeClusterUpdate(e *encoder, c registry.ClusterUpdate) {
+func writeClusterUpdate(e *encoder, c command.ClusterUpdate) {
 	e.serviceKey(c.Key)
 	e.cluster(3, &c.Cluster)
 }
 
-func readClusterUpdate(d *decoder) registry.ClusterUpdate {
-	c := registry.ClusterUpdate{Key: d.serviceKey()}
+func readClusterUpdate(d *decoder) command.ClusterUpdate {
+	c := command.ClusterUpdate{Key: d.serviceKey()}
 	outer, found := d.begin(3)
 	if !found {
 		d.fail("Cluster", 3, "is missing")

@@ -16,11 +16,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func encode(t testing.TB, c registry.Command) []byte {
+func encode(t testing.TB, c command.Command) []byte {
 	t.Helper()
 	b, err := codec.EncodeCommand(c)
 	if err != nil {
@@ -78,29 +79,29 @@ func TestCommand_GeneratedCodeAgrees(t *testing.T) {
 }
 
 func TestCommand_EveryKindHasASample(t *testing.T) {
-	seen := map[registry.CommandKind]bool{}
+	seen := map[command.Kind]bool{}
 	for _, c := range samples {
 		seen[c.CommandKind()] = true
 	}
-	for k := registry.CommandRegister; k < registry.CommandEnd; k++ {
+	for k := command.KindRegister; k < command.KindEnd; k++ {
 		if !seen[k] || codec.KindName(k) == "" {
 			t.Errorf("no sample of kind %d %q", k, codec.KindName(k))
 		}
 	}
-	if name := codec.KindName(registry.CommandEnd); name != "" {
+	if name := codec.KindName(command.KindEnd); name != "" {
 		t.Errorf("the end of kinds is called %q", name)
 	}
 }
 
 func TestEncodeCommand_Refusals(t *testing.T) {
 	bad := string([]byte{0xff})
-	for name, c := range map[string]registry.Command{
-		"text":     registry.NamespaceDelete{ID: bad},
-		"metadata": registry.MetadataBatch{Metadata: registry.Metadata{{Key: "b"}, {Key: "a"}}},
-		"repeated": registry.MetadataBatch{Metadata: registry.Metadata{{Key: "a"}, {Key: "a"}}},
-		"kind":     registry.Deregister{Kind: 3},
-		"code":     registry.ClusterUpdate{Cluster: registry.Cluster{Checker: registry.Checker{ExpectedCode: -1}}},
-		"size":     registry.NamespaceDelete{ID: strings.Repeat("a", codec.MaxCommand)},
+	for name, c := range map[string]command.Command{
+		"text":     command.NamespaceDelete{ID: bad},
+		"metadata": command.MetadataBatch{Metadata: registry.Metadata{{Key: "b"}, {Key: "a"}}},
+		"repeated": command.MetadataBatch{Metadata: registry.Metadata{{Key: "a"}, {Key: "a"}}},
+		"kind":     command.Deregister{Kind: 3},
+		"code":     command.ClusterUpdate{Cluster: registry.Cluster{Checker: registry.Checker{ExpectedCode: -1}}},
+		"size":     command.NamespaceDelete{ID: strings.Repeat("a", codec.MaxCommand)},
 	} {
 		if b, err := codec.EncodeCommand(c); !errors.Is(err, registry.ErrInvalid) {
 			t.Errorf("%s: encoded as %d bytes, %v", name, len(b), err)
@@ -145,11 +146,11 @@ func TestDecodeCommand_Refusals(t *testing.T) {
 
 func TestCommand_FloatsKeepTheirBits(t *testing.T) {
 	for _, w := range []float64{math.Inf(1), math.Copysign(0, -1), math.NaN(), math.SmallestNonzeroFloat64} {
-		c, err := codec.DecodeCommand(encode(t, registry.Register{Spec: registry.Spec{Weight: w}}))
+		c, err := codec.DecodeCommand(encode(t, command.Register{Spec: registry.Spec{Weight: w}}))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.(registry.Register).Spec.Weight; math.Float64bits(got) != math.Float64bits(w) {
+		if got := c.(command.Register).Spec.Weight; math.Float64bits(got) != math.Float64bits(w) {
 			t.Errorf("weight %v came back as %v", w, got)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // EntryVersion is the version of a log entry's frame that this build writes and the
@@ -14,7 +14,7 @@ const EntryVersion = 1
 
 // Level is the highest feature level that this build knows. Kinds, versions and fields
 // of a higher level may stand in the log only once every member knows that level.
-const Level = registry.LevelSessions
+const Level = command.LevelSessions
 
 // PackEntry makes one log entry out of encoded commands, whose bytes it copies as they
 // are. node and term are the proposer's, timeMs its wall clock in milliseconds.
@@ -38,14 +38,14 @@ func PackEntry(node string, term uint64, timeMs int64, commands [][]byte) []byte
 // DecodeEntry reads a log entry. Texts of its commands are parts of one copy of b:
 // whoever keeps one for long copies it. The error is an *Error that names what this
 // build does not know.
-func DecodeEntry(b []byte) (registry.Entry, error) {
+func DecodeEntry(b []byte) (command.Entry, error) {
 	d := newDecoder(string(b))
 	if version := d.uint64(1); d.err == nil && version != EntryVersion {
 		d.fail("Entry", 1, fmt.Sprintf("version %d is unknown, the newest known is %d", version, EntryVersion))
 	}
-	entry := registry.Entry{Node: d.str(2), Term: d.uint64(3), Time: d.int(4)}
+	entry := command.Entry{Node: d.str(2), Term: d.uint64(3), Time: d.int(4)}
 	if n := d.count(5); n > 0 {
-		entry.Commands = make([]registry.Command, 0, n)
+		entry.Commands = make([]command.Command, 0, n)
 		for range n {
 			outer, _ := d.begin(5)
 			entry.Commands = append(entry.Commands, d.command())
@@ -54,7 +54,7 @@ func DecodeEntry(b []byte) (registry.Entry, error) {
 	}
 	d.finish("Entry", d.end)
 	if d.err != nil {
-		return registry.Entry{}, d.err
+		return command.Entry{}, d.err
 	}
 	return entry, nil
 }

@@ -13,17 +13,17 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // entryFiles are the golden files of entries, each of all samples that a feature level
 // added. A file that was released is never rewritten.
-var entryFiles = map[uint32]string{1: "entry-v1.hex", registry.LevelSessions: "entry-v1-level2.hex"}
+var entryFiles = map[uint32]string{1: "entry-v1.hex", command.LevelSessions: "entry-v1-level2.hex"}
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
-func sampleEntry(t testing.TB, level uint32) (registry.Entry, []byte) {
+func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 	t.Helper()
-	want := registry.Entry{Node: "n1", Term: 7, Time: 1_800_000_000_123}
+	want := command.Entry{Node: "n1", Term: 7, Time: 1_800_000_000_123}
 	var encoded [][]byte
 	names := make([]string, 0, len(samples))
 	for name := range samples {

@@ -7,12 +7,13 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Outcome is what became of one proposed command: the result of Apply, or the fault
 // that kept it from having one. Result.Err is part of the result, not of Err.
 type Outcome struct {
-	Result registry.Result
+	Result command.Result
 	Err    *registry.Error
 	// Term is that of the entry that held the command, 0 when there was none. An answer
 	// carries it for the last of its entries only.
@@ -44,7 +45,7 @@ func EncodeOutcomes(outcomes []Outcome) *peerpb.ProposeResponse {
 	return m
 }
 
-func encodeDetail(at uint32, r *registry.Result) *peerpb.Detail {
+func encodeDetail(at uint32, r *command.Result) *peerpb.Detail {
 	d := &peerpb.Detail{At: at, Fault: encodeFault(r.Err), Skipped: uint32(r.Skipped)}
 	for _, t := range r.Touched {
 		d.Touched = append(d.Touched, &peerpb.Touched{

@@ -9,6 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // through sends a message over the wire and back.
@@ -26,14 +28,14 @@ func through[M proto.Message](t *testing.T, sent, got M) M {
 
 func TestOutcomes_ComeBackTheSame(t *testing.T) {
 	want := []Outcome{
-		{Result: registry.Result{Index: 7, Changed: true}},
-		{Result: registry.Result{Index: 7}},
-		{Result: registry.Result{Index: 8, Err: registry.ErrKindMismatch}},
+		{Result: command.Result{Index: 7, Changed: true}},
+		{Result: command.Result{Index: 7}},
+		{Result: command.Result{Index: 8, Err: registry.ErrKindMismatch}},
 		{Err: registry.ErrOverloaded},
-		{Result: registry.Result{Index: 9, Changed: true, Skipped: 3, Touched: []registry.Target{
+		{Result: command.Result{Index: 9, Changed: true, Skipped: 3, Touched: []registry.Target{
 			{Address: registry.Address{Cluster: "c", IP: "10.0.0.1", Port: 65535}, Ephemeral: true},
 		}}},
-		{Result: registry.Result{Index: 9, Err: registry.Invalid("port", "70000", "too high")}},
+		{Result: command.Result{Index: 9, Err: registry.Invalid("port", "70000", "too high")}},
 	}
 	got, err := DecodeOutcomes(through(t, EncodeOutcomes(want), &peerpb.ProposeResponse{}), len(want))
 	if err != nil || !reflect.DeepEqual(got, want) {
@@ -42,14 +44,14 @@ func TestOutcomes_ComeBackTheSame(t *testing.T) {
 }
 
 func TestEncodeOutcomes_NamesTheLastEntry(t *testing.T) {
-	done := func(index, term uint64) Outcome { return Outcome{Result: registry.Result{Index: index}, Term: term} }
+	done := func(index, term uint64) Outcome { return Outcome{Result: command.Result{Index: index}, Term: term} }
 	for name, tc := range map[string]struct {
 		outcomes    []Outcome
 		index, term uint64
 	}{
 		"the greatest of its entries": {[]Outcome{done(7, 2), done(9, 3), done(8, 3)}, 9, 3},
 		"unchanged, without an entry": {[]Outcome{done(9, 0), done(7, 2)}, 7, 2},
-		"refused by Apply":            {[]Outcome{{Result: registry.Result{Index: 5, Err: registry.ErrKindMismatch}, Term: 2}}, 5, 2},
+		"refused by Apply":            {[]Outcome{{Result: command.Result{Index: 5, Err: registry.ErrKindMismatch}, Term: 2}}, 5, 2},
 		"no entry at all":             {[]Outcome{{Err: registry.ErrOverloaded}, done(9, 0)}, 0, 0},
 	} {
 		last := through(t, EncodeOutcomes(tc.outcomes), &peerpb.ProposeResponse{}).Last
@@ -89,7 +91,7 @@ func TestFault_KeepsCodeAndHidesNothing(t *testing.T) {
 }
 
 func TestBeats_ComeBackTheSame(t *testing.T) {
-	want := registry.BeatBatch{
+	want := liveness.BeatBatch{
 		Node: "n1", Applied: 12,
 		Leases: []registry.LeaseRef{{Number: 0, Grant: registry.Position{Index: 5, Seq: 1}}, {Number: 9}},
 		Keys: []registry.InstanceKey{{
@@ -100,9 +102,9 @@ func TestBeats_ComeBackTheSame(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("got %+v, %v", got, err)
 	}
-	answer := registry.BeatAnswer{
-		Leases: []registry.Verdict{registry.BeatRenewed, registry.BeatPending}, Keys: []registry.Verdict{registry.BeatTombstoned},
-		HasSilent: true, Silent: []registry.SilentLease{{LeaseRef: want.Leases[0], Age: 1500, Given: 700}}, Term: 4,
+	answer := liveness.BeatAnswer{
+		Leases: []liveness.Verdict{liveness.BeatRenewed, liveness.BeatPending}, Keys: []liveness.Verdict{liveness.BeatTombstoned},
+		HasSilent: true, Silent: []liveness.SilentLease{{LeaseRef: want.Leases[0], Age: 1500, Given: 700}}, Term: 4,
 	}
 	back, err := DecodeBeatAnswer(through(t, EncodeBeatAnswer(answer), &peerpb.BeatsResponse{}), 2, 1)
 	if err != nil || !reflect.DeepEqual(back, answer) {

@@ -6,11 +6,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // EncodeBeats writes a batch of beats. Leases travel as columns of numbers, so that a
 // batch of thousands costs no message for each.
-func EncodeBeats(b registry.BeatBatch) *peerpb.BeatsRequest {
+func EncodeBeats(b liveness.BeatBatch) *peerpb.BeatsRequest {
 	m := &peerpb.BeatsRequest{Node: b.Node, Applied: b.Applied}
 	m.Lease, m.GrantIndex, m.GrantSeq = encodeRefs(len(b.Leases), func(i int) registry.LeaseRef { return b.Leases[i] })
 	if len(b.Keys) > 0 {
@@ -26,8 +27,8 @@ func EncodeBeats(b registry.BeatBatch) *peerpb.BeatsRequest {
 }
 
 // DecodeBeats reads a batch of beats; columns of different length are an error.
-func DecodeBeats(m *peerpb.BeatsRequest) (registry.BeatBatch, error) {
-	b := registry.BeatBatch{Node: m.Node, Applied: m.Applied}
+func DecodeBeats(m *peerpb.BeatsRequest) (liveness.BeatBatch, error) {
+	b := liveness.BeatBatch{Node: m.Node, Applied: m.Applied}
 	if err := sameLength("beats", len(m.Lease), len(m.GrantIndex), len(m.GrantSeq)); err != nil {
 		return b, err
 	}
@@ -49,7 +50,7 @@ func DecodeBeats(m *peerpb.BeatsRequest) (registry.BeatBatch, error) {
 }
 
 // EncodeBeatAnswer writes the leader's verdicts.
-func EncodeBeatAnswer(a registry.BeatAnswer) *peerpb.BeatsResponse {
+func EncodeBeatAnswer(a liveness.BeatAnswer) *peerpb.BeatsResponse {
 	m := &peerpb.BeatsResponse{
 		Leases: encodeVerdicts(a.Leases), Keys: encodeVerdicts(a.Keys), HasSilent: a.HasSilent, Term: a.Term,
 	}
@@ -60,8 +61,8 @@ func EncodeBeatAnswer(a registry.BeatAnswer) *peerpb.BeatsResponse {
 
 // DecodeBeatAnswer reads the verdicts on a batch of so many leases and keys. An answer
 // that does not fit the batch is an error.
-func DecodeBeatAnswer(m *peerpb.BeatsResponse, leases, keys int) (registry.BeatAnswer, error) {
-	a := registry.BeatAnswer{HasSilent: m.HasSilent, Term: m.Term}
+func DecodeBeatAnswer(m *peerpb.BeatsResponse, leases, keys int) (liveness.BeatAnswer, error) {
+	a := liveness.BeatAnswer{HasSilent: m.HasSilent, Term: m.Term}
 	if len(m.Leases) != leases || len(m.Keys) != keys {
 		return a, fmt.Errorf("answer holds %d and %d verdicts for %d and %d beats",
 			len(m.Leases), len(m.Keys), leases, keys)
@@ -93,7 +94,7 @@ func decodeRef(number uint32, index uint64, seq uint32) registry.LeaseRef {
 	return registry.LeaseRef{Number: number, Grant: registry.Position{Index: index, Seq: seq}}
 }
 
-func encodeVerdicts(verdicts []registry.Verdict) []byte {
+func encodeVerdicts(verdicts []liveness.Verdict) []byte {
 	out := make([]byte, len(verdicts))
 	for i, v := range verdicts {
 		out[i] = byte(v)
@@ -101,10 +102,10 @@ func encodeVerdicts(verdicts []registry.Verdict) []byte {
 	return out
 }
 
-func decodeVerdicts(b []byte) []registry.Verdict {
-	out := make([]registry.Verdict, len(b))
+func decodeVerdicts(b []byte) []liveness.Verdict {
+	out := make([]liveness.Verdict, len(b))
 	for i, v := range b {
-		out[i] = registry.Verdict(v)
+		out[i] = liveness.Verdict(v)
 	}
 	return out
 }

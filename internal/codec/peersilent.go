@@ -7,10 +7,11 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // EncodeSilentNotes writes what a node knows of silent leases.
-func EncodeSilentNotes(n registry.SilentNotes) ([]byte, error) {
+func EncodeSilentNotes(n liveness.SilentNotes) ([]byte, error) {
 	m := &peerpb.SilentNotes{Term: n.Term, AgeMs: n.Age}
 	m.Lease, m.GrantIndex, m.GrantSeq = encodeSilentRefs(n.Leases)
 	m.LeaseAgeMs, m.GivenMs = encodeAges(n.Leases)
@@ -22,13 +23,13 @@ func EncodeSilentNotes(n registry.SilentNotes) ([]byte, error) {
 }
 
 // DecodeSilentNotes reads what another node knows of silent leases. Columns of different
-// length and lists above registry.MaxSilentLeases are errors.
-func DecodeSilentNotes(b []byte) (registry.SilentNotes, error) {
+// length and lists above liveness.MaxSilentLeases are errors.
+func DecodeSilentNotes(b []byte) (liveness.SilentNotes, error) {
 	var m peerpb.SilentNotes
 	if err := proto.Unmarshal(b, &m); err != nil {
-		return registry.SilentNotes{}, fmt.Errorf("decode silent leases: %w", err)
+		return liveness.SilentNotes{}, fmt.Errorf("decode silent leases: %w", err)
 	}
-	n := registry.SilentNotes{Term: m.Term, Age: m.AgeMs}
+	n := liveness.SilentNotes{Term: m.Term, Age: m.AgeMs}
 	var err error
 	n.Leases, err = decodeSilent(silentColumns{m.Lease, m.GrantIndex, m.GrantSeq, m.LeaseAgeMs, m.GivenMs})
 	return n, err
@@ -44,10 +45,10 @@ type silentColumns struct {
 	given []uint32
 }
 
-func decodeSilent(c silentColumns) ([]registry.SilentLease, error) {
+func decodeSilent(c silentColumns) ([]liveness.SilentLease, error) {
 	n := len(c.number)
-	if n > registry.MaxSilentLeases {
-		return nil, fmt.Errorf("%d silent leases, at most %d may be listed", n, registry.MaxSilentLeases)
+	if n > liveness.MaxSilentLeases {
+		return nil, fmt.Errorf("%d silent leases, at most %d may be listed", n, liveness.MaxSilentLeases)
 	}
 	if err := sameLength("silent leases", n, len(c.index), len(c.seq), len(c.age)); err != nil {
 		return nil, err
@@ -58,9 +59,9 @@ func decodeSilent(c silentColumns) ([]registry.SilentLease, error) {
 	if n == 0 {
 		return nil, nil
 	}
-	list := make([]registry.SilentLease, n)
+	list := make([]liveness.SilentLease, n)
 	for i, number := range c.number {
-		list[i] = registry.SilentLease{LeaseRef: decodeRef(number, c.index[i], c.seq[i]), Age: c.age[i]}
+		list[i] = liveness.SilentLease{LeaseRef: decodeRef(number, c.index[i], c.seq[i]), Age: c.age[i]}
 		if len(c.given) > 0 {
 			list[i].Given = min(c.given[i], c.age[i])
 		}
@@ -68,11 +69,11 @@ func decodeSilent(c silentColumns) ([]registry.SilentLease, error) {
 	return list, nil
 }
 
-func encodeSilentRefs(list []registry.SilentLease) (numbers []uint32, indexes []uint64, seqs []uint32) {
+func encodeSilentRefs(list []liveness.SilentLease) (numbers []uint32, indexes []uint64, seqs []uint32) {
 	return encodeRefs(len(list), func(i int) registry.LeaseRef { return list[i].LeaseRef })
 }
 
-func encodeAges(list []registry.SilentLease) (ages, given []uint32) {
+func encodeAges(list []liveness.SilentLease) (ages, given []uint32) {
 	if len(list) == 0 {
 		return nil, nil
 	}

@@ -8,13 +8,14 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func TestSilentNotes_ComeBackTheSame(t *testing.T) {
-	for _, want := range []registry.SilentNotes{
+	for _, want := range []liveness.SilentNotes{
 		{},
 		{Term: 3, Age: 900},
-		{Term: 4, Age: 20, Leases: []registry.SilentLease{
+		{Term: 4, Age: 20, Leases: []liveness.SilentLease{
 			{LeaseRef: registry.LeaseRef{Number: 7, Grant: registry.Position{Index: 5, Seq: 1}}, Age: 9000, Given: 2500},
 			{LeaseRef: registry.LeaseRef{Number: 0}},
 		}},
@@ -30,7 +31,7 @@ func TestSilentNotes_ComeBackTheSame(t *testing.T) {
 }
 
 func TestDecodeSilentNotes_RefusesWhatDoesNotFit(t *testing.T) {
-	many := registry.MaxSilentLeases + 1
+	many := liveness.MaxSilentLeases + 1
 	for name, m := range map[string]*peerpb.SilentNotes{
 		"no ages": {Lease: []uint32{1}, GrantIndex: []uint64{1}, GrantSeq: []uint32{0}},
 		"given": {

@@ -4,6 +4,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // RecordKind tells what a Record holds: the number of its field in the Record message.
@@ -60,9 +61,9 @@ type Record struct {
 	Tombstone registry.InstanceKey
 	Until     int64
 	// User, Binding, Permission and AuthKey are the parts of the accounts.
-	User       registry.User
-	Binding    registry.RoleBinding
-	Permission registry.Permission
+	User       account.User
+	Binding    account.RoleBinding
+	Permission account.Permission
 	AuthKey    string
 	// Session is a session without its publications.
 	Session *registry.Session
@@ -165,7 +166,7 @@ func AppendTombstone(b []byte, k registry.InstanceKey, until int64) []byte {
 }
 
 // AppendUser appends an account.
-func AppendUser(b []byte, u registry.User) []byte {
+func AppendUser(b []byte, u account.User) []byte {
 	e := encoder{b: b}
 	mark := e.begin(protowire.Number(RecordUser))
 	e.user(u)
@@ -174,7 +175,7 @@ func AppendUser(b []byte, u registry.User) []byte {
 }
 
 // AppendBinding appends a role of a user.
-func AppendBinding(b []byte, r registry.RoleBinding) []byte {
+func AppendBinding(b []byte, r account.RoleBinding) []byte {
 	e := encoder{b: b}
 	mark := e.begin(protowire.Number(RecordBinding))
 	e.binding(r)
@@ -183,7 +184,7 @@ func AppendBinding(b []byte, r registry.RoleBinding) []byte {
 }
 
 // AppendPermission appends a permission of a role.
-func AppendPermission(b []byte, p registry.Permission) []byte {
+func AppendPermission(b []byte, p account.Permission) []byte {
 	e := encoder{b: b}
 	mark := e.begin(protowire.Number(RecordPermission))
 	e.permission(p)

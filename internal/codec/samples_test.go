@@ -2,6 +2,8 @@ package codec_test
 
 import (
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func ptr[T any](v T) *T { return &v }
@@ -13,9 +15,9 @@ var (
 		Ephemeral: true, Enabled: true, Healthy: true, Weight: 1, App: "shop",
 		Metadata: registry.Metadata{{Key: "version", Value: "1.2.3"}, {Key: "zone", Value: "über"}},
 	}
-	sampleUser       = registry.User{Name: "alice", Hash: "$2a$10$abcdefghijklmnopqrstuuA5pY2gRvmGQ0vUCXjRzgGtm0uVQ7WzK"}
-	sampleBinding    = registry.RoleBinding{Role: "ops", User: "alice"}
-	samplePermission = registry.Permission{Role: "ops", Resource: "dev:*:*", Action: "rw"}
+	sampleUser       = account.User{Name: "alice", Hash: "$2a$10$abcdefghijklmnopqrstuuA5pY2gRvmGQ0vUCXjRzgGtm0uVQ7WzK"}
+	sampleBinding    = account.RoleBinding{Role: "ops", User: "alice"}
+	samplePermission = account.Permission{Role: "ops", Resource: "dev:*:*", Action: "rw"}
 
 	sampleSession = registry.SessionInfo{
 		ID: "1800000000001_10.0.0.9_40000_n1_1800000000000", Node: "n1", Epoch: 1_800_000_000_000,
@@ -27,45 +29,45 @@ var (
 
 // samples holds a full and where it differs an empty command of every kind, by the
 // name of its golden file.
-var samples = map[string]registry.Command{
-	"register":         registry.Register{Service: sampleService, Spec: sampleSpec, FromBeat: true},
-	"register-empty":   registry.Register{},
-	"deregister":       registry.Deregister{Key: sampleKey, Kind: registry.KindPersistent},
-	"update":           registry.Update{Service: sampleService, Spec: sampleSpec},
-	"patch":            registry.Patch{Key: sampleKey, Weight: ptr(0.0), Enabled: ptr(false), Healthy: ptr(true), App: ptr(""), Metadata: new(registry.Metadata)},
-	"patch-full":       registry.Patch{Key: sampleKey, Weight: ptr(2.5), App: ptr("x"), Metadata: &sampleSpec.Metadata},
-	"patch-merge":      registry.Patch{Key: sampleKey, Metadata: &sampleSpec.Metadata, Merge: true},
-	"patch-empty":      registry.Patch{},
-	"metadata-batch":   registry.MetadataBatch{Service: sampleService, Delete: true, Kind: registry.KindEphemeral, Targets: []registry.Target{{Address: sampleSpec.Address, Ephemeral: true}, {}}, Metadata: sampleSpec.Metadata},
-	"health-batch":     registry.HealthBatch{Term: 7, Items: []registry.HealthItem{{Lease: 1, Grant: registry.Position{Index: 300, Seq: 2}, Healthy: true}, {Lease: 4_000_000_000, Grant: registry.Position{Index: 1 << 60}}}},
-	"probe-batch":      registry.ProbeBatch{Term: 7, Items: []registry.ProbeItem{{Key: sampleKey, Generation: registry.Position{Index: 9, Seq: 255}, Healthy: true}, {}}},
-	"evict-batch":      registry.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
-	"service-create":   registry.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
-	"service-update":   registry.ServiceUpdate{Key: sampleService, Spec: registry.ServiceSpec{Selector: registry.Selector{Type: registry.SelectorNone}}},
-	"service-delete":   registry.ServiceDelete{Key: sampleService, IfRevision: 12},
-	"cluster-update":   registry.ClusterUpdate{Key: sampleService, Cluster: registry.Cluster{Name: "c1", Checker: registry.Checker{Type: registry.CheckHTTP, Path: "/up", Headers: "a:b", ExpectedCode: 200, User: "u", Password: "p", Command: "c"}, CheckPort: 81, UseInstancePort: true, Metadata: sampleSpec.Metadata}},
-	"cluster-empty":    registry.ClusterUpdate{},
-	"switch-set":       registry.SwitchSet{Entry: "check", Value: "false"},
-	"namespace-create": registry.NamespaceCreate{Namespace: registry.Namespace{ID: "dev", Name: "Dev", Description: "for tests"}},
-	"namespace-update": registry.NamespaceUpdate{Namespace: registry.Namespace{ID: "dev"}},
-	"namespace-delete": registry.NamespaceDelete{ID: "dev"},
-	"cluster-init":     registry.ClusterInit{ClusterID: "0123456789abcdef"},
-	"term-start":       registry.TermStart{Term: 3, Node: "n1", Level: 1},
-	"digest-check":     registry.DigestCheck{At: 99, Digest: registry.Digest{1, 2, 3}},
-	"feature-level":    registry.FeatureLevel{Level: 2},
-	"no-op":            registry.NoOp{},
+var samples = map[string]command.Command{
+	"register":         command.Register{Service: sampleService, Spec: sampleSpec, FromBeat: true},
+	"register-empty":   command.Register{},
+	"deregister":       command.Deregister{Key: sampleKey, Kind: registry.KindPersistent},
+	"update":           command.Update{Service: sampleService, Spec: sampleSpec},
+	"patch":            command.Patch{Key: sampleKey, Weight: ptr(0.0), Enabled: ptr(false), Healthy: ptr(true), App: ptr(""), Metadata: new(registry.Metadata)},
+	"patch-full":       command.Patch{Key: sampleKey, Weight: ptr(2.5), App: ptr("x"), Metadata: &sampleSpec.Metadata},
+	"patch-merge":      command.Patch{Key: sampleKey, Metadata: &sampleSpec.Metadata, Merge: true},
+	"patch-empty":      command.Patch{},
+	"metadata-batch":   command.MetadataBatch{Service: sampleService, Delete: true, Kind: registry.KindEphemeral, Targets: []registry.Target{{Address: sampleSpec.Address, Ephemeral: true}, {}}, Metadata: sampleSpec.Metadata},
+	"health-batch":     command.HealthBatch{Term: 7, Items: []command.HealthItem{{Lease: 1, Grant: registry.Position{Index: 300, Seq: 2}, Healthy: true}, {Lease: 4_000_000_000, Grant: registry.Position{Index: 1 << 60}}}},
+	"probe-batch":      command.ProbeBatch{Term: 7, Items: []command.ProbeItem{{Key: sampleKey, Generation: registry.Position{Index: 9, Seq: 255}, Healthy: true}, {}}},
+	"evict-batch":      command.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
+	"service-create":   command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
+	"service-update":   command.ServiceUpdate{Key: sampleService, Spec: registry.ServiceSpec{Selector: registry.Selector{Type: registry.SelectorNone}}},
+	"service-delete":   command.ServiceDelete{Key: sampleService, IfRevision: 12},
+	"cluster-update":   command.ClusterUpdate{Key: sampleService, Cluster: registry.Cluster{Name: "c1", Checker: registry.Checker{Type: registry.CheckHTTP, Path: "/up", Headers: "a:b", ExpectedCode: 200, User: "u", Password: "p", Command: "c"}, CheckPort: 81, UseInstancePort: true, Metadata: sampleSpec.Metadata}},
+	"cluster-empty":    command.ClusterUpdate{},
+	"switch-set":       command.SwitchSet{Entry: "check", Value: "false"},
+	"namespace-create": command.NamespaceCreate{Namespace: registry.Namespace{ID: "dev", Name: "Dev", Description: "for tests"}},
+	"namespace-update": command.NamespaceUpdate{Namespace: registry.Namespace{ID: "dev"}},
+	"namespace-delete": command.NamespaceDelete{ID: "dev"},
+	"cluster-init":     command.ClusterInit{ClusterID: "0123456789abcdef"},
+	"term-start":       command.TermStart{Term: 3, Node: "n1", Level: 1},
+	"digest-check":     command.DigestCheck{At: 99, Digest: registry.Digest{1, 2, 3}},
+	"feature-level":    command.FeatureLevel{Level: 2},
+	"no-op":            command.NoOp{},
 
-	"auth-init":         registry.AuthInit{Key: "0123456789abcdef0123456789abcdef", Admin: sampleUser},
-	"user-create":       registry.UserCreate{User: sampleUser},
-	"user-update":       registry.UserUpdate{User: sampleUser},
-	"user-delete":       registry.UserDelete{Name: "alice"},
-	"role-add":          registry.RoleAdd{Binding: sampleBinding},
-	"role-remove":       registry.RoleRemove{Binding: registry.RoleBinding{Role: "ops"}},
-	"permission-add":    registry.PermissionAdd{Permission: samplePermission},
-	"permission-remove": registry.PermissionRemove{Permission: samplePermission},
+	"auth-init":         command.AuthInit{Key: "0123456789abcdef0123456789abcdef", Admin: sampleUser},
+	"user-create":       command.UserCreate{User: sampleUser},
+	"user-update":       command.UserUpdate{User: sampleUser},
+	"user-delete":       command.UserDelete{Name: "alice"},
+	"role-add":          command.RoleAdd{Binding: sampleBinding},
+	"role-remove":       command.RoleRemove{Binding: account.RoleBinding{Role: "ops"}},
+	"permission-add":    command.PermissionAdd{Permission: samplePermission},
+	"permission-remove": command.PermissionRemove{Permission: samplePermission},
 
-	"session-publish":      registry.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{sampleSpec, {}}},
-	"session-publish-none": registry.SessionPublish{Session: registry.SessionInfo{ID: "c"}, Service: sampleService},
-	"session-close":        registry.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
-	"session-close-epochs": registry.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
+	"session-publish":      command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{sampleSpec, {}}},
+	"session-publish-none": command.SessionPublish{Session: registry.SessionInfo{ID: "c"}, Service: sampleService},
+	"session-close":        command.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
+	"session-close-epochs": command.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
 }

@@ -4,6 +4,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // sessionInfo writes the fields 1 to 6 that a node says of a connection.
@@ -22,7 +23,7 @@ func sessionInfoOf(d *decoder) registry.SessionInfo {
 	}
 }
 
-func writeSessionPublish(e *encoder, c registry.SessionPublish) {
+func writeSessionPublish(e *encoder, c command.SessionPublish) {
 	mark := e.begin(1)
 	e.sessionInfo(&c.Session)
 	e.end(mark)
@@ -35,7 +36,7 @@ func writeSessionPublish(e *encoder, c registry.SessionPublish) {
 	}
 }
 
-func readSessionPublish(d *decoder) (c registry.SessionPublish) {
+func readSessionPublish(d *decoder) (c command.SessionPublish) {
 	outer, found := d.begin(1)
 	if !found {
 		d.fail("SessionInfo", 1, "is missing")
@@ -55,7 +56,7 @@ func readSessionPublish(d *decoder) (c registry.SessionPublish) {
 	return c
 }
 
-func writeSessionClose(e *encoder, c registry.SessionClose) {
+func writeSessionClose(e *encoder, c command.SessionClose) {
 	e.uint(1, c.Term)
 	for _, item := range c.Items {
 		mark := e.begin(2)
@@ -66,8 +67,8 @@ func writeSessionClose(e *encoder, c registry.SessionClose) {
 	e.bool(3, c.Lost)
 }
 
-func readSessionClose(d *decoder) registry.SessionClose {
-	c := registry.SessionClose{Term: d.uint64(1)}
+func readSessionClose(d *decoder) command.SessionClose {
+	c := command.SessionClose{Term: d.uint64(1)}
 	if n := d.count(2); n > 0 {
 		c.Items = make([]registry.SessionRef, 0, n)
 		for range n {
@@ -80,13 +81,13 @@ func readSessionClose(d *decoder) registry.SessionClose {
 	return c
 }
 
-func writeSessionCloseEpochs(e *encoder, c registry.SessionCloseEpochs) {
+func writeSessionCloseEpochs(e *encoder, c command.SessionCloseEpochs) {
 	e.str(1, c.Node)
 	e.uint(2, c.Epoch)
 }
 
-func readSessionCloseEpochs(d *decoder) registry.SessionCloseEpochs {
-	return registry.SessionCloseEpochs{Node: d.str(1), Epoch: d.uint64(2)}
+func readSessionCloseEpochs(d *decoder) command.SessionCloseEpochs {
+	return command.SessionCloseEpochs{Node: d.str(1), Epoch: d.uint64(2)}
 }
 
 // SessionMark is the mark of a closed session, by ID, or of the starts of a node that it

@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Merge makes at most one event of each service out of events in log order, in the order
 // of their last indexes. An instance is in it once, from its first value before to its
 // last one after; one that came and went is not. since is when the oldest was applied.
-func Merge(events []Event) (merged []registry.ServiceEvent, since time.Time) {
+func Merge(events []Event) (merged []notify.ServiceEvent, since time.Time) {
 	bySvc := make(map[registry.ServiceKey]*merging, 1)
 	var order []*merging
 	for i := range events {
@@ -20,7 +21,7 @@ func Merge(events []Event) (merged []registry.ServiceEvent, since time.Time) {
 		}
 		m := bySvc[e.Service]
 		if m == nil {
-			m = &merging{event: registry.ServiceEvent{Service: e.Service}, places: make(map[registry.Address]int, len(e.Changes))}
+			m = &merging{event: notify.ServiceEvent{Service: e.Service}, places: make(map[registry.Address]int, len(e.Changes))}
 			bySvc[e.Service] = m
 			order = append(order, m)
 		}
@@ -31,7 +32,7 @@ func Merge(events []Event) (merged []registry.ServiceEvent, since time.Time) {
 			merged = append(merged, m.event)
 		}
 	}
-	slices.SortStableFunc(merged, func(a, b registry.ServiceEvent) int {
+	slices.SortStableFunc(merged, func(a, b notify.ServiceEvent) int {
 		switch {
 		case a.Index < b.Index:
 			return -1
@@ -45,11 +46,11 @@ func Merge(events []Event) (merged []registry.ServiceEvent, since time.Time) {
 
 // merging is one service's event in the making.
 type merging struct {
-	event  registry.ServiceEvent
+	event  notify.ServiceEvent
 	places map[registry.Address]int
 }
 
-func (m *merging) add(e *registry.ServiceEvent) {
+func (m *merging) add(e *notify.ServiceEvent) {
 	m.event.Index = e.Index
 	m.event.Edited = m.event.Edited || e.Edited
 	m.event.Deleted = e.Deleted
@@ -64,7 +65,7 @@ func (m *merging) add(e *registry.ServiceEvent) {
 	}
 }
 
-func addressOf(c registry.InstanceEvent) registry.Address {
+func addressOf(c notify.InstanceEvent) registry.Address {
 	if c.After != nil {
 		return c.After.Address
 	}
@@ -73,7 +74,7 @@ func addressOf(c registry.InstanceEvent) registry.Address {
 
 // finish drops what came to nothing; false when nothing is left to tell.
 func (m *merging) finish() bool {
-	m.event.Changes = slices.DeleteFunc(m.event.Changes, func(c registry.InstanceEvent) bool {
+	m.event.Changes = slices.DeleteFunc(m.event.Changes, func(c notify.InstanceEvent) bool {
 		return c.Before == nil && c.After == nil
 	})
 	return len(m.event.Changes) > 0 || m.event.Edited

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Ring keeps the newest events of all services, whole entries of the log, for those who
@@ -32,7 +33,7 @@ type Ring struct {
 
 // Event is one event in the ring.
 type Event struct {
-	registry.ServiceEvent
+	notify.ServiceEvent
 	At    time.Time // when this node applied it
 	bytes int64
 }
@@ -43,7 +44,7 @@ func New(maxEvents int, maxBytes int64) *Ring {
 }
 
 // Add appends the events of whole entries and drops old ones, whole entries too.
-func (r *Ring) Add(at time.Time, events []registry.ServiceEvent) {
+func (r *Ring) Add(at time.Time, events []notify.ServiceEvent) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, e := range events {
@@ -79,7 +80,7 @@ func (r *Ring) Reset(applied uint64) {
 }
 
 // sizeOf is about what an event keeps from being freed.
-func sizeOf(e *registry.ServiceEvent) int64 {
+func sizeOf(e *notify.ServiceEvent) int64 {
 	const event, instance, pair = 160, 400, 40
 	n := int64(event)
 	for _, c := range e.Changes {
@@ -115,7 +116,7 @@ func (r *Ring) From(number uint64) (events []Event, next uint64, resets uint64, 
 
 // After lists the events of watched services with a higher index, and the index up to
 // which that is complete; false when the ring does not reach back so far.
-func (r *Ring) After(w registry.Watch) (events []Event, upTo uint64, ok bool) {
+func (r *Ring) After(w notify.Watch) (events []Event, upTo uint64, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if w.After < r.floor {

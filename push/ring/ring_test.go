@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 func TestRing_IsBoundedByBytesAndForgetsWholeEntries(t *testing.T) {
@@ -14,8 +15,8 @@ func TestRing_IsBoundedByBytesAndForgetsWholeEntries(t *testing.T) {
 	for i := range uint64(100) {
 		in := &registry.Instance{Spec: registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "10.0.0.1", Port: 80}}}
 		in.Metadata = registry.Metadata{{Key: "k", Value: strings.Repeat("v", 500)}}
-		e := registry.ServiceEvent{Service: key, Index: i + 1, Changes: []registry.InstanceEvent{{After: in}}}
-		r.Add(time.Now(), []registry.ServiceEvent{e, e, e})
+		e := notify.ServiceEvent{Service: key, Index: i + 1, Changes: []notify.InstanceEvent{{After: in}}}
+		r.Add(time.Now(), []notify.ServiceEvent{e, e, e})
 		n, bytes := r.Size()
 		if bytes > 20_000 || n%3 != 0 {
 			t.Fatalf("%d events of %d bytes", n, bytes)
@@ -24,7 +25,7 @@ func TestRing_IsBoundedByBytesAndForgetsWholeEntries(t *testing.T) {
 	if n, _ := r.Size(); n < 9 || r.floor != 100-uint64(n/3) {
 		t.Errorf("%d events above %d", n, r.floor)
 	}
-	w := registry.Watch{Namespace: "public", Group: "DEFAULT_GROUP", Name: "s"}
+	w := notify.Watch{Namespace: "public", Group: "DEFAULT_GROUP", Name: "s"}
 	w.After = r.floor
 	if got, upTo, ok := r.After(w); !ok || upTo != 100 || len(got) != len(r.events) {
 		t.Errorf("%d events up to %d, %t", len(got), upTo, ok)

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // heldBack is how often a node that has not caught up looks whether it has.
@@ -107,14 +108,14 @@ func (s *Schedule) forget(t *Topic) {
 }
 
 // Changed takes a task of the change feed: the service's users are due.
-func (s *Schedule) Changed(task registry.ChangeTask) {
+func (s *Schedule) Changed(task notify.ChangeTask) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	since := task.Since
 	if since.IsZero() {
 		since = time.Now()
 	}
-	if task.Kind != registry.TaskResync {
+	if task.Kind != notify.TaskResync {
 		s.mark(s.topics[task.Key], since)
 		return
 	}

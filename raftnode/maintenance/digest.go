@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // CompareReplicas is leader work: it proposes the state's digest, so that every node compares
@@ -15,7 +16,7 @@ import (
 // anything changed is the index, else an idle cluster would write an entry a minute. It
 // returns when ctx ends.
 func CompareReplicas(ctx context.Context, every time.Duration, log hclog.Logger,
-	digest func() (index uint64, d registry.Digest), propose func(registry.DigestCheck) (registry.Result, error),
+	digest func() (index uint64, d registry.Digest), propose func(command.DigestCheck) (command.Result, error),
 ) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
@@ -30,7 +31,7 @@ func CompareReplicas(ctx context.Context, every time.Duration, log hclog.Logger,
 		if at == last {
 			continue
 		}
-		result, err := propose(registry.DigestCheck{At: at, Digest: d})
+		result, err := propose(command.DigestCheck{At: at, Digest: d})
 		if err != nil {
 			log.Debug("digest was not proposed", "err", err)
 			continue

@@ -3,7 +3,7 @@ package proposer
 import (
 	"github.com/hashicorp/raft"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Applied is what the state machine answers to one entry, with the entry's own term. The
@@ -11,7 +11,7 @@ import (
 // won again between the look at the term and the append.
 type Applied struct {
 	Term    uint64
-	Results []registry.Result
+	Results []command.Result
 }
 
 // appliedFSM puts the terms of entries beside what a state machine answers.
@@ -37,7 +37,7 @@ func (f *appliedFSM) ApplyBatch(logs []*raft.Log) []any {
 	}
 	answers := f.BatchingFSM.ApplyBatch(logs)
 	for i, answer := range answers {
-		if results, are := answer.([]registry.Result); are {
+		if results, are := answer.([]command.Result); are {
 			answers[i] = Applied{logs[i].Term, results}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // peers answer calls by address, and note who was called.
@@ -37,7 +37,7 @@ func (p peer) Propose(context.Context, *peerpb.ProposeRequest, ...grpc.CallOptio
 
 // A forwarder with an old view tries the leader that is named to it, once.
 func TestForwarder_TriesTheNamedLeaderOnce(t *testing.T) {
-	done := codec.EncodeOutcomes([]codec.Outcome{{Result: registry.Result{Index: 7}, Term: 3}})
+	done := codec.EncodeOutcomes([]codec.Outcome{{Result: command.Result{Index: 7}, Term: 3}})
 	away := func(to string) *peerpb.ProposeResponse {
 		return &peerpb.ProposeResponse{NotLeader: true, Leader: &peerpb.Hint{Address: to}}
 	}

@@ -6,11 +6,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Pending is a client's command on the leader, from this node or another.
 type Pending struct {
-	Cmd      registry.Command
+	Cmd      command.Command
 	Encoded  []byte
 	Deadline time.Time
 }
@@ -47,7 +48,7 @@ func (r *Router) propose(ctx context.Context, commands []Pending) ([]codec.Outco
 		it := &g.Items[next]
 		next++
 		it.Encoded, it.Deadline = commands[i].Encoded, commands[i].Deadline
-		it.Key, it.HasKey = registry.KeyOf(commands[i].Cmd)
+		it.Key, it.HasKey = command.KeyOf(commands[i].Cmd)
 	}
 	r.proposer.queue.Put(g, Client)
 	proposed, err := g.Wait(ctx)
@@ -95,13 +96,13 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcom
 	return count
 }
 
-func (r *Router) unchanged(cmd registry.Command) (registry.Result, bool) {
-	register, is := cmd.(registry.Register)
+func (r *Router) unchanged(cmd command.Command) (command.Result, bool) {
+	register, is := cmd.(command.Register)
 	if !is {
-		return registry.Result{}, false
+		return command.Result{}, false
 	}
-	if key, _ := registry.KeyOf(register); r.proposer.queue.Busy(key) {
-		return registry.Result{}, false
+	if key, _ := command.KeyOf(register); r.proposer.queue.Busy(key) {
+		return command.Result{}, false
 	}
 	return r.opts.Unchanged(register)
 }

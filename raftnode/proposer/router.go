@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // State is the state machine as far as writes wait for it.
@@ -30,7 +31,7 @@ type RouterOptions struct {
 	// Visible waits until all members in contact have applied an index, or for a moment.
 	Visible func(ctx context.Context, index uint64)
 	// Unchanged answers a registration that would change nothing; see ProposeHere.
-	Unchanged func(registry.Register) (registry.Result, bool)
+	Unchanged func(command.Register) (command.Result, bool)
 	// WriteTimeout bounds a write whose context has no earlier deadline.
 	WriteTimeout time.Duration
 	Metrics      *Metrics
@@ -58,10 +59,10 @@ func NewRouter(p *Proposer, f *Forwarder, opts RouterOptions) *Router {
 // deadline), registry.ErrOverloaded, registry.ErrDiskFull, registry.ErrShuttingDown,
 // and registry.ErrUncertain when the command may or may not take effect; such a command
 // is never proposed again by this node.
-func (r *Router) Propose(ctx context.Context, cmd registry.Command) (registry.Result, error) {
+func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
 	encoded, err := codec.EncodeCommand(cmd)
 	if err != nil {
-		return registry.Result{}, err
+		return command.Result{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.opts.WriteTimeout)
 	defer cancel()
@@ -73,7 +74,7 @@ func (r *Router) Propose(ctx context.Context, cmd registry.Command) (registry.Re
 		if outcome.Err.Code == registry.CodeUncertain {
 			r.m.unknown.Inc()
 		}
-		return registry.Result{}, outcome.Err
+		return command.Result{}, outcome.Err
 	}
 	if outcome.Result.Err != nil {
 		return outcome.Result, outcome.Result.Err
@@ -83,7 +84,7 @@ func (r *Router) Propose(ctx context.Context, cmd registry.Command) (registry.Re
 
 // route brings the command to the leader, wherever it is. A definite refusal by a node
 // that does not lead is tried again while there is time: nothing was proposed then.
-func (r *Router) route(ctx context.Context, cmd registry.Command, encoded []byte) codec.Outcome {
+func (r *Router) route(ctx context.Context, cmd command.Command, encoded []byte) codec.Outcome {
 	v := r.opts.Observer.Load()
 	for {
 		if v.ID == "" {
@@ -110,7 +111,7 @@ func (r *Router) route(ctx context.Context, cmd registry.Command, encoded []byte
 }
 
 // proposeOne proposes on this node.
-func (r *Router) proposeOne(ctx context.Context, cmd registry.Command, encoded []byte) codec.Outcome {
+func (r *Router) proposeOne(ctx context.Context, cmd command.Command, encoded []byte) codec.Outcome {
 	deadline, _ := ctx.Deadline()
 	one := [1]Pending{{Cmd: cmd, Encoded: encoded, Deadline: deadline}}
 	outcomes, err := r.ProposeHere(ctx, one[:])
@@ -134,13 +135,13 @@ func (r *Router) awaitApplied(ctx context.Context, index uint64) *registry.Error
 // ProposeAsLeader takes a command of a leader's own work into the log: only while this
 // node leads in that term, else registry.ErrNotLeader. Such commands wait behind those
 // of clients, and get at least one entry in eight. Errors are those of Propose.
-func (r *Router) ProposeAsLeader(ctx context.Context, term uint64, cmd registry.Command) (registry.Result, error) {
+func (r *Router) ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error) {
 	encoded, err := codec.EncodeCommand(cmd)
 	if err != nil {
-		return registry.Result{}, err
+		return command.Result{}, err
 	}
 	if r.proposer.Term() != term {
-		return registry.Result{}, registry.ErrNotLeader
+		return command.Result{}, registry.ErrNotLeader
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.opts.WriteTimeout)
 	defer cancel()
@@ -150,10 +151,10 @@ func (r *Router) ProposeAsLeader(ctx context.Context, term uint64, cmd registry.
 	r.proposer.queue.Put(g, Background)
 	outcomes, err := g.Wait(ctx)
 	if err != nil {
-		return registry.Result{}, err
+		return command.Result{}, err
 	}
 	if fault := outcomes[0].Err; fault != nil {
-		return registry.Result{}, fault
+		return command.Result{}, fault
 	}
 	if fault := outcomes[0].Result.Err; fault != nil {
 		return outcomes[0].Result, fault

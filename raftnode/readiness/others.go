@@ -6,7 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/raftnode/member"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // HeardOf is another node's HTTP address and state by its last word.
@@ -17,13 +17,13 @@ func (t *Tracker) HeardOf(id string) (http, state string) {
 	age := time.Since(p.heard)
 	switch {
 	case !known || age > maxLag:
-		return p.http, registry.MemberDown
+		return p.http, report.MemberDown
 	case age > 3*pollPeer:
-		return p.http, registry.MemberSuspicious
+		return p.http, report.MemberSuspicious
 	case !p.ready:
-		return p.http, registry.MemberStarting
+		return p.http, report.MemberStarting
 	}
-	return p.http, registry.MemberUp
+	return p.http, report.MemberUp
 }
 
 // Roomier is another voter that was ready and had room on its disk by its last word.

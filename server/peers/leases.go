@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // The topics under which nodes hand the age of leases over.
@@ -25,8 +26,8 @@ type Leases struct {
 }
 
 // AskSilent is health.Peers. Who answers nonsense is left out.
-func (p Leases) AskSilent(ctx context.Context) []registry.SilentNotes {
-	var all []registry.SilentNotes
+func (p Leases) AskSilent(ctx context.Context) []liveness.SilentNotes {
+	var all []liveness.SilentNotes
 	for id, answer := range p.Query(ctx, TopicSilent, nil) {
 		notes, err := codec.DecodeSilentNotes(answer)
 		if err != nil {
@@ -40,7 +41,7 @@ func (p Leases) AskSilent(ctx context.Context) []registry.SilentNotes {
 
 // TellRenewed is health.Peers.
 func (p Leases) TellRenewed(ctx context.Context, refs []registry.LeaseRef) {
-	notes := registry.SilentNotes{Leases: make([]registry.SilentLease, len(refs))}
+	notes := liveness.SilentNotes{Leases: make([]liveness.SilentLease, len(refs))}
 	for i, ref := range refs {
 		notes.Leases[i].LeaseRef = ref
 	}
@@ -53,7 +54,7 @@ func (p Leases) TellRenewed(ctx context.Context, refs []registry.LeaseRef) {
 }
 
 // AnswerSilent makes the answer to TopicSilent of what the node knows.
-func AnswerSilent(known func() registry.SilentNotes) func(context.Context, []byte) ([]byte, error) {
+func AnswerSilent(known func() liveness.SilentNotes) func(context.Context, []byte) ([]byte, error) {
 	return func(context.Context, []byte) ([]byte, error) { return codec.EncodeSilentNotes(known()) }
 }
 

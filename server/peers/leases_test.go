@@ -8,14 +8,15 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 func TestLeaseCheckpoints_AreAskedForAndToldOff(t *testing.T) {
 	ref := registry.LeaseRef{Number: 5, Grant: registry.Position{Index: 8, Seq: 2}}
-	notes := registry.SilentNotes{Term: 3, Age: 700, Leases: []registry.SilentLease{{LeaseRef: ref, Age: 9000, Given: 4000}}}
+	notes := liveness.SilentNotes{Term: 3, Age: 700, Leases: []liveness.SilentLease{{LeaseRef: ref, Age: 9000, Given: 4000}}}
 	var renewed [][]registry.LeaseRef
 	handlers := map[string]func(context.Context, []byte) ([]byte, error){
-		TopicSilent:  AnswerSilent(func() registry.SilentNotes { return notes }),
+		TopicSilent:  AnswerSilent(func() liveness.SilentNotes { return notes }),
 		TopicRenewed: AnswerRenewed(func(refs []registry.LeaseRef) { renewed = append(renewed, refs) }),
 	}
 	peers := Leases{Log: hclog.NewNullLogger(), Query: func(ctx context.Context, topic string, payload []byte) map[string][]byte {

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // The topics under which nodes speak of sessions.
@@ -38,14 +38,14 @@ type Sessions struct{ Raft Raft }
 
 // RenewSessions passes a renewal to the leader. It blocks until the answer is there or ctx
 // ends. Errors are those of raftnode's QueryLeader, and ErrInvalid for what cannot be read.
-func (s Sessions) RenewSessions(ctx context.Context, r registry.SessionRenewal) (registry.SessionRenewalAnswer, error) {
+func (s Sessions) RenewSessions(ctx context.Context, r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 	question, err := encodeRenewal(r)
 	if err != nil {
-		return registry.SessionRenewalAnswer{}, err
+		return liveness.SessionRenewalAnswer{}, err
 	}
 	answer, err := s.Raft.QueryLeader(ctx, TopicRenewSessions, question)
 	if err != nil {
-		return registry.SessionRenewalAnswer{}, err
+		return liveness.SessionRenewalAnswer{}, err
 	}
 	return decodeAnswer(answer)
 }
@@ -69,7 +69,7 @@ func AnswerLeader(raft Raft) ([]byte, error) {
 
 // AnswerRenewal makes the answer to TopicRenewSessions of the leader's own.
 func AnswerRenewal(
-	handle func(registry.SessionRenewal) (registry.SessionRenewalAnswer, error),
+	handle func(liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error),
 ) func(context.Context, []byte) ([]byte, error) {
 	return func(_ context.Context, question []byte) ([]byte, error) {
 		r, err := decodeRenewal(question)
@@ -84,7 +84,7 @@ func AnswerRenewal(
 	}
 }
 
-func encodeRenewal(r registry.SessionRenewal) ([]byte, error) {
+func encodeRenewal(r liveness.SessionRenewal) ([]byte, error) {
 	b, err := proto.Marshal(&peerpb.SessionRenewal{Node: r.Node, Epoch: r.Epoch, Exceptions: r.Exceptions})
 	if err != nil {
 		return nil, fmt.Errorf("encode renewal of sessions: %w", err)
@@ -92,18 +92,18 @@ func encodeRenewal(r registry.SessionRenewal) ([]byte, error) {
 	return b, nil
 }
 
-func decodeRenewal(b []byte) (registry.SessionRenewal, error) {
+func decodeRenewal(b []byte) (liveness.SessionRenewal, error) {
 	var m peerpb.SessionRenewal
 	if err := proto.Unmarshal(b, &m); err != nil {
-		return registry.SessionRenewal{}, fmt.Errorf("decode renewal of sessions: %w", err)
+		return liveness.SessionRenewal{}, fmt.Errorf("decode renewal of sessions: %w", err)
 	}
-	if n := len(m.Exceptions); n > registry.MaxSessionExceptions {
-		return registry.SessionRenewal{}, fmt.Errorf("renewal of sessions excepts %d, at most %d may be", n, registry.MaxSessionExceptions)
+	if n := len(m.Exceptions); n > liveness.MaxSessionExceptions {
+		return liveness.SessionRenewal{}, fmt.Errorf("renewal of sessions excepts %d, at most %d may be", n, liveness.MaxSessionExceptions)
 	}
-	return registry.SessionRenewal{Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions}, nil
+	return liveness.SessionRenewal{Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions}, nil
 }
 
-func encodeAnswer(a registry.SessionRenewalAnswer) ([]byte, error) {
+func encodeAnswer(a liveness.SessionRenewalAnswer) ([]byte, error) {
 	m := &peerpb.SessionRenewalAnswer{Term: a.Term}
 	for _, s := range a.Silent {
 		m.Node, m.Epoch = append(m.Node, s.Node), append(m.Epoch, s.Epoch)
@@ -117,19 +117,19 @@ func encodeAnswer(a registry.SessionRenewalAnswer) ([]byte, error) {
 }
 
 // decodeAnswer refuses columns of different length and lists that are too long.
-func decodeAnswer(b []byte) (registry.SessionRenewalAnswer, error) {
+func decodeAnswer(b []byte) (liveness.SessionRenewalAnswer, error) {
 	var m peerpb.SessionRenewalAnswer
 	if err := proto.Unmarshal(b, &m); err != nil {
-		return registry.SessionRenewalAnswer{}, fmt.Errorf("decode answer to a renewal of sessions: %w", err)
+		return liveness.SessionRenewalAnswer{}, fmt.Errorf("decode answer to a renewal of sessions: %w", err)
 	}
 	n := len(m.Node)
-	if n > registry.MaxSilentNodes || len(m.Epoch) != n || len(m.AgeMs) != n || len(m.GraceUsedMs) != n {
-		return registry.SessionRenewalAnswer{}, fmt.Errorf("answer to a renewal of sessions: columns of %d, %d, %d and %d, at most %d",
-			n, len(m.Epoch), len(m.AgeMs), len(m.GraceUsedMs), registry.MaxSilentNodes)
+	if n > liveness.MaxSilentNodes || len(m.Epoch) != n || len(m.AgeMs) != n || len(m.GraceUsedMs) != n {
+		return liveness.SessionRenewalAnswer{}, fmt.Errorf("answer to a renewal of sessions: columns of %d, %d, %d and %d, at most %d",
+			n, len(m.Epoch), len(m.AgeMs), len(m.GraceUsedMs), liveness.MaxSilentNodes)
 	}
-	a := registry.SessionRenewalAnswer{Term: m.Term}
+	a := liveness.SessionRenewalAnswer{Term: m.Term}
 	for i, node := range m.Node {
-		a.Silent = append(a.Silent, registry.SilentNode{
+		a.Silent = append(a.Silent, liveness.SilentNode{
 			Node: node, Epoch: m.Epoch[i],
 			Age: time.Duration(m.AgeMs[i]) * time.Millisecond, GraceUsed: time.Duration(m.GraceUsedMs[i]) * time.Millisecond,
 		})

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // wire is a Raft whose leader and others are functions.
@@ -31,11 +31,11 @@ func (w wire) QueryLeader(ctx context.Context, topic string, question []byte) ([
 func (w wire) QueryPeers(context.Context, string, []byte) map[string][]byte { return w.others }
 
 func TestSessions_RenewalThereAndBack(t *testing.T) {
-	want := registry.SessionRenewal{Node: "n1", Epoch: 1 << 41, Exceptions: []string{"a", "b"}}
-	answer := registry.SessionRenewalAnswer{Term: 7, Silent: []registry.SilentNode{
+	want := liveness.SessionRenewal{Node: "n1", Epoch: 1 << 41, Exceptions: []string{"a", "b"}}
+	answer := liveness.SessionRenewalAnswer{Term: 7, Silent: []liveness.SilentNode{
 		{Node: "n3", Epoch: 5, Age: 4500 * time.Millisecond, GraceUsed: 200 * time.Millisecond}, {Node: "n4", Epoch: 6, Age: time.Second},
 	}}
-	s := Sessions{wire{leader: AnswerRenewal(func(got registry.SessionRenewal) (registry.SessionRenewalAnswer, error) {
+	s := Sessions{wire{leader: AnswerRenewal(func(got liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("the leader read %+v, want %+v", got, want)
 		}
@@ -56,9 +56,9 @@ func TestSessions_WhatCannotBeRightIsRefused(t *testing.T) {
 		return b
 	}
 	for name, question := range map[string][]byte{
-		"decode": {0xff}, "excepts 10001": mustMarshal(&peerpb.SessionRenewal{Exceptions: make([]string, registry.MaxSessionExceptions+1)}),
+		"decode": {0xff}, "excepts 10001": mustMarshal(&peerpb.SessionRenewal{Exceptions: make([]string, liveness.MaxSessionExceptions+1)}),
 	} {
-		answer := AnswerRenewal(func(registry.SessionRenewal) (registry.SessionRenewalAnswer, error) { panic("taken") })
+		answer := AnswerRenewal(func(liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) { panic("taken") })
 		if _, err := answer(t.Context(), question); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("question: %v, want %q", err, name)
 		}
@@ -66,10 +66,10 @@ func TestSessions_WhatCannotBeRightIsRefused(t *testing.T) {
 	for name, answer := range map[string][]byte{
 		"decode":  {0xff},
 		"columns": mustMarshal(&peerpb.SessionRenewalAnswer{Node: []string{"n"}, Epoch: []uint64{1}, AgeMs: []uint32{1}}),
-		"257":     mustMarshal(&peerpb.SessionRenewalAnswer{Node: make([]string, registry.MaxSilentNodes+1)}),
+		"257":     mustMarshal(&peerpb.SessionRenewalAnswer{Node: make([]string, liveness.MaxSilentNodes+1)}),
 	} {
 		s := Sessions{wire{leader: func(context.Context, []byte) ([]byte, error) { return answer, nil }}}
-		if _, err := s.RenewSessions(t.Context(), registry.SessionRenewal{}); err == nil || !strings.Contains(err.Error(), name) {
+		if _, err := s.RenewSessions(t.Context(), liveness.SessionRenewal{}); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("answer: %v, want %q", err, name)
 		}
 	}

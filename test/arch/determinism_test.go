@@ -83,32 +83,19 @@ func forbidden(pkg, name string) bool {
 	return false
 }
 
-func load(t *testing.T, path string) *packages.Package {
-	t.Helper()
-	const mode = packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo | packages.NeedImports
-	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./"+path)
-	if err != nil || len(loaded) != 1 || len(loaded[0].Errors) > 0 {
-		t.Fatalf("load %s: %v %v", path, err, loaded)
+// TestDeterminism_DomainAndApply checks every package under registry and fsm but the two
+// whose job is to wait and to measure.
+func TestDeterminism_DomainAndApply(t *testing.T) {
+	const mode = packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes |
+		packages.NeedTypesInfo | packages.NeedImports
+	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./registry/...", "./fsm/...")
+	if err != nil || len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
+		t.Fatalf("load: %v %v", err, loaded)
 	}
-	return loaded[0]
-}
-
-func TestDeterminism_Registry(t *testing.T) {
-	p := load(t, "registry")
-	m := newImpure(p.Fset, p.TypesInfo, p.Syntax)
-	for _, f := range p.Syntax {
-		ast.Inspect(f, m.inspect)
-	}
-	for _, line := range m.found {
-		t.Error(line)
-	}
-}
-
-// TestDeterminism_FSM: Apply and the tables that it works on. What measures, waits and
-// tells others is fsm/measure and fsm/feed.
-func TestDeterminism_FSM(t *testing.T) {
-	for _, path := range []string{"fsm", "fsm/apply", "fsm/state", "fsm/table", "fsm/intern", "fsm/snapshot"} {
-		p := load(t, path)
+	for _, p := range loaded {
+		if p.PkgPath == module+"/fsm/feed" || p.PkgPath == module+"/fsm/measure" {
+			continue
+		}
 		m := newImpure(p.Fset, p.TypesInfo, p.Syntax)
 		for _, f := range p.Syntax {
 			ast.Inspect(f, m.inspect)

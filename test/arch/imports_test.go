@@ -12,9 +12,10 @@ import (
 const module = "github.com/rollcall-io/rollcall"
 
 // allowed lists, for each package of the module, the packages of the module that it may
-// import in code that is not a test. "raft" among them stands for hashicorp/raft.
+// import in code that is not a test. "raft" among them stands for hashicorp/raft, "registry"
+// for the whole domain.
 var allowed = map[string][]string{
-	"registry":                      {},
+	"registry":                      {"registry", "registry/..."},
 	"internal/codec":                {"registry", "internal/peerpb"},
 	"internal/peerpb":               {},
 	"internal/clock":                {},
@@ -122,16 +123,19 @@ func judge(path string, may []string, imp string) string {
 		return "not among its arrows"
 	case strings.HasPrefix(imp, "github.com/hashicorp/raft") && !slices.Contains(may, "raft"):
 		return "only fsm, raftnode and test/cluster touch the Raft library"
-	case path == "registry" && !ours && !slices.Contains(pureStd, imp):
+	case inDomain(path) && !ours && !slices.Contains(pureStd, imp):
 		return "the domain uses a few pure packages of the standard library only"
 	}
 	return ""
 }
 
+// inDomain tells whether a package is registry or one of its sub-packages.
+func inDomain(path string) bool { return path == "registry" || strings.HasPrefix(path, "registry/") }
+
 func permits(may []string, inside string) bool {
 	return slices.ContainsFunc(may, func(m string) bool {
 		tree, isTree := strings.CutSuffix(m, "/...")
-		return m == inside || isTree && strings.HasPrefix(inside, tree+"/")
+		return m == inside || m == "registry" && inDomain(inside) || isTree && strings.HasPrefix(inside, tree+"/")
 	})
 }
 

@@ -25,7 +25,6 @@ const (
 // most. The list only shrinks: a folder that came under the limit loses its row.
 var crowded = map[string]int{
 	"internal/codec": 17,
-	"registry":       25,
 }
 
 // large are the types over maxMethods, in the same way.

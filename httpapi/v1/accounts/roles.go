@@ -7,6 +7,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // roleRoutes are the routes of roles and permissions.
@@ -25,13 +27,13 @@ func (h *Accounts) roleRoutes() []request.Route {
 // roles is GET /auth/roles: who has which role, of one user or of all.
 func (h *Accounts) roles(r *request.Context) error {
 	user := r.Optional("username", "")
-	var kept []registry.RoleBinding
+	var kept []account.RoleBinding
 	for _, b := range h.Reader.Accounts().Bindings {
 		if user == "" || b.User == user {
 			kept = append(kept, b)
 		}
 	}
-	return accountPage(r, kept, func(b registry.RoleBinding) roleRow { return roleRow(b) })
+	return accountPage(r, kept, func(b account.RoleBinding) roleRow { return roleRow(b) })
 }
 
 func (h *Accounts) searchRoles(r *request.Context) error {
@@ -49,7 +51,7 @@ func (h *Accounts) searchRoles(r *request.Context) error {
 }
 
 func (h *Accounts) addRole(r *request.Context) error {
-	var b registry.RoleBinding
+	var b account.RoleBinding
 	var err error
 	if b.Role, err = r.Bound("role"); err != nil {
 		return err
@@ -57,10 +59,10 @@ func (h *Accounts) addRole(r *request.Context) error {
 	if b.User, err = r.Bound("username"); err != nil {
 		return err
 	}
-	if b.Role == registry.RoleAdmin {
-		return request.Illegal("role '" + registry.RoleAdmin + "' is not permitted to create!")
+	if b.Role == account.RoleAdmin {
+		return request.Illegal("role '" + account.RoleAdmin + "' is not permitted to create!")
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.RoleAdd{Binding: b})
+	_, err = h.Writer.Propose(r.Context(), command.RoleAdd{Binding: b})
 	if errors.Is(err, registry.ErrUserNotFound) {
 		return request.Illegal("user '" + request.Shorten(b.User) + "' not found!")
 	}
@@ -75,7 +77,7 @@ func (h *Accounts) removeRole(r *request.Context) error {
 		return err
 	}
 	user := r.Optional("username", "")
-	_, err = h.Writer.Propose(r.Context(), registry.RoleRemove{Binding: registry.RoleBinding{Role: role, User: user}})
+	_, err = h.Writer.Propose(r.Context(), command.RoleRemove{Binding: account.RoleBinding{Role: role, User: user}})
 	if user == "" {
 		return restOK(r, "delete role of user "+role+" ok!", err)
 	}
@@ -89,10 +91,10 @@ func (h *Accounts) permissions(r *request.Context) error {
 	if role := r.Optional("role", ""); role != "" {
 		kept = accounts.PermissionsOf(role)
 	}
-	return accountPage(r, kept, func(p registry.Permission) permissionRow { return permissionRow(p) })
+	return accountPage(r, kept, func(p account.Permission) permissionRow { return permissionRow(p) })
 }
 
-func permissionForm(r *request.Context) (p registry.Permission, err error) {
+func permissionForm(r *request.Context) (p account.Permission, err error) {
 	for _, f := range []struct {
 		name string
 		into *string
@@ -109,7 +111,7 @@ func (h *Accounts) addPermission(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.PermissionAdd{Permission: p})
+	_, err = h.Writer.Propose(r.Context(), command.PermissionAdd{Permission: p})
 	return restOK(r, "add permission ok!", err)
 }
 
@@ -118,7 +120,7 @@ func (h *Accounts) removePermission(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.PermissionRemove{Permission: p})
+	_, err = h.Writer.Propose(r.Context(), command.PermissionRemove{Permission: p})
 	return restOK(r, "delete permission ok!", err)
 }
 

@@ -12,6 +12,8 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Accounts answer the routes of users, roles and permissions, the login among them.
@@ -43,7 +45,7 @@ type Authority interface {
 // Reader reads the accounts. It is safe for concurrent use and does not block.
 type Reader interface {
 	// Accounts are the users, roles and permissions; the value is immutable.
-	Accounts() *registry.Accounts
+	Accounts() *account.Accounts
 }
 
 // Routes are the routes of accounts. Those of users exist under two prefixes, as in Nacos.
@@ -120,7 +122,7 @@ type userRow struct {
 
 // users is GET /auth/users. Nacos shows the hashes of passwords there; here they are "".
 func (h *Accounts) users(r *request.Context) error {
-	return accountPage(r, h.Reader.Accounts().Users, func(u registry.User) userRow { return userRow{Name: u.Name} })
+	return accountPage(r, h.Reader.Accounts().Users, func(u account.User) userRow { return userRow{Name: u.Name} })
 }
 
 func (h *Accounts) searchUsers(r *request.Context) error {
@@ -140,7 +142,7 @@ func (h *Accounts) createUser(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.UserCreate{User: u})
+	_, err = h.Writer.Propose(r.Context(), command.UserCreate{User: u})
 	if errors.Is(err, registry.ErrUserExists) {
 		return request.Illegal("user '" + u.Name + "' already exist!")
 	}
@@ -152,7 +154,7 @@ func (h *Accounts) updateUser(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.UserUpdate{User: u})
+	_, err = h.Writer.Propose(r.Context(), command.UserUpdate{User: u})
 	if errors.Is(err, registry.ErrUserNotFound) {
 		return request.Illegal("user " + u.Name + " not exist!")
 	}
@@ -160,7 +162,7 @@ func (h *Accounts) updateUser(r *request.Context) error {
 }
 
 // userForm reads a name and a password and hashes the password.
-func (h *Accounts) userForm(r *request.Context, passwordParam string) (u registry.User, err error) {
+func (h *Accounts) userForm(r *request.Context, passwordParam string) (u account.User, err error) {
 	if u.Name, err = r.Bound("username"); err != nil {
 		return u, err
 	}
@@ -174,7 +176,7 @@ func (h *Accounts) userForm(r *request.Context, passwordParam string) (u registr
 	if u.Hash, err = h.Auth.Hash(r.Context(), password); err != nil {
 		return u, err
 	}
-	return u, registry.ValidateUser(u)
+	return u, account.ValidateUser(u)
 }
 
 func (h *Accounts) deleteUser(r *request.Context) error {
@@ -182,7 +184,7 @@ func (h *Accounts) deleteUser(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.UserDelete{Name: name})
+	_, err = h.Writer.Propose(r.Context(), command.UserDelete{Name: name})
 	if errors.Is(err, registry.ErrInvalid) {
 		return request.Illegal("cannot delete admin: " + request.Shorten(name))
 	}

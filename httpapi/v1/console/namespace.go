@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const namespacesPath = request.ConsolePrefix + "/namespaces"
@@ -112,7 +113,7 @@ func (h *Namespaces) createNamespace(r *request.Context) error {
 	if !form.NamespaceID(id, registry.MaxNamespace) || id == registry.DefaultNamespace || registry.ValidateNamespaceRecord(n) != nil {
 		return r.JSON(append(r.Buffer(), "false"...))
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.NamespaceCreate{Namespace: n})
+	_, err = h.Writer.Propose(r.Context(), command.NamespaceCreate{Namespace: n})
 	if errors.Is(err, registry.ErrNamespaceExists) {
 		return r.JSON(append(r.Buffer(), "false"...))
 	}
@@ -129,7 +130,7 @@ func (h *Namespaces) updateNamespace(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), registry.NamespaceUpdate{Namespace: registry.Namespace{
+	_, err = h.Writer.Propose(r.Context(), command.NamespaceUpdate{Namespace: registry.Namespace{
 		ID: id, Name: name, Description: r.Optional("namespaceDesc", "")}})
 	return answerTrue(r, err)
 }

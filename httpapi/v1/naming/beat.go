@@ -4,7 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // beat is PUT /instance/beat, and what the oldest clients send as GET /api/clientBeat.
@@ -21,7 +21,7 @@ func (h *Instances) beat(r *request.Context) error {
 	}
 	if nameless {
 		interval := h.Reader.Switches().ClientBeatInterval
-		return beatReply(r, registry.BeatReply{Interval: interval})
+		return beatReply(r, liveness.BeatReply{Interval: interval})
 	}
 	reply, err := h.Beater.Beat(r.Context(), beat)
 	if err != nil {
@@ -32,7 +32,7 @@ func (h *Instances) beat(r *request.Context) error {
 
 // beatReply answers a beat. An unknown instance's answer leaves out lightBeatEnabled, so
 // that the client's next beat is a full one.
-func beatReply(r *request.Context, reply registry.BeatReply) error {
+func beatReply(r *request.Context, reply liveness.BeatReply) error {
 	b := append(r.Buffer(), `{"clientBeatInterval":`...)
 	b = encode.AppendInt(b, int64(reply.Interval))
 	b = append(b, `,"code":`...)

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Clusters answer the routes of clusters and of the health that is set by hand.
@@ -73,7 +74,7 @@ func (h *Clusters) commit(r *request.Context, key registry.ServiceKey, c registr
 	if err := registry.ValidateClusterSettings(c); err != nil {
 		return err
 	}
-	err := r.Commit(h.Writer, registry.ClusterUpdate{Key: key, Cluster: c})
+	err := r.Commit(h.Writer, command.ClusterUpdate{Key: key, Cluster: c})
 	if errors.Is(err, registry.ErrServiceNotFound) {
 		return request.Failed("service not found:" + key.Grouped)
 	}
@@ -107,7 +108,7 @@ func (h *Clusters) setHealth(r *request.Context) error {
 		return h.checked(key, address.Cluster)
 	}
 	healthy := request.IsTrue(text)
-	err = r.Commit(h.Writer, registry.Patch{Key: address.In(key), Healthy: &healthy})
+	err = r.Commit(h.Writer, command.Patch{Key: address.In(key), Healthy: &healthy})
 	if errors.Is(err, registry.ErrInstanceNotFound) {
 		return r.OK()
 	}

@@ -10,6 +10,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Instances answer the routes of instances and of their beats, the lists among them.
@@ -49,14 +52,14 @@ type Reader interface {
 // implementation that keeps them longer than the call clones them. Beat bounds its
 // own waiting and returns early when ctx ends.
 type Beater interface {
-	Beat(ctx context.Context, b registry.Beat) (registry.BeatReply, error)
+	Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error)
 }
 
 // Subscribing takes subscribers of UDP pushes. It is safe for concurrent use.
 type Subscribing interface {
 	// Subscribe adds a subscriber or renews it and tells whether it will be pushed to.
 	// told is the service as the answer shows it, nil for an unknown one.
-	Subscribe(s registry.Subscriber, told *registry.Service) bool
+	Subscribe(s notify.Subscriber, told *registry.Service) bool
 }
 
 // Routes are the routes of instances, those of the 0.x clients among them.
@@ -87,7 +90,7 @@ func (h *Instances) register(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	return r.Commit(h.Writer, registry.Register{Service: key, Spec: spec})
+	return r.Commit(h.Writer, command.Register{Service: key, Spec: spec})
 }
 
 // update is PUT /instance: for the Java client since 1.0.0 the instance must be there,
@@ -98,9 +101,9 @@ func (h *Instances) update(r *request.Context) error {
 		return err
 	}
 	if !r.Agent().Grouped() {
-		return r.Commit(h.Writer, registry.Register{Service: key, Spec: spec})
+		return r.Commit(h.Writer, command.Register{Service: key, Spec: spec})
 	}
-	err = r.Commit(h.Writer, registry.Update{Service: key, Spec: spec})
+	err = r.Commit(h.Writer, command.Update{Service: key, Spec: spec})
 	switch {
 	case errors.Is(err, registry.ErrServiceNotFound):
 		return request.Failed("service not found, namespace: " + key.Namespace + ", service: " + key.Grouped)
@@ -128,7 +131,7 @@ func (h *Instances) patch(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	p := registry.Patch{Key: address.In(key)}
+	p := command.Patch{Key: address.In(key)}
 	if err := form.PatchFields(r, &p); err != nil {
 		return err
 	}
@@ -165,7 +168,7 @@ func (h *Instances) deregister(r *request.Context) error {
 			kind = registry.KindEphemeral
 		}
 	}
-	err = r.Commit(h.Writer, registry.Deregister{Key: address.In(key), Kind: kind})
+	err = r.Commit(h.Writer, command.Deregister{Key: address.In(key), Kind: kind})
 	if errors.Is(err, registry.ErrKindMismatch) {
 		return registry.Invalid("ephemeral", r.Optional("ephemeral", ""), "the instance is registered as the other kind")
 	}

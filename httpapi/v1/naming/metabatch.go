@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // mergeMetadata is PUT /instance/metadata/batch, dropMetadata the DELETE.
@@ -15,7 +16,7 @@ func (h *Instances) mergeMetadata(r *request.Context) error { return h.metadataB
 func (h *Instances) dropMetadata(r *request.Context) error { return h.metadataBatch(r, true) }
 
 func (h *Instances) metadataBatch(r *request.Context, drop bool) error {
-	batch := registry.MetadataBatch{Delete: drop}
+	batch := command.MetadataBatch{Delete: drop}
 	key, err := form.RequiredService(r)
 	if err != nil && form.RawServiceName(r) == "" {
 		return err

@@ -11,6 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Services answer the routes of services.
@@ -33,7 +35,7 @@ type Services struct {
 type SubscriberLister interface {
 	// Subscribers are those that a query asks for, in order; of this node or of all. It
 	// waits for other nodes, as long as ctx at most.
-	Subscribers(ctx context.Context, q registry.SubscriberQuery, everywhere bool) []registry.Subscriber
+	Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber
 }
 
 // Routes are the routes of services.
@@ -68,7 +70,7 @@ func (h *Services) createService(r *request.Context) error {
 	if err := form.ServiceSpec(r, key, &spec); err != nil {
 		return err
 	}
-	err = r.Commit(h.Writer, registry.ServiceCreate{Key: key, Spec: spec})
+	err = r.Commit(h.Writer, command.ServiceCreate{Key: key, Spec: spec})
 	if errors.Is(err, registry.ErrServiceExists) {
 		return request.Illegal("specified service already exists, serviceName : " + key.Grouped)
 	}
@@ -100,7 +102,7 @@ func (h *Services) updateService(r *request.Context) error {
 	if err := form.ServiceSpec(r, key, &spec); err != nil {
 		return err
 	}
-	err = r.Commit(h.Writer, registry.ServiceUpdate{Key: key, Spec: spec})
+	err = r.Commit(h.Writer, command.ServiceUpdate{Key: key, Spec: spec})
 	if errors.Is(err, registry.ErrServiceNotFound) {
 		return request.Failed("service " + key.Grouped + " not found!")
 	}
@@ -116,7 +118,7 @@ func (h *Services) deleteService(r *request.Context) error {
 	if err := form.CheckServiceKey(key); err != nil {
 		return err
 	}
-	err = r.Commit(h.Writer, registry.ServiceDelete{Key: key})
+	err = r.Commit(h.Writer, command.ServiceDelete{Key: key})
 	switch {
 	case errors.Is(err, registry.ErrServiceNotFound):
 		return request.Illegal("specified service not exist, serviceName : " + key.Grouped)

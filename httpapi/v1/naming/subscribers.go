@@ -5,7 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // subscribers is GET /service/subscribers: who gets pushes of the services whose group
@@ -17,9 +17,9 @@ func (h *Services) subscribers(r *request.Context) error {
 	}
 	pageNo, pageSize := request.LenientInteger(r.Optional("pageNo", "1")), request.LenientInteger(r.Optional("pageSize", "1000"))
 	everywhere := strings.EqualFold(r.Optional("aggregation", "true"), "true")
-	var list []registry.Subscriber
+	var list []notify.Subscriber
 	if h.Pusher != nil {
-		query := registry.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
+		query := notify.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
 		list = oneRowEach(h.Pusher.Subscribers(r.Context(), query, everywhere))
 	}
 	from, to, err := form.PageOf(len(list), pageNo, pageSize)
@@ -51,7 +51,7 @@ type subscriberRow struct {
 
 // oneRowEach keeps one row for each service, address and agent of an ordered list: two
 // lists of clusters are one row.
-func oneRowEach(list []registry.Subscriber) []registry.Subscriber {
+func oneRowEach(list []notify.Subscriber) []notify.Subscriber {
 	kept := list[:0]
 	for _, sub := range list {
 		if n := len(kept); n > 0 && kept[n-1].Service == sub.Service && kept[n-1].Addr == sub.Addr && kept[n-1].Agent == sub.Agent {

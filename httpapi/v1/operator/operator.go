@@ -12,6 +12,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Operator answers the routes of operators.
@@ -54,7 +56,7 @@ type Cluster interface {
 type PushCounter interface {
 	// Counts are the pushes of all nodes; reset sets them to zero after reading. It waits
 	// for other nodes, as long as ctx at most.
-	Counts(ctx context.Context, reset bool) registry.PushCounts
+	Counts(ctx context.Context, reset bool) notify.PushCounts
 }
 
 // Routes are the routes of operators, under two names each.
@@ -98,7 +100,7 @@ func (h *Operator) operatorServers(r *request.Context) error {
 	b := append(r.Buffer(), `{"servers":[`...)
 	first := true
 	for _, m := range h.Cluster.Members() {
-		if m.Address == "" || healthy && m.State != registry.MemberUp {
+		if m.Address == "" || healthy && m.State != report.MemberUp {
 			continue
 		}
 		if !first {

@@ -3,7 +3,7 @@ package operator
 import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // pushState is GET /operator/push/state: how the pushes of all nodes went.
@@ -16,7 +16,7 @@ func (h *Operator) pushState(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	var c registry.PushCounts
+	var c notify.PushCounts
 	if h.Pusher != nil {
 		c = h.Pusher.Counts(r.Context(), reset)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -15,7 +16,7 @@ func TestFeatureLevel_NewClusterPublishesSessions(t *testing.T) {
 	c := cluster.Start(t, 3, nil)
 	c.Until("level of sessions on all nodes", func() bool {
 		for _, m := range c.Members() {
-			if m.Node.State().FeatureLevel() < registry.LevelSessions {
+			if m.Node.State().FeatureLevel() < command.LevelSessions {
 				return false
 			}
 		}
@@ -27,7 +28,7 @@ func TestFeatureLevel_NewClusterPublishesSessions(t *testing.T) {
 	for i, m := range c.Members() {
 		spec := registry.Spec{Ephemeral: true, Enabled: true, Healthy: true, Weight: 1}
 		spec.Address = registry.Address{Cluster: registry.DefaultCluster, IP: "10.0.0.1", Port: uint16(80 + i)}
-		_, err := m.Node.Raft().Propose(ctx, registry.SessionPublish{
+		_, err := m.Node.Raft().Propose(ctx, command.SessionPublish{
 			Session: registry.SessionInfo{ID: "connection-" + m.ID, Node: m.ID, Epoch: 1}, Service: service,
 			Specs: []registry.Spec{spec},
 		})

@@ -9,6 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -58,7 +59,7 @@ func follower(c *cluster.Cluster) *cluster.Member {
 func levelled(c *cluster.Cluster) {
 	c.Until("sessions are allowed", func() bool {
 		for _, m := range c.Running() {
-			if m.Node.State().FeatureLevel() < registry.LevelSessions {
+			if m.Node.State().FeatureLevel() < command.LevelSessions {
 				return false
 			}
 		}

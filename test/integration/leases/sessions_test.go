@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -24,7 +25,7 @@ func TestSessions_OfLostNodesAndEarlierStartsAreClosedOthersStay(t *testing.T) {
 	})
 	publish := func(id, node string, epoch uint64, port uint16) {
 		t.Helper()
-		_, err := nodes[0].Node.Raft().Propose(t.Context(), registry.SessionPublish{
+		_, err := nodes[0].Node.Raft().Propose(t.Context(), command.SessionPublish{
 			Session: registry.SessionInfo{ID: id, Node: node, Epoch: epoch}, Service: registry.NewServiceKey("", "", "orders"),
 			Specs: []registry.Spec{{
 				Address: registry.Address{Cluster: registry.DefaultCluster, IP: "10.0.0.1", Port: port}, Ephemeral: true,

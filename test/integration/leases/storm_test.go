@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/wait"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
 
@@ -30,7 +31,7 @@ func fleet(t *testing.T, c *cluster.Cluster, name string, n, downMs, goneMs int)
 	for k := range clients {
 		wg.Go(func() {
 			for i := k; i < n; i += clients {
-				command := registry.Register{
+				command := command.Register{
 					Service: registry.NewServiceKey("", "", fmt.Sprintf("%s-%d", name, i/500)),
 					Spec: registry.Spec{
 						Address:   registry.Address{IP: "10.5.0.1", Port: uint16(1 + i), Cluster: "DEFAULT"},

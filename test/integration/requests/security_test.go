@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -64,7 +64,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
-func (g *guarded) user(t *testing.T, name string) registry.User {
+func (g *guarded) user(t *testing.T, name string) account.User {
 	t.Helper()
 	u, found := g.Leader().Node.State().Accounts().User(name)
 	if !found {

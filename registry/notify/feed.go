@@ -1,6 +1,10 @@
-package registry
+package notify
 
-import "time"
+import (
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
 
 // TaskKind says what a ChangeTask asks of a listener.
 type TaskKind uint8
@@ -21,7 +25,7 @@ const (
 type ChangeTask struct {
 	Kind TaskKind
 	// Key is the service, empty in a TaskResync.
-	Key ServiceKey
+	Key registry.ServiceKey
 	// Revision is the index of the newest change that the task stands for: of a
 	// TaskChange the service's revision when the task was handed out, of a TaskDelete the
 	// index of the deletion, of a TaskResync the applied index.

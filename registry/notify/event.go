@@ -1,8 +1,12 @@
-package registry
+// Package notify holds what is said about changes and to whom: events, tasks of the change
+// feed, watches and subscribers. It is pure, like registry: package push delivers.
+package notify
 
 import (
 	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Reason says why something that clients see has changed.
@@ -34,14 +38,14 @@ func (r Reason) String() string {
 // Before is nil for one that came, After for one that left.
 type InstanceEvent struct {
 	Reason Reason
-	Before *Instance
-	After  *Instance
+	Before *registry.Instance
+	After  *registry.Instance
 }
 
 // ServiceEvent is what one log entry changed of one service, or several entries when
 // they were merged for delivery.
 type ServiceEvent struct {
-	Service ServiceKey
+	Service registry.ServiceKey
 	// Index is that of the entry, of the last one after merging.
 	Index uint64
 	// Changes are in the order of their commands. An instance may be there twice until
@@ -66,17 +70,14 @@ type Watch struct {
 	Resume bool
 }
 
-// AnyGroup as the group of a watch means all groups.
-const AnyGroup = "*"
-
 // Key is the service of a watch of one service, false for a watch of many.
-func (w Watch) Key() (ServiceKey, bool) {
-	return NewServiceKey(w.Namespace, w.Group, w.Name), !w.Prefix && w.Group != AnyGroup
+func (w Watch) Key() (registry.ServiceKey, bool) {
+	return registry.NewServiceKey(w.Namespace, w.Group, w.Name), !w.Prefix && w.Group != registry.AnyGroup
 }
 
 // Matches tells whether a service is watched.
-func (w Watch) Matches(k ServiceKey) bool {
-	if k.Namespace != w.Namespace || w.Group != AnyGroup && k.Group() != w.Group {
+func (w Watch) Matches(k registry.ServiceKey) bool {
+	if k.Namespace != w.Namespace || w.Group != registry.AnyGroup && k.Group() != w.Group {
 		return false
 	}
 	if w.Prefix {
@@ -92,7 +93,7 @@ type WatchBatch struct {
 	// Reset tells that Services is the full state at Index: what was known before counts
 	// no more. Otherwise Events holds at most one event for each service.
 	Reset    bool
-	Services []*Service
+	Services []*registry.Service
 	Events   []ServiceEvent
 	// Since is when this node applied the oldest of the changes.
 	Since time.Time

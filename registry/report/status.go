@@ -1,4 +1,8 @@
-package registry
+// Package report holds what a node reports of itself and its cluster. The values are copies
+// and none is replicated. It is pure, like registry.
+package report
+
+import "github.com/rollcall-io/rollcall/registry/liveness"
 
 // NodeStatus is what an operator wants to know of one node: where it stands in the
 // cluster and how the leases are. It is a copy.
@@ -37,7 +41,7 @@ type SessionStatus struct {
 	// sends its publishers elsewhere.
 	Fenced bool
 	// Silent are the nodes that do not renew their sessions, as the leader knows them.
-	Silent []SilentNode
+	Silent []liveness.SilentNode
 }
 
 // LeaseStatus is the state of the leases, as the leader knows it; on other nodes all but

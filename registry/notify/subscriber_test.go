@@ -1,13 +1,15 @@
-package registry
+package notify
 
 import (
 	"net/netip"
 	"slices"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 func TestSubscriberQuery_MatchesParts(t *testing.T) {
-	k := NewServiceKey("public", "blue", "orders")
+	k := registry.NewServiceKey("public", "blue", "orders")
 	for _, row := range []struct {
 		q    SubscriberQuery
 		want bool
@@ -30,7 +32,7 @@ func TestSubscriberQuery_MatchesParts(t *testing.T) {
 
 func TestSubscriber_CompareOrdersByServiceThenAddress(t *testing.T) {
 	at := func(name, addr, agent, clusters string) Subscriber {
-		return Subscriber{Service: NewServiceKey("", "", name), Addr: netip.MustParseAddrPort(addr), Agent: agent, Clusters: clusters}
+		return Subscriber{Service: registry.NewServiceKey("", "", name), Addr: netip.MustParseAddrPort(addr), Agent: agent, Clusters: clusters}
 	}
 	want := []Subscriber{
 		at("a", "10.0.0.2:9", "x", ""), at("b", "10.0.0.1:1", "x", ""), at("b", "10.0.0.1:2", "x", ""),

@@ -1,9 +1,13 @@
-package registry
+package notify
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
 
 func TestWatch_Matches(t *testing.T) {
-	k := NewServiceKey("public", "blue", "orders-eu")
+	k := registry.NewServiceKey("public", "blue", "orders-eu")
 	for _, row := range []struct {
 		w    Watch
 		want bool
@@ -13,8 +17,8 @@ func TestWatch_Matches(t *testing.T) {
 		{Watch{Namespace: "public", Group: "blue", Name: "orders", Prefix: true}, true},
 		{Watch{Namespace: "public", Group: "blue", Prefix: true}, true},
 		{Watch{Namespace: "public", Group: "red", Prefix: true}, false},
-		{Watch{Namespace: "public", Group: AnyGroup, Prefix: true}, true},
-		{Watch{Namespace: "other", Group: AnyGroup, Prefix: true}, false},
+		{Watch{Namespace: "public", Group: registry.AnyGroup, Prefix: true}, true},
+		{Watch{Namespace: "other", Group: registry.AnyGroup, Prefix: true}, false},
 	} {
 		if got := row.w.Matches(k); got != row.want {
 			t.Errorf("%+v matches: %t", row.w, got)

@@ -1,14 +1,16 @@
-package registry
+package notify
 
 import (
 	"net/netip"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Subscriber is a client that a node tells of a service's changes by UDP. Service,
 // Clusters, Addr and Agent together identify it; it belongs to the node that it asked.
 type Subscriber struct {
-	Service ServiceKey
+	Service registry.ServiceKey
 	// Clusters is the list as the client wrote it, commas and all: it is echoed.
 	Clusters string
 	// Addr is where the client listens, never an IPv4 address inside IPv6.
@@ -50,7 +52,7 @@ type SubscriberQuery struct {
 }
 
 // Matches tells whether a service is among those that the query asks for.
-func (q SubscriberQuery) Matches(k ServiceKey) bool {
+func (q SubscriberQuery) Matches(k registry.ServiceKey) bool {
 	return (q.AllNamespaces || k.Namespace == q.Namespace) && strings.Contains(k.Group(), q.Group) && strings.Contains(k.Name(), q.Name)
 }
 

@@ -1,8 +1,10 @@
-package registry
+package account
 
 import (
 	"fmt"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Limits of accounts. Names are counted in bytes.
@@ -25,8 +27,8 @@ func ValidateUser(u User) error {
 	if err := validateWord("username", u.Name, MaxUserName); err != nil {
 		return err
 	}
-	if len(u.Hash) != hashLen || !strings.HasPrefix(u.Hash, "$2") || !plain(u.Hash) {
-		return Invalid("password", "", "has no bcrypt hash")
+	if len(u.Hash) != hashLen || !strings.HasPrefix(u.Hash, "$2") || !registry.Plain(u.Hash) {
+		return registry.Invalid("password", "", "has no bcrypt hash")
 	}
 	return nil
 }
@@ -36,19 +38,19 @@ func ValidatePermission(p Permission) error {
 	if err := validateRole(p.Role); err != nil {
 		return err
 	}
-	if p.Resource == "" || len(p.Resource) > MaxResource || !plain(p.Resource) {
-		return Invalid("resource", p.Resource, fmt.Sprintf("must be a text of at most %d bytes", MaxResource))
+	if p.Resource == "" || len(p.Resource) > MaxResource || !registry.Plain(p.Resource) {
+		return registry.Invalid("resource", p.Resource, fmt.Sprintf("must be a text of at most %d bytes", MaxResource))
 	}
 	if p.Action != "r" && p.Action != "w" && p.Action != "rw" {
-		return Invalid("action", p.Action, "must be r, w or rw")
+		return registry.Invalid("action", p.Action, "must be r, w or rw")
 	}
 	return nil
 }
 
 // ValidateAuthKey checks the key that signs tokens. The error shows nothing of it.
 func ValidateAuthKey(key string) error {
-	if len(key) < minAuthKey || len(key) > maxAuthKey || !plain(key) {
-		return Invalid("key", "", fmt.Sprintf("must be a text of %d to %d bytes", minAuthKey, maxAuthKey))
+	if len(key) < minAuthKey || len(key) > maxAuthKey || !registry.Plain(key) {
+		return registry.Invalid("key", "", fmt.Sprintf("must be a text of %d to %d bytes", minAuthKey, maxAuthKey))
 	}
 	return nil
 }
@@ -60,15 +62,15 @@ func validateRole(role string) error { return validateWord("role", role, MaxRole
 func validateWord(field, value string, limit int) error {
 	switch {
 	case value == "":
-		return Invalid(field, value, "must not be empty")
+		return registry.Invalid(field, value, "must not be empty")
 	case len(value) > limit:
-		return tooLong(field, value, limit)
-	case strings.TrimSpace(value) != value || !plain(value):
-		return Invalid(field, value, "has blanks at its ends, control characters, or is not UTF-8")
+		return registry.TooLong(field, value, limit)
+	case strings.TrimSpace(value) != value || !registry.Plain(value):
+		return registry.Invalid(field, value, "has blanks at its ends, control characters, or is not UTF-8")
 	}
 	return nil
 }
 
 func full(field, value, what string, limit int) error {
-	return Invalid(field, value, fmt.Sprintf("there are %d %s already, the limit", limit, what))
+	return registry.Invalid(field, value, fmt.Sprintf("there are %d %s already, the limit", limit, what))
 }

@@ -1,34 +1,36 @@
-package registry
+package command
+
+import "github.com/rollcall-io/rollcall/registry/account"
 
 // AuthInit sets up accounts: the key that signs tokens and the first account, an
 // administrator. Only the first one takes effect, for later ones see Accounts.Init.
 type AuthInit struct {
 	Key   string
-	Admin User
+	Admin account.User
 }
 
 // The commands about accounts. Each does what the method of Accounts does that its comment
 // names, and answers the same errors.
 type (
 	// UserCreate is Accounts.AddUser.
-	UserCreate struct{ User User }
+	UserCreate struct{ User account.User }
 	// UserUpdate is Accounts.SetUser.
-	UserUpdate struct{ User User }
+	UserUpdate struct{ User account.User }
 	// UserDelete is Accounts.DropUser.
 	UserDelete struct{ Name string }
 	// RoleAdd is Accounts.Grant.
-	RoleAdd struct{ Binding RoleBinding }
+	RoleAdd struct{ Binding account.RoleBinding }
 	// RoleRemove is Accounts.Revoke.
-	RoleRemove struct{ Binding RoleBinding }
+	RoleRemove struct{ Binding account.RoleBinding }
 	// PermissionAdd is Accounts.Allow.
-	PermissionAdd struct{ Permission Permission }
+	PermissionAdd struct{ Permission account.Permission }
 	// PermissionRemove is Accounts.Forbid.
-	PermissionRemove struct{ Permission Permission }
+	PermissionRemove struct{ Permission account.Permission }
 )
 
-// Apply returns the accounts after c; ok is false when c is no command about accounts.
+// ApplyToAccounts returns the accounts after c; ok is false when c is no command about accounts.
 // When c is refused or changes nothing, next is a itself.
-func (a *Accounts) Apply(c Command) (next *Accounts, ok bool, err error) {
+func ApplyToAccounts(a *account.Accounts, c Command) (next *account.Accounts, ok bool, err error) {
 	switch c := c.(type) {
 	case AuthInit:
 		next, err = a.Init(c.Key, c.Admin)

@@ -1,9 +1,13 @@
-package registry
+// Package account holds users, roles and permissions as one immutable value. It is pure,
+// like registry: package auth checks passwords and tokens against it.
+package account
 
 import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // RoleAdmin is the role that may do everything. It is given once, to the first account,
@@ -91,7 +95,7 @@ func (a *Accounts) PermissionsOf(role string) []Permission {
 // there already: ErrGuardFailed.
 func (a *Accounts) Init(key string, admin User) (*Accounts, error) {
 	if a.Key != "" {
-		return a, ErrGuardFailed.Because("accounts were set up already")
+		return a, registry.ErrGuardFailed.Because("accounts were set up already")
 	}
 	if err := ValidateAuthKey(key); err != nil {
 		return a, err
@@ -112,7 +116,7 @@ func (a *Accounts) AddUser(u User) (*Accounts, error) {
 		return a, err
 	}
 	if _, found := a.User(u.Name); found {
-		return a, ErrUserExists
+		return a, registry.ErrUserExists
 	}
 	if len(a.Users) >= MaxUsers {
 		return a, full("username", u.Name, "accounts", MaxUsers)
@@ -128,7 +132,7 @@ func (a *Accounts) SetUser(u User) (*Accounts, error) {
 		return a, err
 	}
 	if _, found := a.User(u.Name); !found {
-		return a, ErrUserNotFound
+		return a, registry.ErrUserNotFound
 	}
 	next := *a
 	next.Users = with(without(a.Users, u), u)
@@ -139,7 +143,7 @@ func (a *Accounts) SetUser(u User) (*Accounts, error) {
 // An administrator stays: ErrInvalid.
 func (a *Accounts) DropUser(name string) (*Accounts, error) {
 	if a.Has(name, RoleAdmin) {
-		return a, Invalid("username", name, "is an administrator")
+		return a, registry.Invalid("username", name, "is an administrator")
 	}
 	if _, found := a.User(name); !found {
 		return a, nil
@@ -157,10 +161,10 @@ func (a *Accounts) Grant(b RoleBinding) (*Accounts, error) {
 		return a, err
 	}
 	if b.Role == RoleAdmin {
-		return a, Invalid("role", b.Role, "cannot be granted")
+		return a, registry.Invalid("role", b.Role, "cannot be granted")
 	}
 	if _, found := a.User(b.User); !found {
-		return a, ErrUserNotFound
+		return a, registry.ErrUserNotFound
 	}
 	if a.Has(b.User, b.Role) {
 		return a, nil
@@ -177,7 +181,7 @@ func (a *Accounts) Grant(b RoleBinding) (*Accounts, error) {
 // its permissions. What is not there is no error; the role of administrators: ErrInvalid.
 func (a *Accounts) Revoke(b RoleBinding) (*Accounts, error) {
 	if b.Role == RoleAdmin {
-		return a, Invalid("role", b.Role, "cannot be taken away")
+		return a, registry.Invalid("role", b.Role, "cannot be taken away")
 	}
 	next := *a
 	if b.User != "" {
@@ -198,7 +202,7 @@ func (a *Accounts) Allow(p Permission) (*Accounts, error) {
 		return a, err
 	}
 	if !a.RoleExists(p.Role) {
-		return a, Invalid("role", p.Role, "no such role")
+		return a, registry.Invalid("role", p.Role, "no such role")
 	}
 	next := *a
 	next.Permissions = with(a.Permissions, p)

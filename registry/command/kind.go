@@ -1,0 +1,155 @@
+package command
+
+// Kind is the kind of a Command: the number of its field in the Command message of
+// the log. Numbers are for good, see docs/formats.md.
+type Kind uint8
+
+// The kinds of commands, each with its type's name.
+const (
+	KindRegister         Kind = 4
+	KindDeregister       Kind = 5
+	KindUpdate           Kind = 6
+	KindPatch            Kind = 7
+	KindMetadataBatch    Kind = 8
+	KindHealthBatch      Kind = 9
+	KindProbeBatch       Kind = 10
+	KindEvictBatch       Kind = 11
+	KindServiceCreate    Kind = 12
+	KindServiceUpdate    Kind = 13
+	KindServiceDelete    Kind = 14
+	KindClusterUpdate    Kind = 15
+	KindSwitchSet        Kind = 16
+	KindNamespaceCreate  Kind = 17
+	KindNamespaceUpdate  Kind = 18
+	KindNamespaceDelete  Kind = 19
+	KindClusterInit      Kind = 20
+	KindTermStart        Kind = 21
+	KindDigestCheck      Kind = 22
+	KindFeatureLevel     Kind = 23
+	KindNoOp             Kind = 24
+	KindAuthInit         Kind = 25
+	KindUserCreate       Kind = 26
+	KindUserUpdate       Kind = 27
+	KindUserDelete       Kind = 28
+	KindRoleAdd          Kind = 29
+	KindRoleRemove       Kind = 30
+	KindPermissionAdd    Kind = 31
+	KindPermissionRemove Kind = 32
+
+	KindSessionPublish     Kind = 33
+	KindSessionClose       Kind = 34
+	KindSessionCloseEpochs Kind = 35
+
+	// KindEnd is above all kinds.
+	KindEnd Kind = 36
+)
+
+// LevelSessions is the feature level from which on sessions publish, and namespaces without
+// a record are forgotten with their last service; the level before it is 1. Levels are numbers of the replicated state, see FeatureLevel.
+const LevelSessions = 2
+
+// Level is the feature level that a kind needs. Below it the kind must not be proposed:
+// members of an older version stop at an entry that they cannot read.
+func (k Kind) Level() uint32 {
+	switch k {
+	case KindSessionPublish, KindSessionClose, KindSessionCloseEpochs:
+		return LevelSessions
+	}
+	return 1
+}
+
+// CommandKind is KindRegister.
+func (Register) CommandKind() Kind { return KindRegister }
+
+// CommandKind is KindDeregister.
+func (Deregister) CommandKind() Kind { return KindDeregister }
+
+// CommandKind is KindUpdate.
+func (Update) CommandKind() Kind { return KindUpdate }
+
+// CommandKind is KindPatch.
+func (Patch) CommandKind() Kind { return KindPatch }
+
+// CommandKind is KindMetadataBatch.
+func (MetadataBatch) CommandKind() Kind { return KindMetadataBatch }
+
+// CommandKind is KindHealthBatch.
+func (HealthBatch) CommandKind() Kind { return KindHealthBatch }
+
+// CommandKind is KindProbeBatch.
+func (ProbeBatch) CommandKind() Kind { return KindProbeBatch }
+
+// CommandKind is KindEvictBatch.
+func (EvictBatch) CommandKind() Kind { return KindEvictBatch }
+
+// CommandKind is KindServiceCreate.
+func (ServiceCreate) CommandKind() Kind { return KindServiceCreate }
+
+// CommandKind is KindServiceUpdate.
+func (ServiceUpdate) CommandKind() Kind { return KindServiceUpdate }
+
+// CommandKind is KindServiceDelete.
+func (ServiceDelete) CommandKind() Kind { return KindServiceDelete }
+
+// CommandKind is KindClusterUpdate.
+func (ClusterUpdate) CommandKind() Kind { return KindClusterUpdate }
+
+// CommandKind is KindSwitchSet.
+func (SwitchSet) CommandKind() Kind { return KindSwitchSet }
+
+// CommandKind is KindNamespaceCreate.
+func (NamespaceCreate) CommandKind() Kind { return KindNamespaceCreate }
+
+// CommandKind is KindNamespaceUpdate.
+func (NamespaceUpdate) CommandKind() Kind { return KindNamespaceUpdate }
+
+// CommandKind is KindNamespaceDelete.
+func (NamespaceDelete) CommandKind() Kind { return KindNamespaceDelete }
+
+// CommandKind is KindClusterInit.
+func (ClusterInit) CommandKind() Kind { return KindClusterInit }
+
+// CommandKind is KindTermStart.
+func (TermStart) CommandKind() Kind { return KindTermStart }
+
+// CommandKind is KindDigestCheck.
+func (DigestCheck) CommandKind() Kind { return KindDigestCheck }
+
+// CommandKind is KindFeatureLevel.
+func (FeatureLevel) CommandKind() Kind { return KindFeatureLevel }
+
+// CommandKind is KindNoOp.
+func (NoOp) CommandKind() Kind { return KindNoOp }
+
+// CommandKind is KindAuthInit.
+func (AuthInit) CommandKind() Kind { return KindAuthInit }
+
+// CommandKind is KindUserCreate.
+func (UserCreate) CommandKind() Kind { return KindUserCreate }
+
+// CommandKind is KindUserUpdate.
+func (UserUpdate) CommandKind() Kind { return KindUserUpdate }
+
+// CommandKind is KindUserDelete.
+func (UserDelete) CommandKind() Kind { return KindUserDelete }
+
+// CommandKind is KindRoleAdd.
+func (RoleAdd) CommandKind() Kind { return KindRoleAdd }
+
+// CommandKind is KindRoleRemove.
+func (RoleRemove) CommandKind() Kind { return KindRoleRemove }
+
+// CommandKind is KindPermissionAdd.
+func (PermissionAdd) CommandKind() Kind { return KindPermissionAdd }
+
+// CommandKind is KindPermissionRemove.
+func (PermissionRemove) CommandKind() Kind { return KindPermissionRemove }
+
+// CommandKind is KindSessionPublish.
+func (SessionPublish) CommandKind() Kind { return KindSessionPublish }
+
+// CommandKind is KindSessionClose.
+func (SessionClose) CommandKind() Kind { return KindSessionClose }
+
+// CommandKind is KindSessionCloseEpochs.
+func (SessionCloseEpochs) CommandKind() Kind { return KindSessionCloseEpochs }

@@ -1,0 +1,44 @@
+package command
+
+import "github.com/rollcall-io/rollcall/registry"
+
+// ServiceCreate makes a service by hand, which then stays when empty. There already:
+// ErrServiceExists.
+type ServiceCreate struct {
+	Key  registry.ServiceKey
+	Spec registry.ServiceSpec
+}
+
+// ServiceUpdate replaces a service's settings and makes it one that stays when empty, or
+// its clean-up would lose what an operator set. Not there: ErrServiceNotFound.
+type ServiceUpdate struct {
+	Key  registry.ServiceKey
+	Spec registry.ServiceSpec
+}
+
+// ServiceDelete removes a service without instances. Not there: ErrServiceNotFound;
+// with instances: ErrServiceNotEmpty. A non-zero IfRevision is the clean-up of empty
+// services: it acts only if the revision still is that, the service is empty and was
+// not made by hand, else ErrGuardFailed. A namespace without a record is forgotten with
+// its last service.
+type ServiceDelete struct {
+	Key        registry.ServiceKey
+	IfRevision uint64
+}
+
+// ClusterUpdate sets a cluster's settings, making the cluster when missing, and makes the
+// service one that stays when empty. No such service: ErrServiceNotFound.
+type ClusterUpdate struct {
+	Key     registry.ServiceKey
+	Cluster registry.Cluster
+}
+
+// NamespaceCreate makes a record. There already: ErrNamespaceExists.
+type NamespaceCreate struct{ Namespace registry.Namespace }
+
+// NamespaceUpdate replaces a record. Not there: ErrNamespaceNotFound.
+type NamespaceUpdate struct{ Namespace registry.Namespace }
+
+// NamespaceDelete removes a record and forgets the namespace. Not there:
+// ErrNamespaceNotFound; with services: ErrNamespaceNotEmpty, its reason says how many.
+type NamespaceDelete struct{ ID string }

@@ -1,0 +1,39 @@
+package liveness
+
+import "time"
+
+// SessionRenewal renews all sessions that one start of a node holds, but the exceptions. It is
+// sent to the leader once a second and never enters the log.
+type SessionRenewal struct {
+	Node  string
+	Epoch uint64
+	// Exceptions are the ids of sessions that the node holds no more while their close is
+	// still on its way, at most MaxSessionExceptions.
+	Exceptions []string
+}
+
+// SessionRenewalAnswer is the leader's answer to a renewal.
+type SessionRenewalAnswer struct {
+	Term uint64
+	// Silent are the nodes that do not renew their sessions, so that a new leader need not
+	// start them fresh; at most MaxSilentNodes.
+	Silent []SilentNode
+}
+
+// SilentNode is one start of a node that holds sessions and does not renew them.
+type SilentNode struct {
+	Node  string
+	Epoch uint64
+	// Age is for how long it has been silent, GraceUsed how much of that passed under leaders
+	// that took it over silent. Whole milliseconds travel.
+	Age       time.Duration
+	GraceUsed time.Duration
+}
+
+// Limits of what nodes tell each other of sessions.
+const (
+	MaxSessionExceptions = 10_000
+	// MaxSilentNodes bounds a list of silent nodes, and the starts of nodes that a leader keeps
+	// the renewals of.
+	MaxSilentNodes = 256
+)

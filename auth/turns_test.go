@@ -132,7 +132,7 @@ func TestTurns_WaitAfterWrongTries(t *testing.T) {
 		q.want("quick")
 		time.Sleep(firstWait - 1)
 		q.want()
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		q.want("slow")
 		q.done()
 		if wait := q.wrong(slow); wait != 2*firstWait {

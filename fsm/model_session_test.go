@@ -67,7 +67,9 @@ func (m *model) claim(key registry.InstanceKey, owner string, s registry.Spec) v
 	if v, _ := s.Metadata.Get(registry.KeyIDGenerator); !there && v == "snowflake" {
 		in.SnowflakeID = m.freeID(key.Service)
 	}
-	m.manual[key.Service] = m.manual[key.Service] // it is there now
+	if _, there := m.manual[key.Service]; !there {
+		m.manual[key.Service] = false
+	}
 	delete(m.tombs, key)
 	m.instances[key] = in
 	if there && old.Spec.Equal(s) {

@@ -132,11 +132,6 @@ func raftLeaderTerm(r *raft.Raft) (uint64, bool) {
 	return number, r.State() == raft.Leader && r.CurrentTerm() == number
 }
 
-func (l *leadership) leadsForRaft() bool {
-	r := l.local.Raft()
-	return r != nil && r.State() == raft.Leader
-}
-
 // leads is the term that this node leads and whose first command it has applied, else 0.
 // While its disk hangs a node leads nothing: others replace it, and it cannot know.
 func (l *leadership) leads() uint64 {

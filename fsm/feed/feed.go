@@ -213,7 +213,7 @@ func (f *Feed) Load() (depth int, age time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.queue) > 0 {
-		age = time.Now().Sub(f.queue[0].since)
+		age = time.Since(f.queue[0].since)
 	}
 	return len(f.queue), age
 }

@@ -31,7 +31,6 @@ var crowded = map[string]int{
 var large = map[string]int{
 	"fsm/apply.Tx":           61,
 	"internal/codec.decoder": 37,
-	"test/compat/gov1.suite": 35,
 }
 
 // tree is how many files of code each folder has, and how many methods each type.

@@ -13,9 +13,12 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/probe"
 )
 
+// faultChecks stop nodes.
+type faultChecks struct{ *suite }
+
 // leaderKilled: none of 200 instances, half of them with short timeouts, may be missing or
 // unhealthy on any node at any moment, though the leader dies.
-func (s *suite) leaderKilled() error {
+func (s faultChecks) leaderKilled() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -57,7 +60,7 @@ func (s *suite) leaderKilled() error {
 
 // rollingRestart stops and starts one node after the other, as an upgrade does, while a
 // client registers and deregisters without a pause. No call may fail, no instance leave.
-func (s *suite) rollingRestart() error {
+func (s faultChecks) rollingRestart() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -136,7 +139,7 @@ func (l *load) stop() error {
 
 // noMajority stops two of three nodes. The client that beats meanwhile has an interval of
 // its own, which makes this client ask without a pause as long as it gets errors.
-func (s *suite) noMajority() error {
+func (s faultChecks) noMajority() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -168,7 +171,7 @@ func (s *suite) noMajority() error {
 }
 
 // readsAlone asks the remaining node with a client that has no list yet.
-func (s *suite) readsAlone(name string) error {
+func (s faultChecks) readsAlone(name string) error {
 	c, err := s.newClient(s.Servers[2:], nil)
 	if err != nil {
 		return err
@@ -182,7 +185,7 @@ func (s *suite) readsAlone(name string) error {
 
 // writesAlone: each of the client's tries may take the 3 s that a write waits for a
 // leader, no longer.
-func (s *suite) writesAlone(register func(vo.RegisterInstanceParam) (bool, error)) error {
+func (s faultChecks) writesAlone(register func(vo.RegisterInstanceParam) (bool, error)) error {
 	start := time.Now()
 	done, err := register(instance("go-refused", 1, maps.Clone(quick)))
 	if err == nil || done {

@@ -14,7 +14,10 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/probe"
 )
 
-func (s *suite) registerListDeregister() error {
+// lifecycleChecks follow instances from registration to removal.
+type lifecycleChecks struct{ *suite }
+
+func (s lifecycleChecks) registerListDeregister() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -37,7 +40,7 @@ func (s *suite) registerListDeregister() error {
 	return s.Count(soon, service, 0)
 }
 
-func (s *suite) beatsKeepAlive() error {
+func (s lifecycleChecks) beatsKeepAlive() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -68,7 +71,7 @@ func hold(s *suite) {
 
 // killedClientLeaves has a second instance that lives on: as in Nacos, a service without
 // any healthy instance lists all as healthy, since 0 of them reach a threshold of 0.
-func (s *suite) killedClientLeaves() error {
+func (s lifecycleChecks) killedClientLeaves() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -115,7 +118,7 @@ func (s *suite) killedClientLeaves() error {
 	return nil
 }
 
-func (s *suite) noResurrection() error {
+func (s lifecycleChecks) noResurrection() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -138,7 +141,7 @@ func (s *suite) noResurrection() error {
 	return s.stays(3*quickInterval, service, "empty", func(h []probe.Host) bool { return len(h) == 0 })
 }
 
-func (s *suite) returnsAfterRemoval() error {
+func (s lifecycleChecks) returnsAfterRemoval() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -164,7 +167,7 @@ func (s *suite) returnsAfterRemoval() error {
 	return err
 }
 
-func (s *suite) registerAgain() error {
+func (s lifecycleChecks) registerAgain() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -188,7 +191,7 @@ func (s *suite) registerAgain() error {
 	return s.stays(4*quickInterval, service, "there", func(h []probe.Host) bool { return len(h) == 1 && h[0].Healthy })
 }
 
-func (s *suite) persistent() error {
+func (s lifecycleChecks) persistent() error {
 	c, err := s.client("")
 	if err != nil {
 		return err

@@ -15,8 +15,11 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/probe"
 )
 
+// listChecks look at what lists hold.
+type listChecks struct{ *suite }
+
 // selection registers one instance of each sort: healthy, disabled, without weight.
-func (s *suite) selection() error {
+func (s listChecks) selection() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -47,7 +50,7 @@ func (s *suite) selection() error {
 	return nil
 }
 
-func (s *suite) selectOne() error {
+func (s listChecks) selectOne() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -80,7 +83,7 @@ func (s *suite) selectOne() error {
 }
 
 // metadata is sent well escaped by the registration, and not escaped at all by each beat.
-func (s *suite) metadata() error {
+func (s listChecks) metadata() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -107,7 +110,7 @@ func (s *suite) metadata() error {
 	return nil
 }
 
-func (s *suite) update() error {
+func (s listChecks) update() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -156,7 +159,7 @@ func (s *suite) many(c naming_client.INamingClient, service string, first, count
 	return nil
 }
 
-func (s *suite) threeHundred() error {
+func (s listChecks) threeHundred() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -186,7 +189,7 @@ func (s *suite) threeHundred() error {
 }
 
 // allGone: whether the last list outlives its instances is the client's setting.
-func (s *suite) allGone() error {
+func (s listChecks) allGone() error {
 	empties, err := s.newClient(s.Servers, func(c *constant.ClientConfig) { c.UpdateCacheWhenEmpty = true })
 	if err != nil {
 		return err

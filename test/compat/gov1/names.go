@@ -11,9 +11,12 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/probe"
 )
 
+// nameChecks are about namespaces, groups, clusters and service names.
+type nameChecks struct{ *suite }
+
 // apart registers the same service in two namespaces and two groups, each with a port of
 // its own, and looks from each side.
-func (s *suite) apart() error {
+func (s nameChecks) apart() error {
 	const name = "go-apart"
 	port := 1
 	for _, namespace := range []string{"", "dev"} {
@@ -46,7 +49,7 @@ func (s *suite) apart() error {
 	return nil
 }
 
-func (s *suite) clusters() error {
+func (s nameChecks) clusters() error {
 	c, err := s.client("")
 	if err != nil {
 		return err
@@ -82,7 +85,7 @@ func portsOf(instances []model.Instance) []int {
 	return ports
 }
 
-func (s *suite) servicePages() error {
+func (s nameChecks) servicePages() error {
 	c, err := s.client("pages")
 	if err != nil {
 		return err
@@ -114,7 +117,7 @@ func (s *suite) servicePages() error {
 
 // subscription: the client must hear of each change, by a push or by its next poll.
 // That it is a push is checked on a cluster that is idle.
-func (s *suite) subscription() error {
+func (s nameChecks) subscription() error {
 	c, err := s.client("")
 	if err != nil {
 		return err

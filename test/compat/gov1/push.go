@@ -15,6 +15,9 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/probe"
 )
 
+// pushChecks wait for UDP pushes.
+type pushChecks struct{ *suite }
+
 // callback is one call of a subscription.
 type callback struct {
 	at    time.Time
@@ -78,7 +81,7 @@ func (e *ear) pushable() error {
 // comeAndGo makes 3n-1 changes to a service through one client, each heard by ear: n
 // instances join those that are there, with their weights, get another weight, and all
 // but the last go.
-func (s *suite) comeAndGo(r *probe.Series, c naming_client.INamingClient, e *ear, there map[int]float64, n int) error {
+func (s pushChecks) comeAndGo(r *probe.Series, c naming_client.INamingClient, e *ear, there map[int]float64, n int) error {
 	step := func(what string, port int, weight float64, change func(vo.RegisterInstanceParam) error) error {
 		if there[port] = weight; weight == 0 {
 			delete(there, port)
@@ -113,7 +116,7 @@ func (s *suite) comeAndGo(r *probe.Series, c naming_client.INamingClient, e *ear
 }
 
 // pushed: who asked the first node hears of what is done through the second.
-func (s *suite) pushed() error {
+func (s pushChecks) pushed() error {
 	return s.Alone(func() error {
 		watcher, err1 := s.newClient(s.Servers[:1], nil)
 		changer, err2 := s.newClient(s.Servers[1:2], nil)
@@ -134,7 +137,7 @@ func (s *suite) pushed() error {
 
 // lastPushed: the empty list is pushed and acknowledged at once, and counts for a client
 // that was configured so. The other keeps what it had, until there is something again.
-func (s *suite) lastPushed() error {
+func (s pushChecks) lastPushed() error {
 	return s.Alone(func() error {
 		keeps, err1 := s.newClient(s.Servers[:1], nil)
 		empties, err2 := s.newClient(s.Servers[:1], func(c *constant.ClientConfig) { c.UpdateCacheWhenEmpty = true })
@@ -177,7 +180,7 @@ func (s *suite) lastPushed() error {
 
 // askedKilled kills the node that the client asked. This client goes to another with its
 // next query; from then on, that one pushes.
-func (s *suite) askedKilled() error {
+func (s pushChecks) askedKilled() error {
 	const name = "go-push-killed"
 	watcher, err := s.client("")
 	if err != nil {
@@ -205,7 +208,7 @@ func (s *suite) askedKilled() error {
 	})
 }
 
-func (s *suite) pushedByAnother(e *ear, left []string) error {
+func (s pushChecks) pushedByAnother(e *ear, left []string) error {
 	changer, err := s.newClient(left[:1], nil)
 	if err != nil {
 		return err

@@ -7,7 +7,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 flags=()
 if [ "$(go env CGO_ENABLED)" = 1 ] && command -v "$(go env CC)" >/dev/null 2>&1; then
-  flags+=(-race)
+  # bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented.
+  flags+=(-race -gcflags=golang.org/x/crypto/blowfish=-race=false)
 else
   echo "no C compiler: running without the race detector"
 fi

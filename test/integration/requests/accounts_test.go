@@ -35,7 +35,7 @@ func (o *output) String() string {
 var passwordLine = regexp.MustCompile(`password, shown only this once: (\S+)\n`)
 
 // request sends a request with a token, if it has one.
-func request(t *testing.T, m *cluster.Member, method, target, token string) (int, string) {
+func request(t testing.TB, m *cluster.Member, method, target, token string) (int, string) {
 	t.Helper()
 	var headers []string
 	if token != "" {

@@ -31,7 +31,7 @@ type guarded struct {
 
 // startGuarded starts a cluster that asks for accounts and reads the password of admin
 // where the first start prints it.
-func startGuarded(t *testing.T, tweaks ...func(*server.Options)) *guarded {
+func startGuarded(t testing.TB, tweaks ...func(*server.Options)) *guarded {
 	t.Helper()
 	var mu sync.Mutex
 	var printed strings.Builder
@@ -64,7 +64,7 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
-func (g *guarded) user(t *testing.T, name string) account.User {
+func (g *guarded) user(t testing.TB, name string) account.User {
 	t.Helper()
 	u, found := g.Leader().Node.State().Accounts().User(name)
 	if !found {
@@ -74,7 +74,7 @@ func (g *guarded) user(t *testing.T, name string) account.User {
 }
 
 // token is what a node would give the user at a time.
-func (g *guarded) token(t *testing.T, name string, at time.Time) string {
+func (g *guarded) token(t testing.TB, name string, at time.Time) string {
 	t.Helper()
 	return auth.New(auth.Options{Accounts: g.Leader().Node.State().Accounts, Now: func() time.Time { return at }}).Token(g.user(t, name))
 }

@@ -27,7 +27,7 @@ type attacker struct {
 	t      *testing.T
 	target string
 	group  sync.WaitGroup
-	opened []net.Conn
+	opened []io.Closer
 }
 
 func (a *attacker) dial() net.Conn {
@@ -81,11 +81,8 @@ func (a *attacker) loris(n int) {
 // as dials with a secret and under a name and tells what came of it.
 func (a *attacker) as(secret string, self, target mux.Identity, kind mux.Kind) (*mux.Conn, error) {
 	m := mux.New(mux.Options{Secret: []byte(secret), Self: func() mux.Identity { return self }})
-	c, err := m.Dial(context.Background(), kind, a.target, target)
-	if err == nil {
-		a.opened = append(a.opened, c)
-	}
-	return c, err
+	a.opened = append(a.opened, m)
+	return m.Dial(context.Background(), kind, a.target, target)
 }
 
 // taped notes what is written to a connection.
@@ -110,12 +107,11 @@ func (a *attacker) replay(self mux.Identity, n int) {
 			return tape, err
 		},
 	})
-	c, err := m.Dial(context.Background(), mux.RPC, a.target, mux.Identity{})
-	if err != nil {
+	a.opened = append(a.opened, m)
+	if _, err := m.Dial(context.Background(), mux.RPC, a.target, mux.Identity{}); err != nil {
 		a.t.Error(err)
 		return
 	}
-	a.opened = append(a.opened, c)
 	for range n {
 		c := a.dial()
 		c.Write(tape.tape.Bytes())

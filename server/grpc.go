@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/push"
@@ -80,3 +81,17 @@ func drainGRPC(ctx context.Context, n *Node) error {
 
 // GRPC is the gRPC face, nil when it is off.
 func (n *Node) GRPC() *grpcapi.Server { return n.grpc }
+
+// startDNS opens the DNS port and runs its face in the node's group, when it is asked for.
+func startDNS(n *Node) error {
+	if n.opts.DNS.Addr == "" {
+		return nil
+	}
+	face, err := dnsapi.Listen(dnsapi.Options{Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Metrics: n.metrics})
+	if err != nil {
+		return err
+	}
+	n.state.Listen(face)
+	n.group.Go(func() error { return face.Run(n.base) })
+	return nil
+}

@@ -56,7 +56,7 @@ func (o Options) effective() []any {
 		"snapshot_entries", o.SnapshotEntries, "trailing_logs", o.TrailingLogs,
 		"health_scan_interval", o.HealthScanInterval, "session_ttl", o.SessionTTL, "empty_service_ttl", o.EmptyServiceTTL,
 		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "trusted_proxies", strings.Join(o.TrustedProxies, ","),
-		"debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,
+		"dns_addr", o.DNS.Addr, "debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
@@ -72,6 +73,9 @@ type Options struct {
 	// X-Forwarded-For says where a login comes from; those who guess are slowed by address.
 	TrustedProxies []string
 
+	// DNS is off unless it has an address.
+	DNS dnsapi.Settings
+
 	// DebugAddr, if set, serves the Go profiler.
 	DebugAddr string
 
@@ -107,6 +111,7 @@ func DefaultOptions() Options {
 		SnapshotEntries: 30_000, TrailingLogs: 60_000,
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
 		AuthTokenTTL: auth.DefaultTokenTTL,
+		DNS:          dnsapi.DefaultSettings(),
 		LogLevel:     "info", LogFormat: "text",
 	}
 }

@@ -205,7 +205,7 @@ func (n *Node) Start(ctx context.Context) error {
 	if err := n.raft.Start(ctx); err != nil {
 		return err
 	}
-	if err := n.startDebug(); err != nil {
+	if err := errors.Join(n.startDebug(), startDNS(n)); err != nil {
 		return err
 	}
 	n.state.Listen(n.monitor)

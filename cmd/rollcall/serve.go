@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/systemd"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -47,6 +48,7 @@ environment over the file.`,
 		},
 	}
 	addServeFlags(cmd.Flags(), &opts)
+	addDNSFlags(cmd.Flags(), &opts)
 	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	return cmd
 }
@@ -84,6 +86,15 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "text or json")
 }
 
+func addDNSFlags(f *pflag.FlagSet, o *server.Options) {
+	d := &o.DNS
+	f.StringVar(&d.Addr, "dns-addr", d.Addr, "`host:port` for DNS over UDP and TCP; off when empty")
+	f.StringVar(&d.Domain, "dns-domain", d.Domain, "the `zone` of service.group.namespace.zone")
+	f.StringSliceVar(&d.Namespaces, "dns-namespaces", d.Namespaces, "`namespaces` that DNS shows to everybody, comma separated")
+	f.DurationVar(&d.TTL, "dns-ttl", d.TTL, "how long resolvers may keep an answer")
+	f.StringSliceVar(&d.Recursors, "dns-recursors", d.Recursors, "`ip:port` of resolvers for other names, comma separated")
+}
+
 // serve runs a node until the context ends, then stops it in order.
 func serve(ctx context.Context, opts server.Options) error {
 	// A log whose reader has gone away is lost; by default the runtime ends the process.
@@ -100,7 +111,9 @@ func serve(ctx context.Context, opts server.Options) error {
 	}
 	err = node.Start(ctx)
 	if err == nil {
+		stopping := systemd.Notify(node.Raft().Ready)
 		err = node.Wait(ctx)
+		stopping()
 	}
 	stopCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 	defer cancel()

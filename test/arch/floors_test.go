@@ -13,7 +13,7 @@ import (
 var floors = [][]string{
 	{"cmd", "examples", "test"},
 	{"server"},
-	{"fsm", "raftnode", "health", "httpapi", "grpcapi", "push", "client"},
+	{"fsm", "raftnode", "health", "httpapi", "grpcapi", "dnsapi", "push", "client"},
 	{"auth"},
 	{"internal"},
 	{"registry"},

@@ -35,11 +35,12 @@ var allowed = map[string][]string{
 	"health/propose":                {"registry", "internal/clock"},
 	"health/session":                {"registry", "internal/clock", "health/lease", "health/propose"},
 	"health/probe":                  {"registry"},
+	"dnsapi":                        {"registry"},
 	"auth":                          {"registry"},
 	"httpapi":                       {"registry", "auth", "httpapi/..."},
 	"push":                          {"registry", "push/..."},
 	"grpcapi":                       {"registry", "grpcapi/..."},
-	"server":                        {"registry", "fsm", "raftnode", "raftnode/transport", "health", "health/session", "httpapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
+	"server":                        {"registry", "fsm", "raftnode", "raftnode/transport", "health", "health/session", "httpapi", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
 	"server/peers":                  {"registry", "internal/codec", "internal/peerpb"},
 	"test/cluster":                  {"registry", "server", "test/freeport", "test/wait", "raft"},
 	"test/grpcclient":               {"grpcapi/payload"},
@@ -74,7 +75,8 @@ var allowed = map[string][]string{
 	"test/faults":                   {"test/faults/figures"},
 	"test/faults/figures":           {},
 	"cmd/rollcall/internal/loadgen": {},
-	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/loadgen"},
+	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/loadgen", "cmd/rollcall/internal/systemd"},
+	"cmd/rollcall/internal/systemd": {},
 }
 
 // pureStd is all that the domain may use of the standard library.

@@ -1,0 +1,46 @@
+package requests
+
+import (
+	"context"
+	"net"
+	"slices"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/freeport"
+)
+
+// TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone asks with the resolver of the standard library.
+func TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone(t *testing.T) {
+	addrs := map[string]string{}
+	c := cluster.Start(t, 3, func(o *server.Options) {
+		o.DNS.Addr = freeport.FreeAddress(t)
+		addrs[o.NodeID] = o.DNS.Addr
+	})
+	resolves := func(m *cluster.Member) {
+		t.Helper()
+		resolver := net.Resolver{PreferGo: true, Dial: func(_ context.Context, network, _ string) (net.Conn, error) {
+			return net.Dial(network, addrs[m.ID])
+		}}
+		c.Until("the instance in DNS on "+m.ID, func() bool {
+			_, records, _ := resolver.LookupSRV(t.Context(), "orders", "tcp", "default_group.public.rollcall.")
+			if len(records) != 1 || records[0].Port != 8080 {
+				return false
+			}
+			hosts, _ := resolver.LookupHost(t.Context(), records[0].Target)
+			return slices.Equal(hosts, []string{"10.0.0.1"})
+		})
+	}
+	first := c.Members()[0]
+	first.MustRegister("Orders", "10.0.0.1", 8080, cluster.Timeouts(5000, 600_000, 900_000))
+	first.Stop()
+	first.Start()
+	for _, m := range c.Members() {
+		resolves(m)
+	}
+	for _, m := range c.Others(first) {
+		m.Stop()
+	}
+	resolves(first)
+}

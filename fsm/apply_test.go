@@ -281,7 +281,7 @@ func TestStamp_NeverGoesBack(t *testing.T) {
 // A kind that the codec reads and Apply has no function for would stop every node.
 func TestApply_EveryKindHasAFunction(t *testing.T) {
 	for k := command.KindRegister; k < command.KindEnd; k++ {
-		if !apply.Known(k) {
+		if apply.Known(k) != (codec.KindName(k) != "") {
 			t.Errorf("no function for %s", codec.KindName(k))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
@@ -51,12 +52,12 @@ func (s *server) Propose(ctx context.Context, req *peerpb.ProposeRequest) (*peer
 	outcomes, err := n.router.ProposeHere(ctx, commands)
 	if err != nil {
 		fault := proposer.AsError(err)
-		outcomes = make([]codec.Outcome, len(commands))
+		outcomes = make([]peermsg.Outcome, len(commands))
 		for i := range outcomes {
 			outcomes[i].Err = fault
 		}
 	}
-	resp := codec.EncodeOutcomes(outcomes)
+	resp := peermsg.EncodeOutcomes(outcomes)
 	if refusedAll(outcomes) {
 		resp.NotLeader, resp.Leader = true, n.observer.Load().Hint()
 	}
@@ -91,7 +92,7 @@ func decodeBatch(req *peerpb.ProposeRequest, now time.Time) ([]proposer.Pending,
 }
 
 // refusedAll tells whether this node turned out not to lead before anything was proposed.
-func refusedAll(outcomes []codec.Outcome) bool {
+func refusedAll(outcomes []peermsg.Outcome) bool {
 	for i := range outcomes {
 		if outcomes[i].Err == nil || outcomes[i].Err.Code != registry.CodeNotLeader {
 			return false
@@ -115,15 +116,15 @@ func (s *server) Beats(ctx context.Context, req *peerpb.BeatsRequest) (*peerpb.B
 	if n.leadership.leads() == 0 || n.opts.OnBeats == nil {
 		return &peerpb.BeatsResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
-	batch, err := codec.DecodeBeats(req)
+	batch, err := peermsg.DecodeBeats(req)
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	answer, err := n.opts.OnBeats(ctx, batch)
 	if err != nil {
-		return &peerpb.BeatsResponse{Fault: codec.EncodeFault(err)}, nil
+		return &peerpb.BeatsResponse{Fault: peermsg.EncodeFault(err)}, nil
 	}
-	return codec.EncodeBeatAnswer(answer), nil
+	return peermsg.EncodeBeatAnswer(answer), nil
 }
 
 // Progress tells how far this node has applied.

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry"
@@ -87,17 +87,17 @@ func (n *Node) SendBeats(ctx context.Context, batch liveness.BeatBatch) (livenes
 	if err != nil {
 		return liveness.BeatAnswer{}, registry.ErrNoLeader.Because("leader " + v.ID + " cannot be reached")
 	}
-	resp, err := client.Beats(ctx, codec.EncodeBeats(batch))
+	resp, err := client.Beats(ctx, peermsg.EncodeBeats(batch))
 	if err != nil {
 		return liveness.BeatAnswer{}, fmt.Errorf("send beats to %s: %w", v.ID, err)
 	}
 	if resp.NotLeader {
 		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	}
-	if err := codec.DecodeFault(resp.Fault); err != nil {
+	if err := peermsg.DecodeFault(resp.Fault); err != nil {
 		return liveness.BeatAnswer{}, err
 	}
-	return codec.DecodeBeatAnswer(resp, len(batch.Leases), len(batch.Keys))
+	return peermsg.DecodeBeatAnswer(resp, len(batch.Leases), len(batch.Keys))
 }
 
 // QueryLeader puts a question to the leader alone, this node itself where it leads, and blocks

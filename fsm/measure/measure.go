@@ -83,6 +83,9 @@ func New(reg prometheus.Registerer, gauges []Gauge) *Metrics {
 	}
 	commands := list.vector("commands_total", "Commands applied, by kind and outcome.", "kind", "outcome")
 	for k := command.KindRegister; k < command.KindEnd; k++ {
+		if codec.KindName(k) == "" {
+			continue // an unassigned number
+		}
 		for o, name := range outcomeNames {
 			m.commands[k][o] = commands.WithLabelValues(codec.KindName(k), name)
 		}

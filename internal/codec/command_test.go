@@ -84,7 +84,7 @@ func TestCommand_EveryKindHasASample(t *testing.T) {
 		seen[c.CommandKind()] = true
 	}
 	for k := command.KindRegister; k < command.KindEnd; k++ {
-		if !seen[k] || codec.KindName(k) == "" {
+		if seen[k] != (codec.KindName(k) != "") {
 			t.Errorf("no sample of kind %d %q", k, codec.KindName(k))
 		}
 	}
@@ -118,7 +118,7 @@ func TestDecodeCommand_Refusals(t *testing.T) {
 		"no kind":            {"0801", "cut off"},
 		"no version":         {"c20100", "version 0"},
 		"new version":        {"0802c20100", "version 2"},
-		"new kind":           {"0801a20200", "field 36"},
+		"new kind":           {"0801a20600", "field 100"},
 		"session":            {"0801120161c20100", "field 2"},
 		"trailing":           {"0801c201001801", "more than one kind"},
 		"unknown nested":     {"0801ba010410011801", "field 2"},

@@ -1,5 +1,5 @@
 // Package codec is the byte form of what outlives a process or leaves it: log entries
-// and their commands, the records of a snapshot, and the calls between peers. It
+// and their commands, and the records of a snapshot. It
 // translates to and from the types of registry and decides nothing.
 //
 // Log entries and records are protobuf, described by log.proto and snapshot.proto, but
@@ -12,6 +12,9 @@
 // defaults left out, metadata sorted. Decoders accept nothing else, so a value has
 // exactly one encoding, and a field, kind or version that this build does not know is
 // an *Error that says which. They allocate in proportion to the input.
+//
+// Package wire has the protobuf primitives, value the domain values that commands and
+// records share, body the table of commands, and peermsg the calls between peers.
 package codec
 
 // The generated code of log entries and snapshots is test code: it is the oracle that

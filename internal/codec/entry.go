@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -23,38 +24,38 @@ func PackEntry(node string, term uint64, timeMs int64, commands [][]byte) []byte
 	for _, c := range commands {
 		size += 6 + len(c)
 	}
-	e := encoder{b: make([]byte, 0, size)}
-	e.uint(1, EntryVersion)
-	e.str(2, node)
-	e.uint(3, term)
-	e.int(4, timeMs)
+	e := &wire.Encoder{Buf: make([]byte, 0, size)}
+	e.Uint(1, EntryVersion)
+	e.Str(2, node)
+	e.Uint(3, term)
+	e.Int(4, timeMs)
 	for _, c := range commands {
-		e.tag(5, protowire.BytesType)
-		e.b = protowire.AppendBytes(e.b, c)
+		e.Tag(5, protowire.BytesType)
+		e.Buf = protowire.AppendBytes(e.Buf, c)
 	}
-	return e.b
+	return e.Buf
 }
 
 // DecodeEntry reads a log entry. Texts of its commands are parts of one copy of b:
 // whoever keeps one for long copies it. The error is an *Error that names what this
 // build does not know.
 func DecodeEntry(b []byte) (command.Entry, error) {
-	d := newDecoder(string(b))
-	if version := d.uint64(1); d.err == nil && version != EntryVersion {
-		d.fail("Entry", 1, fmt.Sprintf("version %d is unknown, the newest known is %d", version, EntryVersion))
+	d := wire.NewDecoder(string(b))
+	if version := d.Uint64(1); d.Err == nil && version != EntryVersion {
+		d.Fail("Entry", 1, fmt.Sprintf("version %d is unknown, the newest known is %d", version, EntryVersion))
 	}
-	entry := command.Entry{Node: d.str(2), Term: d.uint64(3), Time: d.int(4)}
-	if n := d.count(5); n > 0 {
+	entry := command.Entry{Node: d.Str(2), Term: d.Uint64(3), Time: d.Int(4)}
+	if n := d.Count(5); n > 0 {
 		entry.Commands = make([]command.Command, 0, n)
 		for range n {
-			outer, _ := d.begin(5)
-			entry.Commands = append(entry.Commands, d.command())
-			d.finish("Command", outer)
+			outer, _ := d.Begin(5)
+			entry.Commands = append(entry.Commands, readCommand(d))
+			d.Finish("Command", outer)
 		}
 	}
-	d.finish("Entry", d.end)
-	if d.err != nil {
-		return command.Entry{}, d.err
+	d.Close("Entry")
+	if d.Err != nil {
+		return command.Entry{}, d.Err
 	}
 	return entry, nil
 }

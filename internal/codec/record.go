@@ -1,8 +1,12 @@
 package codec
 
 import (
+	"math"
+
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/rollcall-io/rollcall/internal/codec/value"
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -78,183 +82,181 @@ type Record struct {
 
 // AppendGlobals appends a globals record to b.
 func AppendGlobals(b []byte, g Globals) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordGlobals))
-	e.str(1, g.ClusterID)
-	e.uint(2, uint64(g.Level))
-	e.uint(3, g.TermStart)
-	e.int(4, g.LastTime)
-	e.int(5, g.DeletedStamp)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordGlobals))
+	e.Str(1, g.ClusterID)
+	e.Uint(2, uint64(g.Level))
+	e.Uint(3, g.TermStart)
+	e.Int(4, g.LastTime)
+	e.Int(5, g.DeletedStamp)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendSwitches appends the record of all switches, sorted by name.
 func AppendSwitches(b []byte, s registry.Switches) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordSwitches))
-	e.metadata(1, registry.Metadata(s.Pairs()))
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordSwitches))
+	value.WriteMetadata(e, 1, registry.Metadata(s.Pairs()))
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendKnown appends the record of a namespace id in which services were registered.
 func AppendKnown(b []byte, id string) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordKnown))
-	e.str(1, id)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordKnown))
+	e.Str(1, id)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendNamespace appends a namespace's record.
 func AppendNamespace(b []byte, n registry.Namespace) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordNamespace))
-	e.namespace(n)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordNamespace))
+	value.WriteNamespace(e, n)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendService appends the record of a service's settings.
 func AppendService(b []byte, s *registry.Service) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordService))
-	e.serviceKey(s.Key)
-	e.serviceSpec(&s.ServiceSpec)
-	e.bool(7, s.Manual)
-	e.uint(8, s.Revision)
-	e.int(9, s.Stamp)
-	e.int(10, s.EmptySince)
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordService))
+	value.WriteServiceKey(e, s.Key)
+	value.WriteServiceSpec(e, &s.ServiceSpec)
+	e.Bool(7, s.Manual)
+	e.Uint(8, s.Revision)
+	e.Int(9, s.Stamp)
+	e.Int(10, s.EmptySince)
 	for i := range s.Clusters {
-		e.cluster(11, &s.Clusters[i])
+		value.WriteCluster(e, 11, &s.Clusters[i])
 	}
-	e.end(mark)
-	return e.b
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendInstance appends the record of an instance with its lease. Timeouts are left
 // out: they follow from the metadata.
 func AppendInstance(b []byte, k registry.ServiceKey, in *registry.Instance) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordInstance))
-	e.serviceKey(k)
-	spec := e.begin(3)
-	e.spec(&in.Spec)
-	e.end(spec)
-	e.uint(4, uint64(in.SnowflakeID))
-	e.position(5, in.Generation)
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordInstance))
+	value.WriteServiceKey(e, k)
+	spec := e.Begin(3)
+	value.WriteSpec(e, &in.Spec)
+	e.End(spec)
+	e.Uint(4, uint64(in.SnowflakeID))
+	value.WritePosition(e, 5, in.Generation)
 	if in.Lease != 0 {
-		lease := e.begin(7)
-		e.uint(1, uint64(in.Lease))
-		e.position(2, in.Grant)
-		e.end(lease)
+		lease := e.Begin(7)
+		e.Uint(1, uint64(in.Lease))
+		value.WritePosition(e, 2, in.Grant)
+		e.End(lease)
 	}
-	e.str(8, in.Session)
-	e.end(mark)
-	return e.b
+	e.Str(8, in.Session)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendTombstone appends the record of a tombstone.
 func AppendTombstone(b []byte, k registry.InstanceKey, until int64) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordTombstone))
-	e.instanceKey(k)
-	e.int(6, until)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordTombstone))
+	value.WriteInstanceKey(e, k)
+	e.Int(6, until)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendUser appends an account.
 func AppendUser(b []byte, u account.User) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordUser))
-	e.user(u)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordUser))
+	value.WriteUser(e, u)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendBinding appends a role of a user.
 func AppendBinding(b []byte, r account.RoleBinding) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordBinding))
-	e.binding(r)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordBinding))
+	value.WriteBinding(e, r)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendPermission appends a permission of a role.
 func AppendPermission(b []byte, p account.Permission) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordPermission))
-	e.permission(p)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordPermission))
+	value.WritePermission(e, p)
+	e.End(mark)
+	return e.Buf
 }
 
 // AppendAuthKey appends the key that signs tokens.
 func AppendAuthKey(b []byte, key string) []byte {
-	e := encoder{b: b}
-	mark := e.begin(protowire.Number(RecordAuthKey))
-	e.str(1, key)
-	e.end(mark)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordAuthKey))
+	e.Str(1, key)
+	e.End(mark)
+	return e.Buf
 }
 
 // DecodeRecord reads one record. Texts of the result are parts of s. The error is an
 // *Error that names what this build does not know.
 func DecodeRecord(s string) (Record, error) {
-	d := newDecoder(s)
-	at := d.pos
-	kind := d.varint() >> 3
-	d.pos = at
+	d := wire.NewDecoder(s)
+	kind := d.Peek()
 	r := Record{Kind: RecordKind(kind)}
-	if kind < uint64(RecordGlobals) || kind > uint64(RecordSessionMark) {
-		d.fail("Record", kind, "unknown kind of record")
-		return Record{}, d.err
+	if kind < uint64(RecordGlobals) || kind > math.MaxUint8 {
+		d.Fail("Record", kind, "unknown kind of record")
+		return Record{}, d.Err
 	}
-	outer, found := d.begin(protowire.Number(kind))
+	outer, found := d.Begin(protowire.Number(kind))
 	if !found {
-		d.fail("Record", kind, "is not a message")
-		return Record{}, d.err
+		d.Fail("Record", kind, "is not a message")
+		return Record{}, d.Err
 	}
-	d.record(&r)
-	d.finish("Record", outer)
-	if d.err == nil && d.pos != d.end {
-		d.fail("Record", 0, "more than one kind, or an unknown field")
+	readRecord(d, &r)
+	d.Finish("Record", outer)
+	if d.Err == nil && d.More() {
+		d.Fail("Record", 0, "more than one kind, or an unknown field")
 	}
-	if d.err != nil {
-		return Record{}, d.err
+	if d.Err != nil {
+		return Record{}, d.Err
 	}
 	return r, nil
 }
 
-func (d *decoder) record(r *Record) {
+func readRecord(d *wire.Decoder, r *Record) {
 	switch r.Kind {
 	case RecordGlobals:
-		r.Globals = Globals{ClusterID: d.str(1), Level: d.uint32(2), TermStart: d.uint64(3)}
-		r.Globals.LastTime, r.Globals.DeletedStamp = d.int(4), d.int(5)
+		r.Globals = Globals{ClusterID: d.Str(1), Level: d.Uint32(2), TermStart: d.Uint64(3)}
+		r.Globals.LastTime, r.Globals.DeletedStamp = d.Int(4), d.Int(5)
 	case RecordSwitches:
-		r.Switches = d.metadata(1)
+		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:
-		r.Known = d.str(1)
+		r.Known = d.Str(1)
 	case RecordNamespace:
-		r.Namespace = d.namespace()
+		r.Namespace = value.ReadNamespace(d)
 	case RecordService:
-		r.Service = d.service()
+		r.Service = readService(d)
 	case RecordInstance:
-		d.instance(r)
+		readInstance(d, r)
 	case RecordTombstone:
-		r.Tombstone = d.instanceKey()
-		r.Until = d.int(6)
+		r.Tombstone = value.ReadInstanceKey(d)
+		r.Until = d.Int(6)
 	case RecordUser:
-		r.User = d.user()
+		r.User = value.ReadUser(d)
 	case RecordBinding:
-		r.Binding = d.binding()
+		r.Binding = value.ReadBinding(d)
 	case RecordPermission:
-		r.Permission = d.permission()
+		r.Permission = value.ReadPermission(d)
 	case RecordAuthKey:
-		r.AuthKey = d.str(1)
+		r.AuthKey = d.Str(1)
 	case RecordSession:
 		r.Session = sessionOf(d)
 	case RecordPublication:
@@ -262,23 +264,25 @@ func (d *decoder) record(r *Record) {
 	case RecordCovered:
 		coveredOf(d, r)
 	case RecordSessionMark:
-		r.Mark = SessionMark{ID: d.str(1), Node: d.str(2), Epoch: d.uint64(3), Until: d.int(4)}
+		r.Mark = SessionMark{ID: d.Str(1), Node: d.Str(2), Epoch: d.Uint64(3), Until: d.Int(4)}
+	default:
+		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
 	}
 }
 
-func (d *decoder) service() *registry.Service {
-	s := &registry.Service{Key: d.serviceKey(), ServiceSpec: d.serviceSpec(), Manual: d.bool(7)}
-	s.Revision = d.uint64(8)
-	s.Stamp = d.int(9)
-	s.EmptySince = d.int(10)
-	if n := d.count(11); n > 0 {
+func readService(d *wire.Decoder) *registry.Service {
+	s := &registry.Service{Key: value.ReadServiceKey(d), ServiceSpec: value.ReadServiceSpec(d), Manual: d.Bool(7)}
+	s.Revision = d.Uint64(8)
+	s.Stamp = d.Int(9)
+	s.EmptySince = d.Int(10)
+	if n := d.Count(11); n > 0 {
 		s.Clusters = make([]registry.Cluster, 0, n)
 		for range n {
-			outer, _ := d.begin(11)
-			c := d.cluster()
-			d.finish("Cluster", outer)
+			outer, _ := d.Begin(11)
+			c := value.ReadCluster(d)
+			d.Finish("Cluster", outer)
 			if len(s.Clusters) > 0 && s.Clusters[len(s.Clusters)-1].Name >= c.Name {
-				d.fail("Service", 11, "clusters are not in ascending order")
+				d.Fail("Service", 11, "clusters are not in ascending order")
 			}
 			s.Clusters = append(s.Clusters, c)
 		}
@@ -286,20 +290,20 @@ func (d *decoder) service() *registry.Service {
 	return s
 }
 
-func (d *decoder) instance(r *Record) {
-	r.Key = d.serviceKey()
+func readInstance(d *wire.Decoder, r *Record) {
+	r.Key = value.ReadServiceKey(d)
 	in := &registry.Instance{}
-	d.nestedSpec(&in.Spec)
-	in.SnowflakeID = d.uint32(4)
-	in.Generation = d.position(5)
-	if outer, found := d.begin(7); found {
-		in.Lease = d.uint32(1)
-		in.Grant = d.position(2)
-		d.finish("Lease", outer)
+	value.ReadNestedSpec(d, &in.Spec)
+	in.SnowflakeID = d.Uint32(4)
+	in.Generation = value.ReadPosition(d, 5)
+	if outer, found := d.Begin(7); found {
+		in.Lease = d.Uint32(1)
+		in.Grant = value.ReadPosition(d, 2)
+		d.Finish("Lease", outer)
 		if in.Lease == 0 {
-			d.fail("Lease", 1, "has no number")
+			d.Fail("Lease", 1, "has no number")
 		}
 	}
-	in.Session = d.str(8)
+	in.Session = d.Str(8)
 	r.Instance = in
 }

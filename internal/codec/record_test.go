@@ -130,7 +130,7 @@ func TestRecord_RoundTripAndGeneratedCode(t *testing.T) {
 func TestDecodeRecord_Refusals(t *testing.T) {
 	for name, tc := range map[string]struct{ hex, want string }{
 		"empty":             {"", "cut off"},
-		"new kind":          {"820100", "unknown kind"},
+		"new kind":          {"a20600", "unknown kind"},
 		"trailing":          {"1a003a00", "more than one kind"},
 		"new field":         {"1a021001", "field 2"},
 		"not a message":     {"1801", "is not a message"},

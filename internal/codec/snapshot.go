@@ -3,6 +3,7 @@ package codec
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -26,54 +27,47 @@ type SnapshotTrailer struct {
 
 // AppendSnapshotHeader appends a header message to b.
 func AppendSnapshotHeader(b []byte, h SnapshotHeader) []byte {
-	e := encoder{b: b}
-	e.str(1, h.ClusterID)
-	e.uint(2, h.Index)
-	e.uint(3, h.Term)
-	e.uint(4, uint64(h.Level))
-	e.int(5, h.Time)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	e.Str(1, h.ClusterID)
+	e.Uint(2, h.Index)
+	e.Uint(3, h.Term)
+	e.Uint(4, uint64(h.Level))
+	e.Int(5, h.Time)
+	return e.Buf
 }
 
 // DecodeSnapshotHeader is the inverse of AppendSnapshotHeader.
 func DecodeSnapshotHeader(b []byte) (SnapshotHeader, error) {
-	d := newDecoder(string(b))
-	h := SnapshotHeader{ClusterID: d.str(1), Index: d.uint64(2), Term: d.uint64(3), Level: d.uint32(4), Time: d.int(5)}
-	d.finish("SnapshotHeader", d.end)
-	if d.err != nil {
-		return SnapshotHeader{}, d.err
+	d := wire.NewDecoder(string(b))
+	h := SnapshotHeader{ClusterID: d.Str(1), Index: d.Uint64(2), Term: d.Uint64(3), Level: d.Uint32(4), Time: d.Int(5)}
+	d.Close("SnapshotHeader")
+	if d.Err != nil {
+		return SnapshotHeader{}, d.Err
 	}
 	return h, nil
 }
 
 // AppendSnapshotTrailer appends a trailer message to b.
 func AppendSnapshotTrailer(b []byte, t SnapshotTrailer) []byte {
-	e := encoder{b: b}
-	e.uint(1, t.Records)
-	e.str16(2, t.Digest)
-	return e.b
+	e := &wire.Encoder{Buf: b}
+	e.Uint(1, t.Records)
+	e.Digest(2, t.Digest)
+	return e.Buf
 }
 
 // DecodeSnapshotTrailer is the inverse of AppendSnapshotTrailer.
 func DecodeSnapshotTrailer(b []byte) (SnapshotTrailer, error) {
-	d := newDecoder(string(b))
-	t := SnapshotTrailer{Records: d.uint64(1), Digest: d.bytes16(2)}
-	d.finish("SnapshotTrailer", d.end)
-	if d.err != nil {
-		return SnapshotTrailer{}, d.err
+	d := wire.NewDecoder(string(b))
+	t := SnapshotTrailer{Records: d.Uint64(1), Digest: d.Digest(2)}
+	d.Close("SnapshotTrailer")
+	if d.Err != nil {
+		return SnapshotTrailer{}, d.Err
 	}
 	return t, nil
 }
 
 // NextRecord cuts the first length-prefixed record off a block's content.
-func NextRecord(block string) (record, rest string, err error) {
-	d := newDecoder(block)
-	n := d.length(0)
-	if d.err != nil {
-		return "", "", d.err
-	}
-	return block[d.pos : d.pos+n], block[d.pos+n:], nil
-}
+func NextRecord(block string) (record, rest string, err error) { return wire.Cut(block) }
 
 // AppendRecord appends a record to a block's content, behind its length.
 func AppendRecord(block, record []byte) []byte { return protowire.AppendBytes(block, record) }

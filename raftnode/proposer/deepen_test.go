@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 )
 
 func TestQueue_FewCommandsWaitForTheBatchUnderWay(t *testing.T) {
@@ -73,7 +73,7 @@ func TestRun_WhatWaitedGoesWhenTheBatchEnds(t *testing.T) {
 			begun <- len(items)
 			return func() {
 				<-release
-				q.Finish(items, func(int) codec.Outcome { return codec.Outcome{} })
+				q.Finish(items, func(int) peermsg.Outcome { return peermsg.Outcome{} })
 			}
 		})
 	}()

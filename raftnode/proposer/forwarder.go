@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
@@ -59,14 +59,14 @@ func (f *Forwarder) Waiting() int { return f.queue.Len(Client) }
 func (f *Forwarder) End() { f.queue.Close(registry.ErrShuttingDown) }
 
 // Forward hands one command to the leader and waits for its outcome.
-func (f *Forwarder) Forward(ctx context.Context, encoded []byte) codec.Outcome {
+func (f *Forwarder) Forward(ctx context.Context, encoded []byte) peermsg.Outcome {
 	g := NewGroup(1)
 	g.Items[0].Encoded = encoded
 	g.Items[0].Deadline, _ = ctx.Deadline()
 	f.queue.Put(g, Client)
 	outcomes, err := g.Wait(ctx)
 	if err != nil {
-		return codec.Outcome{Err: AsError(err)}
+		return peermsg.Outcome{Err: AsError(err)}
 	}
 	return outcomes[0]
 }
@@ -99,7 +99,7 @@ func (f *Forwarder) call(items []*Item, v *leaderview.View) {
 		f.finish(items, registry.ErrNotLeader, "not_leader")
 		return
 	}
-	outcomes, err := codec.DecodeOutcomes(resp, len(items))
+	outcomes, err := peermsg.DecodeOutcomes(resp, len(items))
 	if err != nil {
 		f.finish(items, registry.ErrUncertain.Because(err.Error()), "uncertain")
 		return
@@ -110,13 +110,13 @@ func (f *Forwarder) call(items []*Item, v *leaderview.View) {
 	}
 	f.m.forwards.WithLabelValues("ok").Inc()
 	f.m.forwarded.WithLabelValues("ok").Add(float64(len(items)))
-	f.queue.Finish(items, func(i int) codec.Outcome { return outcomes[i] })
+	f.queue.Finish(items, func(i int) peermsg.Outcome { return outcomes[i] })
 }
 
 func (f *Forwarder) finish(items []*Item, fault *registry.Error, outcome string) {
 	f.m.forwards.WithLabelValues(outcome).Inc()
 	f.m.forwarded.WithLabelValues(outcome).Add(float64(len(items)))
-	f.queue.Finish(items, func(int) codec.Outcome { return codec.Outcome{Err: fault} })
+	f.queue.Finish(items, func(int) peermsg.Outcome { return peermsg.Outcome{Err: fault} })
 }
 
 // once makes one call to one address. A fault of ErrNotLeader means that nothing was

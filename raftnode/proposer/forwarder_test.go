@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
@@ -37,7 +37,7 @@ func (p peer) Propose(context.Context, *peerpb.ProposeRequest, ...grpc.CallOptio
 
 // A forwarder with an old view tries the leader that is named to it, once.
 func TestForwarder_TriesTheNamedLeaderOnce(t *testing.T) {
-	done := codec.EncodeOutcomes([]codec.Outcome{{Result: command.Result{Index: 7}, Term: 3}})
+	done := peermsg.EncodeOutcomes([]peermsg.Outcome{{Result: command.Result{Index: 7}, Term: 3}})
 	away := func(to string) *peerpb.ProposeResponse {
 		return &peerpb.ProposeResponse{NotLeader: true, Leader: &peerpb.Hint{Address: to}}
 	}

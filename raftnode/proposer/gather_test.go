@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 )
 
 // callers come again as soon as they are answered, after a pause of their own each.
@@ -37,7 +37,7 @@ func serve(t *testing.T, n int, took time.Duration, pause func(i int) time.Durat
 				sizes = append(sizes, len(items))
 				return func() {
 					time.Sleep(took)
-					q.Finish(items, func(int) codec.Outcome { return codec.Outcome{} })
+					q.Finish(items, func(int) peermsg.Outcome { return peermsg.Outcome{} })
 				}
 			})
 		}()

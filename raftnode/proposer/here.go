@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -20,7 +20,7 @@ type Pending struct {
 // that change nothing are answered without the log, if no command for their key is on
 // its way. What has a result is visible on all members in contact then. An error leaves the
 // outcomes of all unknown, or says that none was proposed.
-func (r *Router) ProposeHere(ctx context.Context, commands []Pending) ([]codec.Outcome, error) {
+func (r *Router) ProposeHere(ctx context.Context, commands []Pending) ([]peermsg.Outcome, error) {
 	outcomes, err := r.propose(ctx, commands)
 	last := uint64(0)
 	for i := range outcomes {
@@ -30,11 +30,11 @@ func (r *Router) ProposeHere(ctx context.Context, commands []Pending) ([]codec.O
 	return outcomes, err
 }
 
-func (r *Router) propose(ctx context.Context, commands []Pending) ([]codec.Outcome, error) {
+func (r *Router) propose(ctx context.Context, commands []Pending) ([]peermsg.Outcome, error) {
 	if r.opts.Full() {
 		return nil, registry.ErrDiskFull
 	}
-	outcomes := make([]codec.Outcome, len(commands))
+	outcomes := make([]peermsg.Outcome, len(commands))
 	same := r.answerUnchanged(ctx, commands, outcomes)
 	if same == len(commands) {
 		return outcomes, nil
@@ -71,7 +71,7 @@ func (r *Router) propose(ctx context.Context, commands []Pending) ([]codec.Outco
 // answerUnchanged fills in the outcomes of registrations that change nothing, and
 // counts them. It asks twice: at first to see whether a leadership check is worth it,
 // then for good once leadership is checked.
-func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcomes []codec.Outcome) int {
+func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcomes []peermsg.Outcome) int {
 	if r.opts.Unchanged == nil || r.opts.Leads() == 0 {
 		return 0
 	}

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -36,14 +36,14 @@ type Group struct {
 	// Items are filled by the caller before the group is put into a queue.
 	Items []Item
 
-	outcomes []codec.Outcome
+	outcomes []peermsg.Outcome
 	left     atomic.Int32
 	done     chan struct{}
 }
 
 // NewGroup makes a group of n items.
 func NewGroup(n int) *Group {
-	g := &Group{Items: make([]Item, n), outcomes: make([]codec.Outcome, n), done: make(chan struct{})}
+	g := &Group{Items: make([]Item, n), outcomes: make([]peermsg.Outcome, n), done: make(chan struct{})}
 	g.left.Store(int32(n))
 	for i := range g.Items {
 		g.Items[i].group, g.Items[i].slot = g, i
@@ -52,7 +52,7 @@ func NewGroup(n int) *Group {
 }
 
 // Complete gives an item its outcome, once. The last item of a group ends Wait.
-func (it *Item) Complete(o codec.Outcome) {
+func (it *Item) Complete(o peermsg.Outcome) {
 	g := it.group
 	g.outcomes[it.slot] = o
 	if g.left.Add(-1) == 0 {
@@ -63,7 +63,7 @@ func (it *Item) Complete(o codec.Outcome) {
 // Wait waits for all items and returns their outcomes in order. When ctx ends before,
 // items that were not sent yet never will be, and the error tells what is known:
 // registry.ErrTimeout if nothing was sent, else registry.ErrUncertain.
-func (g *Group) Wait(ctx context.Context) ([]codec.Outcome, error) {
+func (g *Group) Wait(ctx context.Context) ([]peermsg.Outcome, error) {
 	select {
 	case <-g.done:
 		return g.outcomes, nil

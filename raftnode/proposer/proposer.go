@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -136,10 +137,10 @@ func (p *Proposer) settle(items []*Item, future raft.ApplyFuture, err error) {
 		p.finish(items, registry.ErrUncertain.Because("the state machine gave no result"))
 		return
 	}
-	p.queue.Finish(items, func(i int) codec.Outcome { return codec.Outcome{Result: applied.Results[i], Term: applied.Term} })
+	p.queue.Finish(items, func(i int) peermsg.Outcome { return peermsg.Outcome{Result: applied.Results[i], Term: applied.Term} })
 }
 
 func (p *Proposer) finish(items []*Item, fault *registry.Error) {
 	p.m.proposeFaults.WithLabelValues(faultName(fault)).Add(float64(len(items)))
-	p.queue.Finish(items, func(int) codec.Outcome { return codec.Outcome{Err: fault} })
+	p.queue.Finish(items, func(int) peermsg.Outcome { return peermsg.Outcome{Err: fault} })
 }

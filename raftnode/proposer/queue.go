@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -75,7 +75,7 @@ func (q *Queue) Put(g *Group, class Class) {
 		q.signal()
 	}
 	for ; n < len(g.Items); n++ {
-		g.Items[n].Complete(codec.Outcome{Err: refused})
+		g.Items[n].Complete(peermsg.Outcome{Err: refused})
 	}
 }
 
@@ -171,12 +171,12 @@ func (q *Queue) cut(class Class, now time.Time) []*Item {
 		l.bytes -= len(it.Encoded)
 		if !it.state.CompareAndSwap(queued, sent) {
 			q.untrack(it)
-			it.Complete(codec.Outcome{Err: registry.ErrTimeout})
+			it.Complete(peermsg.Outcome{Err: registry.ErrTimeout})
 			continue
 		}
 		if !it.Deadline.IsZero() && now.After(it.Deadline) {
 			q.untrack(it)
-			it.Complete(codec.Outcome{Err: registry.ErrTimeout.Because("time was spent before the command was proposed")})
+			it.Complete(peermsg.Outcome{Err: registry.ErrTimeout.Because("time was spent before the command was proposed")})
 			continue
 		}
 		bytes += len(it.Encoded)
@@ -190,7 +190,7 @@ func (q *Queue) cut(class Class, now time.Time) []*Item {
 
 // Finish gives the items of a batch their outcomes, outcome(i) for the i-th. No
 // command of their keys is then under way because of them.
-func (q *Queue) Finish(items []*Item, outcome func(i int) codec.Outcome) {
+func (q *Queue) Finish(items []*Item, outcome func(i int) peermsg.Outcome) {
 	q.mu.Lock()
 	for _, it := range items {
 		q.untrack(it)
@@ -239,7 +239,7 @@ func (q *Queue) Close(reason *registry.Error) {
 	}
 	q.mu.Unlock()
 	for _, it := range dropped {
-		it.Complete(codec.Outcome{Err: reason})
+		it.Complete(peermsg.Outcome{Err: reason})
 	}
 }
 

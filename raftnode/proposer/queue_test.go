@@ -9,7 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -25,7 +25,7 @@ func put(q *Queue, class Class, size int) *Group {
 	return g
 }
 
-func outcome(t *testing.T, g *Group) codec.Outcome {
+func outcome(t *testing.T, g *Group) peermsg.Outcome {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
@@ -137,7 +137,7 @@ func TestQueue_KnowsKeysUntilTheyFinish(t *testing.T) {
 	if !q.Busy(key) {
 		t.Fatal("not busy while on its way")
 	}
-	q.Finish(batch, func(int) codec.Outcome { return codec.Outcome{} })
+	q.Finish(batch, func(int) peermsg.Outcome { return peermsg.Outcome{} })
 	if q.Busy(key) {
 		t.Fatal("busy after the end")
 	}
@@ -167,7 +167,7 @@ func TestQueue_RunKeepsOrderAndBoundsWhatIsOnItsWay(t *testing.T) {
 				mu.Lock()
 				now--
 				mu.Unlock()
-				q.Finish(batch, func(int) codec.Outcome { return codec.Outcome{} })
+				q.Finish(batch, func(int) peermsg.Outcome { return peermsg.Outcome{} })
 			}
 		})
 	}()

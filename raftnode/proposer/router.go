@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -84,17 +85,17 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 
 // route brings the command to the leader, wherever it is. A definite refusal by a node
 // that does not lead is tried again while there is time: nothing was proposed then.
-func (r *Router) route(ctx context.Context, cmd command.Command, encoded []byte) codec.Outcome {
+func (r *Router) route(ctx context.Context, cmd command.Command, encoded []byte) peermsg.Outcome {
 	v := r.opts.Observer.Load()
 	for {
 		if v.ID == "" {
 			if fault := r.opts.Observer.Await(ctx, v); fault != nil {
-				return codec.Outcome{Err: fault}
+				return peermsg.Outcome{Err: fault}
 			}
 			v = r.opts.Observer.Load()
 			continue
 		}
-		var o codec.Outcome
+		var o peermsg.Outcome
 		if v.Self {
 			o = r.proposeOne(ctx, cmd, encoded)
 		} else {
@@ -104,19 +105,19 @@ func (r *Router) route(ctx context.Context, cmd command.Command, encoded []byte)
 			return o
 		}
 		if !r.opts.Observer.Pause(ctx, v) {
-			return codec.Outcome{Err: registry.ErrNoLeader}
+			return peermsg.Outcome{Err: registry.ErrNoLeader}
 		}
 		v = r.opts.Observer.Load()
 	}
 }
 
 // proposeOne proposes on this node.
-func (r *Router) proposeOne(ctx context.Context, cmd command.Command, encoded []byte) codec.Outcome {
+func (r *Router) proposeOne(ctx context.Context, cmd command.Command, encoded []byte) peermsg.Outcome {
 	deadline, _ := ctx.Deadline()
 	one := [1]Pending{{Cmd: cmd, Encoded: encoded, Deadline: deadline}}
 	outcomes, err := r.ProposeHere(ctx, one[:])
 	if err != nil {
-		return codec.Outcome{Err: AsError(err)}
+		return peermsg.Outcome{Err: AsError(err)}
 	}
 	return outcomes[0]
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 )
@@ -29,7 +29,7 @@ type Leases struct {
 func (p Leases) AskSilent(ctx context.Context) []liveness.SilentNotes {
 	var all []liveness.SilentNotes
 	for id, answer := range p.Query(ctx, TopicSilent, nil) {
-		notes, err := codec.DecodeSilentNotes(answer)
+		notes, err := peermsg.DecodeSilentNotes(answer)
 		if err != nil {
 			p.Log.Warn("answer about silent leases not taken", "peer", id, "err", err)
 			continue
@@ -45,7 +45,7 @@ func (p Leases) TellRenewed(ctx context.Context, refs []registry.LeaseRef) {
 	for i, ref := range refs {
 		notes.Leases[i].LeaseRef = ref
 	}
-	payload, err := codec.EncodeSilentNotes(notes)
+	payload, err := peermsg.EncodeSilentNotes(notes)
 	if err != nil {
 		p.Log.Error("renewed leases not told", "err", err)
 		return
@@ -55,13 +55,13 @@ func (p Leases) TellRenewed(ctx context.Context, refs []registry.LeaseRef) {
 
 // AnswerSilent makes the answer to TopicSilent of what the node knows.
 func AnswerSilent(known func() liveness.SilentNotes) func(context.Context, []byte) ([]byte, error) {
-	return func(context.Context, []byte) ([]byte, error) { return codec.EncodeSilentNotes(known()) }
+	return func(context.Context, []byte) ([]byte, error) { return peermsg.EncodeSilentNotes(known()) }
 }
 
 // AnswerRenewed hands the leases of TopicRenewed on.
 func AnswerRenewed(take func([]registry.LeaseRef)) func(context.Context, []byte) ([]byte, error) {
 	return func(_ context.Context, payload []byte) ([]byte, error) {
-		notes, err := codec.DecodeSilentNotes(payload)
+		notes, err := peermsg.DecodeSilentNotes(payload)
 		if err != nil {
 			return nil, err
 		}

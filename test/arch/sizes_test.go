@@ -23,14 +23,11 @@ const (
 
 // crowded are the folders that are over maxFiles today, with how many files they have at
 // most. The list only shrinks: a folder that came under the limit loses its row.
-var crowded = map[string]int{
-	"internal/codec": 17,
-}
+var crowded = map[string]int{}
 
 // large are the types over maxMethods, in the same way.
 var large = map[string]int{
-	"fsm/apply.Tx":           61,
-	"internal/codec.decoder": 37,
+	"fsm/apply.Tx": 61,
 }
 
 // tree is how many files of code each folder has, and how many methods each type.

@@ -1,4 +1,4 @@
-package codec
+package wire
 
 import (
 	"fmt"
@@ -24,7 +24,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("decode %s, field %d, at byte %d: %s", e.Message, e.Field, e.Offset, e.Reason)
 }
 
-// unencodable is the refusal of a value that has no encoding.
-func unencodable(field, value, reason string) error {
+// Unencodable is the refusal of a value that has no encoding.
+func Unencodable(field, value, reason string) error {
 	return fmt.Errorf("encode command: %w", registry.Invalid(field, value, reason))
 }

@@ -1,4 +1,5 @@
-package codec
+// Package peermsg translates between domain types and the messages that nodes exchange.
+package peermsg
 
 import (
 	"errors"

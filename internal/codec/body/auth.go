@@ -1,0 +1,53 @@
+package body
+
+import (
+	"github.com/rollcall-io/rollcall/internal/codec/value"
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func writeAuthInit(e *wire.Encoder, c command.AuthInit) {
+	e.Str(1, c.Key)
+	e.Str(2, c.Admin.Name)
+	e.Str(3, c.Admin.Hash)
+}
+
+func readAuthInit(d *wire.Decoder) command.AuthInit {
+	return command.AuthInit{Key: d.Str(1), Admin: account.User{Name: d.Str(2), Hash: d.Str(3)}}
+}
+
+func writeUserCreate(e *wire.Encoder, c command.UserCreate) { value.WriteUser(e, c.User) }
+func writeUserUpdate(e *wire.Encoder, c command.UserUpdate) { value.WriteUser(e, c.User) }
+func writeUserDelete(e *wire.Encoder, c command.UserDelete) { e.Str(1, c.Name) }
+func writeRoleAdd(e *wire.Encoder, c command.RoleAdd)       { value.WriteBinding(e, c.Binding) }
+func writeRoleRemove(e *wire.Encoder, c command.RoleRemove) { value.WriteBinding(e, c.Binding) }
+
+func writePermissionAdd(e *wire.Encoder, c command.PermissionAdd) {
+	value.WritePermission(e, c.Permission)
+}
+func writePermissionRemove(e *wire.Encoder, c command.PermissionRemove) {
+	value.WritePermission(e, c.Permission)
+}
+
+func readUserCreate(d *wire.Decoder) command.UserCreate {
+	return command.UserCreate{User: value.ReadUser(d)}
+}
+func readUserUpdate(d *wire.Decoder) command.UserUpdate {
+	return command.UserUpdate{User: value.ReadUser(d)}
+}
+func readUserDelete(d *wire.Decoder) command.UserDelete { return command.UserDelete{Name: d.Str(1)} }
+func readRoleAdd(d *wire.Decoder) command.RoleAdd {
+	return command.RoleAdd{Binding: value.ReadBinding(d)}
+}
+func readRoleRemove(d *wire.Decoder) command.RoleRemove {
+	return command.RoleRemove{Binding: value.ReadBinding(d)}
+}
+
+func readPermissionAdd(d *wire.Decoder) command.PermissionAdd {
+	return command.PermissionAdd{Permission: value.ReadPermission(d)}
+}
+
+func readPermissionRemove(d *wire.Decoder) command.PermissionRemove {
+	return command.PermissionRemove{Permission: value.ReadPermission(d)}
+}

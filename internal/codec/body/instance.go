@@ -1,0 +1,117 @@
+package body
+
+import (
+	"github.com/rollcall-io/rollcall/internal/codec/value"
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func writeRegister(e *wire.Encoder, c command.Register) {
+	value.WriteServiceKey(e, c.Service)
+	mark := e.Begin(3)
+	value.WriteSpec(e, &c.Spec)
+	e.End(mark)
+	e.Bool(4, c.FromBeat)
+}
+
+func readRegister(d *wire.Decoder) command.Register {
+	var c command.Register
+	c.Service = value.ReadServiceKey(d)
+	value.ReadNestedSpec(d, &c.Spec)
+	c.FromBeat = d.Bool(4)
+	return c
+}
+
+func writeUpdate(e *wire.Encoder, c command.Update) {
+	value.WriteServiceKey(e, c.Service)
+	mark := e.Begin(3)
+	value.WriteSpec(e, &c.Spec)
+	e.End(mark)
+}
+
+func readUpdate(d *wire.Decoder) command.Update {
+	var c command.Update
+	c.Service = value.ReadServiceKey(d)
+	value.ReadNestedSpec(d, &c.Spec)
+	return c
+}
+
+func writeDeregister(e *wire.Encoder, c command.Deregister) {
+	value.WriteInstanceKey(e, c.Key)
+	value.WriteKind(e, 6, c.Kind)
+}
+
+func readDeregister(d *wire.Decoder) command.Deregister {
+	return command.Deregister{Key: value.ReadInstanceKey(d), Kind: value.ReadKind(d, 6)}
+}
+
+// patch writes the optional fields 6 to 10 only when they are given, defaults included.
+func writePatch(e *wire.Encoder, c command.Patch) {
+	value.WriteInstanceKey(e, c.Key)
+	if c.Weight != nil {
+		e.OptionalDouble(6, *c.Weight)
+	}
+	e.OptionalBool(7, c.Enabled)
+	e.OptionalBool(8, c.Healthy)
+	if c.App != nil {
+		mark := e.Begin(9)
+		e.Str(1, *c.App)
+		e.End(mark)
+	}
+	if c.Metadata != nil {
+		mark := e.Begin(10)
+		value.WriteMetadata(e, 1, *c.Metadata)
+		e.End(mark)
+	}
+	e.Bool(11, c.Merge)
+}
+
+func readPatch(d *wire.Decoder) command.Patch {
+	c := command.Patch{Key: value.ReadInstanceKey(d), Weight: d.OptionalDouble(6)}
+	c.Enabled = d.OptionalBool(7)
+	c.Healthy = d.OptionalBool(8)
+	if outer, found := d.Begin(9); found {
+		app := d.Str(1)
+		c.App = &app
+		d.Finish("Text", outer)
+	}
+	if outer, found := d.Begin(10); found {
+		m := value.ReadMetadata(d, 1)
+		c.Metadata = &m
+		d.Finish("MetadataSet", outer)
+	}
+	c.Merge = d.Bool(11)
+	return c
+}
+
+func writeMetadataBatch(e *wire.Encoder, c command.MetadataBatch) {
+	value.WriteServiceKey(e, c.Service)
+	e.Bool(3, c.Delete)
+	value.WriteKind(e, 4, c.Kind)
+	for _, t := range c.Targets {
+		mark := e.Begin(5)
+		e.Str(1, t.Cluster)
+		e.Str(2, t.IP)
+		e.Uint(3, uint64(t.Port))
+		e.Bool(4, t.Ephemeral)
+		e.End(mark)
+	}
+	value.WriteMetadata(e, 6, c.Metadata)
+}
+
+func readMetadataBatch(d *wire.Decoder) command.MetadataBatch {
+	c := command.MetadataBatch{Service: value.ReadServiceKey(d), Delete: d.Bool(3), Kind: value.ReadKind(d, 4)}
+	if n := d.Count(5); n > 0 {
+		c.Targets = make([]registry.Target, 0, n)
+		for range n {
+			outer, _ := d.Begin(5)
+			t := registry.Target{Address: registry.Address{Cluster: d.Str(1), IP: d.Str(2), Port: d.Uint16(3)}}
+			t.Ephemeral = d.Bool(4)
+			d.Finish("Target", outer)
+			c.Targets = append(c.Targets, t)
+		}
+	}
+	c.Metadata = value.ReadMetadata(d, 6)
+	return c
+}

@@ -1,0 +1,121 @@
+package codec
+
+import (
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/rollcall-io/rollcall/internal/codec/value"
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// SessionMark is the mark of a closed session, by ID, or of the starts of a node that it
+// has left behind, by Node: all before Epoch. It stands while the entry time is below
+// Until, in milliseconds.
+type SessionMark struct {
+	ID    string
+	Node  string
+	Epoch uint64
+	Until int64
+}
+
+// Claim is an owner of an instance that waits behind another: a session, or with an empty
+// Session the beats, and the instance as that owner put it.
+type Claim struct {
+	Session string
+	Spec    registry.Spec
+}
+
+// AppendSession appends the record of a session, without its publications.
+func AppendSession(b []byte, s *registry.Session) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordSession))
+	value.WriteSessionInfo(e, &s.SessionInfo)
+	value.WritePosition(e, 7, s.Created)
+	e.Uint(9, s.Published)
+	e.End(mark)
+	return e.Buf
+}
+
+// AppendPublication appends the record of what a session publishes in one service.
+func AppendPublication(b []byte, session string, p *registry.Publication) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordPublication))
+	value.WriteServiceKey(e, p.Service)
+	e.Str(3, session)
+	for _, a := range p.Addresses {
+		mark := e.Begin(4)
+		e.Str(1, a.Cluster)
+		e.Str(2, a.IP)
+		e.Uint(3, uint64(a.Port))
+		e.End(mark)
+	}
+	e.End(mark)
+	return e.Buf
+}
+
+// AppendCovered appends the record of the owners that wait behind the one of an instance,
+// the newest first. Their specs are written without the address, which is the key's.
+func AppendCovered(b []byte, k registry.InstanceKey, claims []Claim) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordCovered))
+	value.WriteInstanceKey(e, k)
+	for i := range claims {
+		mark := e.Begin(6)
+		e.Str(1, claims[i].Session)
+		inner := e.Begin(3)
+		spec := claims[i].Spec
+		spec.Address = registry.Address{}
+		value.WriteSpec(e, &spec)
+		e.End(inner)
+		e.End(mark)
+	}
+	e.End(mark)
+	return e.Buf
+}
+
+// AppendSessionMark appends the mark of a closed session or of a node's former starts.
+func AppendSessionMark(b []byte, m SessionMark) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordSessionMark))
+	e.Str(1, m.ID)
+	e.Str(2, m.Node)
+	e.Uint(3, m.Epoch)
+	e.Int(4, m.Until)
+	e.End(mark)
+	return e.Buf
+}
+
+func sessionOf(d *wire.Decoder) *registry.Session {
+	return &registry.Session{SessionInfo: value.ReadSessionInfo(d), Created: value.ReadPosition(d, 7), Published: d.Uint64(9)}
+}
+
+func publicationOf(d *wire.Decoder, r *Record) {
+	r.Publication.Service, r.Publisher = value.ReadServiceKey(d), d.Str(3)
+	if n := d.Count(4); n > 0 {
+		r.Publication.Addresses = make([]registry.Address, 0, n)
+		for range n {
+			outer, _ := d.Begin(4)
+			r.Publication.Addresses = append(r.Publication.Addresses,
+				registry.Address{Cluster: d.Str(1), IP: d.Str(2), Port: d.Uint16(3)})
+			d.Finish("Address", outer)
+		}
+	}
+}
+
+func coveredOf(d *wire.Decoder, r *Record) {
+	r.Covered = value.ReadInstanceKey(d)
+	if n := d.Count(6); n > 0 {
+		r.Claims = make([]Claim, n)
+		for i := range r.Claims {
+			outer, _ := d.Begin(6)
+			c := &r.Claims[i]
+			c.Session = d.Str(1)
+			value.ReadNestedSpec(d, &c.Spec)
+			if c.Spec.Address != (registry.Address{}) {
+				d.Fail("Claim", 3, "has an address of its own")
+			}
+			c.Spec.Address = r.Covered.Address()
+			d.Finish("Claim", outer)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm/apply"
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -154,7 +155,7 @@ func TestTombstone_NoneForPersistentOrEvicted(t *testing.T) {
 // effect and can be replaced.
 func TestTombstone_ManyEndAtOnce(t *testing.T) {
 	n := newNode(t)
-	const many = apply.MaxDropped + 10
+	const many = txn.MaxDropped + 10
 	var in, out []command.Command
 	for i := range many {
 		c := register("orders", fmt.Sprintf("10.0.%d.%d", i>>8, i&255), 80)
@@ -164,8 +165,8 @@ func TestTombstone_ManyEndAtOnce(t *testing.T) {
 	n.Apply(n.entry(out...))
 	n.time += 60 * second
 	n.ok(command.NoOp{})
-	if left := n.state.Tombs.Len(); left != many-apply.MaxDropped {
-		t.Fatalf("%d tombstones left, want %d", left, many-apply.MaxDropped)
+	if left := n.state.Tombs.Len(); left != many-txn.MaxDropped {
+		t.Fatalf("%d tombstones left, want %d", left, many-txn.MaxDropped)
 	}
 	last := in[many-1].(command.Register)
 	last.FromBeat = true

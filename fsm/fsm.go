@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/feed"
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -51,7 +52,8 @@ type FSM struct {
 
 	// Reader holds the lock and the state: its mu guards all below too.
 	Reader
-	tx               *apply.Tx
+	tx               *txn.Tx
+	counts           measure.Counts // of the current batch
 	ring             ring
 	observers        []*registration
 	sessionObservers []*sessionRegistration
@@ -73,7 +75,7 @@ func New(o Options) *FSM {
 	}
 	f := &FSM{log: o.Logger, fatal: o.Fatal, Reader: Reader{state: state.New()}}
 	f.metrics = measure.New(o.Metrics, gaugesOf(f))
-	f.tx = apply.New(f.state, told{f})
+	f.tx = txn.New(f.state, told{f})
 	f.feed = feed.New(feed.Options{
 		Source: f, Capacity: o.FeedCapacity, Log: o.Logger,
 		Dropped:  func(tasks int) { f.metrics.FeedDropped.Add(float64(tasks)) },
@@ -106,7 +108,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.mu.Lock()
 	for i, l := range logs {
 		if l.Type == raft.LogCommand {
-			responses[i] = f.tx.Entry(l.Index, l.Term, &entries[i])
+			responses[i] = apply.Entry(f.tx, l.Index, l.Term, &entries[i], &f.counts)
 		}
 		f.state.Index, f.state.Term = l.Index, l.Term
 		f.ring.add(l.Index, f.state.Sum)
@@ -117,7 +119,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.applied.Store(applied)
 	f.mu.Unlock()
 	f.waiters.Wake(applied)
-	f.metrics.Applied(start, len(logs), &f.tx.Counts)
+	f.metrics.Applied(start, len(logs), &f.counts)
 	return responses
 }
 

@@ -3,58 +3,49 @@ package apply
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // accounts carries out a command about accounts. The rules are those of
 // account.Accounts.
-func (t *Tx) accounts(c command.Command) command.Result {
-	before := t.state.Accounts
+func accounts(t *txn.Tx, c command.Command) command.Result {
+	before := t.State.Accounts
 	next, _, err := command.ApplyToAccounts(before, ownAccounts(c))
 	if err != nil {
-		return t.refuse(err)
+		return t.Refuse(err)
 	}
 	if next == before {
-		return t.done(false)
+		return t.Done(false)
 	}
-	t.state.Accounts = next
-	compareLists(before.Users, next.Users, codec.AppendUser, t.sumRecord)
-	compareLists(before.Bindings, next.Bindings, codec.AppendBinding, t.sumRecord)
-	compareLists(before.Permissions, next.Permissions, codec.AppendPermission, t.sumRecord)
+	t.State.Accounts = next
+	compareLists(t, before.Users, next.Users, codec.AppendUser)
+	compareLists(t, before.Bindings, next.Bindings, codec.AppendBinding)
+	compareLists(t, before.Permissions, next.Permissions, codec.AppendPermission)
 	if before.Key != next.Key {
-		t.sumRecord(codec.AppendAuthKey(nil, next.Key), true)
+		t.AddRecord(codec.AppendAuthKey(nil, next.Key))
 	}
-	return t.done(true)
+	return t.Done(true)
 }
 
-// sumRecord brings the sum up to date for a record that came or went.
-func (t *Tx) sumRecord(record []byte, came bool) {
-	if came {
-		t.state.Sum.Add(state.HashOf(record))
-	} else {
-		t.state.Sum.Sub(state.HashOf(record))
-	}
-}
-
-// compareLists reports every value that only one of two sorted lists has, as its record.
+// compareLists updates the digest for every value that only one of two sorted lists has.
 func compareLists[T interface {
 	comparable
 	Compare(T) int
-}](before, next []T, record func([]byte, T) []byte, report func(record []byte, came bool)) {
+}](t *txn.Tx, before, next []T, record func([]byte, T) []byte) {
 	for len(before) > 0 || len(next) > 0 {
 		switch {
 		case len(next) == 0 || len(before) > 0 && before[0].Compare(next[0]) < 0:
-			report(record(nil, before[0]), false)
+			t.DropRecord(record(nil, before[0]))
 			before = before[1:]
 		case len(before) == 0 || next[0].Compare(before[0]) < 0:
-			report(record(nil, next[0]), true)
+			t.AddRecord(record(nil, next[0]))
 			next = next[1:]
 		default:
 			if before[0] != next[0] {
-				report(record(nil, before[0]), false)
-				report(record(nil, next[0]), true)
+				t.DropRecord(record(nil, before[0]))
+				t.AddRecord(record(nil, next[0]))
 			}
 			before, next = before[1:], next[1:]
 		}

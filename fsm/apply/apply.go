@@ -7,6 +7,9 @@ package apply
 import (
 	"fmt"
 
+	"github.com/rollcall-io/rollcall/fsm/apply/instances"
+	"github.com/rollcall-io/rollcall/fsm/measure"
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -14,66 +17,81 @@ import (
 
 // commands is the table of all commands there are, by kind, one function for each; what
 // they do is written at the types in registry.
-var commands = [command.KindEnd]func(*Tx, command.Command) command.Result{
-	command.KindRegister:         on((*Tx).register),
-	command.KindDeregister:       on((*Tx).deregister),
-	command.KindUpdate:           on((*Tx).update),
-	command.KindPatch:            on((*Tx).patch),
-	command.KindMetadataBatch:    on((*Tx).metadataBatch),
-	command.KindHealthBatch:      on((*Tx).healthBatch),
-	command.KindProbeBatch:       on((*Tx).probeBatch),
-	command.KindEvictBatch:       on((*Tx).evictBatch),
-	command.KindServiceCreate:    on((*Tx).serviceCreate),
-	command.KindServiceUpdate:    on((*Tx).serviceUpdate),
-	command.KindServiceDelete:    on((*Tx).serviceDelete),
-	command.KindClusterUpdate:    on((*Tx).clusterUpdate),
-	command.KindSwitchSet:        on((*Tx).switchSet),
-	command.KindNamespaceCreate:  on((*Tx).namespaceCreate),
-	command.KindNamespaceUpdate:  on((*Tx).namespaceUpdate),
-	command.KindNamespaceDelete:  on((*Tx).namespaceDelete),
-	command.KindClusterInit:      on((*Tx).clusterInit),
-	command.KindTermStart:        on((*Tx).termStart),
+var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
+	command.KindRegister:         on(instances.Register),
+	command.KindDeregister:       on(instances.Deregister),
+	command.KindUpdate:           on(instances.Update),
+	command.KindPatch:            on(instances.Patch),
+	command.KindMetadataBatch:    on(instances.MetadataBatch),
+	command.KindHealthBatch:      on(instances.HealthBatch),
+	command.KindProbeBatch:       on(instances.ProbeBatch),
+	command.KindEvictBatch:       on(instances.EvictBatch),
+	command.KindServiceCreate:    on(serviceCreate),
+	command.KindServiceUpdate:    on(serviceUpdate),
+	command.KindServiceDelete:    on(serviceDelete),
+	command.KindClusterUpdate:    on(clusterUpdate),
+	command.KindSwitchSet:        on(switchSet),
+	command.KindNamespaceCreate:  on(namespaceCreate),
+	command.KindNamespaceUpdate:  on(namespaceUpdate),
+	command.KindNamespaceDelete:  on(namespaceDelete),
+	command.KindClusterInit:      on(clusterInit),
+	command.KindTermStart:        on(termStart),
 	command.KindDigestCheck:      on(digestCheck),
-	command.KindFeatureLevel:     on((*Tx).featureLevel),
+	command.KindFeatureLevel:     on(featureLevel),
 	command.KindNoOp:             on(noOp),
-	command.KindAuthInit:         (*Tx).accounts,
-	command.KindUserCreate:       (*Tx).accounts,
-	command.KindUserUpdate:       (*Tx).accounts,
-	command.KindUserDelete:       (*Tx).accounts,
-	command.KindRoleAdd:          (*Tx).accounts,
-	command.KindRoleRemove:       (*Tx).accounts,
-	command.KindPermissionAdd:    (*Tx).accounts,
-	command.KindPermissionRemove: (*Tx).accounts,
+	command.KindAuthInit:         accounts,
+	command.KindUserCreate:       accounts,
+	command.KindUserUpdate:       accounts,
+	command.KindUserDelete:       accounts,
+	command.KindRoleAdd:          accounts,
+	command.KindRoleRemove:       accounts,
+	command.KindPermissionAdd:    accounts,
+	command.KindPermissionRemove: accounts,
 
-	command.KindSessionPublish:     on(sessionPublish),
-	command.KindSessionClose:       on(sessionClose),
-	command.KindSessionCloseEpochs: on(sessionCloseEpochs),
+	command.KindSessionPublish:     on(instances.SessionPublish),
+	command.KindSessionClose:       on(instances.SessionClose),
+	command.KindSessionCloseEpochs: on(instances.SessionCloseEpochs),
 }
 
 // on makes a row of a function for commands of type C.
-func on[C command.Command](do func(*Tx, C) command.Result) func(*Tx, command.Command) command.Result {
-	return func(t *Tx, c command.Command) command.Result { return do(t, c.(C)) }
+func on[C command.Command](do func(*txn.Tx, C) command.Result) func(*txn.Tx, command.Command) command.Result {
+	return func(t *txn.Tx, c command.Command) command.Result { return do(t, c.(C)) }
+}
+
+// Entry applies the entry at an index, counts its commands and returns a result for each.
+// Readers see the changed services after t.Flush.
+func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Counts) []command.Result {
+	t.BeginEntry(index, term, e.Time)
+	instances.DropPastMarks(t)
+	results := make([]command.Result, len(e.Commands))
+	for i, c := range e.Commands {
+		t.BeginCommand(uint32(i), c.CommandKind())
+		results[i] = apply(t, c)
+		counts.Add(t.Kind, &results[i])
+	}
+	t.EndEntry()
+	return results
 }
 
 // apply carries out one command.
-func (t *Tx) apply(c command.Command) command.Result {
-	do := commands[t.kind]
+func apply(t *txn.Tx, c command.Command) command.Result {
+	do := commands[t.Kind]
 	if do == nil {
 		// The decoder makes no other types: going on would let replicas drift apart.
-		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.index, c))
+		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
 	}
-	if need := t.kind.Level(); need > t.state.Globals.Level {
-		return t.refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
-			codec.KindName(t.kind), need, t.state.Globals.Level)))
+	if need := t.Kind.Level(); need > t.State.Globals.Level {
+		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
+			codec.KindName(t.Kind), need, t.State.Globals.Level)))
 	}
 	return do(t, c)
 }
 
-func noOp(t *Tx, _ command.NoOp) command.Result { return t.done(false) }
+func noOp(t *txn.Tx, _ command.NoOp) command.Result { return t.Done(false) }
 
-func digestCheck(t *Tx, c command.DigestCheck) command.Result {
-	t.told.DigestChecked(c)
-	return t.done(false)
+func digestCheck(t *txn.Tx, c command.DigestCheck) command.Result {
+	t.Observer.DigestChecked(c)
+	return t.Done(false)
 }
 
 // Known tells whether there is a function for a kind of command.

@@ -93,3 +93,8 @@ func (i Table) Cluster(c registry.Cluster) registry.Cluster {
 	c.Metadata = i.Metadata(c.Metadata)
 	return c
 }
+
+// ServiceKey is a copy of k with texts of its own.
+func (i Table) ServiceKey(k registry.ServiceKey) registry.ServiceKey {
+	return registry.ServiceKey{Namespace: i.Get(k.Namespace), Grouped: strings.Clone(k.Grouped)}
+}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/table"
@@ -143,7 +142,7 @@ func (b *builder) tombstone(k registry.InstanceKey, until int64) error {
 		return fmt.Errorf("tombstone of %s is there twice", k)
 	}
 	spec := b.texts.Spec(&registry.Spec{Address: k.Address()})
-	b.state.Tombs.Add(spec.Address.In(b.ownKey(k.Service)), until, 0)
+	b.state.Tombs.Add(spec.Address.In(b.texts.ServiceKey(k.Service)), until, 0)
 	return nil
 }
 
@@ -194,7 +193,7 @@ func (b *builder) begin(s *registry.Service) error {
 	if b.state.Reg.Service(s.Key) != nil {
 		return fmt.Errorf("service %s is there twice", s.Key)
 	}
-	s.Key = b.ownKey(s.Key)
+	s.Key = b.texts.ServiceKey(s.Key)
 	s.Metadata = b.texts.Metadata(s.Metadata)
 	s.Selector.Type = b.texts.Get(s.Selector.Type)
 	s.Selector.Expression = b.texts.Get(s.Selector.Expression)
@@ -203,10 +202,6 @@ func (b *builder) begin(s *registry.Service) error {
 	}
 	b.service = s
 	return nil
-}
-
-func (b *builder) ownKey(k registry.ServiceKey) registry.ServiceKey {
-	return registry.ServiceKey{Namespace: b.texts.Get(k.Namespace), Grouped: strings.Clone(k.Grouped)}
 }
 
 // instance adds an instance to the service that was begun.

@@ -26,9 +26,7 @@ const (
 var crowded = map[string]int{}
 
 // large are the types over maxMethods, in the same way.
-var large = map[string]int{
-	"fsm/apply.Tx": 61,
-}
+var large = map[string]int{}
 
 // tree is how many files of code each folder has, and how many methods each type.
 type tree struct{ files, methods map[string]int }

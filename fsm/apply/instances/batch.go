@@ -1,8 +1,9 @@
-package apply
+package instances
 
 import (
 	"slices"
 
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -10,14 +11,15 @@ import (
 // merged is an instance that a MetadataBatch found, before and after.
 type merged struct{ old, next *registry.Instance }
 
-// metadataBatch works all instances out before it changes one: a result that is not
+// MetadataBatch applies a command.MetadataBatch.
+// It works all instances out before it changes one: a result that is not
 // valid refuses the whole command.
-func (t *Tx) metadataBatch(c command.MetadataBatch) command.Result {
-	svc := t.service(c.Service)
+func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
+	svc := t.Services.Get(c.Service)
 	if svc == nil {
-		return t.done(false)
+		return t.Done(false)
 	}
-	result := t.done(false)
+	result := t.Done(false)
 	var work []merged
 	for _, old := range found(svc, &c) {
 		next := *old
@@ -28,7 +30,7 @@ func (t *Tx) metadataBatch(c command.MetadataBatch) command.Result {
 		}
 		timeouts, err := normal(&next.Spec)
 		if err != nil {
-			return t.refuse(err)
+			return t.Refuse(err)
 		}
 		result.Touched = append(result.Touched, registry.Target{Address: old.Address, Ephemeral: old.Ephemeral})
 		if next.Metadata.Equal(old.Metadata) {
@@ -36,14 +38,14 @@ func (t *Tx) metadataBatch(c command.MetadataBatch) command.Result {
 		}
 		// The leader counts by the timeouts that came with the grant.
 		if timeouts != old.Timeouts && next.Lease != 0 {
-			next.Grant = t.position()
+			next.Grant = t.Position()
 		}
 		next.Timeouts = timeouts
 		work = append(work, merged{old, &next})
 	}
 	for _, m := range work {
-		m.next.Spec = t.texts.Spec(&m.next.Spec)
-		t.replace(c.Service, m.old, m.next, true)
+		m.next.Spec = t.Texts.Spec(&m.next.Spec)
+		t.Instances.Replace(c.Service, m.old, m.next, true)
 	}
 	result.Changed = len(work) > 0
 	return result
@@ -73,67 +75,63 @@ func found(svc *registry.Service, c *command.MetadataBatch) []*registry.Instance
 	return slices.Clip(list)
 }
 
-// skipped is the result of a batch of which n items were left out.
-func (t *Tx) skipped(n int, changed bool) command.Result {
-	r := t.done(changed)
-	r.Skipped = n
-	return r
-}
-
-func (t *Tx) healthBatch(c command.HealthBatch) command.Result {
-	if c.Term != t.term {
-		return t.skipped(len(c.Items), false)
+// HealthBatch applies a command.HealthBatch.
+func HealthBatch(t *txn.Tx, c command.HealthBatch) command.Result {
+	if c.Term != t.Term {
+		return t.Skipped(len(c.Items), false)
 	}
 	skipped, changed := 0, false
 	for _, item := range c.Items {
-		key, old := t.state.Leases.At(item.Lease, item.Grant)
+		key, old := t.State.Leases.At(item.Lease, item.Grant)
 		if old == nil {
 			skipped++
 			continue
 		}
-		changed = t.setHealth(key, old, item.Healthy) || changed
+		changed = setHealth(t, key, old, item.Healthy) || changed
 	}
-	return t.skipped(skipped, changed)
+	return t.Skipped(skipped, changed)
 }
 
-func (t *Tx) probeBatch(c command.ProbeBatch) command.Result {
-	if c.Term != t.term {
-		return t.skipped(len(c.Items), false)
+// ProbeBatch applies a command.ProbeBatch.
+func ProbeBatch(t *txn.Tx, c command.ProbeBatch) command.Result {
+	if c.Term != t.Term {
+		return t.Skipped(len(c.Items), false)
 	}
 	skipped, changed := 0, false
 	for _, item := range c.Items {
-		old := t.instance(item.Key)
+		old := t.Instances.Get(item.Key)
 		if old == nil || old.Ephemeral || old.Generation != item.Generation {
 			skipped++
 			continue
 		}
-		changed = t.setHealth(item.Key.Service, old, item.Healthy) || changed
+		changed = setHealth(t, item.Key.Service, old, item.Healthy) || changed
 	}
-	return t.skipped(skipped, changed)
+	return t.Skipped(skipped, changed)
 }
 
-func (t *Tx) setHealth(k registry.ServiceKey, old *registry.Instance, healthy bool) (changed bool) {
+func setHealth(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, healthy bool) (changed bool) {
 	if old.Healthy == healthy {
 		return false
 	}
 	in := *old
 	in.Healthy = healthy
-	t.replace(k, old, &in, true)
+	t.Instances.Replace(k, old, &in, true)
 	return true
 }
 
-func (t *Tx) evictBatch(c command.EvictBatch) command.Result {
-	if c.Term != t.term {
-		return t.skipped(len(c.Items), false)
+// EvictBatch applies a command.EvictBatch.
+func EvictBatch(t *txn.Tx, c command.EvictBatch) command.Result {
+	if c.Term != t.Term {
+		return t.Skipped(len(c.Items), false)
 	}
 	skipped, changed := 0, false
 	for _, item := range c.Items {
-		key, old := t.state.Leases.At(item.Number, item.Grant)
+		key, old := t.State.Leases.At(item.Number, item.Grant)
 		if old == nil {
 			skipped++
 			continue
 		}
-		changed = ownership{t}.succeed(key, old) || changed
+		changed = succeed(t, key, old) || changed
 	}
-	return t.skipped(skipped, changed)
+	return t.Skipped(skipped, changed)
 }

@@ -1,18 +1,30 @@
-package apply
+package txn
 
 import (
-	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
-// record notes a visible change of an instance for the entry's event.
-func (t *Tx) record(e *edit, before, after *registry.Instance) {
-	if !t.wanted {
-		return
-	}
-	e.changes = append(e.changes, notify.InstanceEvent{Reason: reasonOf(t.kind, t.lost, before, after), Before: before, After: after})
+// Observer is told what commands do, in their order. It must not block, nor call the Tx or
+// change the state.
+type Observer interface {
+	// LeaseGranted, LeaseFlipped and LeaseReleased are those of a registry.LeaseObserver.
+	LeaseGranted(l registry.Lease)
+	LeaseFlipped(ref registry.LeaseRef, healthy bool)
+	LeaseReleased(ref registry.LeaseRef)
+	// SessionClosed and SessionLost are those of a registry.SessionObserver.
+	SessionClosed(id string)
+	SessionLost(id string, key registry.InstanceKey)
+	// ServiceChanged reports a service that was published with a visible change, or is gone,
+	// and the index of its last change.
+	ServiceChanged(key registry.ServiceKey, index uint64)
+	// DigestChecked reports the leader's digest.
+	DigestChecked(c command.DigestCheck)
+	// WantsEvents tells whether anybody hears events; EventsApplied hands over those of a
+	// batch, to keep.
+	WantsEvents() bool
+	EventsApplied(events []notify.ServiceEvent)
 }
 
 // reasonOf follows from the kind of command and what it did. lost tells that the command
@@ -45,29 +57,4 @@ func onlyHealth(before, after *registry.Instance) bool {
 	spec := before.Spec
 	spec.Healthy = after.Healthy
 	return spec.Equal(after.Spec)
-}
-
-// emit makes an event of what the entry changed of a service.
-func (t *Tx) emit(e *edit) {
-	edited := e.edited
-	e.edited = false
-	if !t.wanted || len(e.changes) == 0 && !edited {
-		return
-	}
-	t.events = append(t.events, notify.ServiceEvent{
-		Service: e.key, Index: t.index, Changes: e.changes, Edited: edited, Deleted: e.draft == nil,
-	})
-	e.changes = nil
-}
-
-func (t *Tx) granted(key registry.ServiceKey, in *registry.Instance) {
-	t.told.LeaseGranted(state.LeaseOf(key, in))
-}
-
-func (t *Tx) flipped(in *registry.Instance) {
-	t.told.LeaseFlipped(in.LeaseRef(), in.Healthy)
-}
-
-func (t *Tx) released(in *registry.Instance) {
-	t.told.LeaseReleased(in.LeaseRef())
 }

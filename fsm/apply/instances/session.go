@@ -1,4 +1,4 @@
-package apply
+package instances
 
 import (
 	"slices"
@@ -6,59 +6,57 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-// sessionWork carries out the commands about sessions.
-type sessionWork struct{ *Tx }
-
-// sessionPublish works everything out before it changes anything.
-func sessionPublish(t *Tx, c command.SessionPublish) command.Result {
-	w := sessionWork{t}
+// SessionPublish applies a command.SessionPublish.
+// It works everything out before it changes anything.
+func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	if err := c.Validate(); err != nil {
-		return t.refuse(err)
+		return t.Refuse(err)
 	}
-	if err := w.mayPublish(&c); err != nil {
-		return t.refuse(err)
+	if err := mayPublish(t, &c); err != nil {
+		return t.Refuse(err)
 	}
-	claims, err := w.claims(&c)
+	claims, err := claimsOf(t, &c)
 	if err != nil {
-		return t.refuse(err)
+		return t.Refuse(err)
 	}
-	before := t.state.Sessions.Get(c.Session.ID)
+	before := t.State.Sessions.Get(c.Session.ID)
 	var had []registry.Address
 	if before != nil {
 		had = before.Publication(c.Service)
 	}
-	if err := w.room(&c, had, claims); err != nil {
-		return t.refuse(err)
+	if err := roomForSet(t, &c, had, claims); err != nil {
+		return t.Refuse(err)
 	}
 	changed := false
 	for _, a := range had {
 		if !isAmong(claims, a) {
-			changed = ownership{t}.letGo(c.Service, a, c.Session.ID) || changed
+			changed = letGo(t, c.Service, a, c.Session.ID) || changed
 		}
 	}
-	session := w.begin(&c, before)
+	session := nextSession(t, &c, before)
 	for _, claim := range claims {
 		claim.owner = session.ID
-		changed = ownership{t}.take(c.Service, claim) || changed
+		changed = take(t, c.Service, claim) || changed
 	}
-	w.setPublication(session, c.Service, claims)
-	return t.done(changed)
+	setPublication(t, session, c.Service, claims)
+	return t.Done(changed)
 }
 
 // mayPublish refuses a session that is over, and one that is another than it was.
-func (w sessionWork) mayPublish(c *command.SessionPublish) error {
+func mayPublish(t *txn.Tx, c *command.SessionPublish) error {
 	s := &c.Session
-	if mark := w.state.Closed.Get(state.SessionMark{ID: s.ID}); mark != nil && w.now < mark.Until {
+	if mark := t.State.Closed.Get(state.SessionMark{ID: s.ID}); mark != nil && t.Now < mark.Until {
 		return registry.ErrSessionClosed
 	}
-	if mark := w.state.Closed.Get(state.SessionMark{Node: s.Node}); mark != nil && w.now < mark.Until && s.Epoch < mark.Value {
+	if mark := t.State.Closed.Get(state.SessionMark{Node: s.Node}); mark != nil && t.Now < mark.Until && s.Epoch < mark.Value {
 		return registry.ErrSessionClosed.Because("session is of an earlier start of its node")
 	}
-	before := w.state.Sessions.Get(s.ID)
+	before := t.State.Sessions.Get(s.ID)
 	switch {
 	case before == nil:
 	case before.Node != s.Node:
@@ -73,10 +71,10 @@ func (w sessionWork) mayPublish(c *command.SessionPublish) error {
 	return nil
 }
 
-// claims are what a publish puts, sorted by address. Of an address that it names twice
+// claimsOf are what a publish puts, sorted by address. Of an address that it names twice
 // the last one counts.
-func (w sessionWork) claims(c *command.SessionPublish) ([]claim, error) {
-	svc := w.service(c.Service)
+func claimsOf(t *txn.Tx, c *command.SessionPublish) ([]claim, error) {
+	svc := t.Services.Get(c.Service)
 	claims := make([]claim, 0, len(c.Specs))
 	for i := range c.Specs {
 		spec := &c.Specs[i]
@@ -111,17 +109,17 @@ func isAmong(claims []claim, a registry.Address) bool {
 	return found
 }
 
-// room tells whether the service may take the set in place of the one that the session
+// roomForSet tells whether the service may take the set in place of the one that the session
 // had: more instances than leave, and new clusters.
-func (w sessionWork) room(c *command.SessionPublish, had []registry.Address, claims []claim) error {
-	svc := w.service(c.Service)
+func roomForSet(t *txn.Tx, c *command.SessionPublish, had []registry.Address, claims []claim) error {
+	svc := t.Services.Get(c.Service)
 	if svc == nil {
 		svc = new(registry.Service)
 	}
 	size, clusters := svc.Len(), len(svc.Clusters)
 	for _, a := range had {
 		in := svc.Instance(a)
-		if in.Session == c.Session.ID && len(w.state.Covered[a.In(c.Service)]) == 0 && !isAmong(claims, a) {
+		if in.Session == c.Session.ID && len(t.State.Covered[a.In(c.Service)]) == 0 && !isAmong(claims, a) {
 			size--
 		}
 	}
@@ -147,94 +145,92 @@ func (w sessionWork) room(c *command.SessionPublish, had []registry.Address, cla
 	return nil
 }
 
-func sessionClose(t *Tx, c command.SessionClose) command.Result {
+// SessionClose applies a command.SessionClose.
+func SessionClose(t *txn.Tx, c command.SessionClose) command.Result {
 	if err := c.Validate(); err != nil {
-		return t.refuse(err)
+		return t.Refuse(err)
 	}
-	if c.Term != 0 && c.Term != t.term {
-		return t.skipped(len(c.Items), false)
+	if c.Term != 0 && c.Term != t.Term {
+		return t.Skipped(len(c.Items), false)
 	}
-	w := sessionWork{t}
-	t.lost = c.Lost
+	t.NodeLost = c.Lost
 	skipped, changed := 0, false
 	for _, item := range c.Items {
-		s := t.state.Sessions.Get(item.ID)
+		s := t.State.Sessions.Get(item.ID)
 		switch {
 		case s == nil:
 			// A publish that is still on its way comes too late.
-			w.mark(state.SessionMark{ID: strings.Clone(item.ID)}, 0)
+			setMark(t, state.SessionMark{ID: strings.Clone(item.ID)}, 0)
 		case s.Published > item.Published:
 			skipped++
 		default:
-			changed = w.close(s) || changed
+			changed = closeSession(t, s) || changed
 			if c.Term != 0 {
-				w.told.SessionClosed(s.ID)
+				t.Observer.SessionClosed(s.ID)
 			}
 		}
 	}
-	t.lost = false
-	return t.skipped(skipped, changed)
+	return t.Skipped(skipped, changed)
 }
 
-func sessionCloseEpochs(t *Tx, c command.SessionCloseEpochs) command.Result {
+// SessionCloseEpochs applies a command.SessionCloseEpochs.
+func SessionCloseEpochs(t *txn.Tx, c command.SessionCloseEpochs) command.Result {
 	if err := registry.ValidateSession(registry.SessionInfo{ID: "all", Node: c.Node, Epoch: c.Epoch}); err != nil {
-		return t.refuse(err)
+		return t.Refuse(err)
 	}
-	w := sessionWork{t}
-	t.lost = true
+	t.NodeLost = true
 	changed := false
-	for _, n := range t.state.Sessions.Nodes() {
+	for _, n := range t.State.Sessions.Nodes() {
 		if n.Node != c.Node || n.Epoch == c.Epoch {
 			continue
 		}
-		for _, ref := range t.state.Sessions.Of(n.Node, n.Epoch, 0) {
-			changed = w.close(t.state.Sessions.Get(ref.ID)) || changed
-			w.told.SessionClosed(ref.ID)
+		for _, ref := range t.State.Sessions.Of(n.Node, n.Epoch, 0) {
+			changed = closeSession(t, t.State.Sessions.Get(ref.ID)) || changed
+			t.Observer.SessionClosed(ref.ID)
 		}
 	}
-	t.lost = false
-	w.mark(state.SessionMark{Node: t.texts.Get(c.Node)}, c.Epoch)
-	return t.done(changed)
+	setMark(t, state.SessionMark{Node: t.Texts.Get(c.Node)}, c.Epoch)
+	return t.Done(changed)
 }
 
-// close ends a session with all that it publishes and marks it.
-func (w sessionWork) close(s *registry.Session) (visible bool) {
-	w.drop(s)
+// closeSession ends a session with all that it publishes and marks it.
+func closeSession(t *txn.Tx, s *registry.Session) (visible bool) {
+	dropSession(t, s)
 	for _, p := range s.Services {
 		for _, a := range p.Addresses {
-			visible = ownership{w.Tx}.letGo(p.Service, a, s.ID) || visible
+			visible = letGo(t, p.Service, a, s.ID) || visible
 		}
 	}
-	w.mark(state.SessionMark{ID: s.ID}, 0)
+	setMark(t, state.SessionMark{ID: s.ID}, 0)
 	return visible
 }
 
-// mark sets or renews a mark.
-func (w sessionWork) mark(key state.SessionMark, epoch uint64) {
-	w.unmark(key)
-	closed := &w.state.Closed
-	if closed.Len() >= maxTombstones {
-		w.unmark(closed.First().Key)
+// setMark sets or renews a mark.
+func setMark(t *txn.Tx, key state.SessionMark, epoch uint64) {
+	dropMark(t, key)
+	closed := &t.State.Closed
+	if closed.Len() >= txn.MaxMarks {
+		dropMark(t, closed.First().Key)
 	}
-	until := w.now + registry.SessionTombstone
+	until := t.Now + registry.SessionTombstone
 	closed.Add(key, until, epoch)
-	w.sumRecord(state.AppendMark(nil, key, until, epoch), true)
+	t.AddRecord(state.AppendMark(nil, key, until, epoch))
 }
 
-func (w sessionWork) unmark(key state.SessionMark) {
-	if m := w.state.Closed.Get(key); m != nil {
-		w.sumRecord(state.AppendMark(nil, m.Key, m.Until, m.Value), false)
-		w.state.Closed.Drop(m)
+func dropMark(t *txn.Tx, key state.SessionMark) {
+	if m := t.State.Closed.Get(key); m != nil {
+		t.DropRecord(state.AppendMark(nil, m.Key, m.Until, m.Value))
+		t.State.Closed.Drop(m)
 	}
 }
 
-// dropPast takes off the marks whose time is over.
-func (w sessionWork) dropPast() {
-	for range MaxDropped {
-		m := w.state.Closed.First()
-		if m == nil || w.now < m.Until {
+// DropPastMarks takes off the marks whose time is over.
+func DropPastMarks(t *txn.Tx) {
+	for range txn.MaxDropped {
+		m := t.State.Closed.First()
+		if m == nil || t.Now < m.Until {
 			return
 		}
-		w.unmark(m.Key)
+		dropMark(t, m.Key)
 	}
 }

@@ -1,0 +1,68 @@
+package apply
+
+import (
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func namespaceCreate(t *txn.Tx, c command.NamespaceCreate) command.Result {
+	if err := registry.ValidateNamespaceRecord(c.Namespace); err != nil {
+		return t.Refuse(err)
+	}
+	if _, found := t.State.Namespaces[c.Namespace.ID]; found {
+		return t.Refuse(registry.ErrNamespaceExists)
+	}
+	setNamespace(t, c.Namespace)
+	return t.Done(true)
+}
+
+func namespaceUpdate(t *txn.Tx, c command.NamespaceUpdate) command.Result {
+	before, found := t.State.Namespaces[c.Namespace.ID]
+	if !found {
+		return t.Refuse(registry.ErrNamespaceNotFound)
+	}
+	if err := registry.ValidateNamespaceRecord(c.Namespace); err != nil {
+		return t.Refuse(err)
+	}
+	if before == c.Namespace {
+		return t.Done(false)
+	}
+	dropNamespace(t, before)
+	setNamespace(t, c.Namespace)
+	return t.Done(true)
+}
+
+func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
+	// The services at work count as well.
+	t.Services.Publish()
+	record, found := t.State.Namespaces[c.ID]
+	known := t.State.Reg.Known(c.ID)
+	if !found && !known {
+		return t.Refuse(registry.ErrNamespaceNotFound)
+	}
+	if n := t.State.Reg.Size(c.ID); n > 0 {
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " services"))
+	}
+	if known {
+		t.Services.ForgetNamespace(c.ID)
+	}
+	if found {
+		dropNamespace(t, record)
+	}
+	return t.Done(true)
+}
+
+func setNamespace(t *txn.Tx, n registry.Namespace) {
+	n = registry.Namespace{ID: t.Texts.Get(n.ID), Name: t.Texts.Get(n.Name), Description: t.Texts.Get(n.Description)}
+	t.State.Namespaces[n.ID] = n
+	t.AddRecord(codec.AppendNamespace(t.Scratch(), n))
+}
+
+func dropNamespace(t *txn.Tx, n registry.Namespace) {
+	delete(t.State.Namespaces, n.ID)
+	t.DropRecord(codec.AppendNamespace(t.Scratch(), n))
+}

@@ -1,0 +1,196 @@
+package txn
+
+import (
+	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+// Services edits services as drafts, one for each service and batch, so that a batch copies
+// an instance list at most once.
+type Services struct {
+	tx    *Tx
+	edits map[registry.ServiceKey]*Edit
+	order []*Edit // as they were begun
+	dirty []*Edit // changed since the entry began
+	last  *Edit
+	// deletedIn are the namespaces of the services that the current entry deleted.
+	deletedIn []string
+
+	wantEvents bool
+	events     []notify.ServiceEvent // of the batch so far
+}
+
+// Edit is one service that the batch changes.
+type Edit struct {
+	// Key is in the state's own texts.
+	Key registry.ServiceKey
+	// Draft is nil while the service does not exist.
+	Draft *registry.Draft
+
+	// hash is that of the service's record as the digest holds it, zero when there is none.
+	hash    state.Sum
+	dirty   bool
+	visible bool   // a client can see a change
+	changed uint64 // index of the last one
+
+	// changes and edited are what the current entry did, for its event.
+	changes []notify.InstanceEvent
+	edited  bool
+}
+
+// Get is a service as it stands after the commands so far, nil when it is not there.
+func (s *Services) Get(k registry.ServiceKey) *registry.Service {
+	switch e := s.find(k); {
+	case e == nil:
+		return s.tx.State.Reg.Service(k)
+	case e.Draft == nil:
+		return nil
+	default:
+		return e.Draft.Service()
+	}
+}
+
+// Edit begins or continues the edit of a service, which it creates when it is not there.
+func (s *Services) Edit(k registry.ServiceKey) *Edit {
+	t := s.tx
+	e := s.find(k)
+	if e == nil {
+		e = s.begin(k)
+	}
+	if e.Draft == nil {
+		if t.State.Reg.AddNamespace(e.Key.Namespace) {
+			t.AddRecord(codec.AppendKnown(t.Scratch(), e.Key.Namespace))
+		}
+		e.Draft = registry.NewDraft(e.Key, t.Now)
+		e.Draft.Service().Stamp = t.State.Globals.DeletedStamp
+	}
+	if !e.dirty {
+		e.dirty = true
+		s.dirty = append(s.dirty, e)
+	}
+	return e
+}
+
+// SettingsChanged records a visible change of the settings of a service or of its clusters.
+func (s *Services) SettingsChanged(e *Edit) {
+	e.edited = true
+	s.show(e)
+}
+
+// Delete removes a service that exists and has no instances.
+func (s *Services) Delete(k registry.ServiceKey) {
+	e, globals := s.Edit(k), &s.tx.State.Globals
+	// A service made anew under the name goes on above this stamp.
+	globals.DeletedStamp = max(globals.DeletedStamp, e.Draft.Service().Stamp)
+	e.Draft = nil
+	e.edited, e.visible, e.changed = true, true, s.tx.Index
+	s.deletedIn = append(s.deletedIn, e.Key.Namespace)
+}
+
+// Publish puts all drafts into the double map. Call it before reading that map directly.
+func (s *Services) Publish() {
+	for _, e := range s.order {
+		if e.Draft != nil {
+			s.tx.State.Publish(e.Draft.Service())
+		} else {
+			s.tx.State.Remove(e.Key)
+		}
+		if e.visible {
+			s.tx.Observer.ServiceChanged(e.Key, e.changed)
+		}
+	}
+	clear(s.edits)
+	clear(s.order)
+	s.order, s.last = s.order[:0], nil
+}
+
+// ForgetNamespace takes a namespace without services off the known ones.
+func (s *Services) ForgetNamespace(id string) {
+	s.tx.State.Reg.DropNamespace(id)
+	s.tx.DropRecord(codec.AppendKnown(s.tx.Scratch(), id))
+}
+
+// ForgetUnusedNamespace forgets a known namespace if it has neither services nor a record.
+func (s *Services) ForgetUnusedNamespace(id string) {
+	reg := s.tx.State.Reg
+	// Each edit of the batch deletes one service at most.
+	if reg.Size(id) > len(s.order) {
+		return
+	}
+	s.Publish()
+	if _, found := s.tx.State.Namespaces[id]; !found && reg.Known(id) && reg.Size(id) == 0 {
+		s.ForgetNamespace(id)
+	}
+}
+
+// find is the edit of a service, nil when it was not begun.
+func (s *Services) find(k registry.ServiceKey) *Edit {
+	if s.last != nil && s.last.Key == k {
+		return s.last
+	}
+	e := s.edits[k]
+	if e != nil {
+		s.last = e
+	}
+	return e
+}
+
+func (s *Services) begin(k registry.ServiceKey) *Edit {
+	e := new(Edit)
+	if before := s.tx.State.Reg.Service(k); before != nil {
+		e.Key, e.Draft, e.hash = before.Key, registry.Edit(before), s.hash(before)
+	} else {
+		e.Key = s.tx.Texts.ServiceKey(k)
+	}
+	s.edits[e.Key] = e
+	s.order = append(s.order, e)
+	s.last = e
+	return e
+}
+
+// instanceChanged records a visible change of an instance.
+func (s *Services) instanceChanged(e *Edit, before, after *registry.Instance) {
+	if s.wantEvents {
+		reason := reasonOf(s.tx.Kind, s.tx.NodeLost, before, after)
+		e.changes = append(e.changes, notify.InstanceEvent{Reason: reason, Before: before, After: after})
+	}
+	s.show(e)
+}
+
+func (s *Services) show(e *Edit) {
+	e.Draft.Touch(s.tx.Index, s.tx.Now)
+	e.visible, e.changed = true, s.tx.Index
+}
+
+// endEntry hashes each changed service once and makes its event.
+func (s *Services) endEntry() {
+	sum := &s.tx.State.Sum
+	for _, e := range s.dirty {
+		if s.wantEvents && (len(e.changes) > 0 || e.edited) {
+			s.events = append(s.events, notify.ServiceEvent{
+				Service: e.Key, Index: s.tx.Index, Changes: e.changes, Edited: e.edited, Deleted: e.Draft == nil,
+			})
+		}
+		sum.Sub(e.hash)
+		e.dirty, e.edited, e.changes, e.hash = false, false, nil, state.Sum{}
+		if e.Draft != nil {
+			e.hash = s.hash(e.Draft.Service())
+			sum.Add(e.hash)
+		}
+	}
+	s.dirty = s.dirty[:0]
+	// Otherwise every namespace that anybody ever tried would stay, as it does at level 1.
+	if s.tx.State.Globals.Level >= command.LevelSessions {
+		for _, id := range s.deletedIn {
+			s.ForgetUnusedNamespace(id)
+		}
+	}
+	s.deletedIn = s.deletedIn[:0]
+}
+
+func (s *Services) hash(svc *registry.Service) state.Sum {
+	return s.tx.hash(codec.AppendService(s.tx.Scratch(), svc))
+}

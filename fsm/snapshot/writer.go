@@ -13,7 +13,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // The frame of a snapshot file: the magic, the format version, then frames of
@@ -24,8 +23,8 @@ import (
 // zstd-compressed records, and one trailer, with nothing behind it.
 const (
 	magic = "ROLLCALL"
-	// newest is the newest format version: 2 has sessions in it.
-	newest = 2
+	// newest is the newest format version: each feature level has the format of its number.
+	newest = codec.Level
 
 	frameHeader = 'H'
 
@@ -72,12 +71,7 @@ func NewWriter(to io.Writer, h codec.SnapshotHeader) (*Writer, error) {
 
 // versionOf is the format version of a state of a feature level: members that do not know
 // a level yet read the files of those that do, for as long as the level is not reached.
-func versionOf(level uint32) uint32 {
-	if level < command.LevelSessions {
-		return 1
-	}
-	return newest
-}
+func versionOf(level uint32) uint32 { return min(max(level, 1), newest) }
 
 // Err is the first error, which Finish returns as well.
 func (w *Writer) Err() error { return w.err }

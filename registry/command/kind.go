@@ -48,11 +48,17 @@ const (
 // a record are forgotten with their last service; the level before it is 1. Levels are numbers of the replicated state, see FeatureLevel.
 const LevelSessions = 2
 
+// LevelOperations is the feature level of overrides, the timeline, conditional writes and
+// every other command whose kind follows those of sessions.
+const LevelOperations = 3
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
-	switch k {
-	case KindSessionPublish, KindSessionClose, KindSessionCloseEpochs:
+	switch {
+	case k > KindSessionCloseEpochs:
+		return LevelOperations
+	case k >= KindSessionPublish:
 		return LevelSessions
 	}
 	return 1

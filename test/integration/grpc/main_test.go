@@ -59,7 +59,7 @@ func follower(c *cluster.Cluster) *cluster.Member {
 func levelled(c *cluster.Cluster) {
 	c.Until("sessions are allowed", func() bool {
 		for _, m := range c.Running() {
-			if m.Node.State().FeatureLevel() < command.LevelSessions {
+			if m.Node.State().FeatureLevel() < command.LevelOperations {
 				return false
 			}
 		}

@@ -142,3 +142,6 @@ func (s *Server) Status() Status {
 	}
 	return st
 }
+
+// Roster lists this node's connections and subscribers.
+func (s *Server) Roster() conn.Roster { return conn.Roster{Table: s.conns} }

@@ -103,6 +103,9 @@ type Options struct {
 	// Watcher is nil on a node without watches.
 	Watcher watch.Watcher
 
+	// Connections lists gRPC connections, sorted by id. It may wait for other nodes. Nil lists none.
+	Connections func(context.Context, report.ConnectionQuery) []report.Connection
+
 	// Status tells how this node is; nil means the little that Cluster knows.
 	Status func() report.NodeStatus
 

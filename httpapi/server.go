@@ -75,6 +75,9 @@ func New(opts Options) (*Server, error) {
 			return report.NodeStatus{ID: opts.Cluster.NodeID(), Members: opts.Cluster.Members()}
 		}
 	}
+	if opts.Connections == nil {
+		opts.Connections = func(context.Context, report.ConnectionQuery) []report.Connection { return nil }
+	}
 	m, err := newMetrics(opts.Metrics)
 	if err != nil {
 		return nil, fmt.Errorf("http api metrics: %w", err)

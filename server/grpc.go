@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/server/grpcport"
+	"github.com/rollcall-io/rollcall/server/roster"
 )
 
 // drainTime bounds how long a node that stops lets its gRPC clients move away one after
@@ -77,6 +78,15 @@ func drainGRPC(ctx context.Context, n *Node) error {
 	ctx, cancel := context.WithTimeout(ctx, drainTime)
 	defer cancel()
 	return n.grpc.Drain(ctx)
+}
+
+// clientRoster lists the connections and subscribers of all nodes.
+func clientRoster(n *Node) roster.Roster {
+	r := roster.Roster{Pusher: n.pusher, Ask: n.raft.QueryPeers}
+	if n.grpc != nil {
+		r.Port = n.grpc.Roster()
+	}
+	return r
 }
 
 // GRPC is the gRPC face, nil when it is off.

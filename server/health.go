@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
+	"github.com/rollcall-io/rollcall/server/roster"
 )
 
 // newMonitor builds what keeps the leases of instances that beat.
@@ -37,6 +38,7 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 			return n.sessions.HandleRenewal(r)
 		}),
+		roster.Topic:      func(_ context.Context, q []byte) ([]byte, error) { return clientRoster(n).Answer(q) },
 		peers.TopicLeader: func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },
 	}
 }

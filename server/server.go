@@ -134,7 +134,8 @@ func (n *Node) assemble() (err error) {
 	}
 	apiOpts := httpapi.DefaultOptions()
 	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.raft, n.monitor, cluster{n.raft}
-	apiOpts.Pusher, apiOpts.Watcher = n.pusher, watcher{n.watches}
+	apiOpts.Pusher, apiOpts.Watcher = clientRoster(n), watcher{n.watches}
+	apiOpts.Connections = clientRoster(n).Connections
 	apiOpts.LastBeats = lastBeats(n).Of
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status = n.status

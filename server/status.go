@@ -22,6 +22,9 @@ func (n *Node) status() report.NodeStatus {
 	}
 	c := n.sessions.Status()
 	s.Sessions = report.SessionStatus{Total: c.Sessions, Own: c.Own, Fenced: c.Fenced, Silent: c.Silent}
+	if n.grpc != nil {
+		s.GRPC = new(n.grpc.Roster().Status())
+	}
 	_, s.Diverged = n.state.Diverged()
 	s.Services, s.Instances = n.state.Counts()
 	return s

@@ -1,10 +1,15 @@
 package conn
 
 import (
+	"maps"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // metrics are the series of connections and pushes, all named rollcall_grpc_….
@@ -13,6 +18,23 @@ type metrics struct {
 	ended                          *prometheus.CounterVec
 	pushes, acks, unacked, retries prometheus.Counter
 	commitToSent, sentToAcked      prometheus.Histogram
+	totals                         totals
+}
+
+// totals are the counters that a node's status shows.
+type totals struct {
+	pushes, acks, ackMicros atomic.Uint64
+
+	mu    sync.Mutex
+	ended map[string]uint64
+}
+
+func (t *totals) status() report.GRPCStatus {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	s := report.GRPCStatus{Acked: t.acks.Load(), Pushes: t.pushes.Load(), Ended: maps.Clone(t.ended)}
+	s.AckMean = time.Duration(t.ackMicros.Load()/max(s.Acked, 1)) * time.Microsecond
+	return s
 }
 
 // delayBuckets reach from an idle node to a retry.
@@ -27,6 +49,7 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 		Help: "Lists pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time.",
 	}, []string{"outcome"})
 	return &metrics{
+		totals: totals{ended: make(map[string]uint64)},
 		open: f.NewGaugeVec(prometheus.GaugeOpts{Name: "rollcall_grpc_connections", Help: "Connections of clients, by module and kind of client."},
 			[]string{"module", "client"}),
 		ended: f.NewCounterVec(prometheus.CounterOpts{Name: "rollcall_grpc_connections_ended_total", Help: "Connections that ended, by reason."},
@@ -49,6 +72,7 @@ func (m *metrics) closed(i Info) { m.open.WithLabelValues(i.moduleLabel(), i.Kin
 
 func (m *metrics) pushed(since, now time.Time) {
 	m.pushes.Inc()
+	m.totals.pushes.Add(1)
 	if !since.IsZero() {
 		m.commitToSent.Observe(now.Sub(since).Seconds())
 	}
@@ -56,7 +80,16 @@ func (m *metrics) pushed(since, now time.Time) {
 
 func (m *metrics) acked(sent, now time.Time) {
 	m.acks.Inc()
-	if !sent.IsZero() {
+	m.totals.acks.Add(1)
+	if !sent.IsZero() && sent.Before(now) {
+		m.totals.ackMicros.Add(uint64(now.Sub(sent).Microseconds()))
 		m.sentToAcked.Observe(now.Sub(sent).Seconds())
 	}
+}
+
+func (m *metrics) removed(why Reason) {
+	m.ended.WithLabelValues(string(why)).Inc()
+	m.totals.mu.Lock()
+	defer m.totals.mu.Unlock()
+	m.totals.ended[string(why)]++
 }

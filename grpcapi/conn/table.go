@@ -142,7 +142,7 @@ func (t *Table) remove(c *Conn, why Reason) {
 	_, known := t.byID[c.id]
 	delete(t.byID, c.id)
 	t.mu.Unlock()
-	t.metrics.ended.WithLabelValues(string(why)).Inc()
+	t.metrics.removed(why)
 	if known {
 		t.gone(c, why)
 	}

@@ -1,13 +1,14 @@
 package notify
 
 import (
+	"cmp"
 	"net/netip"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// Subscriber is a client that a node tells of a service's changes by UDP. Service,
+// Subscriber is a client that a node tells of a service's changes by UDP or gRPC. Service,
 // Clusters, Addr and Agent together identify it; it belongs to the node that it asked.
 type Subscriber struct {
 	Service registry.ServiceKey
@@ -25,9 +26,12 @@ type Subscriber struct {
 	Named bool
 	// MaxPacket is the longest datagram that the client reads, in bytes; 0 means all.
 	MaxPacket int
+	// Connection is the id of a gRPC subscriber's connection, whose remote address is Addr.
+	// It is empty for UDP.
+	Connection string `json:",omitempty"`
 }
 
-// Compare orders subscribers by service, address, agent and clusters.
+// Compare orders subscribers by service, address, agent, connection and clusters.
 func (s Subscriber) Compare(o Subscriber) int {
 	if c := s.Service.Compare(o.Service); c != 0 {
 		return c
@@ -38,7 +42,7 @@ func (s Subscriber) Compare(o Subscriber) int {
 	if c := strings.Compare(s.Agent, o.Agent); c != 0 {
 		return c
 	}
-	return strings.Compare(s.Clusters, o.Clusters)
+	return cmp.Or(strings.Compare(s.Connection, o.Connection), strings.Compare(s.Clusters, o.Clusters))
 }
 
 // SubscriberQuery asks for the subscribers of one namespace whose group and service
@@ -49,6 +53,8 @@ type SubscriberQuery struct {
 	AllNamespaces bool `json:",omitempty"`
 	Group         string
 	Name          string
+	// Connection selects the subscriptions of one gRPC connection.
+	Connection string `json:",omitempty"`
 }
 
 // Matches tells whether a service is among those that the query asks for.

@@ -30,6 +30,8 @@ type NodeStatus struct {
 	Members   []Member
 	Leases    LeaseStatus
 	Sessions  SessionStatus
+	// GRPC is nil when the gRPC port is off.
+	GRPC *GRPCStatus
 }
 
 // SessionStatus is the state of the sessions of client connections.

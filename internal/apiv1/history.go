@@ -1,0 +1,107 @@
+package apiv1
+
+import "time"
+
+// Event is one entry of the timeline. Events about a whole service have no cluster, ip and port.
+type Event struct {
+	Seq   uint64    `json:"seq" doc:"Rises with each event; the same on all nodes."`
+	Index uint64    `json:"index"`
+	Time  time.Time `json:"time"`
+	ServiceKey
+	Cluster string   `json:"cluster,omitempty"`
+	IP      string   `json:"ip,omitempty"`
+	Port    uint16   `json:"port,omitempty"`
+	Kind    string   `json:"kind" example:"evicted"`
+	Cause   string   `json:"cause" example:"silence"`
+	Silent  Duration `json:"silent,omitempty" doc:"Age of the last beat."`
+	Origin  *Origin  `json:"origin,omitempty"`
+	Detail  string   `json:"detail,omitempty"`
+	Summary string   `json:"summary"`
+}
+
+// Minute counts the events of one minute by kind.
+type Minute struct {
+	Start  time.Time      `json:"start"`
+	Counts map[string]int `json:"counts"`
+}
+
+// Explanation says why a list returns an instance or not.
+type Explanation struct {
+	Returned   bool       `json:"returned"`
+	Verdict    string     `json:"verdict"`
+	Summary    string     `json:"summary" doc:"The answer in one sentence."`
+	Facts      []Fact     `json:"facts"`
+	NearMisses []NearMiss `json:"nearMisses"`
+	Instance   *Instance  `json:"instance,omitempty"`
+	Override   *Override  `json:"override,omitempty"`
+	Events     []Event    `json:"events"`
+}
+
+// Fact is one check of an Explanation.
+type Fact struct {
+	Check  string `json:"check"`
+	OK     bool   `json:"ok"`
+	Detail string `json:"detail"`
+}
+
+// NearMiss is something registered under almost the key that was asked for.
+type NearMiss struct {
+	InstanceKey
+	Differs string `json:"differs"`
+}
+
+// AuditRecord is one line of the audit log.
+type AuditRecord struct {
+	Time time.Time `json:"time"`
+	Node string    `json:"node" doc:"The node that took the request."`
+	Origin
+	Request string `json:"request" example:"PUT /api/v1/override"`
+	Action  string `json:"action" example:"override.set"`
+	Target  string `json:"target,omitempty"`
+	Reason  string `json:"reason,omitempty"`
+	Old     any    `json:"old,omitempty"`
+	New     any    `json:"new,omitempty"`
+	Outcome string `json:"outcome" enum:"ok,refused,unknown"`
+	Error   string `json:"error,omitempty"`
+	Index   uint64 `json:"index,omitempty"`
+}
+
+// WatchBatch is the answer to a long poll.
+type WatchBatch struct {
+	Index  uint64       `json:"index"`
+	Events []WatchEvent `json:"events"`
+}
+
+// WatchEvent is a change of one service or, with Reset, a part of the full state; see docs/watch.md.
+type WatchEvent struct {
+	Index     uint64         `json:"index"`
+	More      bool           `json:"more,omitempty" doc:"The next event belongs to the same index."`
+	Reset     bool           `json:"reset,omitempty"`
+	Part      int            `json:"part,omitempty"`
+	Services  []WatchService `json:"services,omitempty"`
+	Namespace string         `json:"namespace,omitempty"`
+	Group     string         `json:"group,omitempty"`
+	Service   string         `json:"service,omitempty"`
+	Reason    string         `json:"reason,omitempty"`
+	Deleted   bool           `json:"deleted,omitempty"`
+	Added     []Host         `json:"added,omitempty"`
+	Removed   []Host         `json:"removed,omitempty"`
+	Modified  []Host         `json:"modified,omitempty"`
+}
+
+// WatchService is a service in a full state.
+type WatchService struct {
+	ServiceKey
+	Hosts []Host `json:"hosts"`
+}
+
+// Host is an instance as a Nacos list spells it; such a list has further fields.
+type Host struct {
+	_       struct{} `additionalProperties:"true"`
+	IP      string   `json:"ip"`
+	Port    uint16   `json:"port"`
+	Cluster string   `json:"clusterName"`
+	Values
+	Healthy   bool `json:"healthy"`
+	Ephemeral bool `json:"ephemeral"`
+}

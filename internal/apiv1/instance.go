@@ -1,0 +1,98 @@
+package apiv1
+
+import "time"
+
+// InstanceKey names an instance. Its fields are also the query parameters that select one.
+type InstanceKey struct {
+	ServiceKey
+	Cluster string `json:"cluster"`
+	IP      string `json:"ip"`
+	Port    uint16 `json:"port"`
+}
+
+// InstanceSpec is the body of a registration.
+type InstanceSpec struct {
+	Ephemeral *bool             `json:"ephemeral,omitempty" doc:"True by default: the instance must beat."`
+	Weight    *float64          `json:"weight,omitempty" minimum:"0" maximum:"10000" doc:"1 by default."`
+	Enabled   *bool             `json:"enabled,omitempty" doc:"True by default."`
+	Healthy   *bool             `json:"healthy,omitempty" doc:"True by default."`
+	App       string            `json:"app,omitempty"`
+	Metadata  map[string]string `json:"metadata,omitempty"`
+}
+
+// Values are the fields of an instance that an override can replace.
+type Values struct {
+	Weight   float64           `json:"weight"`
+	Enabled  bool              `json:"enabled"`
+	Metadata map[string]string `json:"metadata"`
+}
+
+// The values of Instance.Owner.
+const (
+	OwnerLease      = "lease"
+	OwnerSession    = "session"
+	OwnerPersistent = "persistent"
+)
+
+// Instance is a registered instance. Its embedded Values are those that consumers see.
+type Instance struct {
+	InstanceKey
+	Values
+	Healthy      bool      `json:"healthy"`
+	Ephemeral    bool      `json:"ephemeral"`
+	App          string    `json:"app,omitempty"`
+	Owner        string    `json:"owner" enum:"lease,session,persistent" doc:"What keeps it registered."`
+	Client       string    `json:"client,omitempty" doc:"Id of the gRPC connection that owns it."`
+	Origin       *Origin   `json:"origin,omitempty"`
+	RegisteredAt time.Time `json:"registeredAt,omitzero"`
+	Age          Duration  `json:"age,omitempty"`
+	Lease        *Lease    `json:"lease,omitempty"`
+	Override     *Override `json:"override,omitempty"`
+	Registered   *Values   `json:"registered,omitempty" doc:"The client's own values; present with an override."`
+	Revision     uint64    `json:"revision" doc:"For If-Match."`
+}
+
+// Lease tells how an instance beats.
+type Lease struct {
+	Interval      Duration  `json:"interval"`
+	BeatTimeout   Duration  `json:"beatTimeout" doc:"Silence after which the instance is unhealthy."`
+	DeleteTimeout Duration  `json:"deleteTimeout" doc:"Silence after which the instance is evicted."`
+	LastBeat      time.Time `json:"lastBeat,omitzero" doc:"Absent when the leader cannot be asked."`
+	TimeLeft      *Duration `json:"timeLeft,omitempty" doc:"Until deleteTimeout passes; present with lastBeat."`
+}
+
+// Origin tells who sent a request.
+type Origin struct {
+	User    string `json:"user,omitempty"`
+	Address string `json:"address,omitempty"`
+	Agent   string `json:"agent,omitempty"`
+}
+
+// Beat is the answer to a beat.
+type Beat struct {
+	Interval Duration `json:"interval" doc:"When to beat again."`
+}
+
+// OverrideValues are the values that an operator puts in place of the client's.
+type OverrideValues struct {
+	Weight   *float64          `json:"weight,omitempty" minimum:"0" maximum:"10000"`
+	Enabled  *bool             `json:"enabled,omitempty"`
+	Metadata map[string]string `json:"metadata,omitempty" doc:"Merged over the client's metadata."`
+	Reason   string            `json:"reason,omitempty"`
+	Until    time.Time         `json:"until,omitzero" doc:"When the override ends; never by default."`
+}
+
+// OverrideSpec is the body that sets an override.
+type OverrideSpec struct {
+	OverrideValues
+	For Duration `json:"for,omitempty" doc:"Sets until to this long from now."`
+}
+
+// Override is an override in force.
+type Override struct {
+	InstanceKey
+	OverrideValues
+	Author   string    `json:"author,omitempty" doc:"The user or, with accounts off, the address."`
+	Since    time.Time `json:"since,omitzero"`
+	Revision uint64    `json:"revision" doc:"For If-Match."`
+}

@@ -25,6 +25,9 @@ func gaugesOf(f *FSM) []measure.Gauge {
 	gauge("sessions", "Sessions of connections that publish.", locked(func(s *state.State) int { return s.Sessions.Len() }))
 	gauge("covered_instances", "Instances that more than one owner publishes.", locked(func(s *state.State) int { return len(s.Covered) }))
 	gauge("tombstones", "Marks of deregistered instances.", locked(func(s *state.State) int { return s.Tombs.Len() }))
+	gauge("overrides", "Overrides set by operators.", locked(func(s *state.State) int { return s.Overrides.Len() }))
+	gauge("timeline_bytes", "Size of the retained events, as counted towards their bound.",
+		locked(func(s *state.State) int { return s.Timeline.Bytes() }))
 	gauge("empty_services", "Services without instances that will be cleaned up.",
 		locked(func(s *state.State) int { return len(s.Empty) }))
 	gauge("diverged", "1 when this node's state was found to differ from the leader's.", func() float64 {

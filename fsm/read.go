@@ -129,7 +129,7 @@ func (r *Reader) LastTime() int64 {
 // that its lease need only be renewed; ref is that lease, zero for a persistent instance.
 // Of an instance that a session owns a registration is a takeover, even an equal one.
 func (r *Reader) Unchanged(c command.Register) (ref registry.LeaseRef, same bool) {
-	in := r.Instance(c.Spec.Address.In(c.Service))
+	in := r.Instance(c.Spec.Address.In(c.Service)).Registered()
 	if in == nil || in.Session != "" {
 		return registry.LeaseRef{}, false
 	}

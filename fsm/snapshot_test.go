@@ -213,7 +213,7 @@ func TestRestore_ContradictoryRecords(t *testing.T) {
 		"huge lease":        {"above the limit", [][]byte{globals, switches, known, service("a"), instance("a", "x", 1<<31)}},
 		"tombstone twice":   {"twice", [][]byte{globals, switches, tomb, tomb}},
 		"back to services":  {"follows kind 7", [][]byte{globals, switches, known, tomb, service("a")}},
-		"newer record":      {"unknown kind", [][]byte{globals, switches, {0x82, 0x01, 0}}},
+		"newer record":      {"unknown kind", [][]byte{globals, switches, {0xa2, 0x06, 0}}},
 	} {
 		_, _, err := state.Read(bytes.NewReader(forge(t, h, tc.records...)))
 		if err == nil || !strings.Contains(err.Error(), tc.want) {
@@ -221,7 +221,7 @@ func TestRestore_ContradictoryRecords(t *testing.T) {
 		}
 	}
 	contradictorySessions(t)
-	h.Level = 3
+	h.Level = Level + 1
 	if _, _, err := state.Read(bytes.NewReader(forge(t, h))); err == nil || !strings.Contains(err.Error(), "feature level 3") {
 		t.Errorf("level of a newer build: %v", err)
 	}

@@ -2,9 +2,11 @@ package health
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -61,7 +63,7 @@ func (t *leaderTerm) flip(ctx context.Context, numbers []uint32, at time.Duratio
 	for i, c := range claims {
 		items[i] = command.HealthItem{Lease: c.Ref.Number, Grant: c.Ref.Grant}
 	}
-	res, err := t.proposer.Propose(ctx, command.HealthBatch{Term: t.number, Items: items})
+	res, err := t.proposer.Propose(withAges(ctx, claims, at), command.HealthBatch{Term: t.number, Items: items})
 	if err != nil && !propose.Settled(err) {
 		return err // the term is over, and the table with it
 	}
@@ -88,7 +90,7 @@ func (t *leaderTerm) evict(ctx context.Context, numbers []uint32, at time.Durati
 		items[i] = c.Ref
 	}
 	first := t.nameOf(items[0].Number)
-	res, err := t.proposer.Propose(ctx, command.EvictBatch{Term: t.number, Items: items})
+	res, err := t.proposer.Propose(withAges(ctx, claims, at), command.EvictBatch{Term: t.number, Items: items})
 	if err != nil && !propose.Settled(err) {
 		return err
 	}
@@ -100,6 +102,15 @@ func (t *leaderTerm) evict(ctx context.Context, numbers []uint32, at time.Durati
 	t.metrics.skipped.Add(float64(res.Skipped))
 	t.log.Info("instances evicted", "count", len(items)-res.Skipped, "first", first)
 	return nil
+}
+
+// withAges notes for the timeline how long each claimed lease was silent at the scan.
+func withAges(ctx context.Context, claims []lease.Claim, at time.Duration) context.Context {
+	ages := make([]uint32, len(claims))
+	for i, c := range claims {
+		ages[i] = uint32(min(c.Age(at).Milliseconds(), math.MaxUint32))
+	}
+	return command.WithNote(ctx, command.Note{SilentMs: ages})
 }
 
 // nameOf names the instance behind a lease, for logs.

@@ -25,29 +25,32 @@ import (
 // and registry.ErrUncertain when the command may or may not take effect; such a command
 // is never proposed again by this node. A command above the cluster's feature level is
 // refused with registry.ErrUnsupported and not proposed: an older member could not read it.
+// A command.Note in ctx goes into the log with the command.
 func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
-	if err := allowed(n.fsm, cmd); err != nil {
+	level := n.fsm.FeatureLevel()
+	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.router.Propose(ctx, cmd)
+	return n.router.Propose(ctx, command.Annotate(ctx, cmd, level))
 }
 
 // ProposeAsLeader takes a command of a leader's own work into the log: only while this
 // node leads in that term, else registry.ErrNotLeader. Such commands wait behind those
 // of clients, and get at least one entry in eight. Errors are those of Propose.
 func (n *Node) ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error) {
-	if err := allowed(n.fsm, cmd); err != nil {
+	level := n.fsm.FeatureLevel()
+	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.router.ProposeAsLeader(ctx, term, cmd)
+	return n.router.ProposeAsLeader(ctx, term, command.Annotate(ctx, cmd, level))
 }
 
 // allowed refuses a command that needs a feature level which the state has not reached. Levels never fall, so what is reached here is reached everywhere.
-func allowed(state FSM, cmd command.Command) error {
+func allowed(have uint32, cmd command.Command) error {
 	if cmd == nil {
 		return nil // refused where it is encoded
 	}
-	if need, have := cmd.CommandKind().Level(), state.FeatureLevel(); need > have {
+	if need := cmd.CommandKind().Level(); need > have {
 		return registry.ErrUnsupported.Because(fmt.Sprintf("needs feature level %d, the cluster's is %d", need, have))
 	}
 	return nil

@@ -18,7 +18,8 @@ type Spec struct {
 	Metadata  Metadata
 }
 
-// Instance is a registered instance. It is immutable once published.
+// Instance is a registered instance. It is immutable once published. An instance read from a
+// Service has the operator's override applied; Registered gives the client's own values.
 type Instance struct {
 	Spec
 
@@ -36,7 +37,20 @@ type Instance struct {
 	Session string
 	// Generation is the position of the registration. A re-registration makes a new one.
 	Generation Position
+
+	// Since is the entry time, in milliseconds, since which the key has been registered without
+	// a break. Modified is the index of the last change of the spec after that. Origin is who
+	// registered it last. All three are zero for what happened below feature level 3.
+	Since    int64
+	Modified uint64
+	Origin   *Origin
+
+	overlay *overlay // nil without an override
 }
+
+// Revision is the index of the instance's last registration or change: what a conditional write
+// compares. An override has a revision of its own.
+func (i *Instance) Revision() uint64 { return max(i.Generation.Index, i.Modified) }
 
 // ID is the instanceId on the wire: `ip#port#cluster#group@@name`, or the decimal
 // number of a snowflake id (Nacos 1.4.7, "simple" and "snowflake" generators).

@@ -40,7 +40,7 @@ func Select(s *Service, q Query) Selection {
 	var sel Selection
 	healthy := 0
 	for _, in := range s.instances {
-		if !q.wants(in) {
+		if !q.Wants(in) {
 			continue
 		}
 		sel.Found++
@@ -56,20 +56,21 @@ func Select(s *Service, q Query) Selection {
 	sel.Hosts = make([]Selected, 0, sel.Found)
 	if !protect && !q.HealthyOnly {
 		for _, in := range s.instances {
-			if q.wants(in) && !in.Healthy && in.Enabled {
+			if q.Wants(in) && !in.Healthy && in.Enabled {
 				sel.Hosts = append(sel.Hosts, Selected{in, false})
 			}
 		}
 	}
 	for _, in := range s.instances {
-		if q.wants(in) && (in.Healthy || protect) && in.Enabled {
+		if q.Wants(in) && (in.Healthy || protect) && in.Enabled {
 			sel.Hosts = append(sel.Hosts, Selected{in, true})
 		}
 	}
 	return sel
 }
 
-func (q Query) wants(in *Instance) bool {
+// Wants tells whether an instance is in one of the clusters asked for.
+func (q Query) Wants(in *Instance) bool {
 	return len(q.Clusters) == 0 || slices.Contains(q.Clusters, in.Cluster)
 }
 
@@ -80,7 +81,7 @@ func SelectLater(s *Service, q Query) Selection {
 	var sel Selection
 	healthy := 0
 	for _, in := range s.instances {
-		if !q.wants(in) {
+		if !q.Wants(in) {
 			continue
 		}
 		sel.Found++

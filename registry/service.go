@@ -180,9 +180,11 @@ func ValidateClusterSettings(c Cluster) error {
 	return nil
 }
 
-func validateSetting(field, value string) error {
-	if len(value) > MaxSetting {
-		return TooLong(field, value, MaxSetting)
+func validateSetting(field, value string) error { return validateText(field, value, MaxSetting) }
+
+func validateText(field, value string, limit int) error {
+	if len(value) > limit {
+		return TooLong(field, value, limit)
 	}
 	if !Plain(value) {
 		return Invalid(field, value, "holds control characters or is not UTF-8")

@@ -2,6 +2,8 @@ package registry
 
 import (
 	"slices"
+	"strings"
+	"unicode"
 )
 
 // Session is the replicated record of one client connection that publishes instances over
@@ -120,4 +122,34 @@ func ValidateSession(i SessionInfo) error {
 		return Invalid("epoch", "0", "must be the time of the node's start")
 	}
 	return nil
+}
+
+// Origin says who sent a request. It is shown to operators and never decides anything.
+type Origin struct {
+	// User is the authenticated account, empty without authentication.
+	User string
+	// Addr is the caller's IP address, Agent the client's name and version as it gives them.
+	Addr  string
+	Agent string
+}
+
+// MaxOriginText bounds each text of an Origin, in bytes.
+const MaxOriginText = maxShownValue
+
+// Origin is the client of a session.
+func (i SessionInfo) Origin() Origin { return Origin{Addr: i.ClientIP, Agent: i.Agent} }
+
+// Clean is the origin with each text cut to MaxOriginText and safe to print on a terminal.
+// An odd User-Agent must not fail a registration, so nothing is refused.
+func (o Origin) Clean() Origin {
+	return Origin{User: printable(o.User), Addr: printable(o.Addr), Agent: printable(o.Agent)}
+}
+
+func printable(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return '?'
+		}
+		return r
+	}, shorten(s))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/server/overrides"
 )
 
 const (
@@ -42,6 +43,13 @@ func (n *Node) cleanEmptyServices(ctx context.Context, term uint64) {
 			}
 		}
 	}
+}
+
+// expireOverrides is a leader's job: it removes overrides at their time limit.
+func (n *Node) expireOverrides(ctx context.Context, term uint64) {
+	overrides.Expirer{
+		Due: n.state.Inspector().OverrideDue, Propose: n.raft.ProposeAsLeader, Now: n.opts.wallClock, Log: n.log,
+	}.Lead(ctx, term)
 }
 
 // cleanOne is false when the rest of the round had better wait.

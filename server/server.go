@@ -163,6 +163,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		func(ctx context.Context, term uint64) { n.monitor.Lead(ctx, term) },
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
 		n.cleanEmptyServices,
+		n.expireOverrides,
 		func(ctx context.Context, term uint64) { raiseLevel(ctx, term, n.raft, n.state.FeatureLevel, n.log) },
 	}
 	o.Unchanged = n.unchanged

@@ -48,6 +48,10 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindPermissionAdd:    accounts,
 	command.KindPermissionRemove: accounts,
 
+	command.KindOverrideSet:    on(overrideSet),
+	command.KindOverrideClear:  on(overrideClear),
+	command.KindOverrideExpire: on(overrideExpire),
+
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),
 	command.KindSessionCloseEpochs: on(instances.SessionCloseEpochs),
@@ -65,24 +69,30 @@ func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Coun
 	instances.DropPastMarks(t)
 	results := make([]command.Result, len(e.Commands))
 	for i, c := range e.Commands {
-		t.BeginCommand(uint32(i), c.CommandKind())
-		results[i] = apply(t, c)
+		opened := command.Open(c)
+		t.BeginCommand(uint32(i), opened.Command.CommandKind(), &opened.Note)
+		results[i] = apply(t, c.CommandKind(), &opened)
 		counts.Add(t.Kind, &results[i])
 	}
 	t.EndEntry()
 	return results
 }
 
-// apply carries out one command.
-func apply(t *txn.Tx, c command.Command) command.Result {
-	do := commands[t.Kind]
+// apply carries out one command, which the log holds as the kind logged.
+func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
+	c, do := e.Command, commands[t.Kind]
 	if do == nil {
 		// The decoder makes no other types: going on would let replicas drift apart.
 		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
 	}
-	if need := t.Kind.Level(); need > t.State.Globals.Level {
+	if need := max(logged.Level(), t.Kind.Level()); need > t.State.Globals.Level {
 		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
-			codec.KindName(t.Kind), need, t.State.Globals.Level)))
+			codec.KindName(logged), need, t.State.Globals.Level)))
+	}
+	if e.IfRevision != nil {
+		if err := checkRevision(t, c, *e.IfRevision); err != nil {
+			return t.Refuse(err)
+		}
 	}
 	return do(t, c)
 }
@@ -95,4 +105,6 @@ func digestCheck(t *txn.Tx, c command.DigestCheck) command.Result {
 }
 
 // Known tells whether there is a function for a kind of command.
-func Known(k command.Kind) bool { return k < command.KindEnd && commands[k] != nil }
+func Known(k command.Kind) bool {
+	return k == command.KindEnvelope || k < command.KindEnd && commands[k] != nil
+}

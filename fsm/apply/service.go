@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 func serviceCreate(t *txn.Tx, c command.ServiceCreate) command.Result {
@@ -24,6 +25,7 @@ func serviceCreate(t *txn.Tx, c command.ServiceCreate) command.Result {
 	e.Draft.SetSpec(spec)
 	e.Draft.SetManual()
 	t.Services.SettingsChanged(e)
+	t.Timeline.Service(e.Key, timeline.ServiceCreated, "")
 	return t.Done(true)
 }
 
@@ -46,6 +48,7 @@ func serviceUpdate(t *txn.Tx, c command.ServiceUpdate) command.Result {
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetManual()
 	if visible {
+		t.Timeline.Service(e.Key, timeline.ServiceEdited, timeline.ServiceDetail(&svc.ServiceSpec, &spec))
 		e.Draft.SetSpec(spec)
 		t.Services.SettingsChanged(e)
 	}
@@ -76,6 +79,11 @@ func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 	case svc.Len() > 0:
 		return t.Refuse(registry.ErrServiceNotEmpty.Because("service has " + strconv.Itoa(svc.Len()) + " instances"))
 	}
+	kind := timeline.ServiceDeleted
+	if c.IfRevision != 0 {
+		kind, t.Timeline.Cause = timeline.CleanedUp, timeline.ByExpiry
+	}
+	t.Timeline.Service(svc.Key, kind, "")
 	t.Services.Delete(c.Key)
 	return t.Done(true)
 }
@@ -100,6 +108,7 @@ func clusterUpdate(t *txn.Tx, c command.ClusterUpdate) command.Result {
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetManual()
 	if visible {
+		t.Timeline.Service(e.Key, timeline.ServiceEdited, "cluster "+c.Cluster.Name)
 		e.Draft.PutCluster(t.Texts.Cluster(c.Cluster))
 		t.Services.SettingsChanged(e)
 	}

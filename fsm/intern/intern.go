@@ -17,10 +17,15 @@ const (
 
 // Table is the texts that many instances have. Whoever takes a text through it keeps
 // nothing of the log entry that the text came in. It is not safe for concurrent use.
-type Table struct{ texts map[string]string }
+type Table struct {
+	texts   map[string]string
+	origins map[registry.Origin]*registry.Origin
+}
 
 // New is an empty table.
-func New() Table { return Table{make(map[string]string)} }
+func New() Table {
+	return Table{texts: make(map[string]string), origins: make(map[registry.Origin]*registry.Origin)}
+}
 
 // Get is a copy of s, the same one for the same text as far as the table reaches.
 func (i Table) Get(s string) string {
@@ -97,4 +102,33 @@ func (i Table) Cluster(c registry.Cluster) registry.Cluster {
 // ServiceKey is a copy of k with texts of its own.
 func (i Table) ServiceKey(k registry.ServiceKey) registry.ServiceKey {
 	return registry.ServiceKey{Namespace: i.Get(k.Namespace), Grouped: strings.Clone(k.Grouped)}
+}
+
+// Address is a copy of a with texts of its own. It does not keep the metadata alive that shares
+// memory with the IP of a Spec.
+func (i Table) Address(a registry.Address) registry.Address {
+	return registry.Address{Cluster: i.Get(a.Cluster), IP: strings.Clone(a.IP), Port: a.Port}
+}
+
+// Origin is a shared, immutable copy of o; nil for nil and for the zero value.
+func (i Table) Origin(o *registry.Origin) *registry.Origin {
+	if o == nil || *o == (registry.Origin{}) {
+		return nil
+	}
+	if known := i.origins[*o]; known != nil {
+		return known
+	}
+	if len(i.origins) >= maxInterned {
+		clear(i.origins)
+	}
+	kept := &registry.Origin{User: i.Get(o.User), Addr: strings.Clone(o.Addr), Agent: i.Get(o.Agent)}
+	i.origins[*kept] = kept
+	return kept
+}
+
+// Override is a copy of o with texts of its own.
+func (i Table) Override(o registry.Override) *registry.Override {
+	o.Key = i.Address(o.Key.Address()).In(i.ServiceKey(o.Key.Service))
+	o.Metadata, o.Reason, o.Author = i.Metadata(o.Metadata), i.Get(o.Reason), i.Get(o.Author)
+	return &o
 }

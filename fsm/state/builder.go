@@ -78,6 +78,8 @@ func (b *builder) record(text string) error {
 		return b.begin(r.Service)
 	case codec.RecordInstance:
 		return b.instance(r.Key, r.Instance)
+	case codec.RecordOverride, codec.RecordEvent, codec.RecordMinute:
+		return b.timelineRecord(&r, text)
 	case codec.RecordTombstone:
 		return b.tombstone(r.Tombstone, r.Until)
 	case codec.RecordSession, codec.RecordPublication, codec.RecordCovered, codec.RecordSessionMark:
@@ -160,6 +162,7 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 	if d := b.state.Sum.Digest(); d != t.Digest {
 		return fmt.Errorf("digest is %x instead of %x", d, t.Digest)
 	}
+	applyOverrides(b.state)
 	b.state.Accounts = &b.accounts
 	b.state.Leases, err = table.LeasesOf(b.leases)
 	b.leases = nil
@@ -217,7 +220,7 @@ func (b *builder) instance(k registry.ServiceKey, in *registry.Instance) error {
 		return fmt.Errorf("instance %s: ephemeral is %t, lease is %d, session is %q", in.Address.In(k), in.Ephemeral, in.Lease, in.Session)
 	}
 	in.Session = b.sessionID(in.Session)
-	in.Timeouts = timeouts
+	in.Timeouts, in.Origin = timeouts, b.texts.Origin(in.Origin)
 	in.Spec = b.texts.Spec(&in.Spec)
 	if in.Session != "" {
 		b.owned = append(b.owned, in.Address.In(b.service.Key))

@@ -2,12 +2,14 @@ package state
 
 import (
 	"io"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // Capture is the state at one index, by pointers to what is immutable. Raft persists it
@@ -19,6 +21,9 @@ type Capture struct {
 	reg        *registry.State
 	namespaces []registry.Namespace
 	tombs      []table.Mark[registry.InstanceKey]
+	overrides  []*registry.Override
+	events     []*timeline.Event // the newest first
+	minutes    []timeline.Minute
 	accounts   *account.Accounts
 	sessions   []*registry.Session
 	covered    table.Covered
@@ -40,6 +45,9 @@ func (s *State) Capture() *Capture {
 		tombs:      s.Tombs.Copies(),
 		accounts:   s.Accounts,
 		sessions:   s.Sessions.List(),
+		overrides:  s.Overrides.List(),
+		events:     s.Timeline.Find(timeline.Query{}),
+		minutes:    slices.Clone(s.Timeline.Minutes),
 		covered:    s.Covered.Copy(),
 		closed:     s.Closed.Copies(),
 		digest:     s.Sum.Digest(),
@@ -78,6 +86,7 @@ func (s *Capture) Write(to io.Writer) error {
 	}
 	writeAccounts(w, s.accounts)
 	s.writeSessions(w)
+	s.writeTimeline(w)
 	return w.Finish(s.digest)
 }
 
@@ -95,6 +104,19 @@ func (s *Capture) writeSessions(w *snapshot.Writer) {
 	}
 	for _, m := range table.SortMarks(s.closed, SessionMark.Compare) {
 		w.Record(AppendMark(w.Scratch(), m.Key, m.Until, m.Value))
+	}
+}
+
+// writeTimeline writes the overrides by key, then events and minutes, the oldest first.
+func (s *Capture) writeTimeline(w *snapshot.Writer) {
+	for _, o := range table.SortOverrides(s.overrides) {
+		w.Record(codec.AppendOverride(w.Scratch(), o))
+	}
+	for _, e := range slices.Backward(s.events) {
+		w.Record(codec.AppendEvent(w.Scratch(), e))
+	}
+	for i := range s.minutes {
+		w.Record(codec.AppendMinute(w.Scratch(), &s.minutes[i]))
 	}
 }
 

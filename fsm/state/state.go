@@ -19,6 +19,8 @@ type State struct {
 	Reg        *registry.State
 	Leases     table.Leases
 	Tombs      table.Marks[registry.InstanceKey]
+	Overrides  table.Overrides
+	Timeline   Timeline
 	Namespaces map[string]registry.Namespace
 	Switches   registry.Switches
 	Accounts   *account.Accounts // immutable
@@ -42,6 +44,7 @@ func New() *State {
 	s := &State{
 		Reg:        registry.NewState(),
 		Tombs:      table.NewMarks(registry.InstanceKey.Compare),
+		Overrides:  table.NewOverrides(),
 		Namespaces: make(map[string]registry.Namespace),
 		Switches:   registry.DefaultSwitches(),
 		Accounts:   new(account.Accounts),

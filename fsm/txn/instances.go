@@ -4,9 +4,12 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Instances adds, replaces and removes instances. Every change of an instance passes here.
+// Its methods take and return instances as their clients registered them; it applies overrides to
+// what it puts into a service.
 type Instances struct{ tx *Tx }
 
 // Get is an instance as it stands after the commands so far, nil when it is not there.
@@ -15,7 +18,7 @@ func (i Instances) Get(k registry.InstanceKey) *registry.Instance {
 	if svc == nil {
 		return nil
 	}
-	return svc.Instance(k.Address())
+	return svc.Instance(k.Address()).Registered()
 }
 
 // Add puts an instance at a free address and takes the key's tombstone off.
@@ -26,23 +29,52 @@ func (i Instances) Add(k registry.ServiceKey, in *registry.Instance) {
 	if in.WantsSnowflake() {
 		in.SnowflakeID = e.Draft.FreeSnowflake()
 	}
+	if t.Timeline.enabled() {
+		in.Since, in.Origin = t.Now, t.Timeline.origin
+	}
 	t.AddRecord(codec.AppendInstance(t.Scratch(), e.Key, in))
 	i.moveLease(e.Key, nil, in)
-	e.Draft.Put(in)
-	t.Services.instanceChanged(e, nil, in)
+	i.put(e, in, true)
 }
 
 // Replace puts a changed copy of an instance in its place; visible tells that its spec differs.
 func (i Instances) Replace(k registry.ServiceKey, old, in *registry.Instance, visible bool) {
 	t := i.tx
 	e := t.Services.Edit(k)
+	if t.Timeline.enabled() && visible {
+		in.Modified = t.Index
+	}
+	if t.Timeline.enabled() && in.Generation != old.Generation {
+		in.Origin = i.ownerOrigin(in)
+	}
 	t.DropRecord(codec.AppendInstance(t.Scratch(), e.Key, old))
 	t.AddRecord(codec.AppendInstance(t.Scratch(), e.Key, in))
 	i.moveLease(e.Key, old, in)
-	e.Draft.Put(in)
+	i.put(e, in, visible)
+}
+
+// put publishes an instance under its key's override.
+func (i Instances) put(e *Edit, in *registry.Instance, visible bool) {
+	shown := in.With(i.tx.State.Overrides.Get(in.Address.In(e.Key)))
+	before := e.Draft.Put(shown)
 	if visible {
-		t.Services.instanceChanged(e, old, in)
+		i.tx.Services.instanceChanged(e, before, shown)
+		i.tx.Timeline.instanceChanged(e.Key, before.Registered(), in)
 	}
+}
+
+// ownerOrigin is the client behind a new generation of an instance. That is not the sender of
+// the command when an owner that waited returns.
+func (i Instances) ownerOrigin(in *registry.Instance) *registry.Origin {
+	t := i.tx
+	if s := t.State.Sessions.Get(in.Session); s != nil {
+		origin := s.Origin().Clean()
+		return t.Texts.Origin(&origin)
+	}
+	if in.Session != "" || t.Kind == command.KindRegister || t.Kind == command.KindUpdate {
+		return t.Timeline.origin
+	}
+	return nil
 }
 
 // Remove takes an instance out of its service and returns the service's edit.
@@ -52,6 +84,7 @@ func (i Instances) Remove(k registry.ServiceKey, old *registry.Instance) *Edit {
 	t.DropRecord(codec.AppendInstance(t.Scratch(), e.Key, old))
 	i.moveLease(e.Key, old, nil)
 	t.Services.instanceChanged(e, e.Draft.Remove(old.Address, t.Now), nil)
+	t.Timeline.instanceChanged(e.Key, old, nil)
 	return e
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // Services edits services as drafts, one for each service and batch, so that a batch copies
@@ -154,7 +155,7 @@ func (s *Services) begin(k registry.ServiceKey) *Edit {
 // instanceChanged records a visible change of an instance.
 func (s *Services) instanceChanged(e *Edit, before, after *registry.Instance) {
 	if s.wantEvents {
-		reason := reasonOf(s.tx.Kind, s.tx.NodeLost, before, after)
+		reason := reasonOf(s.tx.Kind, s.tx.Timeline.Cause == timeline.ByNodeLost, before, after)
 		e.changes = append(e.changes, notify.InstanceEvent{Reason: reason, Before: before, After: after})
 	}
 	s.show(e)

@@ -1,6 +1,7 @@
 // Package txn is the transaction in which commands change the replicated state. Package apply
 // decides what a command does; txn keeps everything that follows from a change in step with it:
-// the digest, leases, revisions and events. It is pure and not safe for concurrent use.
+// the digest, leases, revisions, overrides, events and the timeline.
+// It is pure and not safe for concurrent use.
 package txn
 
 import (
@@ -24,6 +25,8 @@ type Tx struct {
 	Services   Services
 	Instances  Instances
 	Tombstones Tombstones
+	Overrides  Overrides
+	Timeline   Timeline
 
 	// Index, Term and Now (milliseconds, never going back) belong to the current entry.
 	Index uint64
@@ -32,9 +35,7 @@ type Tx struct {
 
 	// Kind is the kind of the current command.
 	Kind command.Kind
-	// NodeLost tells that the current command ends sessions of a node that was lost.
-	NodeLost bool
-	seq      uint32
+	seq  uint32
 
 	buf []byte
 }
@@ -45,6 +46,8 @@ func New(s *state.State, o Observer) *Tx {
 	t.Services = Services{tx: t, edits: make(map[registry.ServiceKey]*Edit)}
 	t.Instances = Instances{t}
 	t.Tombstones = Tombstones{t}
+	t.Overrides = Overrides{t}
+	t.Timeline = Timeline{tx: t}
 	return t
 }
 
@@ -61,13 +64,15 @@ func (t *Tx) BeginEntry(index, term uint64, timeMs int64) {
 }
 
 // BeginCommand starts the command with number seq in its entry.
-func (t *Tx) BeginCommand(seq uint32, kind command.Kind) {
-	t.seq, t.Kind, t.NodeLost = seq, kind, false
+func (t *Tx) BeginCommand(seq uint32, kind command.Kind, note *command.Note) {
+	t.seq, t.Kind = seq, kind
+	t.Timeline.beginCommand(note)
 }
 
 // EndEntry brings the digest up to date.
 func (t *Tx) EndEntry() {
 	t.Services.endEntry()
+	t.Timeline.endEntry()
 	t.State.Sum.Sub(t.State.GlobalsHash)
 	t.State.GlobalsHash = t.hash(codec.AppendGlobals(t.Scratch(), t.State.Globals))
 	t.State.Sum.Add(t.State.GlobalsHash)

@@ -101,7 +101,7 @@ func (s *session) shows(w *want) bool {
 		return len(w.specs) == 0
 	}
 	for _, spec := range w.specs {
-		in := service.Instance(spec.Address)
+		in := service.Instance(spec.Address).Registered()
 		if in == nil || in.Session != s.info.ID {
 			return false
 		}

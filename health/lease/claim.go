@@ -15,6 +15,9 @@ type Claim struct {
 	seen int64
 }
 
+// Age is how long the claimed lease had gone without a renewal at a lease time.
+func (c Claim) Age(at time.Duration) time.Duration { return at - time.Duration(c.seen) }
+
 // ClaimFlips marks those leases that are still due at the lease time of the scan that
 // found them, and returns what to propose. It goes by the scan's time and not by the
 // present one: a pause in between must not make anybody older.

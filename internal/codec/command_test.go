@@ -99,6 +99,7 @@ func TestEncodeCommand_Refusals(t *testing.T) {
 		"text":     command.NamespaceDelete{ID: bad},
 		"metadata": command.MetadataBatch{Metadata: registry.Metadata{{Key: "b"}, {Key: "a"}}},
 		"repeated": command.MetadataBatch{Metadata: registry.Metadata{{Key: "a"}, {Key: "a"}}},
+		"envelope": command.IfRevision(command.NoOp{}, 1),
 		"kind":     command.Deregister{Kind: 3},
 		"code":     command.ClusterUpdate{Cluster: registry.Cluster{Checker: registry.Checker{ExpectedCode: -1}}},
 		"size":     command.NamespaceDelete{ID: strings.Repeat("a", codec.MaxCommand)},
@@ -129,6 +130,8 @@ func TestDecodeCommand_Refusals(t *testing.T) {
 		"spec missing":       {"080122030a0161", "is missing"},
 		"text is not utf-8":  {"08019a01030a01ff", "UTF-8"},
 		"metadata unordered": {"08014210320412001200", "announced"},
+		"empty envelope":     {"0801a20200", "is missing"},
+		"nested envelope":    {"0801a202070a050801a20200", "cannot hold"},
 		"short digest":       {"0801b201050801120101", "16 bytes"},
 		"session missing":    {"08018a0200", "SessionInfo"},
 	} {

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/rollcall-io/rollcall/internal/codec/body"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -49,7 +50,7 @@ func DecodeEntry(b []byte) (command.Entry, error) {
 		entry.Commands = make([]command.Command, 0, n)
 		for range n {
 			outer, _ := d.Begin(5)
-			entry.Commands = append(entry.Commands, readCommand(d))
+			entry.Commands = append(entry.Commands, body.Read(d))
 			d.Finish("Command", outer)
 		}
 	}

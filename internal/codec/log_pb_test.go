@@ -139,6 +139,10 @@ type Command struct {
 	//	*Command_SessionPublish
 	//	*Command_SessionClose
 	//	*Command_SessionCloseEpochs
+	//	*Command_Envelope
+	//	*Command_OverrideSet
+	//	*Command_OverrideClear
+	//	*Command_OverrideExpire
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -490,6 +494,42 @@ func (x *Command) GetSessionCloseEpochs() *SessionCloseEpochs {
 	return nil
 }
 
+func (x *Command) GetEnvelope() *Envelope {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Envelope); ok {
+			return x.Envelope
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetOverrideSet() *Override {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_OverrideSet); ok {
+			return x.OverrideSet
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetOverrideClear() *OverrideClear {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_OverrideClear); ok {
+			return x.OverrideClear
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetOverrideExpire() *OverrideExpire {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_OverrideExpire); ok {
+			return x.OverrideExpire
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -622,6 +662,22 @@ type Command_SessionCloseEpochs struct {
 	SessionCloseEpochs *SessionCloseEpochs `protobuf:"bytes,35,opt,name=session_close_epochs,json=sessionCloseEpochs,proto3,oneof"`
 }
 
+type Command_Envelope struct {
+	Envelope *Envelope `protobuf:"bytes,36,opt,name=envelope,proto3,oneof"`
+}
+
+type Command_OverrideSet struct {
+	OverrideSet *Override `protobuf:"bytes,37,opt,name=override_set,json=overrideSet,proto3,oneof"`
+}
+
+type Command_OverrideClear struct {
+	OverrideClear *OverrideClear `protobuf:"bytes,38,opt,name=override_clear,json=overrideClear,proto3,oneof"`
+}
+
+type Command_OverrideExpire struct {
+	OverrideExpire *OverrideExpire `protobuf:"bytes,39,opt,name=override_expire,json=overrideExpire,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -685,6 +741,14 @@ func (*Command_SessionPublish) isCommand_Kind() {}
 func (*Command_SessionClose) isCommand_Kind() {}
 
 func (*Command_SessionCloseEpochs) isCommand_Kind() {}
+
+func (*Command_Envelope) isCommand_Kind() {}
+
+func (*Command_OverrideSet) isCommand_Kind() {}
+
+func (*Command_OverrideClear) isCommand_Kind() {}
+
+func (*Command_OverrideExpire) isCommand_Kind() {}
 
 type Pair struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -915,6 +979,403 @@ func (x *Register) GetFromBeat() bool {
 	return false
 }
 
+// Envelope is a command with a note for the timeline or a condition.
+type Envelope struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Command       *Command               `protobuf:"bytes,1,opt,name=command,proto3" json:"command,omitempty"` // always there; of kinds 4 to 15, 37 and 38
+	OriginUser    string                 `protobuf:"bytes,2,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
+	OriginAddr    string                 `protobuf:"bytes,3,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
+	OriginAgent   string                 `protobuf:"bytes,4,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
+	SilentMs      []*Number              `protobuf:"bytes,5,rep,name=silent_ms,json=silentMs,proto3" json:"silent_ms,omitempty"` // for each item of a batch
+	IfRevision    *Number                `protobuf:"bytes,6,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Envelope) Reset() {
+	*x = Envelope{}
+	mi := &file_log_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Envelope) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Envelope) ProtoMessage() {}
+
+func (x *Envelope) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
+func (*Envelope) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Envelope) GetCommand() *Command {
+	if x != nil {
+		return x.Command
+	}
+	return nil
+}
+
+func (x *Envelope) GetOriginUser() string {
+	if x != nil {
+		return x.OriginUser
+	}
+	return ""
+}
+
+func (x *Envelope) GetOriginAddr() string {
+	if x != nil {
+		return x.OriginAddr
+	}
+	return ""
+}
+
+func (x *Envelope) GetOriginAgent() string {
+	if x != nil {
+		return x.OriginAgent
+	}
+	return ""
+}
+
+func (x *Envelope) GetSilentMs() []*Number {
+	if x != nil {
+		return x.SilentMs
+	}
+	return nil
+}
+
+func (x *Envelope) GetIfRevision() *Number {
+	if x != nil {
+		return x.IfRevision
+	}
+	return nil
+}
+
+type Number struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Value         uint64                 `protobuf:"varint,1,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Number) Reset() {
+	*x = Number{}
+	mi := &file_log_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Number) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Number) ProtoMessage() {}
+
+func (x *Number) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Number.ProtoReflect.Descriptor instead.
+func (*Number) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Number) GetValue() uint64 {
+	if x != nil {
+		return x.Value
+	}
+	return 0
+}
+
+type Override struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	Weight        *float64               `protobuf:"fixed64,6,opt,name=weight,proto3,oneof" json:"weight,omitempty"`
+	Enabled       *bool                  `protobuf:"varint,7,opt,name=enabled,proto3,oneof" json:"enabled,omitempty"`
+	Metadata      []*Pair                `protobuf:"bytes,8,rep,name=metadata,proto3" json:"metadata,omitempty"`
+	Reason        string                 `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
+	Author        string                 `protobuf:"bytes,10,opt,name=author,proto3" json:"author,omitempty"`
+	UntilMs       int64                  `protobuf:"varint,11,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	SinceMs       int64                  `protobuf:"varint,12,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"` // ignored in a command
+	Revision      uint64                 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`              // ignored in a command
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Override) Reset() {
+	*x = Override{}
+	mi := &file_log_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Override) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Override) ProtoMessage() {}
+
+func (x *Override) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Override.ProtoReflect.Descriptor instead.
+func (*Override) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Override) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Override) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *Override) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Override) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *Override) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *Override) GetWeight() float64 {
+	if x != nil && x.Weight != nil {
+		return *x.Weight
+	}
+	return 0
+}
+
+func (x *Override) GetEnabled() bool {
+	if x != nil && x.Enabled != nil {
+		return *x.Enabled
+	}
+	return false
+}
+
+func (x *Override) GetMetadata() []*Pair {
+	if x != nil {
+		return x.Metadata
+	}
+	return nil
+}
+
+func (x *Override) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Override) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
+}
+
+func (x *Override) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *Override) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
+func (x *Override) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
+type OverrideClear struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OverrideClear) Reset() {
+	*x = OverrideClear{}
+	mi := &file_log_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OverrideClear) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OverrideClear) ProtoMessage() {}
+
+func (x *OverrideClear) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OverrideClear.ProtoReflect.Descriptor instead.
+func (*OverrideClear) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *OverrideClear) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *OverrideClear) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *OverrideClear) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *OverrideClear) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *OverrideClear) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+type OverrideExpire struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	NowMs         int64                  `protobuf:"varint,2,opt,name=now_ms,json=nowMs,proto3" json:"now_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OverrideExpire) Reset() {
+	*x = OverrideExpire{}
+	mi := &file_log_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OverrideExpire) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OverrideExpire) ProtoMessage() {}
+
+func (x *OverrideExpire) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OverrideExpire.ProtoReflect.Descriptor instead.
+func (*OverrideExpire) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *OverrideExpire) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *OverrideExpire) GetNowMs() int64 {
+	if x != nil {
+		return x.NowMs
+	}
+	return 0
+}
+
 type Deregister struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
@@ -929,7 +1390,7 @@ type Deregister struct {
 
 func (x *Deregister) Reset() {
 	*x = Deregister{}
-	mi := &file_log_proto_msgTypes[5]
+	mi := &file_log_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -941,7 +1402,7 @@ func (x *Deregister) String() string {
 func (*Deregister) ProtoMessage() {}
 
 func (x *Deregister) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[5]
+	mi := &file_log_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -954,7 +1415,7 @@ func (x *Deregister) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deregister.ProtoReflect.Descriptor instead.
 func (*Deregister) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{5}
+	return file_log_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Deregister) GetNamespace() string {
@@ -1008,7 +1469,7 @@ type Text struct {
 
 func (x *Text) Reset() {
 	*x = Text{}
-	mi := &file_log_proto_msgTypes[6]
+	mi := &file_log_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1020,7 +1481,7 @@ func (x *Text) String() string {
 func (*Text) ProtoMessage() {}
 
 func (x *Text) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[6]
+	mi := &file_log_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1033,7 +1494,7 @@ func (x *Text) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Text.ProtoReflect.Descriptor instead.
 func (*Text) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{6}
+	return file_log_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Text) GetText() string {
@@ -1052,7 +1513,7 @@ type MetadataSet struct {
 
 func (x *MetadataSet) Reset() {
 	*x = MetadataSet{}
-	mi := &file_log_proto_msgTypes[7]
+	mi := &file_log_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1064,7 +1525,7 @@ func (x *MetadataSet) String() string {
 func (*MetadataSet) ProtoMessage() {}
 
 func (x *MetadataSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[7]
+	mi := &file_log_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1077,7 +1538,7 @@ func (x *MetadataSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetadataSet.ProtoReflect.Descriptor instead.
 func (*MetadataSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{7}
+	return file_log_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *MetadataSet) GetPairs() []*Pair {
@@ -1106,7 +1567,7 @@ type Patch struct {
 
 func (x *Patch) Reset() {
 	*x = Patch{}
-	mi := &file_log_proto_msgTypes[8]
+	mi := &file_log_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1118,7 +1579,7 @@ func (x *Patch) String() string {
 func (*Patch) ProtoMessage() {}
 
 func (x *Patch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[8]
+	mi := &file_log_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1131,7 +1592,7 @@ func (x *Patch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Patch.ProtoReflect.Descriptor instead.
 func (*Patch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{8}
+	return file_log_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Patch) GetNamespace() string {
@@ -1223,7 +1684,7 @@ type Target struct {
 
 func (x *Target) Reset() {
 	*x = Target{}
-	mi := &file_log_proto_msgTypes[9]
+	mi := &file_log_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1235,7 +1696,7 @@ func (x *Target) String() string {
 func (*Target) ProtoMessage() {}
 
 func (x *Target) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[9]
+	mi := &file_log_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1248,7 +1709,7 @@ func (x *Target) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Target.ProtoReflect.Descriptor instead.
 func (*Target) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{9}
+	return file_log_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Target) GetCluster() string {
@@ -1293,7 +1754,7 @@ type MetadataBatch struct {
 
 func (x *MetadataBatch) Reset() {
 	*x = MetadataBatch{}
-	mi := &file_log_proto_msgTypes[10]
+	mi := &file_log_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1305,7 +1766,7 @@ func (x *MetadataBatch) String() string {
 func (*MetadataBatch) ProtoMessage() {}
 
 func (x *MetadataBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[10]
+	mi := &file_log_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1318,7 +1779,7 @@ func (x *MetadataBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetadataBatch.ProtoReflect.Descriptor instead.
 func (*MetadataBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{10}
+	return file_log_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *MetadataBatch) GetNamespace() string {
@@ -1375,7 +1836,7 @@ type HealthItem struct {
 
 func (x *HealthItem) Reset() {
 	*x = HealthItem{}
-	mi := &file_log_proto_msgTypes[11]
+	mi := &file_log_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1387,7 +1848,7 @@ func (x *HealthItem) String() string {
 func (*HealthItem) ProtoMessage() {}
 
 func (x *HealthItem) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[11]
+	mi := &file_log_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1400,7 +1861,7 @@ func (x *HealthItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthItem.ProtoReflect.Descriptor instead.
 func (*HealthItem) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{11}
+	return file_log_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *HealthItem) GetLease() uint32 {
@@ -1441,7 +1902,7 @@ type HealthBatch struct {
 
 func (x *HealthBatch) Reset() {
 	*x = HealthBatch{}
-	mi := &file_log_proto_msgTypes[12]
+	mi := &file_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1453,7 +1914,7 @@ func (x *HealthBatch) String() string {
 func (*HealthBatch) ProtoMessage() {}
 
 func (x *HealthBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[12]
+	mi := &file_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1466,7 +1927,7 @@ func (x *HealthBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthBatch.ProtoReflect.Descriptor instead.
 func (*HealthBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{12}
+	return file_log_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *HealthBatch) GetTerm() uint64 {
@@ -1499,7 +1960,7 @@ type ProbeItem struct {
 
 func (x *ProbeItem) Reset() {
 	*x = ProbeItem{}
-	mi := &file_log_proto_msgTypes[13]
+	mi := &file_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1511,7 +1972,7 @@ func (x *ProbeItem) String() string {
 func (*ProbeItem) ProtoMessage() {}
 
 func (x *ProbeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[13]
+	mi := &file_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1524,7 +1985,7 @@ func (x *ProbeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeItem.ProtoReflect.Descriptor instead.
 func (*ProbeItem) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{13}
+	return file_log_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ProbeItem) GetNamespace() string {
@@ -1593,7 +2054,7 @@ type ProbeBatch struct {
 
 func (x *ProbeBatch) Reset() {
 	*x = ProbeBatch{}
-	mi := &file_log_proto_msgTypes[14]
+	mi := &file_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1605,7 +2066,7 @@ func (x *ProbeBatch) String() string {
 func (*ProbeBatch) ProtoMessage() {}
 
 func (x *ProbeBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[14]
+	mi := &file_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +2079,7 @@ func (x *ProbeBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeBatch.ProtoReflect.Descriptor instead.
 func (*ProbeBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{14}
+	return file_log_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ProbeBatch) GetTerm() uint64 {
@@ -1646,7 +2107,7 @@ type LeaseRef struct {
 
 func (x *LeaseRef) Reset() {
 	*x = LeaseRef{}
-	mi := &file_log_proto_msgTypes[15]
+	mi := &file_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1658,7 +2119,7 @@ func (x *LeaseRef) String() string {
 func (*LeaseRef) ProtoMessage() {}
 
 func (x *LeaseRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[15]
+	mi := &file_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1671,7 +2132,7 @@ func (x *LeaseRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRef.ProtoReflect.Descriptor instead.
 func (*LeaseRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{15}
+	return file_log_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LeaseRef) GetNumber() uint32 {
@@ -1705,7 +2166,7 @@ type EvictBatch struct {
 
 func (x *EvictBatch) Reset() {
 	*x = EvictBatch{}
-	mi := &file_log_proto_msgTypes[16]
+	mi := &file_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1717,7 +2178,7 @@ func (x *EvictBatch) String() string {
 func (*EvictBatch) ProtoMessage() {}
 
 func (x *EvictBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[16]
+	mi := &file_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1730,7 +2191,7 @@ func (x *EvictBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictBatch.ProtoReflect.Descriptor instead.
 func (*EvictBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{16}
+	return file_log_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *EvictBatch) GetTerm() uint64 {
@@ -1761,7 +2222,7 @@ type ServiceSettings struct {
 
 func (x *ServiceSettings) Reset() {
 	*x = ServiceSettings{}
-	mi := &file_log_proto_msgTypes[17]
+	mi := &file_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1773,7 +2234,7 @@ func (x *ServiceSettings) String() string {
 func (*ServiceSettings) ProtoMessage() {}
 
 func (x *ServiceSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[17]
+	mi := &file_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1786,7 +2247,7 @@ func (x *ServiceSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceSettings.ProtoReflect.Descriptor instead.
 func (*ServiceSettings) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{17}
+	return file_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ServiceSettings) GetNamespace() string {
@@ -1842,7 +2303,7 @@ type ServiceDelete struct {
 
 func (x *ServiceDelete) Reset() {
 	*x = ServiceDelete{}
-	mi := &file_log_proto_msgTypes[18]
+	mi := &file_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1854,7 +2315,7 @@ func (x *ServiceDelete) String() string {
 func (*ServiceDelete) ProtoMessage() {}
 
 func (x *ServiceDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[18]
+	mi := &file_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1867,7 +2328,7 @@ func (x *ServiceDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceDelete.ProtoReflect.Descriptor instead.
 func (*ServiceDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{18}
+	return file_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ServiceDelete) GetNamespace() string {
@@ -1910,7 +2371,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_log_proto_msgTypes[19]
+	mi := &file_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1922,7 +2383,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[19]
+	mi := &file_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1935,7 +2396,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{19}
+	return file_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Cluster) GetName() string {
@@ -2026,7 +2487,7 @@ type ClusterUpdate struct {
 
 func (x *ClusterUpdate) Reset() {
 	*x = ClusterUpdate{}
-	mi := &file_log_proto_msgTypes[20]
+	mi := &file_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2038,7 +2499,7 @@ func (x *ClusterUpdate) String() string {
 func (*ClusterUpdate) ProtoMessage() {}
 
 func (x *ClusterUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[20]
+	mi := &file_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2051,7 +2512,7 @@ func (x *ClusterUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterUpdate.ProtoReflect.Descriptor instead.
 func (*ClusterUpdate) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{20}
+	return file_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ClusterUpdate) GetNamespace() string {
@@ -2085,7 +2546,7 @@ type SwitchSet struct {
 
 func (x *SwitchSet) Reset() {
 	*x = SwitchSet{}
-	mi := &file_log_proto_msgTypes[21]
+	mi := &file_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2097,7 +2558,7 @@ func (x *SwitchSet) String() string {
 func (*SwitchSet) ProtoMessage() {}
 
 func (x *SwitchSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[21]
+	mi := &file_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2110,7 +2571,7 @@ func (x *SwitchSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SwitchSet.ProtoReflect.Descriptor instead.
 func (*SwitchSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{21}
+	return file_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SwitchSet) GetEntry() string {
@@ -2138,7 +2599,7 @@ type Namespace struct {
 
 func (x *Namespace) Reset() {
 	*x = Namespace{}
-	mi := &file_log_proto_msgTypes[22]
+	mi := &file_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2150,7 +2611,7 @@ func (x *Namespace) String() string {
 func (*Namespace) ProtoMessage() {}
 
 func (x *Namespace) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[22]
+	mi := &file_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2163,7 +2624,7 @@ func (x *Namespace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Namespace.ProtoReflect.Descriptor instead.
 func (*Namespace) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{22}
+	return file_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Namespace) GetId() string {
@@ -2196,7 +2657,7 @@ type NamespaceDelete struct {
 
 func (x *NamespaceDelete) Reset() {
 	*x = NamespaceDelete{}
-	mi := &file_log_proto_msgTypes[23]
+	mi := &file_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2208,7 +2669,7 @@ func (x *NamespaceDelete) String() string {
 func (*NamespaceDelete) ProtoMessage() {}
 
 func (x *NamespaceDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[23]
+	mi := &file_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2221,7 +2682,7 @@ func (x *NamespaceDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamespaceDelete.ProtoReflect.Descriptor instead.
 func (*NamespaceDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{23}
+	return file_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *NamespaceDelete) GetId() string {
@@ -2240,7 +2701,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_log_proto_msgTypes[24]
+	mi := &file_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2252,7 +2713,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[24]
+	mi := &file_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2265,7 +2726,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{24}
+	return file_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -2286,7 +2747,7 @@ type TermStart struct {
 
 func (x *TermStart) Reset() {
 	*x = TermStart{}
-	mi := &file_log_proto_msgTypes[25]
+	mi := &file_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2298,7 +2759,7 @@ func (x *TermStart) String() string {
 func (*TermStart) ProtoMessage() {}
 
 func (x *TermStart) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[25]
+	mi := &file_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2311,7 +2772,7 @@ func (x *TermStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TermStart.ProtoReflect.Descriptor instead.
 func (*TermStart) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{25}
+	return file_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TermStart) GetTerm() uint64 {
@@ -2345,7 +2806,7 @@ type DigestCheck struct {
 
 func (x *DigestCheck) Reset() {
 	*x = DigestCheck{}
-	mi := &file_log_proto_msgTypes[26]
+	mi := &file_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2357,7 +2818,7 @@ func (x *DigestCheck) String() string {
 func (*DigestCheck) ProtoMessage() {}
 
 func (x *DigestCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[26]
+	mi := &file_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2370,7 +2831,7 @@ func (x *DigestCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DigestCheck.ProtoReflect.Descriptor instead.
 func (*DigestCheck) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{26}
+	return file_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *DigestCheck) GetAt() uint64 {
@@ -2396,7 +2857,7 @@ type FeatureLevel struct {
 
 func (x *FeatureLevel) Reset() {
 	*x = FeatureLevel{}
-	mi := &file_log_proto_msgTypes[27]
+	mi := &file_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2408,7 +2869,7 @@ func (x *FeatureLevel) String() string {
 func (*FeatureLevel) ProtoMessage() {}
 
 func (x *FeatureLevel) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[27]
+	mi := &file_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2421,7 +2882,7 @@ func (x *FeatureLevel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevel.ProtoReflect.Descriptor instead.
 func (*FeatureLevel) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{27}
+	return file_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *FeatureLevel) GetLevel() uint32 {
@@ -2439,7 +2900,7 @@ type NoOp struct {
 
 func (x *NoOp) Reset() {
 	*x = NoOp{}
-	mi := &file_log_proto_msgTypes[28]
+	mi := &file_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2451,7 +2912,7 @@ func (x *NoOp) String() string {
 func (*NoOp) ProtoMessage() {}
 
 func (x *NoOp) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[28]
+	mi := &file_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2464,7 +2925,7 @@ func (x *NoOp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoOp.ProtoReflect.Descriptor instead.
 func (*NoOp) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{28}
+	return file_log_proto_rawDescGZIP(), []int{33}
 }
 
 type AuthInit struct {
@@ -2478,7 +2939,7 @@ type AuthInit struct {
 
 func (x *AuthInit) Reset() {
 	*x = AuthInit{}
-	mi := &file_log_proto_msgTypes[29]
+	mi := &file_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2490,7 +2951,7 @@ func (x *AuthInit) String() string {
 func (*AuthInit) ProtoMessage() {}
 
 func (x *AuthInit) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[29]
+	mi := &file_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2503,7 +2964,7 @@ func (x *AuthInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInit.ProtoReflect.Descriptor instead.
 func (*AuthInit) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{29}
+	return file_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *AuthInit) GetKey() string {
@@ -2537,7 +2998,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_log_proto_msgTypes[30]
+	mi := &file_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2549,7 +3010,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[30]
+	mi := &file_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2562,7 +3023,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{30}
+	return file_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *User) GetName() string {
@@ -2588,7 +3049,7 @@ type UserDelete struct {
 
 func (x *UserDelete) Reset() {
 	*x = UserDelete{}
-	mi := &file_log_proto_msgTypes[31]
+	mi := &file_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2600,7 +3061,7 @@ func (x *UserDelete) String() string {
 func (*UserDelete) ProtoMessage() {}
 
 func (x *UserDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[31]
+	mi := &file_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2613,7 +3074,7 @@ func (x *UserDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserDelete.ProtoReflect.Descriptor instead.
 func (*UserDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{31}
+	return file_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *UserDelete) GetName() string {
@@ -2633,7 +3094,7 @@ type RoleBinding struct {
 
 func (x *RoleBinding) Reset() {
 	*x = RoleBinding{}
-	mi := &file_log_proto_msgTypes[32]
+	mi := &file_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2645,7 +3106,7 @@ func (x *RoleBinding) String() string {
 func (*RoleBinding) ProtoMessage() {}
 
 func (x *RoleBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[32]
+	mi := &file_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2658,7 +3119,7 @@ func (x *RoleBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleBinding.ProtoReflect.Descriptor instead.
 func (*RoleBinding) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{32}
+	return file_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RoleBinding) GetRole() string {
@@ -2686,7 +3147,7 @@ type Permission struct {
 
 func (x *Permission) Reset() {
 	*x = Permission{}
-	mi := &file_log_proto_msgTypes[33]
+	mi := &file_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2698,7 +3159,7 @@ func (x *Permission) String() string {
 func (*Permission) ProtoMessage() {}
 
 func (x *Permission) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[33]
+	mi := &file_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2711,7 +3172,7 @@ func (x *Permission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permission.ProtoReflect.Descriptor instead.
 func (*Permission) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{33}
+	return file_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Permission) GetRole() string {
@@ -2750,7 +3211,7 @@ type SessionInfo struct {
 
 func (x *SessionInfo) Reset() {
 	*x = SessionInfo{}
-	mi := &file_log_proto_msgTypes[34]
+	mi := &file_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2762,7 +3223,7 @@ func (x *SessionInfo) String() string {
 func (*SessionInfo) ProtoMessage() {}
 
 func (x *SessionInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[34]
+	mi := &file_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2775,7 +3236,7 @@ func (x *SessionInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionInfo.ProtoReflect.Descriptor instead.
 func (*SessionInfo) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{34}
+	return file_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SessionInfo) GetId() string {
@@ -2832,7 +3293,7 @@ type SessionPublish struct {
 
 func (x *SessionPublish) Reset() {
 	*x = SessionPublish{}
-	mi := &file_log_proto_msgTypes[35]
+	mi := &file_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +3305,7 @@ func (x *SessionPublish) String() string {
 func (*SessionPublish) ProtoMessage() {}
 
 func (x *SessionPublish) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[35]
+	mi := &file_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2857,7 +3318,7 @@ func (x *SessionPublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionPublish.ProtoReflect.Descriptor instead.
 func (*SessionPublish) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{35}
+	return file_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SessionPublish) GetSession() *SessionInfo {
@@ -2898,7 +3359,7 @@ type SessionRef struct {
 
 func (x *SessionRef) Reset() {
 	*x = SessionRef{}
-	mi := &file_log_proto_msgTypes[36]
+	mi := &file_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2910,7 +3371,7 @@ func (x *SessionRef) String() string {
 func (*SessionRef) ProtoMessage() {}
 
 func (x *SessionRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[36]
+	mi := &file_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2923,7 +3384,7 @@ func (x *SessionRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRef.ProtoReflect.Descriptor instead.
 func (*SessionRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{36}
+	return file_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SessionRef) GetId() string {
@@ -2951,7 +3412,7 @@ type SessionClose struct {
 
 func (x *SessionClose) Reset() {
 	*x = SessionClose{}
-	mi := &file_log_proto_msgTypes[37]
+	mi := &file_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2963,7 +3424,7 @@ func (x *SessionClose) String() string {
 func (*SessionClose) ProtoMessage() {}
 
 func (x *SessionClose) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[37]
+	mi := &file_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2976,7 +3437,7 @@ func (x *SessionClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClose.ProtoReflect.Descriptor instead.
 func (*SessionClose) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{37}
+	return file_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *SessionClose) GetTerm() uint64 {
@@ -3010,7 +3471,7 @@ type SessionCloseEpochs struct {
 
 func (x *SessionCloseEpochs) Reset() {
 	*x = SessionCloseEpochs{}
-	mi := &file_log_proto_msgTypes[38]
+	mi := &file_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3022,7 +3483,7 @@ func (x *SessionCloseEpochs) String() string {
 func (*SessionCloseEpochs) ProtoMessage() {}
 
 func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[38]
+	mi := &file_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3035,7 +3496,7 @@ func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCloseEpochs.ProtoReflect.Descriptor instead.
 func (*SessionCloseEpochs) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{38}
+	return file_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SessionCloseEpochs) GetNode() string {
@@ -3062,7 +3523,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xae\x11\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xbc\x13\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -3109,7 +3570,11 @@ const file_log_proto_rawDesc = "" +
 	"\x11permission_remove\x18  \x01(\v2\x1b.rollcall.log.v1.PermissionH\x00R\x10permissionRemove\x12J\n" +
 	"\x0fsession_publish\x18! \x01(\v2\x1f.rollcall.log.v1.SessionPublishH\x00R\x0esessionPublish\x12D\n" +
 	"\rsession_close\x18\" \x01(\v2\x1d.rollcall.log.v1.SessionCloseH\x00R\fsessionClose\x12W\n" +
-	"\x14session_close_epochs\x18# \x01(\v2#.rollcall.log.v1.SessionCloseEpochsH\x00R\x12sessionCloseEpochsB\x06\n" +
+	"\x14session_close_epochs\x18# \x01(\v2#.rollcall.log.v1.SessionCloseEpochsH\x00R\x12sessionCloseEpochs\x127\n" +
+	"\benvelope\x18$ \x01(\v2\x19.rollcall.log.v1.EnvelopeH\x00R\benvelope\x12>\n" +
+	"\foverride_set\x18% \x01(\v2\x19.rollcall.log.v1.OverrideH\x00R\voverrideSet\x12G\n" +
+	"\x0eoverride_clear\x18& \x01(\v2\x1e.rollcall.log.v1.OverrideClearH\x00R\roverrideClear\x12J\n" +
+	"\x0foverride_expire\x18' \x01(\v2\x1f.rollcall.log.v1.OverrideExpireH\x00R\x0eoverrideExpireB\x06\n" +
 	"\x04kind\".\n" +
 	"\x04Pair\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -3128,7 +3593,46 @@ const file_log_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
 	"\x04spec\x18\x03 \x01(\v2\x15.rollcall.log.v1.SpecR\x04spec\x12\x1b\n" +
-	"\tfrom_beat\x18\x04 \x01(\bR\bfromBeat\"\x96\x01\n" +
+	"\tfrom_beat\x18\x04 \x01(\bR\bfromBeat\"\x93\x02\n" +
+	"\bEnvelope\x122\n" +
+	"\acommand\x18\x01 \x01(\v2\x18.rollcall.log.v1.CommandR\acommand\x12\x1f\n" +
+	"\vorigin_user\x18\x02 \x01(\tR\n" +
+	"originUser\x12\x1f\n" +
+	"\vorigin_addr\x18\x03 \x01(\tR\n" +
+	"originAddr\x12!\n" +
+	"\forigin_agent\x18\x04 \x01(\tR\voriginAgent\x124\n" +
+	"\tsilent_ms\x18\x05 \x03(\v2\x17.rollcall.log.v1.NumberR\bsilentMs\x128\n" +
+	"\vif_revision\x18\x06 \x01(\v2\x17.rollcall.log.v1.NumberR\n" +
+	"ifRevision\"\x1e\n" +
+	"\x06Number\x12\x14\n" +
+	"\x05value\x18\x01 \x01(\x04R\x05value\"\x88\x03\n" +
+	"\bOverride\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\x12\x1b\n" +
+	"\x06weight\x18\x06 \x01(\x01H\x00R\x06weight\x88\x01\x01\x12\x1d\n" +
+	"\aenabled\x18\a \x01(\bH\x01R\aenabled\x88\x01\x01\x121\n" +
+	"\bmetadata\x18\b \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\x12\x16\n" +
+	"\x06reason\x18\t \x01(\tR\x06reason\x12\x16\n" +
+	"\x06author\x18\n" +
+	" \x01(\tR\x06author\x12\x19\n" +
+	"\buntil_ms\x18\v \x01(\x03R\auntilMs\x12\x19\n" +
+	"\bsince_ms\x18\f \x01(\x03R\asinceMs\x12\x1a\n" +
+	"\brevision\x18\r \x01(\x04R\brevisionB\t\n" +
+	"\a_weightB\n" +
+	"\n" +
+	"\b_enabled\"\x85\x01\n" +
+	"\rOverrideClear\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\";\n" +
+	"\x0eOverrideExpire\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x15\n" +
+	"\x06now_ms\x18\x02 \x01(\x03R\x05nowMs\"\x96\x01\n" +
 	"\n" +
 	"Deregister\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
@@ -3311,103 +3815,116 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
 	(*Pair)(nil),               // 2: rollcall.log.v1.Pair
 	(*Spec)(nil),               // 3: rollcall.log.v1.Spec
 	(*Register)(nil),           // 4: rollcall.log.v1.Register
-	(*Deregister)(nil),         // 5: rollcall.log.v1.Deregister
-	(*Text)(nil),               // 6: rollcall.log.v1.Text
-	(*MetadataSet)(nil),        // 7: rollcall.log.v1.MetadataSet
-	(*Patch)(nil),              // 8: rollcall.log.v1.Patch
-	(*Target)(nil),             // 9: rollcall.log.v1.Target
-	(*MetadataBatch)(nil),      // 10: rollcall.log.v1.MetadataBatch
-	(*HealthItem)(nil),         // 11: rollcall.log.v1.HealthItem
-	(*HealthBatch)(nil),        // 12: rollcall.log.v1.HealthBatch
-	(*ProbeItem)(nil),          // 13: rollcall.log.v1.ProbeItem
-	(*ProbeBatch)(nil),         // 14: rollcall.log.v1.ProbeBatch
-	(*LeaseRef)(nil),           // 15: rollcall.log.v1.LeaseRef
-	(*EvictBatch)(nil),         // 16: rollcall.log.v1.EvictBatch
-	(*ServiceSettings)(nil),    // 17: rollcall.log.v1.ServiceSettings
-	(*ServiceDelete)(nil),      // 18: rollcall.log.v1.ServiceDelete
-	(*Cluster)(nil),            // 19: rollcall.log.v1.Cluster
-	(*ClusterUpdate)(nil),      // 20: rollcall.log.v1.ClusterUpdate
-	(*SwitchSet)(nil),          // 21: rollcall.log.v1.SwitchSet
-	(*Namespace)(nil),          // 22: rollcall.log.v1.Namespace
-	(*NamespaceDelete)(nil),    // 23: rollcall.log.v1.NamespaceDelete
-	(*ClusterInit)(nil),        // 24: rollcall.log.v1.ClusterInit
-	(*TermStart)(nil),          // 25: rollcall.log.v1.TermStart
-	(*DigestCheck)(nil),        // 26: rollcall.log.v1.DigestCheck
-	(*FeatureLevel)(nil),       // 27: rollcall.log.v1.FeatureLevel
-	(*NoOp)(nil),               // 28: rollcall.log.v1.NoOp
-	(*AuthInit)(nil),           // 29: rollcall.log.v1.AuthInit
-	(*User)(nil),               // 30: rollcall.log.v1.User
-	(*UserDelete)(nil),         // 31: rollcall.log.v1.UserDelete
-	(*RoleBinding)(nil),        // 32: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),         // 33: rollcall.log.v1.Permission
-	(*SessionInfo)(nil),        // 34: rollcall.log.v1.SessionInfo
-	(*SessionPublish)(nil),     // 35: rollcall.log.v1.SessionPublish
-	(*SessionRef)(nil),         // 36: rollcall.log.v1.SessionRef
-	(*SessionClose)(nil),       // 37: rollcall.log.v1.SessionClose
-	(*SessionCloseEpochs)(nil), // 38: rollcall.log.v1.SessionCloseEpochs
+	(*Envelope)(nil),           // 5: rollcall.log.v1.Envelope
+	(*Number)(nil),             // 6: rollcall.log.v1.Number
+	(*Override)(nil),           // 7: rollcall.log.v1.Override
+	(*OverrideClear)(nil),      // 8: rollcall.log.v1.OverrideClear
+	(*OverrideExpire)(nil),     // 9: rollcall.log.v1.OverrideExpire
+	(*Deregister)(nil),         // 10: rollcall.log.v1.Deregister
+	(*Text)(nil),               // 11: rollcall.log.v1.Text
+	(*MetadataSet)(nil),        // 12: rollcall.log.v1.MetadataSet
+	(*Patch)(nil),              // 13: rollcall.log.v1.Patch
+	(*Target)(nil),             // 14: rollcall.log.v1.Target
+	(*MetadataBatch)(nil),      // 15: rollcall.log.v1.MetadataBatch
+	(*HealthItem)(nil),         // 16: rollcall.log.v1.HealthItem
+	(*HealthBatch)(nil),        // 17: rollcall.log.v1.HealthBatch
+	(*ProbeItem)(nil),          // 18: rollcall.log.v1.ProbeItem
+	(*ProbeBatch)(nil),         // 19: rollcall.log.v1.ProbeBatch
+	(*LeaseRef)(nil),           // 20: rollcall.log.v1.LeaseRef
+	(*EvictBatch)(nil),         // 21: rollcall.log.v1.EvictBatch
+	(*ServiceSettings)(nil),    // 22: rollcall.log.v1.ServiceSettings
+	(*ServiceDelete)(nil),      // 23: rollcall.log.v1.ServiceDelete
+	(*Cluster)(nil),            // 24: rollcall.log.v1.Cluster
+	(*ClusterUpdate)(nil),      // 25: rollcall.log.v1.ClusterUpdate
+	(*SwitchSet)(nil),          // 26: rollcall.log.v1.SwitchSet
+	(*Namespace)(nil),          // 27: rollcall.log.v1.Namespace
+	(*NamespaceDelete)(nil),    // 28: rollcall.log.v1.NamespaceDelete
+	(*ClusterInit)(nil),        // 29: rollcall.log.v1.ClusterInit
+	(*TermStart)(nil),          // 30: rollcall.log.v1.TermStart
+	(*DigestCheck)(nil),        // 31: rollcall.log.v1.DigestCheck
+	(*FeatureLevel)(nil),       // 32: rollcall.log.v1.FeatureLevel
+	(*NoOp)(nil),               // 33: rollcall.log.v1.NoOp
+	(*AuthInit)(nil),           // 34: rollcall.log.v1.AuthInit
+	(*User)(nil),               // 35: rollcall.log.v1.User
+	(*UserDelete)(nil),         // 36: rollcall.log.v1.UserDelete
+	(*RoleBinding)(nil),        // 37: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),         // 38: rollcall.log.v1.Permission
+	(*SessionInfo)(nil),        // 39: rollcall.log.v1.SessionInfo
+	(*SessionPublish)(nil),     // 40: rollcall.log.v1.SessionPublish
+	(*SessionRef)(nil),         // 41: rollcall.log.v1.SessionRef
+	(*SessionClose)(nil),       // 42: rollcall.log.v1.SessionClose
+	(*SessionCloseEpochs)(nil), // 43: rollcall.log.v1.SessionCloseEpochs
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
 	4,  // 1: rollcall.log.v1.Command.register:type_name -> rollcall.log.v1.Register
-	5,  // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
+	10, // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
 	4,  // 3: rollcall.log.v1.Command.update:type_name -> rollcall.log.v1.Register
-	8,  // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
-	10, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
-	12, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
-	14, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
-	16, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
-	17, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
-	17, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
-	18, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
-	20, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
-	21, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
-	22, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
-	22, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
-	23, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
-	24, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
-	25, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
-	26, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
-	27, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
-	28, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
-	29, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
-	30, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
-	30, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
-	31, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
-	32, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
-	32, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
-	33, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
-	33, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
-	35, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
-	37, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
-	38, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
-	2,  // 33: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	3,  // 34: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	2,  // 35: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	6,  // 36: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	7,  // 37: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	9,  // 38: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	2,  // 39: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	11, // 40: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	13, // 41: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	15, // 42: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	2,  // 43: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	2,  // 44: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	19, // 45: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	34, // 46: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	3,  // 47: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	36, // 48: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	49, // [49:49] is the sub-list for method output_type
-	49, // [49:49] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	13, // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
+	15, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
+	17, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
+	19, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
+	21, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
+	22, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
+	22, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
+	23, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
+	25, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
+	26, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
+	27, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
+	27, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
+	28, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
+	29, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
+	30, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
+	31, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
+	32, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
+	33, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
+	34, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
+	35, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
+	35, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
+	36, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
+	37, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
+	37, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
+	38, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
+	38, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
+	40, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
+	42, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
+	43, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
+	5,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
+	7,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
+	8,  // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
+	9,  // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
+	2,  // 37: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	3,  // 38: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 39: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	6,  // 40: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	6,  // 41: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	2,  // 42: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	2,  // 43: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	11, // 44: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	12, // 45: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	14, // 46: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	2,  // 47: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	16, // 48: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	18, // 49: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	20, // 50: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	2,  // 51: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	2,  // 52: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	24, // 53: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	39, // 54: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	3,  // 55: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	41, // 56: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	57, // [57:57] is the sub-list for method output_type
+	57, // [57:57] is the sub-list for method input_type
+	57, // [57:57] is the sub-list for extension type_name
+	57, // [57:57] is the sub-list for extension extendee
+	0,  // [0:57] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -3448,15 +3965,20 @@ func file_log_proto_init() {
 		(*Command_SessionPublish)(nil),
 		(*Command_SessionClose)(nil),
 		(*Command_SessionCloseEpochs)(nil),
+		(*Command_Envelope)(nil),
+		(*Command_OverrideSet)(nil),
+		(*Command_OverrideClear)(nil),
+		(*Command_OverrideExpire)(nil),
 	}
-	file_log_proto_msgTypes[8].OneofWrappers = []any{}
+	file_log_proto_msgTypes[7].OneofWrappers = []any{}
+	file_log_proto_msgTypes[13].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   39,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

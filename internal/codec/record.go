@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // RecordKind tells what a Record holds: the number of its field in the Record message.
@@ -35,6 +36,10 @@ const (
 	RecordPublication RecordKind = 13
 	RecordCovered     RecordKind = 14
 	RecordSessionMark RecordKind = 15
+	// Overrides and the timeline.
+	RecordOverride RecordKind = 16
+	RecordEvent    RecordKind = 17
+	RecordMinute   RecordKind = 18
 )
 
 // Globals are the single values of the replicated state.
@@ -64,6 +69,10 @@ type Record struct {
 	// Tombstone is the key of a deregistered instance, Until when its mark ends.
 	Tombstone registry.InstanceKey
 	Until     int64
+	// Override is an override; Event and Minute are the parts of the timeline.
+	Override *registry.Override
+	Event    *timeline.Event
+	Minute   *timeline.Minute
 	// User, Binding, Permission and AuthKey are the parts of the accounts.
 	User       account.User
 	Binding    account.RoleBinding
@@ -138,8 +147,9 @@ func AppendService(b []byte, s *registry.Service) []byte {
 }
 
 // AppendInstance appends the record of an instance with its lease. Timeouts are left
-// out: they follow from the metadata.
+// out: they follow from the metadata. So is its override, which has a record of its own.
 func AppendInstance(b []byte, k registry.ServiceKey, in *registry.Instance) []byte {
+	in = in.Registered()
 	e := &wire.Encoder{Buf: b}
 	mark := e.Begin(protowire.Number(RecordInstance))
 	value.WriteServiceKey(e, k)
@@ -155,6 +165,9 @@ func AppendInstance(b []byte, k registry.ServiceKey, in *registry.Instance) []by
 		e.End(lease)
 	}
 	e.Str(8, in.Session)
+	e.Int(9, in.Since)
+	e.Uint(10, in.Modified)
+	value.WriteOrigin(e, 11, in.Origin)
 	e.End(mark)
 	return e.Buf
 }
@@ -249,6 +262,13 @@ func readRecord(d *wire.Decoder, r *Record) {
 	case RecordTombstone:
 		r.Tombstone = value.ReadInstanceKey(d)
 		r.Until = d.Int(6)
+	case RecordOverride:
+		o := value.ReadOverride(d)
+		r.Override = &o
+	case RecordEvent:
+		r.Event = readEvent(d)
+	case RecordMinute:
+		r.Minute = readMinute(d)
 	case RecordUser:
 		r.User = value.ReadUser(d)
 	case RecordBinding:
@@ -305,5 +325,6 @@ func readInstance(d *wire.Decoder, r *Record) {
 		}
 	}
 	in.Session = d.Str(8)
+	in.Since, in.Modified, in.Origin = d.Int(9), d.Uint64(10), readOptionalOrigin(d, 11)
 	r.Instance = in
 }

@@ -12,12 +12,24 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 var sampleInstance = registry.Instance{
 	Spec: sampleSpec, SnowflakeID: 2, Lease: 3,
 	Grant: registry.Position{Index: 300, Seq: 2}, Generation: registry.Position{Index: 299, Seq: 1},
+	Since: 1_800_000_000_000, Modified: 301, Origin: &sampleOrigin,
 }
+
+var (
+	sampleEvent = timeline.Event{
+		Seq: 4, Index: 9, Time: 77, Service: sampleService, Address: sampleSpec.Address,
+		Kind: timeline.Evicted, Cause: timeline.BySilence, SilentMs: 30_200, Origin: &sampleOrigin, Detail: "d",
+	}
+	sampleMinute = timeline.Minute{
+		Start: 60_000, Counts: [timeline.KindEnd]uint32{timeline.Registered: 3, timeline.CleanedUp: 1},
+	}
+)
 
 var sampleServiceRecord = registry.Service{
 	Key: sampleService,
@@ -62,6 +74,19 @@ var records = map[string]struct {
 	},
 	"instance": {
 		codec.AppendInstance(nil, sampleService, &sampleInstance),
+		codec.Record{Kind: codec.RecordInstance, Key: sampleService, Instance: &sampleInstance},
+	},
+	"override": {
+		codec.AppendOverride(nil, &sampleOverride), codec.Record{Kind: codec.RecordOverride, Override: &sampleOverride},
+	},
+	"event": {
+		codec.AppendEvent(nil, &sampleEvent), codec.Record{Kind: codec.RecordEvent, Event: &sampleEvent},
+	},
+	"minute": {
+		codec.AppendMinute(nil, &sampleMinute), codec.Record{Kind: codec.RecordMinute, Minute: &sampleMinute},
+	},
+	"overridden": {
+		codec.AppendInstance(nil, sampleService, sampleInstance.With(&sampleOverride)),
 		codec.Record{Kind: codec.RecordInstance, Key: sampleService, Instance: &sampleInstance},
 	},
 	"persistent": {
@@ -224,6 +249,12 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendPermission(nil, r.Permission)
 		case codec.RecordAuthKey:
 			again = codec.AppendAuthKey(nil, r.AuthKey)
+		case codec.RecordOverride:
+			again = codec.AppendOverride(nil, r.Override)
+		case codec.RecordEvent:
+			again = codec.AppendEvent(nil, r.Event)
+		case codec.RecordMinute:
+			again = codec.AppendMinute(nil, r.Minute)
 		case codec.RecordTombstone:
 			again = codec.AppendTombstone(nil, r.Tombstone, r.Until)
 		default:

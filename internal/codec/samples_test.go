@@ -24,6 +24,12 @@ var (
 		ClientIP: "10.0.0.9", App: "shop", Agent: "Nacos-Java-Client:v2.3.2",
 	}
 
+	sampleOrigin   = registry.Origin{User: "alice", Addr: "10.0.0.9", Agent: "curl/8.5"}
+	sampleOverride = registry.Override{
+		Key: sampleKey, Weight: ptr(0.0), Enabled: ptr(false), Metadata: sampleSpec.Metadata,
+		Reason: "disk swap", Author: "alice", Until: 1_800_000_600_000, Since: 1_800_000_000_000, Revision: 9,
+	}
+
 	sampleKey = sampleSpec.Address.In(sampleService)
 )
 
@@ -56,6 +62,12 @@ var samples = map[string]command.Command{
 	"digest-check":     command.DigestCheck{At: 99, Digest: registry.Digest{1, 2, 3}},
 	"feature-level":    command.FeatureLevel{Level: 2},
 	"no-op":            command.NoOp{},
+
+	"envelope":        command.Envelope{Command: command.Deregister{Key: sampleKey}, Note: command.Note{Origin: sampleOrigin}, IfRevision: ptr(uint64(0))},
+	"envelope-silent": command.Envelope{Command: command.EvictBatch{Term: 7}, Note: command.Note{SilentMs: []uint32{30_200, 0}}},
+	"override-set":    command.OverrideSet{Override: sampleOverride},
+	"override-clear":  command.OverrideClear{Key: sampleKey},
+	"override-expire": command.OverrideExpire{Term: 7, Now: 1_800_000_600_000},
 
 	"auth-init":         command.AuthInit{Key: "0123456789abcdef0123456789abcdef", Admin: sampleUser},
 	"user-create":       command.UserCreate{User: sampleUser},

@@ -171,6 +171,9 @@ type Record struct {
 	//	*Record_Publication
 	//	*Record_Covered
 	//	*Record_SessionMark
+	//	*Record_Override
+	//	*Record_Event
+	//	*Record_Minute
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -348,6 +351,33 @@ func (x *Record) GetSessionMark() *SessionMark {
 	return nil
 }
 
+func (x *Record) GetOverride() *Override {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Override); ok {
+			return x.Override
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetEvent() *Event {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Event); ok {
+			return x.Event
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetMinute() *Minute {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Minute); ok {
+			return x.Minute
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -412,6 +442,18 @@ type Record_SessionMark struct {
 	SessionMark *SessionMark `protobuf:"bytes,15,opt,name=session_mark,json=sessionMark,proto3,oneof"`
 }
 
+type Record_Override struct {
+	Override *Override `protobuf:"bytes,16,opt,name=override,proto3,oneof"`
+}
+
+type Record_Event struct {
+	Event *Event `protobuf:"bytes,17,opt,name=event,proto3,oneof"`
+}
+
+type Record_Minute struct {
+	Minute *Minute `protobuf:"bytes,18,opt,name=minute,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -441,6 +483,12 @@ func (*Record_Publication) isRecord_Kind() {}
 func (*Record_Covered) isRecord_Kind() {}
 
 func (*Record_SessionMark) isRecord_Kind() {}
+
+func (*Record_Override) isRecord_Kind() {}
+
+func (*Record_Event) isRecord_Kind() {}
+
+func (*Record_Minute) isRecord_Kind() {}
 
 type Globals struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -651,8 +699,13 @@ type Instance struct {
 	Snowflake       uint32                 `protobuf:"varint,4,opt,name=snowflake,proto3" json:"snowflake,omitempty"` // number plus one, 0 for none
 	GenerationIndex uint64                 `protobuf:"varint,5,opt,name=generation_index,json=generationIndex,proto3" json:"generation_index,omitempty"`
 	GenerationSeq   uint32                 `protobuf:"varint,6,opt,name=generation_seq,json=generationSeq,proto3" json:"generation_seq,omitempty"`
-	Lease           *LeaseRef              `protobuf:"bytes,7,opt,name=lease,proto3" json:"lease,omitempty"`     // only of ephemeral instances that beats keep
-	Session         string                 `protobuf:"bytes,8,opt,name=session,proto3" json:"session,omitempty"` // only of ephemeral instances that a session owns
+	Lease           *LeaseRef              `protobuf:"bytes,7,opt,name=lease,proto3" json:"lease,omitempty"`                     // only of ephemeral instances that beats keep
+	Session         string                 `protobuf:"bytes,8,opt,name=session,proto3" json:"session,omitempty"`                 // only of ephemeral instances that a session owns
+	SinceMs         int64                  `protobuf:"varint,9,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"` // this and the following: from feature level 3 on
+	Modified        uint64                 `protobuf:"varint,10,opt,name=modified,proto3" json:"modified,omitempty"`
+	OriginUser      string                 `protobuf:"bytes,11,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
+	OriginAddr      string                 `protobuf:"bytes,12,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
+	OriginAgent     string                 `protobuf:"bytes,13,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -743,6 +796,355 @@ func (x *Instance) GetSession() string {
 	return ""
 }
 
+func (x *Instance) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
+func (x *Instance) GetModified() uint64 {
+	if x != nil {
+		return x.Modified
+	}
+	return 0
+}
+
+func (x *Instance) GetOriginUser() string {
+	if x != nil {
+		return x.OriginUser
+	}
+	return ""
+}
+
+func (x *Instance) GetOriginAddr() string {
+	if x != nil {
+		return x.OriginAddr
+	}
+	return ""
+}
+
+func (x *Instance) GetOriginAgent() string {
+	if x != nil {
+		return x.OriginAgent
+	}
+	return ""
+}
+
+// Event is one event of the timeline; registry/timeline numbers kinds and causes.
+type Event struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	Seq           uint64                 `protobuf:"varint,6,opt,name=seq,proto3" json:"seq,omitempty"`
+	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`
+	TimeMs        int64                  `protobuf:"varint,8,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
+	Kind          uint32                 `protobuf:"varint,9,opt,name=kind,proto3" json:"kind,omitempty"`
+	Cause         uint32                 `protobuf:"varint,10,opt,name=cause,proto3" json:"cause,omitempty"`
+	SilentMs      uint32                 `protobuf:"varint,11,opt,name=silent_ms,json=silentMs,proto3" json:"silent_ms,omitempty"`
+	OriginUser    string                 `protobuf:"bytes,12,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
+	OriginAddr    string                 `protobuf:"bytes,13,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
+	OriginAgent   string                 `protobuf:"bytes,14,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
+	Detail        string                 `protobuf:"bytes,15,opt,name=detail,proto3" json:"detail,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Event) Reset() {
+	*x = Event{}
+	mi := &file_snapshot_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Event) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Event) ProtoMessage() {}
+
+func (x *Event) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Event.ProtoReflect.Descriptor instead.
+func (*Event) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Event) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Event) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *Event) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Event) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *Event) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *Event) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *Event) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *Event) GetTimeMs() int64 {
+	if x != nil {
+		return x.TimeMs
+	}
+	return 0
+}
+
+func (x *Event) GetKind() uint32 {
+	if x != nil {
+		return x.Kind
+	}
+	return 0
+}
+
+func (x *Event) GetCause() uint32 {
+	if x != nil {
+		return x.Cause
+	}
+	return 0
+}
+
+func (x *Event) GetSilentMs() uint32 {
+	if x != nil {
+		return x.SilentMs
+	}
+	return 0
+}
+
+func (x *Event) GetOriginUser() string {
+	if x != nil {
+		return x.OriginUser
+	}
+	return ""
+}
+
+func (x *Event) GetOriginAddr() string {
+	if x != nil {
+		return x.OriginAddr
+	}
+	return ""
+}
+
+func (x *Event) GetOriginAgent() string {
+	if x != nil {
+		return x.OriginAgent
+	}
+	return ""
+}
+
+func (x *Event) GetDetail() string {
+	if x != nil {
+		return x.Detail
+	}
+	return ""
+}
+
+// Minute counts the events of one minute by kind.
+type Minute struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	StartMs         int64                  `protobuf:"varint,1,opt,name=start_ms,json=startMs,proto3" json:"start_ms,omitempty"`
+	Registered      uint32                 `protobuf:"varint,2,opt,name=registered,proto3" json:"registered,omitempty"`
+	Updated         uint32                 `protobuf:"varint,3,opt,name=updated,proto3" json:"updated,omitempty"`
+	Edited          uint32                 `protobuf:"varint,4,opt,name=edited,proto3" json:"edited,omitempty"`
+	Unhealthy       uint32                 `protobuf:"varint,5,opt,name=unhealthy,proto3" json:"unhealthy,omitempty"`
+	Recovered       uint32                 `protobuf:"varint,6,opt,name=recovered,proto3" json:"recovered,omitempty"`
+	Evicted         uint32                 `protobuf:"varint,7,opt,name=evicted,proto3" json:"evicted,omitempty"`
+	Deregistered    uint32                 `protobuf:"varint,8,opt,name=deregistered,proto3" json:"deregistered,omitempty"`
+	Disconnected    uint32                 `protobuf:"varint,9,opt,name=disconnected,proto3" json:"disconnected,omitempty"`
+	OverrideSet     uint32                 `protobuf:"varint,10,opt,name=override_set,json=overrideSet,proto3" json:"override_set,omitempty"`
+	OverrideCleared uint32                 `protobuf:"varint,11,opt,name=override_cleared,json=overrideCleared,proto3" json:"override_cleared,omitempty"`
+	ServiceCreated  uint32                 `protobuf:"varint,12,opt,name=service_created,json=serviceCreated,proto3" json:"service_created,omitempty"`
+	ServiceEdited   uint32                 `protobuf:"varint,13,opt,name=service_edited,json=serviceEdited,proto3" json:"service_edited,omitempty"`
+	ServiceDeleted  uint32                 `protobuf:"varint,14,opt,name=service_deleted,json=serviceDeleted,proto3" json:"service_deleted,omitempty"`
+	CleanedUp       uint32                 `protobuf:"varint,15,opt,name=cleaned_up,json=cleanedUp,proto3" json:"cleaned_up,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Minute) Reset() {
+	*x = Minute{}
+	mi := &file_snapshot_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Minute) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Minute) ProtoMessage() {}
+
+func (x *Minute) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Minute.ProtoReflect.Descriptor instead.
+func (*Minute) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Minute) GetStartMs() int64 {
+	if x != nil {
+		return x.StartMs
+	}
+	return 0
+}
+
+func (x *Minute) GetRegistered() uint32 {
+	if x != nil {
+		return x.Registered
+	}
+	return 0
+}
+
+func (x *Minute) GetUpdated() uint32 {
+	if x != nil {
+		return x.Updated
+	}
+	return 0
+}
+
+func (x *Minute) GetEdited() uint32 {
+	if x != nil {
+		return x.Edited
+	}
+	return 0
+}
+
+func (x *Minute) GetUnhealthy() uint32 {
+	if x != nil {
+		return x.Unhealthy
+	}
+	return 0
+}
+
+func (x *Minute) GetRecovered() uint32 {
+	if x != nil {
+		return x.Recovered
+	}
+	return 0
+}
+
+func (x *Minute) GetEvicted() uint32 {
+	if x != nil {
+		return x.Evicted
+	}
+	return 0
+}
+
+func (x *Minute) GetDeregistered() uint32 {
+	if x != nil {
+		return x.Deregistered
+	}
+	return 0
+}
+
+func (x *Minute) GetDisconnected() uint32 {
+	if x != nil {
+		return x.Disconnected
+	}
+	return 0
+}
+
+func (x *Minute) GetOverrideSet() uint32 {
+	if x != nil {
+		return x.OverrideSet
+	}
+	return 0
+}
+
+func (x *Minute) GetOverrideCleared() uint32 {
+	if x != nil {
+		return x.OverrideCleared
+	}
+	return 0
+}
+
+func (x *Minute) GetServiceCreated() uint32 {
+	if x != nil {
+		return x.ServiceCreated
+	}
+	return 0
+}
+
+func (x *Minute) GetServiceEdited() uint32 {
+	if x != nil {
+		return x.ServiceEdited
+	}
+	return 0
+}
+
+func (x *Minute) GetServiceDeleted() uint32 {
+	if x != nil {
+		return x.ServiceDeleted
+	}
+	return 0
+}
+
+func (x *Minute) GetCleanedUp() uint32 {
+	if x != nil {
+		return x.CleanedUp
+	}
+	return 0
+}
+
 type Tombstone struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
@@ -757,7 +1159,7 @@ type Tombstone struct {
 
 func (x *Tombstone) Reset() {
 	*x = Tombstone{}
-	mi := &file_snapshot_proto_msgTypes[6]
+	mi := &file_snapshot_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -769,7 +1171,7 @@ func (x *Tombstone) String() string {
 func (*Tombstone) ProtoMessage() {}
 
 func (x *Tombstone) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[6]
+	mi := &file_snapshot_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -782,7 +1184,7 @@ func (x *Tombstone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tombstone.ProtoReflect.Descriptor instead.
 func (*Tombstone) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{6}
+	return file_snapshot_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Tombstone) GetNamespace() string {
@@ -845,7 +1247,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_snapshot_proto_msgTypes[7]
+	mi := &file_snapshot_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -857,7 +1259,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[7]
+	mi := &file_snapshot_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -870,7 +1272,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{7}
+	return file_snapshot_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Session) GetId() string {
@@ -949,7 +1351,7 @@ type Publication struct {
 
 func (x *Publication) Reset() {
 	*x = Publication{}
-	mi := &file_snapshot_proto_msgTypes[8]
+	mi := &file_snapshot_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -961,7 +1363,7 @@ func (x *Publication) String() string {
 func (*Publication) ProtoMessage() {}
 
 func (x *Publication) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[8]
+	mi := &file_snapshot_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -974,7 +1376,7 @@ func (x *Publication) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publication.ProtoReflect.Descriptor instead.
 func (*Publication) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{8}
+	return file_snapshot_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Publication) GetNamespace() string {
@@ -1016,7 +1418,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_snapshot_proto_msgTypes[9]
+	mi := &file_snapshot_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1028,7 +1430,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[9]
+	mi := &file_snapshot_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1041,7 +1443,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{9}
+	return file_snapshot_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Address) GetCluster() string {
@@ -1080,7 +1482,7 @@ type Covered struct {
 
 func (x *Covered) Reset() {
 	*x = Covered{}
-	mi := &file_snapshot_proto_msgTypes[10]
+	mi := &file_snapshot_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1092,7 +1494,7 @@ func (x *Covered) String() string {
 func (*Covered) ProtoMessage() {}
 
 func (x *Covered) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[10]
+	mi := &file_snapshot_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1105,7 +1507,7 @@ func (x *Covered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Covered.ProtoReflect.Descriptor instead.
 func (*Covered) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{10}
+	return file_snapshot_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Covered) GetNamespace() string {
@@ -1160,7 +1562,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_snapshot_proto_msgTypes[11]
+	mi := &file_snapshot_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1172,7 +1574,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[11]
+	mi := &file_snapshot_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1185,7 +1587,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{11}
+	return file_snapshot_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Claim) GetSession() string {
@@ -1215,7 +1617,7 @@ type SessionMark struct {
 
 func (x *SessionMark) Reset() {
 	*x = SessionMark{}
-	mi := &file_snapshot_proto_msgTypes[12]
+	mi := &file_snapshot_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1227,7 +1629,7 @@ func (x *SessionMark) String() string {
 func (*SessionMark) ProtoMessage() {}
 
 func (x *SessionMark) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[12]
+	mi := &file_snapshot_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +1642,7 @@ func (x *SessionMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionMark.ProtoReflect.Descriptor instead.
 func (*SessionMark) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{12}
+	return file_snapshot_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SessionMark) GetId() string {
@@ -1285,7 +1687,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xa7\a\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xcd\b\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -1304,7 +1706,10 @@ const file_snapshot_proto_rawDesc = "" +
 	"\asession\x18\f \x01(\v2\x1d.rollcall.snapshot.v1.SessionH\x00R\asession\x12E\n" +
 	"\vpublication\x18\r \x01(\v2!.rollcall.snapshot.v1.PublicationH\x00R\vpublication\x129\n" +
 	"\acovered\x18\x0e \x01(\v2\x1d.rollcall.snapshot.v1.CoveredH\x00R\acovered\x12F\n" +
-	"\fsession_mark\x18\x0f \x01(\v2!.rollcall.snapshot.v1.SessionMarkH\x00R\vsessionMarkB\x06\n" +
+	"\fsession_mark\x18\x0f \x01(\v2!.rollcall.snapshot.v1.SessionMarkH\x00R\vsessionMark\x127\n" +
+	"\boverride\x18\x10 \x01(\v2\x19.rollcall.log.v1.OverrideH\x00R\boverride\x123\n" +
+	"\x05event\x18\x11 \x01(\v2\x1b.rollcall.snapshot.v1.EventH\x00R\x05event\x126\n" +
+	"\x06minute\x18\x12 \x01(\v2\x1c.rollcall.snapshot.v1.MinuteH\x00R\x06minuteB\x06\n" +
 	"\x04kind\"\xa4\x01\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -1327,7 +1732,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x05stamp\x18\t \x01(\x03R\x05stamp\x12$\n" +
 	"\x0eempty_since_ms\x18\n" +
 	" \x01(\x03R\femptySinceMs\x124\n" +
-	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\"\xa8\x02\n" +
+	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\"\xc4\x03\n" +
 	"\bInstance\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
@@ -1336,7 +1741,54 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x10generation_index\x18\x05 \x01(\x04R\x0fgenerationIndex\x12%\n" +
 	"\x0egeneration_seq\x18\x06 \x01(\rR\rgenerationSeq\x12/\n" +
 	"\x05lease\x18\a \x01(\v2\x19.rollcall.log.v1.LeaseRefR\x05lease\x12\x18\n" +
-	"\asession\x18\b \x01(\tR\asession\"\x9c\x01\n" +
+	"\asession\x18\b \x01(\tR\asession\x12\x19\n" +
+	"\bsince_ms\x18\t \x01(\x03R\asinceMs\x12\x1a\n" +
+	"\bmodified\x18\n" +
+	" \x01(\x04R\bmodified\x12\x1f\n" +
+	"\vorigin_user\x18\v \x01(\tR\n" +
+	"originUser\x12\x1f\n" +
+	"\vorigin_addr\x18\f \x01(\tR\n" +
+	"originAddr\x12!\n" +
+	"\forigin_agent\x18\r \x01(\tR\voriginAgent\"\x82\x03\n" +
+	"\x05Event\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\x12\x10\n" +
+	"\x03seq\x18\x06 \x01(\x04R\x03seq\x12\x14\n" +
+	"\x05index\x18\a \x01(\x04R\x05index\x12\x17\n" +
+	"\atime_ms\x18\b \x01(\x03R\x06timeMs\x12\x12\n" +
+	"\x04kind\x18\t \x01(\rR\x04kind\x12\x14\n" +
+	"\x05cause\x18\n" +
+	" \x01(\rR\x05cause\x12\x1b\n" +
+	"\tsilent_ms\x18\v \x01(\rR\bsilentMs\x12\x1f\n" +
+	"\vorigin_user\x18\f \x01(\tR\n" +
+	"originUser\x12\x1f\n" +
+	"\vorigin_addr\x18\r \x01(\tR\n" +
+	"originAddr\x12!\n" +
+	"\forigin_agent\x18\x0e \x01(\tR\voriginAgent\x12\x16\n" +
+	"\x06detail\x18\x0f \x01(\tR\x06detail\"\xf9\x03\n" +
+	"\x06Minute\x12\x19\n" +
+	"\bstart_ms\x18\x01 \x01(\x03R\astartMs\x12\x1e\n" +
+	"\n" +
+	"registered\x18\x02 \x01(\rR\n" +
+	"registered\x12\x18\n" +
+	"\aupdated\x18\x03 \x01(\rR\aupdated\x12\x16\n" +
+	"\x06edited\x18\x04 \x01(\rR\x06edited\x12\x1c\n" +
+	"\tunhealthy\x18\x05 \x01(\rR\tunhealthy\x12\x1c\n" +
+	"\trecovered\x18\x06 \x01(\rR\trecovered\x12\x18\n" +
+	"\aevicted\x18\a \x01(\rR\aevicted\x12\"\n" +
+	"\fderegistered\x18\b \x01(\rR\fderegistered\x12\"\n" +
+	"\fdisconnected\x18\t \x01(\rR\fdisconnected\x12!\n" +
+	"\foverride_set\x18\n" +
+	" \x01(\rR\voverrideSet\x12)\n" +
+	"\x10override_cleared\x18\v \x01(\rR\x0foverrideCleared\x12'\n" +
+	"\x0fservice_created\x18\f \x01(\rR\x0eserviceCreated\x12%\n" +
+	"\x0eservice_edited\x18\r \x01(\rR\rserviceEdited\x12'\n" +
+	"\x0fservice_deleted\x18\x0e \x01(\rR\x0eserviceDeleted\x12\x1d\n" +
+	"\n" +
+	"cleaned_up\x18\x0f \x01(\rR\tcleanedUp\"\x9c\x01\n" +
 	"\tTombstone\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -1392,7 +1844,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),      // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),     // 1: rollcall.snapshot.v1.Trailer
@@ -1400,52 +1852,58 @@ var file_snapshot_proto_goTypes = []any{
 	(*Globals)(nil),     // 3: rollcall.snapshot.v1.Globals
 	(*Service)(nil),     // 4: rollcall.snapshot.v1.Service
 	(*Instance)(nil),    // 5: rollcall.snapshot.v1.Instance
-	(*Tombstone)(nil),   // 6: rollcall.snapshot.v1.Tombstone
-	(*Session)(nil),     // 7: rollcall.snapshot.v1.Session
-	(*Publication)(nil), // 8: rollcall.snapshot.v1.Publication
-	(*Address)(nil),     // 9: rollcall.snapshot.v1.Address
-	(*Covered)(nil),     // 10: rollcall.snapshot.v1.Covered
-	(*Claim)(nil),       // 11: rollcall.snapshot.v1.Claim
-	(*SessionMark)(nil), // 12: rollcall.snapshot.v1.SessionMark
-	(*MetadataSet)(nil), // 13: rollcall.log.v1.MetadataSet
-	(*Text)(nil),        // 14: rollcall.log.v1.Text
-	(*Namespace)(nil),   // 15: rollcall.log.v1.Namespace
-	(*User)(nil),        // 16: rollcall.log.v1.User
-	(*RoleBinding)(nil), // 17: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),  // 18: rollcall.log.v1.Permission
-	(*Pair)(nil),        // 19: rollcall.log.v1.Pair
-	(*Cluster)(nil),     // 20: rollcall.log.v1.Cluster
-	(*Spec)(nil),        // 21: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),    // 22: rollcall.log.v1.LeaseRef
+	(*Event)(nil),       // 6: rollcall.snapshot.v1.Event
+	(*Minute)(nil),      // 7: rollcall.snapshot.v1.Minute
+	(*Tombstone)(nil),   // 8: rollcall.snapshot.v1.Tombstone
+	(*Session)(nil),     // 9: rollcall.snapshot.v1.Session
+	(*Publication)(nil), // 10: rollcall.snapshot.v1.Publication
+	(*Address)(nil),     // 11: rollcall.snapshot.v1.Address
+	(*Covered)(nil),     // 12: rollcall.snapshot.v1.Covered
+	(*Claim)(nil),       // 13: rollcall.snapshot.v1.Claim
+	(*SessionMark)(nil), // 14: rollcall.snapshot.v1.SessionMark
+	(*MetadataSet)(nil), // 15: rollcall.log.v1.MetadataSet
+	(*Text)(nil),        // 16: rollcall.log.v1.Text
+	(*Namespace)(nil),   // 17: rollcall.log.v1.Namespace
+	(*User)(nil),        // 18: rollcall.log.v1.User
+	(*RoleBinding)(nil), // 19: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),  // 20: rollcall.log.v1.Permission
+	(*Override)(nil),    // 21: rollcall.log.v1.Override
+	(*Pair)(nil),        // 22: rollcall.log.v1.Pair
+	(*Cluster)(nil),     // 23: rollcall.log.v1.Cluster
+	(*Spec)(nil),        // 24: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),    // 25: rollcall.log.v1.LeaseRef
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	13, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	14, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	15, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	15, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	16, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	17, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
-	6,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	16, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	17, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	18, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	14, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
-	7,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
-	8,  // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
-	10, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
-	12, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	19, // 15: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	20, // 16: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	21, // 17: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	22, // 18: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	9,  // 19: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
-	11, // 20: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	21, // 21: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	22, // [22:22] is the sub-list for method output_type
-	22, // [22:22] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
+	18, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	19, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	20, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	16, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
+	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
+	12, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
+	14, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
+	21, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
+	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
+	22, // 18: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	23, // 19: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	24, // 20: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	25, // 21: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	11, // 22: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
+	13, // 23: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	24, // 24: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	25, // [25:25] is the sub-list for method output_type
+	25, // [25:25] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -1470,6 +1928,9 @@ func file_snapshot_proto_init() {
 		(*Record_Publication)(nil),
 		(*Record_Covered)(nil),
 		(*Record_SessionMark)(nil),
+		(*Record_Override)(nil),
+		(*Record_Event)(nil),
+		(*Record_Minute)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1477,7 +1938,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -97,8 +97,9 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcom
 }
 
 func (r *Router) unchanged(cmd command.Command) (command.Result, bool) {
-	register, is := cmd.(command.Register)
-	if !is {
+	opened := command.Open(cmd)
+	register, is := opened.Command.(command.Register)
+	if !is || opened.IfRevision != nil { // only Apply checks a condition
 		return command.Result{}, false
 	}
 	if key, _ := command.KeyOf(register); r.proposer.queue.Busy(key) {

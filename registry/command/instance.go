@@ -17,6 +17,7 @@ type Register struct {
 
 // Deregister removes an instance and leaves a tombstone for ephemeral ones. Nothing
 // there: success without change. Registered as another kind than Kind: ErrKindMismatch.
+// It clears the key's override, also that of an instance which was evicted before.
 type Deregister struct {
 	Key  registry.InstanceKey
 	Kind registry.Kind
@@ -101,6 +102,8 @@ func KeyOf(c Command) (registry.InstanceKey, bool) {
 		return c.Spec.Address.In(c.Service), true
 	case Deregister:
 		return c.Key, true
+	case Envelope:
+		return KeyOf(c.Command)
 	case Patch:
 		return c.Key, true
 	}

@@ -40,8 +40,13 @@ const (
 	KindSessionClose       Kind = 34
 	KindSessionCloseEpochs Kind = 35
 
+	KindEnvelope       Kind = 36
+	KindOverrideSet    Kind = 37
+	KindOverrideClear  Kind = 38
+	KindOverrideExpire Kind = 39
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 36
+	KindEnd Kind = 40
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without

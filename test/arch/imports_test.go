@@ -28,6 +28,7 @@ var allowed = map[string][]string{
 	"fsm/apply":                     {"registry", "internal/codec", "fsm/apply/instances", "fsm/measure", "fsm/state", "fsm/table", "fsm/txn"},
 	"fsm/apply/instances":           {"registry", "internal/codec", "fsm/state", "fsm/table", "fsm/txn"},
 	"fsm/txn":                       {"registry", "internal/codec", "fsm/intern", "fsm/state", "fsm/table"},
+	"server/overrides":              {"registry"},
 	"fsm/feed":                      {"registry"},
 	"fsm/measure":                   {"registry", "internal/codec"},
 	"fsm/intern":                    {"registry"},

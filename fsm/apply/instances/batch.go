@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // merged is an instance that a MetadataBatch found, before and after.
@@ -58,7 +59,7 @@ func found(svc *registry.Service, c *command.MetadataBatch) []*registry.Instance
 	if len(c.Targets) == 0 {
 		for _, in := range svc.Instances() {
 			if c.Kind == registry.AnyKind || (c.Kind == registry.KindEphemeral) == in.Ephemeral {
-				list = append(list, in)
+				list = append(list, in.Registered())
 			}
 		}
 		return list
@@ -70,7 +71,7 @@ func found(svc *registry.Service, c *command.MetadataBatch) []*registry.Instance
 			continue
 		}
 		seen[target] = true
-		list = append(list, in)
+		list = append(list, in.Registered())
 	}
 	return slices.Clip(list)
 }
@@ -81,12 +82,17 @@ func HealthBatch(t *txn.Tx, c command.HealthBatch) command.Result {
 		return t.Skipped(len(c.Items), false)
 	}
 	skipped, changed := 0, false
-	for _, item := range c.Items {
+	for i, item := range c.Items {
 		key, old := t.State.Leases.At(item.Lease, item.Grant)
 		if old == nil {
 			skipped++
 			continue
 		}
+		cause := timeline.BySilence
+		if item.Healthy {
+			cause = timeline.ByBeat
+		}
+		t.Timeline.Item(i, cause)
 		changed = setHealth(t, key, old, item.Healthy) || changed
 	}
 	return t.Skipped(skipped, changed)
@@ -104,6 +110,7 @@ func ProbeBatch(t *txn.Tx, c command.ProbeBatch) command.Result {
 			skipped++
 			continue
 		}
+		t.Timeline.Cause = timeline.ByProbe
 		changed = setHealth(t, item.Key.Service, old, item.Healthy) || changed
 	}
 	return t.Skipped(skipped, changed)
@@ -125,12 +132,13 @@ func EvictBatch(t *txn.Tx, c command.EvictBatch) command.Result {
 		return t.Skipped(len(c.Items), false)
 	}
 	skipped, changed := 0, false
-	for _, item := range c.Items {
+	for i, item := range c.Items {
 		key, old := t.State.Leases.At(item.Number, item.Grant)
 		if old == nil {
 			skipped++
 			continue
 		}
+		t.Timeline.Item(i, timeline.BySilence)
 		changed = succeed(t, key, old) || changed
 	}
 	return t.Skipped(skipped, changed)

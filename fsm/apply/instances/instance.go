@@ -9,12 +9,16 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // Register applies a command.Register.
 func Register(t *txn.Tx, c command.Register) command.Result {
 	if err := registry.ValidateServiceKey(c.Service); err != nil {
 		return t.Refuse(err)
+	}
+	if c.FromBeat {
+		t.Timeline.Cause = timeline.ByBeat
 	}
 	return put(t, c.Service, &c.Spec, c.FromBeat)
 }
@@ -53,7 +57,7 @@ func put(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec, fromBeat bool) c
 	svc := t.Services.Get(k)
 	var old *registry.Instance
 	if svc != nil {
-		old = svc.Instance(spec.Address)
+		old = svc.Instance(spec.Address).Registered()
 	}
 	if old == nil {
 		return putNew(t, k, svc, spec, timeouts, fromBeat)
@@ -110,6 +114,7 @@ var errNoLease = registry.ErrTooManyInstances.Because("no lease is free: the lim
 func Deregister(t *txn.Tx, c command.Deregister) command.Result {
 	old := t.Instances.Get(c.Key)
 	if old == nil {
+		t.Overrides.Clear(c.Key, timeline.ByDeregistration)
 		return t.Done(false)
 	}
 	if (c.Kind == registry.KindEphemeral && !old.Ephemeral) || (c.Kind == registry.KindPersistent && old.Ephemeral) {
@@ -117,6 +122,7 @@ func Deregister(t *txn.Tx, c command.Deregister) command.Result {
 	}
 	end(t, c.Key.Service, old)
 	e := t.Instances.Remove(c.Key.Service, old)
+	t.Overrides.Clear(c.Key, timeline.ByDeregistration)
 	if old.Ephemeral {
 		t.Tombstones.Add(old.Address.In(e.Key), old.Timeouts.Interval)
 	}
@@ -129,7 +135,7 @@ func Patch(t *txn.Tx, c command.Patch) command.Result {
 	if svc == nil {
 		return t.Refuse(registry.ErrServiceNotFound)
 	}
-	old := svc.Instance(c.Key.Address())
+	old := t.Instances.Get(c.Key)
 	if old == nil {
 		return t.Refuse(registry.ErrInstanceNotFound)
 	}

@@ -23,10 +23,7 @@ type claim struct {
 // take makes a session the owner of the instance at an address, which is not persistent,
 // and puts what it publishes there. It tells whether a client can see a change.
 func take(t *txn.Tx, k registry.ServiceKey, c claim) (visible bool) {
-	var old *registry.Instance
-	if svc := t.Services.Get(k); svc != nil {
-		old = svc.Instance(c.spec.Address)
-	}
+	old := t.Instances.Get(c.spec.Address.In(k))
 	switch {
 	case old == nil:
 		t.Instances.Add(k, &registry.Instance{
@@ -75,7 +72,7 @@ func settleOwner(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c cla
 
 // letGo takes a session's claim off the instance at an address.
 func letGo(t *txn.Tx, k registry.ServiceKey, a registry.Address, session string) (visible bool) {
-	old := t.Services.Get(k).Instance(a)
+	old := t.Instances.Get(a.In(k))
 	if old.Session == session {
 		return succeed(t, k, old)
 	}

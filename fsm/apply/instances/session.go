@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // SessionPublish applies a command.SessionPublish.
@@ -32,10 +33,11 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	if err := roomForSet(t, &c, had, claims); err != nil {
 		return t.Refuse(err)
 	}
+	t.Timeline.From(c.Session.Origin())
 	changed := false
 	for _, a := range had {
 		if !isAmong(claims, a) {
-			changed = letGo(t, c.Service, a, c.Session.ID) || changed
+			changed = withdraw(t, a.In(c.Service), c.Session.ID) || changed
 		}
 	}
 	session := nextSession(t, &c, before)
@@ -45,6 +47,16 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	}
 	setPublication(t, session, c.Service, claims)
 	return t.Done(changed)
+}
+
+// withdraw is a session's own deregistration. Unlike the end of its connection it clears the
+// override, unless another owner keeps the instance.
+func withdraw(t *txn.Tx, key registry.InstanceKey, session string) (visible bool) {
+	visible = letGo(t, key.Service, key.Address(), session)
+	if t.Instances.Get(key) == nil {
+		t.Overrides.Clear(key, timeline.ByDeregistration)
+	}
+	return visible
 }
 
 // mayPublish refuses a session that is over, and one that is another than it was.
@@ -153,7 +165,10 @@ func SessionClose(t *txn.Tx, c command.SessionClose) command.Result {
 	if c.Term != 0 && c.Term != t.Term {
 		return t.Skipped(len(c.Items), false)
 	}
-	t.NodeLost = c.Lost
+	t.Timeline.Cause = timeline.ByConnection
+	if c.Lost {
+		t.Timeline.Cause = timeline.ByNodeLost
+	}
 	skipped, changed := 0, false
 	for _, item := range c.Items {
 		s := t.State.Sessions.Get(item.ID)
@@ -178,7 +193,7 @@ func SessionCloseEpochs(t *txn.Tx, c command.SessionCloseEpochs) command.Result 
 	if err := registry.ValidateSession(registry.SessionInfo{ID: "all", Node: c.Node, Epoch: c.Epoch}); err != nil {
 		return t.Refuse(err)
 	}
-	t.NodeLost = true
+	t.Timeline.Cause = timeline.ByNodeLost
 	changed := false
 	for _, n := range t.State.Sessions.Nodes() {
 		if n.Node != c.Node || n.Epoch == c.Epoch {
@@ -195,6 +210,7 @@ func SessionCloseEpochs(t *txn.Tx, c command.SessionCloseEpochs) command.Result 
 
 // closeSession ends a session with all that it publishes and marks it.
 func closeSession(t *txn.Tx, s *registry.Session) (visible bool) {
+	t.Timeline.From(s.Origin())
 	dropSession(t, s)
 	for _, p := range s.Services {
 		for _, a := range p.Addresses {

@@ -56,6 +56,10 @@ var bodies = [command.KindEnd]Body{
 	command.KindPermissionAdd:    row("permission_add", 1, writePermissionAdd, readPermissionAdd),
 	command.KindPermissionRemove: row("permission_remove", 1, writePermissionRemove, readPermissionRemove),
 
+	command.KindOverrideSet:    row("override_set", 1, writeOverrideSet, readOverrideSet),
+	command.KindOverrideClear:  row("override_clear", 1, writeOverrideClear, readOverrideClear),
+	command.KindOverrideExpire: row("override_expire", 1, writeOverrideExpire, readOverrideExpire),
+
 	command.KindSessionPublish:     row("session_publish", 1, writeSessionPublish, readSessionPublish),
 	command.KindSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
 	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),

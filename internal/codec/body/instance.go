@@ -115,3 +115,24 @@ func readMetadataBatch(d *wire.Decoder) command.MetadataBatch {
 	c.Metadata = value.ReadMetadata(d, 6)
 	return c
 }
+
+func writeOverrideSet(e *wire.Encoder, c command.OverrideSet) { value.WriteOverride(e, &c.Override) }
+
+func readOverrideSet(d *wire.Decoder) command.OverrideSet {
+	return command.OverrideSet{Override: value.ReadOverride(d)}
+}
+
+func writeOverrideClear(e *wire.Encoder, c command.OverrideClear) { value.WriteInstanceKey(e, c.Key) }
+
+func readOverrideClear(d *wire.Decoder) command.OverrideClear {
+	return command.OverrideClear{Key: value.ReadInstanceKey(d)}
+}
+
+func writeOverrideExpire(e *wire.Encoder, c command.OverrideExpire) {
+	e.Uint(1, c.Term)
+	e.Int(2, c.Now)
+}
+
+func readOverrideExpire(d *wire.Decoder) command.OverrideExpire {
+	return command.OverrideExpire{Term: d.Uint64(1), Now: d.Int(2)}
+}

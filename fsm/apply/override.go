@@ -1,0 +1,44 @@
+package apply
+
+import (
+	"fmt"
+
+	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+func overrideSet(t *txn.Tx, c command.OverrideSet) command.Result {
+	if err := registry.ValidateOverride(c.Override); err != nil {
+		return t.Refuse(err)
+	}
+	switch before := t.State.Overrides.Get(c.Override.Key); {
+	case before != nil && before.Equal(&c.Override):
+		return t.Done(false)
+	case before == nil && t.State.Overrides.Len() >= registry.MaxOverrides:
+		return t.Refuse(registry.Invalid("override", c.Override.Key.String(),
+			fmt.Sprintf("the limit of %d overrides is reached: clear those that are unused", registry.MaxOverrides)))
+	}
+	t.Overrides.Set(c.Override)
+	return t.Done(true)
+}
+
+func overrideClear(t *txn.Tx, c command.OverrideClear) command.Result {
+	return t.Done(t.Overrides.Clear(c.Key, timeline.ByRequest))
+}
+
+func overrideExpire(t *txn.Tx, c command.OverrideExpire) command.Result {
+	if c.Term != t.Term {
+		return t.Refuse(registry.ErrGuardFailed.Because(fmt.Sprintf("entry belongs to term %d", t.Term)))
+	}
+	changed := false
+	for range command.MaxExpired {
+		o := t.State.Overrides.Due(c.Now)
+		if o == nil {
+			break
+		}
+		changed = t.Overrides.Clear(o.Key, timeline.ByExpiry)
+	}
+	return t.Done(changed)
+}

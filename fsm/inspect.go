@@ -1,0 +1,89 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/rollcall-io/rollcall/fsm/table"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/explain"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// Inspector reads what operators ask about: overrides, the timeline and explanations. Its methods
+// are safe for concurrent use; the overrides and events that they return are immutable.
+type Inspector struct{ r *Reader }
+
+// Inspector reads this state machine, also after a restore.
+func (f *FSM) Inspector() Inspector { return Inspector{&f.Reader} }
+
+// Override is the override of a key, nil when it has none.
+func (i Inspector) Override(k registry.InstanceKey) *registry.Override {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Overrides.Get(k)
+}
+
+// Overrides are all overrides sorted by key, those without an instance included.
+func (i Inspector) Overrides() []*registry.Override {
+	i.r.mu.RLock()
+	all := i.r.state.Overrides.List()
+	i.r.mu.RUnlock()
+	return table.SortOverrides(all)
+}
+
+// OverrideDue tells whether an override ends at or before now, in milliseconds since 1970.
+func (i Inspector) OverrideDue(now int64) bool {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Overrides.Due(now) != nil
+}
+
+// Events are the retained events that a query selects, the newest first. A query that names a
+// service looks at its ring alone; any other may pass over the whole timeline.
+func (i Inspector) Events(q timeline.Query) []*timeline.Event {
+	// MayRead may read the state itself, so it runs outside the lock. Each further round asks for
+	// four times as many events, so that a caller who may read little costs few rounds.
+	var kept []*timeline.Event
+	for page := q; ; page.Limit *= 4 {
+		i.r.mu.RLock()
+		found := i.r.state.Timeline.Find(page)
+		i.r.mu.RUnlock()
+		kept = append(kept, q.Filter(found)...)
+		switch {
+		case q.Limit > 0 && len(kept) >= q.Limit:
+			return kept[:q.Limit]
+		case q.Limit <= 0 || len(found) < page.Limit:
+			return kept
+		}
+		page.Before = found[len(found)-1].Seq
+	}
+}
+
+// Activity counts the events of all services per minute, the oldest first, over the hour before the
+// newest event. Minutes without events are left out.
+func (i Inspector) Activity() []timeline.Minute {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return slices.Clone(i.r.state.Timeline.Minutes)
+}
+
+// Explain says why an instance is or is not returned. Service, overrides and events are read at one
+// index. For something that is missing it passes over the names of all services, outside the lock.
+func (i Inspector) Explain(q explain.Question) explain.Answer {
+	i.r.mu.RLock()
+	s := i.r.state
+	v := explain.View{Service: s.Reg.Service(q.Service), Overrides: s.Overrides.List(), All: i.services}
+	v.Events = s.Timeline.Find(timeline.Query{Namespace: q.Service.Namespace, Grouped: q.Service.Grouped})
+	i.r.mu.RUnlock()
+	// A query takes an empty part of a key for "any".
+	v.Events = slices.DeleteFunc(v.Events, func(e *timeline.Event) bool { return e.Service != q.Service })
+	v.Overrides = table.SortOverrides(
+		slices.DeleteFunc(v.Overrides, func(o *registry.Override) bool { return o.Key.Service != q.Service }))
+	return explain.Explain(v, q)
+}
+
+func (i Inspector) services() *registry.State {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Reg.Clone()
+}

@@ -1,0 +1,50 @@
+package txn
+
+import (
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// Overrides sets and clears overrides, and publishes the instances that they change.
+type Overrides struct{ tx *Tx }
+
+// Set puts a valid override in place of the one that its key has.
+func (s Overrides) Set(given registry.Override) {
+	t := s.tx
+	given.Since, given.Revision = t.Now, t.Index
+	o := t.Texts.Override(given)
+	if before := t.State.Overrides.Get(o.Key); before != nil {
+		t.DropRecord(codec.AppendOverride(t.Scratch(), before))
+	}
+	t.State.Overrides.Put(o)
+	t.AddRecord(codec.AppendOverride(t.Scratch(), o))
+	s.republish(o.Key, o)
+	t.Timeline.add(o.Key, timeline.OverrideSet, timeline.ByRequest, timeline.OverrideDetail(o))
+}
+
+// Clear removes a key's override and tells whether there was one.
+func (s Overrides) Clear(k registry.InstanceKey, cause timeline.Cause) bool {
+	t := s.tx
+	o := t.State.Overrides.Get(k)
+	if o == nil {
+		return false
+	}
+	t.State.Overrides.Drop(k)
+	t.DropRecord(codec.AppendOverride(t.Scratch(), o))
+	s.republish(k, nil)
+	t.Timeline.add(o.Key, timeline.OverrideCleared, cause, timeline.OverrideDetail(o))
+	return true
+}
+
+// republish shows the instance of a key under another override. Its record and lease stay.
+func (s Overrides) republish(k registry.InstanceKey, o *registry.Override) {
+	in := s.tx.Instances.Get(k)
+	if in == nil {
+		return
+	}
+	e, shown := s.tx.Services.Edit(k.Service), in.With(o)
+	if before := e.Draft.Put(shown); !before.Spec.Equal(shown.Spec) {
+		s.tx.Services.instanceChanged(e, before, shown)
+	}
+}

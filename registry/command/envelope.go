@@ -1,0 +1,82 @@
+package command
+
+import (
+	"context"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Envelope is a command with a note for the timeline, a condition, or both. It holds only kinds
+// that are Recorded, so envelopes do not nest.
+type Envelope struct {
+	Command Command
+	Note    Note
+	// IfRevision, unless nil, is the condition that the function IfRevision describes.
+	IfRevision *uint64
+}
+
+// CommandKind is KindEnvelope.
+func (Envelope) CommandKind() Kind { return KindEnvelope }
+
+// Note is what the timeline records about a command beyond its effect. It decides nothing, and is
+// left out below LevelOperations.
+type Note struct {
+	Origin registry.Origin
+	// SilentMs has, for each item of a HealthBatch or EvictBatch, the age of the last beat.
+	SilentMs []uint32
+}
+
+// Recorded tells whether the timeline takes a Note from commands of a kind: those about instances,
+// services and overrides. Sessions carry their own origin.
+func (k Kind) Recorded() bool {
+	return k >= KindRegister && k <= KindClusterUpdate || k == KindOverrideSet || k == KindOverrideClear
+}
+
+// IfRevision makes c conditional: Apply refuses it with ErrGuardFailed unless its target has that
+// revision, where 0 means that the target does not exist. The target is the instance of a Register,
+// Update, Patch or Deregister; the service of a ServiceCreate, ServiceUpdate, ServiceDelete,
+// ClusterUpdate or MetadataBatch; the override of an OverrideSet or OverrideClear. Any other
+// command is ErrInvalid.
+func IfRevision(c Command, revision uint64) Command {
+	e := Open(c)
+	e.IfRevision = &revision
+	return e
+}
+
+// Open is c itself when it is an Envelope, else an envelope with nothing but c.
+func Open(c Command) Envelope {
+	if e, is := c.(Envelope); is {
+		return e
+	}
+	return Envelope{Command: c}
+}
+
+type noteKey struct{}
+
+// noteContext saves the second allocation that context.WithValue would cost every write.
+type noteContext struct {
+	context.Context
+	note Note
+}
+
+func (c *noteContext) Value(key any) any {
+	if key == (noteKey{}) {
+		return &c.note
+	}
+	return c.Context.Value(key)
+}
+
+// WithNote returns a context under which proposed commands carry a note.
+func WithNote(ctx context.Context, n Note) context.Context { return &noteContext{ctx, n} }
+
+// Annotate puts c into an envelope with the note of ctx. It returns c as it is when there is no
+// note, the kind takes none, or the cluster's feature level does not allow envelopes yet.
+func Annotate(ctx context.Context, c Command, level uint32) Command {
+	e := Open(c)
+	note, found := ctx.Value(noteKey{}).(*Note)
+	if !found || level < LevelOperations || e.Command == nil || !e.Command.CommandKind().Recorded() {
+		return c
+	}
+	e.Note = Note{Origin: note.Origin.Clean(), SilentMs: note.SilentMs}
+	return e
+}

@@ -1,0 +1,33 @@
+package command
+
+import (
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// OverrideSet puts an override in place of the one that its key has. Neither instance nor service
+// need exist. Since and Revision are ignored. An equal override changes nothing; a new one beyond
+// registry.MaxOverrides is ErrInvalid.
+type OverrideSet struct{ Override registry.Override }
+
+// OverrideClear removes a key's override. Nothing there: success without change.
+type OverrideClear struct{ Key registry.InstanceKey }
+
+// OverrideExpire removes the overrides that end at or before Now, the leader's wall clock in
+// milliseconds: at most MaxExpired, the earliest first. It names no keys, so an override that was
+// extended meanwhile stays. When Term is not the entry's term: ErrGuardFailed.
+type OverrideExpire struct {
+	Term uint64
+	Now  int64
+}
+
+// MaxExpired is how many overrides one OverrideExpire removes.
+const MaxExpired = 512
+
+// CommandKind is KindOverrideSet.
+func (OverrideSet) CommandKind() Kind { return KindOverrideSet }
+
+// CommandKind is KindOverrideClear.
+func (OverrideClear) CommandKind() Kind { return KindOverrideClear }
+
+// CommandKind is KindOverrideExpire.
+func (OverrideExpire) CommandKind() Kind { return KindOverrideExpire }

@@ -1,0 +1,108 @@
+package timeline
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+var causePhrases = [CauseEnd]string{
+	ByBeat:           " on a beat",
+	BySilence:        " because its beats stopped",
+	ByProbe:          " according to its probes",
+	ByConnection:     " because the connection ended",
+	ByNodeLost:       " because the node that held the connection was lost",
+	ByExpiry:         " at its time limit",
+	ByDeregistration: " on deregistration",
+}
+
+// Summary says what happened, without subject and time: "evicted after 30.2s without a beat",
+// "edited by alice from 10.0.0.9 (curl/8.5): weight 1 -> 5". The wording may change.
+func (e *Event) Summary() string {
+	text := strings.ReplaceAll(e.Kind.String(), "-", " ")
+	switch {
+	case e.SilentMs > 0:
+		silent := time.Duration(e.SilentMs) * time.Millisecond
+		text += " after " + silent.Round(100*time.Millisecond).String() + " without a beat"
+	case e.Kind == CleanedUp:
+		text += " because it stayed empty"
+	default:
+		text += causePhrases[e.Cause]
+	}
+	if e.Cause != ByConnection && e.Cause != ByNodeLost {
+		text += By(e.Origin)
+	}
+	return text + around(": ", e.Detail, "")
+}
+
+// By words an origin to follow a verb: " by alice from 10.0.0.9 (curl/8.5)". Of nil it is empty.
+func By(o *registry.Origin) string {
+	if o == nil {
+		return ""
+	}
+	return around(" by ", o.User, "") + around(" from ", o.Addr, "") + around(" (", o.Agent, ")")
+}
+
+func around(before, text, after string) string {
+	if text == "" {
+		return ""
+	}
+	return before + text + after
+}
+
+// The functions below make Event.Detail, which is replicated: their wording is part of the format.
+
+// SpecDetail names the fields in which two specs of one instance differ.
+func SpecDetail(before, after *registry.Spec) string {
+	parts := make([]string, 0, 5)
+	if before.Weight != after.Weight {
+		parts = append(parts, "weight "+number(before.Weight)+" -> "+number(after.Weight))
+	}
+	if before.Enabled != after.Enabled {
+		parts = append(parts, "enabled "+strconv.FormatBool(before.Enabled)+" -> "+strconv.FormatBool(after.Enabled))
+	}
+	if before.Healthy != after.Healthy {
+		parts = append(parts, "healthy "+strconv.FormatBool(before.Healthy)+" -> "+strconv.FormatBool(after.Healthy))
+	}
+	if before.App != after.App {
+		parts = append(parts, "app")
+	}
+	if !before.Metadata.Equal(after.Metadata) {
+		parts = append(parts, "metadata")
+	}
+	return strings.Join(parts, ", ")
+}
+
+// ServiceDetail names the settings in which two specs of one service differ.
+func ServiceDetail(before, after *registry.ServiceSpec) string {
+	var parts []string
+	if before.ProtectThreshold != after.ProtectThreshold {
+		parts = append(parts, "threshold "+number(before.ProtectThreshold)+" -> "+number(after.ProtectThreshold))
+	}
+	if before.Selector != after.Selector {
+		parts = append(parts, "selector")
+	}
+	if !before.Metadata.Equal(after.Metadata) {
+		parts = append(parts, "metadata")
+	}
+	return strings.Join(parts, ", ")
+}
+
+// OverrideDetail names what an override sets, and why.
+func OverrideDetail(o *registry.Override) string {
+	var parts []string
+	if o.Weight != nil {
+		parts = append(parts, "weight "+number(*o.Weight))
+	}
+	if o.Enabled != nil {
+		parts = append(parts, "enabled "+strconv.FormatBool(*o.Enabled))
+	}
+	if len(o.Metadata) > 0 {
+		parts = append(parts, "metadata")
+	}
+	return strings.Join(parts, ", ") + around(" (", o.Reason, ")")
+}
+
+func number(f float64) string { return strconv.FormatFloat(f, 'g', -1, 64) }

@@ -35,6 +35,7 @@ func (g *guard) damagef(format string, args ...any) error {
 
 // run makes a call of bbolt. A fault of memory, which a file that was cut off or cannot be
 // read is to who maps it, is a panic of the goroutine here and not the end of the process.
+// That holds inside a write too: raft-boltdb gives it up with Tx.Rollback, which reads no page.
 func (g *guard) run(what string, op func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {

@@ -226,8 +226,9 @@ func TestDamage_WhileTheNodeRuns(t *testing.T) {
 		"first":  func(s *Store) error { _, err := s.Log.FirstIndex(); return err },
 		"append": func(s *Store) error { return s.log.StoreLog(entry(writtenEntries + 1)) },
 		"delete": func(s *Store) error { return s.Log.DeleteRange(1, 10) },
-		"vote":   func(s *Store) error { return s.Stable.SetUint64(keyTerm, 8) },
-		"term":   func(s *Store) error { _, err := s.Stable.GetUint64(keyTerm); return err },
+		"delete, past the look at the first index": func(s *Store) error { return s.log.deleteOnce(1, 10) },
+		"vote": func(s *Store) error { return s.Stable.SetUint64(keyTerm, 8) },
+		"term": func(s *Store) error { _, err := s.Stable.GetUint64(keyTerm); return err },
 	}
 	for what, damage := range harm {
 		for name, call := range calls {

@@ -13,9 +13,6 @@ const (
 	// deleteChunk bounds the entries that one transaction deletes from the head of the
 	// log: bbolt has one writer, and an append waits for it.
 	deleteChunk = 5000
-	// siblings is how many entries behind a deletion are looked at before: the smallest
-	// fill a page with about forty, and bbolt merges one that is nearly empty with the next.
-	siblings = 64
 )
 
 // log is the bbolt log, measured, each entry with a checksum.
@@ -94,15 +91,7 @@ func (l *log) StoreLogs(entries []*raft.Log) error {
 		return err
 	}
 	done := l.timer.start("append")
-	err := l.guard.run("append to", func() error {
-		// A panic inside of a transaction that writes cannot be caught: on its way out bbolt
-		// reads all pages again, and panics in a goroutine of its own. So the pages that the
-		// append will meet are read before.
-		if _, err := l.disk.LastIndex(); err != nil {
-			return err
-		}
-		return l.disk.StoreLogs(entries)
-	})
+	err := l.guard.run("append to", func() error { return l.disk.StoreLogs(entries) })
 	done(err)
 	if err == nil {
 		size := 0
@@ -139,19 +128,7 @@ func (l *log) DeleteRange(lo, hi uint64) error {
 
 func (l *log) deleteOnce(lo, hi uint64) error {
 	done := l.timer.start("delete")
-	err := l.guard.run("delete from", func() error {
-		l.touch(lo, hi+siblings)
-		return l.disk.DeleteRange(lo, hi)
-	})
+	err := l.guard.run("delete from", func() error { return l.disk.DeleteRange(lo, hi) })
 	done(err)
 	return err
-}
-
-// touch reads the pages of some entries, for a panic to come where it can be caught; see
-// StoreLogs. What the entries say does not matter any more.
-func (l *log) touch(lo, hi uint64) {
-	for index := lo; index <= hi; index++ {
-		var entry raft.Log
-		_ = l.disk.GetLog(index, &entry)
-	}
 }

@@ -28,11 +28,7 @@ func (s *stable) Set(key, value []byte) error {
 }
 
 func (s *stable) put(key, value []byte) error {
-	return s.guard.run("write to", func() error {
-		// The pages that the write will meet; see log.StoreLogs.
-		_, _ = s.bolt.Get(key)
-		return s.bolt.Set(key, value)
-	})
+	return s.guard.run("write to", func() error { return s.bolt.Set(key, value) })
 }
 
 func (s *stable) SetUint64(key []byte, value uint64) error {

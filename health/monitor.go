@@ -72,6 +72,14 @@ func (m *Monitor) LastBeats(refs []registry.LeaseRef) (ages []time.Duration, lea
 	return lease.Ages(t.table, refs, t.table.Now()), true
 }
 
+// ProbeTimes are how long the probes of a service take, by cluster; nil on a node that does not lead.
+func (m *Monitor) ProbeTimes(key registry.ServiceKey) map[string]report.ProbeTimes {
+	if t := m.term.Load(); t != nil {
+		return t.prober.Times(key)
+	}
+	return nil
+}
+
 // ServiceChanged is told of each change of a service by the state's change feed, on
 // every node, so that probes follow. It does not block.
 func (m *Monitor) ServiceChanged(task notify.ChangeTask) {

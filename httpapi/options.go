@@ -112,6 +112,8 @@ type Options struct {
 	// LastBeats are when leases were last renewed, in milliseconds since 1970 and 0 where that
 	// cannot be told. It may wait for other nodes. Nil tells nothing.
 	LastBeats func(context.Context, []registry.LeaseRef) []int64
+	// ProbeTimes are how long the probes of a service take, by cluster; otherwise as LastBeats.
+	ProbeTimes func(context.Context, registry.ServiceKey) map[string]report.ProbeTimes
 
 	// Auth proves callers; nil means one with defaults over Reader's accounts. Enforce asks
 	// every caller for an account with the permission that the route declares.

@@ -29,7 +29,7 @@ func (s *Server) v1Routes() []request.Route {
 	services := &naming.Services{Reader: o.Reader, Writer: s.writer, Pusher: o.Pusher, Lists: s.lists,
 		CatchUp: s.reads.catchUp, ReadTimeout: o.ReadTimeout}
 	clusters := &naming.Clusters{Reader: o.Reader, Writer: s.writer, CatchUp: s.reads.catchUp}
-	catalog := &console.Catalog{Reader: o.Reader, LastBeats: o.LastBeats, ReadTimeout: o.ReadTimeout}
+	catalog := &console.Catalog{Reader: o.Reader, LastBeats: o.LastBeats, ProbeTimes: o.ProbeTimes, ReadTimeout: o.ReadTimeout}
 	operators := &operator.Operator{Reader: o.Reader, Writer: s.writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
 	namespaces := &console.Namespaces{Reader: o.Reader, Writer: s.writer}

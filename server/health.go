@@ -27,6 +27,10 @@ func newMonitor(n *Node, metrics prometheus.Registerer) (*health.Monitor, error)
 	return health.New(o)
 }
 
+func probes(n *Node) peers.Probes {
+	return peers.Probes{QueryLeader: n.raft.QueryLeader, Local: n.monitor.ProbeTimes}
+}
+
 // queryHandlers answer the questions of other nodes.
 func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 	return map[string]raftnode.QueryHandler{
@@ -38,8 +42,9 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 			return n.sessions.HandleRenewal(r)
 		}),
-		roster.Topic:      func(_ context.Context, q []byte) ([]byte, error) { return clientRoster(n).Answer(q) },
-		peers.TopicLeader: func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },
+		roster.Topic:          func(_ context.Context, q []byte) ([]byte, error) { return clientRoster(n).Answer(q) },
+		peers.TopicProbeTimes: func(_ context.Context, q []byte) ([]byte, error) { return probes(n).Answer(q) },
+		peers.TopicLeader:     func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },
 	}
 }
 

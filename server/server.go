@@ -136,7 +136,7 @@ func (n *Node) assemble() (err error) {
 	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.raft, n.monitor, cluster{n.raft}
 	apiOpts.Pusher, apiOpts.Watcher = clientRoster(n), watcher{n.watches}
 	apiOpts.Connections = clientRoster(n).Connections
-	apiOpts.LastBeats = lastBeats(n).Of
+	apiOpts.LastBeats, apiOpts.ProbeTimes = lastBeats(n).Of, probes(n).Times
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status = n.status
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 const (
@@ -41,6 +42,7 @@ type Prober struct {
 	propose  Propose
 	log      hclog.Logger
 	metrics  *Metrics
+	times    times
 
 	// The loop's own.
 	targets map[registry.ServiceKey]map[registry.Address]*target
@@ -61,6 +63,7 @@ type Prober struct {
 type result struct {
 	target  *target
 	outcome Outcome
+	took    time.Duration
 }
 
 type verdict struct {
@@ -74,6 +77,7 @@ func New(s Settings, services Services, propose Propose, log hclog.Logger, m *Me
 	return &Prober{
 		settings: s, services: services, propose: propose, log: log, metrics: m,
 		targets: make(map[registry.ServiceKey]map[registry.Address]*target),
+		times:   times{services: make(map[registry.ServiceKey]map[string]report.ProbeTimes)},
 		results: make(chan result, s.Concurrency),
 		done:    make(chan []*target, 1),
 		unknown: make(map[string]bool),
@@ -179,6 +183,7 @@ func (p *Prober) load(key registry.ServiceKey, s *registry.Service) {
 	p.total += len(after) - len(before)
 	if after == nil {
 		delete(p.targets, key)
+		p.times.forget(key)
 		return
 	}
 	p.targets[key] = after

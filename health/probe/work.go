@@ -40,9 +40,10 @@ func (p *Prober) check(ctx context.Context, t *target) {
 	kind := strings.ToUpper(t.settings.Type)
 	limited, cancel := context.WithTimeout(ctx, p.settings.timeout(kind))
 	defer cancel()
+	began := time.Now()
 	outcome := p.settings.Checkers[kind].Check(limited, t.address, t.settings)
 	select {
-	case p.results <- result{t, outcome}:
+	case p.results <- result{t, outcome, time.Since(began)}:
 	case <-ctx.Done(): // the result of a probe that was cut short says nothing
 	}
 }
@@ -54,8 +55,12 @@ func (p *Prober) take(r result) {
 	p.metrics.results[r.outcome].Inc()
 	t.busy = false
 	t.next(now, now.Sub(t.due), &p.settings)
+	if p.targets[t.key.Service][t.key.Address()] != t {
+		return
+	}
+	p.times.note(t.key, r.took)
 	healthy, certain := t.count(r.outcome, p.services.Switches().CheckTimes)
-	if !certain || t.proposed || p.targets[t.key.Service][t.key.Address()] != t {
+	if !certain || t.proposed {
 		return
 	}
 	s := p.services.Service(t.key.Service)

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Catalog answers the routes of the console of Nacos about services.
@@ -20,6 +21,8 @@ type Catalog struct {
 	// LastBeats are when leases were last renewed, in milliseconds since 1970 and 0 where that
 	// cannot be told. It may wait for other nodes. Nil tells nothing.
 	LastBeats func(context.Context, []registry.LeaseRef) []int64
+	// ProbeTimes are how long the probes of a service take, by cluster; otherwise as LastBeats.
+	ProbeTimes func(context.Context, registry.ServiceKey) map[string]report.ProbeTimes
 	// ReadTimeout bounds how long names are matched against a pattern.
 	ReadTimeout time.Duration
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // catalogInstances is GET /catalog/instances: a page of one cluster's instances with all
@@ -96,8 +97,8 @@ func appendCatalogInstance(b []byte, key registry.ServiceKey, in *registry.Insta
 	return append(encode.AppendTimeouts(b, in), '}')
 }
 
-// catalogTimes is GET /catalog/rt/service: how long probes take, for each cluster. It is
-// not measured: the values are those of Nacos before its first probe.
+// catalogTimes is GET /catalog/rt/service: how long probes take, for each cluster. One
+// that was not probed has the values of Nacos before its first probe.
 func (h *Catalog) catalogTimes(r *request.Context) error {
 	key, err := form.RequiredServiceUnchecked(r)
 	if err != nil {
@@ -107,9 +108,17 @@ func (h *Catalog) catalogTimes(r *request.Context) error {
 	if service == nil {
 		return request.Illegal("request service doesn't exist")
 	}
+	var measured map[string]report.ProbeTimes
+	if h.ProbeTimes != nil {
+		measured = h.ProbeTimes(r.Context(), key)
+	}
 	times := probeTimes{Clusters: make([]probeTime, 0, len(service.Clusters))}
 	for _, c := range service.Clusters {
-		times.Clusters = append(times.Clusters, probeTime{Name: c.Name, Best: math.MaxInt64, Normalized: unprobed})
+		row := probeTime{Name: c.Name, Best: math.MaxInt64, Normalized: unprobed}
+		if m, probed := measured[c.Name]; probed {
+			row.Best, row.Worst, row.Normalized = m.Best.Milliseconds(), m.Worst.Milliseconds(), m.Usual.Milliseconds()
+		}
+		times.Clusters = append(times.Clusters, row)
 	}
 	return request.Answer(r, times)
 }

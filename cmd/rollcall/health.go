@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 )
 
 const healthTimeout = 3 * time.Second
@@ -18,9 +20,10 @@ const healthTimeout = 3 * time.Second
 func newHealth() *cobra.Command {
 	var addr string
 	cmd := &cobra.Command{
-		Use:   "health",
-		Short: "Ask a node whether it is ready; exits 1 when it is not",
-		Args:  noArgs,
+		Use:     "health",
+		GroupID: cli.GroupCluster,
+		Short:   "Ask a node whether it is ready; exits 1 when it is not",
+		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("addr") {
 				addr = envOr("ROLLCALL_ADDR", addr)

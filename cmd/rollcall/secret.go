@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -22,13 +23,14 @@ const secretBytes = 32
 func newSecret() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
-		Use:   "secret",
-		Short: "Make a cluster secret for --cluster-secret-file",
+		Use:     "secret",
+		GroupID: cli.GroupCluster,
+		Short:   "Make a cluster secret for --cluster-secret-file",
 		Long: `Make a cluster secret and print it, or with --file write it to a file that only its
 owner may read. A file that is there already is left as it is, so the command can run
 before every start.`,
 		Example: "  rollcall secret --file /etc/rollcall/secret",
-		Args:    noArgs,
+		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file == "" {
 				_, err := fmt.Fprintln(cmd.OutOrStdout(), rand64())

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/systemd"
 	"github.com/rollcall-io/rollcall/server"
 )
@@ -22,8 +23,9 @@ func newServe() *cobra.Command {
 	opts := server.DefaultOptions()
 	var configFile string
 	cmd := &cobra.Command{
-		Use:   "serve",
-		Short: "Run a node of the registry",
+		Use:     "serve",
+		GroupID: cli.GroupCluster,
+		Short:   "Run a node of the registry",
 		Long: `Run a node of the registry. Without flags it is one node alone, with its data in
 ./rollcall-data, HTTP on port 8848 and peers on port 7848.
 
@@ -33,7 +35,7 @@ environment over the file.`,
 		Example: `  rollcall serve
   rollcall serve --node-id n1 --data-dir /var/lib/rollcall --advertise n1:7848 \
     --bootstrap-expect 3 --join n1:7848,n2:7848,n3:7848 --cluster-secret-file secret`,
-		Args: noArgs,
+		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := fillIn(cmd.Flags(), configFile); err != nil {
 				return &usageError{err}

@@ -11,14 +11,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 )
 
 const envPrefix = "ROLLCALL_"
-
-// envName is the environment variable of a flag: --data-dir is ROLLCALL_DATA_DIR.
-func envName(flag string) string {
-	return envPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
-}
 
 func envOr(name, otherwise string) string {
 	if v, found := os.LookupEnv(name); found {
@@ -31,7 +28,7 @@ func envOr(name, otherwise string) string {
 // variable or else of its key in the settings file. It reports all bad values joined.
 func fillIn(flags *pflag.FlagSet, configFile string) error {
 	if !flags.Changed("config") {
-		configFile = envOr(envName("config"), configFile)
+		configFile = envOr(cli.EnvName("config"), configFile)
 	}
 	file, err := readSettings(configFile)
 	if err != nil {
@@ -47,9 +44,9 @@ func fillIn(flags *pflag.FlagSet, configFile string) error {
 		if f.Changed {
 			return
 		}
-		if v, found := os.LookupEnv(envName(f.Name)); found {
+		if v, found := os.LookupEnv(cli.EnvName(f.Name)); found {
 			if err := flags.Set(f.Name, v); err != nil {
-				bad = append(bad, fmt.Errorf("environment %s=%q: %w", envName(f.Name), v, err))
+				bad = append(bad, fmt.Errorf("environment %s=%q: %w", cli.EnvName(f.Name), v, err))
 			}
 		} else if inFile {
 			if err := flags.Set(f.Name, fromFile); err != nil {
@@ -64,7 +61,7 @@ func fillIn(flags *pflag.FlagSet, configFile string) error {
 }
 
 // foreignEnv are variables with the prefix that something else than serve reads.
-var foreignEnv = []string{"ROLLCALL_ADDR", "ROLLCALL_USER", "ROLLCALL_PASSWORD", "ROLLCALL_CLUSTER_DIR"}
+var foreignEnv = append(cli.Environment(), "ROLLCALL_CLUSTER_DIR")
 
 // linkedEnv are the names that Kubernetes and old Docker links give every container when
 // a service is called rollcall.
@@ -80,7 +77,7 @@ func strayEnv(flags *pflag.FlagSet, environ []string) []string {
 			continue
 		}
 		flag := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, envPrefix), "_", "-"))
-		if flags.Lookup(flag) == nil || envName(flag) != name {
+		if flags.Lookup(flag) == nil || cli.EnvName(flag) != name {
 			stray = append(stray, name)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 )
 
 // nodeStatus is the part of a node's status that is shown.
@@ -58,13 +60,14 @@ var errUnhealthy = errors.New("the cluster is not healthy")
 func newStatus() *cobra.Command {
 	var addr, user, output string
 	cmd := &cobra.Command{
-		Use:   "status",
-		Short: "Show a node and its cluster; exits 1 when something is not healthy",
+		Use:     "status",
+		GroupID: cli.GroupCluster,
+		Short:   "Show a node and its cluster; exits 1 when something is not healthy",
 		Long: `Show how a node sees itself, its cluster and, if it leads, the leases.
 
 With accounts on (serve --auth) name one with --user and put its password into the
 environment variable ROLLCALL_PASSWORD.`,
-		Args: noArgs,
+		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("addr") {
 				addr = envOr("ROLLCALL_ADDR", addr)

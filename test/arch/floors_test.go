@@ -37,7 +37,8 @@ func upward(pkgs []pkg) []string {
 		}
 		for _, imp := range p.imports {
 			inside, ours := strings.CutPrefix(imp, module+"/")
-			if !ours {
+			// The command line's test kit is test code, but Go's rule on internal keeps it in cmd.
+			if !ours || p.path == cliTree+"clitest" && strings.HasPrefix(inside, "test/") {
 				continue
 			}
 			if to, other := floorOf(inside); other != room && to <= from {

@@ -83,8 +83,22 @@ var allowed = map[string][]string{
 	"test/faults":                   {"test/faults/figures"},
 	"test/faults/figures":           {},
 	"cmd/rollcall/internal/loadgen": {},
-	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/loadgen", "cmd/rollcall/internal/systemd"},
+	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd": {},
+
+	cliTree + "api":      {"internal/apiv1"},
+	cliTree + "contexts": {},
+	cliTree + "output":   {},
+	cliTree + "cli":      {cliTree + "api", cliTree + "contexts", cliTree + "output"},
+	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
+}
+
+// cliTree holds the packages of the command line.
+const cliTree = "cmd/rollcall/internal/"
+
+// commandsMay is what a package of commands may import: the shared parts and more.
+func commandsMay(more ...string) []string {
+	return append(more, "internal/apiv1", cliTree+"api", cliTree+"cli", cliTree+"output")
 }
 
 // pureStd is all that the domain may use of the standard library.

@@ -1,0 +1,144 @@
+// Package api is the command line's client of /api/v1. It tries the nodes of a cluster in
+// turn, waits out an election, and never repeats a write whose outcome is unknown.
+package api
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	defaultPort = "8848"
+	dialTimeout = 3 * time.Second
+)
+
+// Config describes a cluster and the caller.
+type Config struct {
+	// Addrs are HOST, HOST:PORT or URLs. Without a scheme they use HTTPS if a certificate
+	// file is set, and the port defaults to 8848.
+	Addrs []string
+	// Token is sent as a bearer token; without one, User and Password use basic authentication.
+	Token, User, Password string
+	// CAFile replaces the system's roots. CertFile and KeyFile are the client certificate.
+	CAFile, CertFile, KeyFile string
+	// Stale lets a node answer reads from its own memory. Otherwise reads are linearizable.
+	Stale bool
+	// Timeout bounds one attempt, and the time in which a request starts new rounds of attempts.
+	Timeout time.Duration
+}
+
+// Client sends requests to one cluster. It is safe for concurrent use.
+type Client struct {
+	cfg   Config
+	bases []string
+	http  *http.Client
+	first atomic.Int64 // index of the node that answered last
+}
+
+// New checks the configuration and reads the certificate files. It does not connect.
+func New(cfg Config) (*Client, error) {
+	if len(cfg.Addrs) == 0 {
+		return nil, errors.New("--addr: name at least one node")
+	}
+	c := &Client{cfg: cfg}
+	for _, addr := range cfg.Addrs {
+		base, err := BaseURL(addr, cfg.CAFile != "" || cfg.CertFile != "")
+		if err != nil {
+			return nil, err
+		}
+		c.bases = append(c.bases, base)
+	}
+	tlsConfig, err := cfg.tls()
+	if err != nil {
+		return nil, err
+	}
+	c.http = &http.Client{
+		Transport: &http.Transport{
+			Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: dialTimeout}).DialContext,
+			TLSClientConfig: tlsConfig, TLSHandshakeTimeout: cfg.Timeout,
+		},
+		// The API never redirects, and following one would turn a write into a GET.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	return c, nil
+}
+
+// BaseURL completes an address to a URL without a trailing slash. secure selects the scheme
+// of an address that has none.
+func BaseURL(addr string, secure bool) (string, error) {
+	full, bare := addr, !strings.Contains(addr, "://")
+	if bare && secure {
+		full = "https://" + addr
+	} else if bare {
+		full = "http://" + addr
+	}
+	u, err := url.Parse(full)
+	if err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Scheme != "http" && u.Scheme != "https" {
+		return "", fmt.Errorf("--addr %q: must be HOST, HOST:PORT or http(s)://HOST:PORT", addr)
+	}
+	if bare && u.Port() == "" {
+		u.Host = net.JoinHostPort(u.Hostname(), defaultPort)
+	}
+	return strings.TrimSuffix(u.String(), "/"), nil
+}
+
+func (cfg Config) tls() (*tls.Config, error) {
+	t := &tls.Config{MinVersion: tls.VersionTLS12}
+	if cfg.CAFile != "" {
+		pem, err := os.ReadFile(cfg.CAFile)
+		if err != nil {
+			return nil, fmt.Errorf("--ca-file: %w", err)
+		}
+		if t.RootCAs = x509.NewCertPool(); !t.RootCAs.AppendCertsFromPEM(pem) {
+			return nil, fmt.Errorf("--ca-file %s: holds no PEM certificate", cfg.CAFile)
+		}
+	}
+	if cfg.CertFile != "" || cfg.KeyFile != "" {
+		pair, err := tls.LoadX509KeyPair(cfg.CertFile, cfg.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("--cert-file %q and --key-file %q: %w", cfg.CertFile, cfg.KeyFile, err)
+		}
+		t.Certificates = []tls.Certificate{pair}
+	}
+	return t, nil
+}
+
+// Config returns the configuration, with the addresses completed to URLs.
+func (c *Client) Config() Config {
+	cfg := c.cfg
+	cfg.Addrs = append([]string(nil), c.bases...)
+	return cfg
+}
+
+// At returns a client of the single node at a URL or HOST:PORT. It shares the credentials
+// and connections of c and needs no Close.
+func (c *Client) At(addr string) (*Client, error) {
+	base, err := BaseURL(addr, strings.HasPrefix(c.bases[0], "https:"))
+	if err != nil {
+		return nil, err
+	}
+	return &Client{cfg: c.cfg, bases: []string{base}, http: c.http}, nil
+}
+
+// Close closes the idle connections.
+func (c *Client) Close() { c.http.CloseIdleConnections() }
+
+// Pause waits for d and reports whether ctx is still live.
+func Pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}

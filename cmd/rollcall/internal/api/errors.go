@@ -1,0 +1,91 @@
+package api
+
+import (
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+var (
+	// ErrUnavailable says that no node could serve a request. Nothing was changed.
+	ErrUnavailable = errors.New("the cluster is unavailable")
+	// ErrOutcomeUnknown says that a write reached a node and may or may not take effect.
+	ErrOutcomeUnknown = errors.New("outcome unknown")
+)
+
+// Error is an answer with a status of 300 or more. Code is empty if the answer is not an
+// error of the API, such as the page of a proxy.
+type Error struct {
+	Status               int
+	Code, Message, Field string
+}
+
+// Error returns the node's message.
+func (e *Error) Error() string { return e.Message }
+
+// Status returns the HTTP status of the *Error in err, or 0.
+func Status(err error) int {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Status
+	}
+	return 0
+}
+
+// IsNotFound reports whether the API said that the resource does not exist.
+func IsNotFound(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Status == http.StatusNotFound && e.Code != ""
+}
+
+func (e *Error) temporary() bool {
+	return e.Status >= http.StatusBadGateway && e.Status <= http.StatusGatewayTimeout
+}
+
+// notApplied reports whether the node guarantees that it proposed nothing.
+func (e *Error) notApplied() bool { return (&apiv1.Error{Code: e.Code}).Retryable() }
+
+func readError(resp *http.Response) *Error {
+	raw, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status counts even without a body
+	var body struct{ Error Error }
+	if json.Unmarshal(raw, &body) != nil || body.Error.Code == "" {
+		return &Error{Status: resp.StatusCode, Message: fmt.Sprintf("%s answered %s: %.120q (is it a rollcall node?)",
+			resp.Request.URL.Host, resp.Status, strings.TrimSpace(string(raw)))}
+	}
+	body.Error.Status = resp.StatusCode
+	return &body.Error
+}
+
+func unavailable(failures []error, reachable, staleHelps bool) error {
+	advice := "Is a node running there? Name the nodes with --addr or ROLLCALL_ADDR"
+	if reachable {
+		advice = "Run rollcall status to see which members are down"
+		if staleHelps {
+			advice += ", or add --stale to read without a leader"
+		}
+	}
+	return fmt.Errorf("%w:\n%w\n%s", ErrUnavailable, errors.Join(failures...), advice)
+}
+
+// rejectedByTLS reports whether either side refused the handshake. In TLS 1.3 the alert
+// about a client certificate arrives only after the request was written.
+func rejectedByTLS(err error) bool {
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	op, ok := errors.AsType[*net.OpError](err)
+	alert := ok && op.Op == "remote error" && strings.Contains(op.Err.Error(), "certificate")
+	return untrusted || alert || errors.Is(err, http.ErrSchemeMismatch)
+}
+
+func withoutURL(err error) error {
+	if e, ok := errors.AsType[*url.Error](err); ok {
+		return e.Err
+	}
+	return err
+}

@@ -1,0 +1,55 @@
+package api
+
+import (
+	"context"
+	"maps"
+	"net/url"
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// pageSize is the number of items that one request asks for.
+const pageSize = 1000
+
+// List reads all pages of a list. The result is not nil.
+func List[T any](ctx context.Context, c *Client, path string, filter url.Values) ([]T, error) {
+	return First[T](ctx, c, path, filter, 0)
+}
+
+// First is List for at most limit items; 0 means all.
+func First[T any](ctx context.Context, c *Client, path string, filter url.Values, limit int) ([]T, error) {
+	query, items := url.Values{}, []T{}
+	maps.Copy(query, filter)
+	for {
+		size := pageSize
+		if limit > 0 {
+			size = min(size, limit-len(items))
+		}
+		query.Set("limit", strconv.Itoa(size))
+		var page apiv1.Feed[T]
+		if err := c.Get(ctx, path, query, &page); err != nil {
+			return nil, err
+		}
+		items = append(items, page.Items...)
+		if page.Next == "" || limit > 0 && len(items) >= limit {
+			return items, nil
+		}
+		query.Set("cursor", page.Next)
+	}
+}
+
+// ServiceQuery returns the parameters that select a service.
+func ServiceQuery(k apiv1.ServiceKey) url.Values {
+	return Query("namespace", k.Namespace, "group", k.Group, "service", k.Service)
+}
+
+// InstanceQuery returns the parameters that select an instance, without the zero parts of k.
+func InstanceQuery(k apiv1.InstanceKey) url.Values {
+	q := ServiceQuery(k.ServiceKey)
+	maps.Copy(q, Query("cluster", k.Cluster, "ip", k.IP))
+	if k.Port != 0 {
+		q.Set("port", strconv.Itoa(int(k.Port)))
+	}
+	return q
+}

@@ -1,0 +1,124 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+)
+
+const (
+	defaultAddr = "127.0.0.1:8848"
+	// connectionFlag is the annotation of the flags in this file.
+	connectionFlag = "connection"
+)
+
+// Environment variables that have no connection flag. Secrets have no flag at all, because
+// other users of a machine can read command lines.
+const (
+	EnvToken     = "ROLLCALL_TOKEN"
+	EnvPassword  = "ROLLCALL_PASSWORD"
+	EnvNamespace = "ROLLCALL_NAMESPACE"
+)
+
+// EnvName is the environment variable of a flag: --ca-file is ROLLCALL_CA_FILE.
+func EnvName(flag string) string {
+	return "ROLLCALL_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
+// Environment lists the variables that remote commands read.
+func Environment() []string {
+	names := []string{EnvToken, EnvPassword, EnvNamespace, contexts.EnvFile}
+	connectionFlags().VisitAll(func(f *pflag.Flag) { names = append(names, EnvName(f.Name)) })
+	return names
+}
+
+func connectionFlags() *pflag.FlagSet {
+	f := pflag.NewFlagSet(connectionFlag, pflag.ContinueOnError)
+	f.StringSlice("addr", nil, "HTTP `addresses` of nodes, tried in turn; default: the context's, or "+defaultAddr)
+	f.String("context", "", "`name` of the saved cluster to use instead of the current one")
+	f.String("user", "", "account `name`, with the password in "+EnvPassword)
+	f.String("ca-file", "", "PEM `file` of the CA that signed the nodes' certificates; selects HTTPS")
+	f.String("cert-file", "", "PEM `file` of a client certificate")
+	f.String("key-file", "", "PEM `file` of its key")
+	f.Bool("stale", false, "read the node's own copy, which works without a leader")
+	f.Duration("timeout", 10*time.Second, "how long to wait for an answer or a leader")
+	f.VisitAll(func(f *pflag.Flag) {
+		f.Annotations = map[string][]string{connectionFlag: {}}
+		f.Usage += " (" + EnvName(f.Name) + ")"
+	})
+	return f
+}
+
+// fromEnvironment fills the connection flags that the command line left out. After an
+// explicit --context, a leftover ROLLCALL_ADDR must not lead to another cluster.
+func fromEnvironment(flags *pflag.FlagSet) (err error) {
+	named := flags.Changed("context")
+	flags.VisitAll(func(f *pflag.Flag) {
+		value := os.Getenv(EnvName(f.Name))
+		if f.Annotations[connectionFlag] == nil || f.Changed || value == "" || named && f.Name == "addr" {
+			return
+		}
+		if bad := f.Value.Set(value); bad != nil {
+			err = errors.Join(err, fmt.Errorf("environment %s=%q: %w", EnvName(f.Name), value, bad))
+		}
+	})
+	return err
+}
+
+// resolve merges flags, environment and saved context, in this order of precedence.
+func resolve(flags *pflag.FlagSet) (cfg api.Config, saved contexts.Context, err error) {
+	if err := fromEnvironment(flags); err != nil {
+		return cfg, saved, err
+	}
+	text := func(name string) string { return flags.Lookup(name).Value.String() }
+	// The getters fail only for flags that connectionFlags does not define.
+	cfg.Addrs, _ = flags.GetStringSlice("addr")
+	cfg.Stale, _ = flags.GetBool("stale")
+	if cfg.Timeout, _ = flags.GetDuration("timeout"); cfg.Timeout <= 0 {
+		return cfg, saved, fmt.Errorf("--timeout %s: must be positive", cfg.Timeout)
+	}
+	if saved, err = selectContext(text("context"), cfg.Addrs); err != nil {
+		return cfg, saved, err
+	}
+	if len(cfg.Addrs) == 0 && !flags.Changed("addr") {
+		cfg.Addrs = saved.Addrs
+	}
+	cfg.CAFile = cmp.Or(text("ca-file"), saved.CAFile)
+	cfg.CertFile, cfg.KeyFile = cmp.Or(text("cert-file"), saved.CertFile), cmp.Or(text("key-file"), saved.KeyFile)
+	cfg.User, cfg.Password = text("user"), os.Getenv(EnvPassword)
+	if cfg.User == "" || cfg.User == saved.User && cfg.Password == "" {
+		cfg.Token = cmp.Or(os.Getenv(EnvToken), saved.Token)
+	}
+	return cfg, saved, nil
+}
+
+// selectContext returns the named context, or else the current one. The current context
+// applies only to its own addresses, so that its token never goes to another cluster.
+func selectContext(name string, addrs []string) (contexts.Context, error) {
+	none := contexts.Context{Addrs: []string{defaultAddr}}
+	file, err := contexts.Load()
+	if err != nil {
+		return none, err
+	}
+	if name != "" {
+		return file.Get(name)
+	}
+	current, found := file.Contexts[file.Current]
+	foreign := slices.ContainsFunc(addrs, func(addr string) bool {
+		base, err := api.BaseURL(addr, current.CAFile != "" || current.CertFile != "")
+		return err != nil || !slices.Contains(current.Addrs, base)
+	})
+	if !found || foreign {
+		return none, nil
+	}
+	return current, nil
+}

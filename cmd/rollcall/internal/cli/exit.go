@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+)
+
+// The exit codes; docs/cli.md lists them for scripts.
+const (
+	ExitOK          = 0
+	ExitFailure     = 1 // refused, or a check found a problem
+	ExitUsage       = 2 // bad command line or value
+	ExitNotFound    = 3
+	ExitDenied      = 4 // not logged in, or not permitted
+	ExitUnavailable = 5 // no node or no leader; nothing was changed
+	ExitUnknown     = 6 // a write may or may not have been applied
+	ExitDiffers     = 7 // diff found differences
+	ExitInterrupted = 130
+)
+
+type exitError struct {
+	error
+	code int
+}
+
+func (e exitError) ExitCode() int { return e.code }
+func (e exitError) Unwrap() error { return e.error }
+
+// Exitf returns an error that ends the command with code.
+func Exitf(code int, format string, args ...any) error {
+	return exitError{fmt.Errorf(format, args...), code}
+}
+
+// Usagef returns an error in the command line, the environment or an input file.
+func Usagef(format string, args ...any) error { return Exitf(ExitUsage, format, args...) }
+
+// Execute runs one command line, prints its error and returns the exit code.
+func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
+	root.SetArgs(args)
+	root.SetOut(stdout)
+	root.SetErr(stderr)
+	err := root.ExecuteContext(ctx)
+	if err == nil {
+		return ExitOK
+	}
+	code, advice := classify(err)
+	for line := range strings.SplitSeq("rollcall: "+err.Error()+advice, "\n") {
+		fmt.Fprintln(stderr, output.Escape(line))
+	}
+	return code
+}
+
+// classify is the one table from errors to exit codes and general advice.
+func classify(err error) (code int, advice string) {
+	var coded interface{ ExitCode() int }
+	switch status := api.Status(err); {
+	case errors.As(err, &coded):
+		return coded.ExitCode(), ""
+	case errors.Is(err, api.ErrOutcomeUnknown):
+		return ExitUnknown, ""
+	case errors.Is(err, api.ErrUnavailable):
+		return ExitUnavailable, ""
+	case errors.Is(err, context.Canceled):
+		return ExitInterrupted, ""
+	case api.IsNotFound(err):
+		return ExitNotFound, ""
+	case status == http.StatusBadRequest || status == http.StatusUnprocessableEntity:
+		return ExitUsage, ""
+	case status == http.StatusUnauthorized:
+		return ExitDenied, "\nRun rollcall login, or pass --user with the password in ROLLCALL_PASSWORD"
+	case status == http.StatusForbidden:
+		return ExitDenied, "\nAsk an administrator for the permission, or use another account: rollcall login --user NAME"
+	case status == http.StatusPreconditionFailed:
+		return ExitFailure, "\nSomeone else changed it at the same time: run the command again"
+	}
+	return ExitFailure, ""
+}

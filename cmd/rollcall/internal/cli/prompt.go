@@ -1,0 +1,118 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+)
+
+// maxLine bounds an answer to a prompt, in bytes.
+const maxLine = 4096
+
+// AddYes gives cmd the flag --yes, which answers Confirm and ConfirmName.
+func AddYes(cmd *cobra.Command) { cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation") }
+
+// Confirm asks a question and returns an error unless the answer is y or yes.
+func (s *Session) Confirm(question string) error {
+	return s.confirm(question+" [y/N] ", func(answer string) bool {
+		return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
+	})
+}
+
+// ConfirmName shows a warning and returns an error unless the user types name.
+func (s *Session) ConfirmName(warning, name string) error {
+	s.Note("%s", warning)
+	return s.confirm("Type "+name+" to go on: ", func(answer string) bool { return answer == name })
+}
+
+func (s *Session) confirm(prompt string, accepts func(string) bool) error {
+	yes, noFlag := s.Cmd.Flags().GetBool("yes")
+	if yes {
+		return nil
+	}
+	answer, err := s.Ask(prompt)
+	switch {
+	case err != nil:
+		return err
+	case accepts(strings.TrimSpace(answer)):
+		return nil
+	case noFlag == nil:
+		return errors.New("not confirmed, nothing was changed (scripts can pass --yes)")
+	}
+	return errors.New("not confirmed, nothing was changed")
+}
+
+// Ask reads one line from standard input; at the end of input it is empty. It blocks until
+// then or until the command is interrupted.
+func (s *Session) Ask(prompt string) (string, error) {
+	in := s.Cmd.InOrStdin()
+	fmt.Fprint(s.Cmd.ErrOrStderr(), output.Escape(prompt))
+	if !IsTerminal(in) {
+		defer s.Note("") // nothing echoes the newline
+	}
+	line, err := Interruptible(s.Cmd.Context(), func() ([]byte, error) { return readLine(in) })
+	return strings.TrimSuffix(string(line), "\r"), err
+}
+
+// AskSecret is Ask without echo.
+func (s *Session) AskSecret(prompt string) (string, error) {
+	in, ok := s.Cmd.InOrStdin().(*os.File)
+	if !ok || !IsTerminal(in) {
+		return s.Ask(prompt)
+	}
+	fd := int(in.Fd())
+	state, err := term.GetState(fd)
+	if err != nil {
+		return "", fmt.Errorf("turn off the echo: %w", err)
+	}
+	defer term.Restore(fd, state) // an interrupt leaves ReadPassword blocked with the echo off
+	defer s.Note("")
+	fmt.Fprint(s.Cmd.ErrOrStderr(), output.Escape(prompt))
+	secret, err := Interruptible(s.Cmd.Context(), func() ([]byte, error) { return term.ReadPassword(fd) })
+	return string(secret), err
+}
+
+// IsTerminal reports whether a reader or writer is a terminal.
+func IsTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// Interruptible returns the result of read, or the error of ctx if that ends first. A read
+// of standard input cannot be cancelled, so its goroutine then ends with the process.
+func Interruptible(ctx context.Context, read func() ([]byte, error)) ([]byte, error) {
+	var data []byte
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		data, err = read()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return data, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// readLine does not buffer, so the next prompt finds the next line.
+func readLine(in io.Reader) ([]byte, error) {
+	var line []byte
+	for b := make([]byte, 1); len(line) < maxLine; line = append(line, b[0]) {
+		if _, err := io.ReadFull(in, b); errors.Is(err, io.EOF) || b[0] == '\n' {
+			return line, nil
+		} else if err != nil {
+			return nil, fmt.Errorf("read standard input: %w", err)
+		}
+	}
+	return nil, Usagef("the answer is longer than %d bytes", maxLine)
+}

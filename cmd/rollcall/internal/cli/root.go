@@ -1,0 +1,95 @@
+// Package cli is what all commands share: the root command and its help, the flags that
+// select a cluster, argument checks, prompts, completion and exit codes.
+package cli
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// The groups of top-level commands in the help; values of cobra.Command.GroupID.
+const (
+	GroupInspect = "inspect"
+	GroupChange  = "change"
+	GroupCluster = "cluster"
+	GroupAccess  = "access"
+)
+
+func init() {
+	cobra.AddTemplateFunc("flagSections", flagSections)
+}
+
+// NewRoot returns the rollcall command with the given subcommands.
+func NewRoot(commands ...*cobra.Command) *cobra.Command {
+	root := &cobra.Command{
+		Use:           "rollcall",
+		Short:         "A service registry for fleets that speak Nacos",
+		SilenceUsage:  true,
+		SilenceErrors: true,
+		Args:          Args(),
+		RunE:          Help,
+	}
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		return Usagef("%w: see %s --help", err, cmd.CommandPath())
+	})
+	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".LocalFlags.FlagUsages", "flagSections .LocalFlags", 1))
+	root.AddGroup(
+		&cobra.Group{ID: GroupInspect, Title: "Inspect the registry:"},
+		&cobra.Group{ID: GroupChange, Title: "Change the registry:"},
+		&cobra.Group{ID: GroupCluster, Title: "Run a cluster:"},
+		&cobra.Group{ID: GroupAccess, Title: "Access:"},
+	)
+	root.AddCommand(commands...)
+	return root
+}
+
+// Help is the RunE of a command that only holds subcommands. Together with Args() it makes
+// an unknown subcommand an error.
+func Help(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+
+// flagSections lists the flags of a command before those that all remote commands share.
+func flagSections(flags *pflag.FlagSet) string {
+	var own, shared pflag.FlagSet
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Annotations[connectionFlag] != nil {
+			shared.AddFlag(f)
+		} else {
+			own.AddFlag(f)
+		}
+	})
+	if !shared.HasFlags() {
+		return own.FlagUsages()
+	}
+	return own.FlagUsages() + "\nConnection flags:\n" + shared.FlagUsages()
+}
+
+// Args checks the arguments against their names, such as Args("SERVICE", "[IP:PORT]"). A
+// name in brackets is optional.
+func Args(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		see := "see " + cmd.CommandPath() + " --help"
+		switch {
+		case len(args) > len(names) && cmd.HasSubCommands():
+			return Usagef("unknown command %q%s: %s", args[0], suggestion(cmd, args[0]), see)
+		case len(args) > len(names):
+			return Usagef("%s takes no argument %q: %s", cmd.Name(), args[len(names)], see)
+		case len(args) < len(names) && !strings.HasPrefix(names[len(args)], "["):
+			return Usagef("%s needs %s: %s", cmd.Name(), names[len(args)], see)
+		case slices.Contains(args, ""): // usually an unset shell variable
+			return Usagef("%s is empty: %s", names[slices.Index(args, "")], see)
+		}
+		return nil
+	}
+}
+
+func suggestion(cmd *cobra.Command, word string) string {
+	cmd.SuggestionsMinimumDistance = cmp.Or(cmd.SuggestionsMinimumDistance, 2)
+	if near := cmd.SuggestionsFor(word); len(near) > 0 {
+		return ", did you mean " + strings.Join(near, " or ") + "?"
+	}
+	return ""
+}

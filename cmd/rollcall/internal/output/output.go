@@ -1,0 +1,104 @@
+// Package output prints the results of commands: tables for people, JSON and YAML for
+// scripts. Names and metadata come from any client of the registry, so every format escapes
+// the characters that a terminal would interpret.
+package output
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf16"
+)
+
+// Format is the value of the -o flag. It implements pflag.Value.
+type Format string
+
+// The formats.
+const (
+	Table Format = "table"
+	JSON  Format = "json"
+	YAML  Format = "yaml"
+)
+
+// Formats lists the names that Set accepts.
+func Formats() []string { return []string{string(Table), string(JSON), string(YAML)} }
+
+// String returns the name of the format.
+func (f *Format) String() string { return string(*f) }
+
+// Type names the value in the help of the flag.
+func (*Format) Type() string { return "format" }
+
+// Set accepts one of Formats.
+func (f *Format) Set(name string) error {
+	if !slices.Contains(Formats(), name) {
+		return errors.New("must be table, json or yaml")
+	}
+	*f = Format(name)
+	return nil
+}
+
+// Printer writes results in one format. It is not safe for concurrent use.
+type Printer struct {
+	W      io.Writer
+	Format Format
+}
+
+// Print writes v as indented JSON or as YAML, both by its json tags. For the table format
+// it writes what render puts into the Text.
+func (p Printer) Print(v any, render func(*Text)) error { return p.write(v, render, "  ", "") }
+
+// Stream is Print for one of many results: JSON takes one line, YAML one document.
+func (p Printer) Stream(v any, render func(*Text)) error { return p.write(v, render, "", "---\n") }
+
+// Done is Print for a result that people read as one sentence.
+func (p Printer) Done(v any, format string, args ...any) error {
+	return p.Print(v, func(t *Text) { t.Line(format, args...) })
+}
+
+func (p Printer) write(v any, render func(*Text), indent, separator string) error {
+	var text string
+	var err error
+	switch p.Format {
+	case JSON:
+		text, err = encodeJSON(v, indent)
+	case YAML:
+		text, err = encodeYAML(v)
+		text = separator + text
+	default:
+		text = Render(render)
+	}
+	if err != nil {
+		return fmt.Errorf("encode as %s: %w", p.Format, err)
+	}
+	_, err = io.WriteString(p.W, text)
+	return err
+}
+
+// encodeJSON also escapes what encoding/json lets through: DEL, the C1 controls and the
+// marks that reverse the direction of text.
+func encodeJSON(v any, indent string) (string, error) {
+	var raw bytes.Buffer
+	enc := json.NewEncoder(&raw)
+	enc.SetEscapeHTML(false)
+	enc.SetIndent("", indent)
+	if err := enc.Encode(v); err != nil {
+		return "", err
+	}
+	var b strings.Builder
+	for _, r := range raw.String() {
+		if r == '\n' || unicode.IsGraphic(r) {
+			b.WriteRune(r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			fmt.Fprintf(&b, `\u%04x`, unit)
+		}
+	}
+	return b.String(), nil
+}

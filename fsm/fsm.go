@@ -160,6 +160,14 @@ func tooNew(entry command.Entry) error {
 	return nil
 }
 
+// Refound gives the state another cluster id and drops its member records. It bypasses the
+// log, so it is only for a state machine that no Raft runs on.
+func (f *FSM) Refound(clusterID string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.state.Refound(clusterID)
+}
+
 // Listen adds a listener to the change feed; it is told of the changes that are handed out
 // from now on.
 func (f *FSM) Listen(l feed.Listener) { f.feed.Listen(l) }

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Reader is the replicated state for those who read it. Its methods are safe for
@@ -86,6 +87,13 @@ func (r *Reader) Switches() registry.Switches {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.state.Switches
+}
+
+// Members are the records of the cluster's members. The value is immutable.
+func (r *Reader) Members() roster.Roster {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.state.Members
 }
 
 // Accounts are the users, roles and permissions. The value is immutable.

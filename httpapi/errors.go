@@ -90,6 +90,8 @@ var errorTable = map[registry.Code]request.Error{
 	registry.CodeGuardFailed:       {Status: http.StatusBadRequest},
 	registry.CodeUnsupported:       {Status: http.StatusServiceUnavailable},
 	registry.CodeUserExists:        {Status: http.StatusBadRequest},
+	registry.CodeMemberNotFound:    {Status: http.StatusNotFound},
+	registry.CodeMemberChange:      {Status: http.StatusConflict},
 	registry.CodeUserNotFound:      {Status: http.StatusBadRequest},
 	registry.CodeSessionClosed:     {Status: http.StatusBadRequest},
 

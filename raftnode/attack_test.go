@@ -126,7 +126,7 @@ func (a *attacker) replay(self mux.Identity, n int) {
 // frames are what a node that went mad may send after a right handshake.
 func (a *attacker) frames(node *testNode) {
 	self := mux.Identity{Node: "mad", Incarnation: "1", Cluster: node.identity.Cluster()}
-	target := doorkeeper{node.local, node.identity}.self()
+	target := doorkeeper{local: node.local, identity: node.identity}.self()
 	huge := binary.BigEndian.AppendUint32(nil, 1<<32-1)
 	for name, text := range map[string][]byte{
 		"unknown type":     {9, 9, 9},
@@ -212,12 +212,12 @@ func TestAttack_OnThePeerPort(t *testing.T) {
 			if _, err := a.as("a wrong secret of the test", foreign, mux.Identity{}, mux.Raft); err == nil {
 				t.Error("a wrong secret passes")
 			}
-			if _, err := a.as("a-secret-of-the-test", foreign, doorkeeper{n.local, n.identity}.self(), mux.Raft); err == nil || !strings.Contains(err.Error(), "of cluster another") {
+			if _, err := a.as("a-secret-of-the-test", foreign, doorkeeper{local: n.local, identity: n.identity}.self(), mux.Raft); err == nil || !strings.Contains(err.Error(), "of cluster another") {
 				t.Errorf("a foreign node: %v", err)
 			}
 		}
 		third := c.nodes[3-l-f]
-		a.replay(doorkeeper{third.local, third.identity}.self(), 50)
+		a.replay(doorkeeper{local: third.local, identity: third.identity}.self(), 50)
 		a.frames(n)
 		a.calls(n)
 		a.close()

@@ -180,7 +180,7 @@ func TestFormation_ForeignNodeIsRefused(t *testing.T) {
 	if err == nil {
 		t.Fatal("reached nobody")
 	}
-	_, err = n.mux.Dial(context.Background(), 2, a.nodes[0].Address(), doorkeeper{n.local, n.identity}.self())
+	_, err = n.mux.Dial(context.Background(), 2, a.nodes[0].Address(), doorkeeper{local: n.local, identity: n.identity}.self())
 	if err == nil || !strings.Contains(err.Error(), "cluster") {
 		t.Fatalf("dialling a foreign cluster: %v", err)
 	}

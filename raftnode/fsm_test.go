@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // testFSM counts registrations by address and keeps what a Node asks of it.
@@ -150,6 +151,8 @@ func (f *testFSM) Digest() (uint64, registry.Digest) {
 }
 
 func (f *testFSM) FeatureLevel() uint32 { return 1 }
+
+func (f *testFSM) Members() roster.Roster { return nil }
 
 func (f *testFSM) count() int {
 	f.mu.Lock()

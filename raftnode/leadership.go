@@ -78,8 +78,7 @@ func (l *leadership) assemble(n *Node) {
 			return err
 		}, l.opts.ElectionTimeout)
 	}
-	members := func(ctx context.Context, _ uint64) { n.membership.Run(ctx) }
-	l.jobs = append([]LeaderJob{members, digest, name}, l.opts.LeaderJobs...)
+	l.jobs = append([]LeaderJob{n.membership.Run, digest, name}, l.opts.LeaderJobs...)
 }
 
 // drain empties Raft's notification channel and does nothing else: Raft waits for it,

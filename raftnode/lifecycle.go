@@ -74,6 +74,7 @@ func (n *Node) run() error {
 			n.faults.fatal(ExitState, err)
 		}
 	})
+	n.group.Go(func() { doorOf(n).Run(n.ctx, n.mux) })
 	n.group.Go(func() { n.bootstrap.Advertise(n.ctx) })
 	n.group.Go(func() { n.bootstrap.LookAround(n.ctx) })
 	return nil

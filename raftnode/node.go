@@ -138,7 +138,7 @@ func (n *Node) openPort() error {
 	if l != nil {
 		n.local.Address = withPort(n.local.Address, l.Addr())
 	}
-	guard := doorkeeper{n.local, n.identity}
+	guard := doorkeeper{n.local, n.identity, doorOf(n)}
 	n.mux = mux.New(mux.Options{
 		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS,
 		Self: guard.self, Admit: guard.admits, Dial: n.opts.Dial, Log: n.log.Named("peer"), Refused: n.m.refused,
@@ -168,15 +168,14 @@ func (n *Node) assemble() (err error) {
 	n.transfer = maintenance.NewTransfer(n.local, max(2*o.ElectionTimeout, 5*time.Second), n.faults.stuck)
 	n.readiness = readiness.New(readiness.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,
+		Members: n.fsm.Members, Removed: n.bootstrap.Removed,
 		Stopping: n.stopping.Load, Stalled: n.leadership.stalled, Reached: n.bootstrap.Reached, Expect: max(1, o.BootstrapExpect),
 	})
 	n.disk = maintenance.NewDiskSpace(maintenance.DiskOptions{
 		Dir: o.DataDir, MinWrites: o.MinFreeWrites, MinLead: o.MinFreeLead, FreeSpace: o.FreeSpace, Leads: n.leadership.leads,
 		Roomier: n.readiness.Roomier, Transfer: n.transfer, Log: n.log, Warn: n.faults.warnOnce,
 	})
-	n.membership = membership.New(membership.Options{
-		Local: n.local, Peers: n.peers, Mux: n.mux, Applied: n.fsm.Applied, ClusterID: n.fsm.ClusterID, Log: n.log,
-	})
+	n.membership = newMembership(n)
 	n.assembleWays()
 	n.leadership.assemble(n)
 	n.server = newServer(n)
@@ -202,6 +201,17 @@ func (n *Node) assembleWays() {
 		Unchanged: o.Unchanged, WriteTimeout: o.WriteTimeout, Metrics: ways,
 	})
 }
+
+func newMembership(n *Node) *membership.Manager {
+	return membership.New(membership.Options{
+		Local: n.local, Observer: n.observer, Peers: n.peers, Mux: n.mux, State: n.fsm,
+		Progress: (&server{node: n}).progress, LastProgress: n.readiness.LastProgress,
+		Propose: n.ProposeAsLeader, Transfer: n.transfer.Hand, DeadAfter: n.opts.DeadMemberTimeout, Log: n.log,
+	})
+}
+
+// Membership shows and changes the cluster's members.
+func (n *Node) Membership() *membership.Manager { return n.membership }
 
 // ID is the node's id, given or made.
 func (n *Node) ID() string { return n.local.Node }

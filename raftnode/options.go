@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Exit codes that Options.Fatal is given.
@@ -43,6 +44,8 @@ type FSM interface {
 	Digest() (index uint64, digest registry.Digest)
 	// FeatureLevel is the level up to which kinds of commands may be proposed.
 	FeatureLevel() uint32
+	// Members are the replicated member records.
+	Members() roster.Roster
 }
 
 // LeaderJob is work of a leader. It ends when ctx does; the term's own first command
@@ -85,6 +88,12 @@ type Options struct {
 	SnapshotBytes    uint64
 	TrailingLogs     uint64
 	TrailingBytes    uint64
+
+	// Version and Level, the highest feature level that this node agrees to, are told to the others.
+	Version string
+	Level   uint32
+	// DeadMemberTimeout is the silence after which a leader drops a member; 0 means never.
+	DeadMemberTimeout time.Duration
 
 	// DigestInterval is how often replicas are compared at most.
 	DigestInterval time.Duration

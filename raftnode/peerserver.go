@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
+	"github.com/rollcall-io/rollcall/raftnode/membership"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
 	"github.com/rollcall-io/rollcall/raftnode/readindex"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
@@ -129,13 +130,17 @@ func (s *server) Beats(ctx context.Context, req *peerpb.BeatsRequest) (*peerpb.B
 
 // Progress tells how far this node has applied.
 func (s *server) Progress(context.Context, *peerpb.ProgressRequest) (*peerpb.ProgressResponse, error) {
+	return s.progress(), nil
+}
+
+func (s *server) progress() *peerpb.ProgressResponse {
 	n := s.node
 	term := n.leadership.leads()
 	return &peerpb.ProgressResponse{
 		Leads: term != 0, Term: term, Applied: n.fsm.Applied(), Leader: n.observer.Load().Hint(),
 		Node: n.local.Node, Incarnation: n.local.Incarnation, Http: n.opts.HTTPAddr, Ready: n.Ready() == nil,
-		DiskLow: n.disk.Low(),
-	}, nil
+		DiskLow: n.disk.Low(), Version: n.opts.Version, Level: n.opts.Level,
+	}
 }
 
 // awaitOpen waits until this node has applied the first command of its term, if it
@@ -172,7 +177,7 @@ func (s *server) Join(ctx context.Context, req *peerpb.JoinRequest) (*peerpb.Joi
 	if n.leadership.leads() == 0 {
 		return &peerpb.JoinResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
-	refusal, err := n.membership.Join(ctx, req.Node, req.Cluster)
+	refusal, err := n.membership.Join(ctx, req)
 	switch {
 	case err != nil:
 		return nil, err
@@ -185,6 +190,9 @@ func (s *server) Join(ctx context.Context, req *peerpb.JoinRequest) (*peerpb.Joi
 // Ask answers a question of another node from what this node alone knows.
 func (s *server) Ask(ctx context.Context, req *peerpb.AskRequest) (*peerpb.AskResponse, error) {
 	answer := s.node.opts.QueryHandlers[req.Topic]
+	if req.Topic == membership.Topic {
+		answer = s.node.membership.Answer
+	}
 	if answer == nil {
 		return nil, status.Errorf(codes.Unimplemented, "topic %q is not known here", req.Topic)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/raftnode/member"
+	"github.com/rollcall-io/rollcall/raftnode/membership"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 
@@ -39,7 +40,10 @@ func withPort(address string, real net.Addr) string {
 type doorkeeper struct {
 	local    *member.Local
 	identity *identity.Keeper
+	removed  membership.Door
 }
+
+func doorOf(n *Node) membership.Door { return membership.Door{Local: n.local, Members: n.fsm.Members} }
 
 // self is how this node names itself to peers.
 func (d doorkeeper) self() mux.Identity {
@@ -48,7 +52,10 @@ func (d doorkeeper) self() mux.Identity {
 
 // admits judges an incoming connection of a peer that proved itself. Raft must have
 // been meant for this incarnation: what was promised under another is not ours.
-func (d doorkeeper) admits(kind mux.Kind, _, target mux.Identity) error {
+func (d doorkeeper) admits(kind mux.Kind, peer, target mux.Identity) error {
+	if err := d.removed.Admit(kind, peer); err != nil {
+		return err
+	}
 	if kind == mux.Raft {
 		if d.local.Raft() == nil {
 			return errors.New("node does not run raft yet")

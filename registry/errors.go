@@ -24,6 +24,8 @@ const (
 	CodeUserExists        Code = 14
 	CodeUserNotFound      Code = 15
 	CodeSessionClosed     Code = 16
+	CodeMemberNotFound    Code = 24
+	CodeMemberChange      Code = 25
 
 	// The cluster cannot serve now: another try, perhaps at another node, may succeed.
 	CodeNotLeader    Code = 32
@@ -84,6 +86,11 @@ var (
 	// ErrSessionClosed refuses a publish of a session that was closed: its connection is to be
 	// ended, so that the client makes a new one.
 	ErrSessionClosed = &Error{Code: CodeSessionClosed, Reason: "session was closed"}
+
+	// ErrMemberNotFound says that the cluster has no member with an id.
+	ErrMemberNotFound = &Error{Code: CodeMemberNotFound, Reason: "member not found"}
+	// ErrMemberChange refuses a membership change that is unsafe or impossible now.
+	ErrMemberChange = &Error{Code: CodeMemberChange, Reason: "membership change refused"}
 
 	// ErrNotLeader says that this node does not lead; nothing was proposed.
 	ErrNotLeader = &Error{Code: CodeNotLeader, Reason: "not the leader"}

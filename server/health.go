@@ -35,7 +35,7 @@ func probes(n *Node) peers.Probes {
 func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 	return map[string]raftnode.QueryHandler{
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
-		levelTopic:         answerLevel,
+		levelTopic:         n.opts.answerLevel,
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),
 		lastbeats.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return lastBeats(n).Answer(ctx, q) },

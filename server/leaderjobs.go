@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"time"
@@ -83,18 +84,30 @@ type levelNode interface {
 	ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error)
 }
 
-func answerLevel(context.Context, []byte) ([]byte, error) {
-	return binary.AppendUvarint(nil, fsm.Level), nil
+// featureLevel is the highest level that this node agrees to.
+func (o Options) featureLevel() uint32 { return min(cmp.Or(o.MaxFeatureLevel, fsm.Level), fsm.Level) }
+
+func (o Options) answerLevel(context.Context, []byte) ([]byte, error) {
+	return binary.AppendUvarint(nil, uint64(o.featureLevel())), nil
+}
+
+// leadUpgrade raises the feature level and then has the member records written at once, so
+// that a new cluster's log is complete as early as possible.
+func leadUpgrade(ctx context.Context, term uint64, n *Node) {
+	raiseLevel(ctx, term, n.raft, n.state.FeatureLevel, n.opts.featureLevel(), n.log)
+	if err := n.raft.Membership().Reconcile(ctx); err != nil {
+		n.log.Debug("member records are written later", "err", err)
+	}
 }
 
 // raiseLevel is a leader's job: it raises the cluster's feature level to the highest that
-// all members know, those without a vote included, and ends once that is this build's own.
+// all members know, those without a vote included, and ends once that is this node's own.
 // A member that does not answer holds the level back: it may be of an older version, and
 // would stop at the first entry that it cannot read.
-func raiseLevel(ctx context.Context, term uint64, node levelNode, present func() uint32, log hclog.Logger) {
+func raiseLevel(ctx context.Context, term uint64, node levelNode, present func() uint32, own uint32, log hclog.Logger) {
 	pause := levelFirstPause
-	for present() < fsm.Level {
-		if level := levelOfAll(ctx, node); level > present() {
+	for present() < own {
+		if level := min(own, levelOfAll(ctx, node)); level > present() {
 			_, err := node.ProposeAsLeader(ctx, term, command.FeatureLevel{Level: level})
 			if err == nil {
 				log.Info("feature level raised", "level", level)

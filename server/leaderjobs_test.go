@@ -60,14 +60,14 @@ func (w *levelWorld) present() uint32 {
 // behind: it would stop at the first entry that it cannot read.
 func TestRaiseLevel_WaitsForEveryMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		own, _ := answerLevel(t.Context(), nil)
+		own, _ := Options{}.answerLevel(t.Context(), nil)
 		w := &levelWorld{level: 1, answers: map[string][]byte{"n2": own}}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			raiseLevel(ctx, 3, w, w.present, hclog.NewNullLogger())
+			raiseLevel(ctx, 3, w, w.present, fsm.Level, hclog.NewNullLogger())
 		}()
 		time.Sleep(time.Minute)
 		synctest.Wait()

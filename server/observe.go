@@ -54,6 +54,7 @@ func (o Options) effective() []any {
 		"cluster_secret_file", o.ClusterSecretFile, "tls_cert_file", o.TLSCertFile, "tls_ca_file", o.TLSCAFile,
 		"election_timeout", o.ElectionTimeout, "snapshot_interval", o.SnapshotInterval,
 		"snapshot_entries", o.SnapshotEntries, "trailing_logs", o.TrailingLogs,
+		"dead_member_timeout", o.DeadMemberTimeout, "max_feature_level", o.featureLevel(),
 		"health_scan_interval", o.HealthScanInterval, "session_ttl", o.SessionTTL, "empty_service_ttl", o.EmptyServiceTTL,
 		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "trusted_proxies", strings.Join(o.TrustedProxies, ","),
 		"dns_addr", o.DNS.Addr, "debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,

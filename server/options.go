@@ -65,6 +65,12 @@ type Options struct {
 	// EmptyServiceTTL is how long a service made by a registration stays without
 	// instances; 0 keeps it for good.
 	EmptyServiceTTL time.Duration
+	// DeadMemberTimeout is the silence after which the leader drops a member, if enough
+	// healthy ones remain; 0 means never.
+	DeadMemberTimeout time.Duration
+	// MaxFeatureLevel keeps the cluster from rising above a feature level, so that an upgrade
+	// can be undone; 0 means the highest that this build knows.
+	MaxFeatureLevel uint32
 
 	// Auth asks every caller for an account; AuthTokenTTL is how long a login is good.
 	Auth         bool

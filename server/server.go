@@ -155,6 +155,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.ElectionTimeout, o.CommitTimeout = n.opts.ElectionTimeout, n.opts.commitTimeout(o.CommitTimeout)
 	o.SnapshotInterval, o.SnapshotEntries = n.opts.SnapshotInterval, n.opts.SnapshotEntries
 	o.TrailingLogs = n.opts.TrailingLogs
+	o.Version, o.Level, o.DeadMemberTimeout = n.opts.Version, n.opts.featureLevel(), n.opts.DeadMemberTimeout
 	o.OnBeats = func(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 		return n.monitor.HandleBeats(ctx, b)
 	}
@@ -164,7 +165,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
 		n.cleanEmptyServices,
 		n.expireOverrides,
-		func(ctx context.Context, term uint64) { raiseLevel(ctx, term, n.raft, n.state.FeatureLevel, n.log) },
+		func(ctx context.Context, term uint64) { leadUpgrade(ctx, term, n) },
 	}
 	o.Unchanged = n.unchanged
 	o.Fatal = n.fatal

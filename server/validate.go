@@ -124,6 +124,9 @@ func (o Options) validateNumbers(add complain) {
 	if o.SessionTTL < session.MinTTL || o.SessionTTL > session.MaxTTL {
 		add("--session-ttl %s: must be from %s to %s", o.SessionTTL, session.MinTTL, session.MaxTTL)
 	}
+	if o.DeadMemberTimeout != 0 && o.DeadMemberTimeout < 5*time.Second {
+		add("--dead-member-timeout %s: must be 0 (never) or at least 5s", o.DeadMemberTimeout)
+	}
 	if o.EmptyServiceTTL < 0 {
 		add("--empty-service-ttl %s: must not be negative", o.EmptyServiceTTL)
 	}

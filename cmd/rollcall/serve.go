@@ -79,6 +79,10 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.Uint64Var(&o.TrailingLogs, "trailing-logs", o.TrailingLogs, "log `entries` kept behind a snapshot for slow followers")
 	f.DurationVar(&o.HealthScanInterval, "health-scan-interval", o.HealthScanInterval, "how often the leader looks for instances that stopped beating")
 	f.DurationVar(&o.SessionTTL, "session-ttl", o.SessionTTL, "how long a node may fail to renew the sessions of its gRPC connections before they are closed: 10s to 10m")
+	f.DurationVar(&o.DeadMemberTimeout, "dead-member-timeout", o.DeadMemberTimeout,
+		"drop a member that is silent for this long, if three voters remain; 0 never does")
+	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,
+		"hold the cluster at this feature level, so that an upgrade can be undone; 0 does not")
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.DurationVar(&o.AuthTokenTTL, "auth-token-ttl", o.AuthTokenTTL, "how long a login is good")

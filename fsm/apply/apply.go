@@ -38,6 +38,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindTermStart:        on(termStart),
 	command.KindDigestCheck:      on(digestCheck),
 	command.KindFeatureLevel:     on(featureLevel),
+	command.KindMembersSet:       on(membersSet),
 	command.KindNoOp:             on(noOp),
 	command.KindAuthInit:         accounts,
 	command.KindUserCreate:       accounts,

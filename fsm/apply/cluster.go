@@ -59,3 +59,12 @@ func featureLevel(t *txn.Tx, c command.FeatureLevel) command.Result {
 	*own = c.Level
 	return t.Done(changed)
 }
+
+func membersSet(t *txn.Tx, c command.MembersSet) command.Result {
+	next, err := t.State.Members.With(c.Records, t.Index, t.Now)
+	if err != nil {
+		return t.Refuse(err)
+	}
+	t.State.SetMembers(next)
+	return t.Done(true)
+}

@@ -80,6 +80,8 @@ func (b *builder) record(text string) error {
 		return b.instance(r.Key, r.Instance)
 	case codec.RecordOverride, codec.RecordEvent, codec.RecordMinute:
 		return b.timelineRecord(&r, text)
+	case codec.RecordMember:
+		return b.member(r.Member)
 	case codec.RecordTombstone:
 		return b.tombstone(r.Tombstone, r.Until)
 	case codec.RecordSession, codec.RecordPublication, codec.RecordCovered, codec.RecordSessionMark:

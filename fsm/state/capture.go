@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
@@ -25,6 +26,7 @@ type Capture struct {
 	events     []*timeline.Event // the newest first
 	minutes    []timeline.Minute
 	accounts   *account.Accounts
+	members    roster.Roster
 	sessions   []*registry.Session
 	covered    table.Covered
 	closed     []table.Mark[SessionMark]
@@ -44,6 +46,7 @@ func (s *State) Capture() *Capture {
 		namespaces: s.Records(),
 		tombs:      s.Tombs.Copies(),
 		accounts:   s.Accounts,
+		members:    s.Members,
 		sessions:   s.Sessions.List(),
 		overrides:  s.Overrides.List(),
 		events:     s.Timeline.Find(timeline.Query{}),
@@ -87,6 +90,9 @@ func (s *Capture) Write(to io.Writer) error {
 	writeAccounts(w, s.accounts)
 	s.writeSessions(w)
 	s.writeTimeline(w)
+	for _, m := range s.members {
+		w.Record(codec.AppendMember(w.Scratch(), m))
+	}
 	return w.Finish(s.digest)
 }
 

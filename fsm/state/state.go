@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // State is everything that is replicated. All of it stands in a snapshot and, save for
@@ -24,6 +25,7 @@ type State struct {
 	Namespaces map[string]registry.Namespace
 	Switches   registry.Switches
 	Accounts   *account.Accounts // immutable
+	Members    roster.Roster     // immutable; see SetMembers
 	Sessions   table.Sessions
 	Covered    table.Covered
 	Closed     table.Marks[SessionMark]

@@ -143,6 +143,7 @@ type Command struct {
 	//	*Command_OverrideSet
 	//	*Command_OverrideClear
 	//	*Command_OverrideExpire
+	//	*Command_MembersSet
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -530,6 +531,15 @@ func (x *Command) GetOverrideExpire() *OverrideExpire {
 	return nil
 }
 
+func (x *Command) GetMembersSet() *MembersSet {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_MembersSet); ok {
+			return x.MembersSet
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -678,6 +688,10 @@ type Command_OverrideExpire struct {
 	OverrideExpire *OverrideExpire `protobuf:"bytes,39,opt,name=override_expire,json=overrideExpire,proto3,oneof"`
 }
 
+type Command_MembersSet struct {
+	MembersSet *MembersSet `protobuf:"bytes,40,opt,name=members_set,json=membersSet,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -750,6 +764,154 @@ func (*Command_OverrideClear) isCommand_Kind() {}
 
 func (*Command_OverrideExpire) isCommand_Kind() {}
 
+func (*Command_MembersSet) isCommand_Kind() {}
+
+type MembersSet struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Records       []*MemberRecord        `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MembersSet) Reset() {
+	*x = MembersSet{}
+	mi := &file_log_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MembersSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MembersSet) ProtoMessage() {}
+
+func (x *MembersSet) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MembersSet.ProtoReflect.Descriptor instead.
+func (*MembersSet) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *MembersSet) GetRecords() []*MemberRecord {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+type MemberRecord struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Id          string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Incarnation string                 `protobuf:"bytes,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
+	Address     string                 `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	// 0 deletes the record; 1 voter, 2 learner, 3 demoted, 4 removed.
+	State   uint32 `protobuf:"varint,4,opt,name=state,proto3" json:"state,omitempty"`
+	Level   uint32 `protobuf:"varint,5,opt,name=level,proto3" json:"level,omitempty"`
+	Version string `protobuf:"bytes,6,opt,name=version,proto3" json:"version,omitempty"`
+	Since   int64  `protobuf:"varint,7,opt,name=since,proto3" json:"since,omitempty"`
+	// In a command, the revision that the stored record must have.
+	Revision      uint64 `protobuf:"varint,8,opt,name=revision,proto3" json:"revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MemberRecord) Reset() {
+	*x = MemberRecord{}
+	mi := &file_log_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MemberRecord) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MemberRecord) ProtoMessage() {}
+
+func (x *MemberRecord) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MemberRecord.ProtoReflect.Descriptor instead.
+func (*MemberRecord) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *MemberRecord) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *MemberRecord) GetIncarnation() string {
+	if x != nil {
+		return x.Incarnation
+	}
+	return ""
+}
+
+func (x *MemberRecord) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *MemberRecord) GetState() uint32 {
+	if x != nil {
+		return x.State
+	}
+	return 0
+}
+
+func (x *MemberRecord) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
+	}
+	return 0
+}
+
+func (x *MemberRecord) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *MemberRecord) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *MemberRecord) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 type Pair struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
@@ -760,7 +922,7 @@ type Pair struct {
 
 func (x *Pair) Reset() {
 	*x = Pair{}
-	mi := &file_log_proto_msgTypes[2]
+	mi := &file_log_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -772,7 +934,7 @@ func (x *Pair) String() string {
 func (*Pair) ProtoMessage() {}
 
 func (x *Pair) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[2]
+	mi := &file_log_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -785,7 +947,7 @@ func (x *Pair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pair.ProtoReflect.Descriptor instead.
 func (*Pair) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{2}
+	return file_log_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Pair) GetKey() string {
@@ -820,7 +982,7 @@ type Spec struct {
 
 func (x *Spec) Reset() {
 	*x = Spec{}
-	mi := &file_log_proto_msgTypes[3]
+	mi := &file_log_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -832,7 +994,7 @@ func (x *Spec) String() string {
 func (*Spec) ProtoMessage() {}
 
 func (x *Spec) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[3]
+	mi := &file_log_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -845,7 +1007,7 @@ func (x *Spec) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Spec.ProtoReflect.Descriptor instead.
 func (*Spec) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{3}
+	return file_log_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Spec) GetCluster() string {
@@ -923,7 +1085,7 @@ type Register struct {
 
 func (x *Register) Reset() {
 	*x = Register{}
-	mi := &file_log_proto_msgTypes[4]
+	mi := &file_log_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -935,7 +1097,7 @@ func (x *Register) String() string {
 func (*Register) ProtoMessage() {}
 
 func (x *Register) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[4]
+	mi := &file_log_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -948,7 +1110,7 @@ func (x *Register) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Register.ProtoReflect.Descriptor instead.
 func (*Register) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{4}
+	return file_log_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Register) GetNamespace() string {
@@ -994,7 +1156,7 @@ type Envelope struct {
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_log_proto_msgTypes[5]
+	mi := &file_log_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1006,7 +1168,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[5]
+	mi := &file_log_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1019,7 +1181,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{5}
+	return file_log_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Envelope) GetCommand() *Command {
@@ -1073,7 +1235,7 @@ type Number struct {
 
 func (x *Number) Reset() {
 	*x = Number{}
-	mi := &file_log_proto_msgTypes[6]
+	mi := &file_log_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1085,7 +1247,7 @@ func (x *Number) String() string {
 func (*Number) ProtoMessage() {}
 
 func (x *Number) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[6]
+	mi := &file_log_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1098,7 +1260,7 @@ func (x *Number) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Number.ProtoReflect.Descriptor instead.
 func (*Number) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{6}
+	return file_log_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Number) GetValue() uint64 {
@@ -1129,7 +1291,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_log_proto_msgTypes[7]
+	mi := &file_log_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1141,7 +1303,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[7]
+	mi := &file_log_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1154,7 +1316,7 @@ func (x *Override) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Override.ProtoReflect.Descriptor instead.
 func (*Override) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{7}
+	return file_log_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Override) GetNamespace() string {
@@ -1261,7 +1423,7 @@ type OverrideClear struct {
 
 func (x *OverrideClear) Reset() {
 	*x = OverrideClear{}
-	mi := &file_log_proto_msgTypes[8]
+	mi := &file_log_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1273,7 +1435,7 @@ func (x *OverrideClear) String() string {
 func (*OverrideClear) ProtoMessage() {}
 
 func (x *OverrideClear) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[8]
+	mi := &file_log_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1286,7 +1448,7 @@ func (x *OverrideClear) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverrideClear.ProtoReflect.Descriptor instead.
 func (*OverrideClear) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{8}
+	return file_log_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *OverrideClear) GetNamespace() string {
@@ -1334,7 +1496,7 @@ type OverrideExpire struct {
 
 func (x *OverrideExpire) Reset() {
 	*x = OverrideExpire{}
-	mi := &file_log_proto_msgTypes[9]
+	mi := &file_log_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1346,7 +1508,7 @@ func (x *OverrideExpire) String() string {
 func (*OverrideExpire) ProtoMessage() {}
 
 func (x *OverrideExpire) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[9]
+	mi := &file_log_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1359,7 +1521,7 @@ func (x *OverrideExpire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverrideExpire.ProtoReflect.Descriptor instead.
 func (*OverrideExpire) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{9}
+	return file_log_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *OverrideExpire) GetTerm() uint64 {
@@ -1390,7 +1552,7 @@ type Deregister struct {
 
 func (x *Deregister) Reset() {
 	*x = Deregister{}
-	mi := &file_log_proto_msgTypes[10]
+	mi := &file_log_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1402,7 +1564,7 @@ func (x *Deregister) String() string {
 func (*Deregister) ProtoMessage() {}
 
 func (x *Deregister) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[10]
+	mi := &file_log_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1415,7 +1577,7 @@ func (x *Deregister) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deregister.ProtoReflect.Descriptor instead.
 func (*Deregister) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{10}
+	return file_log_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Deregister) GetNamespace() string {
@@ -1469,7 +1631,7 @@ type Text struct {
 
 func (x *Text) Reset() {
 	*x = Text{}
-	mi := &file_log_proto_msgTypes[11]
+	mi := &file_log_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1481,7 +1643,7 @@ func (x *Text) String() string {
 func (*Text) ProtoMessage() {}
 
 func (x *Text) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[11]
+	mi := &file_log_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1494,7 +1656,7 @@ func (x *Text) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Text.ProtoReflect.Descriptor instead.
 func (*Text) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{11}
+	return file_log_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Text) GetText() string {
@@ -1513,7 +1675,7 @@ type MetadataSet struct {
 
 func (x *MetadataSet) Reset() {
 	*x = MetadataSet{}
-	mi := &file_log_proto_msgTypes[12]
+	mi := &file_log_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1525,7 +1687,7 @@ func (x *MetadataSet) String() string {
 func (*MetadataSet) ProtoMessage() {}
 
 func (x *MetadataSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[12]
+	mi := &file_log_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1538,7 +1700,7 @@ func (x *MetadataSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetadataSet.ProtoReflect.Descriptor instead.
 func (*MetadataSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{12}
+	return file_log_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *MetadataSet) GetPairs() []*Pair {
@@ -1567,7 +1729,7 @@ type Patch struct {
 
 func (x *Patch) Reset() {
 	*x = Patch{}
-	mi := &file_log_proto_msgTypes[13]
+	mi := &file_log_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1579,7 +1741,7 @@ func (x *Patch) String() string {
 func (*Patch) ProtoMessage() {}
 
 func (x *Patch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[13]
+	mi := &file_log_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1592,7 +1754,7 @@ func (x *Patch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Patch.ProtoReflect.Descriptor instead.
 func (*Patch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{13}
+	return file_log_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Patch) GetNamespace() string {
@@ -1684,7 +1846,7 @@ type Target struct {
 
 func (x *Target) Reset() {
 	*x = Target{}
-	mi := &file_log_proto_msgTypes[14]
+	mi := &file_log_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1696,7 +1858,7 @@ func (x *Target) String() string {
 func (*Target) ProtoMessage() {}
 
 func (x *Target) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[14]
+	mi := &file_log_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1709,7 +1871,7 @@ func (x *Target) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Target.ProtoReflect.Descriptor instead.
 func (*Target) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{14}
+	return file_log_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Target) GetCluster() string {
@@ -1754,7 +1916,7 @@ type MetadataBatch struct {
 
 func (x *MetadataBatch) Reset() {
 	*x = MetadataBatch{}
-	mi := &file_log_proto_msgTypes[15]
+	mi := &file_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1766,7 +1928,7 @@ func (x *MetadataBatch) String() string {
 func (*MetadataBatch) ProtoMessage() {}
 
 func (x *MetadataBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[15]
+	mi := &file_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1779,7 +1941,7 @@ func (x *MetadataBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetadataBatch.ProtoReflect.Descriptor instead.
 func (*MetadataBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{15}
+	return file_log_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *MetadataBatch) GetNamespace() string {
@@ -1836,7 +1998,7 @@ type HealthItem struct {
 
 func (x *HealthItem) Reset() {
 	*x = HealthItem{}
-	mi := &file_log_proto_msgTypes[16]
+	mi := &file_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1848,7 +2010,7 @@ func (x *HealthItem) String() string {
 func (*HealthItem) ProtoMessage() {}
 
 func (x *HealthItem) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[16]
+	mi := &file_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1861,7 +2023,7 @@ func (x *HealthItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthItem.ProtoReflect.Descriptor instead.
 func (*HealthItem) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{16}
+	return file_log_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *HealthItem) GetLease() uint32 {
@@ -1902,7 +2064,7 @@ type HealthBatch struct {
 
 func (x *HealthBatch) Reset() {
 	*x = HealthBatch{}
-	mi := &file_log_proto_msgTypes[17]
+	mi := &file_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1914,7 +2076,7 @@ func (x *HealthBatch) String() string {
 func (*HealthBatch) ProtoMessage() {}
 
 func (x *HealthBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[17]
+	mi := &file_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1927,7 +2089,7 @@ func (x *HealthBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthBatch.ProtoReflect.Descriptor instead.
 func (*HealthBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{17}
+	return file_log_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *HealthBatch) GetTerm() uint64 {
@@ -1960,7 +2122,7 @@ type ProbeItem struct {
 
 func (x *ProbeItem) Reset() {
 	*x = ProbeItem{}
-	mi := &file_log_proto_msgTypes[18]
+	mi := &file_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1972,7 +2134,7 @@ func (x *ProbeItem) String() string {
 func (*ProbeItem) ProtoMessage() {}
 
 func (x *ProbeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[18]
+	mi := &file_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1985,7 +2147,7 @@ func (x *ProbeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeItem.ProtoReflect.Descriptor instead.
 func (*ProbeItem) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{18}
+	return file_log_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ProbeItem) GetNamespace() string {
@@ -2054,7 +2216,7 @@ type ProbeBatch struct {
 
 func (x *ProbeBatch) Reset() {
 	*x = ProbeBatch{}
-	mi := &file_log_proto_msgTypes[19]
+	mi := &file_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2066,7 +2228,7 @@ func (x *ProbeBatch) String() string {
 func (*ProbeBatch) ProtoMessage() {}
 
 func (x *ProbeBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[19]
+	mi := &file_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2079,7 +2241,7 @@ func (x *ProbeBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeBatch.ProtoReflect.Descriptor instead.
 func (*ProbeBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{19}
+	return file_log_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ProbeBatch) GetTerm() uint64 {
@@ -2107,7 +2269,7 @@ type LeaseRef struct {
 
 func (x *LeaseRef) Reset() {
 	*x = LeaseRef{}
-	mi := &file_log_proto_msgTypes[20]
+	mi := &file_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2119,7 +2281,7 @@ func (x *LeaseRef) String() string {
 func (*LeaseRef) ProtoMessage() {}
 
 func (x *LeaseRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[20]
+	mi := &file_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2132,7 +2294,7 @@ func (x *LeaseRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRef.ProtoReflect.Descriptor instead.
 func (*LeaseRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{20}
+	return file_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *LeaseRef) GetNumber() uint32 {
@@ -2166,7 +2328,7 @@ type EvictBatch struct {
 
 func (x *EvictBatch) Reset() {
 	*x = EvictBatch{}
-	mi := &file_log_proto_msgTypes[21]
+	mi := &file_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2178,7 +2340,7 @@ func (x *EvictBatch) String() string {
 func (*EvictBatch) ProtoMessage() {}
 
 func (x *EvictBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[21]
+	mi := &file_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2191,7 +2353,7 @@ func (x *EvictBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictBatch.ProtoReflect.Descriptor instead.
 func (*EvictBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{21}
+	return file_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *EvictBatch) GetTerm() uint64 {
@@ -2222,7 +2384,7 @@ type ServiceSettings struct {
 
 func (x *ServiceSettings) Reset() {
 	*x = ServiceSettings{}
-	mi := &file_log_proto_msgTypes[22]
+	mi := &file_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2234,7 +2396,7 @@ func (x *ServiceSettings) String() string {
 func (*ServiceSettings) ProtoMessage() {}
 
 func (x *ServiceSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[22]
+	mi := &file_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2247,7 +2409,7 @@ func (x *ServiceSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceSettings.ProtoReflect.Descriptor instead.
 func (*ServiceSettings) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{22}
+	return file_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ServiceSettings) GetNamespace() string {
@@ -2303,7 +2465,7 @@ type ServiceDelete struct {
 
 func (x *ServiceDelete) Reset() {
 	*x = ServiceDelete{}
-	mi := &file_log_proto_msgTypes[23]
+	mi := &file_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2315,7 +2477,7 @@ func (x *ServiceDelete) String() string {
 func (*ServiceDelete) ProtoMessage() {}
 
 func (x *ServiceDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[23]
+	mi := &file_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2328,7 +2490,7 @@ func (x *ServiceDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceDelete.ProtoReflect.Descriptor instead.
 func (*ServiceDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{23}
+	return file_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ServiceDelete) GetNamespace() string {
@@ -2371,7 +2533,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_log_proto_msgTypes[24]
+	mi := &file_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2383,7 +2545,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[24]
+	mi := &file_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2396,7 +2558,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{24}
+	return file_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Cluster) GetName() string {
@@ -2487,7 +2649,7 @@ type ClusterUpdate struct {
 
 func (x *ClusterUpdate) Reset() {
 	*x = ClusterUpdate{}
-	mi := &file_log_proto_msgTypes[25]
+	mi := &file_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2499,7 +2661,7 @@ func (x *ClusterUpdate) String() string {
 func (*ClusterUpdate) ProtoMessage() {}
 
 func (x *ClusterUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[25]
+	mi := &file_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2512,7 +2674,7 @@ func (x *ClusterUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterUpdate.ProtoReflect.Descriptor instead.
 func (*ClusterUpdate) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{25}
+	return file_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ClusterUpdate) GetNamespace() string {
@@ -2546,7 +2708,7 @@ type SwitchSet struct {
 
 func (x *SwitchSet) Reset() {
 	*x = SwitchSet{}
-	mi := &file_log_proto_msgTypes[26]
+	mi := &file_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2558,7 +2720,7 @@ func (x *SwitchSet) String() string {
 func (*SwitchSet) ProtoMessage() {}
 
 func (x *SwitchSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[26]
+	mi := &file_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2571,7 +2733,7 @@ func (x *SwitchSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SwitchSet.ProtoReflect.Descriptor instead.
 func (*SwitchSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{26}
+	return file_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SwitchSet) GetEntry() string {
@@ -2599,7 +2761,7 @@ type Namespace struct {
 
 func (x *Namespace) Reset() {
 	*x = Namespace{}
-	mi := &file_log_proto_msgTypes[27]
+	mi := &file_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2611,7 +2773,7 @@ func (x *Namespace) String() string {
 func (*Namespace) ProtoMessage() {}
 
 func (x *Namespace) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[27]
+	mi := &file_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2624,7 +2786,7 @@ func (x *Namespace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Namespace.ProtoReflect.Descriptor instead.
 func (*Namespace) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{27}
+	return file_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Namespace) GetId() string {
@@ -2657,7 +2819,7 @@ type NamespaceDelete struct {
 
 func (x *NamespaceDelete) Reset() {
 	*x = NamespaceDelete{}
-	mi := &file_log_proto_msgTypes[28]
+	mi := &file_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2669,7 +2831,7 @@ func (x *NamespaceDelete) String() string {
 func (*NamespaceDelete) ProtoMessage() {}
 
 func (x *NamespaceDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[28]
+	mi := &file_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2682,7 +2844,7 @@ func (x *NamespaceDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamespaceDelete.ProtoReflect.Descriptor instead.
 func (*NamespaceDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{28}
+	return file_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *NamespaceDelete) GetId() string {
@@ -2701,7 +2863,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_log_proto_msgTypes[29]
+	mi := &file_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2713,7 +2875,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[29]
+	mi := &file_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2726,7 +2888,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{29}
+	return file_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -2747,7 +2909,7 @@ type TermStart struct {
 
 func (x *TermStart) Reset() {
 	*x = TermStart{}
-	mi := &file_log_proto_msgTypes[30]
+	mi := &file_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2759,7 +2921,7 @@ func (x *TermStart) String() string {
 func (*TermStart) ProtoMessage() {}
 
 func (x *TermStart) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[30]
+	mi := &file_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2772,7 +2934,7 @@ func (x *TermStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TermStart.ProtoReflect.Descriptor instead.
 func (*TermStart) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{30}
+	return file_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *TermStart) GetTerm() uint64 {
@@ -2806,7 +2968,7 @@ type DigestCheck struct {
 
 func (x *DigestCheck) Reset() {
 	*x = DigestCheck{}
-	mi := &file_log_proto_msgTypes[31]
+	mi := &file_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2818,7 +2980,7 @@ func (x *DigestCheck) String() string {
 func (*DigestCheck) ProtoMessage() {}
 
 func (x *DigestCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[31]
+	mi := &file_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2831,7 +2993,7 @@ func (x *DigestCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DigestCheck.ProtoReflect.Descriptor instead.
 func (*DigestCheck) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{31}
+	return file_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *DigestCheck) GetAt() uint64 {
@@ -2857,7 +3019,7 @@ type FeatureLevel struct {
 
 func (x *FeatureLevel) Reset() {
 	*x = FeatureLevel{}
-	mi := &file_log_proto_msgTypes[32]
+	mi := &file_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2869,7 +3031,7 @@ func (x *FeatureLevel) String() string {
 func (*FeatureLevel) ProtoMessage() {}
 
 func (x *FeatureLevel) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[32]
+	mi := &file_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2882,7 +3044,7 @@ func (x *FeatureLevel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevel.ProtoReflect.Descriptor instead.
 func (*FeatureLevel) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{32}
+	return file_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *FeatureLevel) GetLevel() uint32 {
@@ -2900,7 +3062,7 @@ type NoOp struct {
 
 func (x *NoOp) Reset() {
 	*x = NoOp{}
-	mi := &file_log_proto_msgTypes[33]
+	mi := &file_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2912,7 +3074,7 @@ func (x *NoOp) String() string {
 func (*NoOp) ProtoMessage() {}
 
 func (x *NoOp) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[33]
+	mi := &file_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2925,7 +3087,7 @@ func (x *NoOp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoOp.ProtoReflect.Descriptor instead.
 func (*NoOp) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{33}
+	return file_log_proto_rawDescGZIP(), []int{35}
 }
 
 type AuthInit struct {
@@ -2939,7 +3101,7 @@ type AuthInit struct {
 
 func (x *AuthInit) Reset() {
 	*x = AuthInit{}
-	mi := &file_log_proto_msgTypes[34]
+	mi := &file_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2951,7 +3113,7 @@ func (x *AuthInit) String() string {
 func (*AuthInit) ProtoMessage() {}
 
 func (x *AuthInit) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[34]
+	mi := &file_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2964,7 +3126,7 @@ func (x *AuthInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInit.ProtoReflect.Descriptor instead.
 func (*AuthInit) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{34}
+	return file_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AuthInit) GetKey() string {
@@ -2998,7 +3160,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_log_proto_msgTypes[35]
+	mi := &file_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3010,7 +3172,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[35]
+	mi := &file_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3023,7 +3185,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{35}
+	return file_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *User) GetName() string {
@@ -3049,7 +3211,7 @@ type UserDelete struct {
 
 func (x *UserDelete) Reset() {
 	*x = UserDelete{}
-	mi := &file_log_proto_msgTypes[36]
+	mi := &file_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3061,7 +3223,7 @@ func (x *UserDelete) String() string {
 func (*UserDelete) ProtoMessage() {}
 
 func (x *UserDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[36]
+	mi := &file_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3074,7 +3236,7 @@ func (x *UserDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserDelete.ProtoReflect.Descriptor instead.
 func (*UserDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{36}
+	return file_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *UserDelete) GetName() string {
@@ -3094,7 +3256,7 @@ type RoleBinding struct {
 
 func (x *RoleBinding) Reset() {
 	*x = RoleBinding{}
-	mi := &file_log_proto_msgTypes[37]
+	mi := &file_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3106,7 +3268,7 @@ func (x *RoleBinding) String() string {
 func (*RoleBinding) ProtoMessage() {}
 
 func (x *RoleBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[37]
+	mi := &file_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3119,7 +3281,7 @@ func (x *RoleBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleBinding.ProtoReflect.Descriptor instead.
 func (*RoleBinding) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{37}
+	return file_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RoleBinding) GetRole() string {
@@ -3147,7 +3309,7 @@ type Permission struct {
 
 func (x *Permission) Reset() {
 	*x = Permission{}
-	mi := &file_log_proto_msgTypes[38]
+	mi := &file_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3159,7 +3321,7 @@ func (x *Permission) String() string {
 func (*Permission) ProtoMessage() {}
 
 func (x *Permission) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[38]
+	mi := &file_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3172,7 +3334,7 @@ func (x *Permission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permission.ProtoReflect.Descriptor instead.
 func (*Permission) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{38}
+	return file_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Permission) GetRole() string {
@@ -3211,7 +3373,7 @@ type SessionInfo struct {
 
 func (x *SessionInfo) Reset() {
 	*x = SessionInfo{}
-	mi := &file_log_proto_msgTypes[39]
+	mi := &file_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3223,7 +3385,7 @@ func (x *SessionInfo) String() string {
 func (*SessionInfo) ProtoMessage() {}
 
 func (x *SessionInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[39]
+	mi := &file_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3236,7 +3398,7 @@ func (x *SessionInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionInfo.ProtoReflect.Descriptor instead.
 func (*SessionInfo) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{39}
+	return file_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SessionInfo) GetId() string {
@@ -3293,7 +3455,7 @@ type SessionPublish struct {
 
 func (x *SessionPublish) Reset() {
 	*x = SessionPublish{}
-	mi := &file_log_proto_msgTypes[40]
+	mi := &file_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3305,7 +3467,7 @@ func (x *SessionPublish) String() string {
 func (*SessionPublish) ProtoMessage() {}
 
 func (x *SessionPublish) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[40]
+	mi := &file_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3318,7 +3480,7 @@ func (x *SessionPublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionPublish.ProtoReflect.Descriptor instead.
 func (*SessionPublish) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{40}
+	return file_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *SessionPublish) GetSession() *SessionInfo {
@@ -3359,7 +3521,7 @@ type SessionRef struct {
 
 func (x *SessionRef) Reset() {
 	*x = SessionRef{}
-	mi := &file_log_proto_msgTypes[41]
+	mi := &file_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3371,7 +3533,7 @@ func (x *SessionRef) String() string {
 func (*SessionRef) ProtoMessage() {}
 
 func (x *SessionRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[41]
+	mi := &file_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3384,7 +3546,7 @@ func (x *SessionRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRef.ProtoReflect.Descriptor instead.
 func (*SessionRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{41}
+	return file_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SessionRef) GetId() string {
@@ -3412,7 +3574,7 @@ type SessionClose struct {
 
 func (x *SessionClose) Reset() {
 	*x = SessionClose{}
-	mi := &file_log_proto_msgTypes[42]
+	mi := &file_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3424,7 +3586,7 @@ func (x *SessionClose) String() string {
 func (*SessionClose) ProtoMessage() {}
 
 func (x *SessionClose) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[42]
+	mi := &file_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3437,7 +3599,7 @@ func (x *SessionClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClose.ProtoReflect.Descriptor instead.
 func (*SessionClose) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{42}
+	return file_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *SessionClose) GetTerm() uint64 {
@@ -3471,7 +3633,7 @@ type SessionCloseEpochs struct {
 
 func (x *SessionCloseEpochs) Reset() {
 	*x = SessionCloseEpochs{}
-	mi := &file_log_proto_msgTypes[43]
+	mi := &file_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3483,7 +3645,7 @@ func (x *SessionCloseEpochs) String() string {
 func (*SessionCloseEpochs) ProtoMessage() {}
 
 func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[43]
+	mi := &file_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3496,7 +3658,7 @@ func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCloseEpochs.ProtoReflect.Descriptor instead.
 func (*SessionCloseEpochs) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{43}
+	return file_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *SessionCloseEpochs) GetNode() string {
@@ -3523,7 +3685,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xbc\x13\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xfc\x13\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -3574,8 +3736,22 @@ const file_log_proto_rawDesc = "" +
 	"\benvelope\x18$ \x01(\v2\x19.rollcall.log.v1.EnvelopeH\x00R\benvelope\x12>\n" +
 	"\foverride_set\x18% \x01(\v2\x19.rollcall.log.v1.OverrideH\x00R\voverrideSet\x12G\n" +
 	"\x0eoverride_clear\x18& \x01(\v2\x1e.rollcall.log.v1.OverrideClearH\x00R\roverrideClear\x12J\n" +
-	"\x0foverride_expire\x18' \x01(\v2\x1f.rollcall.log.v1.OverrideExpireH\x00R\x0eoverrideExpireB\x06\n" +
-	"\x04kind\".\n" +
+	"\x0foverride_expire\x18' \x01(\v2\x1f.rollcall.log.v1.OverrideExpireH\x00R\x0eoverrideExpire\x12>\n" +
+	"\vmembers_set\x18( \x01(\v2\x1b.rollcall.log.v1.MembersSetH\x00R\n" +
+	"membersSetB\x06\n" +
+	"\x04kind\"E\n" +
+	"\n" +
+	"MembersSet\x127\n" +
+	"\arecords\x18\x01 \x03(\v2\x1d.rollcall.log.v1.MemberRecordR\arecords\"\xd2\x01\n" +
+	"\fMemberRecord\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
+	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\tR\aaddress\x12\x14\n" +
+	"\x05state\x18\x04 \x01(\rR\x05state\x12\x14\n" +
+	"\x05level\x18\x05 \x01(\rR\x05level\x12\x18\n" +
+	"\aversion\x18\x06 \x01(\tR\aversion\x12\x14\n" +
+	"\x05since\x18\a \x01(\x03R\x05since\x12\x1a\n" +
+	"\brevision\x18\b \x01(\x04R\brevision\".\n" +
 	"\x04Pair\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"\xf3\x01\n" +
@@ -3815,116 +3991,120 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
-	(*Pair)(nil),               // 2: rollcall.log.v1.Pair
-	(*Spec)(nil),               // 3: rollcall.log.v1.Spec
-	(*Register)(nil),           // 4: rollcall.log.v1.Register
-	(*Envelope)(nil),           // 5: rollcall.log.v1.Envelope
-	(*Number)(nil),             // 6: rollcall.log.v1.Number
-	(*Override)(nil),           // 7: rollcall.log.v1.Override
-	(*OverrideClear)(nil),      // 8: rollcall.log.v1.OverrideClear
-	(*OverrideExpire)(nil),     // 9: rollcall.log.v1.OverrideExpire
-	(*Deregister)(nil),         // 10: rollcall.log.v1.Deregister
-	(*Text)(nil),               // 11: rollcall.log.v1.Text
-	(*MetadataSet)(nil),        // 12: rollcall.log.v1.MetadataSet
-	(*Patch)(nil),              // 13: rollcall.log.v1.Patch
-	(*Target)(nil),             // 14: rollcall.log.v1.Target
-	(*MetadataBatch)(nil),      // 15: rollcall.log.v1.MetadataBatch
-	(*HealthItem)(nil),         // 16: rollcall.log.v1.HealthItem
-	(*HealthBatch)(nil),        // 17: rollcall.log.v1.HealthBatch
-	(*ProbeItem)(nil),          // 18: rollcall.log.v1.ProbeItem
-	(*ProbeBatch)(nil),         // 19: rollcall.log.v1.ProbeBatch
-	(*LeaseRef)(nil),           // 20: rollcall.log.v1.LeaseRef
-	(*EvictBatch)(nil),         // 21: rollcall.log.v1.EvictBatch
-	(*ServiceSettings)(nil),    // 22: rollcall.log.v1.ServiceSettings
-	(*ServiceDelete)(nil),      // 23: rollcall.log.v1.ServiceDelete
-	(*Cluster)(nil),            // 24: rollcall.log.v1.Cluster
-	(*ClusterUpdate)(nil),      // 25: rollcall.log.v1.ClusterUpdate
-	(*SwitchSet)(nil),          // 26: rollcall.log.v1.SwitchSet
-	(*Namespace)(nil),          // 27: rollcall.log.v1.Namespace
-	(*NamespaceDelete)(nil),    // 28: rollcall.log.v1.NamespaceDelete
-	(*ClusterInit)(nil),        // 29: rollcall.log.v1.ClusterInit
-	(*TermStart)(nil),          // 30: rollcall.log.v1.TermStart
-	(*DigestCheck)(nil),        // 31: rollcall.log.v1.DigestCheck
-	(*FeatureLevel)(nil),       // 32: rollcall.log.v1.FeatureLevel
-	(*NoOp)(nil),               // 33: rollcall.log.v1.NoOp
-	(*AuthInit)(nil),           // 34: rollcall.log.v1.AuthInit
-	(*User)(nil),               // 35: rollcall.log.v1.User
-	(*UserDelete)(nil),         // 36: rollcall.log.v1.UserDelete
-	(*RoleBinding)(nil),        // 37: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),         // 38: rollcall.log.v1.Permission
-	(*SessionInfo)(nil),        // 39: rollcall.log.v1.SessionInfo
-	(*SessionPublish)(nil),     // 40: rollcall.log.v1.SessionPublish
-	(*SessionRef)(nil),         // 41: rollcall.log.v1.SessionRef
-	(*SessionClose)(nil),       // 42: rollcall.log.v1.SessionClose
-	(*SessionCloseEpochs)(nil), // 43: rollcall.log.v1.SessionCloseEpochs
+	(*MembersSet)(nil),         // 2: rollcall.log.v1.MembersSet
+	(*MemberRecord)(nil),       // 3: rollcall.log.v1.MemberRecord
+	(*Pair)(nil),               // 4: rollcall.log.v1.Pair
+	(*Spec)(nil),               // 5: rollcall.log.v1.Spec
+	(*Register)(nil),           // 6: rollcall.log.v1.Register
+	(*Envelope)(nil),           // 7: rollcall.log.v1.Envelope
+	(*Number)(nil),             // 8: rollcall.log.v1.Number
+	(*Override)(nil),           // 9: rollcall.log.v1.Override
+	(*OverrideClear)(nil),      // 10: rollcall.log.v1.OverrideClear
+	(*OverrideExpire)(nil),     // 11: rollcall.log.v1.OverrideExpire
+	(*Deregister)(nil),         // 12: rollcall.log.v1.Deregister
+	(*Text)(nil),               // 13: rollcall.log.v1.Text
+	(*MetadataSet)(nil),        // 14: rollcall.log.v1.MetadataSet
+	(*Patch)(nil),              // 15: rollcall.log.v1.Patch
+	(*Target)(nil),             // 16: rollcall.log.v1.Target
+	(*MetadataBatch)(nil),      // 17: rollcall.log.v1.MetadataBatch
+	(*HealthItem)(nil),         // 18: rollcall.log.v1.HealthItem
+	(*HealthBatch)(nil),        // 19: rollcall.log.v1.HealthBatch
+	(*ProbeItem)(nil),          // 20: rollcall.log.v1.ProbeItem
+	(*ProbeBatch)(nil),         // 21: rollcall.log.v1.ProbeBatch
+	(*LeaseRef)(nil),           // 22: rollcall.log.v1.LeaseRef
+	(*EvictBatch)(nil),         // 23: rollcall.log.v1.EvictBatch
+	(*ServiceSettings)(nil),    // 24: rollcall.log.v1.ServiceSettings
+	(*ServiceDelete)(nil),      // 25: rollcall.log.v1.ServiceDelete
+	(*Cluster)(nil),            // 26: rollcall.log.v1.Cluster
+	(*ClusterUpdate)(nil),      // 27: rollcall.log.v1.ClusterUpdate
+	(*SwitchSet)(nil),          // 28: rollcall.log.v1.SwitchSet
+	(*Namespace)(nil),          // 29: rollcall.log.v1.Namespace
+	(*NamespaceDelete)(nil),    // 30: rollcall.log.v1.NamespaceDelete
+	(*ClusterInit)(nil),        // 31: rollcall.log.v1.ClusterInit
+	(*TermStart)(nil),          // 32: rollcall.log.v1.TermStart
+	(*DigestCheck)(nil),        // 33: rollcall.log.v1.DigestCheck
+	(*FeatureLevel)(nil),       // 34: rollcall.log.v1.FeatureLevel
+	(*NoOp)(nil),               // 35: rollcall.log.v1.NoOp
+	(*AuthInit)(nil),           // 36: rollcall.log.v1.AuthInit
+	(*User)(nil),               // 37: rollcall.log.v1.User
+	(*UserDelete)(nil),         // 38: rollcall.log.v1.UserDelete
+	(*RoleBinding)(nil),        // 39: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),         // 40: rollcall.log.v1.Permission
+	(*SessionInfo)(nil),        // 41: rollcall.log.v1.SessionInfo
+	(*SessionPublish)(nil),     // 42: rollcall.log.v1.SessionPublish
+	(*SessionRef)(nil),         // 43: rollcall.log.v1.SessionRef
+	(*SessionClose)(nil),       // 44: rollcall.log.v1.SessionClose
+	(*SessionCloseEpochs)(nil), // 45: rollcall.log.v1.SessionCloseEpochs
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
-	4,  // 1: rollcall.log.v1.Command.register:type_name -> rollcall.log.v1.Register
-	10, // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
-	4,  // 3: rollcall.log.v1.Command.update:type_name -> rollcall.log.v1.Register
-	13, // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
-	15, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
-	17, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
-	19, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
-	21, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
-	22, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
-	22, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
-	23, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
-	25, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
-	26, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
-	27, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
-	27, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
-	28, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
-	29, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
-	30, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
-	31, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
-	32, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
-	33, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
-	34, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
-	35, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
-	35, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
-	36, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
-	37, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
-	37, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
-	38, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
-	38, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
-	40, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
-	42, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
-	43, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
-	5,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
-	7,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
-	8,  // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
-	9,  // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
-	2,  // 37: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	3,  // 38: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 39: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	6,  // 40: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	6,  // 41: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	2,  // 42: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	2,  // 43: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	11, // 44: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	12, // 45: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	14, // 46: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	2,  // 47: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	16, // 48: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	18, // 49: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	20, // 50: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	2,  // 51: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	2,  // 52: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	24, // 53: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	39, // 54: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	3,  // 55: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	41, // 56: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	57, // [57:57] is the sub-list for method output_type
-	57, // [57:57] is the sub-list for method input_type
-	57, // [57:57] is the sub-list for extension type_name
-	57, // [57:57] is the sub-list for extension extendee
-	0,  // [0:57] is the sub-list for field type_name
+	6,  // 1: rollcall.log.v1.Command.register:type_name -> rollcall.log.v1.Register
+	12, // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
+	6,  // 3: rollcall.log.v1.Command.update:type_name -> rollcall.log.v1.Register
+	15, // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
+	17, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
+	19, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
+	21, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
+	23, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
+	24, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
+	24, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
+	25, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
+	27, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
+	28, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
+	29, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
+	29, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
+	30, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
+	31, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
+	32, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
+	33, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
+	34, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
+	35, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
+	36, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
+	37, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
+	37, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
+	38, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
+	39, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
+	39, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
+	40, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
+	40, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
+	42, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
+	44, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
+	45, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
+	7,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
+	9,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
+	10, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
+	11, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
+	2,  // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
+	3,  // 38: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 39: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 40: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 41: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 42: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 43: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 44: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 45: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 46: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 47: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 48: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 49: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 50: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 51: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 52: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 53: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 54: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 55: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 56: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 57: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 58: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	59, // [59:59] is the sub-list for method output_type
+	59, // [59:59] is the sub-list for method input_type
+	59, // [59:59] is the sub-list for extension type_name
+	59, // [59:59] is the sub-list for extension extendee
+	0,  // [0:59] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -3969,16 +4149,17 @@ func file_log_proto_init() {
 		(*Command_OverrideSet)(nil),
 		(*Command_OverrideClear)(nil),
 		(*Command_OverrideExpire)(nil),
+		(*Command_MembersSet)(nil),
 	}
-	file_log_proto_msgTypes[7].OneofWrappers = []any{}
-	file_log_proto_msgTypes[13].OneofWrappers = []any{}
+	file_log_proto_msgTypes[9].OneofWrappers = []any{}
+	file_log_proto_msgTypes[15].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   44,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
@@ -40,6 +41,8 @@ const (
 	RecordOverride RecordKind = 16
 	RecordEvent    RecordKind = 17
 	RecordMinute   RecordKind = 18
+	// RecordMember is a member of the cluster.
+	RecordMember RecordKind = 20
 )
 
 // Globals are the single values of the replicated state.
@@ -78,6 +81,7 @@ type Record struct {
 	Binding    account.RoleBinding
 	Permission account.Permission
 	AuthKey    string
+	Member     roster.Record
 	// Session is a session without its publications.
 	Session *registry.Session
 	// Publication is what the session of the id Publisher publishes in one service.
@@ -218,6 +222,15 @@ func AppendAuthKey(b []byte, key string) []byte {
 	return e.Buf
 }
 
+// AppendMember appends a member's record.
+func AppendMember(b []byte, m roster.Record) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordMember))
+	value.WriteMember(e, m)
+	e.End(mark)
+	return e.Buf
+}
+
 // DecodeRecord reads one record. Texts of the result are parts of s. The error is an
 // *Error that names what this build does not know.
 func DecodeRecord(s string) (Record, error) {
@@ -277,6 +290,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Permission = value.ReadPermission(d)
 	case RecordAuthKey:
 		r.AuthKey = d.Str(1)
+	case RecordMember:
+		r.Member = value.ReadMember(d)
 	case RecordSession:
 		r.Session = sessionOf(d)
 	case RecordPublication:

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
@@ -50,6 +51,10 @@ var (
 	}
 )
 
+var sampleMember = roster.Record{
+	ID: "n1", Incarnation: "a1", Address: "n1:7848", State: roster.Demoted, Level: 3, Version: "v1", Since: 7, Revision: 9,
+}
+
 // records holds a record of every kind with the value that it stands for.
 var records = map[string]struct {
 	bytes []byte
@@ -63,7 +68,8 @@ var records = map[string]struct {
 		codec.AppendSwitches(nil, registry.DefaultSwitches()),
 		codec.Record{Kind: codec.RecordSwitches, Switches: registry.DefaultSwitches().Pairs()},
 	},
-	"known": {codec.AppendKnown(nil, "dev"), codec.Record{Kind: codec.RecordKnown, Known: "dev"}},
+	"member": {codec.AppendMember(nil, sampleMember), codec.Record{Kind: codec.RecordMember, Member: sampleMember}},
+	"known":  {codec.AppendKnown(nil, "dev"), codec.Record{Kind: codec.RecordKnown, Known: "dev"}},
 	"namespace": {
 		codec.AppendNamespace(nil, registry.Namespace{ID: "dev", Name: "Dev", Description: "d"}),
 		codec.Record{Kind: codec.RecordNamespace, Namespace: registry.Namespace{ID: "dev", Name: "Dev", Description: "d"}},

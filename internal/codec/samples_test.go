@@ -4,6 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 func ptr[T any](v T) *T { return &v }
@@ -61,6 +62,7 @@ var samples = map[string]command.Command{
 	"term-start":       command.TermStart{Term: 3, Node: "n1", Level: 1},
 	"digest-check":     command.DigestCheck{At: 99, Digest: registry.Digest{1, 2, 3}},
 	"feature-level":    command.FeatureLevel{Level: 2},
+	"members-set":      command.MembersSet{Records: []roster.Record{sampleMember, {ID: "n2"}}},
 	"no-op":            command.NoOp{},
 
 	"envelope":        command.Envelope{Command: command.Deregister{Key: sampleKey}, Note: command.Note{Origin: sampleOrigin}, IfRevision: ptr(uint64(0))},

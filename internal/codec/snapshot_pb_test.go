@@ -174,6 +174,7 @@ type Record struct {
 	//	*Record_Override
 	//	*Record_Event
 	//	*Record_Minute
+	//	*Record_Member
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -378,6 +379,15 @@ func (x *Record) GetMinute() *Minute {
 	return nil
 }
 
+func (x *Record) GetMember() *MemberRecord {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Member); ok {
+			return x.Member
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -454,6 +464,10 @@ type Record_Minute struct {
 	Minute *Minute `protobuf:"bytes,18,opt,name=minute,proto3,oneof"`
 }
 
+type Record_Member struct {
+	Member *MemberRecord `protobuf:"bytes,20,opt,name=member,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -489,6 +503,8 @@ func (*Record_Override) isRecord_Kind() {}
 func (*Record_Event) isRecord_Kind() {}
 
 func (*Record_Minute) isRecord_Kind() {}
+
+func (*Record_Member) isRecord_Kind() {}
 
 type Globals struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1687,7 +1703,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xcd\b\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\x86\t\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -1709,7 +1725,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\fsession_mark\x18\x0f \x01(\v2!.rollcall.snapshot.v1.SessionMarkH\x00R\vsessionMark\x127\n" +
 	"\boverride\x18\x10 \x01(\v2\x19.rollcall.log.v1.OverrideH\x00R\boverride\x123\n" +
 	"\x05event\x18\x11 \x01(\v2\x1b.rollcall.snapshot.v1.EventH\x00R\x05event\x126\n" +
-	"\x06minute\x18\x12 \x01(\v2\x1c.rollcall.snapshot.v1.MinuteH\x00R\x06minuteB\x06\n" +
+	"\x06minute\x18\x12 \x01(\v2\x1c.rollcall.snapshot.v1.MinuteH\x00R\x06minute\x127\n" +
+	"\x06member\x18\x14 \x01(\v2\x1d.rollcall.log.v1.MemberRecordH\x00R\x06memberB\x06\n" +
 	"\x04kind\"\xa4\x01\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -1846,32 +1863,33 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 
 var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_snapshot_proto_goTypes = []any{
-	(*Header)(nil),      // 0: rollcall.snapshot.v1.Header
-	(*Trailer)(nil),     // 1: rollcall.snapshot.v1.Trailer
-	(*Record)(nil),      // 2: rollcall.snapshot.v1.Record
-	(*Globals)(nil),     // 3: rollcall.snapshot.v1.Globals
-	(*Service)(nil),     // 4: rollcall.snapshot.v1.Service
-	(*Instance)(nil),    // 5: rollcall.snapshot.v1.Instance
-	(*Event)(nil),       // 6: rollcall.snapshot.v1.Event
-	(*Minute)(nil),      // 7: rollcall.snapshot.v1.Minute
-	(*Tombstone)(nil),   // 8: rollcall.snapshot.v1.Tombstone
-	(*Session)(nil),     // 9: rollcall.snapshot.v1.Session
-	(*Publication)(nil), // 10: rollcall.snapshot.v1.Publication
-	(*Address)(nil),     // 11: rollcall.snapshot.v1.Address
-	(*Covered)(nil),     // 12: rollcall.snapshot.v1.Covered
-	(*Claim)(nil),       // 13: rollcall.snapshot.v1.Claim
-	(*SessionMark)(nil), // 14: rollcall.snapshot.v1.SessionMark
-	(*MetadataSet)(nil), // 15: rollcall.log.v1.MetadataSet
-	(*Text)(nil),        // 16: rollcall.log.v1.Text
-	(*Namespace)(nil),   // 17: rollcall.log.v1.Namespace
-	(*User)(nil),        // 18: rollcall.log.v1.User
-	(*RoleBinding)(nil), // 19: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),  // 20: rollcall.log.v1.Permission
-	(*Override)(nil),    // 21: rollcall.log.v1.Override
-	(*Pair)(nil),        // 22: rollcall.log.v1.Pair
-	(*Cluster)(nil),     // 23: rollcall.log.v1.Cluster
-	(*Spec)(nil),        // 24: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),    // 25: rollcall.log.v1.LeaseRef
+	(*Header)(nil),       // 0: rollcall.snapshot.v1.Header
+	(*Trailer)(nil),      // 1: rollcall.snapshot.v1.Trailer
+	(*Record)(nil),       // 2: rollcall.snapshot.v1.Record
+	(*Globals)(nil),      // 3: rollcall.snapshot.v1.Globals
+	(*Service)(nil),      // 4: rollcall.snapshot.v1.Service
+	(*Instance)(nil),     // 5: rollcall.snapshot.v1.Instance
+	(*Event)(nil),        // 6: rollcall.snapshot.v1.Event
+	(*Minute)(nil),       // 7: rollcall.snapshot.v1.Minute
+	(*Tombstone)(nil),    // 8: rollcall.snapshot.v1.Tombstone
+	(*Session)(nil),      // 9: rollcall.snapshot.v1.Session
+	(*Publication)(nil),  // 10: rollcall.snapshot.v1.Publication
+	(*Address)(nil),      // 11: rollcall.snapshot.v1.Address
+	(*Covered)(nil),      // 12: rollcall.snapshot.v1.Covered
+	(*Claim)(nil),        // 13: rollcall.snapshot.v1.Claim
+	(*SessionMark)(nil),  // 14: rollcall.snapshot.v1.SessionMark
+	(*MetadataSet)(nil),  // 15: rollcall.log.v1.MetadataSet
+	(*Text)(nil),         // 16: rollcall.log.v1.Text
+	(*Namespace)(nil),    // 17: rollcall.log.v1.Namespace
+	(*User)(nil),         // 18: rollcall.log.v1.User
+	(*RoleBinding)(nil),  // 19: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),   // 20: rollcall.log.v1.Permission
+	(*Override)(nil),     // 21: rollcall.log.v1.Override
+	(*MemberRecord)(nil), // 22: rollcall.log.v1.MemberRecord
+	(*Pair)(nil),         // 23: rollcall.log.v1.Pair
+	(*Cluster)(nil),      // 24: rollcall.log.v1.Cluster
+	(*Spec)(nil),         // 25: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),     // 26: rollcall.log.v1.LeaseRef
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -1892,18 +1910,19 @@ var file_snapshot_proto_depIdxs = []int32{
 	21, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	22, // 18: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	23, // 19: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	24, // 20: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	25, // 21: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	11, // 22: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
-	13, // 23: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	24, // 24: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	25, // [25:25] is the sub-list for method output_type
-	25, // [25:25] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	22, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	23, // 19: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	24, // 20: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	25, // 21: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	26, // 22: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	11, // 23: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
+	13, // 24: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	25, // 25: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	26, // [26:26] is the sub-list for method output_type
+	26, // [26:26] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -1931,6 +1950,7 @@ func file_snapshot_proto_init() {
 		(*Record_Override)(nil),
 		(*Record_Event)(nil),
 		(*Record_Minute)(nil),
+		(*Record_Member)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -1037,7 +1037,10 @@ type ProgressResponse struct {
 	Http  string `protobuf:"bytes,7,opt,name=http,proto3" json:"http,omitempty"`
 	Ready bool   `protobuf:"varint,8,opt,name=ready,proto3" json:"ready,omitempty"`
 	// Whether the node's disk is too full to lead.
-	DiskLow       bool `protobuf:"varint,9,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
+	DiskLow bool `protobuf:"varint,9,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
+	// The node's version, and the highest feature level that it agrees to.
+	Version       string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
+	Level         uint32 `protobuf:"varint,11,opt,name=level,proto3" json:"level,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1133,6 +1136,20 @@ func (x *ProgressResponse) GetDiskLow() bool {
 		return x.DiskLow
 	}
 	return false
+}
+
+func (x *ProgressResponse) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *ProgressResponse) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
+	}
+	return 0
 }
 
 // Member is one node as another sees it.
@@ -1344,9 +1361,11 @@ func (x *HelloResponse) GetLeader() *Hint {
 }
 
 type JoinRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Node          *Member                `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
-	Cluster       string                 `protobuf:"bytes,2,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Node    *Member                `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	Cluster string                 `protobuf:"bytes,2,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	// The highest feature level that the node can read.
+	Level         uint32 `protobuf:"varint,3,opt,name=level,proto3" json:"level,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1393,6 +1412,13 @@ func (x *JoinRequest) GetCluster() string {
 		return x.Cluster
 	}
 	return ""
+}
+
+func (x *JoinRequest) GetLevel() uint32 {
+	if x != nil {
+		return x.Level
+	}
+	return 0
 }
 
 type JoinResponse struct {
@@ -1966,7 +1992,7 @@ const file_peer_proto_rawDesc = "" +
 	"\flease_age_ms\x18\x06 \x03(\rR\n" +
 	"leaseAgeMs\x12\x19\n" +
 	"\bgiven_ms\x18\a \x03(\rR\agivenMs\"\x11\n" +
-	"\x0fProgressRequest\"\x81\x02\n" +
+	"\x0fProgressRequest\"\xb1\x02\n" +
 	"\x10ProgressResponse\x12\x14\n" +
 	"\x05leads\x18\x01 \x01(\bR\x05leads\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x18\n" +
@@ -1976,7 +2002,10 @@ const file_peer_proto_rawDesc = "" +
 	"\vincarnation\x18\x06 \x01(\tR\vincarnation\x12\x12\n" +
 	"\x04http\x18\a \x01(\tR\x04http\x12\x14\n" +
 	"\x05ready\x18\b \x01(\bR\x05ready\x12\x19\n" +
-	"\bdisk_low\x18\t \x01(\bR\adiskLow\"j\n" +
+	"\bdisk_low\x18\t \x01(\bR\adiskLow\x12\x18\n" +
+	"\aversion\x18\n" +
+	" \x01(\tR\aversion\x12\x14\n" +
+	"\x05level\x18\v \x01(\rR\x05level\"j\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +
@@ -1991,10 +2020,11 @@ const file_peer_proto_rawDesc = "" +
 	"\x06expect\x18\x04 \x01(\rR\x06expect\x12,\n" +
 	"\x04view\x18\x05 \x03(\v2\x18.rollcall.peer.v1.MemberR\x04view\x122\n" +
 	"\amembers\x18\x06 \x03(\v2\x18.rollcall.peer.v1.MemberR\amembers\x12.\n" +
-	"\x06leader\x18\a \x01(\v2\x16.rollcall.peer.v1.HintR\x06leader\"U\n" +
+	"\x06leader\x18\a \x01(\v2\x16.rollcall.peer.v1.HintR\x06leader\"k\n" +
 	"\vJoinRequest\x12,\n" +
 	"\x04node\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04node\x12\x18\n" +
-	"\acluster\x18\x02 \x01(\tR\acluster\"w\n" +
+	"\acluster\x18\x02 \x01(\tR\acluster\x12\x14\n" +
+	"\x05level\x18\x03 \x01(\rR\x05level\"w\n" +
 	"\fJoinResponse\x12\x1d\n" +
 	"\n" +
 	"not_leader\x18\x01 \x01(\bR\tnotLeader\x12.\n" +

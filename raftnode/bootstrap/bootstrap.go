@@ -41,6 +41,7 @@ type Options struct {
 type Bootstrap struct {
 	opts    Options
 	decided atomic.Bool // the node has state, or is about to make some
+	removed atomic.Bool // see Removed
 	reached discovered
 }
 

@@ -96,6 +96,7 @@ func (b *Bootstrap) probe(ctx context.Context, address string) *peerpb.HelloResp
 	}
 	resp, err := client.Hello(ctx, &peerpb.HelloRequest{Node: b.self()})
 	if err != nil {
+		b.noteRefusal(err.Error())
 		b.opts.Warn("node of the join list does not answer", "address", address, "err", err)
 		return nil
 	}

@@ -2,9 +2,13 @@ package bootstrap
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // askToJoin asks to be taken into the cluster of one of the answers.
@@ -36,15 +40,19 @@ func (b *Bootstrap) join(ctx context.Context, address string) bool {
 		if err != nil {
 			return false
 		}
-		resp, err := client.Join(ctx, &peerpb.JoinRequest{Node: b.self(), Cluster: b.opts.Identity.Cluster()})
+		req := &peerpb.JoinRequest{Node: b.self(), Cluster: b.opts.Identity.Cluster(), Level: codec.Level}
+		resp, err := client.Join(ctx, req)
 		switch {
 		case err != nil:
+			b.noteRefusal(err.Error())
 			b.opts.Log.Debug("join call failed", "address", address, "err", err)
 			return false
 		case resp.Refusal != "":
+			b.noteRefusal(resp.Refusal)
 			b.opts.Warn("the leader does not take this node in", "reason", resp.Refusal)
 			return false
 		case !resp.NotLeader:
+			b.removed.Store(false)
 			return true
 		case resp.Leader.GetAddress() == "" || resp.Leader.Address == address:
 			return false
@@ -54,27 +62,50 @@ func (b *Bootstrap) join(ctx context.Context, address string) bool {
 	return false
 }
 
-// Advertise tells the leader this node's address after each start, until it has
-// noted it: a changed address heals, and a node that the configuration lost returns.
+// Removed tells whether the cluster has refused this node as removed and not taken it back.
+func (b *Bootstrap) Removed() bool { return b.removed.Load() }
+
+// noteRefusal looks for this node's removal in a refusal. gRPC hands on only the text of a
+// failed handshake.
+func (b *Bootstrap) noteRefusal(text string) {
+	if refusal := roster.Refusal(b.opts.Local.Node); strings.Contains(text, refusal) {
+		b.removed.Store(true)
+		b.opts.Warn(refusal)
+	}
+}
+
+// advertisePause is the pause between two attempts to announce this node.
+const advertisePause = 500 * time.Millisecond
+
+// Advertise announces this node to the leader after its start, and again whenever it has lost
+// the leader, until ctx ends. So a changed address heals, a removed node learns of its removal,
+// and one that was allowed back or cleaned up returns.
 func (b *Bootstrap) Advertise(ctx context.Context) {
-	for {
-		v := b.opts.Observer.Load()
-		if v.Self {
-			return // the leader looks after its own address
-		}
-		targets := b.joinList()
-		if v.ID != "" {
-			targets = []string{v.Address}
-		}
-		for _, address := range targets {
-			if b.join(ctx, address) {
-				return
-			}
+	join := func(address string) bool { return b.join(ctx, address) }
+	for noted := false; ; {
+		switch v := b.opts.Observer.Load(); {
+		case v.Self: // the leader looks after its own address
+			b.removed.Store(false)
+		case v.ID == "":
+			noted = slices.ContainsFunc(knownAddresses(b), join)
+		case !noted || b.Removed():
+			noted = join(v.Address)
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(time.Second):
+		case <-time.After(advertisePause):
 		}
 	}
+}
+
+// knownAddresses are the others' addresses by the join list and by the configuration.
+func knownAddresses(b *Bootstrap) []string {
+	addresses := b.joinList()
+	for _, s := range b.opts.Local.Others() {
+		if !slices.Contains(addresses, string(s.Address)) {
+			addresses = append(addresses, string(s.Address))
+		}
+	}
+	return addresses
 }

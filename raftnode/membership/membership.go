@@ -1,211 +1,189 @@
-// Package membership changes Raft's configuration: it takes newcomers in, notes new
-// addresses and gives votes. Only a leader does, and nothing else changes it.
+// Package membership keeps the member records and Raft's configuration in step. The leader's
+// Manager makes every change, one at a time: it writes the record first and then changes the
+// configuration, so that the next leader can finish what it began. The Managers of the other
+// nodes forward requests to it.
 package membership
 
 import (
 	"context"
-	"fmt"
-	"net"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 const (
 	membershipTick = 200 * time.Millisecond
-	// caughtUpLag is how many entries a newcomer may lag to count as caught up, and
-	// caughtUpLooks how many looks in a row must find it so.
-	caughtUpLag   = 500
-	caughtUpLooks = 3
 	// configTimeout bounds the wait for a change of the configuration to start.
 	configTimeout = 2 * time.Second
-	// progressTimeout bounds the question to a newcomer how far it is.
-	progressTimeout = time.Second
 )
 
-// Options make a Manager. All are needed.
+// State is what membership reads of the replicated state.
+type State interface {
+	Applied() uint64
+	WaitApplied(ctx context.Context, index uint64) error
+	ClusterID() string
+	FeatureLevel() uint32
+	Members() roster.Roster
+}
+
+// Options make a Manager. All but DeadAfter are needed.
 type Options struct {
-	Local *member.Local
-	Peers *transport.Peers
-	Mux   *mux.Mux
-	// Applied and ClusterID are the state machine's.
-	Applied   func() uint64
-	ClusterID func() string
+	Local    *member.Local
+	Observer *leaderview.Observer
+	Peers    *transport.Peers
+	Mux      *mux.Mux
+	State    State
+	// Progress is this node's own answer to the question how it is. LastProgress is another
+	// node's newest answer and its time, nil and zero without one.
+	Progress     func() *peerpb.ProgressResponse
+	LastProgress func(id string) (*peerpb.ProgressResponse, time.Time)
+	// Propose takes a command into the log while this node leads in term.
+	Propose func(ctx context.Context, term uint64, cmd command.Command) (command.Result, error)
+	// Transfer hands the leadership to a voter.
+	Transfer func(ctx context.Context, to *raft.Server) error
+	// DeadAfter is the silence after which a member is cleaned up; 0 means never.
+	DeadAfter time.Duration
 	Log       hclog.Logger
 }
 
-// Manager changes the configuration while this node leads. Its methods are safe for
+// Manager changes records and configuration while this node leads. Its methods are safe for
 // concurrent use.
 type Manager struct {
 	opts  Options
-	joins chan joinRequest
+	tasks chan func(context.Context, *leader)
 }
 
 // New makes a manager.
-func New(opts Options) *Manager { return &Manager{opts: opts, joins: make(chan joinRequest)} }
-
-// joinRequest is a node that wants to be in the configuration.
-type joinRequest struct {
-	node    *peerpb.Member
-	cluster string
-	answer  chan error // nil: taken
+func New(opts Options) *Manager {
+	return &Manager{opts: opts, tasks: make(chan func(context.Context, *leader))}
 }
 
-// Join asks for a node to be taken in, or for its address to be noted. It blocks until Run
-// has dealt with it, or ctx ends. refusal says why the node is not taken; err is that of
-// ctx.
-func (m *Manager) Join(ctx context.Context, node *peerpb.Member, cluster string) (refusal, err error) {
-	j := joinRequest{node: node, cluster: cluster, answer: make(chan error, 1)}
-	select {
-	case m.joins <- j:
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	select {
-	case refusal := <-j.answer:
-		return refusal, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
+// leader is the manager's state for one term. Only the goroutine of Run uses it.
+type leader struct {
+	*Options
+	raft  *raft.Raft
+	term  uint64
+	began time.Time
+	// looks counts how often in a row each learner was found caught up.
+	looks map[raft.ServerID]int
 }
 
-// Run is leader work and the only place that changes the configuration: Raft
-// has no usable compare-and-set for it. It takes newcomers in, without a vote at first,
-// and gives them one when they have caught up. It returns when ctx ends.
-func (m *Manager) Run(ctx context.Context) {
-	r := m.opts.Local.Raft()
-	m.healOwnAddress(r)
-	looks := make(map[raft.ServerID]int)
+// Run is leader work and the only place that changes the configuration: Raft has no usable
+// compare-and-set for it. It returns when ctx ends.
+func (m *Manager) Run(ctx context.Context, term uint64) {
+	l := &leader{
+		Options: &m.opts, raft: m.opts.Local.Raft(), term: term, began: time.Now(), looks: map[raft.ServerID]int{},
+	}
+	l.healOwnAddress()
 	tick := time.NewTicker(membershipTick)
 	defer tick.Stop()
-	for {
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return
-		case j := <-m.joins:
-			err := m.admit(ctx, r, j)
-			if err != nil {
-				m.opts.Log.Warn("node not taken in", "id", j.node.GetId(), "address", j.node.GetAddress(), "err", err)
-			}
-			j.answer <- err
+		case task := <-m.tasks:
+			task(ctx, l)
 		case <-tick.C:
-			m.promote(ctx, r, looks)
+			if err := l.reconcile(ctx); err != nil && ctx.Err() == nil {
+				l.Log.Warn("membership change failed and will be retried", "err", err)
+			}
 		}
 	}
 }
 
-// healOwnAddress notes this node's own address in the configuration if it changed.
-func (m *Manager) healOwnAddress(r *raft.Raft) {
-	me, known := member.Find(m.opts.Local.Servers(), m.opts.Local.ID())
-	if !known || string(me.Address) == m.opts.Local.Address {
-		return
-	}
-	if err := r.AddVoter(me.ID, raft.ServerAddress(m.opts.Local.Address), 0, configTimeout).Error(); err != nil {
-		m.opts.Log.Warn("own address was not changed", "address", m.opts.Local.Address, "err", err)
-	}
-}
-
-// admit takes a node into the configuration, or notes its new address.
-func (m *Manager) admit(ctx context.Context, r *raft.Raft, j joinRequest) error {
-	node := j.node
-	if !member.ValidNodeID(node.GetId()) || node.Incarnation == "" {
-		return fmt.Errorf("node id %q is not valid", node.GetId())
-	}
-	if _, _, err := net.SplitHostPort(node.Address); err != nil {
-		return fmt.Errorf("address %q: must be host:port", node.Address)
-	}
-	if own := m.opts.ClusterID(); j.cluster != "" && own != "" && j.cluster != own {
-		return fmt.Errorf("node is of cluster %s, this is %s", j.cluster, own)
-	}
-	id, address := member.ServerID(node.Id, node.Incarnation), raft.ServerAddress(node.Address)
-	servers := m.opts.Local.Servers()
-	known, isMember := member.Find(servers, id)
-	if isMember && known.Address == address {
-		return nil
-	}
-	// Whoever answers there must be the very node that asks: a node with a mistyped
-	// address must not push the right one out.
-	if err := m.probe(ctx, address, id); err != nil {
-		return fmt.Errorf("node cannot be reached under its address: %w", err)
-	}
-	for _, s := range servers {
-		if s.ID == id || member.NodeOf(s.ID) != node.Id && s.Address != address {
-			continue
-		}
-		if err := m.dropReplaced(ctx, r, s, address); err != nil {
-			return err
-		}
-	}
-	m.opts.Log.Info("taking node in", "id", node.Id, "incarnation", node.Incarnation, "address", node.Address)
-	if isMember && known.Suffrage == raft.Voter {
-		return wrapConfig("change address", r.AddVoter(id, address, 0, configTimeout))
-	}
-	return wrapConfig("add node", r.AddNonvoter(id, address, 0, configTimeout))
-}
-
-// dropReplaced removes a server whose place a newcomer takes: the same id with the
-// incarnation of a disk that is gone, or another id at the address where the newcomer
-// has just answered. If the old one still runs elsewhere the newcomer is refused.
-func (m *Manager) dropReplaced(ctx context.Context, r *raft.Raft, old raft.Server, address raft.ServerAddress) error {
-	if old.Address != address && m.probe(ctx, old.Address, old.ID) == nil {
-		return fmt.Errorf("node id %s is in use at %s", member.NodeOf(old.ID), old.Address)
-	}
-	m.opts.Log.Warn("removing a node that was replaced", "server", old.ID, "address", old.Address)
-	return wrapConfig("remove replaced node", r.RemoveServer(old.ID, 0, configTimeout))
-}
-
-// probe tells whether a server answers at an address.
-func (m *Manager) probe(ctx context.Context, address raft.ServerAddress, id raft.ServerID) error {
-	c, err := m.opts.Mux.Dial(ctx, mux.RPC, string(address), member.IdentityOf(id))
+// Reconcile brings the records up to date now and not at the next tick. It blocks until that
+// is done or ctx ends; on a node that does not lead the error is an ErrNotLeader.
+func (m *Manager) Reconcile(ctx context.Context) error {
+	failure, err := serially(ctx, m, func(ctx context.Context, l *leader) error { return l.reconcile(ctx) })
 	if err != nil {
 		return err
 	}
-	return c.Close()
+	return failure
 }
 
-// promote gives a vote to each newcomer that has kept up for some looks in a row.
-func (m *Manager) promote(ctx context.Context, r *raft.Raft, looks map[raft.ServerID]int) {
-	for _, s := range m.opts.Local.Servers() {
-		if s.Suffrage == raft.Voter {
-			continue
-		}
-		if !m.caughtUp(ctx, s) {
-			looks[s.ID] = 0
-			continue
-		}
-		if looks[s.ID]++; looks[s.ID] < caughtUpLooks {
-			continue
-		}
-		delete(looks, s.ID)
-		if err := wrapConfig("promote node", r.AddVoter(s.ID, s.Address, 0, configTimeout)); err != nil {
-			m.opts.Log.Warn("node was not promoted", "server", s.ID, "err", err)
-			continue
-		}
-		m.opts.Log.Info("node has caught up and votes", "server", s.ID)
+// serially runs task in the goroutine of Run, with the term's context, and waits for its
+// result. After ErrNotLeader and ErrTimeout the task has not started; after ErrUncertain it has.
+func serially[T any](ctx context.Context, m *Manager, task func(context.Context, *leader) T) (none T, err error) {
+	view, result := m.opts.Observer.Load(), make(chan T, 1)
+	if !view.Self {
+		return none, registry.ErrNotLeader
+	}
+	select {
+	case m.tasks <- func(ctx context.Context, l *leader) { result <- task(ctx, l) }:
+	case <-view.Replaced():
+		return none, registry.ErrNotLeader
+	case <-ctx.Done():
+		return none, registry.ErrTimeout
+	}
+	select {
+	case r := <-result:
+		return r, nil
+	case <-ctx.Done():
+		return none, registry.ErrUncertain
 	}
 }
 
-func (m *Manager) caughtUp(ctx context.Context, s raft.Server) bool {
-	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
-	defer cancel()
-	client, err := m.opts.Peers.Client(string(s.Address))
-	if err != nil {
-		return false
+// keepsRecords tells whether all members can read member records.
+func (l *leader) keepsRecords() bool { return l.State.FeatureLevel() >= command.KindMembersSet.Level() }
+
+// write replicates records. Below their feature level the configuration is all there is.
+func (l *leader) write(ctx context.Context, records ...roster.Record) error {
+	if len(records) == 0 || !l.keepsRecords() {
+		return nil
 	}
-	resp, err := client.Progress(ctx, &peerpb.ProgressRequest{})
-	return err == nil && member.ServerID(resp.Node, resp.Incarnation) == s.ID && resp.Applied > 0 &&
-		resp.Applied+caughtUpLag >= m.opts.Applied()
+	_, err := l.Propose(ctx, l.term, command.MembersSet{Records: records})
+	return err
 }
 
-func wrapConfig(what string, future raft.IndexFuture) error {
+// set gives a member a state: first in its record, then in the configuration.
+func (l *leader) set(ctx context.Context, r roster.Record, state roster.State) error {
+	if r.State = state; r != l.State.Members().Get(r.ID) {
+		if err := l.write(ctx, r); err != nil {
+			return err
+		}
+	}
+	return l.configure(r)
+}
+
+// configure makes the configuration say what a record says.
+func (l *leader) configure(r roster.Record) error {
+	want := serverOf(r)
+	have, configured := member.Find(l.Local.Servers(), want.ID)
+	leaves := r.State == roster.Removed || r.State == roster.Absent
+	var future raft.IndexFuture
+	switch {
+	case leaves && configured:
+		future = l.raft.RemoveServer(want.ID, 0, configTimeout)
+	case leaves || have == want:
+		return nil
+	case want.Suffrage == raft.Voter:
+		future = l.raft.AddVoter(want.ID, want.Address, 0, configTimeout)
+	case configured && have.Suffrage == raft.Voter:
+		future = l.raft.DemoteVoter(want.ID, 0, configTimeout)
+	default:
+		future = l.raft.AddNonvoter(want.ID, want.Address, 0, configTimeout)
+	}
 	if err := future.Error(); err != nil {
-		return fmt.Errorf("%s: %w", what, err)
+		return registry.ErrUncertain.Because("outcome unknown: change the configuration for " + r.ID + ": " + err.Error())
 	}
+	l.Log.Info("member changed", "id", r.ID, "incarnation", r.Incarnation, "address", r.Address, "state", r.State)
 	return nil
+}
+
+// serverOf is a record in Raft's terms.
+func serverOf(r roster.Record) raft.Server {
+	s := raft.Server{ID: member.ServerID(r.ID, r.Incarnation), Address: raft.ServerAddress(r.Address)}
+	if r.State != roster.Voter {
+		s.Suffrage = raft.Nonvoter
+	}
+	return s
 }

@@ -1,6 +1,7 @@
 package mux
 
 import (
+	"maps"
 	"net"
 	"sync"
 )
@@ -76,3 +77,15 @@ func (Addr) Network() string { return "tcp" }
 
 // String is the host:port.
 func (a Addr) String() string { return string(a) }
+
+// Disconnect closes the accepted connections of the peers that unwanted selects.
+func (m *Mux) Disconnect(unwanted func(Identity) bool) {
+	m.mu.Lock()
+	conns := maps.Clone(m.conns)
+	m.mu.Unlock()
+	for c, accepted := range conns {
+		if accepted && unwanted(c.Peer) {
+			c.Close()
+		}
+	}
+}

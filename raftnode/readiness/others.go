@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -17,13 +18,13 @@ func (t *Tracker) HeardOf(id string) (http, state string) {
 	age := time.Since(p.heard)
 	switch {
 	case !known || age > maxLag:
-		return p.http, report.MemberDown
+		return p.answer.GetHttp(), report.MemberDown
 	case age > 3*pollPeer:
-		return p.http, report.MemberSuspicious
-	case !p.ready:
-		return p.http, report.MemberStarting
+		return p.answer.GetHttp(), report.MemberSuspicious
+	case !p.answer.Ready:
+		return p.answer.GetHttp(), report.MemberStarting
 	}
-	return p.http, report.MemberUp
+	return p.answer.GetHttp(), report.MemberUp
 }
 
 // Roomier is another voter that was ready and had room on its disk by its last word.
@@ -35,9 +36,18 @@ func (t *Tracker) Roomier() (raft.Server, bool) {
 		t.progress.mu.Lock()
 		p, known := t.progress.peers[member.NodeOf(s.ID)]
 		t.progress.mu.Unlock()
-		if known && p.ready && !p.diskLow && time.Since(p.heard) < 3*pollPeer {
+		if known && p.answer.Ready && !p.answer.DiskLow && time.Since(p.heard) < 3*pollPeer {
 			return s, true
 		}
 	}
 	return raft.Server{}, false
+}
+
+// LastProgress is another node's newest answer, which callers must not change, and when it was
+// asked; nil and zero without one.
+func (t *Tracker) LastProgress(id string) (*peerpb.ProgressResponse, time.Time) {
+	t.progress.mu.Lock()
+	defer t.progress.mu.Unlock()
+	p := t.progress.peers[id]
+	return p.answer, p.heard
 }

@@ -20,10 +20,8 @@ type progress struct {
 
 // peerState is the last word of another node.
 type peerState struct {
-	http    string
-	ready   bool
-	diskLow bool
-	heard   time.Time
+	answer *peerpb.ProgressResponse
+	heard  time.Time
 }
 
 // word takes in what a node said.
@@ -33,7 +31,7 @@ func (p *progress) word(resp *peerpb.ProgressResponse, asked time.Time) {
 	if p.peers == nil {
 		p.peers = make(map[string]peerState)
 	}
-	p.peers[resp.Node] = peerState{http: resp.Http, ready: resp.Ready, diskLow: resp.DiskLow, heard: asked}
+	p.peers[resp.Node] = peerState{answer: resp, heard: asked}
 	if !resp.Leads {
 		return
 	}

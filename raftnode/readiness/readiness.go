@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 const (
@@ -32,6 +33,9 @@ type Options struct {
 	Applied func() uint64
 	// Stopping tells whether the node is about to stop, Stalled whether its log store hangs.
 	Stopping, Stalled func() bool
+	// Members are the member records; Removed tells that the others refuse this node as removed.
+	Members func() roster.Roster
+	Removed func() bool
 	// Reached is how many of the Expect nodes of a new cluster were reached.
 	Reached func() int
 	Expect  int
@@ -61,7 +65,8 @@ func (t *Tracker) Run(ctx context.Context) {
 		} else if v.ID != "" {
 			t.poll(ctx, v.Address)
 		}
-		t.progress.look(t.opts.Applied(), t.opts.Local.Votes())
+		demoted := t.opts.Members().Get(t.opts.Local.Node).State == roster.Demoted
+		t.progress.look(t.opts.Applied(), t.opts.Local.Votes() || demoted)
 		if now.Sub(others) >= pollPeer {
 			others = now
 			t.pollOthers(ctx, v)
@@ -108,12 +113,15 @@ func (t *Tracker) caught() bool {
 }
 
 // Ready tells whether clients may use this node: it has restored its state, has
-// reached the index that a leader told it, has a vote, and is not far behind a leader
+// reached the index that a leader told it, votes or was demoted, and is not far behind a leader
 // that it knows. A node that was ready stays so without a leader: it serves reads. The
 // error matches registry.ErrNotReady or registry.ErrShuttingDown.
 func (t *Tracker) Ready() error {
 	if t.opts.Stopping() {
 		return registry.ErrShuttingDown
+	}
+	if t.opts.Removed() {
+		return registry.ErrNotReady.Because(roster.Refusal(t.opts.Local.Node))
 	}
 	if !t.caught() {
 		return registry.ErrNotReady.Because(t.missing())

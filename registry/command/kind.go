@@ -45,8 +45,10 @@ const (
 	KindOverrideClear  Kind = 38
 	KindOverrideExpire Kind = 39
 
+	KindMembersSet Kind = 40
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 40
+	KindEnd Kind = 41
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without

@@ -78,6 +78,7 @@ var allowed = map[string][]string{
 	"test/integration/grpc":         {},
 	"test/integration/leases":       {},
 	"test/integration/push":         {},
+	"test/integration/members":      {},
 	"test/integration/requests":     {},
 	"test/integration/restart":      {},
 	"test/faults":                   {"test/faults/figures"},

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -32,6 +33,8 @@ type Cluster struct {
 	nodes []*Member
 	links [][]*link // [from][to]
 	carry sync.WaitGroup
+	// indexes maps peer addresses to indexes of nodes, for the goroutines that dial.
+	indexes sync.Map
 
 	transport *http.Transport // of the test's own requests
 }
@@ -46,6 +49,7 @@ type Member struct {
 	Node  *server.Node
 	HTTP  string // base URL while running
 	tweak func(*server.Options)
+	held  bool // its feature level is held
 }
 
 // Start makes a cluster of n nodes and waits until all are ready. tweak, if not nil,
@@ -61,10 +65,7 @@ func Start(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
 		for j := range n {
 			c.links[i][j] = newLink()
 		}
-		c.nodes = append(c.nodes, &Member{
-			c: c, index: i, ID: fmt.Sprintf("n%d", i+1), Dir: filepath.Join(c.dir, fmt.Sprintf("n%d", i+1)),
-			Peer: freeport.FreeAddress(t), tweak: tweak,
-		})
+		c.newMember(tweak)
 	}
 	if err := os.WriteFile(filepath.Join(c.dir, "secret"), []byte("a secret for tests only"), 0o600); err != nil {
 		t.Fatal(err)
@@ -74,7 +75,33 @@ func Start(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
 		m.Start()
 	}
 	c.WaitReady()
+	c.Until("the member records, the last entries of a cluster's formation", func() bool {
+		return !slices.ContainsFunc(c.nodes, func(m *Member) bool { return !m.held && len(m.Node.State().Members()) < n })
+	})
 	return c
+}
+
+// Add starts one more node, which joins the cluster. It does not wait for that. Links to and
+// from the node cannot have faults.
+func (c *Cluster) Add() *Member {
+	c.t.Helper()
+	m := c.newMember(c.nodes[0].tweak)
+	m.Start()
+	return m
+}
+
+func (c *Cluster) newMember(tweak func(*server.Options)) *Member {
+	id := fmt.Sprintf("n%d", len(c.nodes)+1)
+	m := &Member{c: c, index: len(c.nodes), ID: id, Dir: filepath.Join(c.dir, id), tweak: tweak}
+	m.Move()
+	c.nodes = append(c.nodes, m)
+	return m
+}
+
+// Move gives a stopped node a new peer address.
+func (m *Member) Move() {
+	m.Peer = freeport.FreeAddress(m.c.t)
+	m.c.indexes.Store(m.Peer, m.index)
 }
 
 // Members are all nodes.
@@ -161,7 +188,7 @@ func (m *Member) Start() {
 	o.ElectionTimeout = electionTimeout
 	o.Logger = hclog.New(&hclog.LoggerOptions{Name: m.ID, Level: hclog.Warn, Output: testWriter{m.c.t}})
 	if len(m.c.nodes) > 1 {
-		o.BootstrapExpect = len(m.c.nodes)
+		o.BootstrapExpect = len(m.c.links)
 		for _, other := range m.c.nodes {
 			o.Join = append(o.Join, other.Peer)
 		}
@@ -172,6 +199,7 @@ func (m *Member) Start() {
 	if m.tweak != nil {
 		m.tweak(&o)
 	}
+	m.held = o.MaxFeatureLevel != 0
 	node, err := server.New(o)
 	if err != nil {
 		m.c.t.Fatalf("%s: %v", m.ID, err)
@@ -206,12 +234,15 @@ func (m *Member) Wipe() {
 
 // dial goes through the links to the node that the address belongs to.
 func (m *Member) dial(ctx context.Context, address string) (net.Conn, error) {
-	for _, o := range m.c.nodes {
-		if o.Peer == address {
-			return dialThrough(ctx, address, m.c.links[m.index][o.index], m.c.links[o.index][m.index], &m.c.carry)
-		}
+	index, known := m.c.indexes.Load(address)
+	if !known {
+		return nil, fmt.Errorf("no node at %s", address)
 	}
-	return nil, fmt.Errorf("no node at %s", address)
+	to := index.(int)
+	if max(m.index, to) >= len(m.c.links) {
+		return new(net.Dialer).DialContext(ctx, "tcp", address)
+	}
+	return dialThrough(ctx, address, m.c.links[m.index][to], m.c.links[to][m.index], &m.c.carry)
 }
 
 // testWriter hands log lines to the test.

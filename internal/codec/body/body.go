@@ -46,6 +46,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindTermStart:        row("term_start", 1, writeTermStart, readTermStart),
 	command.KindDigestCheck:      row("digest_check", 1, writeDigestCheck, readDigestCheck),
 	command.KindFeatureLevel:     row("feature_level", 1, writeFeatureLevel, readFeatureLevel),
+	command.KindMembersSet:       row("members_set", 1, writeMembersSet, readMembersSet),
 	command.KindNoOp:             row("no_op", 1, writeNoOp, readNoOp),
 	command.KindAuthInit:         row("auth_init", 1, writeAuthInit, readAuthInit),
 	command.KindUserCreate:       row("user_create", 1, writeUserCreate, readUserCreate),

@@ -71,3 +71,20 @@ func readFeatureLevel(d *wire.Decoder) command.FeatureLevel {
 func writeNoOp(*wire.Encoder, command.NoOp) {}
 
 func readNoOp(*wire.Decoder) command.NoOp { return command.NoOp{} }
+
+func writeMembersSet(e *wire.Encoder, c command.MembersSet) {
+	for _, m := range c.Records {
+		mark := e.Begin(1)
+		value.WriteMember(e, m)
+		e.End(mark)
+	}
+}
+
+func readMembersSet(d *wire.Decoder) (c command.MembersSet) {
+	for range d.Count(1) {
+		outer, _ := d.Begin(1)
+		c.Records = append(c.Records, value.ReadMember(d))
+		d.Finish("MemberRecord", outer)
+	}
+	return c
+}

@@ -1,0 +1,2 @@
+// Package members tests membership changes on whole clusters in one process.
+package members

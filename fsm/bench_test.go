@@ -22,13 +22,20 @@ func benchInstance(n int) command.Register {
 	return c
 }
 
+// fromClient gives a command the origin that a node adds. The worst case: each comes from another host.
+func fromClient(c command.Command, n int) command.Command {
+	return by(registry.Origin{
+		Addr: fmt.Sprintf("10.%d.%d.%d", n>>16&255, n>>8&255, n&255), Agent: "Nacos-Java-Client:v1.4.7",
+	}, c)
+}
+
 // packed makes entries of up to 256 registrations each.
 func packed(s *script, from, to int, make func(int) command.Command) []*raft.Log {
 	var logs []*raft.Log
 	for from < to {
 		var commands []command.Command
 		for ; from < to && len(commands) < 256; from++ {
-			commands = append(commands, make(from))
+			commands = append(commands, fromClient(make(from), from))
 		}
 		logs = append(logs, s.entry(commands...))
 	}
@@ -39,6 +46,7 @@ func packed(s *script, from, to int, make func(int) command.Command) []*raft.Log
 func fleet(tb testing.TB, n int) (*FSM, *script) {
 	tb.Helper()
 	f, s := newFSM(tb, Options{}), newScript(tb)
+	f.Apply(s.entry(command.FeatureLevel{Level: Level}))
 	for at := 0; at < n; at += 1 << 14 {
 		f.ApplyBatch(packed(s, at, min(n, at+1<<14), func(i int) command.Command { return benchInstance(i) }))
 	}
@@ -59,15 +67,16 @@ func BenchmarkApply(b *testing.B) {
 		c.Spec.Weight = float64(n%7 + 1)
 		return c
 	}
-	for name, command := range map[string]func(int) command.Command{
+	for name, nth := range map[string]func(int) command.Command{
 		"new":     func(n int) command.Command { return benchInstance(n) },
 		"changed": changed,
 		"large":   large,
 	} {
 		b.Run(name, func(b *testing.B) {
 			f, s := newFSM(b, Options{}), newScript(b)
-			f.ApplyBatch(packed(s, 0, 10_000, command))
-			logs := packed(s, 10_000, 10_000+b.N, command)
+			f.Apply(s.entry(command.FeatureLevel{Level: Level}))
+			f.ApplyBatch(packed(s, 0, 10_000, nth))
+			logs := packed(s, 10_000, 10_000+b.N, nth)
 			bytes := 0
 			for _, l := range logs {
 				bytes += len(l.Data)
@@ -178,7 +187,7 @@ func BenchmarkApplySessions(b *testing.B) {
 		return command.SessionPublish{Session: session(fmt.Sprintf("%013d_10.0.0.9_40000_n1_7", 1_800_000_000_000+n)), Service: r.Service, Specs: []registry.Spec{r.Spec}}
 	}
 	f, s := newFSM(b, Options{}), newScript(b)
-	f.Apply(s.entry(command.FeatureLevel{Level: command.LevelSessions}))
+	f.Apply(s.entry(command.FeatureLevel{Level: Level}))
 	logs := packed(s, 0, b.N, encoded)
 	b.ReportAllocs()
 	b.ResetTimer()

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // contents is everything in the state that an entry's index and time alone do not
@@ -27,7 +29,7 @@ func contents(tb testing.TB, f *FSM) string {
 			fmt.Fprintf(&b, "service %s %+v manual %t clusters %+v revision %d stamp %d empty since %d\n", s.Key,
 				settings.ServiceSpec, s.Manual, s.Clusters, s.Revision, s.Stamp, s.EmptySince)
 			for _, in := range s.Instances() {
-				fmt.Fprintf(&b, "  %+v\n", *in)
+				fmt.Fprintf(&b, "  %s registered as %s\n", asJSON(tb, in), asJSON(tb, in.Registered().Spec))
 			}
 		}
 	}
@@ -44,5 +46,18 @@ func contents(tb testing.TB, f *FSM) string {
 	for _, m := range table.SortMarks(f.state.Closed.Copies(), state.SessionMark.Compare) {
 		fmt.Fprintf(&b, "mark %+v until %d value %d\n", m.Key, m.Until, m.Value)
 	}
+	fmt.Fprintf(&b, "overrides %s\n", asJSON(tb, table.SortOverrides(f.state.Overrides.List())))
+	line := &f.state.Timeline
+	fmt.Fprintf(&b, "events %s of %d bytes, %v\n", asJSON(tb, line.Find(timeline.Query{})), line.Bytes(), line.Minutes)
 	return b.String()
+}
+
+// asJSON spells out what a value's pointers lead to.
+func asJSON(tb testing.TB, v any) string {
+	tb.Helper()
+	text, err := json.Marshal(v)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return string(text)
 }

@@ -16,7 +16,7 @@ import (
 func FuzzReadSnapshot(f *testing.F) {
 	n := newNode(f)
 	f.Add(save(f, n.FSM))
-	for _, name := range []string{"snapshot-v1.bin", "snapshot-v2.bin"} {
+	for _, name := range []string{"snapshot-v1.bin", "snapshot-v2.bin", "snapshot-v3.bin"} {
 		file, err := os.ReadFile(filepath.Join("testdata", name))
 		if err != nil {
 			f.Fatal(err)
@@ -49,7 +49,7 @@ func FuzzRecords(f *testing.F) {
 	globals := codec.AppendGlobals(nil, codec.Globals{Level: 1})
 	switches := codec.AppendSwitches(nil, registry.DefaultSwitches())
 	f.Add(b(globals, switches))
-	for _, n := range []*node{rich(f), richSessions(f)} {
+	for _, n := range []*node{rich(f), richSessions(f), richTimeline(f)} {
 		f.Add(blockOf(f, n.FSM))
 	}
 	f.Add(b(globals, switches, codec.AppendKnown(nil, "public"), codec.AppendService(nil, &registry.Service{Key: key("a")}),
@@ -119,6 +119,8 @@ func FuzzApply(f *testing.F) {
 	f.Add(s.entry(command.ServiceCreate{Key: key("orders")}, command.NamespaceDelete{ID: "public"}).Data)
 	f.Add(s.entry(command.FeatureLevel{Level: Level}, publish("c1", 80, 81), publish("c2", 80),
 		command.SessionClose{Items: []registry.SessionRef{{ID: "c2", Published: 99}}}, publish("c1")).Data)
+	f.Add(s.entry(command.FeatureLevel{Level: Level}, command.IfRevision(by(alice, drain(80, 5)), 0),
+		by(alice, register("orders", "10.0.0.1", 80)), command.OverrideExpire{Term: s.term, Now: 5}).Data)
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var fatal error
 		n := &node{newFSM(t, Options{Fatal: func(err error) { fatal = err }}), newScript(t)}

@@ -182,7 +182,7 @@ func genSettingsCommand(t *rapid.T) command.Command {
 	if rapid.IntRange(0, 4).Draw(t, "accounts") > 0 {
 		return genAccountsCommand(t)
 	}
-	return command.FeatureLevel{Level: uint32(rapid.IntRange(0, 2).Draw(t, "level"))}
+	return command.FeatureLevel{Level: uint32(rapid.IntRange(0, Level).Draw(t, "level"))}
 }
 
 // genSession draws a connection: a few ids, nodes and epochs, mostly of the same node.
@@ -234,7 +234,9 @@ func genSessionCommand(t *rapid.T, f *FSM, s *script) command.Command {
 }
 
 func genCommand(t *rapid.T, f *FSM, s *script) command.Command {
-	switch n := rapid.IntRange(0, 12).Draw(t, "family"); {
+	switch n := rapid.IntRange(0, 15).Draw(t, "family"); {
+	case n > 12:
+		return genOverrideCommand(t, s)
 	case n > 9:
 		return genSessionCommand(t, f, s)
 	case n < 6:

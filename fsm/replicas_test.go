@@ -15,7 +15,8 @@ import (
 // genLog draws a log, applied entry by entry to f as it grows, with the responses.
 func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 	if rapid.IntRange(0, 3).Draw(t, "old level") > 0 {
-		logs = append(logs, s.entry(command.FeatureLevel{Level: command.LevelSessions}))
+		level := rapid.SampledFrom([]uint32{Level, Level, command.LevelSessions}).Draw(t, "level")
+		logs = append(logs, s.entry(command.FeatureLevel{Level: level}))
 		responses = append(responses, f.Apply(logs[0]))
 	}
 	for range rapid.IntRange(1, 25).Draw(t, "entries") {
@@ -32,7 +33,7 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 		default:
 			var commands []command.Command
 			for range rapid.IntRange(0, 5).Draw(t, "commands") {
-				commands = append(commands, genCommand(t, f, s))
+				commands = append(commands, genEnvelope(t, genCommand(t, f, s), s))
 			}
 			if index, d := f.Digest(); index > 0 && rapid.Bool().Draw(t, "check") {
 				commands = append(commands, command.DigestCheck{At: index, Digest: d})

@@ -79,7 +79,9 @@ func richSessions(t testing.TB) *node {
 // The files are the formats as they were released: each must be readable for good, and
 // is never rewritten.
 func TestRestore_Golden(t *testing.T) {
-	for name, n := range map[string]*node{"snapshot-v1.bin": rich(t), "snapshot-v2.bin": richSessions(t)} {
+	for name, n := range map[string]*node{
+		"snapshot-v1.bin": rich(t), "snapshot-v2.bin": richSessions(t), "snapshot-v3.bin": richTimeline(t),
+	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
 			if err := os.WriteFile(path, save(t, n.FSM), 0o644); err != nil {
@@ -222,7 +224,7 @@ func TestRestore_ContradictoryRecords(t *testing.T) {
 	}
 	contradictorySessions(t)
 	h.Level = Level + 1
-	if _, _, err := state.Read(bytes.NewReader(forge(t, h))); err == nil || !strings.Contains(err.Error(), "feature level 3") {
+	if _, _, err := state.Read(bytes.NewReader(forge(t, h))); err == nil || !strings.Contains(err.Error(), "a newer rollcall") {
 		t.Errorf("level of a newer build: %v", err)
 	}
 }

@@ -1,0 +1,31 @@
+{{- with .Values.peerIssuer }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $.Release.Name }}-peers
+spec:
+  secretName: {{ $.Release.Name }}-peers
+  issuerRef: {{ toJson . }}
+  dnsNames: ["*.{{ $.Release.Name }}-peers"]
+  usages: [digital signature, server auth, client auth]
+  privateKey: {algorithm: ECDSA, rotationPolicy: Always}
+{{- end }}
+{{- if .Values.serviceMonitor.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels: {{ include "rollcall.labels" . }}
+  endpoints:
+    - port: http
+      {{- with .Values.serviceMonitor.basicAuthSecret }}
+      basicAuth:
+        username: {name: {{ . }}, key: username}
+        password: {name: {{ . }}, key: password}
+      {{- end }}
+{{- end }}

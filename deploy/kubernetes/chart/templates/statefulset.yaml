@@ -1,0 +1,100 @@
+{{- if lt (int .Values.replicas) (int .Values.founders) }}
+{{- fail (printf "replicas %v: must be at least founders, %v" .Values.replicas .Values.founders) }}
+{{- end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  serviceName: {{ .Release.Name }}-peers
+  replicas: {{ .Values.replicas }}
+  # No pod is ready before a majority runs, so they must start together.
+  podManagementPolicy: Parallel
+  # The slowest gRPC clients need half a minute to publish again after their node stopped.
+  minReadySeconds: 30
+  selector:
+    matchLabels: {{ include "rollcall.labels" . }}
+  template:
+    metadata:
+      labels: {{ include "rollcall.labels" . }}
+    spec:
+      automountServiceAccountToken: false
+      # Service links would be ROLLCALL_* variables, which are read as settings.
+      enableServiceLinks: false
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
+      {{- with .Values.topologyKey }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: {{ . }}
+              labelSelector:
+                matchLabels: {{ include "rollcall.labels" $ }}
+      {{- end }}
+      containers:
+        - name: rollcall
+          image: {{ .Values.image }}
+          imagePullPolicy: IfNotPresent
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          args:
+            - serve
+            - --node-id=$(POD)
+            - --advertise=$(POD).{{ .Release.Name }}-peers:7848
+            - --bootstrap-expect={{ .Values.founders }}
+            - --join={{ include "rollcall.join" . }}
+            - --cluster-secret-file=/secret/secret
+            - --log-format=json
+            {{- if .Values.peerIssuer }}
+            - --tls-cert-file=/tls/tls.crt
+            - --tls-key-file=/tls/tls.key
+            - --tls-ca-file=/tls/ca.crt
+            {{- end }}
+            {{- range .Values.args }}
+            - {{ quote . }}
+            {{- end }}
+          ports:
+            - {name: http, containerPort: 8848}
+            - {name: grpc, containerPort: 9848}
+            - {name: peer, containerPort: 7848}
+          startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, failureThreshold: 150}
+          livenessProbe: {httpGet: {path: /livez, port: http}, timeoutSeconds: 5, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2}
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: secret, mountPath: /secret, readOnly: true}
+            {{- if .Values.peerIssuer }}
+            - {name: tls, mountPath: /tls, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: secret, secret: {secretName: {{ .Values.clusterSecret }}}}
+        {{- if .Values.peerIssuer }}
+        - {name: tls, secret: {secretName: {{ .Release.Name }}-peers}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ include "rollcall.labels" . }}

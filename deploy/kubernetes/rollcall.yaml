@@ -1,0 +1,125 @@
+---
+# Source: rollcall/templates/network.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: rollcall
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+    - from: []
+      ports: [{port: 8848}, {port: 9848}]
+
+---
+# Source: rollcall/templates/statefulset.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: rollcall
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+
+---
+# Source: rollcall/templates/network.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: rollcall
+  labels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+spec:
+  selector: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+  ports:
+    - {name: http, port: 8848}
+    # Plain TCP to a service mesh: one that spreads the calls of a connection breaks the protocol.
+    - {name: tcp-grpc, port: 9848, appProtocol: tcp}
+---
+# Source: rollcall/templates/network.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: rollcall-peers
+spec:
+  clusterIP: None
+  # Pods must find one another to become ready.
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+  ports:
+    - {name: tcp-peer, port: 7848}
+---
+# Source: rollcall/templates/statefulset.yaml
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: rollcall
+spec:
+  serviceName: rollcall-peers
+  replicas: 3
+  # No pod is ready before a majority runs, so they must start together.
+  podManagementPolicy: Parallel
+  # The slowest gRPC clients need half a minute to publish again after their node stopped.
+  minReadySeconds: 30
+  selector:
+    matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+    spec:
+      automountServiceAccountToken: false
+      # Service links would be ROLLCALL_* variables, which are read as settings.
+      enableServiceLinks: false
+      imagePullSecrets: []
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+      containers:
+        - name: rollcall
+          image: rollcall:latest
+          imagePullPolicy: IfNotPresent
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          args:
+            - serve
+            - --node-id=$(POD)
+            - --advertise=$(POD).rollcall-peers:7848
+            - --bootstrap-expect=3
+            - --join=rollcall-0.rollcall-peers:7848,rollcall-1.rollcall-peers:7848,rollcall-2.rollcall-peers:7848
+            - --cluster-secret-file=/secret/secret
+            - --log-format=json
+          ports:
+            - {name: http, containerPort: 8848}
+            - {name: grpc, containerPort: 9848}
+            - {name: peer, containerPort: 7848}
+          startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, failureThreshold: 150}
+          livenessProbe: {httpGet: {path: /livez, port: http}, timeoutSeconds: 5, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2}
+          resources: {"requests":{"cpu":"500m","memory":"512Mi"}}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: secret, mountPath: /secret, readOnly: true}
+      volumes:
+        - {name: secret, secret: {secretName: rollcall}}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}

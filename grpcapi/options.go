@@ -10,7 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
-	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -56,7 +56,7 @@ type Options struct {
 	// Addr is what the server listens on, host:port.
 	Addr string
 	// TLS turns TLS on when it names files; plain text goes on beside it unless Strict.
-	TLS    transport.Files
+	TLS    tlsconf.Files
 	Strict bool
 	// MaxConnections bounds the connections; one more is closed at once. AcceptRate is how
 	// many are let in a second; more wait in the kernel's queue.

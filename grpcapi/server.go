@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -44,11 +45,11 @@ func New(o Options) (*Server, error) {
 	if err := o.validate(); err != nil {
 		return nil, fmt.Errorf("gRPC options: %w", err)
 	}
-	var certs *transport.Certificates
+	var certs *tlsconf.Certificates
 	if o.TLS.Cert != "" {
 		var err error
 		report := func(err error) { o.Logger.Error("TLS files of the gRPC port", "err", err) }
-		if certs, err = transport.Load(o.TLS, report); err != nil {
+		if certs, err = tlsconf.Load(o.TLS, report, "h2"); err != nil {
 			return nil, fmt.Errorf("TLS of the gRPC port: %w", err)
 		}
 	}

@@ -20,13 +20,13 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 // authority is a certificate and its key, in files.
 type authority struct {
-	files transport.Files
+	files tlsconf.Files
 	pool  *x509.CertPool
 	pair  tls.Certificate
 }
@@ -53,7 +53,7 @@ func certify(t *testing.T, dir, name string) authority {
 	}
 	certPEM := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	keyPEM := pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: keyDER})
-	a := authority{files: transport.Files{Cert: filepath.Join(dir, "cert.pem"), Key: filepath.Join(dir, "key.pem")}, pool: x509.NewCertPool()}
+	a := authority{files: tlsconf.Files{Cert: filepath.Join(dir, "cert.pem"), Key: filepath.Join(dir, "key.pem")}, pool: x509.NewCertPool()}
 	for file, text := range map[string][]byte{a.files.Cert: certPEM, a.files.Key: keyPEM} {
 		if err := os.WriteFile(file, text, 0o600); err != nil {
 			t.Fatal(err)
@@ -120,12 +120,12 @@ func TestTLS_FilesThatCannotBeUsedAreNamed(t *testing.T) {
 	if err := os.WriteFile(junk, []byte("junk"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for name, files := range map[string]transport.Files{
+	for name, files := range map[string]tlsconf.Files{
 		junk:                              {Cert: junk, Key: a.files.Key},
 		filepath.Join(dir, "missing.pem"): {Cert: a.files.Cert, Key: filepath.Join(dir, "missing.pem")},
 		junk + ": holds no":               {Cert: a.files.Cert, Key: a.files.Key, ClientCA: junk},
 	} {
-		if _, err := transport.Load(files, nil); err == nil || !contains(err.Error(), name) {
+		if _, err := tlsconf.Load(files, nil); err == nil || !contains(err.Error(), name) {
 			t.Errorf("%+v: %v", files, err)
 		}
 	}

@@ -140,7 +140,7 @@ func (n *Node) openPort() error {
 	}
 	guard := doorkeeper{n.local, n.identity, doorOf(n)}
 	n.mux = mux.New(mux.Options{
-		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS,
+		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload,
 		Self: guard.self, Admit: guard.admits, Dial: n.opts.Dial, Log: n.log.Named("peer"), Refused: n.m.refused,
 	})
 	return nil

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
+	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -74,6 +75,8 @@ type Options struct {
 	// stays closed and the node is alone.
 	Secret []byte
 	TLS    *tls.Config
+	// Reload, if set, is asked at each peer handshake for what has replaced Secret and TLS.
+	Reload func() mux.Credentials
 
 	// ElectionTimeout is Raft's heartbeat, election and lease timeout in one.
 	ElectionTimeout time.Duration

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/grpcapi"
-	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/server/grpcport"
 	"github.com/rollcall-io/rollcall/server/roster"
@@ -21,7 +21,7 @@ const drainTime = 3 * time.Second
 // grpcSettings are those of the gRPC port.
 func (o Options) grpcSettings() grpcport.Settings {
 	return grpcport.Settings{Addr: o.GRPCAddr, HTTPAddr: o.HTTPAddr,
-		TLS: transport.Files{Cert: o.GRPCTLSCertFile, Key: o.GRPCTLSKeyFile, ClientCA: o.GRPCTLSClientCAFile}}
+		TLS: tlsconf.Files{Cert: o.GRPCTLSCertFile, Key: o.GRPCTLSKeyFile, ClientCA: o.GRPCTLSClientCAFile}}
 }
 
 // clientPorts is how many ports take clients' connections.

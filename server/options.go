@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/server/https"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
@@ -24,6 +25,8 @@ type Options struct {
 	// HTTPAddr and PeerAddr are what the node listens on, host:port.
 	HTTPAddr string
 	PeerAddr string
+	// HTTPS adds TLS to HTTPAddr.
+	HTTPS https.Settings
 	// PushAddr is the UDP address that pushes leave from and their acknowledgements come
 	// to; an empty host is all addresses, port 0 any port. Empty means ":0".
 	PushAddr string

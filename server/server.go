@@ -24,6 +24,7 @@ import (
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -172,12 +173,13 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.Log, o.Metrics = n.log, metrics
 	o.Listen, o.Dial = n.opts.ListenPeer, n.opts.DialPeer
 	o.WallClock = n.opts.wallClock
-	var err error
-	if o.Secret, err = peerauth.Secret(n.opts.ClusterSecretFile); err != nil {
+	certs := tlsconf.Files{Cert: n.opts.TLSCertFile, Key: n.opts.TLSKeyFile, ClientCA: n.opts.TLSCAFile}
+	own, err := peerauth.Load(n.opts.ClusterSecretFile, certs, func(err error) { n.log.Error("peer port", "err", err) })
+	if err != nil {
 		return o, err
 	}
-	o.TLS, err = peerauth.TLS(n.opts.TLSCertFile, n.opts.TLSKeyFile, n.opts.TLSCAFile)
-	return o, err
+	o.Secret, o.TLS, o.Reload = own.Get().Secret, own.Get().TLS, own.Get
+	return o, nil
 }
 
 // unchanged answers a registration that would change nothing from the applied state,
@@ -192,6 +194,9 @@ func (n *Node) unchanged(r command.Register) (command.Result, bool) {
 	return command.Result{Index: index}, true
 }
 
+// probePaths are answered also when all connections are taken, and without TLS.
+var probePaths = []string{"/livez", "/readyz"}
+
 // Start opens the HTTP port, starts Raft and returns once both run, which may be long
 // before the node is ready. After an error call Stop all the same.
 func (n *Node) Start(ctx context.Context) error {
@@ -200,10 +205,13 @@ func (n *Node) Start(ctx context.Context) error {
 		return fmt.Errorf("listen for clients: %w (--http-addr chooses another address)", err)
 	}
 	n.listener = connlimit.New(listener, connlimit.Options{Max: n.share.Clients, Probes: n.api.Handler(),
-		ProbePaths: []string{"/livez", "/readyz"}, Metrics: n.metrics})
+		ProbePaths: probePaths, Metrics: n.metrics})
 	n.base, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	n.group, n.failed = errgroup.WithContext(n.base)
 	n.server = n.api.HTTPServer(n.base)
+	if n.listener, err = n.opts.HTTPS.Secure(n.listener, n.server, probePaths, n.log); err != nil {
+		return err
+	}
 	n.log.Info("starting", n.opts.effective()...)
 	if err := n.raft.Start(ctx); err != nil {
 		return err

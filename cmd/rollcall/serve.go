@@ -50,6 +50,7 @@ environment over the file.`,
 		},
 	}
 	addServeFlags(cmd.Flags(), &opts)
+	addHTTPSFlags(cmd.Flags(), &opts)
 	addDNSFlags(cmd.Flags(), &opts)
 	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	return cmd
@@ -90,6 +91,15 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.DebugAddr, "debug-addr", o.DebugAddr, "`host:port` for the Go profiler; off when empty")
 	f.StringVar(&o.LogLevel, "log-level", o.LogLevel, "trace, debug, info, warn or error")
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "text or json")
+}
+
+func addHTTPSFlags(f *pflag.FlagSet, o *server.Options) {
+	s := &o.HTTPS
+	f.StringVar(&s.Cert, "http-tls-cert-file", s.Cert, "PEM `file` with a certificate: --http-addr serves HTTPS too")
+	f.StringVar(&s.Key, "http-tls-key-file", s.Key, "PEM `file` with its key")
+	f.StringVar(&s.ClientCA, "http-tls-client-ca-file", s.ClientCA,
+		"PEM `file` with the CA whose certificates HTTP clients must show; implies --http-tls-required")
+	f.BoolVar(&s.Required, "http-tls-required", s.Required, "refuse plain HTTP, except for /livez and /readyz")
 }
 
 func addDNSFlags(f *pflag.FlagSet, o *server.Options) {

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/stats"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 )
 
 const (
@@ -33,7 +34,7 @@ const (
 // NewServer is a gRPC server with the settings of the protocol. certs is nil without TLS;
 // strict refuses plain text then. Connections have no age limit: each would end what
 // their clients publish.
-func NewServer(certs *Certificates, strict bool, watch stats.Handler) *grpc.Server {
+func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *grpc.Server {
 	return grpc.NewServer(
 		grpc.Creds(sniffing{certs, strict}),
 		grpc.ForceServerCodecV2(payload.Codec{}),

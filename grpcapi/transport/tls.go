@@ -8,16 +8,14 @@ import (
 	"net"
 
 	"google.golang.org/grpc/credentials"
-)
 
-// recordHandshake is the first byte of a TLS connection; HTTP/2 without TLS begins with a
-// letter.
-const recordHandshake = 0x16
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
+)
 
 // sniffing is gRPC's view of a port on which TLS and plain text meet. Without certificates
 // it takes plain text alone; strict takes TLS alone.
 type sniffing struct {
-	certs  *Certificates // nil: plain text only
+	certs  *tlsconf.Certificates // nil: plain text only
 	strict bool
 }
 
@@ -29,12 +27,11 @@ func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo,
 	if s.certs == nil {
 		return raw, plainInfo(), nil
 	}
-	var first [1]byte
-	if _, err := raw.Read(first[:]); err != nil {
+	begun, isTLS, err := tlsconf.Sniff(raw)
+	if err != nil {
 		return nil, nil, err
 	}
-	begun := &prefixed{Conn: raw, first: first[0], unread: true}
-	if first[0] != recordHandshake {
+	if !isTLS {
 		if s.strict {
 			return nil, nil, errPlain
 		}
@@ -43,7 +40,7 @@ func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo,
 	if socket, ok := raw.(*Socket); ok {
 		socket.secure.Store(true)
 	}
-	conn := tls.Server(begun, s.certs.config())
+	conn := tls.Server(begun, s.certs.Get())
 	if err := conn.HandshakeContext(context.Background()); err != nil {
 		return nil, nil, fmt.Errorf("TLS handshake: %w", err)
 	}
@@ -79,20 +76,3 @@ func (s sniffing) Clone() credentials.TransportCredentials { return s }
 
 // OverrideServerName is not for servers.
 func (sniffing) OverrideServerName(string) error { return nil }
-
-// prefixed gives back the byte that was looked at. It is read by one goroutine.
-type prefixed struct {
-	net.Conn
-	first  byte
-	unread bool
-}
-
-// Read is the byte that was looked at, then the rest.
-func (p *prefixed) Read(b []byte) (int, error) {
-	if p.unread && len(b) > 0 {
-		p.unread = false
-		b[0] = p.first
-		return 1, nil
-	}
-	return p.Conn.Read(b)
-}

@@ -32,16 +32,16 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, kind Kind, address st
 	// A cancelled dial must not wait for a peer that never answers.
 	stop := context.AfterFunc(ctx, func() { raw.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
-	c := raw
-	if m.opts.TLS != nil {
-		secured := tls.Client(raw, m.clientTLS(address))
+	c, own := raw, m.opts.credentials()
+	if own.TLS != nil {
+		secured := tls.Client(raw, clientTLS(own.TLS, address))
 		if err := secured.Handshake(); err != nil {
 			return nil, &tlsError{err}
 		}
 		c = secured
 	}
 	self := m.opts.Self()
-	theirs, err := dialHandshake(c, m.opts.Secret, greeting{kind: kind, self: self, target: target})
+	theirs, err := dialHandshake(c, own.Secret, greeting{kind: kind, self: self, target: target})
 	if err != nil {
 		return nil, err
 	}
@@ -62,8 +62,8 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, kind Kind, address st
 	return conn, raw.SetDeadline(time.Time{})
 }
 
-func (m *Mux) clientTLS(address string) *tls.Config {
-	config := m.opts.TLS.Clone()
+func clientTLS(own *tls.Config, address string) *tls.Config {
+	config := own.Clone()
 	config.MinVersion = tls.VersionTLS13
 	if config.ServerName == "" {
 		config.ServerName, _, _ = net.SplitHostPort(address)

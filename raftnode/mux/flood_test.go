@@ -83,7 +83,7 @@ func FuzzProven(f *testing.F) {
 			io.Copy(io.Discard, far)
 		}()
 		judged := false
-		got, err := acceptHandshake(near, secret, func(g greeting) greeting {
+		got, err := acceptHandshake(near, Credentials{Secret: secret}, func(g greeting) greeting {
 			judged = true
 			return greeting{kind: g.kind, self: Identity{Node: "b"}}
 		})

@@ -41,6 +41,7 @@ func (e *RefusedError) Error() string { return "peer refuses the connection: " +
 // transcript is what both sides have seen of one handshake.
 type transcript struct {
 	secret []byte
+	alt    []byte // replaces secret when the other side does not prove that
 	seen   []byte
 }
 
@@ -92,8 +93,8 @@ func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, err
 
 // acceptHandshake runs the accepting side. judge looks at the proven greeting and
 // makes the answer; an answer with a refusal is sent and then returned as an error.
-func acceptHandshake(c io.ReadWriter, secret []byte, judge func(greeting) greeting) (greeting, error) {
-	t := &transcript{secret: secret}
+func acceptHandshake(c io.ReadWriter, own Credentials, judge func(greeting) greeting) (greeting, error) {
+	t := &transcript{secret: own.Secret, alt: own.AltSecret}
 	hello := make([]byte, len(magic)+nonceSize)
 	if _, err := io.ReadFull(c, hello[:len(magic)]); err != nil {
 		return greeting{}, err
@@ -151,6 +152,9 @@ func (t *transcript) receive(c io.Reader, side byte) (greeting, error) {
 	}
 	t.seen = append(append(t.seen, length[:]...), b[:n]...)
 	// The proof is checked before the greeting is looked at.
+	if len(t.alt) > 0 && !hmac.Equal(b[n:], t.proof(side)) {
+		t.secret = t.alt
+	}
 	if !hmac.Equal(b[n:], t.proof(side)) {
 		return greeting{}, errSecret
 	}

@@ -179,9 +179,9 @@ func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 
 func (m *Mux) prove(raw net.Conn) (greeting, net.Conn, error) {
 	raw.SetDeadline(time.Now().Add(proofTimeout))
-	c := raw
-	if m.opts.TLS != nil {
-		config := m.opts.TLS.Clone()
+	c, own := raw, m.opts.credentials()
+	if own.TLS != nil {
+		config := own.TLS.Clone()
 		config.MinVersion = tls.VersionTLS13
 		config.ClientAuth = tls.RequireAndVerifyClientCert
 		secured := tls.Server(raw, config)
@@ -190,7 +190,7 @@ func (m *Mux) prove(raw net.Conn) (greeting, net.Conn, error) {
 		}
 		c = secured
 	}
-	peer, err := acceptHandshake(c, m.opts.Secret, m.judge)
+	peer, err := acceptHandshake(c, own, m.judge)
 	if err != nil {
 		return peer, nil, err
 	}

@@ -196,7 +196,7 @@ func FuzzAccept(f *testing.F) {
 	hello := append(magic[:], bytes.Repeat([]byte{1}, nonceSize)...)
 	f.Add(append(append(append(hello, 0, byte(len(g))), g...), bytes.Repeat([]byte{2}, proofSize)...))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_, err := acceptHandshake(halves{bytes.NewReader(b), io.Discard}, secret, func(greeting) greeting {
+		_, err := acceptHandshake(halves{bytes.NewReader(b), io.Discard}, Credentials{Secret: secret}, func(greeting) greeting {
 			t.Fatal("a stranger was judged")
 			return greeting{}
 		})

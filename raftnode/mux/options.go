@@ -20,6 +20,8 @@ type Options struct {
 	Secret []byte
 	// TLS, if set, wraps every connection: TLS 1.3, certificates on both sides.
 	TLS *tls.Config
+	// Reload, if set, is asked at each handshake for what has replaced Secret and TLS.
+	Reload func() Credentials
 	// Self is asked at each handshake, since the cluster id comes later than the port.
 	Self func() Identity
 	// Admit judges a peer that proved itself; an error refuses it and tells it why.
@@ -33,6 +35,21 @@ type Options struct {
 	Log       hclog.Logger
 	// Refused counts refused connections by reason; may be nil.
 	Refused *prometheus.CounterVec
+}
+
+// Credentials are what one handshake is made with.
+type Credentials struct {
+	Secret []byte
+	// AltSecret, unless empty, is accepted too while the secret is rotated. It is never dialled with.
+	AltSecret []byte
+	TLS       *tls.Config
+}
+
+func (o *Options) credentials() Credentials {
+	if o.Reload != nil {
+		return o.Reload()
+	}
+	return Credentials{Secret: o.Secret, TLS: o.TLS}
 }
 
 // Bounds of the port.

@@ -7,7 +7,7 @@ import (
 	"net"
 	"strconv"
 
-	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 )
 
 const (
@@ -22,7 +22,7 @@ type Settings struct {
 	// Addr is host:port, Off, or empty for HTTPAddr with its port plus 1000.
 	Addr     string
 	HTTPAddr string
-	TLS      transport.Files
+	TLS      tlsconf.Files
 }
 
 // Address is what to listen on, "" for no port. A port of 0 stays 0, any.
@@ -63,11 +63,5 @@ func (s Settings) Validate() error {
 			bad = append(bad, fmt.Errorf("--http-addr %q: leaves no port 1000 above it for gRPC clients: set --grpc-addr, or off", s.HTTPAddr))
 		}
 	}
-	if (s.TLS.Cert == "") != (s.TLS.Key == "") {
-		bad = append(bad, errors.New("--grpc-tls-cert-file, --grpc-tls-key-file: both are needed together"))
-	}
-	if s.TLS.ClientCA != "" && s.TLS.Cert == "" {
-		bad = append(bad, errors.New("--grpc-tls-client-ca-file: needs --grpc-tls-cert-file and --grpc-tls-key-file"))
-	}
-	return errors.Join(bad...)
+	return errors.Join(append(bad, s.TLS.Validate("--grpc-tls"))...)
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
 )
 
 func TestSettings_TheAddressIs1000AboveHTTP(t *testing.T) {
@@ -27,14 +27,14 @@ func TestSettings_WhatCannotWorkIsNamed(t *testing.T) {
 	for text, s := range map[string]Settings{
 		`--grpc-addr "x"`:           {Addr: "x", HTTPAddr: ":8848"},
 		`--http-addr ":65000"`:      {HTTPAddr: ":65000"},
-		"--grpc-tls-key-file: both": {HTTPAddr: ":8848", TLS: transport.Files{Cert: "c"}},
-		"--grpc-tls-client-ca-file": {HTTPAddr: ":8848", TLS: transport.Files{ClientCA: "c"}},
+		"--grpc-tls-key-file: both": {HTTPAddr: ":8848", TLS: tlsconf.Files{Cert: "c"}},
+		"--grpc-tls-client-ca-file": {HTTPAddr: ":8848", TLS: tlsconf.Files{ClientCA: "c"}},
 	} {
 		if err := s.Validate(); err == nil || !strings.Contains(err.Error(), text) {
 			t.Errorf("%+v: %v", s, err)
 		}
 	}
-	if !(Settings{TLS: transport.Files{ClientCA: "c"}}).Strict() || (Settings{TLS: transport.Files{Cert: "c"}}).Strict() {
+	if !(Settings{TLS: tlsconf.Files{ClientCA: "c"}}).Strict() || (Settings{TLS: tlsconf.Files{Cert: "c"}}).Strict() {
 		t.Error("plain text must be refused where a certificate is asked for, and there alone")
 	}
 }

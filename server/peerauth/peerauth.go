@@ -1,56 +1,60 @@
 // Package peerauth reads what nodes prove with that they belong together: the cluster secret
-// or certificates.
+// or certificates. Changed files take effect for new connections, without a restart.
 package peerauth
 
 import (
 	"bytes"
-	"crypto/tls"
-	"crypto/x509"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 
-// MinSecret is the least length of a cluster secret in bytes.
-const MinSecret = 16
+const (
+	// MinSecret is the least length of a cluster secret in bytes.
+	MinSecret = 16
+	// altSuffix names the optional file, beside the secret's, with a second accepted secret.
+	altSuffix = ".alt"
+)
 
-// Secret reads the cluster secret, without the white space around it; nil when no file is
-// named. The errors name the flag and the file.
-func Secret(path string) ([]byte, error) {
-	if path == "" {
-		return nil, nil
+// Load reads the secret and the certificates, either of which may be unnamed. Its errors
+// name the flag and the file; those of later reads go to report.
+func Load(secretFile string, certs tlsconf.Files, report func(error)) (*tlsconf.Reloader[mux.Credentials], error) {
+	return tlsconf.NewReloader(func() (mux.Credentials, error) { return read(secretFile, certs) }, report,
+		secretFile, secretFile+altSuffix, certs.Cert, certs.Key, certs.ClientCA)
+}
+
+func read(secretFile string, certs tlsconf.Files) (c mux.Credentials, err error) {
+	if secretFile != "" {
+		if c.Secret, err = secret(secretFile); err != nil {
+			return c, err
+		}
+		if c.AltSecret, err = secret(secretFile + altSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return c, err
+		}
 	}
+	if certs.Cert != "" {
+		if c.TLS, err = certs.Read(); err != nil {
+			return c, fmt.Errorf("--tls-cert-file, --tls-key-file, --tls-ca-file: %w", err)
+		}
+		c.TLS.RootCAs = c.TLS.ClientCAs // a node is client and server
+	}
+	return c, nil
+}
+
+// secret reads a secret, without the white space around it.
+func secret(path string) ([]byte, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("--cluster-secret-file: %w", err)
 	}
 	secret := bytes.TrimSpace(text)
 	if len(secret) < MinSecret {
-		return nil, fmt.Errorf("--cluster-secret-file %s: holds %d bytes, at least %d are needed (head -c 32 /dev/urandom | base64 > %s)",
-			path, len(secret), MinSecret, path)
+		return nil, fmt.Errorf("--cluster-secret-file %s: holds %d bytes, at least %d are needed "+
+			"(head -c 32 /dev/urandom | base64 > %s)", path, len(secret), MinSecret, path)
 	}
 	return secret, nil
-}
-
-// TLS loads the certificates of the peer port; nil when none are named. Both sides of a
-// connection must show one that the CA signed. The errors name the flag and the file.
-func TLS(certFile, keyFile, caFile string) (*tls.Config, error) {
-	if certFile == "" {
-		return nil, nil
-	}
-	cert, err := tls.LoadX509KeyPair(certFile, keyFile)
-	if err != nil {
-		return nil, fmt.Errorf("--tls-cert-file, --tls-key-file: %w", err)
-	}
-	pem, err := os.ReadFile(caFile)
-	if err != nil {
-		return nil, fmt.Errorf("--tls-ca-file: %w", err)
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("--tls-ca-file %s: holds no PEM certificate", caFile)
-	}
-	return &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{cert},
-		RootCAs: pool, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
-	}, nil
 }

@@ -1,4 +1,4 @@
-package transport
+package tlsconf
 
 import (
 	"crypto/ecdsa"
@@ -33,16 +33,12 @@ func write(t *testing.T, f Files, serial int64) {
 		if err := os.WriteFile(name, pem.EncodeToMemory(block), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		later := time.Unix(1_700_000_000+serial, 0)
-		if err := os.Chtimes(name, later, later); err != nil {
-			t.Fatal(err)
-		}
 	}
 }
 
-func (c *Certificates) serial(t *testing.T) int64 {
+func serial(t *testing.T, c *Certificates) int64 {
 	t.Helper()
-	cert, err := x509.ParseCertificate(c.config().Certificates[0].Certificate[0])
+	cert, err := x509.ParseCertificate(c.Get().Certificates[0].Certificate[0])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,26 +54,26 @@ func TestCertificates_AreReadAgainWhenTheFilesChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := time.Now()
+	now := c.looked
 	c.now = func() time.Time { return now }
 	write(t, f, 2)
-	if got := c.serial(t); got != 1 {
+	if got := serial(t, c); got != 1 {
 		t.Errorf("%d within the pause between two looks", got)
 	}
 	now = now.Add(recheck)
-	if got := c.serial(t); got != 2 {
+	if got := serial(t, c); got != 2 {
 		t.Errorf("%d after the change", got)
 	}
 	if err := os.WriteFile(f.Key, []byte("half a key"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	now = now.Add(recheck)
-	if got := c.serial(t); got != 2 || len(faults) != 1 {
+	if got := serial(t, c); got != 2 || len(faults) != 1 {
 		t.Errorf("%d with files that cannot be read, faults %v", got, faults)
 	}
 	write(t, f, 3)
 	now = now.Add(recheck)
-	if got := c.serial(t); got != 3 {
+	if got := serial(t, c); got != 3 {
 		t.Errorf("%d once they can be read again", got)
 	}
 }

@@ -1,0 +1,59 @@
+// Package https adds TLS to a node's HTTP port. HTTP and HTTPS share the port, so a fleet
+// moves client by client, and clients that derive the gRPC port from it keep working.
+package https
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
+)
+
+// Settings are the TLS settings of the HTTP port. The zero value serves plain HTTP only.
+type Settings struct {
+	tlsconf.Files
+	// Required refuses plain HTTP. A ClientCA implies it.
+	Required bool
+}
+
+// Validate reports settings that cannot work. It opens no file.
+func (s Settings) Validate() error {
+	if s.Required && s.Cert == "" {
+		return errors.New("--http-tls-required: needs --http-tls-cert-file and --http-tls-key-file")
+	}
+	return s.Files.Validate("--http-tls")
+}
+
+// Secure returns the listener that server must serve, and makes server refuse plain HTTP
+// where the settings say so, except on the paths of probes. Without a certificate, and after
+// an error, it returns l and leaves server as it is.
+func (s Settings) Secure(l net.Listener, server *http.Server, probes []string, log hclog.Logger) (net.Listener, error) {
+	if s.Cert == "" {
+		return l, nil
+	}
+	// HTTP/1.1 only: the bound on connections is also the bound on requests.
+	certs, err := tlsconf.Load(s.Files, func(err error) { log.Error("HTTPS certificate", "err", err) }, "http/1.1")
+	if err != nil {
+		return l, fmt.Errorf("TLS of the HTTP port: %w", err)
+	}
+	if s.Required || s.ClientCA != "" {
+		server.Handler = requireTLS(server.Handler, probes)
+	}
+	return tlsconf.NewListener(l, certs, server.ReadHeaderTimeout), nil
+}
+
+func requireTLS(next http.Handler, probes []string) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.TLS == nil && !slices.Contains(probes, r.URL.Path) {
+			w.Header().Set("Connection", "close")
+			http.Error(w, "this port requires TLS: use https://", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}

@@ -1,0 +1,123 @@
+package tls_test
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/pki"
+	"github.com/rollcall-io/rollcall/raftnode/mux"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+// peerWith completes a handshake with a node's peer port.
+func peerWith(t *testing.T, m *cluster.Member, conf *tls.Config, secret string) error {
+	self := func() mux.Identity { return mux.Identity{Node: "probe", Incarnation: "1"} }
+	peer := mux.New(mux.Options{TLS: conf, Secret: []byte(secret), Self: self})
+	defer peer.Close()
+	_, err := peer.Dial(t.Context(), mux.RPC, m.Peer, mux.Identity{})
+	return err
+}
+
+// load registers instances over HTTPS, each on a new connection.
+type load struct {
+	trust atomic.Pointer[tls.Config]
+	acked atomic.Int64
+}
+
+// start fails the test on any request that is answered neither 200 nor, as in an election, 503.
+func (l *load) start(t *testing.T, nodes []*cluster.Member) (stop func()) {
+	var group sync.WaitGroup
+	var done atomic.Bool
+	group.Go(func() {
+		tick := time.Tick(20 * time.Millisecond)
+		for i := 0; !done.Load(); i++ {
+			url := fmt.Sprintf("https://%s/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=%d",
+				nodes[i%len(nodes)].Node.HTTPAddr(), i+1)
+			switch status, err := call(l.trust.Load(), http.MethodPost, url); status {
+			case http.StatusOK:
+				l.acked.Add(1)
+			case http.StatusServiceUnavailable:
+			default:
+				t.Errorf("%s: %d, %v", url, status, err)
+			}
+			<-tick
+		}
+	})
+	return func() { done.Store(true); group.Wait() }
+}
+
+// The three steps of docs/security.md, for the CA, all certificates and the secret at once.
+func TestRotation_UnderLoadFailsNoRequest(t *testing.T) {
+	const oldSecret, newSecret = "the secret before rotation", "the secret after rotation"
+	nodes := []string{"n1", "n2", "n3"}
+	dir, secret := authority(t, nodes...), filepath.Join(t.TempDir(), "secret")
+	put := func(path, text string) { must(t, atomicfile.WriteBytes(path, 0o600, []byte(text))) }
+	put(secret, oldSecret)
+	c := cluster.Start(t, 3, func(o *server.Options) {
+		o.HTTPS.Cert, o.HTTPS.Key = dir.Cert(o.NodeID), dir.Key(o.NodeID)
+		o.TLSCertFile, o.TLSKeyFile, o.TLSCAFile, o.ClusterSecretFile = o.HTTPS.Cert, o.HTTPS.Key, dir.CA(), secret
+	})
+	var clients load
+	clients.trust.Store(identity(t, dir, "n1"))
+	stop := clients.start(t, c.Members())
+	defer stop()
+	everywhere := func(what string, holds func(*cluster.Member) bool) {
+		for _, m := range c.Members() {
+			c.Until(m.ID+" "+what, func() bool { return holds(m) })
+		}
+		before := clients.acked.Load()
+		c.Until("writes go on", func() bool { return clients.acked.Load() > before+3 })
+	}
+
+	must(t, dir.AddCA())
+	put(secret+".alt", newSecret)
+	old := identity(t, dir, "n1")
+	clients.trust.Store(old)
+	must(t, dir.Renew([]string{"probe"}, nil, time.Hour))
+	fresh := identity(t, dir, "probe")
+	everywhere("accepts both", func(m *cluster.Member) bool {
+		return peerWith(t, m, fresh, newSecret) == nil && peerWith(t, m, old, oldSecret) == nil
+	})
+
+	must(t, dir.Renew(nodes, nil, time.Hour))
+	put(secret, newSecret)
+	put(secret+".alt", oldSecret)
+	fresh.RootCAs = newestCA(t, dir)
+	everywhere("shows its new certificate", func(m *cluster.Member) bool {
+		_, err := call(fresh, http.MethodGet, "https://"+m.Node.HTTPAddr()+"/livez")
+		return err == nil && peerWith(t, m, fresh, oldSecret) == nil
+	})
+
+	must(t, dir.DropOldCAs())
+	must(t, os.Remove(secret+".alt"))
+	clients.trust.Store(fresh)
+	everywhere("refuses the old certificate and secret", func(m *cluster.Member) bool {
+		return peerWith(t, m, old, newSecret) != nil && peerWith(t, m, fresh, oldSecret) != nil
+	})
+	stop()
+
+	// A restarted node knows only the new credentials, and the others must dial it with them.
+	restarted := c.Followers()[0]
+	restarted.Stop()
+	restarted.Start()
+	c.WaitReady()
+	t.Logf("%d registrations over HTTPS during the rotation", clients.acked.Load())
+}
+
+func newestCA(t *testing.T, dir pki.Dir) *x509.CertPool {
+	cas, err := pki.Read(dir.CA())
+	must(t, err)
+	pool := x509.NewCertPool()
+	pool.AddCert(cas[0])
+	return pool
+}

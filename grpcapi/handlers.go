@@ -157,7 +157,9 @@ func (c *call) persistent() (*payload.Payload, error) {
 	default:
 		return nil, badType(r.Type)
 	}
-	if err := c.sessions.Persist(c.ctx, change); err != nil {
+	info, _ := c.conn.Info()
+	ctx := command.WithNote(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
+	if err := c.sessions.Persist(ctx, change); err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil

@@ -19,7 +19,16 @@ type Encoder struct {
 
 // Tag writes the number and type of a field; the caller appends its value.
 func (e *Encoder) Tag(num protowire.Number, typ protowire.Type) {
-	e.Buf = protowire.AppendTag(e.Buf, num, typ)
+	e.varint(protowire.EncodeTag(num, typ))
+}
+
+// varint appends in place what fits one byte, as nearly all tags and lengths do.
+func (e *Encoder) varint(v uint64) {
+	if v < 0x80 {
+		e.Buf = append(e.Buf, byte(v))
+		return
+	}
+	e.Buf = protowire.AppendVarint(e.Buf, v)
 }
 
 // Uint writes a number, and nothing for 0.
@@ -28,7 +37,7 @@ func (e *Encoder) Uint(num protowire.Number, v uint64) {
 		return
 	}
 	e.Tag(num, protowire.VarintType)
-	e.Buf = protowire.AppendVarint(e.Buf, v)
+	e.varint(v)
 }
 
 // Int writes an int64 as protobuf's int64 does, and nothing for 0.
@@ -59,7 +68,8 @@ func (e *Encoder) Str(num protowire.Number, s string) {
 		e.Err = Unencodable("text", s, "is not UTF-8")
 	}
 	e.Tag(num, protowire.BytesType)
-	e.Buf = protowire.AppendString(e.Buf, s)
+	e.varint(uint64(len(s)))
+	e.Buf = append(e.Buf, s...)
 }
 
 // Begin opens a message field and returns the mark that end needs. One byte is kept

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -13,7 +12,7 @@ var alice = registry.Origin{User: "alice", Addr: "10.0.0.9", Agent: "curl/8.5"}
 
 // by is a command as a node proposes it for a caller.
 func by(o registry.Origin, c command.Command) command.Command {
-	return command.Annotate(command.WithNote(context.Background(), command.Note{Origin: o}), c, Level)
+	return command.Annotate(c, &command.Note{Origin: o}, Level)
 }
 
 func timelineNode(tb testing.TB) *node {

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -158,7 +159,7 @@ func (c *call) persistent() (*payload.Payload, error) {
 		return nil, badType(r.Type)
 	}
 	info, _ := c.conn.Info()
-	ctx := command.WithNote(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
+	ctx := note.With(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
 	if err := c.sessions.Persist(ctx, change); err != nil {
 		return nil, err
 	}

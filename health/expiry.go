@@ -8,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/health/propose"
+	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -110,7 +111,7 @@ func withAges(ctx context.Context, claims []lease.Claim, at time.Duration) conte
 	for i, c := range claims {
 		ages[i] = uint32(min(c.Age(at).Milliseconds(), math.MaxUint32))
 	}
-	return command.WithNote(ctx, command.Note{SilentMs: ages})
+	return note.With(ctx, command.Note{SilentMs: ages})
 }
 
 // nameOf names the instance behind a lease, for logs.

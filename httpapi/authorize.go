@@ -45,6 +45,10 @@ type authorizer struct {
 // what a node forwards, which has proven that it belongs to the cluster. Neither the name
 // of a client nor a header of its own choice is ever trusted.
 func (a *authorizer) authorize(r *request.Context, want request.Access) error {
+	if want.Writes {
+		r.Origin.Addr = a.clientAddress(r)
+		r.Origin.Agent, _ = r.AgentHeader()
+	}
 	if !a.enforce || want.Right == request.RightNone {
 		return nil
 	}
@@ -56,7 +60,15 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 		a.metrics.refused(err)
 		return err
 	}
+	if want.Writes {
+		r.Origin.User = caller.Name
+	}
 	return nil
+}
+
+// clientAddress is the peer of the connection, or the client that a trusted proxy names.
+func (a *authorizer) clientAddress(r *request.Context) string {
+	return a.proxies.Client(r.PeerHost(), r.Gin.Request.Header["X-Forwarded-For"])
 }
 
 // credentials are what a request shows: a token or a password in the header Authorization,
@@ -82,7 +94,7 @@ func credentials(r *request.Context) (c auth.Credentials) {
 // prove proves a caller and counts a refusal. That tries are slowed is logged once for each
 // place, never with the password.
 func (a *authorizer) prove(r *request.Context, c auth.Credentials) (auth.Identity, error) {
-	c.Address = a.proxies.Client(r.PeerHost(), r.Gin.Request.Header["X-Forwarded-For"])
+	c.Address = a.clientAddress(r)
 	id, err := a.authority.Authenticate(r.Context(), c)
 	if err != nil {
 		a.metrics.refused(err)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
+	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry"
@@ -31,7 +32,7 @@ func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result
 	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.router.Propose(ctx, command.Annotate(ctx, cmd, level))
+	return n.router.Propose(ctx, command.Annotate(cmd, note.From(ctx), level))
 }
 
 // ProposeAsLeader takes a command of a leader's own work into the log: only while this
@@ -42,7 +43,7 @@ func (n *Node) ProposeAsLeader(ctx context.Context, term uint64, cmd command.Com
 	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.router.ProposeAsLeader(ctx, term, command.Annotate(ctx, cmd, level))
+	return n.router.ProposeAsLeader(ctx, term, command.Annotate(cmd, note.From(ctx), level))
 }
 
 // allowed refuses a command that needs a feature level which the state has not reached. Levels never fall, so what is reached here is reached everywhere.

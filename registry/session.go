@@ -3,7 +3,6 @@ package registry
 import (
 	"slices"
 	"strings"
-	"unicode"
 )
 
 // Session is the replicated record of one client connection that publishes instances over
@@ -147,7 +146,7 @@ func (o Origin) Clean() Origin {
 
 func printable(s string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
+		if r < ' ' || r >= 0x7f && r <= 0x9f { // the C0 and C1 control characters
 			return '?'
 		}
 		return r

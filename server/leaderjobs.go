@@ -47,7 +47,7 @@ func (n *Node) cleanEmptyServices(ctx context.Context, term uint64) {
 }
 
 // expireOverrides is a leader's job: it removes overrides at their time limit.
-func (n *Node) expireOverrides(ctx context.Context, term uint64) {
+func expireOverrides(ctx context.Context, term uint64, n *Node) {
 	overrides.Expirer{
 		Due: n.state.Inspector().OverrideDue, Propose: n.raft.ProposeAsLeader, Now: n.opts.wallClock, Log: n.log,
 	}.Lead(ctx, term)

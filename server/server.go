@@ -165,7 +165,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		func(ctx context.Context, term uint64) { n.monitor.Lead(ctx, term) },
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
 		n.cleanEmptyServices,
-		n.expireOverrides,
+		func(ctx context.Context, term uint64) { expireOverrides(ctx, term, n) },
 		func(ctx context.Context, term uint64) { leadUpgrade(ctx, term, n) },
 	}
 	o.Unchanged = n.unchanged

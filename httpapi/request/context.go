@@ -14,6 +14,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
+	"github.com/rollcall-io/rollcall/internal/note"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -59,6 +61,8 @@ type Context struct {
 	Gin *gin.Context
 	// start is when the header of the request had been read.
 	Start time.Time
+	// Origin is who sends a request that writes, zero for any other.
+	Origin registry.Origin
 	// v2 tells that the route is one of the open API.
 	V2 bool
 	// index is the index of the state that a read saw; 0 means the answer shows the
@@ -82,7 +86,9 @@ const maxPooled = 64 << 10
 func New(e *Env) *Context { return &Context{env: e} }
 
 // Begin makes the request that of an exchange which starts now.
-func (r *Context) Begin(c *gin.Context, v2 bool) { r.Gin, r.Start, r.V2 = c, time.Now(), v2 }
+func (r *Context) Begin(c *gin.Context, v2 bool) {
+	r.Gin, r.Start, r.V2, r.Origin = c, time.Now(), v2, registry.Origin{}
+}
 
 // Release forgets all of the exchange, so that the request can be pooled.
 func (r *Context) Release() {
@@ -94,8 +100,13 @@ func (r *Context) Release() {
 	}
 }
 
-// Context ends when the client leaves or the server stops.
-func (r *Context) Context() context.Context { return r.Gin.Request.Context() }
+// Context ends when the client leaves or the server stops. It carries Origin to the timeline.
+func (r *Context) Context() context.Context {
+	if r.Origin.Addr == "" {
+		return r.Gin.Request.Context()
+	}
+	return note.With(r.Gin.Request.Context(), command.Note{Origin: r.Origin})
+}
 
 // Proposer commits commands. Propose returns once the command is applied on this node, or
 // registry.ErrUncertain; a refusal comes back as the error. It bounds its own waiting and

@@ -1,8 +1,6 @@
 package command
 
 import (
-	"context"
-
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -51,30 +49,11 @@ func Open(c Command) Envelope {
 	return Envelope{Command: c}
 }
 
-type noteKey struct{}
-
-// noteContext saves the second allocation that context.WithValue would cost every write.
-type noteContext struct {
-	context.Context
-	note Note
-}
-
-func (c *noteContext) Value(key any) any {
-	if key == (noteKey{}) {
-		return &c.note
-	}
-	return c.Context.Value(key)
-}
-
-// WithNote returns a context under which proposed commands carry a note.
-func WithNote(ctx context.Context, n Note) context.Context { return &noteContext{ctx, n} }
-
-// Annotate puts c into an envelope with the note of ctx. It returns c as it is when there is no
-// note, the kind takes none, or the cluster's feature level does not allow envelopes yet.
-func Annotate(ctx context.Context, c Command, level uint32) Command {
+// Annotate puts c into an envelope with a note. It returns c as it is when the note is nil, the
+// kind takes none, or the cluster's feature level does not allow envelopes yet.
+func Annotate(c Command, note *Note, level uint32) Command {
 	e := Open(c)
-	note, found := ctx.Value(noteKey{}).(*Note)
-	if !found || level < LevelOperations || e.Command == nil || !e.Command.CommandKind().Recorded() {
+	if note == nil || level < LevelOperations || e.Command == nil || !e.Command.CommandKind().Recorded() {
 		return c
 	}
 	e.Note = Note{Origin: note.Origin.Clean(), SilentMs: note.SilentMs}

@@ -56,6 +56,7 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	if err != nil {
 		return err
 	}
+	r.Caller = caller
 	if err := a.permits(r, caller, want); err != nil {
 		a.metrics.refused(err)
 		return err
@@ -176,7 +177,7 @@ func resource(r *request.Context, needed request.Right) (resource auth.Resource,
 // failAuth answers a refusal of authorize as Nacos' filter does, with an error page, in
 // the open API too; handled is false for every other error.
 func failAuth(r *request.Context, err error) (handled bool) {
-	if !auth.Refused(err) {
+	if r.Native || !auth.Refused(err) {
 		return false
 	}
 	_ = errorPage(r, http.StatusForbidden, err.Error())

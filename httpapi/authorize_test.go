@@ -105,7 +105,11 @@ func TestAuth_EveryRouteIsGuarded(t *testing.T) {
 				req.RemoteAddr = fmt.Sprintf("192.0.2.%d:1", len(guessed))
 				w := httptest.NewRecorder()
 				s.Handler().ServeHTTP(w, req)
-				if w.Code != http.StatusForbidden || !strings.Contains(w.Body.String(), `"error":"Forbidden"`) {
+				status, text := http.StatusForbidden, `"error":"Forbidden"`
+				if strings.HasPrefix(path, "/api/") {
+					status, text = http.StatusUnauthorized, `"code":"unauthenticated"`
+				}
+				if w.Code != status || !strings.Contains(w.Body.String(), text) {
 					t.Errorf("%s %s with %v: %d %s", rt.Method, path, h, w.Code, w.Body)
 				}
 			}

@@ -18,6 +18,9 @@ import (
 // 500, with the text of its framework, and an unknown one 404.
 func (s *Server) noRoute(r *request.Context) error {
 	path := r.Gin.Request.URL.Path
+	if r.Native {
+		return s.noNativeRoute(r)
+	}
 	if path == request.NamingPrefix || strings.HasPrefix(path, request.NamingPrefix+"/") {
 		return errorPage(r, http.StatusNotImplemented, "no such api:"+r.Gin.Request.Method+":"+path)
 	}
@@ -133,6 +136,10 @@ func replyTo(err error) (e *request.Error, known bool) {
 
 // fail answers an error by the error table.
 func (s *Server) fail(r *request.Context, err error) {
+	if r.Native {
+		s.failNative(r, err)
+		return
+	}
 	e, known := replyTo(err)
 	if !known {
 		s.log.Error("request failed", "method", r.Gin.Request.Method, "path", r.Gin.Request.URL.Path, "err", err)
@@ -148,7 +155,7 @@ func (s *Server) fail(r *request.Context, err error) {
 		return
 	}
 	text := e.Text
-	if !e.Bare && (!r.Native || !known) {
+	if !e.Bare {
 		text = "caused: " + text + ";"
 	}
 	_ = r.Text(e.Status, text)

@@ -72,7 +72,7 @@ func TestHead_IsGetWithoutABody(t *testing.T) {
 func TestOptions_GrantNothingToOtherSites(t *testing.T) {
 	t.Parallel()
 	s, _ := newTestServer(t, nil)
-	for path, status := range map[string]int{listPath: 501, "/nacos/v1/console/namespaces": 500, "/nacos/v2/ns/instance": 500, "/api/v1/status": 404} {
+	for path, status := range map[string]int{listPath: 501, "/nacos/v1/console/namespaces": 500, "/nacos/v2/ns/instance": 500, "/api/v1/status": 405} {
 		for _, method := range []string{http.MethodOptions, http.MethodGet} {
 			req := httptest.NewRequest(method, path, nil)
 			req.Header.Set("Origin", "http://a.example")

@@ -10,6 +10,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // adapt makes a route's handler one of gin's: it runs it and writes the error that it
@@ -20,6 +22,7 @@ func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		r := s.pool.Get().(*request.Context)
 		r.Begin(c, v2)
+		r.Native = strings.HasPrefix(c.Request.URL.Path, apiv1.Prefix+"/")
 		defer s.finish(r, m)
 		if err := s.run(r, rt); err != nil && !failAuth(r, err) {
 			s.fail(r, err)
@@ -32,6 +35,9 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 		if err := s.ready(); err != nil {
 			return err
 		}
+	}
+	if s.origins.Check(r.Gin.Request) != nil {
+		return errCrossOrigin
 	}
 	if err := r.ReadParams(); err != nil {
 		return err
@@ -82,7 +88,7 @@ func (s *Server) ready() error {
 		return nil
 	}
 	if err := s.opts.Cluster.Ready(); err != nil {
-		return &request.Error{Status: http.StatusServiceUnavailable, Text: notReadyText, Bare: true}
+		return registry.ErrNotReady
 	}
 	s.wasReady.Store(true)
 	return nil

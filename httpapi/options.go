@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -105,6 +106,9 @@ type Options struct {
 
 	// Connections lists gRPC connections, sorted by id. It may wait for other nodes. Nil lists none.
 	Connections func(context.Context, report.ConnectionQuery) []report.Connection
+
+	// Native are the endpoints of /api/v1. Status and watch are served without any.
+	Native []rest.Endpoint
 
 	// Status tells how this node is; nil means the little that Cluster knows.
 	Status func() report.NodeStatus

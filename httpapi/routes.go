@@ -18,7 +18,7 @@ import (
 
 // allRoutes are all routes there are.
 func (s *Server) allRoutes() []request.Route {
-	return slices.Concat(s.v1Routes(), s.v2Routes(), s.watches().Routes(), s.probeRoutes(), s.statusRoutes())
+	return slices.Concat(s.v1Routes(), s.v2Routes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
 }
 
 // v1Routes are the routes of Nacos 1.

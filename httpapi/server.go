@@ -50,6 +50,7 @@ type Server struct {
 	cpu     node.CPU
 	env     *request.Env
 	pool    sync.Pool
+	origins http.CrossOriginProtection
 
 	writer   boundWriter
 	timeouts *form.Warnings

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -23,11 +25,11 @@ func TestStatus_TellsEverythingInEveryState(t *testing.T) {
 	}
 	s, _ := newTestServer(t, func(o *Options) { o.Status = func() report.NodeStatus { return want } })
 	code, body := askAs(s, "/api/v1/status", "curl")
-	var got statusAnswer
+	var got apiv1.Status
 	if err := json.Unmarshal([]byte(body), &got); err != nil || code != 200 {
 		t.Fatalf("%d %s: %v", code, body, err)
 	}
-	if got.Ready || got.NotReady != want.NotReady || got.Term != 7 || got.Members[0].PeerAddress != "b:2" || !reflect.DeepEqual(got.Leases, leasesOf(want.Leases)) {
+	if got.Ready || got.NotReady != want.NotReady || got.Term != 7 || got.Members[0].PeerAddress != "b:2" || !reflect.DeepEqual(got.Leases, view.Status(want).Leases) {
 		t.Errorf("%+v", got)
 	}
 	if !strings.Contains(body, `"sessions":{"total":9,"own":3,"fenced":true,"silent":[{"node":"n3","epoch":17,"ageMs":4500}]}`) {

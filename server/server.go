@@ -133,18 +133,7 @@ func (n *Node) assemble() (err error) {
 	if n.pusher, err = n.newPusher(metrics); err != nil {
 		return err
 	}
-	apiOpts := httpapi.DefaultOptions()
-	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.raft, n.monitor, cluster{n.raft}
-	apiOpts.Pusher, apiOpts.Watcher = clientRoster(n), watcher{n.watches}
-	apiOpts.Connections = clientRoster(n).Connections
-	apiOpts.LastBeats, apiOpts.ProbeTimes = lastBeats(n).Of, probes(n).Times
-	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
-	apiOpts.Status = n.status
-	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
-	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
-		return err
-	}
-	n.api, err = httpapi.New(apiOpts)
+	n.api, err = newAPI(n, metrics)
 	return err
 }
 

@@ -55,6 +55,7 @@ var (
 	Everywhere  = Access{NeedConsistent, RightEverywhere, false}
 	AllNames    = Access{NeedConsistent, RightAllNamespaces, false}
 	Shared      = Access{NeedConsistent, RightUser, false}
+	UserWrite   = Access{NeedReady, RightUser, true}
 	OwnWrite    = Access{NeedReady, RightOwner, true}
 	Figures     = Access{NeedNothing, RightUser, false}
 	AdminReads  = Access{NeedConsistent, RightAdmin, false}

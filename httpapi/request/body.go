@@ -35,7 +35,7 @@ func (r *Context) readSources() error {
 	if err := r.Params.parse(req.URL.RawQuery); err != nil {
 		return err
 	}
-	if req.ContentLength == 0 || req.Body == nil || req.Body == http.NoBody {
+	if r.Native || req.ContentLength == 0 || req.Body == nil || req.Body == http.NoBody {
 		return nil
 	}
 	contentType, _, _ := strings.Cut(strings.ToLower(req.Header.Get("Content-Type")), ";")
@@ -43,7 +43,7 @@ func (r *Context) readSources() error {
 		return &Error{Status: http.StatusUnsupportedMediaType, Closing: true, Text: "Content-Type " + Shorten(contentType) +
 			" is not supported: send parameters in the query or as application/x-www-form-urlencoded"}
 	}
-	text, err := r.readBody()
+	text, err := r.ReadBody()
 	if err != nil {
 		return err
 	}
@@ -58,10 +58,10 @@ func (r *Context) readSources() error {
 	return err
 }
 
-// readBody is the whole body as a string, refused when it is over the limit. Memory is
+// ReadBody is the whole body as a string, refused when it is over the limit. Memory is
 // taken as the body comes, whatever length was announced, and a share of it is counted
 // while the request lasts: many long bodies at once are refused as an overload.
-func (r *Context) readBody() (string, error) {
+func (r *Context) ReadBody() (string, error) {
 	limit, body := r.env.maxBody, r.Gin.Request.Body
 	if n := r.Gin.Request.ContentLength; n > limit {
 		if strings.EqualFold(r.Gin.Request.Header.Get("Expect"), "100-continue") {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
@@ -70,8 +71,11 @@ type Context struct {
 	Index uint64
 	// hangUp ends the connection after the answer.
 	HangUp bool
-	// native gives errors the words of the native API: without what Nacos puts around them.
+	// Native tells that the route is one of the native API: errors have its format, and the
+	// handler reads the body.
 	Native bool
+	// Caller is who proved to send the request; nobody when accounts are off.
+	Caller auth.Identity
 	// held is what the request counts for in the bodies' memory.
 	held int64
 	// out is the memory for a body, the request's and then the answer's.
@@ -94,6 +98,7 @@ func (r *Context) Begin(c *gin.Context, v2 bool) {
 func (r *Context) Release() {
 	r.Params.reset()
 	r.letGo()
+	r.Caller = auth.Identity{}
 	r.Gin, r.Index, r.HangUp, r.Native = nil, 0, false, false
 	if cap(r.Out) > maxPooled {
 		r.Out = nil

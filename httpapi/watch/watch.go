@@ -80,7 +80,6 @@ const (
 // watch is GET /api/v1/watch: what happens to a service, or to all whose names begin
 // alike, as a stream of events or, with `wait`, as one answer when something happened.
 func (h *Watches) watch(r *request.Context) error {
-	r.Native = true
 	q, err := watchQuery(r)
 	if err != nil {
 		return err

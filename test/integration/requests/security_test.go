@@ -229,7 +229,7 @@ func (g *guarded) leftovers(t *testing.T) {
 		"PUT /nacos/v1/ns/operator/switches?entry=check&value=false", "GET /api/v1/status", "GET /api/v1/watch?services=*",
 	} {
 		method, path, _ := strings.Cut(target, " ")
-		g.refused(t, step{method: method, target: path}, http.StatusForbidden, http.StatusNotFound, http.StatusNotImplemented)
+		g.refused(t, step{method: method, target: path}, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusNotImplemented)
 	}
 }
 

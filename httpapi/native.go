@@ -1,0 +1,52 @@
+package httpapi
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// errCrossOrigin refuses a change that a page of another site makes a browser send. With accounts
+// off, nothing else would keep such a page from changing the registry.
+var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
+	Text: "changes from a page of another origin are refused; a reverse proxy must pass the Host header on"}
+
+// nativeRoutes are the routes of /api/v1, watch apart.
+func (s *Server) nativeRoutes() []request.Route {
+	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.prove, Writer: s.writer}
+	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status))
+}
+
+// status is GET /api/v1/status: this node as it sees itself and the others. It is
+// answered in every state of the node, always with 200: whether all is well is for the
+// caller to judge.
+func (s *Server) status(r *request.Context) error {
+	return rest.Write(r, http.StatusOK, view.Status(s.opts.Status()))
+}
+
+// noNativeRoute is 405 for a known path and 404 for any other.
+func (s *Server) noNativeRoute(r *request.Context) error {
+	path := strings.TrimSuffix(r.Gin.Request.URL.Path, "/")
+	var methods []string
+	for _, rt := range s.routes {
+		if rt.Path == path {
+			methods = append(methods, rt.Method)
+		}
+	}
+	if methods == nil {
+		return rest.Errorf(apiv1.CodeNotFound, "no such route; %s/openapi.json lists them", apiv1.Prefix)
+	}
+	allow := strings.Join(methods, ", ")
+	r.Gin.Header("Allow", allow)
+	return rest.Errorf(apiv1.CodeMethodNotAllowed, "%s takes %s", path, allow)
+}
+
+func (s *Server) failNative(r *request.Context, err error) {
+	if !rest.Fail(r, err) {
+		s.log.Error("request failed", "method", r.Gin.Request.Method, "path", r.Gin.Request.URL.Path, "err", err)
+	}
+}

@@ -1,0 +1,100 @@
+package rest
+
+import (
+	"context"
+	"errors"
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// maxReason bounds the reason of a change, in bytes.
+const maxReason = 1024
+
+// Env is what the calls of one server share. All of it is safe for concurrent use.
+type Env struct {
+	// Enforce tells that accounts are on.
+	Enforce bool
+	Auth    *auth.Authority
+	// Prove checks credentials, and slows those who guess.
+	Prove  func(*request.Context, auth.Credentials) (auth.Identity, error)
+	Writer request.Proposer
+	// Audit records a change that is not a command; nil records nothing.
+	Audit func(ctx context.Context, action, target string, before, after any, err error)
+}
+
+// Call is one request to an endpoint. It is valid until the handler returns.
+type Call struct {
+	context.Context
+	Request *request.Context
+	env     *Env
+}
+
+// Enforced reports whether accounts are on.
+func (c *Call) Enforced() bool { return c.env.Enforce }
+
+// Admin reports whether the caller may do everything.
+func (c *Call) Admin() bool { return !c.env.Enforce || c.env.Auth.Administer(c.Request.Caller) == nil }
+
+// May reports whether the caller may act on a resource.
+func (c *Call) May(action auth.Action, r auth.Resource) bool {
+	return !c.env.Enforce || c.env.Auth.Authorize(c.Request.Caller, action, r) == nil
+}
+
+// MayRead reports whether the caller may read a service.
+func (c *Call) MayRead(k registry.ServiceKey) bool { return c.May(auth.Read, auth.Service(k)) }
+
+// Prove checks a password. It may wait for its turn; errors are those of auth.
+func (c *Call) Prove(user, password string) (auth.Identity, error) {
+	return c.env.Prove(c.Request, auth.Credentials{User: user, Password: password})
+}
+
+// Reason is why the caller makes a change; it may be empty.
+func (c *Call) Reason() string { return c.Request.Optional("reason", "") }
+
+// Commit proposes a command and waits until this node has applied it.
+func (c *Call) Commit(cmd command.Command) (apiv1.Result, error) {
+	result, err := c.env.Writer.Propose(c.Context, cmd)
+	return apiv1.Result{Index: result.Index, Changed: result.Changed}, err
+}
+
+// Audit records an action that did not go through Commit; err is its outcome. before and after
+// are written as JSON and must hold no secret.
+func (c *Call) Audit(action, target string, before, after any, err error) {
+	if c.env.Audit != nil {
+		c.env.Audit(c.Context, action, target, before, after, err)
+	}
+}
+
+// SetETag tells the revision of the item in the answer.
+func (c *Call) SetETag(revision uint64) {
+	c.Request.Gin.Header("ETag", `"`+strconv.FormatUint(revision, 10)+`"`)
+}
+
+// admit validates the key that an input names and checks the caller's permission for it. It reads
+// the decoded input, so it checks exactly what the handler acts on.
+func (c *Call) admit(input any, writes bool) error {
+	ref, ok := input.(interface {
+		ServiceKey() registry.ServiceKey
+		validate() error
+	})
+	if !ok {
+		return nil
+	}
+	if err := ref.validate(); err != nil {
+		return err
+	}
+	action, verb := auth.Read, "read"
+	if writes {
+		action, verb = auth.Write, "change"
+	}
+	if key := ref.ServiceKey(); !c.May(action, auth.Service(key)) {
+		return errors.Join(auth.ErrDenied,
+			Errorf(apiv1.CodeForbidden, "%s may not %s %s: ask an administrator", c.Request.Caller.Name, verb, key))
+	}
+	return nil
+}

@@ -1,0 +1,140 @@
+package rest
+
+import (
+	"context"
+	"io"
+	"maps"
+	"mime"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const typeJSON = "application/json"
+
+// commonParams are accepted on every route.
+var commonParams = []string{"accessToken", "consistency", "minIndex", "reason"}
+
+// decoder decodes and validates the requests of one endpoint. It is the huma.Adapter of an API
+// with that one operation, and is safe for concurrent use.
+type decoder struct {
+	http.Handler // required of an Adapter, never called
+	op           *huma.Operation
+	run          func(huma.Context)
+	params       []string
+}
+
+func newDecoder(e Endpoint) *decoder {
+	d := &decoder{}
+	api := huma.NewAPI(huma.Config{
+		OpenAPI:      &huma.OpenAPI{},
+		Formats:      huma.DefaultFormats,
+		Transformers: []huma.Transformer{keepFailure},
+	}, d)
+	// The body is in memory, and within bounds, before huma sees it.
+	e.register(api, huma.Operation{Method: e.Method, Path: e.Path, MaxBodyBytes: -1, BodyReadTimeout: -1})
+	return d
+}
+
+// Handle implements huma.Adapter.
+func (d *decoder) Handle(op *huma.Operation, run func(huma.Context)) {
+	d.op, d.run = op, run
+	for _, p := range op.Parameters {
+		if p.In == "query" {
+			d.params = append(d.params, p.Name)
+		}
+	}
+	d.params = append(d.params, commonParams...)
+}
+
+func (d *decoder) decode(r *request.Context) (input any, err error) {
+	result := &decoding{}
+	req := r.Gin.Request.WithContext(context.WithValue(r.Context(), decodingKey{}, result))
+	if err := d.checkQuery(req.URL.RawQuery); err != nil {
+		return nil, err
+	}
+	if d.op.RequestBody != nil {
+		body, err := jsonBody(r)
+		if err != nil {
+			return nil, err
+		}
+		req.Body = io.NopCloser(strings.NewReader(body))
+	}
+	d.run(humago.NewContext(d.op, req, discard{}))
+	return result.input, result.err
+}
+
+// checkQuery refuses unknown parameters: a misspelled one would select the wrong thing silently.
+func (d *decoder) checkQuery(raw string) error {
+	query, err := url.ParseQuery(raw)
+	if err != nil {
+		return Errorf(apiv1.CodeInvalid, "malformed query: %v", err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		if !slices.Contains(d.params, name) {
+			name = request.Shorten(name)
+			return &apiv1.Error{Code: apiv1.CodeInvalid, Field: name,
+				Message: "unknown parameter " + name + "; this route takes " + strings.Join(d.params, ", ")}
+		}
+	}
+	if reason := query.Get("reason"); len(reason) > maxReason {
+		return registry.TooLong("reason", reason, maxReason)
+	}
+	return nil
+}
+
+// jsonBody reads the body. It insists on the media type, which no HTML form can send.
+func jsonBody(r *request.Context) (string, error) {
+	if r.Gin.Request.ContentLength == 0 {
+		return "", nil
+	}
+	if media, _, _ := mime.ParseMediaType(r.Gin.GetHeader("Content-Type")); media != typeJSON {
+		return "", Errorf(apiv1.CodeMediaType, "send the body with Content-Type: application/json")
+	}
+	return r.ReadBody()
+}
+
+// decoding receives what huma made of one request.
+type decoding struct {
+	input any
+	err   error
+}
+
+type decodingKey struct{}
+
+func decodingOf(ctx context.Context) *decoding { return ctx.Value(decodingKey{}).(*decoding) }
+
+// keepFailure takes the error that huma is about to write. It repeats no value of a body, which
+// may hold a password.
+func keepFailure(ctx huma.Context, _ string, v any) (any, error) {
+	model := v.(*huma.ErrorModel)
+	var err error = &apiv1.Error{Code: apiv1.CodeInvalid, Field: "body", Message: model.Detail}
+	if len(model.Errors) > 0 {
+		first := model.Errors[0]
+		place, field, found := strings.Cut(request.Shorten(first.Location), ".")
+		if !found {
+			field = place
+		}
+		err = &apiv1.Error{Code: apiv1.CodeInvalid, Field: field, Message: field + ": " + request.Shorten(first.Message)}
+		if value := ctx.Query(field); place == "query" && value != "" {
+			err = registry.Invalid(field, value, first.Message)
+		}
+	}
+	decodingOf(ctx.Context()).err = err
+	return struct{}{}, nil
+}
+
+// discard is the http.ResponseWriter that huma gets.
+type discard struct{}
+
+func (discard) Header() http.Header         { return http.Header{} }
+func (discard) Write(b []byte) (int, error) { return len(b), nil }
+func (discard) WriteHeader(int)             {}

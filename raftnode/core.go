@@ -51,7 +51,7 @@ func (c *core) config() *raft.Config {
 	config.HeartbeatTimeout = c.opts.ElectionTimeout
 	config.ElectionTimeout = c.opts.ElectionTimeout
 	config.LeaderLeaseTimeout = c.opts.ElectionTimeout
-	config.CommitTimeout = c.opts.CommitTimeout
+	config.CommitTimeout = min(c.opts.CommitTimeout, c.opts.ElectionTimeout/2)
 	config.MaxAppendEntries = c.opts.MaxAppendEntries
 	config.SnapshotInterval = c.opts.SnapshotInterval
 	config.SnapshotThreshold = c.opts.SnapshotEntries

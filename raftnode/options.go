@@ -80,7 +80,8 @@ type Options struct {
 
 	// ElectionTimeout is Raft's heartbeat, election and lease timeout in one.
 	ElectionTimeout time.Duration
-	// CommitTimeout is how soon followers learn of a commit when nothing else flows.
+	// CommitTimeout is the pace of Raft's empty appends, which tell a follower of a commit
+	// if the leader's commit notice did not. It is capped at half of ElectionTimeout.
 	CommitTimeout    time.Duration
 	MaxAppendEntries int // 1 to 1024
 	// A snapshot is made when, looked at every SnapshotInterval, the log has grown by
@@ -141,7 +142,7 @@ type Options struct {
 func DefaultOptions() Options {
 	return Options{
 		DataDir: "rollcall-data", PeerAddr: "127.0.0.1:7848", BootstrapExpect: 1,
-		ElectionTimeout: 700 * time.Millisecond, CommitTimeout: 2 * time.Millisecond, MaxAppendEntries: 256,
+		ElectionTimeout: 700 * time.Millisecond, CommitTimeout: 50 * time.Millisecond, MaxAppendEntries: 256,
 		SnapshotInterval: 30 * time.Second, SnapshotEntries: 30_000, SnapshotBytes: 64 << 20,
 		TrailingLogs: 60_000, TrailingBytes: 256 << 20,
 		DigestInterval: time.Minute, WriteTimeout: 3 * time.Second, MaxHolders: 1000,
@@ -200,8 +201,8 @@ func (o *Options) validateRaft(bad func(string, ...any)) {
 	if o.ElectionTimeout < 20*time.Millisecond {
 		bad("election timeout %v: must be at least %v", o.ElectionTimeout, 20*time.Millisecond)
 	}
-	if o.CommitTimeout < time.Millisecond || o.CommitTimeout > o.ElectionTimeout/2 {
-		bad("commit timeout %v: must be from 1ms to half the election timeout, %v", o.CommitTimeout, o.ElectionTimeout/2)
+	if o.CommitTimeout < time.Millisecond {
+		bad("commit timeout %v: must be at least 1ms", o.CommitTimeout)
 	}
 	if o.MaxAppendEntries < 1 || o.MaxAppendEntries > 1024 {
 		bad("append entries %d: must be from 1 to 1024", o.MaxAppendEntries)

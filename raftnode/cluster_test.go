@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -135,10 +134,7 @@ func (c *testCluster) elect() {
 	if leader, _ := first.local.Raft().LeaderWithID(); leader != "" {
 		return
 	}
-	first.core.transport.Deliver(raft.RPC{
-		Command:  &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}},
-		RespChan: make(chan raft.RPCResponse, 1),
-	})
+	first.core.transport.Campaign(c.t.Context())
 }
 
 func (c *testCluster) start(i int) *testNode {

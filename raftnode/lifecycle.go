@@ -67,6 +67,7 @@ func (n *Node) run() error {
 	n.group.Go(func() { drain(n.ctx, notify, wake) })
 	n.group.Go(func() { n.leadership.run(n.ctx, r, wake) })
 	n.group.Go(func() { n.observer.Run(n.ctx, r) })
+	n.group.Go(func() { n.failover.Run(n.ctx) })
 	n.group.Go(func() { n.readiness.Run(n.ctx) })
 	n.group.Go(func() { compaction.Run(n.ctx, r) })
 	n.group.Go(func() {

@@ -15,6 +15,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,6 +24,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
+	"github.com/rollcall-io/rollcall/raftnode/failover"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
@@ -55,6 +57,7 @@ type Node struct {
 	peers      *transport.Peers
 	observer   *leaderview.Observer
 	core       *core
+	failover   *failover.Detector
 	bootstrap  *bootstrap.Bootstrap
 	proposer   *proposer.Proposer
 	forwarder  *proposer.Forwarder
@@ -177,6 +180,7 @@ func (n *Node) assemble() (err error) {
 	})
 	n.membership = newMembership(n)
 	n.assembleWays()
+	assembleFailover(n)
 	n.leadership.assemble(n)
 	n.server = newServer(n)
 	observe(n, o.Metrics)
@@ -212,6 +216,20 @@ func newMembership(n *Node) *membership.Manager {
 
 // Membership shows and changes the cluster's members.
 func (n *Node) Membership() *membership.Manager { return n.membership }
+
+// assembleFailover builds the failover detector and lets the other members query it.
+func assembleFailover(n *Node) {
+	n.failover = failover.New(failover.Options{
+		ID: n.local.ID(), ElectionTimeout: n.opts.ElectionTimeout, Servers: n.local.Servers,
+		Network:  failover.PeerPort{Mux: n.mux, Peers: n.peers},
+		Status:   func() failover.Status { return failover.StatusOf(n.local.Raft(), n.store.Hanging() > 0) },
+		Campaign: func(ctx context.Context) bool { return n.core.transport.Campaign(ctx) },
+		Log:      n.log, Metrics: n.opts.Metrics,
+	})
+	handlers := map[string]QueryHandler{failover.Topic: n.failover.Answer}
+	maps.Copy(handlers, n.opts.QueryHandlers)
+	n.opts.QueryHandlers = handlers
+}
 
 // ID is the node's id, given or made.
 func (n *Node) ID() string { return n.local.Node }

@@ -6,6 +6,7 @@
 package transport
 
 import (
+	"context"
 	"errors"
 	"io"
 	"time"
@@ -80,6 +81,18 @@ func (t *Transport) Committed(e EntryID) { t.notifier.notify(e) }
 // Deliver hands Raft a call as if it had come from another member, and waits until Raft
 // takes it; false when it takes no more.
 func (t *Transport) Deliver(rpc raft.RPC) bool { return t.notifier.forward(rpc) }
+
+// Campaign makes this node's Raft start an election now, with the message that ends a
+// leadership transfer. It returns false if ctx ends before Raft takes the message.
+func (t *Transport) Campaign(ctx context.Context) bool {
+	req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	select {
+	case t.notifier.out <- raft.RPC{Command: req, RespChan: make(chan raft.RPCResponse, 1)}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
 
 // Consumer gives what arrives for Raft.
 func (t *Transport) Consumer() <-chan raft.RPC { return t.notifier.out }

@@ -18,7 +18,8 @@ import (
 const pendingPoll = 20 * time.Millisecond
 
 // Beat takes a client's beat on any node and returns what the leader says to it. It
-// blocks for one exchange with the leader, at most a second or so. A full beat of an
+// blocks for one exchange with the leader, at most a second or so, except for the routine
+// beat of a healthy instance, which a follower answers at once. A full beat of an
 // unknown instance registers it through the log.
 //
 // Errors: ErrNoLeader when none was heard for too long, ErrOverloaded, ErrShuttingDown,
@@ -72,6 +73,7 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 	b := forward.Beat{Key: key}
 	if in != nil {
 		b.Known = in.LeaseRef()
+		b.Deferrable = m.term.Load() == nil && in.Healthy && forward.Tolerates(in.Timeouts, m.reply(in, nil).Interval)
 	}
 	verdict, err := m.askOnce(ctx, b)
 	if err != nil || decided(verdict) {
@@ -84,7 +86,7 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 				return 0, fmt.Errorf("beat of %s: %w", key, registry.ErrTimeout)
 			}
 		}
-		b.ByKey, b.Known = true, registry.LeaseRef{}
+		b = forward.Beat{Key: key, ByKey: true}
 		if in = m.state.Instance(key); in != nil {
 			b.Known = in.LeaseRef()
 		}

@@ -37,6 +37,14 @@ func (n *Notes) Any() bool {
 	return len(n.leases) > 0
 }
 
+// Lists reports whether the notes hold a lease as silent.
+func (n *Notes) Lists(ref registry.LeaseRef) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	l := n.leases[ref.Number]
+	return l.Grant == ref.Grant && l.Age > 0
+}
+
 // Forget notes that leases were renewed. They stay in the notes as such until the next
 // list: another node's notes may say otherwise.
 func (n *Notes) Forget(refs ...registry.LeaseRef) {

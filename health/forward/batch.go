@@ -63,6 +63,8 @@ func (c *Collector) drain() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queue, o.queue = o.queue[:0], c.queue
+	c.deferred = 0
+	c.linger.Stop()
 	for _, w := range o.queue {
 		if w.Known.Number == 0 || w.ByKey {
 			o.keys, o.byKey = append(o.keys, w.Key), append(o.byKey, w)
@@ -111,15 +113,15 @@ func (c *Collector) handOut(a liveness.BeatAnswer) bool {
 	c.MarkContact(c.opts.Now())
 	o := &c.out
 	for i, w := range o.byLease {
-		w.answer(a.Leases[i], nil)
+		c.settle(w, a.Leases[i])
 	}
 	for i, w := range o.byKey {
-		w.answer(a.Keys[i], nil)
+		c.settle(w, a.Keys[i])
 	}
 	o.reset()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.queue)+len(c.buffered) > 0
+	return len(c.queue) > c.deferred || len(c.buffered) > 0
 }
 
 // failed completes beats that reached no leader, or perhaps did: those of known instances
@@ -137,7 +139,7 @@ func (c *Collector) failed() {
 		}
 	}
 	waiting := append(append(o.byLease, o.byKey...), c.queue...)
-	c.queue = nil
+	c.queue, c.deferred = nil, 0
 	for _, w := range waiting {
 		c.completeLocked(w, now)
 	}

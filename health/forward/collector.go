@@ -73,6 +73,9 @@ type Beat struct {
 	// key all the same.
 	Known registry.LeaseRef
 	ByKey bool
+	// Deferrable says that the instance survives the loss of this beat (see Tolerates), so
+	// the Collector may answer before the leader has it.
+	Deferrable bool
 }
 
 // Collector gathers the beats of a node that does not lead and keeps one batch in
@@ -80,10 +83,11 @@ type Beat struct {
 // does the sending; Submit parks its caller until the verdict is there. Safe for concurrent
 // use.
 type Collector struct {
-	opts  Options
-	wake  chan struct{}
-	spare sync.Pool // of *waiter, whose channels are empty
-	out   batch     // Run's own
+	opts   Options
+	wake   chan struct{}
+	linger *time.Timer // runs while deferred beats are queued
+	spare  sync.Pool   // of *waiter, whose channels are empty
+	out    batch       // Run's own
 
 	mu    sync.Mutex
 	state state
@@ -93,6 +97,10 @@ type Collector struct {
 	// lastContact is when a leader last answered.
 	lastContact time.Duration
 	queue       []*waiter
+	// deferred counts the beats in queue that were answered already.
+	deferred int
+	// disputed holds the leases for which the leader refused a deferred beat, one per number.
+	disputed map[uint32]registry.Position
 	// buffered holds beats for the next leader, one for each lease.
 	buffered map[uint32]registry.Position
 }
@@ -109,13 +117,17 @@ const (
 // verdict and err, then sends on done.
 type waiter struct {
 	Beat
-	since   time.Duration
-	verdict liveness.Verdict
-	err     error
-	done    chan struct{}
+	deferred bool // answered already: nobody waits on done
+	since    time.Duration
+	verdict  liveness.Verdict
+	err      error
+	done     chan struct{}
 }
 
 func (w *waiter) answer(v liveness.Verdict, err error) {
+	if w.deferred {
+		return
+	}
 	w.verdict, w.err = v, err
 	w.done <- struct{}{}
 }
@@ -123,12 +135,15 @@ func (w *waiter) answer(v liveness.Verdict, err error) {
 // New makes a Collector.
 func New(o Options) *Collector {
 	c := &Collector{opts: o, wake: make(chan struct{}, 1), disconnected: true, buffered: make(map[uint32]registry.Position)}
+	c.disputed = make(map[uint32]registry.Position)
+	c.linger = time.NewTimer(Linger)
+	c.linger.Stop()
 	c.spare.New = func() any { return &waiter{done: make(chan struct{}, 1)} }
 	return c
 }
 
 // Submit passes a beat to the leader and waits for the verdict, until ctx ends or for
-// Patience and one exchange at most.
+// Patience and one exchange at most. A Deferrable beat is usually answered at once.
 //
 // Errors: ErrNotReady before Run, ErrShuttingDown after it, ErrNoLeader when none was heard
 // for AcceptWithoutLeader, ErrOverloaded when too many wait, ErrTimeout when ctx ended.
@@ -170,7 +185,11 @@ func (c *Collector) enqueue(b Beat) (*waiter, liveness.Verdict, error) {
 		return nil, 0, registry.ErrOverloaded
 	}
 	w := c.spare.Get().(*waiter)
-	w.Beat, w.since = b, now
+	w.Beat, w.since, w.deferred = b, now, c.mayDeferLocked(b, now)
+	if w.deferred {
+		c.deferLocked(w)
+		return nil, liveness.BeatRenewed, nil
+	}
 	c.queue = append(c.queue, w)
 	return w, 0, nil
 }
@@ -220,8 +239,10 @@ func (c *Collector) Run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
+			c.flushDeferred(ctx)
 			return nil
 		case <-c.wake:
+		case <-c.linger.C:
 		case <-timer.C:
 		}
 		for c.flush(ctx) {

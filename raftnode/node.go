@@ -114,13 +114,16 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 func (n *Node) openStore() error {
 	s, err := store.Open(store.Options{
 		Dir: n.opts.DataDir, Retain: 2, CacheEntries: 256, SizeStep: n.opts.TrailingBytes / 256, LockTimeout: 2 * time.Second,
-		Fatal: n.faults.store,
-		Wrap:  n.opts.Disk, Observe: n.m.observeStore, Log: n.log.Named("snapshot"),
+		Backend: n.opts.LogStore, Fatal: n.faults.store,
+		Wrap: n.opts.Disk, Observe: n.m.observeStore, Log: n.log.Named("snapshot"),
 	})
 	if err != nil {
 		return err
 	}
 	n.store = s
+	if s.Backend() != n.opts.LogStore {
+		n.log.Info("the data directory keeps its log store; rollcall store convert changes it", "store", s.Backend())
+	}
 	n.identity, err = identity.Open(identity.Options{
 		Dir: n.opts.DataDir, NodeID: n.opts.NodeID, Clustered: n.opts.clustered(), Store: s, Log: n.log,
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
+	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -62,6 +63,8 @@ type Options struct {
 	// NodeID is made up and kept when empty; 1 to 64 of letters, digits and . _ -
 	NodeID  string
 	DataDir string
+	// LogStore is the backend of a new data directory; an existing one keeps its own.
+	LogStore store.Backend
 	// PeerAddr is where the peer port listens, Advertise the host:port under which
 	// others reach it; empty means PeerAddr. HTTPAddr is told to the other nodes.
 	PeerAddr  string
@@ -141,7 +144,7 @@ type Options struct {
 // DefaultOptions are the defaults of everything that has one.
 func DefaultOptions() Options {
 	return Options{
-		DataDir: "rollcall-data", PeerAddr: "127.0.0.1:7848", BootstrapExpect: 1,
+		DataDir: "rollcall-data", PeerAddr: "127.0.0.1:7848", BootstrapExpect: 1, LogStore: store.WAL,
 		ElectionTimeout: 700 * time.Millisecond, CommitTimeout: 50 * time.Millisecond, MaxAppendEntries: 256,
 		SnapshotInterval: 30 * time.Second, SnapshotEntries: 30_000, SnapshotBytes: 64 << 20,
 		TrailingLogs: 60_000, TrailingBytes: 256 << 20,
@@ -154,7 +157,7 @@ const featureLevel = codec.Level
 
 // Validate returns all problems of the options, joined.
 func (o *Options) Validate() error {
-	var errs []error
+	errs := []error{o.LogStore.Validate()}
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if o.NodeID != "" && !member.ValidNodeID(o.NodeID) {
 		bad("node id %q: must be 1 to 64 letters, digits and . _ -", o.NodeID)

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server/https"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
@@ -56,6 +57,9 @@ type Options struct {
 	TLSCertFile       string
 	TLSKeyFile        string
 	TLSCAFile         string
+
+	// LogStore is "wal" or "bolt": where a new data directory keeps the Raft log.
+	LogStore string
 
 	ElectionTimeout    time.Duration
 	SnapshotInterval   time.Duration
@@ -117,7 +121,7 @@ func DefaultOptions() Options {
 	return Options{
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
-		SnapshotEntries: 30_000, TrailingLogs: 60_000,
+		SnapshotEntries: 30_000, TrailingLogs: 60_000, LogStore: string(store.WAL),
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
 		AuthTokenTTL: auth.DefaultTokenTTL,
 		DNS:          dnsapi.DefaultSettings(),

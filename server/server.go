@@ -27,6 +27,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
+	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/connlimit"
@@ -144,8 +145,8 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.BootstrapExpect, o.Join = n.opts.BootstrapExpect, n.opts.Join
 	o.ElectionTimeout, o.CommitTimeout = n.opts.ElectionTimeout, n.opts.commitTimeout(o.CommitTimeout)
 	o.SnapshotInterval, o.SnapshotEntries = n.opts.SnapshotInterval, n.opts.SnapshotEntries
-	o.TrailingLogs = n.opts.TrailingLogs
 	o.Version, o.Level, o.DeadMemberTimeout = n.opts.Version, n.opts.featureLevel(), n.opts.DeadMemberTimeout
+	o.TrailingLogs, o.LogStore = n.opts.TrailingLogs, store.Backend(n.opts.LogStore)
 	o.OnBeats = func(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 		return n.monitor.HandleBeats(ctx, b)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/raftnode/store"
 )
 
 // minElectionTimeout and nodeID are raftnode's rules, told here under the flags' names.
@@ -37,6 +38,9 @@ func (o Options) Validate() error {
 	bad = append(bad, o.DNS.Validate(), o.HTTPS.Validate())
 	o.validateCluster(add)
 	o.validateNumbers(add)
+	if store.Backend(o.LogStore).Validate() != nil {
+		add("--log-store %q: must be wal or bolt", o.LogStore)
+	}
 	if _, err := auth.ParseProxies(o.TrustedProxies); err != nil {
 		add("--trusted-proxies: %w", err)
 	}

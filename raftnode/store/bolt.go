@@ -73,7 +73,7 @@ func checkFile(path string, opts Options, g *guard) error {
 // lost a bit would be a log or a vote that was forgotten.
 var names = map[string][]string{
 	"logs": nil,
-	"conf": {string(keyTerm), string(keyVoteTerm), string(keyVoteCandidate), string(keyIncarnation)},
+	"conf": {string(keyTerm), string(keyVoteTerm), string(keyVoteCandidate), string(keyIncarnation), string(keyManifest)},
 }
 
 func checkPages(path string, db *bbolt.DB, g *guard) error {

@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/rollcall-io/rollcall/raftnode/store/wal"
 )
 
 // ErrDamaged says that what is on disk is not what was written. The message of an error
@@ -47,7 +49,10 @@ func (g *guard) run(what string, op func() error) (err error) {
 			g.fatal(err)
 		}
 	}()
-	return op()
+	if err = op(); errors.Is(err, wal.ErrCorrupt) {
+		return g.damagef("%v", err)
+	}
+	return err
 }
 
 // reason says what a panic was about.

@@ -1,5 +1,5 @@
-// Package store keeps what Raft must not lose: the log and the votes in one bbolt file,
-// the snapshots in directories beside it.
+// Package store keeps what Raft must not lose: term and vote in a bbolt file, the log in
+// that file or in a write-ahead log (see Backend), the snapshots in directories beside it.
 //
 // It measures every call, knows when one hangs, cuts long deletions of a log's head
 // into pieces so that an append never waits for seconds, and ends the process by way of

@@ -7,6 +7,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/rollcall-io/rollcall/raftnode/store/wal"
 )
 
 const (
@@ -15,9 +17,10 @@ const (
 	deleteChunk = 5000
 )
 
-// log is the bbolt log, measured, each entry with a checksum.
+// log is the log on disk, measured, each entry with a checksum.
 type log struct {
-	disk  raft.LogStore // bbolt, save in tests
+	disk  raft.LogStore // bbolt or the WAL
+	place string        // where in the data directory the entries are
 	timer *timer
 	guard *guard
 	// snapshot is the index of the newest snapshot. Entries up to it may be missing.
@@ -46,15 +49,15 @@ func (l *log) GetLog(index uint64, entry *raft.Log) error {
 	return l.guard.run("read", func() error {
 		err := l.disk.GetLog(index, entry)
 		switch {
-		case errors.Is(err, bolterrors.ErrDatabaseNotOpen):
+		case errors.Is(err, bolterrors.ErrDatabaseNotOpen), errors.Is(err, wal.ErrClosed):
 			return err
 		case errors.Is(err, raft.ErrLogNotFound):
 			return l.missing(index, entry)
 		case err != nil:
-			return l.guard.damagef("log entry %d in raft.db cannot be decoded: %v", index, err)
+			return l.guard.damagef("log entry %d in %s cannot be decoded: %v", index, l.place, err)
 		}
 		if wrong := verify(index, entry); wrong != "" {
-			return l.guard.damagef("log entry %d in raft.db %s", index, wrong)
+			return l.guard.damagef("log entry %d in %s %s", index, l.place, wrong)
 		}
 		return nil
 	})
@@ -79,7 +82,7 @@ func (l *log) missing(index uint64, entry *raft.Log) error {
 	if err != nil || superfluous {
 		return cmp.Or(err, raft.ErrLogNotFound)
 	}
-	return l.guard.damagef("log entry %d in raft.db is missing, the log goes on to %d", index, last)
+	return l.guard.damagef("log entry %d in %s is missing, the log goes on to %d", index, l.place, last)
 }
 
 func (l *log) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }

@@ -10,12 +10,17 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/rollcall-io/rollcall/raftnode/store/wal"
 )
 
 // Options make a Store.
 type Options struct {
 	// Dir is the data directory; it is made when missing.
 	Dir string
+	// Backend is the backend of a new directory; empty means Bolt. An existing directory
+	// keeps its own; see Convert.
+	Backend Backend
 	// Retain is the number of snapshots kept. At least 1.
 	Retain int
 	// CacheEntries is the number of newest log entries kept in memory. Entries may have
@@ -45,7 +50,7 @@ var keyIncarnation = []byte("rollcall-incarnation")
 // Store is the log, the stable store and the snapshots of one node. Methods are safe
 // for concurrent use as far as Raft needs it.
 type Store struct {
-	// Log is what Raft appends to: the measured bbolt log behind a small cache.
+	// Log is what Raft appends to: the measured log behind a small cache.
 	Log raft.LogStore
 	// Stable holds term and vote.
 	Stable raft.StableStore
@@ -53,6 +58,7 @@ type Store struct {
 	Snapshots *Snapshots
 
 	bolt  *boltdb.BoltStore
+	wal   *wal.Log // nil when the entries are in bolt
 	timer *timer
 	log   *log
 	votes *stable
@@ -72,26 +78,36 @@ func Open(opts Options) (*Store, error) {
 		return nil, err
 	}
 	t := newTimer(opts.Observe)
-	l := &log{disk: bolt, timer: t, guard: g, sizes: sizeIndex{step: opts.SizeStep}}
-	if opts.Wrap != nil {
-		l.disk = opts.Wrap(bolt)
-	}
-	cached, err := raft.NewLogCache(opts.CacheEntries, l)
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("open log cache: %w", err), bolt.Close())
-	}
-	snapshots, err := openSnapshots(opts)
-	if err != nil {
-		return nil, errors.Join(err, bolt.Close())
-	}
-	l.snapshot = snapshots.LastIndex
 	votes := &stable{bolt: bolt, timer: t, guard: g, fatal: opts.Fatal}
-	return &Store{
-		Log:       cached,
-		Stable:    votes,
-		Snapshots: snapshots,
-		bolt:      bolt, timer: t, log: l, votes: votes, guard: g,
-	}, nil
+	s := &Store{
+		Stable: votes, bolt: bolt, timer: t, votes: votes, guard: g,
+		log: &log{disk: bolt, place: fileName, timer: t, guard: g, sizes: sizeIndex{step: opts.SizeStep}},
+	}
+	if err := s.assemble(opts); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// assemble opens the log and the snapshots.
+func (s *Store) assemble(opts Options) (err error) {
+	if err := s.openWAL(opts); err != nil {
+		return err
+	}
+	if s.wal != nil {
+		s.log.disk, s.log.place = s.wal, walDir+"/"
+	}
+	if opts.Wrap != nil {
+		s.log.disk = opts.Wrap(s.log.disk)
+	}
+	if s.Log, err = raft.NewLogCache(opts.CacheEntries, s.log); err != nil {
+		return fmt.Errorf("open log cache: %w", err)
+	}
+	if s.Snapshots, err = openSnapshots(opts); err != nil {
+		return err
+	}
+	s.log.snapshot = s.Snapshots.LastIndex
+	return nil
 }
 
 // Guard makes damage the end of the process, by way of Options.Fatal. Before, while nothing
@@ -100,7 +116,11 @@ func (s *Store) Guard() { s.guard.armed.Store(true) }
 
 // Close closes the files. Nothing may use the store afterwards.
 func (s *Store) Close() error {
-	if err := s.bolt.Close(); err != nil {
+	var err error
+	if s.wal != nil {
+		err = s.wal.Close()
+	}
+	if err := errors.Join(err, s.bolt.Close()); err != nil {
 		return fmt.Errorf("close log store: %w", err)
 	}
 	return nil

@@ -54,7 +54,7 @@ var allowed = map[string][]string{
 	"httpapi":                       {"internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"push":                          {"registry", "push/..."},
 	"grpcapi":                       {"internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
-	"server":                        {"internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
+	"server":                        {"internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
 	"server/peers":                  {"registry", "internal/codec/peermsg", "internal/peerpb"},
 	"test/cluster":                  {"registry", "server", "test/freeport", "test/wait", "raft"},
 	"test/grpcclient":               {"grpcapi/payload"},

@@ -30,11 +30,21 @@ func flip(t *testing.T, path string, offset int) {
 	}
 }
 
-// flipBehind flips a bit behind every place where a text stands in raft.db: the pages of
+// raftDB is the file with a node's term and vote.
+func raftDB(n *nodes.Node) string { return filepath.Join(n.Dir, "raft.db") }
+
+// logFile is the file with a node's newest log entries.
+func logFile(n *nodes.Node) string {
+	if segments, _ := filepath.Glob(filepath.Join(n.Dir, "wal", "*.wal")); len(segments) > 0 {
+		return slices.Max(segments)
+	}
+	return raftDB(n)
+}
+
+// flipBehind flips a bit behind every place where a text stands in a file: bbolt's pages of
 // earlier transactions are there still, and only one of the places counts.
-func flipBehind(t *testing.T, n *nodes.Node, text string, behind int) {
+func flipBehind(t *testing.T, path, text string, behind int) {
 	t.Helper()
-	path := filepath.Join(n.Dir, "raft.db")
 	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -61,10 +71,10 @@ func flipBehind(t *testing.T, n *nodes.Node, text string, behind int) {
 	}
 }
 
-// cutOff leaves so many bytes of raft.db.
+// cutOff leaves so many bytes of the log.
 func cutOff(t *testing.T, n *nodes.Node, size int64) {
 	t.Helper()
-	if err := os.Truncate(filepath.Join(n.Dir, "raft.db"), size); err != nil {
+	if err := os.Truncate(logFile(n), size); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -138,9 +148,10 @@ func sameKeys(a, b map[string]bool) bool {
 const marked = "10.66.77.88"
 
 // withSnapshot is a cluster, a follower that has made a snapshot, and what it lists.
-func withSnapshot(t *testing.T) (c *nodes.Cluster, n *nodes.Node, want map[string]bool) {
+func withSnapshot(t *testing.T, args ...string) (c *nodes.Cluster, n *nodes.Node, want map[string]bool) {
 	t.Helper()
-	c = nodes.Start(t, binary, 3, "--snapshot-interval", "200ms", "--snapshot-entries", "60", "--trailing-logs", "1000")
+	args = append(args, "--snapshot-interval", "200ms", "--snapshot-entries", "60", "--trailing-logs", "1000")
+	c = nodes.Start(t, binary, 3, args...)
 	all := block("svc", "10.0.0.1", 1000, 200, nodes.Instance{}.Lasting())
 	c.Nodes()[0].MustRegister(all...)
 	n = c.Followers()[0]
@@ -167,10 +178,10 @@ func TestBitFlipped_NodeRefusesOrServesTheSameState(t *testing.T) {
 	places := map[string]func(t *testing.T, n *nodes.Node){
 		"snapshot":        func(t *testing.T, n *nodes.Node) { flip(t, newest(t, n, "state.bin"), 200) },
 		"snapshot's meta": func(t *testing.T, n *nodes.Node) { flip(t, newest(t, n, "meta.json"), 40) },
-		"term":            func(t *testing.T, n *nodes.Node) { flipBehind(t, n, "CurrentTerm", 6) },
-		"vote":            func(t *testing.T, n *nodes.Node) { flipBehind(t, n, "LastVoteCand", 2) },
-		"page of the log": func(t *testing.T, n *nodes.Node) { flip(t, filepath.Join(n.Dir, "raft.db"), 4*4096+8) },
-		"first page":      func(t *testing.T, n *nodes.Node) { flip(t, filepath.Join(n.Dir, "raft.db"), 16+40) },
+		"term":            func(t *testing.T, n *nodes.Node) { flipBehind(t, raftDB(n), "CurrentTerm", 6) },
+		"vote":            func(t *testing.T, n *nodes.Node) { flipBehind(t, raftDB(n), "LastVoteCand", 2) },
+		"page of the log": func(t *testing.T, n *nodes.Node) { flip(t, logFile(n), 4*4096+8) },
+		"first page":      func(t *testing.T, n *nodes.Node) { flip(t, raftDB(n), 16+40) },
 		"log cut off":     func(t *testing.T, n *nodes.Node) { cutOff(t, n, 5*4096) },
 		"log nearly gone": func(t *testing.T, n *nodes.Node) { cutOff(t, n, 100) },
 		"identity":        func(t *testing.T, n *nodes.Node) { flip(t, filepath.Join(n.Dir, "node.json"), 20) },

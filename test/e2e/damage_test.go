@@ -9,6 +9,12 @@ import (
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
 
+func onEachLogStore(t *testing.T, test func(t *testing.T, store string)) {
+	for _, store := range []string{"wal", "bolt"} {
+		t.Run(store, func(t *testing.T) { test(t, store) })
+	}
+}
+
 // ends waits until a running node ends over its damaged directory.
 func ends(t *testing.T, c *nodes.Cluster, n *nodes.Node, before int) {
 	t.Helper()
@@ -35,10 +41,14 @@ func rejoins(t *testing.T, c *nodes.Cluster, n *nodes.Node, want map[string]bool
 // says. The entry would be applied again at the start: the node names it and ends instead.
 func TestBitFlippedInALogEntry_TheNodeRefusesToStart(t *testing.T) {
 	t.Parallel()
+	onEachLogStore(t, refusesFlippedEntry)
+}
+
+func refusesFlippedEntry(t *testing.T, store string) {
 	row := figures.Track(t, "one bit flipped in a log entry")
-	c, n, want := withSnapshot(t)
+	c, n, want := withSnapshot(t, "--log-store", store)
 	n.Kill()
-	flipBehind(t, n, marked, 0)
+	flipBehind(t, logFile(n), marked, 0)
 	before := len(n.Log())
 	n.Start()
 	ends(t, c, n, before)
@@ -65,7 +75,7 @@ func TestBitFlippedInTheLeadersLog_ItEndsAndSendsNothingWrong(t *testing.T) {
 	for _, in := range all {
 		want[in.Key()] = true
 	}
-	flipBehind(t, leader, marked, 0)
+	flipBehind(t, logFile(leader), marked, 0)
 	before := len(leader.Log())
 	away.Start()
 	ends(t, c, leader, before)
@@ -82,8 +92,12 @@ func TestBitFlippedInTheLeadersLog_ItEndsAndSendsNothingWrong(t *testing.T) {
 // behind it any more is a fault of the machine, which ended the process with a stack.
 func TestLogCutOffUnderARunningNode_ItEndsWithAMessage(t *testing.T) {
 	t.Parallel()
+	onEachLogStore(t, endsOverCutOffLog)
+}
+
+func endsOverCutOffLog(t *testing.T, store string) {
 	row := figures.Track(t, "one bit flipped on disk")
-	c, n, want := withSnapshot(t)
+	c, n, want := withSnapshot(t, "--log-store", store)
 	before := len(n.Log())
 	cutOff(t, n, 2*4096)
 	late := nodes.Instance{Service: "svc", IP: "10.0.0.9", Port: 9}.Lasting()

@@ -71,6 +71,7 @@ func TestCollector_AnswerThatDoesNotFitIsRefused(t *testing.T) {
 		key := w.register(specOf(address(1)))
 		w.with(func() { w.unfit = true })
 		n2.beat(key) // within the gate
+		time.Sleep(2 * forward.Linger)
 		if got := n2.metric("rollcall_health_batches_failed_total", ""); got < 1 {
 			t.Errorf("%v failed batches", got)
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
 
-func onEachLogStore(t *testing.T, test func(t *testing.T, store string)) {
+func onEachLogStore(t *testing.T, row *figures.Row, test func(*testing.T, *figures.Row, string)) {
 	for _, store := range []string{"wal", "bolt"} {
-		t.Run(store, func(t *testing.T) { test(t, store) })
+		t.Run(store, func(t *testing.T) { test(t, row, store) })
 	}
 }
 
@@ -41,11 +41,10 @@ func rejoins(t *testing.T, c *nodes.Cluster, n *nodes.Node, want map[string]bool
 // says. The entry would be applied again at the start: the node names it and ends instead.
 func TestBitFlippedInALogEntry_TheNodeRefusesToStart(t *testing.T) {
 	t.Parallel()
-	onEachLogStore(t, refusesFlippedEntry)
+	onEachLogStore(t, figures.Track(t, "one bit flipped in a log entry"), refusesFlippedEntry)
 }
 
-func refusesFlippedEntry(t *testing.T, store string) {
-	row := figures.Track(t, "one bit flipped in a log entry")
+func refusesFlippedEntry(t *testing.T, row *figures.Row, store string) {
 	c, n, want := withSnapshot(t, "--log-store", store)
 	n.Kill()
 	flipBehind(t, logFile(n), marked, 0)
@@ -56,7 +55,7 @@ func refusesFlippedEntry(t *testing.T, store string) {
 		t.Errorf("it does not name the entry: %s", said)
 	}
 	rejoins(t, c, n, want)
-	row.Rounds = 1
+	row.Rounds++
 	row.Wrote(len(want), len(want), 0)
 }
 
@@ -92,11 +91,10 @@ func TestBitFlippedInTheLeadersLog_ItEndsAndSendsNothingWrong(t *testing.T) {
 // behind it any more is a fault of the machine, which ended the process with a stack.
 func TestLogCutOffUnderARunningNode_ItEndsWithAMessage(t *testing.T) {
 	t.Parallel()
-	onEachLogStore(t, endsOverCutOffLog)
+	onEachLogStore(t, figures.Track(t, "one bit flipped on disk"), endsOverCutOffLog)
 }
 
-func endsOverCutOffLog(t *testing.T, store string) {
-	row := figures.Track(t, "one bit flipped on disk")
+func endsOverCutOffLog(t *testing.T, row *figures.Row, store string) {
 	c, n, want := withSnapshot(t, "--log-store", store)
 	before := len(n.Log())
 	cutOff(t, n, 2*4096)
@@ -105,6 +103,6 @@ func endsOverCutOffLog(t *testing.T, store string) {
 	want[late.Key()] = true
 	ends(t, c, n, before)
 	rejoins(t, c, n, want)
-	row.Rounds = 1
+	row.Rounds++
 	row.Wrote(len(want), len(want), 0)
 }

@@ -65,8 +65,12 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	if err != nil {
 		return command.Result{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.opts.WriteTimeout)
-	defer cancel()
+	// The HTTP face sets a deadline already, and a second context per write is costly.
+	if deadline, set := ctx.Deadline(); !set || time.Until(deadline) > r.opts.WriteTimeout {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, r.opts.WriteTimeout)
+		defer cancel()
+	}
 	outcome := r.route(ctx, cmd, encoded)
 	if outcome.Err == nil {
 		outcome.Err = r.awaitApplied(ctx, outcome.Result.Index)

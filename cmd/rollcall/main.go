@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
 )
 
 func main() {
@@ -30,6 +31,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 // commands returns all top-level commands.
 func commands() []*cobra.Command {
 	return slices.Concat(
+		[]*cobra.Command{logstore.Command()},
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newStatus(), newSecret(), newVersion()},
 	)
 }

@@ -83,11 +83,13 @@ func (s *Store) fresh() (bool, error) {
 	return term == 0, err
 }
 
+// Progress is told how many entries a conversion has copied; an error ends the conversion.
+type Progress func(copied, total uint64) error
+
 // Convert moves the log of a stopped node to another backend and returns the backend that
 // it had. It verifies and copies all entries, then switches in one transaction, so an
-// interrupted conversion changes nothing. progress is told how many entries were copied.
-// Errors include ErrLocked and ErrDamaged.
-func Convert(dir string, to Backend, progress func(copied, total uint64)) (from Backend, err error) {
+// interrupted conversion changes nothing. Errors include ErrLocked and ErrDamaged.
+func Convert(dir string, to Backend, progress Progress) (from Backend, err error) {
 	if err := to.Validate(); err != nil {
 		return "", err
 	}
@@ -110,7 +112,7 @@ func Convert(dir string, to Backend, progress func(copied, total uint64)) (from 
 }
 
 // copyLog fills the backend that is not in use. The manifest is nil for Bolt.
-func (s *Store) copyLog(to Backend, progress func(copied, total uint64)) (manifest []byte, err error) {
+func (s *Store) copyLog(to Backend, progress Progress) (manifest []byte, err error) {
 	if to == Bolt {
 		if err := s.bolt.DeleteRange(0, math.MaxUint64); err != nil { // left by an interrupted run
 			return nil, err
@@ -128,29 +130,31 @@ func (s *Store) copyLog(to Backend, progress func(copied, total uint64)) (manife
 	return manifest, err
 }
 
-func copyEntries(to, from raft.LogStore, progress func(copied, total uint64)) error {
-	first, firstErr := from.FirstIndex()
-	last, lastErr := from.LastIndex()
-	if err := errors.Join(firstErr, lastErr); err != nil || last == 0 {
+// copyEntries copies the entries behind the last gap; a snapshot covers all before it.
+func copyEntries(to, from raft.LogStore, progress Progress) error {
+	last, err := from.LastIndex()
+	if err != nil {
 		return err
 	}
+	before := last
+	for ; before > 0; before-- {
+		if err := from.GetLog(before, new(raft.Log)); errors.Is(err, raft.ErrLogNotFound) {
+			break
+		}
+	}
 	var batch []*raft.Log
-	for index := first; index <= last; index++ {
+	for index := before + 1; index <= last; index++ {
 		entry := new(raft.Log)
-		err := from.GetLog(index, entry)
-		gap := errors.Is(err, raft.ErrLogNotFound) // a snapshot covers it
-		if err == nil {
-			batch = append(batch, entry)
-		} else if !gap {
+		if err := from.GetLog(index, entry); err != nil {
 			return err
 		}
-		if len(batch) == copyBatch || len(batch) > 0 && (gap || index == last) {
-			if err := to.StoreLogs(batch); err != nil {
-				return err
-			}
-			batch = batch[:0]
-			progress(index-first+1, last-first+1)
+		if batch = append(batch, entry); len(batch) < copyBatch && index < last {
+			continue
 		}
+		if err := errors.Join(to.StoreLogs(batch), progress(index-before, last-before)); err != nil {
+			return err
+		}
+		batch = batch[:0]
 	}
 	return nil
 }

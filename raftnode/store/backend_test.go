@@ -39,7 +39,7 @@ func wantLog(t *testing.T, s *Store, backend Backend, last uint64) {
 	}
 }
 
-func noProgress(_, _ uint64) {}
+func noProgress(_, _ uint64) error { return nil }
 
 func TestConvert_OnlyACompleteConversionChangesTheBackend(t *testing.T) {
 	for from, to := range map[Backend]Backend{Bolt: WAL, WAL: Bolt} {
@@ -61,17 +61,17 @@ func TestConvert_OnlyACompleteConversionChangesTheBackend(t *testing.T) {
 
 func TestConvert_LogWithAGapBehindASnapshot(t *testing.T) {
 	dir, s := filledAs(t, Bolt, 10)
-	sink, err := s.Snapshots.Create(1, 50, 1, raft.Configuration{}, 1, nil)
+	sink, err := s.Snapshots.Create(1, 1<<40, 1, raft.Configuration{}, 1, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(sink.Close(), s.Log.StoreLog(&raft.Log{Index: 51, Term: 1}), s.Close()); err != nil {
+	if err := errors.Join(sink.Close(), s.Log.StoreLog(&raft.Log{Index: 1<<40 + 1, Term: 1}), s.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Convert(dir, WAL, noProgress); err != nil {
 		t.Fatal(err)
 	}
-	wantLog(t, openAs(t, dir, WAL), WAL, 51)
+	wantLog(t, openAs(t, dir, WAL), WAL, 1<<40+1)
 }
 
 func TestConvert_RefusesARunningNodeAndADamagedLog(t *testing.T) {

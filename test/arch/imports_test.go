@@ -78,6 +78,7 @@ var allowed = map[string][]string{
 	"test/e2e/netns":                {},
 	"test/e2e/nodes":                {"test/freeport", "test/wait"},
 	"test/freeport":                 {},
+	"test/perf":                     {},
 	"test/wait":                     {},
 	"test/integration":              {},
 	"test/integration/api":          {},
@@ -95,6 +96,7 @@ var allowed = map[string][]string{
 	"cmd/rollcall/internal/systemd": {},
 
 	cliTree + "api":      {"internal/apiv1"},
+	cliTree + "logstore": commandsMay("raftnode/store"),
 	cliTree + "contexts": {},
 	cliTree + "output":   {},
 	cliTree + "cli":      {cliTree + "api", cliTree + "contexts", cliTree + "output"},

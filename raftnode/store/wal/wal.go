@@ -151,7 +151,8 @@ func (l *Log) prepareTail(next uint64) error {
 }
 
 // DeleteRange atomically deletes the entries from lo to hi, which must include the first or
-// the last entry. Disk space returns in whole segments.
+// the last entry. Disk space returns in whole segments, so a deletion also ends the last
+// segment: a later one can then free it.
 func (l *Log) DeleteRange(lo, hi uint64) error {
 	l.write.Lock()
 	defer l.write.Unlock()
@@ -162,7 +163,7 @@ func (l *Log) DeleteRange(lo, hi uint64) error {
 	case hi >= last:
 		return l.commit(l.between(first, max(lo, 1)-1), false)
 	case lo <= first:
-		return l.commit(l.between(hi+1, last), l.appendable)
+		return l.commit(l.between(hi+1, last), false)
 	}
 	return fmt.Errorf("delete entries %d to %d: in the middle of %d to %d", lo, hi, first, last)
 }

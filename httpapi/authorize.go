@@ -89,6 +89,10 @@ func credentials(r *request.Context) (c auth.Credentials) {
 		c.User, _ = r.Params.Get("username")
 		c.Password, _ = r.Params.Get("password")
 	}
+	if header := r.Gin.Request.Header; r.V3 && c.Token == "" && c.User == "" {
+		// The maintainer client of Nacos 3 sends these as headers.
+		c.Token, c.User, c.Password = header.Get("accessToken"), header.Get("username"), header.Get("password")
+	}
 	return c
 }
 

@@ -76,6 +76,8 @@ func TestAuth_EveryRouteIsGuarded(t *testing.T) {
 	open := map[string]bool{"/livez": true, "/readyz": true, "/nacos/actuator/health": true,
 		request.ConsolePrefix + "/health/liveness": true, request.ConsolePrefix + "/health/readiness": true,
 		request.V2ConsolePrefix + "/health/liveness": true, request.V2ConsolePrefix + "/health/readiness": true,
+		"/nacos/v3/admin/core/state/liveness": true, "/nacos/v3/admin/core/state/readiness": true,
+		"/nacos/v3/auth/user/login":   true,
 		request.AuthPrefix + "/login": true, request.AuthPrefix + "/users/login": true}
 	disguises := []http.Header{
 		{}, {"User-Agent": {"Nacos-Server"}}, {"User-Agent": {"nacos-server"}}, {"User-Agent": {"Nacos-Server/1.4"}},
@@ -94,6 +96,9 @@ func TestAuth_EveryRouteIsGuarded(t *testing.T) {
 			continue
 		}
 		for _, path := range []string{target(rt), target(rt) + "/"} {
+			if strings.HasPrefix(path, request.V3Prefix) && strings.HasSuffix(path, "/") {
+				continue // no route: 404
+			}
 			tried := disguises
 			if !guessed[rt.Access] {
 				guessed[rt.Access] = true
@@ -157,6 +162,11 @@ func TestAuth_Permissions(t *testing.T) {
 		{"GET", request.V2NamingPrefix + "/instance/statuses/G%40%40a", 403},
 		{"GET", request.NamingPrefix + "/instance/statuses?key=dev%23%23DEFAULT_GROUP%40%40a", 200},
 		{"GET", request.NamingPrefix + "/instance/statuses?key=G%40%40a&namespaceId=dev&serviceName=a", 403},
+		{"GET", "/nacos/v3/client/ns/instance/list?serviceName=shown&groupName=G", 200},
+		{"GET", "/nacos/v3/client/ns/instance/list?serviceName=G%40%40shown", 403}, // another service in v3
+		{"POST", "/nacos/v3/client/ns/instance?serviceName=shown&groupName=G&ip=10.0.0.1&port=80", 403},
+		{"GET", "/nacos/v3/admin/ns/service/list?serviceName=shown&groupName=G", 403},
+		{"GET", "/nacos/v3/admin/ns/client/list?namespaceId=dev", 403},
 		// a service that may be read does not open the namespace that it is in
 		{"GET", request.NamingPrefix + "/service/list?pageNo=1&pageSize=1&serviceName=G%40%40shown", 403},
 		{"GET", request.NamingPrefix + "/service/list?pageNo=1&pageSize=1&namespaceId=dev", 200},

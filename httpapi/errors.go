@@ -3,11 +3,13 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"html"
 	"net/http"
 	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/registry"
@@ -24,6 +26,9 @@ func (s *Server) noRoute(r *request.Context) error {
 	if path == request.NamingPrefix || strings.HasPrefix(path, request.NamingPrefix+"/") {
 		return errorPage(r, http.StatusNotImplemented, "no such api:"+r.Gin.Request.Method+":"+path)
 	}
+	if strings.HasPrefix(path+"/", request.V3Prefix) {
+		return noV3Route(r, s.paths[path])
+	}
 	if s.paths[strings.TrimSuffix(path, "/")] {
 		if strings.HasPrefix(path, request.V2Prefix) {
 			return v2.WrongVerb(r)
@@ -31,6 +36,27 @@ func (s *Server) noRoute(r *request.Context) error {
 		return request.Failed("Request method '" + request.Shorten(r.Gin.Request.Method) + "' not supported")
 	}
 	return errorPage(r, http.StatusNotFound, "No message available")
+}
+
+// noV3Route answers as Nacos 3 does: 405 for a known path, otherwise 404.
+func noV3Route(r *request.Context, known bool) error {
+	method := request.Shorten(r.Gin.Request.Method)
+	if known {
+		return errorPage(r, http.StatusMethodNotAllowed, "Method '"+method+"' is not supported.")
+	}
+	return errorPage(r, http.StatusNotFound, "No endpoint "+method+" "+request.Shorten(r.Gin.Request.URL.Path)+".")
+}
+
+// notAcceptable answers 406 to a v3 request that accepts no JSON. As in Nacos 3, a browser
+// gets a page and any other read no body. A write learns that it had no effect.
+func notAcceptable(r *request.Context) error {
+	switch {
+	case &r.TextType()[0] == &request.TypeHTML[0]:
+		return errorPage(r, http.StatusNotAcceptable, "Acceptable representations: [application/json, application/*+json].")
+	case r.Gin.Request.Method == http.MethodGet:
+		return r.Text(http.StatusNotAcceptable, "")
+	}
+	return r.Text(http.StatusNotAcceptable, "nothing was changed: the Accept header must allow application/json")
 }
 
 // errorPage answers in the form of Spring Boot's error controller: JSON, or a page when
@@ -61,7 +87,7 @@ func htmlPage(b []byte, status int, message string) []byte {
 	b = append(b, ", status="...)
 	b = encode.AppendInt(b, int64(status))
 	b = append(b, ").</div><div>"...)
-	b = append(b, request.HtmlSafe.Replace(message)...)
+	b = append(b, html.EscapeString(message)...)
 	return append(b, "</div></body></html>"...)
 }
 
@@ -80,16 +106,16 @@ const (
 // 503 alone, and never is 307, 409, 425 or 429 sent to them.
 var errorTable = map[registry.Code]request.Error{
 	registry.CodeInvalid:           {Status: http.StatusBadRequest},
-	registry.CodeServiceNotFound:   {Status: http.StatusNotFound, Code: v2.CodeServiceNotExist},
-	registry.CodeInstanceNotFound:  {Status: http.StatusNotFound, Code: v2.CodeNotFound},
-	registry.CodeServiceExists:     {Status: http.StatusBadRequest, Code: v2.CodeServiceExists},
-	registry.CodeServiceNotEmpty:   {Status: http.StatusBadRequest, Code: v2.CodeServiceDelete},
-	registry.CodeKindMismatch:      {Status: http.StatusBadRequest, Code: v2.CodeInstance},
+	registry.CodeServiceNotFound:   {Status: http.StatusNotFound, Code: envelope.CodeServiceNotExist},
+	registry.CodeInstanceNotFound:  {Status: http.StatusNotFound, Code: envelope.CodeNotFound},
+	registry.CodeServiceExists:     {Status: http.StatusBadRequest, Code: envelope.CodeServiceExists},
+	registry.CodeServiceNotEmpty:   {Status: http.StatusBadRequest, Code: envelope.CodeServiceDelete},
+	registry.CodeKindMismatch:      {Status: http.StatusBadRequest, Code: envelope.CodeInstance},
 	registry.CodeTombstoned:        {Status: http.StatusBadRequest},
-	registry.CodeTooManyInstances:  {Status: http.StatusBadRequest, Code: v2.CodeInstance},
-	registry.CodeNamespaceNotFound: {Status: http.StatusNotFound, Code: v2.CodeNamespaceMissing},
-	registry.CodeNamespaceExists:   {Status: http.StatusBadRequest, Code: v2.CodeNamespaceIllegal},
-	registry.CodeNamespaceNotEmpty: {Status: http.StatusBadRequest, Code: v2.CodeNamespaceIllegal},
+	registry.CodeTooManyInstances:  {Status: http.StatusBadRequest, Code: envelope.CodeInstance},
+	registry.CodeNamespaceNotFound: {Status: http.StatusNotFound, Code: envelope.CodeNamespaceMissing},
+	registry.CodeNamespaceExists:   {Status: http.StatusBadRequest, Code: envelope.CodeNamespaceIllegal},
+	registry.CodeNamespaceNotEmpty: {Status: http.StatusBadRequest, Code: envelope.CodeNamespaceIllegal},
 	registry.CodeGuardFailed:       {Status: http.StatusBadRequest},
 	registry.CodeUnsupported:       {Status: http.StatusServiceUnavailable},
 	registry.CodeUserExists:        {Status: http.StatusBadRequest},
@@ -124,7 +150,7 @@ func replyTo(err error) (e *request.Error, known bool) {
 			row.Text = re.Error()
 		}
 		if re.Code == registry.CodeInvalid {
-			row.Code = v2.Fields[re.Field]
+			row.Code = envelope.Fields[re.Field]
 		}
 		return &row, true
 	}
@@ -150,8 +176,8 @@ func (s *Server) fail(r *request.Context, err error) {
 	if e.Closing || r.HangUp {
 		r.Gin.Writer.Header()["Connection"] = request.CloseHeader
 	}
-	if r.V2 && !e.Plain {
-		v2.Fail(r, e)
+	if (r.V2 || r.V3) && !e.Plain {
+		envelope.Fail(r, e)
 		return
 	}
 	text := e.Text

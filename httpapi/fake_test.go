@@ -197,6 +197,12 @@ func (f *fake) apply(c command.Command, r *command.Result) *registry.Error {
 		if in != nil {
 			f.edit(c.Key.Service, func(d *registry.Draft) { d.Remove(in.Address, fakeTime) })
 		}
+	case command.Envelope:
+		return f.apply(c.Command, r)
+	case command.OverrideSet:
+		f.override(c.Override.Key, &c.Override)
+	case command.OverrideClear:
+		f.override(c.Key, nil)
 	case command.Patch:
 		return f.patch(c)
 	case command.MetadataBatch:
@@ -251,6 +257,8 @@ func (f *fake) put(k registry.ServiceKey, spec registry.Spec) *registry.Error {
 	in.Timeouts, _, _ = registry.ParseTimeouts(spec.Metadata)
 	if old := f.state.Instance(spec.Address.In(k)); old != nil && old.Ephemeral != spec.Ephemeral {
 		return kindMismatch(old)
+	} else if old != nil {
+		in = in.With(old.Override())
 	}
 	f.edit(k, func(d *registry.Draft) { d.Put(in) })
 	return nil
@@ -319,5 +327,11 @@ func (f *fake) merge(c command.MetadataBatch, r *command.Result) {
 		}
 		f.edit(c.Service, func(d *registry.Draft) { d.Put(&in) })
 		r.Touched = append(r.Touched, registry.Target{Address: in.Address, Ephemeral: in.Ephemeral})
+	}
+}
+
+func (f *fake) override(key registry.InstanceKey, o *registry.Override) {
+	if in := f.state.Instance(key); in != nil {
+		f.edit(key.Service, func(d *registry.Draft) { d.Put(in.With(o)) })
 	}
 }

@@ -19,10 +19,12 @@ import (
 func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 	m := s.metrics.route(rt)
 	v2 := strings.HasPrefix(rt.Path, request.V2Prefix)
+	v3 := strings.HasPrefix(rt.Path, request.V3Prefix)
 	return func(c *gin.Context) {
 		r := s.pool.Get().(*request.Context)
 		r.Begin(c, v2)
 		r.Native = strings.HasPrefix(c.Request.URL.Path, apiv1.Prefix+"/")
+		r.V3 = v3
 		defer s.finish(r, m)
 		if err := s.run(r, rt); err != nil && !failAuth(r, err) {
 			s.fail(r, err)
@@ -49,6 +51,9 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 		if err := s.reads.consistent(r); err != nil {
 			return err
 		}
+	}
+	if r.V3 && !request.AcceptsJSON(r) {
+		return notAcceptable(r)
 	}
 	if r.V2 {
 		if err := v2.CheckParams(r); err != nil {

@@ -7,12 +7,14 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"github.com/rollcall-io/rollcall/httpapi/clients"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
 	"github.com/rollcall-io/rollcall/httpapi/v1/console"
 	"github.com/rollcall-io/rollcall/httpapi/v1/naming"
 	"github.com/rollcall-io/rollcall/httpapi/v1/operator"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	v3 "github.com/rollcall-io/rollcall/httpapi/v3"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 )
 
@@ -38,15 +40,21 @@ func (s *Server) v1Routes() []request.Route {
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())
 }
 
-// v2Routes are the routes of the open API of Nacos 2.
+// v2Routes are the routes of the open API of Nacos 2, and those of Nacos 3 that build on them.
 func (s *Server) v2Routes() []request.Route {
 	o := s.opts
 	instances := &v2.Instances{Reader: o.Reader, Writer: s.writer, Beater: o.Beater, Pusher: o.Pusher, Timeouts: s.timeouts}
 	services := &v2.Services{Reader: o.Reader, Writer: s.writer, CatchUp: s.reads.catchUp}
-	clients := &v2.Clients{Reader: o.Reader, Pusher: o.Pusher}
+	directory := clients.Directory{Reader: o.Reader, Pusher: o.Pusher, Connections: o.Connections}
+	clients := &v2.Clients{Directory: directory}
 	consoles := &v2.Console{Reader: o.Reader, Writer: s.writer, Cluster: o.Cluster, Logger: s.log}
-	operators := &v2.Operator{Reader: o.Reader, Writer: s.writer, Pusher: o.Pusher, CPU: s.cpu.Used}
-	return slices.Concat(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes())
+	operators := &v2.Operator{Reader: o.Reader, Writer: s.writer, Clients: directory, CPU: s.cpu.Used}
+	return slices.Concat(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes(),
+		(&v3.Instances{V2: instances, CatchUp: s.reads.catchUp}).Routes(),
+		(&v3.Services{V2: services, ReadTimeout: o.ReadTimeout}).Routes(),
+		(&v3.Clients{V2: clients}).Routes(),
+		(&v3.Namespaces{V2: consoles}).Routes(),
+		(&v3.Node{Console: consoles, Operator: operators, Auth: o.Enforce}).Routes())
 }
 
 // watches answer the routes of watches.
@@ -55,8 +63,7 @@ func (s *Server) watches() *watch.Watches {
 		Memory: &s.streams, Authorize: s.auth.authorize}
 }
 
-// newEngine builds the router. Every route is known with and without a slash at its
-// end, since some clients send one and none may be redirected.
+// newEngine builds the router.
 func (s *Server) newEngine() *gin.Engine {
 	e := gin.New()
 	s.paths = make(map[string]bool)
@@ -70,15 +77,22 @@ func (s *Server) newEngine() *gin.Engine {
 	for _, rt := range s.routes {
 		h := s.adapt(rt)
 		s.paths[rt.Path] = strings.HasPrefix(rt.Path, "/nacos/")
-		e.Handle(rt.Method, rt.Path, h)
-		e.Handle(rt.Method, rt.Path+"/", h)
+		handle(e, rt, h)
 		if rt.Method == http.MethodGet { // net/http leaves out the body
 			rt.Method = http.MethodHead
 			h := s.adapt(rt)
-			e.Handle(rt.Method, rt.Path, h)
-			e.Handle(rt.Method, rt.Path+"/", h)
+			handle(e, rt, h)
 		}
 	}
 	e.NoRoute(s.adapt(request.Route{Path: "other", Access: request.Probe, Handler: s.noRoute}))
 	return e
+}
+
+// handle adds a route with and without a slash at its end, since some clients send one and
+// none may be redirected. Nacos 3 knows its paths without the slash only.
+func handle(e *gin.Engine, rt request.Route, h gin.HandlerFunc) {
+	e.Handle(rt.Method, rt.Path, h)
+	if !strings.HasPrefix(rt.Path, request.V3Prefix) {
+		e.Handle(rt.Method, rt.Path+"/", h)
+	}
 }

@@ -27,8 +27,9 @@ const (
 	MaxSetting = 2_048
 )
 
-// ValidateServiceKey checks namespace, group and name. Characters of the grouped
-// name are those of Nacos 1.4.7: letters, digits, `@ . : _ -`.
+// ValidateServiceKey checks namespace, group and name. Names may have the printable ASCII
+// characters that Nacos 2 allows, such as the `$` and `*` of Dubbo's names, except quotes,
+// angle brackets and the backslash.
 func ValidateServiceKey(k ServiceKey) error {
 	if len(k.Namespace) > MaxNamespace {
 		return TooLong("namespaceId", k.Namespace, MaxNamespace)
@@ -45,10 +46,21 @@ func ValidateServiceKey(k ServiceKey) error {
 	if !strings.Contains(k.Grouped, groupSeparator) || k.Group() == "" || k.Name() == "" {
 		return Invalid("serviceName", k.Grouped, "must be group@@name, both not empty")
 	}
+	if !onlyRunes(k.Grouped, namePunctuation) {
+		return Invalid("serviceName", k.Grouped, "may only have letters, digits and "+namePunctuation)
+	}
+	return nil
+}
+
+const namePunctuation = "@.:_-/$*#%&+=,;!?~^|()[]{}"
+
+// ValidateClassicKey is ValidateServiceKey with the characters of Nacos 1.4.7: letters,
+// digits and `@ . : _ -`. Below feature level 3, no other name may enter the state.
+func ValidateClassicKey(k ServiceKey) error {
 	if !onlyRunes(k.Grouped, "@.:_-") {
 		return Invalid("serviceName", k.Grouped, "may only have letters, digits and @ . : _ -")
 	}
-	return nil
+	return ValidateServiceKey(k)
 }
 
 // ValidateCluster checks a cluster name: letters, digits and `-`, as Nacos 1.4.7.

@@ -90,6 +90,9 @@ func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
 			codec.KindName(logged), need, t.State.Globals.Level)))
 	}
+	if err := checkNameLevel(t, c); err != nil {
+		return t.Refuse(err)
+	}
 	if e.IfRevision != nil {
 		if err := checkRevision(t, c, *e.IfRevision); err != nil {
 			return t.Refuse(err)

@@ -119,3 +119,20 @@ func sameCluster(a, b registry.Cluster) bool {
 	return a.Name == b.Name && a.Checker == b.Checker && a.CheckPort == b.CheckPort &&
 		a.UseInstancePort == b.UseInstancePort && a.Metadata.Equal(b.Metadata)
 }
+
+// checkNameLevel keeps service names that older members would refuse out of the state until
+// all members accept them. Otherwise the replicas would diverge.
+func checkNameLevel(t *txn.Tx, c command.Command) error {
+	if t.State.Globals.Level >= command.LevelOperations {
+		return nil
+	}
+	switch c := c.(type) {
+	case command.Register:
+		return registry.ValidateClassicKey(c.Service)
+	case command.SessionPublish:
+		return registry.ValidateClassicKey(c.Service)
+	case command.ServiceCreate:
+		return registry.ValidateClassicKey(c.Key)
+	}
+	return nil
+}

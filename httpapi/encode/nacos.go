@@ -114,3 +114,22 @@ func HasCluster(s *registry.Service, cluster string) bool {
 	}
 	return false
 }
+
+// AppendLaterHost appends an instance as Nacos 2 shows it.
+func AppendLaterHost(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
+	return AppendLaterFields(append(b, '{'), key, in, healthy)
+}
+
+// AppendLaterFields is AppendLaterHost for an object that the caller has opened.
+func AppendLaterFields(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
+	b = AppendString(append(b, `"ip":`...), in.IP)
+	b = AppendInt(append(b, `,"port":`...), int64(in.Port))
+	b = AppendDouble(append(b, `,"weight":`...), in.Weight)
+	b = AppendBool(append(b, `,"healthy":`...), healthy)
+	b = AppendBool(append(b, `,"enabled":`...), in.Enabled)
+	b = AppendBool(append(b, `,"ephemeral":`...), in.Ephemeral)
+	b = AppendString(append(b, `,"clusterName":`...), in.Cluster)
+	b = AppendString(append(b, `,"serviceName":`...), key.Grouped)
+	b = AppendMetadata(append(b, `,"metadata":`...), in.Metadata)
+	return append(AppendTimeouts(b, in), '}')
+}

@@ -18,8 +18,12 @@ const (
 )
 
 // Service is the key that a request names with namespaceId, groupName and serviceName
-// (or dom), without the check of its form.
+// (or dom), without the check of its form. The v3 API takes `@@` in a name literally.
 func Service(r *request.Context) registry.ServiceKey {
+	if r.V3 {
+		grouped := r.Optional("groupName", registry.DefaultGroup) + "@@" + RawServiceName(r)
+		return registry.ServiceKey{Namespace: Namespace(r), Grouped: grouped}
+	}
 	return registry.NewServiceKey(Namespace(r), r.Optional("groupName", ""), RawServiceName(r))
 }
 
@@ -74,7 +78,7 @@ func CheckServiceKey(key registry.ServiceKey) error {
 	if !AllBytes(key.Grouped, "@.:_-") && len(key.Grouped) <= registry.MaxGroup+registry.MaxName {
 		return request.Illegal("dom name can only have these characters: 0-9a-zA-Z-._:, current: " + key.Grouped)
 	}
-	return registry.ValidateServiceKey(key)
+	return registry.ValidateClassicKey(key)
 }
 
 // CheckCluster is the same for a cluster.

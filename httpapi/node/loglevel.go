@@ -25,9 +25,14 @@ func SetLogLevel(r *request.Context, log hclog.Logger) error {
 	if level == hclog.NoLevel {
 		return registry.Invalid("logLevel", text, "must be trace, debug, info, warn, error or off")
 	}
-	if name == "root" || strings.HasPrefix(name, "naming-") || strings.HasPrefix(name, "core-") {
+	if HasLog(name) {
 		log.SetLevel(level)
 		log.Warn("log level set by a request", "level", level.String(), "peer", r.Gin.Request.RemoteAddr)
 	}
 	return nil
+}
+
+// HasLog reports whether the name of one of Nacos' logs means this node's log.
+func HasLog(name string) bool {
+	return name == "root" || strings.HasPrefix(name, "naming-") || strings.HasPrefix(name, "core-")
 }

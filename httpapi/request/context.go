@@ -66,6 +66,8 @@ type Context struct {
 	Origin registry.Origin
 	// v2 tells that the route is one of the open API.
 	V2 bool
+	// V3 tells that the route is one of Nacos 3.
+	V3 bool
 	// index is the index of the state that a read saw; 0 means the answer shows the
 	// index applied when it is written.
 	Index uint64

@@ -46,3 +46,15 @@ func mediaRange(part string) (name string, q float64) {
 	}
 	return strings.ToLower(strings.TrimSpace(name)), q
 }
+
+// AcceptsJSON reports whether the Accept header of a request allows a JSON answer.
+func AcceptsJSON(r *Context) bool {
+	accept := strings.Join(r.Gin.Request.Header["Accept"], ",")
+	for part := range strings.SplitSeq(accept, ",") {
+		name, q := mediaRange(part)
+		if q > 0 && (name == "*" || name == "*/*" || name == "application/*" || strings.HasSuffix(name, "json")) {
+			return true
+		}
+	}
+	return accept == ""
+}

@@ -56,3 +56,6 @@ const (
 	V2ConsolePrefix = "/nacos/v2/console"
 	V2CorePrefix    = "/nacos/v2/core"
 )
+
+// V3Prefix is the path of the client and admin APIs of Nacos 3, which answer like the open API.
+const V3Prefix = "/nacos/v3/"

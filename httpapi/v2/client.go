@@ -1,240 +1,141 @@
 package v2
 
 import (
-	"context"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/clients"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Clients answer the routes of clients, which register or subscribe.
-type Clients struct {
-	// Reader reads the state of this node.
-	Reader Reader
-	// Pusher is nil on a node that pushes to nobody.
-	Pusher SubscriberLister
-}
-
-// SubscriberLister knows the subscribers of UDP pushes. It is safe for concurrent use.
-type SubscriberLister interface {
-	// Subscribers are those that a query asks for, in order; of this node or of all. It
-	// waits for other nodes, as long as ctx at most.
-	Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber
-}
+type Clients struct{ clients.Directory }
 
 // Routes are the routes of clients.
 func (h *Clients) Routes() []request.Route {
+	const path = request.V2NamingPrefix + "/client"
+	unbound := envelope.Unbound("serviceName")
 	return []request.Route{
-		request.Get(request.V2NamingPrefix+"/client/list", request.AdminReads, h.list),
-		request.Get(request.V2NamingPrefix+"/client", request.AdminReads, h.client),
-		request.Get(request.V2NamingPrefix+"/client/publish/list", request.AdminReads, h.published),
-		request.Get(request.V2NamingPrefix+"/client/subscribe/list", request.AdminReads, h.subscribed),
-		request.Get(request.V2NamingPrefix+"/client/service/publisher/list", request.Reads, h.publishers),
-		request.Get(request.V2NamingPrefix+"/client/service/subscriber/list", request.Reads, h.subscribers),
+		request.Get(path+"/list", request.AdminReads, h.List),
+		request.Get(path, request.AdminReads, h.Named(clients.Client.Exists, showClient)),
+		request.Get(path+"/publish/list", request.AdminReads, h.Named(clients.Client.Exists, showPublished)),
+		request.Get(path+"/subscribe/list", request.AdminReads, h.Named(clients.Client.Exists, showSubscribed)),
+		request.Get(path+"/service/publisher/list", request.Reads, named(unbound, h.publishers)),
+		request.Get(path+"/service/subscriber/list", request.Reads, named(unbound, h.subscribers)),
 	}
 }
 
-// A client of the open API that speaks HTTP is one address and one kind, called
-// `ip:port#true` when it is ephemeral. It exists while an instance of that address does.
-func clientID(in *registry.Instance) string {
-	return in.IP + ":" + strconv.Itoa(int(in.Port)) + "#" + strconv.FormatBool(in.Ephemeral)
-}
+// List is GET /client/list: the ids of all clients, sorted.
+func (h *Clients) List(r *request.Context) error { return envelope.Data(r, h.IDs(r.Context())) }
 
-// subscriberID is the id of a client that subscribes: always an ephemeral one.
-func subscriberID(s notify.Subscriber) string {
-	return s.Addr.Addr().String() + ":" + strconv.Itoa(int(s.Addr.Port())) + "#true"
-}
-
-// subscriptions are those of all clients, of all nodes that answer in time.
-func (h *Clients) subscriptions(r *request.Context) []notify.Subscriber {
-	if h.Pusher == nil {
-		return nil
-	}
-	return h.Pusher.Subscribers(r.Context(), notify.SubscriberQuery{AllNamespaces: true}, true)
-}
-
-// eachInstance calls f for every instance of every namespace, until f says false.
-func eachInstance(all Reader, f func(*registry.Service, *registry.Instance) bool) {
-	for _, id := range all.NamespaceIDs() {
-		for _, service := range all.Services(id) {
-			for _, in := range service.Instances() {
-				if !f(service, in) {
-					return
-				}
-			}
+// Named makes a handler that shows the client in `clientId`, or answers 404 unless it is known.
+func (h *Clients) Named(known func(clients.Client) bool, show func(clients.Client) any) func(*request.Context) error {
+	return func(r *request.Context) error {
+		id := r.Optional("clientId", "")
+		if id == "" {
+			return envelope.Unbound("clientId")
 		}
+		c := h.Find(r.Context(), id)
+		if !known(c) {
+			return envelope.Failure(http.StatusNotFound, envelope.CodeNotFound, "clientId [ "+request.Shorten(id)+" ] not exist")
+		}
+		return envelope.Data(r, show(c))
 	}
 }
 
-// list is GET /client/list: the ids of all clients, sorted.
-func (h *Clients) list(r *request.Context) error {
-	var ids []string
-	eachInstance(h.Reader, func(_ *registry.Service, in *registry.Instance) bool {
-		ids = append(ids, clientID(in))
-		return true
+type clientDetail struct {
+	ID          string `json:"clientId"`
+	Ephemeral   bool   `json:"ephemeral"`
+	Updated     int64  `json:"lastUpdatedTime"`
+	Type        string `json:"clientType"`
+	ConnectType string `json:"connectType,omitempty"`
+	App         string `json:"appName,omitempty"`
+	Version     string `json:"version,omitempty"`
+	IP          string `json:"clientIp"`
+	Port        string `json:"clientPort"`
+}
+
+func showClient(c clients.Client) any {
+	d := clientDetail{ID: c.ID, Ephemeral: c.Ephemeral(), Updated: c.Updated, Type: "connection"}
+	if c.HTTP() {
+		colon, hash := strings.LastIndexByte(c.ID, ':'), strings.LastIndexByte(c.ID, '#')
+		d.Type, d.IP, d.Port = "ipPort", c.ID[:colon], c.ID[colon+1:hash]
+	} else if conn := c.Connection; conn != nil {
+		d.ConnectType, d.App, d.Version = "GRPC", conn.App, conn.Agent
+		d.IP, d.Port = conn.ClientIP, strconv.Itoa(int(conn.Addr.Port()))
+	}
+	return d
+}
+
+// clientService is a service that a client publishes in or subscribes to.
+type clientService struct {
+	Namespace    string        `json:"namespace"`
+	Group        string        `json:"group"`
+	Name         string        `json:"serviceName"`
+	Instance     *publisher    `json:"registeredInstance,omitempty"`
+	Subscription *subscription `json:"subscriberInfo,omitempty"`
+}
+
+type publisher struct {
+	IP      string `json:"ip"`
+	Port    uint16 `json:"port"`
+	Cluster string `json:"cluster"`
+	ID      string `json:"clientId,omitempty"`
+}
+
+type subscription struct {
+	App   string `json:"app"`
+	Agent string `json:"agent"`
+	Addr  string `json:"addr"`
+}
+
+type subscriber struct {
+	ID   string `json:"clientId"`
+	IP   string `json:"ip"`
+	Port uint16 `json:"port"`
+}
+
+func showPublished(c clients.Client) any {
+	return envelope.Map(c.Published, func(p clients.Publication) clientService {
+		key := p.Service.Key
+		return clientService{key.Namespace, key.Group(), key.Name(), &publisher{p.IP, p.Port, p.Cluster, ""}, nil}
 	})
-	for _, sub := range h.subscriptions(r) {
-		ids = append(ids, subscriberID(sub))
-	}
-	slices.Sort(ids)
-	b := append(begin(r), '[')
-	for i, id := range slices.Compact(ids) {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = encode.AppendString(b, id)
-	}
-	return r.JSON(append(b, "]}"...))
 }
 
-// client is GET /client: one client. It was last updated when the newest of its
-// services changed.
-func (h *Clients) client(r *request.Context) error {
-	id, err := clientOf(r)
+func showSubscribed(c clients.Client) any {
+	return envelope.Map(c.Subscriptions, func(s notify.Subscriber) clientService {
+		key := s.Service
+		return clientService{key.Namespace, key.Group(), key.Name(), nil, &subscription{s.App, s.Agent, s.Addr.String()}}
+	})
+}
+
+// publishers is GET /client/service/publisher/list. As in Nacos both ip and port must
+// match, so that a request without them finds none.
+func (h *Clients) publishers(r *request.Context, key registry.ServiceKey) error {
+	ephemeral, err := r.Flag("ephemeral", true)
 	if err != nil {
 		return err
 	}
-	found, updated := false, int64(0)
-	eachInstance(h.Reader, func(service *registry.Service, in *registry.Instance) bool {
-		if id.is(in) {
-			found, updated = true, max(updated, service.Stamp)
-		}
-		return true
+	ip, port := r.Optional("ip", ""), r.Optional("port", "")
+	found := h.PublishersOf(key, func(in *registry.Instance) bool {
+		return in.IP == ip && strconv.Itoa(int(in.Port)) == port && in.Ephemeral == ephemeral
 	})
-	for _, sub := range h.subscriptions(r) {
-		if !id.subscribes(sub) {
-			continue
-		}
-		found = true
-		if service := h.Reader.Service(sub.Service); service != nil {
-			updated = max(updated, service.Stamp)
-		}
-	}
-	if !found {
-		return noClient(id)
-	}
-	b := encode.AppendString(append(begin(r), `{"clientId":`...), id.id())
-	b = encode.AppendBool(append(b, `,"ephemeral":`...), id.ephemeral)
-	b = encode.AppendInt(append(b, `,"lastUpdatedTime":`...), updated)
-	b = encode.AppendString(append(b, `,"clientType":"ipPort","clientIp":`...), id.ip)
-	b = encode.AppendString(append(b, `,"clientPort":`...), strconv.Itoa(int(id.port)))
-	return r.JSON(append(b, "}}"...))
+	return envelope.Rows(r, found, func(in *registry.Instance) publisher {
+		return publisher{in.IP, in.Port, in.Cluster, clients.PublisherID(in)}
+	})
 }
 
-// wantedClient is the client that a request names, its text as it came.
-type wantedClient struct {
-	text      string
-	ip        string
-	port      uint16
-	ephemeral bool
-	valid     bool
-}
-
-func (w wantedClient) is(in *registry.Instance) bool {
-	return w.valid && in.IP == w.ip && in.Port == w.port && in.Ephemeral == w.ephemeral
-}
-
-// id is the client's id in its usual spelling.
-func (w wantedClient) id() string {
-	return w.ip + ":" + strconv.Itoa(int(w.port)) + "#" + strconv.FormatBool(w.ephemeral)
-}
-
-// subscribes tells whether a subscription is the client's.
-func (w wantedClient) subscribes(s notify.Subscriber) bool {
-	return w.valid && w.ephemeral && s.Addr.Port() == w.port && s.Addr.Addr().String() == w.ip
-}
-
-func clientOf(r *request.Context) (w wantedClient, err error) {
-	w.text = r.Optional("clientId", "")
-	if w.text == "" {
-		return w, unbound("clientId")
-	}
-	address, kind, hasKind := strings.Cut(w.text, "#")
-	at := strings.LastIndexByte(address, ':')
-	if !hasKind || at < 0 || kind != "true" && kind != "false" {
-		return w, nil
-	}
-	n, err := request.Port(address[at+1:])
-	if err != nil {
-		return w, nil
-	}
-	w.ip, w.port, w.ephemeral, w.valid = address[:at], n, kind == "true", true
-	return w, nil
-}
-
-func noClient(w wantedClient) error {
-	return failure(http.StatusNotFound, CodeNotFound, "clientId [ "+request.Shorten(w.text)+" ] not exist")
-}
-
-// published is GET /client/publish/list: what a client has registered.
-func (h *Clients) published(r *request.Context) error {
-	id, err := clientOf(r)
-	if err != nil {
+// subscribers is GET /client/service/subscriber/list: who is pushed changes of exactly
+// this service, by any node.
+func (h *Clients) subscribers(r *request.Context, key registry.ServiceKey) error {
+	if _, err := r.Flag("ephemeral", true); err != nil {
 		return err
 	}
-	b := append(begin(r), '[')
-	n := 0
-	eachInstance(h.Reader, func(service *registry.Service, in *registry.Instance) bool {
-		if !id.is(in) {
-			return true
-		}
-		if n++; n > 1 {
-			b = append(b, ',')
-		}
-		b = encode.AppendString(append(b, `{"namespace":`...), service.Key.Namespace)
-		b = encode.AppendString(append(b, `,"group":`...), service.Key.Group())
-		b = encode.AppendString(append(b, `,"serviceName":`...), service.Key.Name())
-		b = append(appendPublisher(append(b, `,"registeredInstance":{`...), in), "}}"...)
-		return true
+	return envelope.Rows(r, h.SubscribersOf(r.Context(), key, true), func(s notify.Subscriber) subscriber {
+		return subscriber{clients.SubscriberID(s), s.Addr.Addr().String(), s.Addr.Port()}
 	})
-	if n == 0 && !slices.ContainsFunc(h.subscriptions(r), id.subscribes) {
-		return noClient(id)
-	}
-	return r.JSON(append(b, "]}"...))
-}
-
-func appendPublisher(b []byte, in *registry.Instance) []byte {
-	b = encode.AppendString(append(b, `"ip":`...), in.IP)
-	b = encode.AppendInt(append(b, `,"port":`...), int64(in.Port))
-	return encode.AppendString(append(b, `,"cluster":`...), in.Cluster)
-}
-
-// subscribed is GET /client/subscribe/list: what a client is pushed changes of. A client
-// that registers too has its subscriptions under another id, with the port of its UDP.
-func (h *Clients) subscribed(r *request.Context) error {
-	id, err := clientOf(r)
-	if err != nil {
-		return err
-	}
-	b := append(begin(r), '[')
-	n := 0
-	for _, sub := range h.subscriptions(r) {
-		if !id.subscribes(sub) {
-			continue
-		}
-		if n++; n > 1 {
-			b = append(b, ',')
-		}
-		b = encode.AppendString(append(b, `{"namespace":`...), sub.Service.Namespace)
-		b = encode.AppendString(append(b, `,"group":`...), sub.Service.Group())
-		b = encode.AppendString(append(b, `,"serviceName":`...), sub.Service.Name())
-		b = encode.AppendString(append(b, `,"subscriberInfo":{"app":`...), sub.App)
-		b = encode.AppendString(append(b, `,"agent":`...), sub.Agent)
-		b = append(encode.AppendString(append(b, `,"addr":`...), sub.Addr.String()), "}}"...)
-	}
-	found := n > 0
-	eachInstance(h.Reader, func(_ *registry.Service, in *registry.Instance) bool {
-		found = found || id.is(in)
-		return !found
-	})
-	if !found {
-		return noClient(id)
-	}
-	return r.JSON(append(b, "]}"...))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -49,10 +50,10 @@ func (h *Console) Routes() []request.Route {
 		request.Get(namespacePath+"/list", request.Shared, h.namespaces),
 		request.Post(namespacePath, request.AdminWrite, h.createNamespace),
 		request.Put(namespacePath, request.AdminWrite, h.updateNamespace),
-		request.Delete(namespacePath, request.AdminWrite, h.deleteNamespace),
+		request.Delete(namespacePath, request.AdminWrite, h.DeleteNamespace),
 		request.Get(request.V2ConsolePrefix+"/health/liveness", request.Probe, h.liveness),
 		request.Get(request.V2ConsolePrefix+"/health/readiness", request.Probe, h.readiness),
-		request.Get(request.V2CorePrefix+"/cluster/node/self", request.Shared, h.self),
+		request.Get(request.V2CorePrefix+"/cluster/node/self", request.Shared, h.Self),
 		request.Get(request.V2CorePrefix+"/cluster/node/list", request.Shared, h.nodes),
 		request.Get(request.V2CorePrefix+"/cluster/node/self/health", request.Shared, h.selfHealth),
 		request.Put(request.V2CorePrefix+"/ops/log", request.AdminWrite, h.log),
@@ -79,20 +80,21 @@ func appendLaterNamespace(b []byte, n registry.Namespace) []byte {
 func (h *Console) namespace(r *request.Context) error {
 	id, found := r.Params.Get("namespaceId")
 	if !found {
-		return unbound("namespaceId")
+		return envelope.Unbound("namespaceId")
 	}
 	n, found := form.NamespaceRecord(h.Reader.Namespaces(), id)
 	if !found {
-		return failure(http.StatusNotFound, CodeNamespaceMissing, "namespaceId [ "+request.Shorten(id)+" ] not exist")
+		return envelope.Failure(http.StatusNotFound, envelope.CodeNamespaceMissing,
+			"namespaceId [ "+request.Shorten(id)+" ] not exist")
 	}
 	if n.ID == "" {
 		n.Description = "Default Namespace"
 	}
-	return r.JSON(append(appendLaterNamespace(begin(r), n), '}'))
+	return r.JSON(append(appendLaterNamespace(envelope.Begin(r), n), '}'))
 }
 
 func (h *Console) namespaces(r *request.Context) error {
-	b := appendLaterNamespace(append(begin(r), '['), form.PublicNamespace)
+	b := appendLaterNamespace(append(envelope.Begin(r), '['), form.PublicNamespace)
 	for _, n := range h.Reader.Namespaces() {
 		b = appendLaterNamespace(append(b, ','), n)
 	}
@@ -104,10 +106,11 @@ func namespaceForm(r *request.Context) (registry.Namespace, error) {
 	n := registry.Namespace{ID: r.Optional("namespaceId", ""), Name: r.Optional("namespaceName", ""),
 		Description: r.Optional("namespaceDesc", "")}
 	if n.Name == "" {
-		return n, failure(http.StatusBadRequest, codeMissing, "required parameter 'namespaceName' is missing")
+		return n, envelope.Failure(http.StatusBadRequest, envelope.CodeMissing,
+			"required parameter 'namespaceName' is missing")
 	}
 	if strings.IndexByte(n.Name, '@') >= 0 || len(n.Name) > maxNamespaceName {
-		return n, badParam("Param 'namespaceShowName' is illegal, illegal characters should not appear in the param.")
+		return n, envelope.BadParam("Param 'namespaceShowName' is illegal, illegal characters should not appear in the param.")
 	}
 	return n, nil
 }
@@ -126,7 +129,8 @@ func (h *Console) createNamespace(r *request.Context) error {
 		_, err = h.Writer.Propose(r.Context(), command.NamespaceCreate{Namespace: n})
 	}
 	if errors.Is(err, registry.ErrNamespaceExists) {
-		return failure(http.StatusBadRequest, CodeNamespaceIllegal, "the namespaceId is existed, namespaceId: "+n.ID)
+		return envelope.Failure(http.StatusBadRequest, envelope.CodeNamespaceIllegal,
+			"the namespaceId is existed, namespaceId: "+n.ID)
 	}
 	return done(r, err)
 }
@@ -137,16 +141,18 @@ func (h *Console) updateNamespace(r *request.Context) error {
 		return err
 	}
 	if n.ID == "" {
-		return failure(http.StatusBadRequest, codeMissing, "required parameter 'namespaceId' is missing")
+		return envelope.Failure(http.StatusBadRequest, envelope.CodeMissing,
+			"required parameter 'namespaceId' is missing")
 	}
 	_, err = h.Writer.Propose(r.Context(), command.NamespaceUpdate{Namespace: n})
 	return done(r, err)
 }
 
-func (h *Console) deleteNamespace(r *request.Context) error {
+// DeleteNamespace is DELETE of a namespace; it refuses one that holds services.
+func (h *Console) DeleteNamespace(r *request.Context) error {
 	id, found := r.Params.Get("namespaceId")
 	if !found {
-		return unbound("namespaceId")
+		return envelope.Unbound("namespaceId")
 	}
 	c, err := form.DeleteNamespace(id)
 	if err != nil {
@@ -161,37 +167,38 @@ func done(r *request.Context, err error) error {
 	if err != nil && !errors.Is(err, registry.ErrNamespaceNotFound) {
 		return err
 	}
-	return answerTrue(r)
+	return envelope.Data(r, true)
 }
 
-func (h *Console) liveness(r *request.Context) error { return answerOK(r) }
+func (h *Console) liveness(r *request.Context) error { return envelope.OK(r) }
 
 func (h *Console) readiness(r *request.Context) error {
 	if h.Cluster.Ready() != nil {
-		return failure(http.StatusInternalServerError, codeServer, "Naming is not in readiness")
+		return envelope.Failure(http.StatusInternalServerError, envelope.CodeServer, "Naming is not in readiness")
 	}
-	return answerOK(r)
+	return envelope.OK(r)
 }
 
-func (h *Console) self(r *request.Context) error {
-	return r.JSON(append(encode.AppendMember(begin(r), node.Self(h.Cluster)), '}'))
+// Self is GET /cluster/node/self.
+func (h *Console) Self(r *request.Context) error {
+	return r.JSON(append(encode.AppendMember(envelope.Begin(r), node.Self(h.Cluster)), '}'))
 }
 
 // nodes is GET /cluster/node/list: members whose address starts with `address`.
 func (h *Console) nodes(r *request.Context) error {
-	return r.JSON(append(encode.AppendMembers(begin(r), h.Cluster.Members(), r.Optional("address", "")), '}'))
+	return r.JSON(append(encode.AppendMembers(envelope.Begin(r), h.Cluster.Members(), r.Optional("address", "")), '}'))
 }
 
 func (h *Console) selfHealth(r *request.Context) error {
-	return r.JSON(append(encode.AppendString(begin(r), node.Self(h.Cluster).State), '}'))
+	return r.JSON(append(encode.AppendString(envelope.Begin(r), node.Self(h.Cluster).State), '}'))
 }
 
 func (h *Console) log(r *request.Context) error {
 	if r.Optional("logName", "") == "" || r.Optional("logLevel", "") == "" {
-		return missing("logName and logLevel", "String")
+		return envelope.Missing("logName and logLevel", "String")
 	}
 	if err := node.SetLogLevel(r, h.Logger); err != nil {
 		return err
 	}
-	return r.JSON(append(begin(r), "null}"...))
+	return r.JSON(append(envelope.Begin(r), "null}"...))
 }

@@ -1,10 +1,10 @@
 package v2
 
 import (
-	"math"
 	"net/http"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
@@ -21,69 +21,108 @@ func serviceOf(r *request.Context, absent error) (registry.ServiceKey, error) {
 		return registry.ServiceKey{}, registry.Invalid("serviceName", name, "must be without its group, which groupName names")
 	}
 	key := registry.NewServiceKey(form.Namespace(r), r.Optional("groupName", ""), name)
-	return key, registry.ValidateServiceKey(key)
+	return key, registry.ValidateClassicKey(key)
 }
 
-// instanceForm reads the instance that a form describes, in the order of Nacos' checks.
+// instanceForm reads the service and the instance that a form describes.
 func (h *Instances) instanceForm(r *request.Context) (key registry.ServiceKey, spec registry.Spec, err error) {
-	if key, err = serviceOf(r, missing("serviceName", "String")); err != nil {
-		return key, spec, err
+	if key, err = serviceOf(r, envelope.Missing("serviceName", "String")); err == nil {
+		spec, err = h.ReadSpec(r, key)
 	}
-	if spec.Address, err = addressOf(r); err != nil {
-		return key, spec, err
-	}
-	spec.Weight = 1
-	if v := r.Optional("weight", ""); v != "" {
-		if spec.Weight, err = request.Double(v); err != nil {
-			return key, spec, failure(http.StatusBadRequest, codeInvalid, "weight \""+request.Shorten(v)+"\": must be a number from 0 to 10000")
-		}
-	}
-	if math.IsNaN(spec.Weight) || spec.Weight < 0 || spec.Weight > registry.MaxWeight {
-		return key, spec, failure(http.StatusBadRequest, codeWeight, "instance format invalid: The weights range from 0.0 to 10000.0")
-	}
-	if spec.Healthy, err = r.Flag("healthy", true); err != nil {
-		return key, spec, err
-	}
-	if spec.Enabled, err = r.Flag("enabled", true); err != nil {
-		return key, spec, err
-	}
-	if spec.Ephemeral, err = r.Flag("ephemeral", h.Reader.Switches().DefaultInstanceEphemeral); err != nil {
-		return key, spec, err
-	}
-	if spec.Metadata, err = metadataOf(r); err != nil {
-		return key, spec, err
-	}
-	bad, err := registry.ValidateSpec(spec)
-	h.Timeouts.Warn(key, spec, bad)
 	return key, spec, err
 }
 
-// addressOf reads ip, port and cluster of a form.
-func addressOf(r *request.Context) (a registry.Address, err error) {
+// ReadSpec reads and validates the instance that a form describes, in the order of Nacos' checks.
+func (h *Instances) ReadSpec(r *request.Context, key registry.ServiceKey) (spec registry.Spec, err error) {
+	if spec.Address, err = ReadAddress(r); err != nil {
+		return spec, err
+	}
+	if spec.Weight, err = ReadWeight(r); err != nil {
+		return spec, err
+	}
+	if registry.ValidateWeight(spec.Weight) != nil {
+		return spec, envelope.Failure(http.StatusBadRequest, envelope.CodeWeight,
+			"instance format invalid: The weights range from 0.0 to 10000.0")
+	}
+	if spec.Healthy, err = r.Flag("healthy", true); err != nil {
+		return spec, err
+	}
+	if spec.Enabled, err = r.Flag("enabled", true); err != nil {
+		return spec, err
+	}
+	if spec.Ephemeral, err = r.Flag("ephemeral", h.Reader.Switches().DefaultInstanceEphemeral); err != nil {
+		return spec, err
+	}
+	if spec.Metadata, err = ReadMetadata(r); err != nil {
+		return spec, err
+	}
+	bad, err := registry.ValidateSpec(spec)
+	h.Timeouts.Warn(key, spec, bad)
+	return spec, err
+}
+
+// ReadWeight reads the weight, 1 by default. It does not check the range.
+func ReadWeight(r *request.Context) (float64, error) {
+	text := r.Optional("weight", "1")
+	weight, err := request.Double(text)
+	if err != nil {
+		return 0, request.Illegal(`weight "` + request.Shorten(text) + `": must be a number from 0 to 10000`)
+	}
+	return weight, nil
+}
+
+// ReadKind reads which kind of instance a deregistration names; without `ephemeral`, any.
+func ReadKind(r *request.Context) (registry.Kind, error) {
+	if r.Optional("ephemeral", "") == "" {
+		return registry.AnyKind, nil
+	}
+	ephemeral, err := r.BoundFlag("ephemeral")
+	if ephemeral {
+		return registry.KindEphemeral, err
+	}
+	return registry.KindPersistent, err
+}
+
+// ServiceHandler answers a request about the service that it names.
+type ServiceHandler func(r *request.Context, key registry.ServiceKey) error
+
+// named resolves the service for a handler; absent refuses a request that names none.
+func named(absent error, h ServiceHandler) func(*request.Context) error {
+	return func(r *request.Context) error {
+		key, err := serviceOf(r, absent)
+		if err != nil {
+			return err
+		}
+		return h(r, key)
+	}
+}
+
+// ReadAddress reads ip, port and cluster of a form.
+func ReadAddress(r *request.Context) (a registry.Address, err error) {
 	if a.IP = r.Optional("ip", ""); a.IP == "" {
-		return a, missing("ip", "String")
+		return a, envelope.Missing("ip", "String")
 	}
 	text := r.Optional("port", "")
 	if text == "" {
-		return a, missing("port", "Integer")
+		return a, envelope.Missing("port", "Integer")
 	}
 	if a.Port, err = request.Port(text); err != nil {
 		return a, err
 	}
 	a.Cluster = r.Optional("clusterName", registry.DefaultCluster)
 	if !form.AllBytes(a.Cluster, "-") {
-		return a, failure(http.StatusBadRequest, CodeInstance,
+		return a, envelope.Failure(http.StatusBadRequest, envelope.CodeInstance,
 			"Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: "+a.Cluster+")")
 	}
 	return a, registry.ValidateIP(a.IP)
 }
 
-// metadataOf reads the metadata of a form.
-func metadataOf(r *request.Context) (registry.Metadata, error) {
+// ReadMetadata reads the metadata of a form.
+func ReadMetadata(r *request.Context) (registry.Metadata, error) {
 	text, _ := r.Params.Get("metadata")
 	m, err := form.ParseMetadata(text)
 	if err != nil {
-		return nil, failure(http.StatusBadRequest, codeMetadata, err.Error())
+		return nil, envelope.Failure(http.StatusBadRequest, envelope.CodeMetadata, err.Error())
 	}
 	return m, registry.ValidateMetadata(m)
 }
@@ -92,11 +131,11 @@ func metadataOf(r *request.Context) (registry.Metadata, error) {
 func groupedService(r *request.Context) (registry.ServiceKey, error) {
 	name := r.Optional("serviceName", "")
 	if name == "" {
-		return registry.ServiceKey{}, unbound("serviceName")
+		return registry.ServiceKey{}, envelope.Unbound("serviceName")
 	}
 	key := registry.ServiceKey{Namespace: form.Namespace(r), Grouped: name}
 	if err := form.CheckGrouped(name); err != nil {
-		return key, failure(http.StatusBadRequest, codeInvalid, err.Error())
+		return key, envelope.Failure(http.StatusBadRequest, envelope.CodeInvalid, err.Error())
 	}
-	return key, registry.ValidateServiceKey(key)
+	return key, registry.ValidateClassicKey(key)
 }

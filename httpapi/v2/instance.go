@@ -3,9 +3,11 @@ package v2
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
@@ -80,7 +82,7 @@ func (h *Instances) register(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	return commit(r, h.Writer, command.Register{Service: key, Spec: spec})
+	return envelope.Commit(r, h.Writer, command.Register{Service: key, Spec: spec})
 }
 
 // update is PUT: weight and enabled are set, to their defaults when they are left out;
@@ -94,38 +96,38 @@ func (h *Instances) update(r *request.Context) error {
 	if r.Optional("metadata", "") != "" {
 		p.Metadata = &spec.Metadata
 	}
-	err = commit(r, h.Writer, p)
+	err = envelope.Commit(r, h.Writer, p)
 	switch {
 	case errors.Is(err, registry.ErrInstanceNotFound) && h.Reader.Service(key) != nil:
-		return answerOK(r)
+		return envelope.OK(r)
 	case errors.Is(err, registry.ErrServiceNotFound), errors.Is(err, registry.ErrInstanceNotFound):
-		return failure(http.StatusBadRequest, CodeInstance, "service not found, namespace: "+key.Namespace+
-			", service: Service{namespace='"+key.Namespace+"', group='"+key.Group()+"', name='"+key.Name()+"', ephemeral=true, revision=0}")
+		return NoServiceToUpdate(key, true)
 	}
 	return err
 }
 
+// NoServiceToUpdate refuses the update of an instance whose service does not exist.
+func NoServiceToUpdate(key registry.ServiceKey, ephemeral bool) error {
+	return envelope.Failure(http.StatusBadRequest, envelope.CodeInstance, fmt.Sprintf(
+		"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', ephemeral=%t, revision=0}",
+		key.Namespace, key.Namespace, key.Group(), key.Name(), ephemeral))
+}
+
 // deregister is DELETE: `ok` for what is not there; naming the other kind is refused.
 func (h *Instances) deregister(r *request.Context) error {
-	key, err := serviceOf(r, missing("serviceName", "String"))
+	key, err := serviceOf(r, envelope.Missing("serviceName", "String"))
 	if err != nil {
 		return err
 	}
-	address, err := addressOf(r)
+	address, err := ReadAddress(r)
 	if err != nil {
 		return err
 	}
-	kind := registry.AnyKind
-	if r.Optional("ephemeral", "") != "" {
-		ephemeral, err := r.BoundFlag("ephemeral")
-		if err != nil {
-			return err
-		}
-		if kind = registry.KindPersistent; ephemeral {
-			kind = registry.KindEphemeral
-		}
+	kind, err := ReadKind(r)
+	if err != nil {
+		return err
 	}
-	return commit(r, h.Writer, command.Deregister{Key: address.In(key), Kind: kind})
+	return envelope.Commit(r, h.Writer, command.Deregister{Key: address.In(key), Kind: kind})
 }
 
 // patch is PATCH, which answers a bare `ok` and wants all of its parameters; metadata is
@@ -137,7 +139,7 @@ func (h *Instances) patch(r *request.Context) error {
 	}
 	for _, name := range []string{"ip", "port", "weight", "enabled", "metadata"} {
 		if r.Optional(name, "") == "" {
-			return unbound(name)
+			return envelope.Unbound(name)
 		}
 	}
 	address, err := form.Address(r, form.Cluster(r))
@@ -148,7 +150,7 @@ func (h *Instances) patch(r *request.Context) error {
 	if err := form.PatchFields(r, &p); err != nil {
 		var e *request.Error
 		if errors.As(err, &e) { // v1's own refusals are 500
-			return failure(http.StatusBadRequest, codeInvalid, e.Text)
+			return envelope.Failure(http.StatusBadRequest, envelope.CodeInvalid, e.Text)
 		}
 		return err
 	}
@@ -156,15 +158,16 @@ func (h *Instances) patch(r *request.Context) error {
 	if err := r.Commit(h.Writer, p); !errors.Is(err, registry.ErrServiceNotFound) && !errors.Is(err, registry.ErrInstanceNotFound) {
 		return err
 	}
-	return h.noInstance(key, address.Cluster)
+	return h.NoInstance(key, address.Cluster)
 }
 
-// noInstance is the error of an instance that is not there.
-func (h *Instances) noInstance(key registry.ServiceKey, cluster string) error {
-	if h.Reader.Service(key) == nil {
-		return failure(http.StatusNotFound, CodeNotFound, "no ips found for cluster "+request.Shorten(cluster)+" in service "+key.Grouped)
+// NoInstance is the error of an instance that is not there.
+func (h *Instances) NoInstance(key registry.ServiceKey, cluster string) error {
+	if service := h.Reader.Service(key); service == nil || service.Len() == 0 {
+		return envelope.Failure(http.StatusNotFound, envelope.CodeNotFound,
+			"no ips found for cluster "+request.Shorten(cluster)+" in service "+key.Grouped)
 	}
-	return failure(http.StatusNotFound, CodeNotFound, "no matched ip found!")
+	return envelope.Failure(http.StatusNotFound, envelope.CodeNotFound, "no matched ip found!")
 }
 
 // beat is PUT /instance/beat. It has no envelope, and its answer for an unknown

@@ -2,6 +2,7 @@ package v2
 
 import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
@@ -9,24 +10,24 @@ import (
 
 // detail is GET /instance. The open API gives no instance an id.
 func (h *Instances) detail(r *request.Context) error {
-	key, err := serviceOf(r, unbound("serviceName"))
+	key, err := serviceOf(r, envelope.Unbound("serviceName"))
 	if err != nil {
 		return err
 	}
 	for _, name := range []string{"ip", "port"} {
 		if r.Optional(name, "") == "" {
-			return unbound(name)
+			return envelope.Unbound(name)
 		}
 	}
-	address, err := addressOf(r)
+	address, err := ReadAddress(r)
 	if err != nil {
 		return err
 	}
 	in := h.Reader.Instance(address.In(key))
 	if in == nil {
-		return h.noInstance(key, address.Cluster)
+		return h.NoInstance(key, address.Cluster)
 	}
-	b := encode.AppendString(append(begin(r), `{"serviceName":`...), key.Grouped)
+	b := encode.AppendString(append(envelope.Begin(r), `{"serviceName":`...), key.Grouped)
 	b = encode.AppendString(append(b, `,"ip":`...), in.IP)
 	b = encode.AppendInt(append(b, `,"port":`...), int64(in.Port))
 	b = encode.AppendString(append(b, `,"clusterName":`...), in.Cluster)
@@ -38,7 +39,7 @@ func (h *Instances) detail(r *request.Context) error {
 
 // list is GET /instance/list, with the same object for an unknown service.
 func (h *Instances) list(r *request.Context) error {
-	key, err := serviceOf(r, unbound("serviceName"))
+	key, err := serviceOf(r, envelope.Unbound("serviceName"))
 	if err != nil {
 		return err
 	}
@@ -56,7 +57,7 @@ func (h *Instances) list(r *request.Context) error {
 	if service != nil {
 		selection, stamp = registry.SelectLater(service, view.Query()), service.Stamp
 	}
-	b := encode.AppendString(append(begin(r), `{"name":`...), key.Grouped)
+	b := encode.AppendString(append(envelope.Begin(r), `{"name":`...), key.Grouped)
 	b = encode.AppendString(append(b, `,"groupName":`...), key.Group())
 	b = encode.AppendString(append(b, `,"clusters":`...), view.Clusters)
 	b = encode.AppendInt(append(b, `,"cacheMillis":`...), int64(h.Reader.Switches().DefaultPushCacheMillis))
@@ -65,7 +66,7 @@ func (h *Instances) list(r *request.Context) error {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendLaterHost(b, key, host.Instance, host.Healthy)
+		b = encode.AppendLaterHost(b, key, host.Instance, host.Healthy)
 	}
 	b = encode.AppendInt(append(b, `],"lastRefTime":`...), stamp)
 	b = encode.AppendBool(append(b, `,"checksum":"","allIPs":false,"reachProtectionThreshold":`...), selection.Protected)
@@ -82,20 +83,6 @@ func (h *Instances) subscribe(r *request.Context, key registry.ServiceKey, clust
 	sub.Grouped = true
 	h.Pusher.Subscribe(sub, told)
 	return nil
-}
-
-// appendLaterHost appends an instance as Nacos 2 shows it.
-func appendLaterHost(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
-	b = encode.AppendString(append(b, `{"ip":`...), in.IP)
-	b = encode.AppendInt(append(b, `,"port":`...), int64(in.Port))
-	b = encode.AppendDouble(append(b, `,"weight":`...), in.Weight)
-	b = encode.AppendBool(append(b, `,"healthy":`...), healthy)
-	b = encode.AppendBool(append(b, `,"enabled":`...), in.Enabled)
-	b = encode.AppendBool(append(b, `,"ephemeral":`...), in.Ephemeral)
-	b = encode.AppendString(append(b, `,"clusterName":`...), in.Cluster)
-	b = encode.AppendString(append(b, `,"serviceName":`...), key.Grouped)
-	b = encode.AppendMetadata(append(b, `,"metadata":`...), in.Metadata)
-	return append(encode.AppendTimeouts(b, in), '}')
 }
 
 // statuses is GET /instance/statuses/{key}: no envelope, and no error for an unknown

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
@@ -20,13 +21,13 @@ func (h *Instances) dropMetadata(r *request.Context) error { return h.metadataBa
 func (h *Instances) metadataBatch(r *request.Context, drop bool) error {
 	batch := command.MetadataBatch{Delete: drop, Kind: registry.KindEphemeral}
 	var err error
-	if batch.Service, err = serviceOf(r, missing("serviceName", "String")); err != nil {
+	if batch.Service, err = serviceOf(r, envelope.Missing("serviceName", "String")); err != nil {
 		return err
 	}
 	if r.Optional("metadata", "") == "" {
-		return missing("metadata", "String")
+		return envelope.Missing("metadata", "String")
 	}
-	if batch.Metadata, err = metadataOf(r); err != nil {
+	if batch.Metadata, err = ReadMetadata(r); err != nil {
 		return err
 	}
 	if r.Optional("consistencyType", "") == "persist" {
@@ -41,6 +42,6 @@ func (h *Instances) metadataBatch(r *request.Context, drop bool) error {
 	if err != nil && !errors.Is(err, registry.ErrServiceNotFound) {
 		return err
 	}
-	b := encode.AppendUpdated(append(begin(r), `{"updated":`...), slices.Clip(result.Touched))
+	b := encode.AppendUpdated(append(envelope.Begin(r), `{"updated":`...), slices.Clip(result.Touched))
 	return r.JSON(append(b, "}}"...))
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
@@ -24,69 +25,66 @@ type Services struct {
 
 // Routes are the routes of services.
 func (h *Services) Routes() []request.Route {
+	missing, unbound := envelope.Missing("serviceName", "String"), envelope.Unbound("serviceName")
 	return []request.Route{
-		request.Post(request.V2NamingPrefix+"/service", request.Write, h.create),
-		request.Put(request.V2NamingPrefix+"/service", request.Write, h.update),
-		request.Delete(request.V2NamingPrefix+"/service", request.Write, h.delete),
+		request.Post(request.V2NamingPrefix+"/service", request.Write, named(missing, h.Create)),
+		request.Put(request.V2NamingPrefix+"/service", request.Write, named(missing, h.Update)),
+		request.Delete(request.V2NamingPrefix+"/service", request.Write, named(unbound, h.Delete)),
 		request.Get(request.V2NamingPrefix+"/service", request.Reads, h.service),
 		request.Get(request.V2NamingPrefix+"/service/list", request.Scans, h.list),
-		request.Put(request.V2NamingPrefix+"/health", request.Write, h.setHealth),
-		request.Put(request.V2NamingPrefix+"/health/instance", request.Write, h.setHealth),
+		request.Put(request.V2NamingPrefix+"/health", request.Write, named(missing, h.SetHealth)),
+		request.Put(request.V2NamingPrefix+"/health/instance", request.Write, named(missing, h.SetHealth)),
 		request.Get(request.V2NamingPrefix+"/catalog/instances", request.Reads, h.catalogInstances),
 	}
 }
 
 // serviceForm reads the service that POST and PUT describe.
-func serviceForm(r *request.Context) (key registry.ServiceKey, spec registry.ServiceSpec, err error) {
-	if key, err = serviceOf(r, missing("serviceName", "String")); err != nil {
-		return key, spec, err
-	}
+func serviceForm(r *request.Context) (spec registry.ServiceSpec, err error) {
 	if v := r.Optional("protectThreshold", ""); v != "" {
 		if spec.ProtectThreshold, err = request.Threshold(v); err != nil {
-			return key, spec, err
+			return spec, err
 		}
 	}
 	if _, err = r.Flag("ephemeral", false); err != nil { // a service has no kind here
-		return key, spec, err
+		return spec, err
 	}
-	if spec.Metadata, err = metadataOf(r); err != nil {
-		return key, spec, err
+	if spec.Metadata, err = ReadMetadata(r); err != nil {
+		return spec, err
 	}
 	if spec.Selector, err = form.ParseSelector(r.Optional("selector", "")); err != nil {
-		return key, spec, failure(http.StatusBadRequest, codeSelector, err.Error())
+		return spec, envelope.Failure(http.StatusBadRequest, envelope.CodeSelector, err.Error())
 	}
-	return key, spec, nil
+	return spec, nil
 }
 
-func (h *Services) create(r *request.Context) error {
-	key, spec, err := serviceForm(r)
+// Create is POST /service.
+func (h *Services) Create(r *request.Context, key registry.ServiceKey) error {
+	spec, err := serviceForm(r)
 	if err != nil {
 		return err
 	}
-	err = commit(r, h.Writer, command.ServiceCreate{Key: key, Spec: spec})
+	err = envelope.Commit(r, h.Writer, command.ServiceCreate{Key: key, Spec: spec})
 	if errors.Is(err, registry.ErrServiceExists) {
-		return failure(http.StatusBadRequest, CodeServiceExists, "specified service "+key.Grouped+" already exists!")
+		return envelope.Failure(http.StatusBadRequest, envelope.CodeServiceExists,
+			"specified service "+key.Grouped+" already exists!")
 	}
 	return err
 }
 
-// update is PUT: what is left out is reset.
-func (h *Services) update(r *request.Context) error {
-	key, spec, err := serviceForm(r)
+// Update is PUT: what is left out is reset.
+func (h *Services) Update(r *request.Context, key registry.ServiceKey) error {
+	spec, err := serviceForm(r)
 	if err != nil {
 		return err
 	}
-	return noService(key, commit(r, h.Writer, command.ServiceUpdate{Key: key, Spec: spec}))
+	return noService(key, envelope.Commit(r, h.Writer, command.ServiceUpdate{Key: key, Spec: spec}))
 }
 
-func (h *Services) delete(r *request.Context) error {
-	key, err := serviceOf(r, unbound("serviceName"))
-	if err != nil {
-		return err
-	}
-	err = commit(r, h.Writer, command.ServiceDelete{Key: key})
+// Delete is DELETE /service; it refuses a service that has instances.
+func (h *Services) Delete(r *request.Context, key registry.ServiceKey) error {
+	err := envelope.Commit(r, h.Writer, command.ServiceDelete{Key: key})
 	if errors.Is(err, registry.ErrServiceNotEmpty) {
-		return failure(http.StatusBadRequest, CodeServiceDelete,
+		return envelope.Failure(http.StatusBadRequest, envelope.CodeServiceDelete,
 			"Service "+key.Grouped+" is not empty, can't be delete. Please unregister instance first")
 	}
 	return noService(key, err)
@@ -95,7 +93,8 @@ func (h *Services) delete(r *request.Context) error {
 // noService gives an unknown service its text.
 func noService(key registry.ServiceKey, err error) error {
 	if errors.Is(err, registry.ErrServiceNotFound) {
-		return failure(http.StatusBadRequest, CodeServiceNotExist, "service "+key.Grouped+" not found!")
+		return envelope.Failure(http.StatusBadRequest, envelope.CodeServiceNotExist,
+			"service "+key.Grouped+" not found!")
 	}
 	return err
 }
@@ -103,19 +102,19 @@ func noService(key registry.ServiceKey, err error) error {
 // service is GET /service. Nacos 2 gives a service one kind; here it is ephemeral
 // unless it was made by hand and holds no ephemeral instance.
 func (h *Services) service(r *request.Context) error {
-	key, err := serviceOf(r, unbound("serviceName"))
+	key, err := serviceOf(r, envelope.Unbound("serviceName"))
 	if err != nil {
 		return err
 	}
 	service := h.Reader.Service(key)
 	if service == nil {
-		return failure(http.StatusBadRequest, CodeServiceNotExist, "service not found, namespace: "+key.Namespace+", serviceName: "+key.Grouped)
+		return NoService(key)
 	}
 	ephemeral := !service.Manual
 	for _, in := range service.Instances() {
 		ephemeral = ephemeral || in.Ephemeral
 	}
-	b := encode.AppendString(append(begin(r), `{"namespace":`...), key.Namespace)
+	b := encode.AppendString(append(envelope.Begin(r), `{"namespace":`...), key.Namespace)
 	b = encode.AppendString(append(b, `,"serviceName":`...), key.Name())
 	b = encode.AppendString(append(b, `,"groupName":`...), key.Group())
 	b = append(b, `,"clusterMap":{`...)
@@ -134,6 +133,12 @@ func (h *Services) service(r *request.Context) error {
 	b = appendLaterSelector(append(b, `,"selector":`...), service.Selector)
 	b = encode.AppendBool(append(b, `,"ephemeral":`...), ephemeral)
 	return r.JSON(append(b, "}}"...))
+}
+
+// NoService is the error of reading a service that does not exist.
+func NoService(key registry.ServiceKey) error {
+	return envelope.Failure(http.StatusBadRequest, envelope.CodeServiceNotExist,
+		"service not found, namespace: "+key.Namespace+", serviceName: "+key.Grouped)
 }
 
 func appendLaterSelector(b []byte, s registry.Selector) []byte {
@@ -166,7 +171,7 @@ func (h *Services) list(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	b := encode.AppendInt(append(begin(r), `{"count":`...), int64(len(services)))
+	b := encode.AppendInt(append(envelope.Begin(r), `{"count":`...), int64(len(services)))
 	b = append(b, `,"services":[`...)
 	for i, service := range services[from:to] {
 		if i > 0 {
@@ -177,19 +182,15 @@ func (h *Services) list(r *request.Context) error {
 	return r.JSON(append(b, "]}}"...))
 }
 
-// setHealth is PUT /health, for instances that nothing checks. As in Nacos a service that
+// SetHealth is PUT /health, for instances that nothing checks. As in Nacos a service that
 // does not exist is one whose checks still work.
-func (h *Services) setHealth(r *request.Context) error {
-	key, err := serviceOf(r, missing("serviceName", "String"))
-	if err != nil {
-		return err
-	}
-	address, err := addressOf(r)
+func (h *Services) SetHealth(r *request.Context, key registry.ServiceKey) error {
+	address, err := ReadAddress(r)
 	if err != nil {
 		return err
 	}
 	if r.Optional("healthy", "") == "" {
-		return missing("healthy", "Boolean")
+		return envelope.Missing("healthy", "Boolean")
 	}
 	healthy, err := r.BoundFlag("healthy")
 	if err != nil {
@@ -201,68 +202,12 @@ func (h *Services) setHealth(r *request.Context) error {
 		}
 	}
 	if !form.Unprobed(h.Reader.Service(key), address.Cluster) {
-		return failure(http.StatusBadRequest, codeServer, "health check is still working, service: "+key.Grouped+", cluster: "+address.Cluster)
+		return envelope.Failure(http.StatusBadRequest, envelope.CodeServer,
+			"health check is still working, service: "+key.Grouped+", cluster: "+address.Cluster)
 	}
-	err = commit(r, h.Writer, command.Patch{Key: address.In(key), Healthy: &healthy})
+	err = envelope.Commit(r, h.Writer, command.Patch{Key: address.In(key), Healthy: &healthy})
 	if errors.Is(err, registry.ErrInstanceNotFound) {
-		return answerOK(r)
+		return envelope.OK(r)
 	}
 	return err
-}
-
-// catalogInstances is GET /catalog/instances, the one route of the open API whose
-// missing parameters are told in a bare text.
-func (h *Services) catalogInstances(r *request.Context) error {
-	for _, name := range []string{"pageNo", "pageSize"} {
-		if r.Optional(name, "") == "" {
-			return &request.Error{Status: http.StatusBadRequest, Text: "Parameter '" + name + "' is missing", Bare: true, Plain: true}
-		}
-	}
-	pageNo, err := r.Number("pageNo", 1)
-	if err != nil {
-		return err
-	}
-	pageSize, err := r.Number("pageSize", 20)
-	if err != nil {
-		return err
-	}
-	service := h.Reader.Service(form.Service(r))
-	if service == nil {
-		return r.JSON(append(r.Buffer(), `{"count":0}`...))
-	}
-	kept, err := wanted(r, service.Instances())
-	if err != nil {
-		return err
-	}
-	from, to, err := form.PageOf(len(kept), pageNo, pageSize)
-	if err != nil {
-		return err
-	}
-	b := append(r.Buffer(), `{"instances":[`...)
-	for i, in := range kept[from:to] {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = appendLaterHost(b, service.Key, in, in.Healthy)
-	}
-	b = encode.AppendInt(append(b, `],"count":`...), int64(len(kept)))
-	return r.JSON(append(b, '}'))
-}
-
-// wanted are the instances that healthyOnly and enabledOnly leave.
-func wanted(r *request.Context, all []*registry.Instance) (kept []*registry.Instance, err error) {
-	healthyOnly, err := r.Flag("healthyOnly", false)
-	if err != nil {
-		return nil, err
-	}
-	enabledOnly, err := r.Flag("enabledOnly", false)
-	if err != nil {
-		return nil, err
-	}
-	for _, in := range all {
-		if (in.Healthy || !healthyOnly) && (in.Enabled || !enabledOnly) {
-			kept = append(kept, in)
-		}
-	}
-	return kept, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -49,8 +50,10 @@ type Reader interface {
 }
 
 // Routes are the routes of accounts. Those of users exist under two prefixes, as in Nacos.
+// Nacos 3 has the same login under a path of its own.
 func (h *Accounts) Routes() []request.Route {
-	return slices.Concat(h.userRoutesUnder(request.AuthPrefix), h.userRoutesUnder(request.AuthPrefix+"/users"), h.roleRoutes())
+	return slices.Concat(h.userRoutesUnder(request.AuthPrefix), h.userRoutesUnder(request.AuthPrefix+"/users"),
+		h.roleRoutes(), []request.Route{request.Post(request.V3Prefix+"auth/user/login", request.Login, h.loginV3)})
 }
 
 func (h *Accounts) userRoutesUnder(prefix string) []request.Route {
@@ -90,6 +93,16 @@ func (h *Accounts) login(r *request.Context) error {
 		return loginRefused(err)
 	}
 	return h.session(r, id.Name, token, admin)
+}
+
+// loginV3 is login with the v3 API's error for a missing parameter.
+func (h *Accounts) loginV3(r *request.Context) error {
+	for _, name := range []string{"username", "password"} {
+		if _, found := r.Get(name); !found {
+			return envelope.Unbound(name)
+		}
+	}
+	return h.login(r)
 }
 
 // loginRefused is a text, not the page that other refusals are.

@@ -56,6 +56,7 @@ var allowed = map[string][]string{
 	"grpcapi":                       {"internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
 	"server":                        {"internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
 	"server/peers":                  {"registry", "internal/codec/peermsg", "internal/peerpb"},
+	"server/offline":                {"fsm", "raftnode/recovery"},
 	"test/cluster":                  {"registry", "server", "test/freeport", "test/wait", "raft"},
 	"test/grpcclient":               {"grpcapi/payload"},
 	"test/arch":                     {},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -101,6 +102,8 @@ type Ack struct {
 // Writers are clients that register new instances, each in a service of its own, one
 // after another.
 type Writers struct {
+	failed atomic.Int64
+
 	b    *background
 	mu   sync.Mutex
 	acks []Ack
@@ -144,7 +147,13 @@ func (w *Writers) one(ctx context.Context, in Instance, nodes []*Node, first int
 			return
 		}
 	}
+	if ctx.Err() == nil {
+		w.failed.Add(1)
+	}
 }
+
+// Failed is how many writes no node took: a client would have shown an error.
+func (w *Writers) Failed() int { return int(w.failed.Load()) }
 
 // SentAfter is the time of the first answer to a write that was sent after t; zero when
 // there is none yet.

@@ -3,6 +3,7 @@ package nodes
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -20,6 +21,8 @@ type Node struct {
 	HTTP string
 	Peer string
 	Dir  string
+	// Command, if set, is another binary and its own flags, for the next Start.
+	Command []string
 
 	process *process
 }
@@ -27,7 +30,11 @@ type Node struct {
 // Start runs the node on its own directory.
 func (n *Node) Start() {
 	n.c.t.Helper()
-	program, args := n.c.site.Command(n.number, n.c.binary, n.args())
+	command := n.Command
+	if command == nil {
+		command = []string{n.c.binary, "--grpc-addr", "127.0.0.1:0"}
+	}
+	program, args := n.c.site.Command(n.number, command[0], slices.Insert(n.args(), 1, command[1:]...))
 	p, err := spawn(n.logFile(), program, args...)
 	if err != nil {
 		n.c.t.Fatalf("start %s: %v", n.ID, err)
@@ -36,7 +43,7 @@ func (n *Node) Start() {
 }
 
 func (n *Node) args() []string {
-	args := []string{"serve", "--node-id", n.ID, "--data-dir", n.Dir, "--http-addr", n.HTTP, "--grpc-addr", "127.0.0.1:0", "--peer-addr", n.Peer}
+	args := []string{"serve", "--node-id", n.ID, "--data-dir", n.Dir, "--http-addr", n.HTTP, "--peer-addr", n.Peer}
 	if len(n.c.nodes) > 1 {
 		args = append(args, "--advertise", n.Peer, "--bootstrap-expect", strconv.Itoa(len(n.c.nodes)),
 			"--join", n.c.Peers(), "--cluster-secret-file", n.c.SecretFile())

@@ -1,0 +1,154 @@
+// Package recovery makes a new cluster of one node out of the data directory of a stopped
+// member, when the majority is lost for good. The new cluster has a new id, so the former
+// members cannot disturb it.
+package recovery
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/member"
+	"github.com/rollcall-io/rollcall/raftnode/store"
+)
+
+// LogFile is the file in the data directory that gets one JSON line for each recovery.
+const LogFile = "recovery.log"
+
+// FSM is an empty state machine. Recovery uses it up.
+type FSM interface {
+	raft.FSM
+	// Refound gives the state another cluster id and drops its member records.
+	Refound(clusterID string)
+}
+
+// Report says what a recovery found and did.
+type Report struct {
+	Time time.Time `json:"time"`
+	Node string    `json:"node"`
+	// Term and Index are those of the node's last log entry. Among several survivors the one
+	// with the highest term, then the highest index, loses the least.
+	Term  uint64 `json:"term"`
+	Index uint64 `json:"index"`
+	// Dropped are the other members.
+	Dropped    []string `json:"dropped"`
+	OldCluster string   `json:"oldCluster"`
+	// NewCluster is empty after a dry run.
+	NewCluster string `json:"newCluster,omitempty"`
+}
+
+// Recover applies the whole log in dir, uncommitted entries included, and replaces it by a
+// snapshot in which this node is the only member. With dryRun it only reports. It takes about
+// as long as a start. A node that runs is a store.ErrLocked. After a crash, run it again.
+func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
+	id, found, err := identity.Load(dir)
+	if err != nil {
+		return report, err
+	}
+	if !found {
+		return report, fmt.Errorf("%s is not the data directory of a node", dir)
+	}
+	s, err := store.Open(store.Options{
+		Dir: dir, Retain: 2, CacheEntries: 1, LockTimeout: 2 * time.Second, Log: hclog.NewNullLogger(),
+		Fatal: func(error) {}, // the failed call returns the same error
+	})
+	if err != nil {
+		return report, err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	if err := s.Check(); err != nil {
+		return report, err
+	}
+	report, self, err := inspect(s, id)
+	if err != nil || dryRun {
+		return report, err
+	}
+	id.Cluster = identity.NewCluster()
+	report.NewCluster = id.Cluster
+	if err := rewrite(s, refounded{state, id.Cluster}, self); err != nil {
+		return report, fmt.Errorf("recover %s: %w", dir, err)
+	}
+	if err := identity.Save(dir, id); err != nil {
+		return report, err
+	}
+	return report, appendLog(dir, report)
+}
+
+// inspect reports on a store and returns the node as the voter that it will be.
+func inspect(s *store.Store, id identity.Identity) (Report, raft.Server, error) {
+	// A leader corrects its own address, so any will do for a node that was removed.
+	self := raft.Server{ID: member.ServerID(id.Node, id.Incarnation), Address: "unknown:0", Suffrage: raft.Voter}
+	end, err := endOfLog(s)
+	if err == nil && end.Index == 0 {
+		err = fmt.Errorf("node %s has no state to recover", id.Node)
+	}
+	report := Report{
+		Time: time.Now().UTC(), Node: id.Node, Term: end.Term, Index: end.Index, OldCluster: id.Cluster, Dropped: []string{},
+	}
+	for _, server := range end.Configuration.Servers {
+		if server.ID == self.ID {
+			self.Address = server.Address
+		} else {
+			report.Dropped = append(report.Dropped, member.NodeOf(server.ID))
+		}
+	}
+	return report, self, err
+}
+
+// endOfLog returns the last index and term of a store, and its newest configuration.
+func endOfLog(s *store.Store) (end raft.SnapshotMeta, err error) {
+	snapshots, err := s.Snapshots.List()
+	if err != nil {
+		return end, fmt.Errorf("list snapshots: %w", err)
+	}
+	if len(snapshots) > 0 {
+		end = *snapshots[0]
+	}
+	last, err := s.Log.LastIndex()
+	for err == nil && end.Index < last {
+		var entry raft.Log
+		err = s.Log.GetLog(end.Index+1, &entry)
+		end.Index, end.Term = entry.Index, entry.Term
+		if err == nil && entry.Type == raft.LogConfiguration {
+			end.Configuration = raft.DecodeConfiguration(entry.Data)
+		}
+	}
+	return end, err
+}
+
+func rewrite(s *store.Store, state raft.FSM, self raft.Server) error {
+	config := raft.DefaultConfig()
+	config.LocalID, config.Logger = self.ID, hclog.NewNullLogger()
+	_, encoder := raft.NewInmemTransport(self.Address) // only encodes the address
+	alone := raft.Configuration{Servers: []raft.Server{self}}
+	return raft.RecoverCluster(config, state, s.Log, s.Stable, s.Snapshots, encoder, alone)
+}
+
+// refounded changes the cluster id between the last entry and the snapshot.
+type refounded struct {
+	FSM
+	cluster string
+}
+
+func (r refounded) Snapshot() (raft.FSMSnapshot, error) {
+	r.Refound(r.cluster)
+	return r.FSM.Snapshot()
+}
+
+func appendLog(dir string, report Report) error {
+	f, err := os.OpenFile(filepath.Join(dir, LogFile), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err == nil {
+		err = errors.Join(json.NewEncoder(f).Encode(report), f.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("the node is recovered, but %s was not written: %w", LogFile, err)
+	}
+	return nil
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
@@ -21,6 +22,7 @@ type testFSM struct {
 	state   testState
 	terms   []uint64
 	writing func() // runs while a snapshot is written
+	removed atomic.Pointer[roster.Record]
 }
 
 type testState struct {
@@ -152,7 +154,12 @@ func (f *testFSM) Digest() (uint64, registry.Digest) {
 
 func (f *testFSM) FeatureLevel() uint32 { return 1 }
 
-func (f *testFSM) Members() roster.Roster { return nil }
+func (f *testFSM) Members() roster.Roster {
+	if r := f.removed.Load(); r != nil {
+		return roster.Roster{*r}
+	}
+	return nil
+}
 
 func (f *testFSM) count() int {
 	f.mu.Lock()

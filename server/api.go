@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/native"
+	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 )
 
@@ -32,6 +33,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 func nativeEndpoints(n *Node) []rest.Endpoint {
 	return slices.Concat(
 		registryEndpoints(n),
+		members.Endpoints(n.raft.Membership()),
 	)
 }
 

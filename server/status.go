@@ -25,6 +25,7 @@ func (n *Node) status() report.NodeStatus {
 	if n.grpc != nil {
 		s.GRPC = new(n.grpc.Roster().Status())
 	}
+	s.FeatureLevel, s.LevelWaitsFor = n.state.FeatureLevel(), n.raft.Membership().LevelWaitsFor()
 	_, s.Diverged = n.state.Diverged()
 	s.Services, s.Instances = n.state.Counts()
 	return s

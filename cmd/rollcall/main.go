@@ -14,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
 )
 
 func main() {
@@ -32,6 +33,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 func commands() []*cobra.Command {
 	return slices.Concat(
 		[]*cobra.Command{logstore.Command()},
+		members.Commands(),
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newStatus(), newSecret(), newVersion()},
 	)
 }

@@ -49,6 +49,9 @@ type Status struct {
 	Members   []StatusMember `json:"members"`
 	Leases    Leases         `json:"leases"`
 	Sessions  Sessions       `json:"sessions"`
+
+	FeatureLevel  uint32   `json:"featureLevel,omitempty"`
+	LevelWaitsFor []string `json:"levelWaitsFor,omitempty" doc:"Members that are older, hold the level or are down."`
 }
 
 // Sessions counts the sessions of gRPC connections.

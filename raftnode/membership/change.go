@@ -27,7 +27,7 @@ func (l *leader) change(ctx context.Context, c roster.Change) (roster.Plan, erro
 	// Without records a running node would undo either by itself. A dead one must be
 	// removable: it holds the feature level back.
 	case !l.keepsRecords() && (c.Action == roster.Demote || c.Action == roster.Remove && m.Reachable):
-		return plan, registry.ErrUnsupported.Because(fmt.Sprintf(
+		return plan, registry.ErrMemberChange.Because(fmt.Sprintf(
 			"below feature level %d a member cannot be demoted, and removed only while it is stopped",
 			command.KindMembersSet.Level()))
 	case c.DryRun, c.Action == roster.Transfer && m.Leader, c.Action == roster.Allow && m.State != roster.Removed:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -105,4 +106,19 @@ func (o *Options) progressAt(ctx context.Context, address string) *peerpb.Progre
 		return nil
 	}
 	return answer
+}
+
+// LevelWaitsFor names the members that keep the cluster below this build's feature level: they
+// run an older version, hold the level or do not answer. It does not block.
+func (m *Manager) LevelWaitsFor() (ids []string) {
+	level := m.opts.State.FeatureLevel()
+	if level >= codec.Level {
+		return nil
+	}
+	for _, v := range m.opts.view() {
+		if v.Configured && (!v.Reachable || v.Level <= level) {
+			ids = append(ids, v.ID)
+		}
+	}
+	return ids
 }

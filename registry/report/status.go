@@ -21,6 +21,9 @@ type NodeStatus struct {
 	Applied  uint64
 	Snapshot uint64
 	LagMs    int64
+	// FeatureLevel is the cluster's; LevelWaitsFor are the members that keep it from rising.
+	FeatureLevel  uint32
+	LevelWaitsFor []string
 	// FreeDisk is what is free in the data directory, in bytes; 0 when not known.
 	FreeDisk uint64
 	// Diverged is true once the node's state was found to differ from the leader's.

@@ -99,6 +99,7 @@ var allowed = map[string][]string{
 	cliTree + "api":      {"internal/apiv1"},
 	cliTree + "logstore": commandsMay("raftnode/store"),
 	cliTree + "contexts": {},
+	cliTree + "members":  commandsMay("server/offline"),
 	cliTree + "output":   {},
 	cliTree + "cli":      {cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},

@@ -75,8 +75,10 @@ func Start(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
 		m.Start()
 	}
 	c.WaitReady()
-	c.Until("the member records, the last entries of a cluster's formation", func() bool {
-		return !slices.ContainsFunc(c.nodes, func(m *Member) bool { return !m.held && len(m.Node.State().Members()) < n })
+	c.Until("cluster id and member records, the last entries of a cluster's formation", func() bool {
+		return !slices.ContainsFunc(c.nodes, func(m *Member) bool {
+			return m.Node.Raft().Status().ClusterID == "" || !m.held && len(m.Node.State().Members()) < n
+		})
 	})
 	return c
 }

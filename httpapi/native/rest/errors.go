@@ -39,6 +39,7 @@ var registryCodes = map[registry.Code]string{
 	registry.CodeServiceNotFound:   apiv1.CodeNotFound,
 	registry.CodeInstanceNotFound:  apiv1.CodeNotFound,
 	registry.CodeNamespaceNotFound: apiv1.CodeNotFound,
+	registry.CodeMemberNotFound:    apiv1.CodeNotFound,
 	registry.CodeUserNotFound:      apiv1.CodeNotFound,
 	registry.CodeServiceExists:     apiv1.CodeExists,
 	registry.CodeNamespaceExists:   apiv1.CodeExists,

@@ -2,6 +2,8 @@ package members
 
 import (
 	"errors"
+	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -164,6 +166,10 @@ func TestLevel_IsHeldByOneMemberAndRisesWithItsRemoval(t *testing.T) {
 		m.Start()
 		c.WaitReady()
 	}
+	c.Until("the status names n3", func() bool {
+		a, err := n1.Call(http.MethodGet, "/api/v1/status", "")
+		return err == nil && strings.Contains(a.Body, `"featureLevel":2,"levelWaitsFor":["n3"]`)
+	})
 	refused(t, n1, roster.Change{Action: roster.Demote, ID: "n3"}, "below feature level 3")
 	n3.Stop()
 	c.Until("the removal", func() bool {

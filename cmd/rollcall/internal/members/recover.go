@@ -1,0 +1,62 @@
+package members
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/server/offline"
+)
+
+const recoverHelp = `Make a stopped node the only member of a new cluster, when the majority is lost for good.
+
+Stop all survivors and copy their data directories. Run this with --dry-run on each, and recover
+the one with the highest term, then the highest index. Writes that never reached it are lost.`
+
+func newRecover() *cobra.Command {
+	var dir string
+	var dryRun bool
+	cmd := cli.Local(&cobra.Command{
+		Use: "recover", Short: "Make a new cluster of one survivor (offline)", Long: recoverHelp,
+		Example: "  rollcall members recover --data-dir /var/lib/rollcall --dry-run",
+	}, func(_ context.Context, s *cli.Session, _ []string) error {
+		if dir == "" {
+			return cli.Usagef("--data-dir must name the data directory of a stopped node")
+		}
+		report, err := offline.Recover(dir, true)
+		if err == nil && !dryRun {
+			report, err = confirmAndRecover(s, dir, report)
+		}
+		if err != nil {
+			return err
+		}
+		return s.Print(report, func(t *output.Text) { renderRecovery(t, report) })
+	})
+	cmd.Flags().StringVar(&dir, "data-dir", "", "the data directory of the stopped node")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show how far the node's log reaches and change nothing")
+	cli.AddYes(cmd)
+	return cmd
+}
+
+func confirmAndRecover(s *cli.Session, dir string, found offline.Recovery) (offline.Recovery, error) {
+	warning := fmt.Sprintf("%s becomes the only member of a new cluster. Writes after index %d are lost. "+
+		"This cannot be undone.", found.Node, found.Index)
+	if err := s.ConfirmName(warning, found.Node); err != nil {
+		return found, err
+	}
+	s.Note("Applying the log and writing a snapshot...")
+	return offline.Recover(dir, false)
+}
+
+func renderRecovery(t *output.Text, r offline.Recovery) {
+	t.Line("%s of cluster %s: last entry has term %d, index %d", r.Node, r.OldCluster, r.Term, r.Index)
+	if r.NewCluster == "" {
+		t.Line("Dry run. A recovery would drop: %s", output.Cell(r.Dropped))
+		return
+	}
+	t.Line("Recovered as cluster %s. Dropped: %s", r.NewCluster, output.Cell(r.Dropped))
+	t.Line("Start %s as before, then the other nodes with empty data directories.", r.Node)
+}

@@ -1,0 +1,111 @@
+// Package members serves /api/v1/members: the list of the cluster's nodes and changes to it.
+package members
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+// Cluster shows and changes the members. Both methods bound their own time.
+type Cluster interface {
+	View(ctx context.Context) roster.View
+	Change(ctx context.Context, c roster.Change) (roster.Plan, error)
+}
+
+// Endpoints returns the endpoints of the members.
+func Endpoints(cluster Cluster) []rest.Endpoint {
+	list := func(c *rest.Call, _ *struct{}) (apiv1.Members, error) { return listOf(cluster.View(c)), nil }
+	return rest.Tagged("members",
+		rest.JSON(rest.Get("/members", "listMembers", "List the members; needs no leader", request.Figures), list),
+		changes[forcible](cluster, roster.Remove, "removeMember", "Remove a member and keep it out"),
+		changes[Ref](cluster, roster.Allow, "allowMember", "Let a removed member join again"),
+		changes[Ref](cluster, roster.Promote, "promoteMember", "Give a member a vote"),
+		changes[forcible](cluster, roster.Demote, "demoteMember", "Take a member's vote"),
+		changes[successor](cluster, roster.Transfer, "transferLeader", "Hand the leadership to another voter"),
+	)
+}
+
+// input is the parameters of a change.
+type input interface{ change() roster.Change }
+
+// Ref selects the member to change. It is exported because only exported inputs can be embedded.
+type Ref struct {
+	ID      string `query:"id" required:"true" maxLength:"64"`
+	DryRun  bool   `query:"dryRun" doc:"Check the change and report its cost only."`
+	IfMatch string `header:"If-Match" pattern:"^\"[1-9][0-9]{0,17}\"$" doc:"The member's revision, in quotes."`
+}
+
+func (r Ref) change() roster.Change {
+	revision, _ := strconv.ParseUint(strings.Trim(r.IfMatch, `"`), 10, 64) // 0 when absent; the pattern does the rest
+	return roster.Change{ID: r.ID, DryRun: r.DryRun, Revision: revision}
+}
+
+type forcible struct {
+	Ref
+	Force bool `query:"force" doc:"Do it even if it costs the quorum."`
+}
+
+func (f forcible) change() roster.Change {
+	c := f.Ref.change()
+	c.Force = f.Force
+	return c
+}
+
+type successor struct {
+	ID     string `query:"id" maxLength:"64" doc:"By default the healthy voter that is furthest."`
+	DryRun bool   `query:"dryRun" doc:"Check the change only."`
+}
+
+func (s successor) change() roster.Change { return roster.Change{ID: s.ID, DryRun: s.DryRun} }
+
+func changes[I input](cluster Cluster, action roster.Action, id, summary string) rest.Endpoint {
+	op := rest.Post("/members/"+string(action), id, summary, request.AdminWrite)
+	return rest.JSON(op, func(c *rest.Call, in *I) (apiv1.MemberChange, error) {
+		change := (*in).change()
+		change.Action = action
+		plan, err := cluster.Change(c, change)
+		result := apiv1.MemberChange{
+			ID: plan.Member.ID, State: plan.State.String(), DryRun: change.DryRun,
+			Before: quorumOf(plan.Before), After: quorumOf(plan.After), Cost: plan.Cost,
+		}
+		switch name := "member." + string(action); {
+		case change.DryRun:
+		case err != nil:
+			c.Audit(name, change.ID, nil, nil, err)
+		default:
+			c.Audit(name, result.ID, memberOf(plan.Member), result, nil)
+		}
+		return result, err
+	})
+}
+
+func listOf(view roster.View) apiv1.Members {
+	list := apiv1.Members{Items: make([]apiv1.Member, len(view)), Quorum: quorumOf(view.Quorum())}
+	for i, m := range view {
+		list.Items[i] = memberOf(m)
+	}
+	return list
+}
+
+func memberOf(m roster.Member) apiv1.Member {
+	out := apiv1.Member{
+		ID: m.ID, Address: m.HTTPAddress, PeerAddress: m.Address, State: m.State.String(), Leader: m.Leader,
+		Voter: m.Votes, Reachable: m.Reachable, Healthy: m.Healthy, Version: m.Version, FeatureLevel: m.Level,
+		Lag: m.Lag, LastContact: m.LastContact.UTC().Truncate(time.Millisecond), Revision: m.Revision,
+	}
+	if m.Since != 0 {
+		out.Since = time.UnixMilli(m.Since).UTC()
+	}
+	return out
+}
+
+func quorumOf(q roster.Quorum) apiv1.Quorum {
+	return apiv1.Quorum{Voters: q.Voters, Healthy: q.Healthy, Needed: q.Needed(), CanLose: q.Tolerance()}
+}

@@ -34,6 +34,8 @@ func newServer(n *Node) *grpc.Server {
 		grpc.MaxHeaderListSize(16<<10),
 		grpc.ConnectionTimeout(5*time.Second), // to the first frame
 		grpc.MaxConcurrentStreams(256),
+		grpc.StaticStreamWindowSize(transport.Window),
+		grpc.StaticConnWindowSize(transport.Window),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second}),
 	)
 	peerpb.RegisterPeerServer(s, &server{node: n})

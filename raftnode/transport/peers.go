@@ -20,6 +20,10 @@ import (
 // MaxMessage bounds one call between nodes: a batch of commands with room to spare.
 const MaxMessage = 16 << 20
 
+// Window is the flow-control window of calls between nodes. A fixed window turns off gRPC's
+// bandwidth estimation, which follows nearly every small message with a ping and its answer.
+const Window = 4 << 20
+
 // Peers keeps one connection for calls to each address. It is safe for concurrent use.
 type Peers struct {
 	mux *mux.Mux
@@ -60,6 +64,8 @@ func (p *Peers) conn(address string) (*grpc.ClientConn, error) {
 		grpc.WithDisableRetry(),
 		grpc.WithDisableServiceConfig(),
 		grpc.WithIdleTimeout(0),
+		grpc.WithStaticStreamWindowSize(Window),
+		grpc.WithStaticConnWindowSize(Window),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(MaxMessage)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
 	)

@@ -13,7 +13,8 @@ import (
 // TestSessions_OfLostNodesAndEarlierStartsAreClosedOthersStay: over the real log and the real
 // peer port, with the shortest TTL.
 func TestSessions_OfLostNodesAndEarlierStartsAreClosedOthersStay(t *testing.T) {
-	c := cluster.Start(t, 3, func(o *server.Options) { o.SessionTTL = 10 * time.Second })
+	// A gRPC port would report these sessions as having no connection, and they would expire.
+	c := cluster.Start(t, 3, func(o *server.Options) { o.SessionTTL, o.GRPCAddr = 10*time.Second, "off" })
 	nodes := c.Members()
 	c.Until("sessions are known to all", func() bool {
 		for _, m := range nodes {

@@ -80,6 +80,9 @@ func show(w io.Writer, output string, r loadgen.Report) error {
 	}
 	fmt.Fprintf(t, "%s\t%d\t%d\t%.1f\t%d\t%d\t%.0f\t%s\t%d\t%d\n", r.Op, r.Nodes, r.Conns, r.Seconds,
 		r.Done, r.Failed, r.PerSecond, times, r.IndexGrowth, r.Unhealthy)
+	if r.Writes != nil {
+		fmt.Fprintf(t, "\n%s\n", r.Writes)
+	}
 	if r.FirstFailure != "" {
 		fmt.Fprintf(t, "first failure: %s\n", r.FirstFailure)
 	}

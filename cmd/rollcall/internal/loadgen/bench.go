@@ -57,6 +57,8 @@ type Report struct {
 	// Unhealthy is how many instances a node showed unhealthy or not at all at the end of a
 	// live run, on the worst node.
 	Unhealthy int `json:"unhealthy"`
+	// Writes is set for the load register if the leader is among the nodes.
+	Writes *Breakdown `json:"writes,omitempty"`
 }
 
 // Validate reports every option that cannot work, joined.

@@ -89,6 +89,7 @@ func (r *run) measure(ctx context.Context) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
+	metrics := r.fleet.scrape(ctx)
 	r.done.Store(0)
 	stop := r.report(r.opts.Op)
 	began := time.Now()
@@ -105,6 +106,9 @@ func (r *run) measure(ctx context.Context) (Report, error) {
 	}
 	report := r.summary(took)
 	report.IndexGrowth = after - before
+	if r.opts.Op == "register" {
+		report.Writes = breakdown(metrics, r.fleet.scrape(ctx), len(r.opts.Addrs))
+	}
 	if r.opts.Op == "live" {
 		for node := range r.opts.Addrs {
 			missing, err := r.fleet.missing(ctx, node)

@@ -45,7 +45,8 @@ type authorizer struct {
 // what a node forwards, which has proven that it belongs to the cluster. Neither the name
 // of a client nor a header of its own choice is ever trusted.
 func (a *authorizer) authorize(r *request.Context, want request.Access) error {
-	if want.Writes {
+	recorded := want.Writes || want.Right == request.RightAdmin // the audit log also names who takes a backup
+	if recorded {
 		r.Origin.Addr = a.clientAddress(r)
 		r.Origin.Agent, _ = r.AgentHeader()
 	}
@@ -61,7 +62,7 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 		a.metrics.refused(err)
 		return err
 	}
-	if want.Writes {
+	if recorded {
 		r.Origin.User = caller.Name
 	}
 	return nil

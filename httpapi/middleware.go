@@ -18,6 +18,9 @@ import (
 // returns. All requests pass here.
 func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 	m := s.metrics.route(rt)
+	if s.opts.Audit != nil {
+		rt.Handler = audited(rt)
+	}
 	v2 := strings.HasPrefix(rt.Path, request.V2Prefix)
 	v3 := strings.HasPrefix(rt.Path, request.V3Prefix)
 	return func(c *gin.Context) {

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -17,7 +18,8 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 
 // nativeRoutes are the routes of /api/v1, watch apart.
 func (s *Server) nativeRoutes() []request.Route {
-	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.prove, Writer: s.writer}
+	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.prove, Writer: s.writer,
+		Audit: s.opts.Audit}
 	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status))
 }
 
@@ -48,5 +50,18 @@ func (s *Server) noNativeRoute(r *request.Context) error {
 func (s *Server) failNative(r *request.Context, err error) {
 	if !rest.Fail(r, err) {
 		s.log.Error("request failed", "method", r.Gin.Request.Method, "path", r.Gin.Request.URL.Path, "err", err)
+	}
+}
+
+// audited tells the audit log who sends the requests of a route. Beats and plain reads skip that.
+func audited(rt request.Route) func(*request.Context) error {
+	changes := rt.Access.Writes && !strings.HasSuffix(strings.ToLower(rt.Path), "beat")
+	if !changes && rt.Access.Right != request.RightAdmin {
+		return rt.Handler
+	}
+	return func(r *request.Context) error {
+		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: rt.Path, Reason: r.Optional("reason", "")}
+		r.Gin.Request = r.Gin.Request.WithContext(audit.WithRequest(r.Gin.Request.Context(), who))
+		return rt.Handler(r)
 	}
 }

@@ -109,6 +109,8 @@ type Options struct {
 
 	// Native are the endpoints of /api/v1. Status and watch are served without any.
 	Native []rest.Endpoint
+	// Audit is Record of the audit.Recorder that is the Writer; nil without an audit log.
+	Audit func(ctx context.Context, action, target string, before, after any, err error)
 
 	// Status tells how this node is; nil means the little that Cluster knows.
 	Status func() report.NodeStatus

@@ -1,15 +1,24 @@
 package server
 
 import (
+	"cmp"
+	"context"
+	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native"
+	"github.com/rollcall-io/rollcall/httpapi/native/accounts"
 	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // newAPI builds the HTTP face.
@@ -25,6 +34,13 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
 	}
+	if n.audit, err = openAudit(n); err != nil {
+		return nil, err
+	}
+	if n.audit != nil {
+		recorder := &audit.Recorder{Log: n.audit, Next: n.raft, State: n.state, Override: n.state.Inspector().Override}
+		apiOpts.Writer, apiOpts.Audit = recorder, recorder.Record
+	}
 	apiOpts.Native = nativeEndpoints(n)
 	return httpapi.New(apiOpts)
 }
@@ -38,6 +54,38 @@ func nativeEndpoints(n *Node) []rest.Endpoint {
 }
 
 // registryEndpoints serve what the registry stores.
-func registryEndpoints(*Node) []rest.Endpoint {
-	return new(native.API).Endpoints()
+func registryEndpoints(n *Node) []rest.Endpoint {
+	resources := &native.API{
+		State: n.state, Inspector: n.state.Inspector(), Roster: clientRoster(n), Beat: n.monitor.Beat,
+		LastBeats: lastBeats(n).Of, Now: n.opts.wallClock,
+		Statuses: func(ctx context.Context) []apiv1.Status { return statusTopic(n).All(ctx, struct{}{}) },
+	}
+	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now}
+	return slices.Concat(resources.Endpoints(), users.Endpoints(), audit.Endpoints(auditTopic(n).All))
+}
+
+// openAudit returns nil when the audit log is off.
+func openAudit(n *Node) (*audit.Log, error) {
+	o := n.opts.Audit
+	if o.Path == "off" {
+		return nil, nil
+	}
+	o.Path = cmp.Or(o.Path, filepath.Join(n.opts.DataDir, "audit", "audit.log"))
+	return audit.Open(o, n.raft.ID(), n.opts.wallClock, n.log.Named("audit"))
+}
+
+// topicOf may be called before n.raft is set.
+func topicOf[Q, A any](n *Node, name string, local func(Q) A) gather.Topic[Q, A] {
+	ask := func(ctx context.Context, topic string, question []byte) map[string][]byte {
+		return n.raft.QueryPeers(ctx, topic, question)
+	}
+	return gather.Topic[Q, A]{Name: name, Local: local, Ask: ask}
+}
+
+func statusTopic(n *Node) gather.Topic[struct{}, apiv1.Status] {
+	return topicOf(n, "node status", func(struct{}) apiv1.Status { return view.Status(n.status()) })
+}
+
+func auditTopic(n *Node) gather.Topic[audit.Query, []apiv1.AuditRecord] {
+	return topicOf(n, "audit", func(q audit.Query) []apiv1.AuditRecord { return n.audit.Recent(q) })
 }

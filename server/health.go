@@ -34,6 +34,9 @@ func probes(n *Node) peers.Probes {
 // queryHandlers answer the questions of other nodes.
 func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 	return map[string]raftnode.QueryHandler{
+		statusTopic(n).Name: statusTopic(n).Answer,
+		auditTopic(n).Name:  auditTopic(n).Answer,
+
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		levelTopic:         n.opts.answerLevel,
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server/https"
 	"github.com/rollcall-io/rollcall/server/peerauth"
@@ -89,6 +90,8 @@ type Options struct {
 	// DNS is off unless it has an address.
 	DNS dnsapi.Settings
 
+	// Audit configures the audit log. An empty path means audit/audit.log in DataDir; "off" means none.
+	Audit audit.Options
 	// DebugAddr, if set, serves the Go profiler.
 	DebugAddr string
 
@@ -119,6 +122,8 @@ const MinSecret = peerauth.MinSecret
 // DefaultOptions is one node, alone, with its data in ./rollcall-data.
 func DefaultOptions() Options {
 	return Options{
+		Audit: audit.Options{MaxMiB: 16, Keep: 7},
+
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
 		SnapshotEntries: 30_000, TrailingLogs: 60_000, LogStore: string(store.WAL),

@@ -24,6 +24,7 @@ import (
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -52,6 +53,7 @@ type Node struct {
 	grpc      *grpcapi.Server // for clients of Nacos 2.x and 3.x
 	api       *httpapi.Server
 	authority *auth.Authority
+	audit     *audit.Log // nil when off
 
 	// epoch is that of this start: milliseconds since 1970.
 	epoch    uint64

@@ -4,11 +4,87 @@
 package native
 
 import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/explain"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
-// API serves the registry's resources.
-type API struct{}
+// State reads this node's replicated state. Values are immutable and lists sorted by key; what does
+// not exist is nil. No method blocks.
+type State interface {
+	Service(registry.ServiceKey) *registry.Service
+	Instance(registry.InstanceKey) *registry.Instance
+	Services(namespace string) []*registry.Service
+	NamespaceIDs() []string
+	Namespaces() []registry.Namespace
+	Switches() registry.Switches
+	Accounts() *account.Accounts
+	Session(id string) (*registry.Session, bool)
+}
+
+// Inspector reads overrides and the timeline, under the rules of State.
+type Inspector interface {
+	Override(registry.InstanceKey) *registry.Override
+	Overrides() []*registry.Override
+	Events(timeline.Query) []*timeline.Event
+	Activity() []timeline.Minute
+	Explain(explain.Question) explain.Answer
+}
+
+// Roster lists the clients of all nodes that answer within its own time limit.
+type Roster interface {
+	Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber
+	Connections(context.Context, report.ConnectionQuery) []report.Connection
+}
+
+// API serves the registry's resources. All fields are required and safe for concurrent use; those
+// that take a context may wait for other nodes, and bound that wait.
+type API struct {
+	State     State
+	Inspector Inspector
+	Roster    Roster
+	// Beat renews a lease.
+	Beat func(context.Context, liveness.Beat) (liveness.BeatReply, error)
+	// LastBeats tells when leases were renewed, in milliseconds since 1970; 0 when unknown.
+	LastBeats func(context.Context, []registry.LeaseRef) []int64
+	// Statuses are those of the members that answer, this node's first.
+	Statuses func(context.Context) []apiv1.Status
+	// Now is the wall clock.
+	Now func() time.Time
+}
 
 // Endpoints returns all endpoints of the package.
-func (a *API) Endpoints() []rest.Endpoint { return described() }
+func (a *API) Endpoints() []rest.Endpoint {
+	return slices.Concat(described(), overview{a}.endpoints(), namespaces{a}.endpoints(), services{a}.endpoints(),
+		instances{a}.endpoints(), overrides{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints())
+}
+
+func metadataOf(m map[string]string) registry.Metadata {
+	pairs := make([]registry.Pair, 0, len(m))
+	for k, v := range m {
+		pairs = append(pairs, registry.Pair{Key: k, Value: v})
+	}
+	return registry.NewMetadata(pairs)
+}
+
+func valueOr[T any](given *T, fallback T) T {
+	if given == nil {
+		return fallback
+	}
+	return *given
+}
+
+func notFound(what string, key fmt.Stringer) error {
+	return rest.Errorf(apiv1.CodeNotFound, "%s %s does not exist", what, key)
+}

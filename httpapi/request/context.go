@@ -62,7 +62,7 @@ type Context struct {
 	Gin *gin.Context
 	// start is when the header of the request had been read.
 	Start time.Time
-	// Origin is who sends a request that writes, zero for any other.
+	// Origin is who sends a request that writes or needs an administrator, zero for any other.
 	Origin registry.Origin
 	// v2 tells that the route is one of the open API.
 	V2 bool

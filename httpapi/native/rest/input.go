@@ -2,8 +2,12 @@ package rest
 
 import (
 	"cmp"
+	"strconv"
+	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // ServiceRef selects one service. An input that embeds it reaches its handler only with a valid
@@ -36,4 +40,21 @@ func (r InstanceRef) Key() registry.InstanceKey {
 
 func (r InstanceRef) validate() error {
 	return cmp.Or(r.ServiceRef.validate(), registry.ValidateCluster(r.Cluster), registry.ValidateIP(r.IP))
+}
+
+// Conditional holds the condition of a change.
+type Conditional struct {
+	IfMatch string `header:"If-Match" doc:"Change only if the item has this revision; 0 means that it must not exist."`
+}
+
+// Commit commits cmd under the condition, which the state machine checks atomically.
+func (cond Conditional) Commit(c *Call, cmd command.Command) (apiv1.Result, error) {
+	if cond.IfMatch == "" {
+		return c.Commit(cmd)
+	}
+	revision, err := strconv.ParseUint(strings.Trim(cond.IfMatch, `"`), 10, 64)
+	if err != nil {
+		return apiv1.Result{}, registry.Invalid("If-Match", cond.IfMatch, `must be one revision, such as "42"`)
+	}
+	return c.Commit(command.IfRevision(cmd, revision))
 }

@@ -1,8 +1,10 @@
 package rest
 
 import (
+	"cmp"
 	"encoding/base64"
 	"iter"
+	"strconv"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -14,8 +16,8 @@ type Paging struct {
 	Cursor string `query:"cursor" doc:"The field next of the previous page."`
 }
 
-// BadCursor is the error for a cursor that the server did not issue.
-func (p Paging) BadCursor() error {
+// badCursor is the error for a cursor that the server did not issue.
+func (p Paging) badCursor() error {
 	return registry.Invalid("cursor", p.Cursor, "must be the field next of an earlier answer")
 }
 
@@ -28,7 +30,7 @@ func Paginate[T, V any](
 	page := apiv1.Page[V]{Items: []V{}}
 	after, err := base64.RawURLEncoding.DecodeString(p.Cursor)
 	if err != nil {
-		return page, p.BadCursor()
+		return page, p.badCursor()
 	}
 	var key []byte
 	for item := range items {
@@ -62,4 +64,22 @@ func Map[T, V any](items []T, view func(T) V) []V {
 		views = append(views, view(item))
 	}
 	return views
+}
+
+// Before is the cursor of a feed: a position below which the page begins, 0 for the first page.
+func (p Paging) Before() (uint64, error) {
+	position, err := strconv.ParseUint(cmp.Or(p.Cursor, "0"), 10, 64)
+	if err != nil {
+		return 0, p.badCursor()
+	}
+	return position, nil
+}
+
+// Feed makes a page of items, whose positions descend. An item beyond the limit shows that there
+// is a next page.
+func Feed[T any](p Paging, items []T, position func(T) uint64) apiv1.Feed[T] {
+	if len(items) <= p.Limit {
+		return apiv1.Feed[T]{Items: append([]T{}, items...)}
+	}
+	return apiv1.Feed[T]{Items: items[:p.Limit], Next: strconv.FormatUint(position(items[p.Limit-1]), 10)}
 }

@@ -1,0 +1,150 @@
+// Package audit records who changed what over HTTP, as JSON lines in a file that rotates, and serves
+// the newest records. Each node records the requests that it took. The rotation library runs one
+// goroutine from the first record until Close.
+package audit
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/DeRuina/timberjack"
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// recentBytes bounds the records that stay in memory for queries, by their length in the file.
+const recentBytes = 2 << 20
+
+// Options say where the log is written and how much of it is kept.
+type Options struct {
+	// Path is the file. It and its directory are created with the first record.
+	Path string
+	// MaxMiB is the size at which the file rotates; Keep is the number of rotated files that stay.
+	MaxMiB, Keep int
+}
+
+// Validate reports limits that cannot work, under the names of their flags.
+func (o Options) Validate() error {
+	if o.MaxMiB < 1 || o.MaxMiB > 1024 {
+		return fmt.Errorf("--audit-log-size %d: must be from 1 to 1024", o.MaxMiB)
+	}
+	if o.Keep < 0 {
+		return fmt.Errorf("--audit-log-keep %d: must not be negative", o.Keep)
+	}
+	return nil
+}
+
+// Log is the audit log of one node. It is safe for concurrent use.
+type Log struct {
+	node   string
+	now    func() time.Time
+	logger hclog.Logger
+
+	mu     sync.Mutex
+	file   io.WriteCloser // nil after Close
+	last   time.Time
+	recent []entry // oldest first
+	size   int
+}
+
+type entry struct {
+	apiv1.AuditRecord
+	size int
+}
+
+// Open loads the end of an existing log. It holds no resource until the first record.
+func Open(o Options, node string, now func() time.Time, logger hclog.Logger) (*Log, error) {
+	l := &Log{node: node, now: now, logger: logger,
+		file: &timberjack.Logger{Filename: o.Path, MaxSize: o.MaxMiB, MaxBackups: o.Keep, FileMode: 0o600}}
+	tail, err := readTail(o.Path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("open the audit log: %w (--audit-log chooses another file)", err)
+	}
+	for line := range bytes.Lines(tail) {
+		var r apiv1.AuditRecord
+		if json.Unmarshal(line, &r) == nil { // the tail may begin inside a line
+			l.remember(r, len(line))
+		}
+	}
+	return l, nil
+}
+
+// readTail reads the last recentBytes of a file, and ends a line that a crash left unfinished.
+func readTail(path string) ([]byte, error) {
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	tail, err := io.ReadAll(io.NewSectionReader(f, max(0, info.Size()-recentBytes), recentBytes))
+	if err == nil && len(tail) > 0 && tail[len(tail)-1] != '\n' {
+		_, _ = f.WriteString("\n") // a full disk must not keep the node from starting
+	}
+	return tail, err
+}
+
+// write stamps and appends a record. The change has happened by now, so a record that the file does
+// not take goes to the node's log instead.
+func (l *Log) write(r apiv1.AuditRecord) {
+	if line, err := l.append(r); err != nil {
+		l.logger.Error("cannot write the audit log", "err", err, "record", string(line))
+	}
+}
+
+func (l *Log) append(r apiv1.AuditRecord) (line []byte, err error) {
+	r.Node, r.Time = l.node, l.now().UTC()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	// The time is the cursor, so it must rise; but a clock that was really set back is followed.
+	if !r.Time.After(l.last) && l.last.Sub(r.Time) < time.Second {
+		r.Time = l.last.Add(time.Nanosecond)
+	}
+	l.last = r.Time
+	if line, err = json.Marshal(r); err != nil {
+		return nil, err
+	}
+	l.remember(r, len(line))
+	if l.file == nil {
+		return line, fs.ErrClosed
+	}
+	_, err = l.file.Write(append(line, '\n'))
+	return line, err
+}
+
+func (l *Log) remember(r apiv1.AuditRecord, size int) {
+	l.recent, l.size = append(l.recent, entry{r, size}), l.size+size
+	for l.size > recentBytes {
+		l.size -= l.recent[0].size
+		l.recent[0], l.recent = entry{}, l.recent[1:]
+	}
+}
+
+// Close closes the file and stops the rotation. A nil Log has nothing to close.
+func (l *Log) Close() error {
+	if l == nil {
+		return nil
+	}
+	l.mu.Lock()
+	file := l.file
+	l.file = nil
+	l.mu.Unlock()
+	if file == nil {
+		return nil
+	}
+	return file.Close()
+}

@@ -1,0 +1,192 @@
+package audit
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// subject is what a command changes. A command is never written itself: only the values built
+// here reach the log, so a new command cannot leak a secret.
+type subject struct {
+	action, target string
+	// value reads the target's present value, nil when it does not exist.
+	value func() any
+}
+
+func (w *Recorder) subjectOf(c command.Command) subject {
+	key, _ := command.KeyOf(c)
+	switch c := c.(type) {
+	case command.Register:
+		return w.instance("instance.register", key)
+	case command.Update, command.Patch:
+		return w.instance("instance.update", key)
+	case command.Deregister:
+		return w.instance("instance.deregister", key)
+	case command.MetadataBatch:
+		return w.metadataBatch(c)
+	case command.OverrideSet:
+		return w.override("override.set", c.Override.Key)
+	case command.OverrideClear:
+		return w.override("override.clear", c.Key)
+	case command.ServiceCreate:
+		return w.service("service.create", c.Key)
+	case command.ServiceUpdate:
+		return w.service("service.update", c.Key)
+	case command.ServiceDelete:
+		return w.service("service.delete", c.Key)
+	case command.ClusterUpdate:
+		return w.cluster(c.Key, c.Cluster.Name)
+	}
+	return w.adminSubjectOf(c)
+}
+
+func (w *Recorder) adminSubjectOf(c command.Command) subject {
+	switch c := c.(type) {
+	case command.NamespaceCreate:
+		return w.namespace("namespace.create", c.Namespace.ID)
+	case command.NamespaceUpdate:
+		return w.namespace("namespace.update", c.Namespace.ID)
+	case command.NamespaceDelete:
+		return w.namespace("namespace.delete", c.ID)
+	case command.SwitchSet:
+		return subject{"switch.set", c.Entry, func() any { return view.Metadata(w.State.Switches().Pairs())[c.Entry] }}
+	case command.UserCreate:
+		return w.user("user.create", c.User.Name)
+	case command.UserUpdate:
+		return subject{"user.password", c.User.Name, noValue}
+	case command.UserDelete:
+		return w.user("user.delete", c.Name)
+	case command.RoleAdd:
+		return w.role("role.grant", c.Binding.Role)
+	case command.RoleRemove:
+		return w.role("role.revoke", c.Binding.Role)
+	case command.PermissionAdd:
+		return w.role("permission.add", c.Permission.Role)
+	case command.PermissionRemove:
+		return w.role("permission.remove", c.Permission.Role)
+	}
+	return subject{action: fmt.Sprintf("%T", c), value: noValue}
+}
+
+func noValue() any { return nil }
+
+func (w *Recorder) instance(action string, key registry.InstanceKey) subject {
+	return subject{action, key.String(), func() any {
+		in := w.State.Instance(key)
+		if in == nil {
+			return nil
+		}
+		s := in.Registered().Spec
+		return apiv1.InstanceSpec{Ephemeral: &s.Ephemeral, Weight: &s.Weight, Enabled: &s.Enabled, Healthy: &s.Healthy,
+			App: s.App, Metadata: redacted(s.Metadata)}
+	}}
+}
+
+// batchShown bounds the instances whose metadata one record holds.
+const batchShown = 20
+
+func (w *Recorder) metadataBatch(c command.MetadataBatch) subject {
+	return subject{"instance.metadata", c.Service.String(), func() any {
+		s := w.State.Service(c.Service)
+		if s == nil {
+			return nil
+		}
+		instances := s.Instances()
+		if len(c.Targets) > 0 {
+			instances = rest.Map(c.Targets, func(t registry.Target) *registry.Instance { return s.Instance(t.Address) })
+		}
+		shown := map[string]map[string]string{}
+		for _, in := range instances[:min(len(instances), batchShown)] {
+			if in != nil {
+				shown[fmt.Sprintf("%s:%d %s", in.IP, in.Port, in.Cluster)] = redacted(in.Registered().Metadata)
+			}
+		}
+		return shown
+	}}
+}
+
+func (w *Recorder) override(action string, key registry.InstanceKey) subject {
+	return subject{action, key.String(), func() any {
+		o := w.Override(key)
+		if o == nil {
+			return nil
+		}
+		values := view.Override(o).OverrideValues
+		values.Metadata = redacted(o.Metadata)
+		return values
+	}}
+}
+
+func (w *Recorder) service(action string, key registry.ServiceKey) subject {
+	return subject{action, key.String(), func() any {
+		s := w.State.Service(key)
+		if s == nil {
+			return nil
+		}
+		spec := view.ServiceSpec(s.ServiceSpec)
+		spec.Metadata = redacted(s.Metadata)
+		return spec
+	}}
+}
+
+func (w *Recorder) cluster(key registry.ServiceKey, name string) subject {
+	return subject{"service.cluster", key.String() + " " + name, func() any {
+		if s := w.State.Service(key); s != nil {
+			if c, found := s.Cluster(name); found {
+				spec := view.ClusterSpec(c)
+				spec.Metadata = redacted(c.Metadata)
+				spec.Checker.Path, _, _ = strings.Cut(spec.Checker.Path, "?") // a query may hold a token
+				return spec
+			}
+		}
+		return nil
+	}}
+}
+
+func (w *Recorder) namespace(action, id string) subject {
+	return subject{action, id, func() any {
+		if n, found := form.NamespaceRecord(w.State.Namespaces(), id); found {
+			return apiv1.NamespaceSpec{Name: n.Name, Description: n.Description}
+		}
+		return nil
+	}}
+}
+
+func (w *Recorder) user(action, name string) subject {
+	return subject{action, name, func() any {
+		accounts := w.State.Accounts()
+		if user, found := accounts.User(name); found {
+			return view.User(accounts, user.Name)
+		}
+		return nil
+	}}
+}
+
+func (w *Recorder) role(action, name string) subject {
+	return subject{action, name, func() any { return view.Role(w.State.Accounts(), clip(name)) }}
+}
+
+// secretKey matches metadata keys under which clients publish credentials, such as Spring Boot
+// Admin's user.password and Dubbo's token. secretValue matches a URL with a password.
+var (
+	secretKey   = regexp.MustCompile(`(?i)pass|pwd|secret|token|credential|authorization|key$`)
+	secretValue = regexp.MustCompile(`(?i)://[^/@]*:[^/@]*@|password=`)
+)
+
+func redacted(m registry.Metadata) map[string]string {
+	out := view.Metadata(m)
+	for key, value := range out {
+		if secretKey.MatchString(key) || secretValue.MatchString(value) {
+			out[key] = "[redacted]"
+		}
+	}
+	return out
+}

@@ -1,0 +1,107 @@
+package accounts
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func (a *API) users(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.User], error) {
+	accounts := a.Accounts()
+	names := rest.Map(accounts.Users, func(u account.User) string { return u.Name })
+	return rest.Paginate(*paging, slices.Values(names), rest.ByName,
+		func(name string) apiv1.User { return view.User(accounts, name) })
+}
+
+// hashed validates an account and hashes its password, which may wait for its turn.
+func (a *API) hashed(c *rest.Call, name, password string) (account.User, error) {
+	hash, err := a.Auth.Hash(c, password)
+	user := account.User{Name: name, Hash: hash}
+	return user, cmp.Or(err, account.ValidateUser(user))
+}
+
+func (a *API) createUser(c *rest.Call, in *credentials) (apiv1.Result, error) {
+	user, err := a.hashed(c, in.Body.User, in.Body.Password)
+	if err != nil {
+		return apiv1.Result{}, err
+	}
+	return c.Commit(command.UserCreate{User: user})
+}
+
+func (a *API) setPassword(c *rest.Call, name, password string) (apiv1.Result, error) {
+	user, err := a.hashed(c, name, password)
+	if err != nil {
+		return apiv1.Result{}, err
+	}
+	return c.Commit(command.UserUpdate{User: user})
+}
+
+// UserRef selects a user.
+type UserRef struct {
+	User string `query:"user" required:"true" example:"alice"`
+}
+
+type passwordReset struct {
+	UserRef
+	Body apiv1.Password
+}
+
+func (a *API) resetPassword(c *rest.Call, in *passwordReset) (apiv1.Result, error) {
+	if in.User == c.Request.Caller.Name {
+		return apiv1.Result{}, rest.Errorf(apiv1.CodeForbidden,
+			"changing your own password needs the old one: use PUT %s/whoami/password", apiv1.Prefix)
+	}
+	return a.setPassword(c, in.User, in.Body.Password)
+}
+
+func deleteUser(c *rest.Call, in *UserRef) (apiv1.Result, error) {
+	return c.Commit(command.UserDelete{Name: in.User})
+}
+
+func (a *API) roles(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Role], error) {
+	accounts := a.Accounts()
+	names := rest.Map(accounts.Bindings, func(b account.RoleBinding) string { return b.Role })
+	for _, p := range accounts.Permissions { // they outlive the last user of their role
+		names = append(names, p.Role)
+	}
+	slices.Sort(names)
+	return rest.Paginate(*paging, slices.Values(slices.Compact(names)), rest.ByName,
+		func(name string) apiv1.Role { return view.Role(accounts, name) })
+}
+
+type grant struct {
+	Role string `query:"role" required:"true" example:"developers"`
+	UserRef
+}
+
+func grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
+	return c.Commit(command.RoleAdd{Binding: account.RoleBinding{Role: in.Role, User: in.User}})
+}
+
+type revocation struct {
+	Role string `query:"role" required:"true" example:"developers"`
+	User string `query:"user" doc:"Without it the role is deleted, with its permissions."`
+}
+
+func revokeRole(c *rest.Call, in *revocation) (apiv1.Result, error) {
+	return c.Commit(command.RoleRemove{Binding: account.RoleBinding(*in)})
+}
+
+type permission struct {
+	Role     string `query:"role" required:"true" example:"developers"`
+	Resource string `query:"resource" required:"true" example:"staging:*:*"`
+	Action   string `query:"action" required:"true" enum:"r,w,rw"`
+}
+
+func addPermission(c *rest.Call, in *permission) (apiv1.Result, error) {
+	return c.Commit(command.PermissionAdd{Permission: account.Permission(*in)})
+}
+
+func removePermission(c *rest.Call, in *permission) (apiv1.Result, error) {
+	return c.Commit(command.PermissionRemove{Permission: account.Permission(*in)})
+}

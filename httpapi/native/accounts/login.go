@@ -1,0 +1,84 @@
+// Package accounts holds the handlers of /api/v1 for logins, users, roles and permissions. It
+// starts no goroutines.
+package accounts
+
+import (
+	"time"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// API serves accounts. All fields are required and safe for concurrent use.
+type API struct {
+	// Accounts returns the present accounts, an immutable value.
+	Accounts func() *account.Accounts
+	Auth     *auth.Authority
+	// Now is the clock that Auth uses.
+	Now func() time.Time
+}
+
+// Endpoints returns all endpoints of the package.
+func (a *API) Endpoints() []rest.Endpoint {
+	read, write := request.AdminReads, request.AdminWrite
+	return rest.Tagged("accounts",
+		rest.JSON(rest.Post("/login", "login", "Exchange a password for a token", request.Login), a.login),
+		rest.JSON(rest.Get("/whoami", "whoami", "Get your roles and permissions", request.Shared), a.whoami),
+		rest.JSON(rest.Put("/whoami/password", "changePassword", "Change your password; this revokes your tokens",
+			request.UserWrite), a.changePassword),
+		rest.JSON(rest.Get("/users", "listUsers", "List users", read), a.users),
+		rest.JSON(rest.Post("/users", "createUser", "Create a user", write), a.createUser),
+		rest.JSON(rest.Put("/user", "resetPassword", "Set another user's password", write), a.resetPassword),
+		rest.JSON(rest.Delete("/user", "deleteUser", "Delete a user", write), deleteUser),
+		rest.JSON(rest.Get("/roles", "listRoles", "List roles with users and permissions", read), a.roles),
+		rest.JSON(rest.Put("/role", "grantRole", "Give a role to a user", write), grantRole),
+		rest.JSON(rest.Delete("/role", "revokeRole", "Take a role from a user, or delete it", write), revokeRole),
+		rest.JSON(rest.Put("/permission", "addPermission", "Give a permission to a role", write), addPermission),
+		rest.JSON(rest.Delete("/permission", "removePermission", "Take a permission away", write), removePermission),
+	)
+}
+
+type credentials struct{ Body apiv1.Credentials }
+
+func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
+	if !c.Enforced() {
+		return apiv1.Token{Identity: a.identity(c, "")}, nil
+	}
+	id, err := c.Prove(in.Body.User, in.Body.Password)
+	if err != nil {
+		return apiv1.Token{}, err
+	}
+	expires := a.Now().Add(a.Auth.TokenTTL()).UTC().Truncate(time.Second)
+	token, _, err := a.Auth.Issue(id)
+	return apiv1.Token{Token: token, ExpiresAt: expires, Identity: a.identity(c, id.Name)}, err
+}
+
+func (a *API) whoami(c *rest.Call, _ *struct{}) (apiv1.Identity, error) {
+	return a.identity(c, c.Request.Caller.Name), nil
+}
+
+func (a *API) identity(c *rest.Call, name string) apiv1.Identity {
+	accounts := a.Accounts()
+	user := view.User(accounts, name)
+	return apiv1.Identity{Auth: c.Enforced(), User: name, Admin: user.Admin || !c.Enforced(), Roles: user.Roles,
+		Permissions: view.Permissions(accounts, user.Roles...)}
+}
+
+// changePassword asks for the old password: a token alone does not show that its owner is present.
+func (a *API) changePassword(c *rest.Call, in *struct{ Body apiv1.PasswordChange }) (apiv1.Result, error) {
+	if !c.Enforced() {
+		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict, "accounts are off, so you are not logged in")
+	}
+	id, err := c.Prove(c.Request.Caller.Name, in.Body.OldPassword)
+	if auth.Refused(err) { // not 401: the caller's token is still good
+		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Message: "the old password is wrong"}
+	}
+	if err != nil {
+		return apiv1.Result{}, err
+	}
+	return a.setPassword(c, id.Name, in.Body.Password)
+}

@@ -1,0 +1,72 @@
+package native
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/report"
+)
+
+type clients struct{ *API }
+
+func (h clients) endpoints() []rest.Endpoint {
+	return rest.Tagged("clients",
+		rest.JSON(rest.Get("/clients", "listClients", "List the gRPC connections of all nodes", request.AllNames), h.list),
+		rest.JSON(rest.Get("/subscribers", "listSubscribers", "List who gets pushes", request.Shared), h.subscribers),
+	)
+}
+
+type clientQuery struct {
+	rest.Paging
+	Client string `query:"client" doc:"A connection id."`
+	Node   string `query:"node"`
+	IP     string `query:"ip" doc:"Of the connection, or as the client reports it."`
+	App    string `query:"app"`
+}
+
+func (h clients) list(c *rest.Call, q *clientQuery) (apiv1.Page[apiv1.Client], error) {
+	all := slices.DeleteFunc(h.Roster.Connections(c, report.ConnectionQuery{ID: q.Client}), func(n report.Connection) bool {
+		return !fits(q.Node, n.Node) || !fits(q.App, n.App) || !fits(q.IP, n.ClientIP) && q.IP != n.Addr.Addr().String()
+	})
+	key := func(b []byte, n report.Connection) []byte { return rest.ByName(b, n.ID) }
+	return rest.Paginate(q.Paging, slices.Values(all), key, h.client)
+}
+
+func (h clients) client(n report.Connection) apiv1.Client {
+	client := apiv1.Client{ID: n.ID, Node: n.Node, Address: n.Addr.String(), IP: n.ClientIP, App: n.App, Agent: n.Agent,
+		TLS: n.TLS, ConnectedAt: n.Opened.UTC(), LastActive: n.LastActive.UTC(), Subscriptions: n.Subscriptions}
+	if session, found := h.State.Session(n.ID); found {
+		for _, p := range session.Services {
+			client.Instances += len(p.Addresses)
+		}
+	}
+	return client
+}
+
+type subscriberQuery struct {
+	Scope
+	rest.Paging
+	IP     string `query:"ip"`
+	Client string `query:"client" doc:"A connection id."`
+}
+
+func (h clients) subscribers(c *rest.Call, q *subscriberQuery) (apiv1.Page[apiv1.Subscriber], error) {
+	// The roster matches parts of names; the scope then keeps the exact ones.
+	ask := notify.SubscriberQuery{Namespace: q.Namespace, AllNamespaces: q.Namespace == "",
+		Name: registry.NewServiceKey(q.Namespace, q.Group, q.Service).Name()}
+	visible, byKey := q.visible(c), map[string]notify.Subscriber{}
+	for _, s := range h.Roster.Subscribers(c, ask, true) {
+		if visible(s.Service) && fits(q.IP, s.Addr.Addr().String()) && fits(q.Client, s.Connection) {
+			key := rest.AppendKey(nil, s.Service.Namespace, s.Service.Grouped, s.Addr.String(), s.Connection)
+			byKey[string(rest.AppendKey(key, s.Agent, s.Clusters))] = s
+		}
+	}
+	return rest.Paginate(q.Paging, slices.Values(slices.Sorted(maps.Keys(byKey))), rest.ByName,
+		func(key string) apiv1.Subscriber { return view.Subscriber(byKey[key]) })
+}

@@ -1,0 +1,105 @@
+package native
+
+import (
+	"context"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+)
+
+type instances struct{ *API }
+
+func (h instances) endpoints() []rest.Endpoint {
+	read, write := request.Shared, request.UserWrite
+	return rest.Tagged("instances",
+		rest.JSON(rest.Get("/instances", "listInstances", "List instances", read), h.list),
+		rest.JSON(rest.Get("/instance", "getInstance", "Get an instance", read), h.get),
+		rest.JSON(rest.Put("/instance", "registerInstance", "Register or replace an instance", write), h.register),
+		rest.JSON(rest.Delete("/instance", "deregisterInstance", "Deregister an instance", write), h.deregister),
+		rest.JSON(rest.Post("/instance/beat", "beat", "Renew the lease of an instance", write), h.beat),
+		rest.JSON(rest.Get("/sd", "listTargets", "List instances for Prometheus' http_sd", read), h.targets),
+	)
+}
+
+type instanceQuery struct {
+	InstanceFilter
+	rest.Paging
+}
+
+func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {
+	key := func(b []byte, p placed) []byte { return appendInstanceKey(b, p.In(p.service)) }
+	page, err := rest.Paginate(q.Paging, h.instancesIn(c, &q.InstanceFilter), key, func(p placed) placed { return p })
+	return apiv1.Page[apiv1.Instance]{Items: h.describe(c, page.Items...), Total: page.Total, Next: page.Next}, err
+}
+
+// describe converts instances, and asks the leader for the last beats of those with a lease.
+func (a *API) describe(ctx context.Context, all ...placed) []apiv1.Instance {
+	var leases []registry.LeaseRef
+	for _, p := range all {
+		if p.Lease != 0 {
+			leases = append(leases, p.LeaseRef())
+		}
+	}
+	beats, now := a.LastBeats(ctx, leases), a.Now().UnixMilli()
+	return rest.Map(all, func(p placed) apiv1.Instance {
+		var last int64
+		if p.Lease != 0 {
+			last, beats = beats[0], beats[1:]
+		}
+		return view.Instance(p.service, p.Instance, last, now)
+	})
+}
+
+func (h instances) get(c *rest.Call, ref *rest.InstanceRef) (apiv1.Instance, error) {
+	in := h.State.Instance(ref.Key())
+	if in == nil {
+		return apiv1.Instance{}, notFound("instance", ref.Key())
+	}
+	c.SetETag(in.Revision())
+	return h.describe(c, placed{ref.ServiceKey(), in})[0], nil
+}
+
+// InstanceChange is the input of a conditional change to an instance or its override.
+type InstanceChange struct {
+	rest.InstanceRef
+	rest.Conditional
+}
+
+type putInstance struct {
+	InstanceChange
+	Body *apiv1.InstanceSpec
+}
+
+func (h instances) register(c *rest.Call, in *putInstance) (apiv1.Result, error) {
+	body := valueOr(in.Body, apiv1.InstanceSpec{})
+	spec := registry.Spec{
+		Address: in.Key().Address(), Ephemeral: valueOr(body.Ephemeral, true), Enabled: valueOr(body.Enabled, true),
+		Healthy: valueOr(body.Healthy, true), Weight: valueOr(body.Weight, 1), App: body.App,
+		Metadata: metadataOf(body.Metadata),
+	}
+	unusable, err := registry.ValidateSpec(spec)
+	if err != nil {
+		return apiv1.Result{}, err
+	}
+	if len(unusable) > 0 { // the Nacos routes must fall back to defaults here
+		return apiv1.Result{}, registry.Invalid("metadata", unusable[0], "is not a usable number of milliseconds")
+	}
+	return in.Commit(c, command.Register{Service: in.ServiceKey(), Spec: spec})
+}
+
+func (h instances) deregister(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {
+	return in.Commit(c, command.Deregister{Key: in.Key(), Kind: registry.AnyKind})
+}
+
+func (h instances) beat(c *rest.Call, in *rest.InstanceRef) (apiv1.Beat, error) {
+	reply, err := h.Beat(c, liveness.Beat{Key: in.Key()})
+	if err == nil && !reply.Known {
+		err = rest.Errorf(apiv1.CodeNotFound, "instance %s does not exist: register it again", in.Key())
+	}
+	return apiv1.Beat{Interval: apiv1.Millis(int64(reply.Interval))}, err
+}

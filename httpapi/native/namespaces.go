@@ -1,0 +1,91 @@
+package native
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+type namespaces struct{ *API }
+
+func (h namespaces) endpoints() []rest.Endpoint {
+	write := request.AdminWrite
+	return rest.Tagged("namespaces",
+		rest.JSON(rest.Get("/namespaces", "listNamespaces", "List namespaces", request.Shared), h.list),
+		rest.JSON(rest.Put("/namespace", "putNamespace", "Create or rename a namespace", write), h.put),
+		rest.JSON(rest.Delete("/namespace", "deleteNamespace", "Delete a namespace without services", write), h.delete),
+	)
+}
+
+// list shows the namespaces that the caller may read, wholly or in part.
+func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Namespace], error) {
+	all := map[string]*apiv1.Namespace{}
+	entry := func(id string) *apiv1.Namespace {
+		if all[id] == nil {
+			all[id] = &apiv1.Namespace{ID: id, NamespaceSpec: apiv1.NamespaceSpec{Name: id}}
+		}
+		return all[id]
+	}
+	entry(registry.DefaultNamespace)
+	for _, record := range h.State.Namespaces() {
+		n := entry(record.ID)
+		n.Name, n.Description, n.Manual = record.Name, record.Description, true
+	}
+	for _, s := range h.servicesIn(c, Scope{}) {
+		n := entry(s.Key.Namespace)
+		n.Services++
+		view.Count(&n.Counts, s)
+	}
+	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(id string) bool {
+		return all[id].Services == 0 && !c.May(auth.Read, auth.Namespace(id))
+	})
+	return rest.Paginate(*paging, slices.Values(ids), rest.ByName, func(id string) apiv1.Namespace { return *all[id] })
+}
+
+// NamespaceRef selects a namespace other than the default one.
+type NamespaceRef struct {
+	ID string `query:"namespace" required:"true" example:"staging"`
+}
+
+func (r NamespaceRef) validate() error {
+	if r.ID == registry.DefaultNamespace {
+		return registry.Invalid("namespace", r.ID, "the default namespace cannot be changed")
+	}
+	if !form.NamespaceID(r.ID, registry.MaxNamespace) {
+		return registry.Invalid("namespace", r.ID,
+			fmt.Sprintf("must be at most %d letters, digits, _ and -", registry.MaxNamespace))
+	}
+	return nil
+}
+
+type putNamespace struct {
+	NamespaceRef
+	Body apiv1.NamespaceSpec
+}
+
+func (h namespaces) put(c *rest.Call, in *putNamespace) (apiv1.Result, error) {
+	n := registry.Namespace{ID: in.ID, Name: cmp.Or(in.Body.Name, in.ID), Description: in.Body.Description}
+	if err := cmp.Or(in.validate(), registry.ValidateNamespaceRecord(n)); err != nil {
+		return apiv1.Result{}, err
+	}
+	_, exists := form.NamespaceRecord(h.State.Namespaces(), n.ID)
+	return upsert(c, rest.Conditional{}, exists,
+		command.NamespaceCreate{Namespace: n}, command.NamespaceUpdate{Namespace: n})
+}
+
+func (h namespaces) delete(c *rest.Call, in *NamespaceRef) (apiv1.Result, error) {
+	if err := in.validate(); err != nil {
+		return apiv1.Result{}, err
+	}
+	return c.Commit(command.NamespaceDelete{ID: in.ID})
+}

@@ -1,0 +1,90 @@
+package native
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+type overrides struct{ *API }
+
+func (h overrides) endpoints() []rest.Endpoint {
+	read, write := request.Shared, request.UserWrite
+	return rest.Tagged("overrides",
+		rest.JSON(rest.Get("/overrides", "listOverrides", "List overrides, also of absent instances", read), h.list),
+		rest.JSON(rest.Get("/override", "getOverride", "Get an override", read), h.get),
+		rest.JSON(rest.Put("/override", "putOverride", "Set or replace an override", write), h.put),
+		rest.JSON(rest.Delete("/override", "deleteOverride", "Return to the client's own values", write), h.delete),
+	)
+}
+
+type overrideQuery struct {
+	Scope
+	rest.Paging
+}
+
+// overridesIn lists the overrides of a scope that the caller may read, by key.
+func (a *API) overridesIn(c *rest.Call, scope Scope) []*registry.Override {
+	visible := scope.visible(c)
+	return slices.DeleteFunc(a.Inspector.Overrides(), func(o *registry.Override) bool { return !visible(o.Key.Service) })
+}
+
+func (h overrides) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.Override], error) {
+	key := func(b []byte, o *registry.Override) []byte { return appendInstanceKey(b, o.Key) }
+	return rest.Paginate(q.Paging, slices.Values(h.overridesIn(c, q.Scope)), key, view.Override)
+}
+
+func (h overrides) get(c *rest.Call, in *rest.InstanceRef) (apiv1.Override, error) {
+	o := h.Inspector.Override(in.Key())
+	if o == nil {
+		return apiv1.Override{}, notFound("override", in.Key())
+	}
+	c.SetETag(o.Revision)
+	return view.Override(o), nil
+}
+
+type putOverride struct {
+	InstanceChange
+	Body apiv1.OverrideSpec
+}
+
+func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
+	until, err := endOf(in.Body, h.Now())
+	origin := c.Request.Origin.Clean()
+	o := registry.Override{
+		Key: in.Key(), Weight: in.Body.Weight, Enabled: in.Body.Enabled, Metadata: metadataOf(in.Body.Metadata),
+		Reason: cmp.Or(in.Body.Reason, c.Reason()), Author: cmp.Or(origin.User, origin.Addr), Until: until,
+	}
+	if err := cmp.Or(err, registry.ValidateOverride(o)); err != nil {
+		return apiv1.Result{}, err
+	}
+	return in.Commit(c, command.OverrideSet{Override: o})
+}
+
+// endOf is when an override ends, in milliseconds since 1970; 0 means never.
+func endOf(spec apiv1.OverrideSpec, now time.Time) (int64, error) {
+	switch {
+	case spec.For != 0 && !spec.Until.IsZero():
+		return 0, registry.Invalid("for", spec.For.String(), "cannot be given together with until")
+	case spec.For < 0:
+		return 0, registry.Invalid("for", spec.For.String(), "must be positive")
+	case spec.For > 0:
+		return now.Add(time.Duration(spec.For)).UnixMilli(), nil
+	case spec.Until.IsZero():
+		return 0, nil
+	case !spec.Until.After(now):
+		return 0, registry.Invalid("until", spec.Until.Format(time.RFC3339), "must be in the future")
+	}
+	return spec.Until.UnixMilli(), nil
+}
+
+func (h overrides) delete(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {
+	return in.Commit(c, command.OverrideClear{Key: in.Key()})
+}

@@ -1,0 +1,180 @@
+package native
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+type services struct{ *API }
+
+func (h services) endpoints() []rest.Endpoint {
+	read, write := request.Shared, request.UserWrite
+	return rest.Tagged("services",
+		rest.JSON(rest.Get("/services", "listServices", "List and search services", read), h.list),
+		rest.JSON(rest.Get("/service", "getService", "Get a service", read), h.get),
+		rest.JSON(rest.Put("/service", "putService", "Create a service or replace its settings", write), h.put),
+		rest.JSON(rest.Delete("/service", "deleteService", "Delete a service without instances", write), h.delete),
+		rest.JSON(rest.Put("/service/cluster", "putServiceCluster", "Set a cluster's checker", write), h.putCluster),
+	)
+}
+
+type serviceQuery struct {
+	Scope
+	rest.Paging
+	Q        string   `query:"q" doc:"Part of a name or group in any case, the start of an ip, or metadata key=value."`
+	IP       string   `query:"ip" doc:"Of any instance."`
+	Metadata []string `query:"metadata,explode" maxItems:"16" doc:"key=value or key, of the service or an instance."`
+	Health   string   `query:"health" enum:"healthy,unhealthy,empty" doc:"One unhealthy instance makes it unhealthy."`
+	Sort     string   `query:"sort" enum:"name,unhealthy" default:"name" doc:"unhealthy puts those services first."`
+}
+
+func (q *serviceQuery) matches(s *registry.Service) bool {
+	return (q.Health == "" || q.Health == healthOf(s)) && carries(s, q.Metadata) && (q.Q == "" || found(s, q.Q)) &&
+		(q.IP == "" || slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.IP == q.IP }))
+}
+
+// found is the free-text search.
+func found(s *registry.Service, text string) bool {
+	return strings.Contains(strings.ToLower(s.Key.Grouped), strings.ToLower(text)) ||
+		strings.Contains(text, "=") && carries(s, []string{text}) ||
+		slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return strings.HasPrefix(in.IP, text) })
+}
+
+// carries reports whether the service, or one of its instances, has all the metadata.
+func carries(s *registry.Service, metadata []string) bool {
+	return hasMetadata(s.Metadata, metadata) ||
+		slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return hasMetadata(in.Metadata, metadata) })
+}
+
+func healthOf(s *registry.Service) string {
+	switch {
+	case s.Len() == 0:
+		return "empty"
+	case slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return !in.Healthy }):
+		return "unhealthy"
+	}
+	return "healthy"
+}
+
+// rank is 0 for the services that are listed first and 1 for the others.
+func (q *serviceQuery) rank(s *registry.Service) byte {
+	if q.Sort == "unhealthy" && healthOf(s) == "unhealthy" {
+		return 0
+	}
+	return 1
+}
+
+func (h services) list(c *rest.Call, q *serviceQuery) (apiv1.Page[apiv1.Service], error) {
+	var ranked [2][]*registry.Service
+	for _, s := range h.servicesIn(c, q.Scope) {
+		if q.matches(s) {
+			rank := q.rank(s)
+			ranked[rank] = append(ranked[rank], s)
+		}
+	}
+	key := func(b []byte, s *registry.Service) []byte {
+		return rest.AppendKey(append(b, q.rank(s)), s.Key.Namespace, s.Key.Grouped)
+	}
+	return rest.Paginate(q.Paging, slices.Values(slices.Concat(ranked[:]...)), key, view.Service)
+}
+
+func (h services) get(c *rest.Call, in *rest.ServiceRef) (apiv1.Service, error) {
+	s := h.State.Service(in.ServiceKey())
+	if s == nil {
+		return apiv1.Service{}, notFound("service", in.ServiceKey())
+	}
+	c.SetETag(s.Revision)
+	return view.Service(s), nil
+}
+
+type putService struct {
+	rest.ServiceRef
+	rest.Conditional
+	Body apiv1.ServiceSpec
+}
+
+func (h services) put(c *rest.Call, in *putService) (apiv1.Result, error) {
+	key := in.ServiceKey()
+	spec := registry.ServiceSpec{ProtectThreshold: in.Body.ProtectThreshold, Metadata: metadataOf(in.Body.Metadata),
+		Selector: registry.Selector{Type: registry.SelectorNone}}
+	if text := in.Body.Selector; text != "" {
+		if _, ok := encode.SelectorLabels(text); !ok {
+			return apiv1.Result{}, registry.Invalid("selector", text, "must be like CONSUMER.label.a = PROVIDER.label.a")
+		}
+		spec.Selector = registry.Selector{Type: registry.SelectorLabel, Expression: text}
+	}
+	if err := registry.ValidateServiceSpec(spec); err != nil {
+		return apiv1.Result{}, err
+	}
+	return upsert(c, in.Conditional, h.State.Service(key) != nil,
+		command.ServiceCreate{Key: key, Spec: spec}, command.ServiceUpdate{Key: key, Spec: spec})
+}
+
+// upsert commits create or update. exists is this node's view, which may be behind: when the state
+// machine contradicts it, the other command follows.
+func upsert(c *rest.Call, cond rest.Conditional, exists bool, create, update command.Command) (apiv1.Result, error) {
+	first, second, contradiction := create, update, apiv1.CodeExists
+	if exists {
+		first, second, contradiction = update, create, apiv1.CodeNotFound
+	}
+	result, err := cond.Commit(c, first)
+	if err != nil && rest.Translate(err).Code == contradiction {
+		return cond.Commit(c, second)
+	}
+	return result, err
+}
+
+type deleteService struct {
+	rest.ServiceRef
+	rest.Conditional
+}
+
+func (h services) delete(c *rest.Call, in *deleteService) (apiv1.Result, error) {
+	return in.Commit(c, command.ServiceDelete{Key: in.ServiceKey()})
+}
+
+type putCluster struct {
+	rest.ServiceRef
+	rest.Conditional
+	Cluster string `query:"cluster" default:"DEFAULT"`
+	Body    apiv1.ClusterSpec
+}
+
+func (h services) putCluster(c *rest.Call, in *putCluster) (apiv1.Result, error) {
+	var old registry.Cluster
+	if s := h.State.Service(in.ServiceKey()); s != nil {
+		old, _ = s.Cluster(in.Cluster)
+	}
+	cluster := registry.NewCluster(in.Cluster)
+	cluster.Metadata, cluster.Checker = metadataOf(in.Body.Metadata), checkerOf(in.Body.Checker, old.Checker)
+	if port := in.Body.Checker.Port; port != 0 {
+		cluster.CheckPort, cluster.UseInstancePort = port, false
+	}
+	if err := registry.ValidateClusterSettings(cluster); err != nil {
+		return apiv1.Result{}, err
+	}
+	return in.Commit(c, command.ClusterUpdate{Key: in.ServiceKey(), Cluster: cluster})
+}
+
+// checkerOf keeps the secrets that the request leaves out: its sender cannot read them.
+func checkerOf(given apiv1.Checker, old registry.Checker) registry.Checker {
+	checker := registry.Checker{Type: given.Type}
+	switch given.Type {
+	case registry.CheckHTTP:
+		checker.Path, checker.Headers = given.Path, valueOr(given.Headers, old.Headers)
+		checker.ExpectedCode = cmp.Or(given.ExpectedCode, http.StatusOK)
+	case registry.CheckMySQL:
+		checker.User, checker.Password, checker.Command = given.User, valueOr(given.Password, old.Password), given.Command
+	}
+	return checker
+}

@@ -1,0 +1,39 @@
+package view
+
+import (
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// User describes an account without its password hash.
+func User(a *account.Accounts, name string) apiv1.User {
+	user := apiv1.User{Name: name, Admin: a.Has(name, account.RoleAdmin), Roles: []string{}}
+	for _, b := range a.Bindings {
+		if b.User == name {
+			user.Roles = append(user.Roles, b.Role)
+		}
+	}
+	return user
+}
+
+// Role describes a role with its users and permissions.
+func Role(a *account.Accounts, name string) apiv1.Role {
+	role := apiv1.Role{Name: name, Users: []string{}, Permissions: Permissions(a, name)}
+	for _, b := range a.Bindings {
+		if b.Role == name {
+			role.Users = append(role.Users, b.User)
+		}
+	}
+	return role
+}
+
+// Permissions lists the permissions of roles.
+func Permissions(a *account.Accounts, roles ...string) []apiv1.Permission {
+	all := []apiv1.Permission{}
+	for _, role := range roles {
+		for _, p := range a.PermissionsOf(role) {
+			all = append(all, apiv1.Permission(p))
+		}
+	}
+	return all
+}

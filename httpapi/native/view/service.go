@@ -1,0 +1,81 @@
+package view
+
+import (
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+// Metadata converts metadata to a map, which is never nil.
+func Metadata(m registry.Metadata) map[string]string {
+	out := make(map[string]string, len(m))
+	for _, p := range m {
+		out[p.Key] = p.Value
+	}
+	return out
+}
+
+// ServiceKey converts a key so that its fields, sent as parameters, select the same service.
+func ServiceKey(k registry.ServiceKey) apiv1.ServiceKey {
+	key := apiv1.ServiceKey{Namespace: k.Namespace, Group: k.Group(), Service: k.Name()}
+	if key.Group == "" || strings.Count(k.Grouped, "@@") > 1 {
+		key.Service = k.Grouped
+	}
+	return key
+}
+
+// Count adds the instances of a service to counts.
+func Count(counts *apiv1.Counts, s *registry.Service) {
+	counts.Instances += s.Len()
+	for _, in := range s.Instances() {
+		if in.Healthy {
+			counts.Healthy++
+		} else {
+			counts.Unhealthy++
+		}
+		if !in.Enabled {
+			counts.Disabled++
+		}
+	}
+}
+
+// Service converts a service and counts its instances.
+func Service(s *registry.Service) apiv1.Service {
+	out := apiv1.Service{
+		ServiceKey: ServiceKey(s.Key), ServiceSpec: ServiceSpec(s.ServiceSpec), Manual: s.Manual,
+		Clusters: []apiv1.ServiceCluster{}, ChangedAt: apiv1.Time(s.Stamp), Revision: s.Revision,
+	}
+	for _, c := range s.Clusters {
+		out.Clusters = append(out.Clusters, apiv1.ServiceCluster{Name: c.Name, ClusterSpec: ClusterSpec(c)})
+	}
+	Count(&out.Counts, s)
+	return out
+}
+
+// ServiceSpec converts the settings of a service.
+func ServiceSpec(s registry.ServiceSpec) apiv1.ServiceSpec {
+	return apiv1.ServiceSpec{
+		ProtectThreshold: s.ProtectThreshold, Metadata: Metadata(s.Metadata), Selector: s.Selector.Expression}
+}
+
+// ClusterSpec converts the settings of a cluster, without the checker's password and headers.
+func ClusterSpec(c registry.Cluster) apiv1.ClusterSpec {
+	checker := apiv1.Checker{Type: c.Checker.Type, Path: c.Checker.Path, ExpectedCode: c.Checker.ExpectedCode,
+		User: c.Checker.User, Command: c.Checker.Command}
+	if !c.UseInstancePort {
+		checker.Port = c.CheckPort
+	}
+	return apiv1.ClusterSpec{Checker: checker, Metadata: Metadata(c.Metadata)}
+}
+
+// Subscriber converts a subscriber.
+func Subscriber(s notify.Subscriber) apiv1.Subscriber {
+	out := apiv1.Subscriber{ServiceKey: ServiceKey(s.Service), Protocol: "udp", Address: s.Addr.String(),
+		Clusters: s.Clusters, Agent: s.Agent, App: s.App, Client: s.Connection}
+	if s.Connection != "" {
+		out.Protocol = "grpc"
+	}
+	return out
+}

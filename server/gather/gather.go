@@ -1,0 +1,48 @@
+// Package gather puts a question to all members and collects their answers, both as JSON.
+package gather
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+)
+
+// patience bounds the wait for other members.
+const patience = time.Second
+
+// Topic is one kind of question. Its methods are safe for concurrent use.
+type Topic[Q, A any] struct {
+	Name string
+	// Local is this node's answer. It must not block.
+	Local func(Q) A
+	// Ask returns the answers of the other members by id, when ctx ends at the latest.
+	Ask func(ctx context.Context, topic string, question []byte) map[string][]byte
+}
+
+// All returns this node's answer, then those of the members that answer within a second.
+func (t Topic[Q, A]) All(ctx context.Context, q Q) []A {
+	answers := []A{t.Local(q)}
+	question, err := json.Marshal(q)
+	if err != nil {
+		return answers
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for _, text := range t.Ask(ctx, t.Name, question) {
+		var answer A
+		if json.Unmarshal(text, &answer) == nil {
+			answers = append(answers, answer)
+		}
+	}
+	return answers
+}
+
+// Answer answers another member's question. It fails for one that cannot be read.
+func (t Topic[Q, A]) Answer(_ context.Context, question []byte) ([]byte, error) {
+	var q Q
+	if err := json.Unmarshal(question, &q); err != nil {
+		return nil, fmt.Errorf("question about %s: %w", t.Name, err)
+	}
+	return json.Marshal(t.Local(q))
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
@@ -36,6 +37,7 @@ type serviceQuery struct {
 	Metadata []string `query:"metadata,explode" maxItems:"16" doc:"key=value or key, of the service or an instance."`
 	Health   string   `query:"health" enum:"healthy,unhealthy,empty" doc:"One unhealthy instance makes it unhealthy."`
 	Sort     string   `query:"sort" enum:"name,unhealthy" default:"name" doc:"unhealthy puts those services first."`
+	Offset   int      `query:"offset" minimum:"0" doc:"Skips so many matches, to jump into the list."`
 }
 
 func (q *serviceQuery) matches(s *registry.Service) bool {
@@ -85,7 +87,18 @@ func (h services) list(c *rest.Call, q *serviceQuery) (apiv1.Page[apiv1.Service]
 	key := func(b []byte, s *registry.Service) []byte {
 		return rest.AppendKey(append(b, q.rank(s)), s.Key.Namespace, s.Key.Grouped)
 	}
-	return rest.Paginate(q.Paging, slices.Values(slices.Concat(ranked[:]...)), key, view.Service)
+	all := slices.Concat(ranked[:]...)
+	page, err := rest.Paginate(q.Paging, slices.Values(all[min(q.Offset, len(all)):]), key,
+		func(s *registry.Service) apiv1.Service { return serviceFor(c, s) })
+	page.Total = len(all)
+	return page, err
+}
+
+// serviceFor shows a service with the caller's right to change it.
+func serviceFor(c *rest.Call, s *registry.Service) apiv1.Service {
+	service := view.Service(s)
+	service.Writable = c.May(auth.Write, auth.Service(s.Key))
+	return service
 }
 
 func (h services) get(c *rest.Call, in *rest.ServiceRef) (apiv1.Service, error) {
@@ -94,7 +107,7 @@ func (h services) get(c *rest.Call, in *rest.ServiceRef) (apiv1.Service, error) 
 		return apiv1.Service{}, notFound("service", in.ServiceKey())
 	}
 	c.SetETag(s.Revision)
-	return view.Service(s), nil
+	return serviceFor(c, s), nil
 }
 
 type putService struct {

@@ -48,6 +48,7 @@ type Service struct {
 	Clusters  []ServiceCluster `json:"clusters"`
 	ChangedAt time.Time        `json:"changedAt,omitzero"`
 	Revision  uint64           `json:"revision" doc:"For If-Match. It also changes when an instance does."`
+	Writable  bool             `json:"writable" doc:"The caller may change it and its instances."`
 }
 
 // ServiceCluster is a cluster of instances inside a service.

@@ -45,9 +45,10 @@ func (q *serviceQuery) matches(s *registry.Service) bool {
 		(q.IP == "" || slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.IP == q.IP }))
 }
 
-// found is the free-text search.
+// found is the free-text search. It ignores the default group, whose name would match most services.
 func found(s *registry.Service, text string) bool {
-	return strings.Contains(strings.ToLower(s.Key.Grouped), strings.ToLower(text)) ||
+	name := strings.TrimPrefix(s.Key.Grouped, registry.DefaultGroup+"@@")
+	return s.Key.Grouped == text || strings.Contains(strings.ToLower(name), strings.ToLower(text)) ||
 		strings.Contains(text, "=") && carries(s, []string{text}) ||
 		slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return strings.HasPrefix(in.IP, text) })
 }

@@ -2,7 +2,6 @@ package rest
 
 import (
 	"context"
-	"errors"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -93,8 +92,7 @@ func (c *Call) admit(input any, writes bool) error {
 		action, verb = auth.Write, "change"
 	}
 	if key := ref.ServiceKey(); !c.May(action, auth.Service(key)) {
-		return errors.Join(auth.ErrDenied,
-			Errorf(apiv1.CodeForbidden, "%s may not %s %s: ask an administrator", c.Request.Caller.Name, verb, key))
+		return Errorf(apiv1.CodeForbidden, "%s may not %s %s: ask an administrator", c.Request.Caller.Name, verb, key)
 	}
 	return nil
 }

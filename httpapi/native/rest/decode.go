@@ -30,6 +30,7 @@ type decoder struct {
 	op           *huma.Operation
 	run          func(huma.Context)
 	params       []string
+	conditional  bool
 }
 
 func newDecoder(e Endpoint) *decoder {
@@ -48,6 +49,7 @@ func newDecoder(e Endpoint) *decoder {
 func (d *decoder) Handle(op *huma.Operation, run func(huma.Context)) {
 	d.op, d.run = op, run
 	for _, p := range op.Parameters {
+		d.conditional = d.conditional || p.Name == "If-Match"
 		if p.In == "query" {
 			d.params = append(d.params, p.Name)
 		}
@@ -61,11 +63,15 @@ func (d *decoder) decode(r *request.Context) (input any, err error) {
 	if err := d.checkQuery(req.URL.RawQuery); err != nil {
 		return nil, err
 	}
+	if condition := req.Header.Get("If-Match"); condition != "" && !d.conditional {
+		return nil, registry.Invalid("If-Match", condition, "this route takes no condition")
+	}
 	if d.op.RequestBody != nil {
 		body, err := jsonBody(r)
 		if err != nil {
 			return nil, err
 		}
+		req.Header.Set("Content-Type", typeJSON) // huma does not know all valid spellings
 		req.Body = io.NopCloser(strings.NewReader(body))
 	}
 	d.run(humago.NewContext(d.op, req, discard{}))

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,6 +57,13 @@ var registryCodes = map[registry.Code]string{
 	registry.CodeTimeout:           apiv1.CodeTimeout,
 }
 
+// fieldNames translates the Nacos parameters that errors of the domain name.
+var fieldNames = map[string]string{
+	"serviceName": "service", "groupName": "group", "namespaceId": "namespace", "clusterName": "cluster",
+	"namespaceName": "name", "namespaceDesc": "description", "username": "user", "entry": "name",
+	"pwd": "password", "cmd": "command",
+}
+
 // middlewareCodes translates the errors of httpapi's middleware, by status.
 var middlewareCodes = map[int]string{
 	http.StatusBadRequest:            apiv1.CodeInvalid,
@@ -81,7 +89,9 @@ func Translate(err error) apiv1.Error {
 		if !found {
 			code = apiv1.CodeConflict
 		}
-		return apiv1.Error{Code: code, Message: e.Error(), Field: e.Field}
+		renamed := *e
+		renamed.Field = cmp.Or(fieldNames[e.Field], e.Field)
+		return apiv1.Error{Code: code, Message: renamed.Error(), Field: renamed.Field}
 	}
 	if e, ok := errors.AsType[*request.Error](err); ok && middlewareCodes[e.Status] != "" {
 		return apiv1.Error{Code: middlewareCodes[e.Status], Message: e.Text}

@@ -31,3 +31,21 @@ func TestDocument_CommittedEqualsServed(t *testing.T) {
 		t.Fatalf("docs/openapi.json is out of date (%v): go test ./test/integration/api -run TestDocument -update", err)
 	}
 }
+
+func TestDocument_IsValidOpenAPI(t *testing.T) {
+	if err := document().Validate(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestValidator_RejectsWrongAnswers(t *testing.T) {
+	header := http.Header{"Content-Type": {"application/json"}}
+	for body, status := range map[string]int{
+		`{"items":null,"total":0}`: 200, `{"items":[]}`: 200, `{"items":[],"total":0,"extra":1}`: 200,
+		`{"items":[{}],"total":1}`: 200, `{"items":[],"total":0}`: 201, `{"message":"no"}`: 400,
+	} {
+		if conforms("GET", "/services", cluster.Answer{Status: status, Body: body, Header: header}) == nil {
+			t.Errorf("%d %s passed", status, body)
+		}
+	}
+}

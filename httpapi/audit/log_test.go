@@ -1,0 +1,84 @@
+package audit
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"go.uber.org/goleak"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func open(t *testing.T, path string, errorsTo io.Writer) *Log {
+	t.Helper()
+	stopped := func() time.Time { return time.Unix(1e9, 0) }
+	l, err := Open(Options{Path: path, MaxMiB: 1, Keep: 1}, "n1", stopped, hclog.New(&hclog.LoggerOptions{Output: errorsTo}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	return l
+}
+
+func TestLog_RotatesAndBoundsMemory(t *testing.T) {
+	dir := t.TempDir()
+	l := open(t, filepath.Join(dir, "audit.log"), io.Discard)
+	for range 45 {
+		l.write(apiv1.AuditRecord{New: strings.Repeat("x", 100_000)})
+	}
+	wait.Until(t, "the file and one rotated file", func() bool { files, _ := os.ReadDir(dir); return len(files) == 2 })
+	if info, err := os.Stat(filepath.Join(dir, "audit.log")); err != nil || info.Size() > 1<<20 || info.Mode() != 0o600 {
+		t.Errorf("audit.log: %v, %v", info, err)
+	}
+	recent := l.Recent(Query{Limit: 100})
+	if len(recent) != 20 {
+		t.Fatalf("%d records in memory, want the 20 that fit", len(recent))
+	}
+	if older := l.Recent(Query{Limit: 100, Before: position(recent[0])}); len(older) != 19 {
+		t.Errorf("a cursor among records of one instant leaves %d, want 19", len(older))
+	}
+}
+
+func TestLog_TornLineCostsNoOtherRecord(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit.log")
+	if err := os.WriteFile(path, []byte(`{"action":"before"}`+"\n"+`{"action":"to`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	open(t, path, io.Discard).write(apiv1.AuditRecord{Action: "after"})
+	got := open(t, path, io.Discard).Recent(Query{Limit: 10})
+	if len(got) != 2 || got[0].Action != "after" || got[1].Action != "before" {
+		t.Errorf("after a restart: %+v", got)
+	}
+}
+
+func TestLog_UnwritableRecordGoesToTheNodeLog(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "audit")
+	var logged strings.Builder
+	l := open(t, filepath.Join(dir, "audit.log"), &logged)
+	if err := os.WriteFile(dir, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l.write(apiv1.AuditRecord{Action: "switch.set"})
+	if !strings.Contains(logged.String(), "switch.set") {
+		t.Errorf("logged %q", logged.String())
+	}
+}
+
+func TestRecord_LostLeadershipIsNoRefusal(t *testing.T) {
+	w := Recorder{Log: open(t, filepath.Join(t.TempDir(), "audit.log"), io.Discard)}
+	for err, want := range map[error]string{registry.ErrUncertain: "unknown", registry.ErrNoLeader: "refused", nil: "ok"} {
+		w.Record(t.Context(), "member.remove", "n2", nil, nil, err)
+		if got := w.Log.Recent(Query{Limit: 1})[0].Outcome; got != want {
+			t.Errorf("%v: %s, want %s", err, got, want)
+		}
+	}
+}

@@ -1,0 +1,103 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+// needsCluster reports whether TestCluster covers a change, which a script cannot make.
+func needsCluster(op operation) bool {
+	return strings.HasPrefix(op.path, "/members/") || op.path == "/backup/restore"
+}
+
+func get(target string) call { return call{method: "GET", target: target} }
+
+// TestCluster covers what a node must ask the others for.
+func TestCluster(t *testing.T) {
+	nodes := cluster.Start(t, 3, nil)
+	all := nodes.Members()
+	first := newClient(t, all[0])
+	seed(first)
+	for _, m := range all {
+		c := newClient(t, m)
+		c.await(call{method: "POST", target: "/instance/beat?service=orders&ip=10.0.0.1&port=8080"}, 200, "")
+		c.await(get("/instances"), 200, `{"items":[{"weight":2,"lease":{"lastBeat":"*","timeLeft":"*"}}]}`)
+		c.await(get("/subscribers?service=orders"), 200, `{"items":[{"protocol":"udp","address":"127.0.0.1:49999"}]}`)
+		c.await(get("/leases"), 200, `{"leading":true,"total":1}`)
+		c.await(get("/cluster"), 200, `{"nodes":[{"id":"n1"},{"id":"n2"},{"id":"n3"}],"unreachable":[]}`)
+		c.await(get("/audit?limit=1"), 200, `{"items":[{"node":"n1","action":"override.set"}]}`)
+	}
+	t.Run("gRPC clients of another node", func(t *testing.T) {
+		c := newClient(t, all[0])
+		grpcclient.Dial(t, all[1].Node.GRPC().Addr().String()).Subscribe("carts", "")
+		a := c.await(get("/clients?node=n2"), 200, `{"items":[{"subscriptions":1}]}`)
+		id := decode[apiv1.Page[apiv1.Client]](a).Items[0].ID
+		c.await(get("/subscribers?client="+url.QueryEscape(id)), 200, `{"items":[{"protocol":"grpc","service":"carts"}]}`)
+		c.await(get("/clients?node=n1"), 200, `{"items":[]}`)
+	})
+	t.Run("members and restore", func(t *testing.T) {
+		c := newClient(t, all[0])
+		for _, op := range operations() {
+			if strings.HasPrefix(op.path, "/members/") {
+				var a cluster.Answer
+				wait.Until(t, op.String(), func() bool {
+					a = c.send(call{method: op.method, target: op.path + "?dryRun=true&id=" + nodes.Followers()[0].ID})
+					return a.Status == http.StatusOK
+				}, func() string { return a.Body })
+			}
+		}
+		backup := c.await(get("/backup"), 200, "")
+		c.await(call{method: "POST", target: "/backup/restore?force=true", body: backup.Body,
+			headers: []string{"Content-Type: application/octet-stream"}}, 200, "")
+	})
+	t.Run("without a leader", func(t *testing.T) {
+		c := newClient(t, all[0])
+		all[1].Stop()
+		all[2].Stop()
+		c.await(get("/cluster"), 200, `{"leader":"","unreachable":["*","*"],"leases":{"leading":false}}`)
+		c.await(get("/overrides"), 200, `{"total":1}`)
+		c.await(get("/leases"), 503, `{"error":{"code":"no_leader"}}`)
+		c.await(call{method: "PUT", target: "/service?service=a", body: "{}"}, 503, `{"error":{"code":"no_leader"}}`)
+	})
+}
+
+// BenchmarkLists reads 10,000 services of 10 instances each, over HTTP.
+func BenchmarkLists(b *testing.B) {
+	node := cluster.Start(b, 1, nil).Leader()
+	seed(newClient(b, node))
+	var writers errgroup.Group
+	writers.SetLimit(500)
+	for i := range 100_000 {
+		writers.Go(func() error {
+			address := registry.Address{Cluster: "DEFAULT", IP: fmt.Sprintf("10.%d.%d.%d", i>>16, i>>8&255, i&255), Port: 80}
+			_, err := node.Node.Raft().Propose(b.Context(), command.Register{
+				Service: registry.NewServiceKey("", "", fmt.Sprint("service-", i/10)),
+				Spec:    registry.Spec{Address: address, Ephemeral: true, Enabled: true, Healthy: true, Weight: 1}})
+			return err
+		})
+	}
+	if err := writers.Wait(); err != nil {
+		b.Fatal(err)
+	}
+	for _, target := range []string{"services?sort=unhealthy", "services?q=ice-99", "instances", "cluster", "sd"} {
+		b.Run(target, func(b *testing.B) {
+			for b.Loop() {
+				if a, err := node.Call("GET", apiv1.Prefix+"/"+target, ""); err != nil || a.Status != http.StatusOK {
+					b.Fatal(a.Status, err)
+				}
+			}
+		})
+	}
+}

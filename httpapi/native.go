@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
@@ -27,7 +28,11 @@ func (s *Server) nativeRoutes() []request.Route {
 // answered in every state of the node, always with 200: whether all is well is for the
 // caller to judge.
 func (s *Server) status(r *request.Context) error {
-	return rest.Write(r, http.StatusOK, view.Status(s.opts.Status()))
+	status := view.Status(s.opts.Status())
+	if s.opts.Enforce && s.opts.Auth.Authorize(r.Caller, auth.Read, auth.Namespace(auth.Any)) != nil {
+		status.Leases.Groups = nil // they name services and addresses
+	}
+	return rest.Write(r, http.StatusOK, status)
 }
 
 // noNativeRoute is 405 for a known path and 404 for any other.

@@ -34,7 +34,7 @@ func TestCluster(t *testing.T) {
 		c := newClient(t, m)
 		c.await(call{method: "POST", target: "/instance/beat?service=orders&ip=10.0.0.1&port=8080"}, 200, "")
 		c.await(get("/instances"), 200, `{"items":[{"weight":2,"lease":{"lastBeat":"*","timeLeft":"*"}}]}`)
-		c.await(get("/subscribers?service=orders"), 200, `{"items":[{"protocol":"udp","address":"127.0.0.1:49999"}]}`)
+		c.await(get("/subscribers?service=orders"), 200, `{"items":[{"protocol":"udp","address":"127.0.0.1:9"}]}`)
 		c.await(get("/leases"), 200, `{"leading":true,"total":1}`)
 		c.await(get("/cluster"), 200, `{"nodes":[{"id":"n1"},{"id":"n2"},{"id":"n3"}],"unreachable":[]}`)
 		c.await(get("/audit?limit=1"), 200, `{"items":[{"node":"n1","action":"override.set"}]}`)
@@ -59,7 +59,7 @@ func TestCluster(t *testing.T) {
 			}
 		}
 		backup := c.await(get("/backup"), 200, "")
-		c.await(call{method: "POST", target: "/backup/restore?force=true", body: backup.Body,
+		c.await(call{method: "POST", target: "/backup/restore", body: backup.Body,
 			headers: []string{"Content-Type: application/octet-stream"}}, 200, "")
 	})
 	t.Run("without a leader", func(t *testing.T) {

@@ -67,7 +67,7 @@ func seed(c *client) {
 		{method: "PUT", target: "/switch?name=check", body: `{"value":"false"}`},
 		{method: "PUT", target: "/instance?service=orders&ip=10.0.0.1&port=8080"},
 		{method: "PUT", target: "/override?service=orders&ip=10.0.0.1&port=8080", body: `{"weight":2}`},
-		{method: "GET", target: "/nacos/v1/ns/instance/list?serviceName=orders&udpPort=49999&clientIP=127.0.0.1",
+		{method: "GET", target: "/nacos/v1/ns/instance/list?serviceName=orders&udpPort=9&clientIP=127.0.0.1",
 			headers: []string{"User-Agent: Nacos-Java-Client:v1.4.7"}},
 	} {
 		r.user = "admin"

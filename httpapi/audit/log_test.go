@@ -21,7 +21,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func open(t *testing.T, path string, errorsTo io.Writer) *Log {
 	t.Helper()
 	stopped := func() time.Time { return time.Unix(1e9, 0) }
-	l, err := Open(Options{Path: path, MaxMiB: 1, Keep: 1}, "n1", stopped, hclog.New(&hclog.LoggerOptions{Output: errorsTo}))
+	l, err := Open(Options{Path: path, MaxMiB: 1, Keep: 1}, "n1", stopped,
+		hclog.New(&hclog.LoggerOptions{Output: errorsTo}))
 	if err != nil {
 		t.Fatal(err)
 	}

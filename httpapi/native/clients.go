@@ -31,7 +31,8 @@ type clientQuery struct {
 }
 
 func (h clients) list(c *rest.Call, q *clientQuery) (apiv1.Page[apiv1.Client], error) {
-	all := slices.DeleteFunc(h.Roster.Connections(c, report.ConnectionQuery{ID: q.Client}), func(n report.Connection) bool {
+	all := h.Roster.Connections(c, report.ConnectionQuery{ID: q.Client})
+	all = slices.DeleteFunc(all, func(n report.Connection) bool {
 		return !fits(q.Node, n.Node) || !fits(q.App, n.App) || !fits(q.IP, n.ClientIP) && q.IP != n.Addr.Addr().String()
 	})
 	key := func(b []byte, n report.Connection) []byte { return rest.ByName(b, n.ID) }

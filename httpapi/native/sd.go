@@ -1,6 +1,7 @@
 package native
 
 import (
+	"iter"
 	"net"
 	"strconv"
 	"strings"
@@ -16,12 +17,14 @@ const labelPrefix = "__meta_rollcall_"
 
 // targets answers in the format of Prometheus' HTTP service discovery, which has no paging.
 // Unhealthy and disabled instances are included: a target that vanished could not raise an alert.
-func (h instances) targets(c *rest.Call, f *InstanceFilter) ([]apiv1.TargetGroup, error) {
-	groups := []apiv1.TargetGroup{}
-	for p := range h.instancesIn(c, f) {
-		groups = append(groups, targetOf(p))
+func (h instances) targets(c *rest.Call, f *InstanceFilter) iter.Seq[apiv1.TargetGroup] {
+	return func(yield func(apiv1.TargetGroup) bool) {
+		for p := range h.instancesIn(c, f) {
+			if !yield(targetOf(p)) {
+				return
+			}
+		}
 	}
-	return groups, nil
 }
 
 func targetOf(p placed) apiv1.TargetGroup {

@@ -5,7 +5,10 @@
 package rest
 
 import (
+	"bufio"
 	"context"
+	"encoding/json"
+	"iter"
 	"net/http"
 	"reflect"
 	"sync"
@@ -70,6 +73,28 @@ func JSON[I, O any](op Op, h func(*Call, *I) (O, error)) Endpoint {
 		}
 		return Write(c.Request, http.StatusOK, out)
 	}
+	return e
+}
+
+// Array makes an endpoint that answers a JSON array item by item, for a list that cannot be paged:
+// its memory does not grow with its length.
+func Array[I, O any](op Op, h func(*Call, *I) iter.Seq[O]) Endpoint {
+	e := Stream(op, func(c *Call, in *I) error {
+		c.Request.Head(http.StatusOK, request.TypeJSON)
+		out := bufio.NewWriterSize(c.Request.Gin.Writer, 32<<10) // it keeps its first error
+		encoder, separator := json.NewEncoder(out), ""
+		out.WriteString("[")
+		for item := range h(c, in) {
+			out.WriteString(separator)
+			if err := encoder.Encode(item); err != nil {
+				return err
+			}
+			separator = ","
+		}
+		out.WriteString("]\n")
+		return out.Flush()
+	})
+	e.answer = reflect.TypeFor[[]O]()
 	return e
 }
 

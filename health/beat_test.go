@@ -297,3 +297,15 @@ func TestOptions_Validate(t *testing.T) {
 		}
 	}
 }
+
+// A light beat of a deregistered instance waited a second for the instance to appear.
+func TestBeat_OfADeregisteredInstanceDoesNotWait(t *testing.T) {
+	inWorld(t, func(w *world, n1, _, _ *node) {
+		key := w.register(specOf(address(1)))
+		w.apply("client", 0, command.Deregister{Key: key})
+		start := time.Now() // the world's clock is synctest's
+		if _, err := n1.light(key); err != nil || time.Since(start) != 0 {
+			t.Errorf("took %v: %v", time.Since(start), err)
+		}
+	})
+}

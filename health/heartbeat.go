@@ -46,7 +46,7 @@ func (m *Monitor) Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply
 		return m.unknown(ctx, b)
 	}
 	m.metrics.beatKnown.Inc()
-	if in == nil {
+	if in == nil && verdict != liveness.BeatTombstoned {
 		in = m.caughtUp(ctx, b)
 	}
 	return m.reply(in, b.Full), nil

@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
@@ -35,6 +37,7 @@ func commands() []*cobra.Command {
 		[]*cobra.Command{logstore.Command()},
 		members.Commands(),
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newStatus(), newSecret(), newVersion()},
+		catalog.Commands(), admin.Commands(),
 	)
 }
 

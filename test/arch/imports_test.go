@@ -96,12 +96,16 @@ var allowed = map[string][]string{
 	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd": {},
 
+	cliTree + "admin":    commandsMay(cliTree + "contexts"),
+	cliTree + "catalog":  commandsMay("registry"),
+	cliTree + "diagnose": commandsMay(),
+	cliTree + "manifest": commandsMay("registry"),
 	cliTree + "api":      {"internal/apiv1"},
 	cliTree + "logstore": commandsMay("raftnode/store"),
 	cliTree + "contexts": {},
 	cliTree + "members":  commandsMay("server/offline"),
 	cliTree + "output":   {},
-	cliTree + "cli":      {cliTree + "api", cliTree + "contexts", cliTree + "output"},
+	cliTree + "cli":      {"internal/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
 }
 

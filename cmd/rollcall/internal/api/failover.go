@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -25,12 +26,15 @@ func (c *Client) failover(ctx context.Context, r Request, take func(*http.Respon
 	if repeatable {
 		timeout /= time.Duration(min(len(c.bases), 3)) // a node that hangs leaves time for the others
 	}
+	if _, err := json.Marshal(r.Body); err != nil { // such as a weight of NaN: no node is at fault
+		return nil, fmt.Errorf("encode the request: %w", err)
+	}
 	failures := make([]error, len(c.bases))
 	for {
 		reachable := false
 		for i := range c.bases {
 			node := (first + i) % len(c.bases)
-			resp, sent, err := c.attempt(ctx, c.bases[node], r, timeout, take)
+			resp, sent, err := c.attempt(ctx, c.bases[node], r, timeout+r.Hold, take)
 			if err == nil {
 				c.first.Store(int64(node))
 				return resp, nil

@@ -53,3 +53,10 @@ func InstanceQuery(k apiv1.InstanceKey) url.Values {
 	}
 	return q
 }
+
+// ExactInstanceQuery is InstanceQuery for a complete key, in which port 0 is a port.
+func ExactInstanceQuery(k apiv1.InstanceKey) url.Values {
+	q := InstanceQuery(k)
+	q.Set("port", strconv.Itoa(int(k.Port)))
+	return q
+}

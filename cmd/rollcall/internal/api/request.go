@@ -32,6 +32,8 @@ type Request struct {
 	Repeatable bool
 	// Timeout replaces Config.Timeout, for calls that take long.
 	Timeout time.Duration
+	// Hold is how long the node may hold a long poll. It extends each attempt.
+	Hold time.Duration
 }
 
 // Path escapes the segments and joins them below /api/v1.
@@ -122,4 +124,10 @@ func (r Request) content() (body io.Reader, contentType string, err error) {
 		return bytes.NewReader(raw), "application/json", err
 	}
 	return nil, "", nil
+}
+
+// IfMatch is the header of a write that applies only to this revision; 0 means that the
+// resource must not exist.
+func IfMatch(revision uint64) http.Header {
+	return http.Header{"If-Match": {fmt.Sprintf(`"%d"`, revision)}}
 }

@@ -120,5 +120,5 @@ func selectContext(name string, addrs []string) (contexts.Context, error) {
 	if !found || foreign {
 		return none, nil
 	}
-	return current, nil
+	return file.Get(file.Current)
 }

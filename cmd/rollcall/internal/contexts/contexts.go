@@ -19,6 +19,7 @@ const EnvFile = "ROLLCALL_CONTEXTS_FILE"
 
 // Context says how to reach one cluster. File names are absolute.
 type Context struct {
+	Name      string    `json:"-"` // set by File.Get
 	Addrs     []string  `json:"addresses"`
 	Namespace string    `json:"namespace,omitempty"`
 	CAFile    string    `json:"caFile,omitempty"`
@@ -73,6 +74,7 @@ func (f File) Get(name string) (Context, error) {
 	if !found {
 		return c, fmt.Errorf("context %q is not among %q: create it with rollcall login NAME --addr HOST", name, f.Names())
 	}
+	c.Name = name
 	return c, nil
 }
 

@@ -1,0 +1,158 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newAccounts() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "accounts",
+		GroupID: cli.GroupAccess,
+		Short:   "List and manage users, roles and permissions",
+		Long:    "List the users. A user has roles, and a role has permissions. A role exists while a user has it.",
+		Example: `  rollcall accounts create ann
+  rollcall accounts bind ann shop
+  rollcall accounts grant shop 'prod:*:*' rw`,
+	}
+	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRoles(),
+		newBinding("bind", http.MethodPut, "Give a user a role", "%s has the role %s"),
+		newBinding("unbind", http.MethodDelete, "Take a role from a user", "%s no longer has the role %s"),
+		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s"),
+		newPermission("revoke", http.MethodDelete, "Take a permission from a role", "Revoked %s on %s from %s"))
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		return cli.Listing[apiv1.User]{
+			Header: []any{"USER", "ADMIN", "ROLES"},
+			Row:    func(u apiv1.User) []any { return []any{u.Name, u.Admin, u.Roles} },
+			Empty:  "No accounts. Start the nodes with --auth to create the first one.",
+		}.Fetch(ctx, s, "users", nil)
+	})
+}
+
+func userNames() cobra.CompletionFunc {
+	return cli.CompleteNames("users", func(u apiv1.User) string { return u.Name })
+}
+
+func roleNames() cobra.CompletionFunc {
+	return cli.CompleteNames("roles", func(r apiv1.Role) string { return r.Name })
+}
+
+func newUserCreate() *cobra.Command {
+	return cli.Remote(cli.AddReason(&cobra.Command{
+		Use:     "create USER",
+		Short:   "Create a user; the password comes from a prompt or standard input",
+		Example: "  rollcall accounts create ann\n  rollcall accounts create deploy < password.txt",
+	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		password, err := askNewPassword(s)
+		if err != nil {
+			return err
+		}
+		create := write(http.MethodPost, "users", apiv1.Credentials{User: args[0], Password: password})
+		return s.Change(ctx, create, "Created user %s", args[0])
+	})
+}
+
+func newUserDelete() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use:               "delete USER",
+		Short:             "Delete a user",
+		Example:           "  rollcall accounts delete ann --yes",
+		ValidArgsFunction: cli.Positional(userNames()),
+	})
+	cli.AddYes(cmd)
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := s.Confirm("Clients that log in as " + args[0] + " will lose access. Go on?"); err != nil {
+			return err
+		}
+		return s.Change(ctx, write(http.MethodDelete, "user", nil, "user", args[0]), "Deleted user %s", args[0])
+	})
+}
+
+func newPassword() *cobra.Command {
+	return cli.Remote(cli.AddReason(&cobra.Command{
+		Use:               "password [USER]",
+		Short:             "Change your own password or, as an administrator, set a user's",
+		Example:           "  rollcall accounts password\n  rollcall accounts password deploy < password.txt",
+		ValidArgsFunction: cli.Positional(userNames()),
+	}), func(ctx context.Context, s *cli.Session, args []string) (err error) {
+		var change apiv1.PasswordChange
+		if len(args) == 0 {
+			if change.OldPassword, err = s.AskSecret("Current password: "); err != nil {
+				return err
+			}
+		}
+		if change.Password, err = askNewPassword(s); err != nil {
+			return err
+		}
+		if len(args) == 0 {
+			put := api.Request{Method: http.MethodPut, Path: api.Path("whoami", "password"), Body: change}
+			return s.Change(ctx, put, "Changed your password; run rollcall login again")
+		}
+		put := write(http.MethodPut, "user", apiv1.Password{Password: change.Password}, "user", args[0])
+		return s.Change(ctx, put, "Set the password of %s", args[0])
+	})
+}
+
+// askNewPassword asks twice at a terminal, where the user cannot see a typing mistake.
+func askNewPassword(s *cli.Session) (string, error) {
+	password, err := s.AskSecret("New password: ")
+	if err != nil || !cli.IsTerminal(s.Cmd.InOrStdin()) {
+		return password, err
+	}
+	again, err := s.AskSecret("Repeat it: ")
+	if err == nil && again != password {
+		err = cli.Usagef("the passwords differ; nothing was changed")
+	}
+	return password, err
+}
+
+func newRoles() *cobra.Command {
+	return cli.Remote(&cobra.Command{
+		Use:     "roles",
+		Short:   "List the roles with their users and permissions",
+		Example: "  rollcall accounts roles",
+	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		return cli.Listing[apiv1.Role]{
+			Header: []any{"ROLE", "USERS", "PERMISSIONS"},
+			Row:    func(r apiv1.Role) []any { return []any{r.Name, r.Users, permissionList(r.Permissions)} },
+			Empty:  "No roles. Create one with rollcall accounts bind USER ROLE.",
+		}.Fetch(ctx, s, "roles", nil)
+	})
+}
+
+func permissionList(permissions []apiv1.Permission) (texts []string) {
+	for _, p := range permissions {
+		texts = append(texts, p.Resource+"="+p.Action)
+	}
+	return texts
+}
+
+func newBinding(verb, method, short, done string) *cobra.Command {
+	return cli.Remote(cli.AddReason(&cobra.Command{
+		Use:               verb + " USER ROLE",
+		Short:             short,
+		Example:           "  rollcall accounts " + verb + " ann shop",
+		ValidArgsFunction: cli.Positional(userNames(), roleNames()),
+	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		return s.Change(ctx, write(method, "role", nil, "user", args[0], "role", args[1]), done, args[0], args[1])
+	})
+}
+
+func newPermission(verb, method, short, done string) *cobra.Command {
+	return cli.Remote(cli.AddReason(&cobra.Command{
+		Use:               verb + " ROLE RESOURCE r|w|rw",
+		Short:             short,
+		Long:              short + ". RESOURCE is NAMESPACE:GROUP:naming/SERVICE, where * matches any text.",
+		Example:           "  rollcall accounts " + verb + " shop 'prod:*:naming/orders' rw",
+		ValidArgsFunction: cli.Positional(roleNames(), cli.Words(), cli.Words("r", "w", "rw")),
+	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		r := write(method, "permission", nil, "role", args[0], "resource", args[1], "action", args[2])
+		return s.Change(ctx, r, done, args[2], args[1], args[0])
+	})
+}

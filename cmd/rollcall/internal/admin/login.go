@@ -1,0 +1,134 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+const defaultContext = "default"
+
+func newLogin() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "login [CONTEXT]",
+		GroupID: cli.GroupAccess,
+		Short:   "Save a cluster's addresses and a token, so other commands need no flags",
+		Long: `Log in and make the cluster the current context. The password comes from ROLLCALL_PASSWORD,
+a prompt or standard input, and is not saved. The token goes into a file that only you can
+read. A cluster without accounts needs no user: login then saves its addresses.`,
+		Example: `  rollcall login prod --addr n1,n2,n3 --ca-file ca.pem --user ann
+  rollcall login   # again, when the token has expired`,
+		ValidArgsFunction: cli.Positional(cli.CompleteContexts),
+		PreRunE:           selectSaved,
+	}
+	namespace := cmd.Flags().StringP("namespace", "n", "", "default namespace `id` of the context")
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		saved, err := login(ctx, s)
+		if err != nil {
+			return err
+		}
+		saved.Namespace = cmp.Or(*namespace, s.Saved.Namespace)
+		name := cmp.Or(append(args, s.Saved.Name, defaultContext)...)
+		err = contexts.Update(func(f *contexts.File) error {
+			f.Current, f.Contexts[name] = name, saved
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if saved.Token == "" {
+			return s.Done(summarize(name, name, saved), "Saved context %s; the cluster has accounts turned off", name)
+		}
+		return s.Done(summarize(name, name, saved), "Logged in to %s as %s until %s", name, saved.User,
+			output.Cell(saved.Expires))
+	})
+}
+
+// selectSaved makes `login NAME` start from what is saved under NAME.
+func selectSaved(cmd *cobra.Command, args []string) error {
+	file, err := contexts.Load()
+	if err != nil || len(args) == 0 || !slices.Contains(file.Names(), args[0]) {
+		return err
+	}
+	return cmd.Flags().Set("context", args[0])
+}
+
+// login returns the context to save. It sends no old token: the addresses may be new.
+func login(ctx context.Context, s *cli.Session) (saved contexts.Context, err error) {
+	cfg := s.API.Config()
+	credentials := apiv1.Credentials{User: cmp.Or(cfg.User, s.Saved.User), Password: cfg.Password}
+	cfg.Token, cfg.User = "", ""
+	anonymous, err := api.New(cfg)
+	if err != nil {
+		return saved, err
+	}
+	defer anonymous.Close()
+	saved = contexts.Context{Addrs: cfg.Addrs, CAFile: cfg.CAFile, CertFile: cfg.CertFile, KeyFile: cfg.KeyFile}
+	for _, file := range []*string{&saved.CAFile, &saved.CertFile, &saved.KeyFile} {
+		if *file != "" {
+			if *file, err = filepath.Abs(*file); err != nil {
+				return saved, err
+			}
+		}
+	}
+	if _, err := whoami(ctx, anonymous); api.Status(err) != http.StatusUnauthorized {
+		return saved, err
+	}
+	token, err := requestToken(ctx, s, anonymous, credentials)
+	saved.User, saved.Token, saved.Expires = token.User, token.Token, token.ExpiresAt
+	return saved, err
+}
+
+func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.Credentials) (t apiv1.Token, err error) {
+	if who.User == "" {
+		if who.User, err = s.Ask("User: "); err != nil {
+			return t, err
+		}
+	}
+	if who.Password == "" {
+		if who.Password, err = s.AskSecret("Password for " + who.User + ": "); err != nil {
+			return t, err
+		}
+	}
+	err = c.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("login"), Body: who, Repeatable: true}, &t)
+	if api.Status(err) == http.StatusUnauthorized {
+		err = cli.Exitf(cli.ExitDenied, "log in as %q: %w", who.User, err)
+	}
+	return t, err
+}
+
+func whoami(ctx context.Context, c *api.Client) (id apiv1.Identity, err error) {
+	err = c.Do(ctx, api.Request{Path: api.Path("whoami"), Local: true}, &id)
+	return id, err
+}
+
+func newWhoami() *cobra.Command {
+	return cli.Remote(&cobra.Command{
+		Use:     "whoami",
+		GroupID: cli.GroupAccess,
+		Short:   "Show your account and its permissions",
+		Example: "  rollcall whoami --context prod",
+	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		id, err := whoami(ctx, s.API)
+		if err != nil {
+			return err
+		}
+		if !id.Auth {
+			return s.Done(id, "The cluster has accounts turned off: everybody may do everything")
+		}
+		return s.Print(id, func(t *output.Text) {
+			t.Row("USER", "ADMIN", "ROLES", "PERMISSIONS")
+			t.Row(id.User, id.Admin, id.Roles, permissionList(id.Permissions))
+		})
+	})
+}

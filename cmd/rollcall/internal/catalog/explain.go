@@ -1,0 +1,78 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newExplain() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "explain SERVICE [IP[:PORT]]",
+		GroupID: cli.GroupInspect,
+		Short:   "Say why consumers get an instance, or why they do not",
+		Long: `Say in one sentence why a consumer gets an instance or does not, then list the checks, similar
+names and recent events. The flags describe the consumer. The exit code is 0 for either
+answer; scripts read "returned" from -o json.`,
+		Example: "  rollcall explain orders 10.0.0.1:8080\n  rollcall explain orders --clusters eu --healthy-only --as shop",
+	}
+	f := cmd.Flags()
+	f.String("clusters", "", "the consumer asks for these comma-separated `names`")
+	f.String("protocol", "v1", "the consumer's `protocol`: v1, or v2 for gRPC and the v2 HTTP API")
+	healthyOnly := f.Bool("healthy-only", false, "the consumer asks for healthy instances only")
+	user := f.String("as", "", "the consumer logs in as this `user` (administrators only)")
+	cli.CompleteFlag(cmd, "protocol", cli.Words("v1", "v2"))
+	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		query := withFlags(s, api.InstanceQuery(key), "clusters", "protocol")
+		maps.Copy(query, api.Query("user", *user, "healthyOnly", strconv.FormatBool(*healthyOnly)))
+		var e apiv1.Explanation
+		if err := s.API.Get(ctx, api.Path("explain"), query, &e); err != nil {
+			return err
+		}
+		return s.Print(e, func(t *output.Text) { renderExplanation(t, key.ServiceKey, e) })
+	})
+}
+
+func renderExplanation(t *output.Text, service apiv1.ServiceKey, e apiv1.Explanation) {
+	t.Line("%s", e.Summary)
+	t.Line("")
+	t.Row("CHECK", "OK", "DETAIL")
+	for _, fact := range e.Facts {
+		t.Row(fact.Check, fact.OK, fact.Detail)
+	}
+	if len(e.NearMisses) > 0 {
+		t.Line("")
+		t.Row("SIMILAR", "NAMESPACE", "CLUSTER", "DIFFERS IN")
+		for _, miss := range e.NearMisses {
+			t.Row(instanceName(miss.InstanceKey), miss.Namespace, miss.Cluster, miss.Differs)
+		}
+	}
+	if len(e.Events) > 0 {
+		t.Line("")
+		eventListing(service).Render(t, slices.SortedFunc(slices.Values(e.Events),
+			func(a, b apiv1.Event) int { return cmp.Compare(a.Seq, b.Seq) }))
+	}
+}
+
+// notFound is the error for a missing service or instance. It carries the cluster's
+// explanation, which names a near miss or says when the instance left.
+func notFound(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	var e apiv1.Explanation
+	if err := s.API.Get(ctx, api.Path("explain"), api.InstanceQuery(key), &e); err != nil {
+		return err
+	}
+	code := cli.ExitNotFound
+	if e.Verdict == "forbidden" { // lists hide what the caller may not read
+		code = cli.ExitDenied
+	}
+	return cli.Exitf(code, "%s", output.Escape(e.Summary))
+}

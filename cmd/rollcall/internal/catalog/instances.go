@@ -1,0 +1,145 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newInstances() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "instances [SERVICE] [IP[:PORT]]",
+		GroupID: cli.GroupInspect,
+		Short:   "List instances with their health, last beat, client and override",
+		Long: `List instances as consumers see them. LEFT is the time until a silent instance is evicted.
+OWNER is what keeps it registered: a lease (beats), a session (a gRPC connection) or nothing
+(persistent). OVERRIDE shows an operator's values beside the client's own.`,
+		Example: `  rollcall instances orders
+  rollcall instances -A --ip 10.0.0.7
+  rollcall instances --health unhealthy -m zone=eu --show-metadata`,
+	}
+	f := cmd.Flags()
+	f.String("ip", "", "only instances at this `address`")
+	f.Uint16("port", 0, "only instances at this `port`")
+	f.String("health", "", "only instances in this `state`: healthy, unhealthy or disabled")
+	f.String("owner", "", "only instances of this `kind`: lease, session or persistent")
+	f.String("client", "", "only instances of the gRPC connection with this `id`")
+	f.StringArrayP("metadata", "m", nil, "only instances with this `KEY=VALUE`; repeatable")
+	metadata := f.Bool("show-metadata", false, "add the metadata to the table")
+	cli.CompleteFlag(cmd, "health", cli.Words("healthy", "unhealthy", "disabled"))
+	cli.CompleteFlag(cmd, "owner", cli.Words(apiv1.OwnerLease, apiv1.OwnerSession, apiv1.OwnerPersistent))
+	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		filter := withFlags(s, api.InstanceQuery(key), "ip", "port", "health", "owner", "client", "metadata")
+		return instanceListing(key.ServiceKey, *metadata).Fetch(ctx, s, "instances", filter)
+	})
+}
+
+func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.Instance] {
+	l := cli.Listing[apiv1.Instance]{
+		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "AGE", "LAST BEAT", "LEFT", "OWNER", "CLIENT", "OVERRIDE"},
+		Row:    instanceRow,
+		Empty:  "No instances found",
+	}
+	if metadata {
+		l.Header = append(l.Header, "METADATA")
+		l.Row = func(in apiv1.Instance) []any { return append(instanceRow(in), in.Metadata) }
+	}
+	return within(scope, l, func(in apiv1.Instance) apiv1.ServiceKey { return in.ServiceKey })
+}
+
+func instanceRow(in apiv1.Instance) []any {
+	var age, beat, left, override any
+	if !in.RegisteredAt.IsZero() {
+		age = time.Duration(in.Age).Truncate(time.Second)
+	}
+	if l := in.Lease; l != nil && l.TimeLeft != nil {
+		beat, left = output.Age(l.LastBeat), time.Duration(*l.TimeLeft)
+	}
+	client := in.Client
+	if client == "" && in.Origin != nil {
+		client = cmp.Or(in.Origin.Agent, in.Origin.Address)
+	}
+	if in.Override != nil {
+		override = overridden(in.Override.OverrideValues, in.Registered) + remaining(in.Override.Until)
+	}
+	return []any{
+		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, age, beat, left, in.Owner,
+		client, override,
+	}
+}
+
+func state(healthy, enabled bool) string {
+	text := "healthy"
+	if !healthy {
+		text = "unhealthy"
+	}
+	if !enabled {
+		text += ",disabled"
+	}
+	return text
+}
+
+// overridden lists the values of an override and, unless own is nil, the client's beside them.
+func overridden(o apiv1.OverrideValues, own *apiv1.Values) string {
+	var parts []string
+	client := cmp.Or(own, &apiv1.Values{})
+	add := func(name string, value, registered any) {
+		part := fmt.Sprintf("%s=%v", name, value)
+		if own != nil && registered != "" {
+			part += fmt.Sprintf(" (client: %v)", registered)
+		}
+		parts = append(parts, part)
+	}
+	if o.Enabled != nil {
+		add("enabled", *o.Enabled, client.Enabled)
+	}
+	if o.Weight != nil {
+		add("weight", *o.Weight, client.Weight)
+	}
+	for _, key := range slices.Sorted(maps.Keys(o.Metadata)) {
+		add(key, o.Metadata[key], client.Metadata[key])
+	}
+	return strings.Join(parts, ", ")
+}
+
+func remaining(until time.Time) string {
+	if until.IsZero() {
+		return ""
+	}
+	return " for " + output.Cell(time.Until(until))
+}
+
+// findInstance completes a key whose cluster or port may be missing to the one instance that
+// matches it.
+func findInstance(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (apiv1.Instance, error) {
+	found, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.InstanceQuery(key))
+	switch {
+	case err != nil:
+		return apiv1.Instance{}, err
+	case len(found) == 0:
+		return apiv1.Instance{}, notFound(ctx, s, key)
+	case len(found) > 1:
+		return apiv1.Instance{}, ambiguous(key, len(found))
+	}
+	return found[0], nil
+}
+
+func ambiguous(key apiv1.InstanceKey, matches int) error {
+	return cli.Usagef("%s matches %d instances: add the port or --cluster", instanceName(key), matches)
+}
+
+// write is a change of the resource with exactly this key, also if its port is 0.
+func write(method, resource string, key apiv1.InstanceKey, body any) api.Request {
+	return api.Request{Method: method, Path: api.Path(resource), Query: api.ExactInstanceQuery(key), Body: body}
+}

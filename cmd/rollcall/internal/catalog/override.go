@@ -1,0 +1,210 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newOverrides() *cobra.Command {
+	return scoped(&cobra.Command{
+		Use:     "overrides [SERVICE]",
+		GroupID: cli.GroupInspect,
+		Short:   "List what operators have set or drained",
+		Example: "  rollcall overrides -A",
+	}, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		return within(key.ServiceKey, cli.Listing[apiv1.Override]{
+			Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
+			Row: func(o apiv1.Override) []any {
+				values := overridden(o.OverrideValues, nil)
+				return []any{address(o.IP, o.Port), o.Cluster, values, output.Age(o.Since), o.Until, o.Author, o.Reason}
+			},
+			Empty: "No overrides found",
+		}, func(o apiv1.Override) apiv1.ServiceKey { return o.ServiceKey }).
+			Fetch(ctx, s, "overrides", api.ServiceQuery(key.ServiceKey))
+	})
+}
+
+func newSet() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "set SERVICE IP[:PORT]",
+		GroupID: cli.GroupChange,
+		Short:   "Override the weight, enabled flag or metadata of an instance",
+		Long: `Override values of an instance; values that you overrode earlier stay. An override survives
+re-registration, eviction and restarts. It ends with --clear, after --for, or when the
+instance is deregistered.`,
+		Example: `  rollcall set orders 10.0.0.1:8080 --weight 0.1 --for 1h --reason canary
+  rollcall set orders 10.0.0.1:8080 -m lane=blue
+  rollcall set orders 10.0.0.1:8080 --clear`,
+	}
+	e, f := newEdit(cmd), cmd.Flags()
+	weight := f.Float64("weight", 0, "share of the traffic, 0 to 10000")
+	enabled := f.Bool("enabled", false, "show the instance to consumers; --enabled=false hides it")
+	f.StringArrayVarP(&e.metadata, "metadata", "m", nil, "`KEY=VALUE` overrides a key, KEY- ends that; repeatable")
+	reset := f.Bool("clear", false, "remove the whole override")
+	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		if f.Changed("weight") {
+			e.weight = weight
+		}
+		if f.Changed("enabled") {
+			e.enabled = enabled
+		}
+		if sets := e.weight != nil || e.enabled != nil || len(e.metadata) > 0; sets == *reset {
+			return cli.Usagef("set needs either --clear or some of --weight, --enabled and --metadata")
+		}
+		if *reset {
+			return undo(ctx, s, key, func(v *apiv1.OverrideValues) { *v = apiv1.OverrideValues{} })
+		}
+		return e.apply(ctx, s, key, "Set")
+	})
+}
+
+func newDrain() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "drain SERVICE IP[:PORT]",
+		GroupID: cli.GroupChange,
+		Short:   "Take an instance out of traffic while it stays registered",
+		Long: `Hide an instance from consumers with an override; its client keeps running. The drain ends
+with --undo, after --for, or when the instance is deregistered. Draining the last serving
+instance of a service needs confirmation.`,
+		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump"
+  rollcall drain orders 10.0.0.1:8080 --undo`,
+	}
+	e := newEdit(cmd)
+	e.enabled = new(false)
+	back := cmd.Flags().Bool("undo", false, "end the drain; other overridden values stay")
+	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		if *back {
+			return undo(ctx, s, key, func(v *apiv1.OverrideValues) { v.Enabled = nil })
+		}
+		return e.apply(ctx, s, key, "Drained")
+	})
+}
+
+// edit is what one command adds to the override of an instance.
+type edit struct {
+	weight   *float64
+	enabled  *bool
+	metadata []string
+	limit    time.Duration
+}
+
+func newEdit(cmd *cobra.Command) *edit {
+	e := &edit{}
+	cli.AddYes(cli.AddReason(cmd))
+	cmd.Flags().DurationVar(&e.limit, "for", 0, "end the override after this time, such as 30m; default: never")
+	return e
+}
+
+func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, verb string) error {
+	if s.Cmd.Flags().Changed("for") && e.limit <= 0 {
+		return cli.Usagef("--for %s: must be positive", e.limit)
+	}
+	in, err := findInstance(ctx, s, key)
+	if err != nil {
+		return err
+	}
+	old := cmp.Or(in.Override, &apiv1.Override{InstanceKey: in.InstanceKey})
+	spec := apiv1.OverrideSpec{For: apiv1.Duration(e.limit), OverrideValues: apiv1.OverrideValues{
+		Weight: cmp.Or(e.weight, old.Weight), Enabled: cmp.Or(e.enabled, old.Enabled), Reason: cmp.Or(s.Reason(), old.Reason),
+	}}
+	if spec.Metadata, err = editMetadata(old.Metadata, e.metadata); err != nil {
+		return err
+	}
+	if err := e.confirmLimit(s, old.OverrideValues); err != nil {
+		return err
+	}
+	if err := e.confirmLast(ctx, s, in); err != nil {
+		return err
+	}
+	return store(ctx, s, *old, spec, verb)
+}
+
+// confirmLimit asks before the edit changes the end of values that it does not name: an
+// override has one time limit.
+func (e *edit) confirmLimit(s *cli.Session, old apiv1.OverrideValues) error {
+	if e.weight != nil {
+		old.Weight = nil
+	}
+	if e.enabled != nil {
+		old.Enabled = nil
+	}
+	old.Metadata = maps.Clone(old.Metadata)
+	maps.DeleteFunc(old.Metadata, func(key, _ string) bool {
+		return slices.ContainsFunc(e.metadata, func(m string) bool { return m == key+"-" || strings.HasPrefix(m, key+"=") })
+	})
+	switch others := overridden(old, nil); {
+	case others != "" && e.limit > 0:
+		return s.Confirm(fmt.Sprintf("The earlier override %s will also end after %s. Go on?", others, e.limit))
+	case others != "" && !old.Until.IsZero():
+		return s.Confirm(fmt.Sprintf("The earlier override %s will lose its time limit. Go on?", others))
+	}
+	return nil
+}
+
+// confirmLast asks before the edit leaves a service without a serving instance.
+func (e *edit) confirmLast(ctx context.Context, s *cli.Session, in apiv1.Instance) error {
+	serves := func(in apiv1.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
+	if stops := e.enabled != nil && !*e.enabled || e.weight != nil && *e.weight == 0; !stops || !serves(in) {
+		return nil
+	}
+	all, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.ServiceQuery(in.ServiceKey))
+	another := func(other apiv1.Instance) bool { return other.InstanceKey != in.InstanceKey && serves(other) }
+	if err != nil || slices.ContainsFunc(all, another) {
+		return err
+	}
+	return s.Confirm(instanceName(in.InstanceKey) + " is the last serving instance of its service. Go on?")
+}
+
+// undo removes values from an override. The override may have outlived its instance.
+func undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, remove func(*apiv1.OverrideValues)) error {
+	if s.Cmd.Flags().Changed("for") {
+		return cli.Usagef("--for does not go with --undo or --clear")
+	}
+	found, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
+	found = slices.DeleteFunc(found, func(o apiv1.Override) bool {
+		return o.IP != key.IP || o.Port != cmp.Or(key.Port, o.Port) || o.Cluster != cmp.Or(key.Cluster, o.Cluster)
+	})
+	switch {
+	case err != nil:
+		return err
+	case len(found) > 1:
+		return ambiguous(key, len(found))
+	case len(found) == 0:
+		in, err := findInstance(ctx, s, key)
+		if err != nil {
+			return err
+		}
+		found = append(found, *cmp.Or(in.Override, &apiv1.Override{InstanceKey: in.InstanceKey}))
+	}
+	spec := apiv1.OverrideSpec{OverrideValues: found[0].OverrideValues}
+	remove(&spec.OverrideValues)
+	return store(ctx, s, found[0], spec, "Ended the drain of")
+}
+
+// store replaces old with spec, unless someone else changed it. An empty spec removes it.
+func store(ctx context.Context, s *cli.Session, old apiv1.Override, spec apiv1.OverrideSpec, verb string) error {
+	r, name := write(http.MethodPut, "override", old.InstanceKey, spec), instanceName(old.InstanceKey)
+	r.Header = api.IfMatch(old.Revision)
+	values := overridden(spec.OverrideValues, nil)
+	if values == "" {
+		r.Method, r.Body = http.MethodDelete, nil
+		return s.Change(ctx, r, "Cleared the override of %s", name)
+	}
+	if spec.For > 0 {
+		values += " for " + spec.For.String()
+	}
+	return s.Change(ctx, r, "%s %s: %s%s", verb, name, values, remaining(spec.Until))
+}

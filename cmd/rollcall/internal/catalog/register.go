@@ -1,0 +1,114 @@
+package catalog
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// minBeatInterval bounds the rate of beats, whatever interval a node asks for.
+const minBeatInterval = 100 * time.Millisecond
+
+type registration struct {
+	weight                     float64
+	metadata                   []string
+	app                        string
+	persistent, disabled, keep bool
+}
+
+func newRegister() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use:     "register SERVICE IP:PORT",
+		GroupID: cli.GroupChange,
+		Short:   "Register an instance; with --keep, send its beats until stopped",
+		Long: `Register an instance, or replace its registration. An ephemeral instance stays only while
+something sends its beats: --keep does that, registers again after an eviction, and
+deregisters on Ctrl-C or SIGTERM. A --persistent instance stays, and the leader probes it.`,
+		Example: `  rollcall register orders 10.0.0.1:8080 --keep -m version=1.4
+  rollcall register db 10.0.0.9:5432 --persistent --weight 2`,
+	})
+	var r registration
+	f := cmd.Flags()
+	f.Float64Var(&r.weight, "weight", 1, "share of the traffic, 0 to 10000")
+	f.StringArrayVarP(&r.metadata, "metadata", "m", nil, "`KEY=VALUE`; repeatable")
+	f.StringVar(&r.app, "app", "", "`name` of the application")
+	f.BoolVar(&r.persistent, "persistent", false, "keep the instance without beats")
+	f.BoolVar(&r.disabled, "disabled", false, "hide the instance from consumers")
+	f.BoolVar(&r.keep, "keep", false, "send beats until stopped, then deregister")
+	return scoped(cmd, r.run)
+}
+
+func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	metadata, err := editMetadata(nil, r.metadata)
+	switch {
+	case err != nil:
+		return err
+	case key.Port == 0:
+		return cli.Usagef("address %q: needs a port, as in %s", key.IP, address(key.IP, 8080))
+	case r.keep && r.persistent:
+		return cli.Usagef("--keep does not go with --persistent: a persistent instance needs no beats")
+	}
+	put := write(http.MethodPut, "instance", key, apiv1.InstanceSpec{
+		Ephemeral: new(!r.persistent), Enabled: new(!r.disabled), Weight: &r.weight, App: r.app, Metadata: metadata,
+	})
+	if err := s.Change(ctx, put, "Registered %s", instanceName(key)); err != nil {
+		return err
+	}
+	if r.keep {
+		return keep(ctx, s, key, put)
+	}
+	if !r.persistent {
+		s.Note("The instance is evicted unless something sends its beats: see --keep and --persistent.")
+	}
+	return nil
+}
+
+// keep sends beats until ctx ends, and then deregisters.
+func keep(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, put api.Request) error {
+	s.Note("Sending beats; Ctrl-C deregisters.")
+	beat := api.Request{Method: http.MethodPost, Path: api.Path("instance", "beat"), Query: put.Query, Repeatable: true}
+	err := s.Follow(ctx, func() (time.Duration, error) {
+		var answer apiv1.Beat
+		err := s.API.Do(ctx, beat, &answer)
+		if api.IsNotFound(err) {
+			if _, err = s.Write(ctx, put); err == nil {
+				s.Note("The instance was gone; registered it again.")
+			}
+		}
+		return max(time.Duration(answer.Interval), minBeatInterval), err
+	})
+	if err != nil {
+		return err
+	}
+	_, err = s.Write(context.WithoutCancel(ctx), write(http.MethodDelete, "instance", key, nil))
+	if err != nil && !api.IsNotFound(err) {
+		return fmt.Errorf("deregister (the instance will be evicted instead): %w", err)
+	}
+	s.Note("Deregistered %s", instanceName(key))
+	return nil
+}
+
+func newDeregister() *cobra.Command {
+	return scoped(cli.AddReason(&cobra.Command{
+		Use:     "deregister SERVICE IP[:PORT]",
+		GroupID: cli.GroupChange,
+		Short:   "Remove an instance",
+		Long: `Remove an instance. A client that still runs may register it again: to take a live
+instance out of traffic, use rollcall drain.`,
+		Example: "  rollcall deregister db 10.0.0.9:5432 --reason decommissioned",
+	}), func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		in, err := findInstance(ctx, s, key)
+		if err != nil {
+			return err
+		}
+		remove := write(http.MethodDelete, "instance", in.InstanceKey, nil)
+		return s.Change(ctx, remove, "Deregistered %s", instanceName(in.InstanceKey))
+	})
+}

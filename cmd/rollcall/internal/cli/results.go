@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// AddReason gives cmd the flag --reason, which Write sends along.
+func AddReason(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().String("reason", "", "why you make the change; the audit log keeps the `text`")
+	return cmd
+}
+
+// Reason is the value of --reason, empty for a command without that flag.
+func (s *Session) Reason() string {
+	reason, _ := s.Cmd.Flags().GetString("reason")
+	return reason
+}
+
+// Write sends a change with the command's reason.
+func (s *Session) Write(ctx context.Context, r api.Request) (result apiv1.Result, err error) {
+	query := api.Query("reason", s.Reason())
+	maps.Copy(query, r.Query)
+	r.Query = query
+	err = s.API.Do(ctx, r, &result)
+	return result, err
+}
+
+// Change is Write followed by a sentence that says what was done.
+func (s *Session) Change(ctx context.Context, r api.Request, format string, args ...any) error {
+	result, err := s.Write(ctx, r)
+	if err != nil {
+		return err
+	}
+	if !result.Changed {
+		format += " (no change)"
+	}
+	return s.Done(result, format, args...)
+}
+
+// Listing prints items of one type: as a table, or as an array for scripts.
+type Listing[T any] struct {
+	Header []any
+	Row    func(T) []any
+	// Empty goes to standard error in place of a table without rows.
+	Empty string
+}
+
+// Fetch prints all pages of a list below /api/v1.
+func (l Listing[T]) Fetch(ctx context.Context, s *Session, resource string, filter url.Values) error {
+	items, err := api.List[T](ctx, s.API, api.Path(resource), filter)
+	if err != nil {
+		return err
+	}
+	return l.Print(s, items)
+}
+
+// Print prints the items.
+func (l Listing[T]) Print(s *Session, items []T) error {
+	if len(items) == 0 && s.Format == output.Table {
+		s.Note("%s", l.Empty)
+		return nil
+	}
+	return s.Print(items, func(t *output.Text) { l.Render(t, items) })
+}
+
+// Render adds the header and the rows to t.
+func (l Listing[T]) Render(t *output.Text, items []T) {
+	t.Row(l.Header...)
+	for _, item := range items {
+		t.Row(l.Row(item)...)
+	}
+}
+
+// Names lists one name for each item of a resource, for completion.
+func Names[T any](ctx context.Context, s *Session, resource string, filter url.Values, name func(T) string,
+) ([]string, error) {
+	items, err := api.List[T](ctx, s.API, api.Path(resource), filter)
+	names := make([]string, len(items))
+	for i, item := range items {
+		names[i] = name(item)
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+// CompleteNames completes with the Names of a resource.
+func CompleteNames[T any](resource string, name func(T) string) cobra.CompletionFunc {
+	return Complete(func(ctx context.Context, s *Session, _ []string, _ string) ([]string, error) {
+		return Names(ctx, s, resource, nil, name)
+	})
+}
+
+// CompleteNamespaces completes the ids of namespaces.
+func CompleteNamespaces() cobra.CompletionFunc {
+	return CompleteNames("namespaces", func(n apiv1.Namespace) string { return n.ID })
+}
+
+// Positional completes each argument with the function at its position.
+func Positional(each ...cobra.CompletionFunc) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+		if len(args) >= len(each) {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		return each[len(args)](cmd, args, typed)
+	}
+}
+
+// Follow calls step until ctx ends, which is a success, and pauses for the duration that step
+// returns. It outlasts an unavailable cluster and reports the loss and the recovery once
+// each; any other error ends it.
+func (s *Session) Follow(ctx context.Context, step func() (time.Duration, error)) error {
+	for lost := false; ; {
+		pause, err := step()
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case errors.Is(err, api.ErrUnavailable) || errors.Is(err, api.ErrOutcomeUnknown):
+			if !lost {
+				s.Note("The cluster is unavailable; retrying.")
+			}
+			lost, pause = true, time.Second
+		case err != nil:
+			return err
+		case lost:
+			lost = false
+			s.Note("The cluster is available again.")
+		}
+		if !api.Pause(ctx, pause) {
+			return nil
+		}
+	}
+}

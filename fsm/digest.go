@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -70,5 +71,34 @@ func (f *FSM) check(c command.DigestCheck) {
 		f.metrics.DigestDiffers.Inc()
 		f.log.Error("state differs from the leader's: remove this node's data and let it join again",
 			"index", c.At, "own", hex(own.Digest()), "leader", hex(c.Digest))
+	}
+}
+
+// DigestAt is the digest after the entry at index, if that is among the last 4096 applied.
+func (f *FSM) DigestAt(index uint64) (d registry.Digest, found bool) {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	sum, found := f.ring.at(index)
+	return sum.Digest(), found
+}
+
+// EachServiceDigest hashes the settings and instances of every service and calls visit with
+// the result, outside the lock. It takes about as long as writing a snapshot.
+func (i Inspector) EachServiceDigest(visit func(*registry.Service, registry.Digest)) {
+	var record []byte
+	all := i.services()
+	for _, namespace := range all.Namespaces() {
+		for _, svc := range all.Services(namespace) {
+			record = codec.AppendService(record[:0], svc)
+			sum := state.HashOf(record)
+			for _, in := range svc.Instances() {
+				record = codec.AppendInstance(record[:0], svc.Key, in)
+				if o := in.Override(); o != nil {
+					record = codec.AppendOverride(record, o)
+				}
+				sum.Add(state.HashOf(record))
+			}
+			visit(svc, sum.Digest())
+		}
 	}
 }

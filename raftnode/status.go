@@ -1,11 +1,13 @@
 package raftnode
 
 import (
+	"context"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/raftnode/member"
+	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 
@@ -86,3 +88,13 @@ func (n *Node) Ready() error { return n.readiness.Ready() }
 // it was told of, how long ago the leader was last heard; else since when it knows of
 // something newer.
 func (n *Node) Lag() time.Duration { return n.readiness.Lag() }
+
+// ProbePeer makes a new connection to a peer address, runs the handshake and closes it. id,
+// unless empty, is the node that must answer there. It blocks for a few seconds at most.
+func (n *Node) ProbePeer(ctx context.Context, id, address string) error {
+	conn, err := n.mux.Dial(ctx, mux.RPC, address, mux.Identity{Node: id})
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}

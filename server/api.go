@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/httpapi/native/accounts"
+	"github.com/rollcall-io/rollcall/httpapi/native/diagnose"
 	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
@@ -48,6 +49,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 // nativeEndpoints are all endpoints of /api/v1.
 func nativeEndpoints(n *Node) []rest.Endpoint {
 	return slices.Concat(
+		diagnose.Endpoints(diagnoser(n)),
 		registryEndpoints(n),
 		members.Endpoints(n.raft.Membership()),
 	)

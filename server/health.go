@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/server/diagnostics"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
 	"github.com/rollcall-io/rollcall/server/roster"
@@ -39,6 +40,7 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		levelTopic:         n.opts.answerLevel,
+		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return diagnoser(n).Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),
 		lastbeats.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return lastBeats(n).Answer(ctx, q) },

@@ -1,8 +1,14 @@
 package server
 
 import (
+	"net"
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/diagnostics"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 )
 
@@ -43,4 +49,22 @@ func (c cluster) LagMs() int64 { return c.Lag().Milliseconds() }
 // lastBeats tells when instances last beat, on every node.
 func lastBeats(n *Node) lastbeats.Source {
 	return lastbeats.Source{Ages: n.monitor.LastBeats, Ask: n.raft.QueryPeers, Now: n.opts.wallClock}
+}
+
+// diagnoser measures this node and compares it with the others.
+func diagnoser(n *Node) diagnostics.Node {
+	return diagnostics.Node{
+		Cluster: n.raft, State: n.state, ServiceDigests: n.state.Inspector().EachServiceDigest, Metrics: n.metrics,
+		Now: n.opts.wallClock, Settings: n.opts.effective(), Join: n.opts.Join,
+		Describe: func() apiv1.NodeDiagnostics {
+			status := n.raft.Status()
+			_, port, _ := net.SplitHostPort(n.opts.grpcSettings().Address())
+			grpcPort, _ := strconv.Atoi(port) // 0 when the port is off
+			return apiv1.NodeDiagnostics{
+				ID: status.ID, Version: n.opts.Version, FreeDisk: status.FreeDisk,
+				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
+				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
+			}
+		},
+	}
 }

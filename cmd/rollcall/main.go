@@ -15,7 +15,9 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
 )
 
@@ -36,8 +38,8 @@ func commands() []*cobra.Command {
 	return slices.Concat(
 		[]*cobra.Command{logstore.Command()},
 		members.Commands(),
-		[]*cobra.Command{newServe(), newBench(), newHealth(), newStatus(), newSecret(), newVersion()},
-		catalog.Commands(), admin.Commands(),
+		[]*cobra.Command{newServe(), newBench(), newHealth(), newSecret(), newVersion()},
+		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(),
 	)
 }
 

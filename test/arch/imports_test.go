@@ -57,6 +57,7 @@ var allowed = map[string][]string{
 	"server":                        {"internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
 	"server/peers":                  {"registry", "internal/codec/peermsg", "internal/peerpb"},
 	"server/offline":                {"fsm", "raftnode/recovery"},
+	"server/diagnostics":            {"registry", "internal/apiv1"},
 	"test/cluster":                  {"registry", "server", "test/freeport", "test/wait", "raft"},
 	"test/grpcclient":               {"grpcapi/payload"},
 	"test/arch":                     {},

@@ -120,14 +120,10 @@ func (c *Client) Config() Config {
 	return cfg
 }
 
-// At returns a client of the single node at a URL or HOST:PORT. It shares the credentials
-// and connections of c and needs no Close.
-func (c *Client) At(addr string) (*Client, error) {
-	base, err := BaseURL(addr, strings.HasPrefix(c.bases[0], "https:"))
-	if err != nil {
-		return nil, err
-	}
-	return &Client{cfg: c.cfg, bases: []string{base}, http: c.http}, nil
+// Host returns the host name or IP address of the node that answered last.
+func (c *Client) Host() string {
+	u, _ := url.Parse(c.bases[c.first.Load()]) // New has parsed it before
+	return u.Hostname()
 }
 
 // Close closes the idle connections.

@@ -86,7 +86,7 @@ func resolve(flags *pflag.FlagSet) (cfg api.Config, saved contexts.Context, err 
 	if cfg.Timeout, _ = flags.GetDuration("timeout"); cfg.Timeout <= 0 {
 		return cfg, saved, fmt.Errorf("--timeout %s: must be positive", cfg.Timeout)
 	}
-	if saved, err = selectContext(text("context"), cfg.Addrs); err != nil {
+	if saved, err = selectContext(flags.Lookup("context"), cfg.Addrs); err != nil {
 		return cfg, saved, err
 	}
 	if len(cfg.Addrs) == 0 && !flags.Changed("addr") {
@@ -101,24 +101,22 @@ func resolve(flags *pflag.FlagSet) (cfg api.Config, saved contexts.Context, err 
 	return cfg, saved, nil
 }
 
-// selectContext returns the named context, or else the current one. The current context
-// applies only to its own addresses, so that its token never goes to another cluster.
-func selectContext(name string, addrs []string) (contexts.Context, error) {
+// selectContext returns the named context, or else the current one. Unless the command line
+// names it, a context applies only to its own addresses: its token must not go to another cluster.
+func selectContext(flag *pflag.Flag, addrs []string) (contexts.Context, error) {
 	none := contexts.Context{Addrs: []string{defaultAddr}}
 	file, err := contexts.Load()
-	if err != nil {
+	name := cmp.Or(flag.Value.String(), file.Current)
+	if err != nil || name == "" {
 		return none, err
 	}
-	if name != "" {
-		return file.Get(name)
-	}
-	current, found := file.Contexts[file.Current]
+	saved, err := file.Get(name)
 	foreign := slices.ContainsFunc(addrs, func(addr string) bool {
-		base, err := api.BaseURL(addr, current.CAFile != "" || current.CertFile != "")
-		return err != nil || !slices.Contains(current.Addrs, base)
+		base, err := api.BaseURL(addr, saved.CAFile != "" || saved.CertFile != "")
+		return err != nil || !slices.Contains(saved.Addrs, base)
 	})
-	if !found || foreign {
-		return none, nil
+	if foreign && !flag.Changed {
+		return none, err
 	}
-	return file.Get(file.Current)
+	return saved, err
 }

@@ -1,14 +1,15 @@
-package main
+package diagnose
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 )
 
 const wellStatus = `{"id":"n1","clusterId":"c","version":"v1","ready":true,"state":"Leader","leader":"n1","term":3,"applied":9,
@@ -19,15 +20,16 @@ func runStatus(t *testing.T, code int, body string, args ...string) (exit int, s
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if user, password, found := r.BasicAuth(); found && (user != "ann" || password != "s3cret") {
-			code = http.StatusForbidden
+			code = http.StatusUnauthorized
 		}
 		w.WriteHeader(code)
 		io.WriteString(w, body)
 	}))
 	defer node.Close()
-	var out, errs bytes.Buffer
-	exit = run(context.Background(), append([]string{"status", "--addr", node.URL}, args...), &out, &errs)
-	return exit, out.String(), errs.String()
+	s := clitest.New(t, Commands)
+	t.Setenv(cli.EnvPassword, "s3cret")
+	r := s.Exec(strings.Join(append([]string{"status", "--addr", node.URL}, args...), " "))
+	return r.Code, r.Stdout, r.Stderr
 }
 
 func TestStatus_HealthyNode(t *testing.T) {
@@ -48,7 +50,7 @@ func TestStatus_WhatIsNotWellIsNamedAndExitsWith1(t *testing.T) {
 		"diverged":    {`"term":3`, `"diverged":true`, "wipe its data directory"},
 		"member down": {`"state":"UP"`, `"state":"DOWN"`, "n1 is DOWN"},
 		"fenced":      {`"leases"`, `"sessions":{"fenced":true},"leases"`, "n1 cannot renew its sessions"},
-		"no vote":     {`"voter":true`, `"voter":false`, "has no vote yet"},
+		"no vote":     {`"voter":true`, `"voter":false`, "has no vote"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			exit, _, errs := runStatus(t, 200, strings.Replace(wellStatus, c.from, c.to, 1))
@@ -68,17 +70,16 @@ func TestStatus_WhatIsNotWellIsNamedAndExitsWith1(t *testing.T) {
 }
 
 func TestStatus_AccountsAndStrangers(t *testing.T) {
-	t.Setenv("ROLLCALL_PASSWORD", "s3cret")
 	if exit, _, _ := runStatus(t, 200, wellStatus, "--user", "ann"); exit != 0 {
 		t.Errorf("with an account: exit %d", exit)
 	}
-	if exit, _, errs := runStatus(t, 200, wellStatus, "--user", "bob"); exit != 1 || !strings.Contains(errs, "--user") {
+	if exit, _, errs := runStatus(t, 200, wellStatus, "--user", "bob"); exit != cli.ExitDenied || !strings.Contains(errs, "--user") {
 		t.Errorf("with another account: exit %d, %s", exit, errs)
 	}
 	if exit, _, errs := runStatus(t, 200, "<html>"); exit != 1 || !strings.Contains(errs, "is it a rollcall node?") {
 		t.Errorf("a stranger: exit %d, %s", exit, errs)
 	}
-	if exit, _, _ := runStatus(t, 200, wellStatus, "-o", "yaml"); exit != 2 {
-		t.Errorf("-o yaml: exit %d", exit)
+	if exit, _, _ := runStatus(t, 200, wellStatus, "-o", "xml"); exit != 2 {
+		t.Errorf("-o xml: exit %d", exit)
 	}
 }

@@ -1,0 +1,105 @@
+package admin
+
+import (
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func TestSettings(t *testing.T) {
+	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		s.Run("namespaces set prod --name Production", `namespaces set prod --description "Customer traffic" -o json`)
+		s.Show("namespaces")
+		s.Run("namespaces delete prod", "namespaces create test", "namespaces delete test -o json")
+		s.Show("switches set pushEnabled false --reason storm", "switches")
+		s.Run("switches set pushEnabled maybe")
+		s.Golden("settings")
+
+		for _, line := range []string{"audit -q storm --limit 1", "audit -q storm --limit 1 -o json"} {
+			s.Record(line, s.Until(line, clitest.Prints("storm")))
+		}
+		s.Golden("audit")
+
+		s.Run("contexts", "login prod -n shop", "login test -o json", "whoami")
+		s.Show("contexts use prod", "contexts")
+		s.Run("contexts delete prod", "contexts use prod", "whoami --context prod", "contexts delete test -o json")
+		s.Golden("contexts")
+
+		s.LoseQuorum(c)
+		s.NeedLeader("namespaces", "namespaces set a", "namespaces delete a", "switches", "switches set pushEnabled true",
+			"accounts", "accounts roles", "accounts delete a -y", "accounts bind a b", "accounts unbind a b",
+			"accounts grant b *:*:* r", "accounts revoke b *:*:* r")
+		for _, line := range []string{"namespaces", "switches", "accounts", "accounts roles", "audit"} {
+			s.Must(line + " --stale")
+		}
+	})
+}
+
+// lastWord keeps the last word written to it: the first password, which one node prints.
+type lastWord struct{ atomic.Pointer[string] }
+
+func (w *lastWord) Write(p []byte) (int, error) {
+	words := strings.Fields(string(p))
+	w.Store(&words[len(words)-1])
+	return len(p), nil
+}
+
+func TestAccounts(t *testing.T) {
+	var password *lastWord
+	withAuth := func(o *server.Options) {
+		if o.NodeID == "n1" { // a new cluster
+			password = &lastWord{}
+		}
+		o.Auth, o.Stdout = true, password
+	}
+	clitest.Live(t, Commands, withAuth, func(s *clitest.Shell, c *cluster.Cluster) {
+		c.Until("the first account", func() bool {
+			return password.Load() != nil && c.Members()[0].Node.State().Accounts().Key != ""
+		})
+		typed := func(input, line string) {
+			s.Stdin = input
+			s.Run(line)
+		}
+		s.Run("accounts")
+		typed("admin\n"+*password.Load()+"\n", "login root")
+		checkContextsFile(s, *password.Load())
+		typed("first secret", "accounts create ann")
+		typed("second secret", "accounts password ann -o json")
+		s.Show("accounts bind ann shop", "accounts grant shop prod:*:* rw", "accounts", "accounts roles")
+		typed("second secret", "login shop --user ann -o json")
+		s.Show("whoami")
+		s.Run("accounts")
+		typed("second secret\nthird secret", "accounts password")
+		typed("second secret", "login")
+		s.Show("logout")
+		s.Run("whoami", "contexts use root")
+		s.Show("accounts revoke shop prod:*:* rw", "accounts unbind ann shop")
+		typed("n\n", "accounts delete ann")
+		s.Show("accounts delete ann --yes")
+		s.Golden("accounts")
+
+		s.LoseQuorum(c)
+		s.Must("logout")
+		s.T.Setenv(cli.EnvPassword, *password.Load())
+		s.Must("login")
+		s.Must("whoami")
+		s.Stdin = "another secret"
+		s.NeedLeader("accounts create bob")
+	})
+}
+
+func checkContextsFile(s *clitest.Shell, password string) {
+	if info, err := os.Stat(contexts.Path()); err != nil || info.Mode().Perm() != 0o600 {
+		s.T.Errorf("the contexts file must have mode 0600: %v, %v", info, err)
+	}
+	if text, err := os.ReadFile(contexts.Path()); err != nil || strings.Contains(string(text), password) {
+		s.T.Errorf("the contexts file must not hold the password: %s, %v", text, err)
+	}
+}

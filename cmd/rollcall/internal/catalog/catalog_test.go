@@ -1,0 +1,166 @@
+package catalog
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+)
+
+// lasting keeps an ephemeral instance healthy without beats for the length of a test.
+const lasting = " -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000"
+
+func TestCommands(t *testing.T) {
+	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		s.Mask(` *"age": .*\n`, "") // absent in the first millisecond
+		registering(s)
+		overriding(s)
+		listing(s)
+		explaining(s)
+		completing(s)
+		connections(s, c.Members()[0])
+		mistakes(s)
+		withoutLeader(s, c)
+	})
+}
+
+func registering(s *clitest.Shell) {
+	s.Show("services", "register orders 10.0.0.1:8080 -m zone=eu"+lasting, "services set orders --threshold 0.25 -m team=a")
+	s.Must("register orders 10.0.0.2:8080 --weight 2" + lasting)
+	s.Must("register PAY@@billing [fd00::1]:443 -n prod -m note=\x1b[2J" + lasting)
+	s.Must("register old 10.0.0.3:80 --cluster east" + lasting)
+	s.Must("register old 10.0.0.3:80 --cluster west" + lasting)
+	s.Run("services delete old", "deregister old 10.0.0.3:80", "deregister old 10.0.0.3:80 --cluster east",
+		"deregister old 10.0.0.3 -o json", "deregister old 10.0.0.3:80", "services delete old",
+		"services set old", "services delete old -o json")
+	s.Golden("register")
+}
+
+func overriding(s *clitest.Shell) {
+	s.Show("set orders 10.0.0.1:8080 --weight 5 -m lane=blue --reason canary")
+	s.Run("drain orders 10.0.0.1 --for 1h") // would end the weight too
+	s.Show("drain orders 10.0.0.1")
+	s.Run("drain orders 10.0.0.2") // the last one that serves
+	s.Stdin = "y\n"
+	s.Run(`drain orders 10.0.0.2 --for 1h --reason "heap dump"`, "instances orders")
+	s.Show("overrides")
+	s.Run("drain orders 10.0.0.1 --undo", "set orders 10.0.0.1 -m lane-", "set orders 10.0.0.1 --clear",
+		"drain orders 10.0.0.1 --undo")
+	s.Golden("override")
+}
+
+func listing(s *clitest.Shell) {
+	s.Show("services -A", "service billing -g PAY -n prod", "instances --health disabled", "events orders --limit 2")
+	s.Run("services -q ord -o yaml", "instances -A --show-metadata", "instances -m zone=eu", "instances --port 1",
+		"events -A --kind deregistered --since 1h")
+	s.Golden("list")
+}
+
+func explaining(s *clitest.Shell) {
+	s.Show("explain billing")
+	s.Run("explain orders 10.0.0.2:8080", "service billing")
+	s.Golden("explain")
+}
+
+func completing(s *clitest.Shell) {
+	s.Mask(`! Completion ended.*\n`, "")
+	s.Run("__complete drain o", `__complete drain orders ""`, `__complete service -n prod ""`, "__complete services -n pr",
+		"__complete clients --node n2", "__complete drain --addr 127.0.0.1:1 o")
+	s.Golden("complete")
+}
+
+func connections(s *clitest.Shell, m *cluster.Member) {
+	client := grpcclient.Dial(s.T, m.Node.GRPC().Addr().String())
+	defer client.Close()
+	client.Subscribe("orders", "")
+	var clients []apiv1.Client
+	if err := json.Unmarshal([]byte(s.Must("clients -o json")), &clients); err != nil || len(clients) != 1 {
+		s.T.Fatalf("clients: %v, %v", clients, err)
+	}
+	s.Replace(clients[0].ID, "<client>")
+	s.Show("clients", "subscribers orders")
+	s.Golden("clients")
+}
+
+func mistakes(s *clitest.Shell) {
+	s.Run("register orders", `register "" 10.0.0.1:80`, "register orders 10.0.0.1", "register orders 10.0.0.1:99999",
+		"register orders 10.0.0.1:80 -m zone", "register orders 10.0.0.1:80 --keep --persistent",
+		"set orders 10.0.0.1", "drain orders 10.0.0.1 --for 0s", "services delte", "services -o xml")
+	s.Golden("mistakes")
+	s.Fails("register orders 10.0.0.1:80 --weight -1", cli.ExitUsage, "weight")
+	s.Fails("instances --health sick", cli.ExitUsage, "health")
+	s.Fails("watch orders --addr 127.0.0.1:1", cli.ExitUnavailable, "--addr")
+}
+
+func withoutLeader(s *clitest.Shell, c *cluster.Cluster) {
+	s.LoseQuorum(c)
+	reads := []string{"services", "service orders", "instances", "overrides", "events", "explain orders"}
+	s.NeedLeader(append(reads, "watch orders", "register new 10.0.0.1:80", "deregister orders 10.0.0.1",
+		"set orders 10.0.0.1 --weight 2", "drain orders 10.0.0.2 --stale", "services set new", "services delete new")...)
+	for _, line := range reads {
+		if out := s.Must(line + " --stale"); !strings.Contains(out, "orders") {
+			s.T.Errorf("%s --stale: %s", line, out)
+		}
+	}
+	s.Must("clients --stale")
+	s.Must("subscribers --stale")
+	watch := s.Start("watch orders --stale")
+	watch.Await("10.0.0.1:8080")
+	watch.Interrupt()
+}
+
+func TestCommandsThatKeepRunning(t *testing.T) {
+	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		followThroughNodeLoss(s, c)
+		keepRegistered(s)
+	})
+}
+
+// followThroughNodeLoss stops the node that the commands read from. The golden file shows
+// that they neither miss nor repeat a change.
+func followThroughNodeLoss(s *clitest.Shell, c *cluster.Cluster) {
+	s.Must("register orders 10.0.0.1:80" + lasting)
+	lines := []string{"watch orders", "watch ord* -o json", "events -f", "events -f -o json"}
+	var jobs []*clitest.Job
+	for _, line := range lines {
+		jobs = append(jobs, s.Start(line+" --addr "+c.Members()[2].HTTP+","+c.Members()[0].HTTP))
+	}
+	await := func(text string) {
+		for _, j := range jobs {
+			j.Await(text)
+		}
+	}
+	await("10.0.0.1")
+	c.Members()[2].Stop()
+	s.Must("register orders 10.0.0.2:80" + lasting)
+	await("10.0.0.2")
+	s.Must("set orders 10.0.0.2 --weight 777.5")
+	await("777.5")
+	s.Must("deregister orders 10.0.0.1")
+	await("deregistered")
+	for i, j := range jobs {
+		s.Record(lines[i], j.Interrupt())
+	}
+	s.Golden("follow")
+}
+
+func keepRegistered(s *clitest.Shell) {
+	job := s.Start("register kept 10.0.0.3:80 --keep -m preserved.heart.beat.interval=200" + lasting)
+	job.Await("Sending beats")
+	s.Until("instances kept -o json", func(r clitest.Result) bool {
+		var list []apiv1.Instance
+		return json.Unmarshal([]byte(r.Stdout), &list) == nil && len(list) == 1 &&
+			list[0].Lease.LastBeat.Sub(list[0].RegisteredAt) > 300*time.Millisecond
+	})
+	s.Must("deregister kept 10.0.0.3")
+	job.Await("registered it again")
+	s.Record("register kept 10.0.0.3:80 --keep", job.Interrupt())
+	s.Run("instances kept")
+	s.Golden("keep")
+}

@@ -1,0 +1,140 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// Thresholds of the checks.
+const (
+	maxSkew    = time.Second
+	slowAppend = 100 * time.Millisecond // the alert of docs/operations.md
+	minAppends = 100                    // of fewer, the 99th percentile is just the slowest one
+	fullDisk   = 512 << 20              // below it a node refuses writes
+	lowDisk    = 2 << 30
+)
+
+// examine judges what the members reported. It is a pure function.
+func examine(st status, d apiv1.Diagnostics) []finding {
+	findings := append(checkCluster(st, d), checkVersions(d.Nodes), checkClocks(d.Nodes))
+	for _, n := range d.Nodes {
+		findings = append(findings, checkPeers(n)...)
+	}
+	for _, check := range []func(apiv1.NodeDiagnostics) finding{checkFsync, checkDisk, checkOpenFiles} {
+		for _, n := range d.Nodes {
+			findings = append(findings, check(n))
+		}
+	}
+	return findings
+}
+
+func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
+	for _, problem := range st.Problems {
+		findings = append(findings, finding{"cluster", "", failed, problem,
+			"start the members that are down and read their logs; rollcall members remove drops one that is gone for good"})
+	}
+	if len(findings) == 0 {
+		detail := fmt.Sprintf("%s up, %s leads", output.Count(len(st.Members), "member"), st.Leader)
+		findings = append(findings, finding{"cluster", "", passed, detail, ""})
+	}
+	for _, id := range d.Unreachable {
+		findings = append(findings, finding{"cluster", id, warned, "not checked: it is cut off or runs an older version",
+			"run rollcall doctor with the --addr of that member"})
+	}
+	return findings
+}
+
+func checkVersions(nodes []apiv1.NodeDiagnostics) finding {
+	f, versions := finding{Check: "versions", Result: passed}, map[string]string{}
+	for _, n := range nodes {
+		versions[n.ID], f.Detail = n.Version, "all run "+n.Version
+	}
+	if len(slices.Compact(slices.Sorted(maps.Values(versions)))) > 1 {
+		f.Result, f.Detail = warned, output.Cell(versions)
+		f.Advice = "finish the upgrade: new features stay off until all members run the new version"
+	}
+	return f
+}
+
+func checkClocks(nodes []apiv1.NodeDiagnostics) finding {
+	f, worst := finding{Check: "clocks", Result: passed, Detail: "no skew above " + maxSkew.String()}, maxSkew
+	for _, n := range nodes {
+		for _, p := range n.Peers {
+			if behind := time.Duration(p.Behind); behind > worst {
+				worst, f.Result = behind, warned
+				f.Detail = fmt.Sprintf("%s is %s ahead of %s", n.ID, output.Cell(behind), p.ID)
+				f.Advice = "synchronize the clocks with NTP: tokens, overrides and event times depend on them"
+			}
+		}
+	}
+	return f
+}
+
+func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
+	for _, p := range n.Peers {
+		f, peer := finding{Node: n.ID, Result: failed, Detail: p.Error}, cmp.Or(p.ID, p.Address)
+		switch {
+		case p.Error == "":
+			continue
+		case p.ID == n.ID: // some NATs keep a node from reaching its own public address
+			f.Check, f.Result = "advertise", warned
+			f.Advice = "set --advertise of " + n.ID + " to an address that leads to its peer port"
+		case p.Reached:
+			f.Check = "handshake"
+			f.Advice = "check that " + peer + " responds, and that all nodes have the same --cluster-secret-file or CA"
+		default:
+			f.Check, f.Advice = "peers", "start "+peer+", open its peer port in the firewall, or correct its --advertise"
+		}
+		findings = append(findings, f)
+	}
+	if len(findings) > 0 || len(n.Peers) == 0 {
+		return findings
+	}
+	return []finding{{"peers", n.ID, passed, "reaches every advertised address, and all accept its credentials", ""}}
+}
+
+func checkFsync(n apiv1.NodeDiagnostics) finding {
+	p99 := time.Duration(n.AppendP99)
+	f := finding{Check: "fsync", Node: n.ID, Result: passed}
+	f.Detail = fmt.Sprintf("p99 up to %s in %d appends", output.Cell(max(p99, time.Millisecond)), n.Appends)
+	if p99 > slowAppend && n.Appends >= minAppends {
+		f.Result, f.Advice = warned, "move --data-dir to a local SSD that other programs do not load"
+	}
+	return f
+}
+
+func checkDisk(n apiv1.NodeDiagnostics) finding {
+	f := finding{Check: "disk", Node: n.ID, Result: passed, Detail: output.Bytes(n.FreeDisk) + " free"}
+	advice := "free space in --data-dir: below " + output.Bytes(fullDisk) + " a node refuses writes"
+	switch {
+	case n.FreeDisk == 0:
+		f.Result, f.Detail, f.Advice = warned, "full, or not measured on this system", advice
+	case n.FreeDisk < fullDisk:
+		f.Result, f.Advice = failed, advice
+	case n.FreeDisk < lowDisk:
+		f.Result, f.Advice = warned, advice
+	}
+	return f
+}
+
+func checkOpenFiles(n apiv1.NodeDiagnostics) finding {
+	f := finding{Check: "open files", Node: n.ID, Result: passed}
+	f.Detail = fmt.Sprintf("%d of %d in use", n.OpenFiles, n.MaxOpenFiles)
+	const advice = "raise the limit (ulimit -n, LimitNOFILE) or lower --max-connections"
+	switch {
+	case n.MaxOpenFiles == 0:
+		f.Detail = "no known limit"
+	case n.OpenFiles > n.MaxOpenFiles/10*9:
+		f.Result, f.Advice = failed, advice
+	case n.FitConnections < n.MaxConnections:
+		f.Result, f.Advice = warned, advice
+		f.Detail += fmt.Sprintf("; room for %d of %d connections", n.FitConnections, n.MaxConnections)
+	}
+	return f
+}

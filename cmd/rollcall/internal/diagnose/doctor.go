@@ -1,0 +1,126 @@
+package diagnose
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// The results of a check.
+const (
+	passed = "ok"
+	warned = "warn"
+	failed = "FAIL"
+)
+
+// reachTimeout bounds the attempt to reach one member from this machine.
+const reachTimeout = 3 * time.Second
+
+// finding is one line of the doctor's report.
+type finding struct {
+	Check  string `json:"check"`
+	Node   string `json:"node,omitempty"`
+	Result string `json:"result"`
+	Detail string `json:"detail"`
+	Advice string `json:"advice,omitempty"`
+}
+
+func newDoctor() *cobra.Command {
+	return cli.Remote(&cobra.Command{
+		Use:     "doctor",
+		GroupID: cli.GroupCluster,
+		Short:   "Check ports, secrets, clocks, disks, limits and versions, and say what to do",
+		Long: `Check the setup of every member. Each member dials the advertised peer address of all
+members, which tests ports, secrets and certificates; this machine dials their client ports.
+Point --addr at a node that cannot join to learn why. The exit code is 1 if a check fails;
+warnings do not count.`,
+		Example: "  rollcall doctor\n  rollcall doctor --addr n4 -o json",
+	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		st, err := readStatus(ctx, s.API)
+		if err != nil {
+			return err
+		}
+		var d apiv1.Diagnostics
+		if err := s.API.Do(ctx, survey("diagnostics"), &d); err != nil {
+			return err
+		}
+		findings := append(examine(st, d), reachAll(ctx, s.API, d.Nodes)...)
+		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
+			return err
+		}
+		if bad := slices.DeleteFunc(findings, func(f finding) bool { return f.Result != failed }); len(bad) > 0 {
+			return fmt.Errorf("%s failed", output.Count(len(bad), "check"))
+		}
+		return nil
+	})
+}
+
+func renderFindings(t *output.Text, findings []finding) {
+	t.Row("CHECK", "NODE", "RESULT", "DETAIL")
+	var advice []string
+	for _, f := range findings {
+		t.Row(f.Check, f.Node, f.Result, f.Detail)
+		if line := f.Check + ": " + f.Advice; f.Advice != "" && !slices.Contains(advice, line) {
+			advice = append(advice, line)
+		}
+	}
+	if len(advice) > 0 {
+		t.Line("")
+		t.Line("What to do:")
+	}
+	for _, line := range advice {
+		t.Line("  %s", line)
+	}
+}
+
+// reachAll tries the client ports of all members. A failure is only a warning: the clients
+// may live in another network than the operator.
+func reachAll(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) []finding {
+	findings := make([]finding, len(nodes))
+	var dials sync.WaitGroup
+	for i, n := range nodes {
+		dials.Go(func() {
+			f := finding{Check: "client ports", Node: n.ID, Result: passed}
+			host, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
+			if ip := net.ParseIP(host); host == "" || ip.IsUnspecified() {
+				host = c.Host() // a single node advertises no host
+			}
+			ports := []string{port}
+			if n.GRPCPort != 0 {
+				ports = append(ports, strconv.Itoa(n.GRPCPort))
+			}
+			f.Detail = "this machine reaches " + net.JoinHostPort(host, strings.Join(ports, " and "))
+			if err := reach(ctx, host, ports); err != nil {
+				f.Result, f.Detail = warned, err.Error()
+				f.Advice = "if clients run in this machine's network, open the port or correct --http-addr and --advertise"
+			}
+			findings[i] = f
+		})
+	}
+	dials.Wait()
+	return findings
+}
+
+func reach(ctx context.Context, host string, ports []string) error {
+	dialer := net.Dialer{Timeout: reachTimeout}
+	for _, port := range ports {
+		conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(host, port))
+		if err != nil {
+			return err
+		}
+		conn.Close()
+	}
+	return nil
+}

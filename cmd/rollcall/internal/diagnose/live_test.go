@@ -1,0 +1,157 @@
+package diagnose
+
+import (
+	"cmp"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"archive/zip"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+func TestCommands(t *testing.T) {
+	var skew atomic.Int64
+	var secretOfN3 string
+	addrs := map[string][2]string{}
+	for _, id := range []string{"n1", "n2", "n3"} {
+		addrs[id] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
+	}
+	tweak := func(o *server.Options) {
+		o.HTTPAddr, o.GRPCAddr = addrs[o.NodeID][0], addrs[o.NodeID][1]
+		if o.NodeID == "n3" {
+			o.ClusterSecretFile = cmp.Or(secretOfN3, o.ClusterSecretFile)
+			o.WallClock = func() time.Time { return time.Now().Add(time.Duration(skew.Load())) }
+		}
+	}
+	clitest.Live(t, Commands, tweak, func(s *clitest.Shell, c *cluster.Cluster) {
+		healthy(s)
+		debugBundle(s)
+
+		s.AllowElections() // nothing below depends on who leads
+		skew.Store(int64(time.Hour))
+		s.Until("doctor", matches(`clocks +- +warn +n3 is \w+ ahead of n[12]`))
+
+		secretOfN3 = filepath.Join(s.Dir, "secret")
+		if err := os.WriteFile(secretOfN3, []byte("the secret of another cluster"), 0o600); err != nil {
+			s.T.Fatal(err)
+		}
+		c.Members()[2].Stop()
+		c.Members()[2].Start()
+		s.Until("doctor", matches(`handshake +n1 +FAIL .*cluster secret`))
+		s.Until("doctor --addr "+c.Members()[2].HTTP, matches(`handshake +n3 +FAIL .*cluster secret`))
+
+		s.LoseQuorum(c)
+		s.Fails("status", cli.ExitFailure, "no leader is known")
+		s.Fails("verify", cli.ExitFailure, "members could not be compared")
+		s.Fails("doctor", cli.ExitFailure, "checks failed")
+		s.Until("doctor", clitest.Prints("start n2, open its peer port"))
+		s.Must("debug $DIR/alone.zip")
+		watch := s.Start("status --watch")
+		watch.Await("PROBLEM: no leader is known")
+		if r := watch.Interrupt(); r.Code != cli.ExitOK {
+			s.T.Errorf("Ctrl-C must end a watch without an error: %+v", r)
+		}
+	})
+}
+
+func matches(pattern string) func(clitest.Result) bool {
+	return func(r clitest.Result) bool { return regexp.MustCompile(pattern).MatchString(r.Stdout) }
+}
+
+// healthy records the reports of a healthy cluster, without what depends on the machine.
+func healthy(s *clitest.Shell) {
+	s.Mask(`[0-9a-f]{32}`, "<digest>")
+	s.Mask(`yes +\d+ +\d+ +\d+ `, "yes  <n>  <n>  <n> ")
+	s.Mask(`("(lagMs|freeDiskBytes|compensatedMs|snapshot)": )\d+`, "${1}<n>")
+	s.Mask(` and \d+`, " and <port>")
+	s.Mask(`(?m)^((fsync|disk|open files) +n\d).*`, "${1}  <result>  <detail>")
+	s.Mask(`(?s)\nWhat to do:.*`, "")
+	s.Mask(`("check": "(fsync|disk|open files)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
+	s.Mask(`(?s)(\n *"members": \[).*?\]`, "${1}<members>]") // in the order of joining, and as last heard
+	stalled := matches(`not checked|timeout|advertise\b|[Cc]andidate|"leader": ""|without the leader|(?m:^  "leases": \{\s+"leading": false)`)
+	for _, line := range []string{"status", "status -o json", "verify", "verify -o json", "doctor", "doctor -o json"} {
+		s.Record(line, s.Until(line, func(r clitest.Result) bool { return clitest.Succeeds(r) && !stalled(r) }))
+	}
+	s.Golden("healthy")
+}
+
+func debugBundle(s *clitest.Shell) {
+	var contents strings.Builder
+	var r clitest.Result
+	wait.Until(s.T, "a bundle of all members", func() bool {
+		os.Remove(filepath.Join(s.Dir, "b.zip"))
+		r = s.Exec("debug $DIR/b.zip -o json")
+		return strings.Count(r.Stdout, "metrics.txt") == 3 && strings.Contains(r.Stdout, "events.json")
+	})
+	s.Record("debug $DIR/b.zip -o json", r)
+	s.Mask(`\d+ files`, "<n> files")
+	s.Record("debug $DIR/c.zip", clitest.Result{Stdout: s.Must("debug $DIR/c.zip")})
+	s.Golden("debug")
+	s.Fails("debug $DIR/b.zip", cli.ExitFailure, "name another file")
+
+	archive, err := zip.OpenReader(filepath.Join(s.Dir, "b.zip"))
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	defer archive.Close()
+	for _, f := range archive.File {
+		text, err := fs.ReadFile(archive, f.Name)
+		if err != nil {
+			s.T.Fatal(err)
+		}
+		contents.Write(text)
+	}
+	for text, want := range map[string]bool{
+		"cluster_secret_file": true, "rollcall_store_seconds": true, "goroutine profile": true,
+		"a secret for tests only": false, " in 0 appends": false,
+	} {
+		if strings.Contains(contents.String(), text) != want {
+			s.T.Errorf("the bundle holds %q: %v, want %v", text, !want, want)
+		}
+	}
+}
+
+func TestVerify_NamesTheMemberAndTheServiceThatDiffer(t *testing.T) {
+	commands := func() []*cobra.Command { return append(Commands(), catalog.Commands()...) }
+	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		s.Must("services set intact")
+		s.Until("verify", clitest.Succeeds)
+		// n3 applies an entry that is in nobody's log.
+		forged, err := codec.EncodeCommand(command.Register{
+			Service: registry.NewServiceKey("", "", "forged"),
+			Spec:    registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "127.0.0.1", Port: 1}},
+		})
+		if err != nil {
+			s.T.Fatal(err)
+		}
+		n3 := c.Members()[2].Node
+		_, term, _ := n3.Raft().Leader()
+		entry := codec.PackEntry("n1", term, time.Now().UnixMilli(), [][]byte{forged})
+		n3.State().ApplyBatch([]*raft.Log{{Index: n3.State().Applied(), Term: term, Data: entry}})
+		s.Must("services set later")
+
+		s.Mask(`[0-9a-f]{32}`, "<digest>")
+		s.Record("verify", s.Until("verify", matches(`(?s)ok.*ok.*DIFFERS.*forged`)))
+		s.Golden("differs")
+	})
+}

@@ -1,0 +1,201 @@
+package manifest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+)
+
+const (
+	maxFile       = 64 << 20 // bytes
+	progressEvery = 200      // changes
+)
+
+// Commands returns the top-level commands of this package.
+func Commands() []*cobra.Command { return []*cobra.Command{newExport(), newDiff(), newApply()} }
+
+func addScope(cmd *cobra.Command) *string {
+	scope := cmd.Flags().StringP("namespace", "n", "", "only the namespace with this `id`, without accounts; default: all")
+	cli.CompleteFlag(cmd, "namespace", cli.CompleteNamespaces())
+	return scope
+}
+
+func newExport() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "export",
+		GroupID: cli.GroupInspect,
+		Short:   "Print what operators have configured, as YAML for apply",
+		Long: `Print namespaces, service settings, persistent instances, overrides, users and permissions.
+Passwords and ephemeral instances are left out: for a full copy, use rollcall backup.`,
+		Example: "  rollcall export > registry.yaml\n  rollcall export -n prod | rollcall diff -f - --context staging",
+	}
+	scope := addScope(cmd)
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		l, err := readLive(ctx, s.API, *scope)
+		if err == nil && *scope == "" {
+			if err = l.readAccounts(ctx, s.API); api.Status(err) == http.StatusForbidden {
+				err = nil
+				s.Note("You are no administrator: the export has no accounts, and only the services that you may read.")
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if s.Format == output.Table {
+			s.Format = output.YAML
+		}
+		return s.Print(l.manifest, nil)
+	})
+}
+
+// result is what diff and apply print. Applied counts the changes made, from the first.
+type result struct {
+	Changes []change `json:"changes"`
+	Applied int      `json:"applied"`
+}
+
+func (r result) print(s *cli.Session, summary string) error {
+	return s.Print(r, func(t *output.Text) {
+		renderChanges(t, r.Changes)
+		if len(r.Changes) == 0 {
+			t.Line("No changes: the cluster matches the file.")
+		} else {
+			t.Line("%s", summary)
+		}
+	})
+}
+
+// planned makes cmd read a file, compare it with the cluster and pass the changes to run.
+func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []change) error) *cobra.Command {
+	scope := addScope(cmd)
+	file := cmd.Flags().StringP("file", "f", "", "the manifest, YAML or JSON; - reads standard input")
+	prune := cmd.Flags().Bool("prune", false, "also delete what the sections in the file do not list")
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		if *file == "" {
+			return cli.Usagef("%s needs -f FILE; rollcall export writes one", cmd.Name())
+		}
+		want, err := load(ctx, s, *file, *scope)
+		if err != nil {
+			return cli.Usagef("%s: %w", *file, err)
+		}
+		l, err := readLive(ctx, s.API, *scope)
+		if err == nil && (want.Users != nil || want.Permissions != nil) {
+			err = l.readAccounts(ctx, s.API)
+		}
+		if err != nil {
+			return err
+		}
+		return run(ctx, s, plan(want, l, *prune))
+	})
+}
+
+func load(ctx context.Context, s *cli.Session, file, scope string) (m manifest, err error) {
+	in := io.NopCloser(s.Cmd.InOrStdin())
+	if file != "-" {
+		if in, err = os.Open(file); err != nil {
+			return m, errors.Unwrap(err) // the caller names the file
+		}
+	}
+	defer in.Close()
+	text, err := cli.Interruptible(ctx, func() ([]byte, error) { return io.ReadAll(io.LimitReader(in, maxFile+1)) })
+	if err != nil {
+		return m, err
+	}
+	if len(text) > maxFile {
+		return m, fmt.Errorf("is larger than %s: split it by namespace", output.Bytes(maxFile))
+	}
+	if m, err = parse(text); err != nil {
+		return m, err
+	}
+	err = m.normalize(scope)
+	m.Overrides = slices.DeleteFunc(m.Overrides, func(o override) bool {
+		expired := !o.Until.IsZero() && o.Until.Before(time.Now())
+		if expired {
+			s.Note("Skipping the override of %s: it ended at %s.", instanceName(o.InstanceKey), output.Cell(o.Until))
+		}
+		return expired
+	})
+	return m, err
+}
+
+func newDiff() *cobra.Command {
+	return planned(&cobra.Command{
+		Use:     "diff",
+		GroupID: cli.GroupInspect,
+		Short:   "Show what apply would change; exits 7 if there is anything",
+		Example: "  rollcall diff -f registry.yaml --prune",
+	}, func(_ context.Context, s *cli.Session, changes []change) error {
+		err := result{Changes: changes}.print(s, output.Count(len(changes), "difference")+".")
+		if err != nil || len(changes) == 0 {
+			return err
+		}
+		return cli.Exitf(cli.ExitDiffers, "the cluster differs from the file")
+	})
+}
+
+func newApply() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use:     "apply",
+		GroupID: cli.GroupChange,
+		Short:   "Make the cluster match a file",
+		Long: `Check the whole file, then create and update what it lists. A second run changes nothing.
+The changes are made one by one: after a failure, run apply again. --prune lists what it
+would delete and asks first; it never touches ephemeral instances or administrators.`,
+		Example: "  rollcall apply -f registry.yaml --dry-run\n  rollcall apply -f prod.yaml -n prod --prune --yes",
+	})
+	cli.AddYes(cmd)
+	dryRun := cmd.Flags().Bool("dry-run", false, "show the changes without making them")
+	return planned(cmd, func(ctx context.Context, s *cli.Session, changes []change) error {
+		total := output.Count(len(changes), "change")
+		if *dryRun {
+			return result{Changes: changes}.print(s, "Would apply "+total+" (dry run).")
+		}
+		if err := confirmDeletions(s, changes); err != nil {
+			return err
+		}
+		applied, err := apply(ctx, s, changes)
+		return errors.Join(err, result{changes, applied}.print(s, fmt.Sprintf("Applied %d of %s.", applied, total)))
+	})
+}
+
+func confirmDeletions(s *cli.Session, changes []change) error {
+	deletions := 0
+	for _, c := range changes {
+		if c.Action == remove {
+			deletions++
+			s.Note("To delete: %s %s", c.Kind, c.Name)
+		}
+	}
+	if deletions == 0 {
+		return nil
+	}
+	return s.Confirm("Delete " + output.Count(deletions, "item") + "?")
+}
+
+// apply makes the changes in order, stops at the first failure and returns how many it made.
+func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
+	for i, c := range changes {
+		_, err := s.Write(ctx, c.request)
+		if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {
+			return i, fmt.Errorf("%s %s %s: %w\nRun apply again to continue", c.Action, c.Kind, c.Name, err)
+		}
+		if c.Action == create && c.Kind == "user" {
+			s.Note("User %s cannot log in until you run: rollcall accounts password %[1]s", c.Name)
+		}
+		if (i+1)%progressEvery == 0 {
+			s.Note("Applied %d of %d changes", i+1, len(changes))
+		}
+	}
+	return len(changes), nil
+}

@@ -1,0 +1,97 @@
+package manifest
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// live is the cluster as a manifest, with the facts that a manifest leaves out.
+type live struct {
+	manifest
+	services  []apiv1.Service // also those that registrations created
+	unhealthy map[apiv1.InstanceKey]bool
+	admins    []string
+}
+
+// readLive reads one namespace or, if scope is empty, all. It leaves out the accounts.
+func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
+	l := &live{unhealthy: map[apiv1.InstanceKey]bool{}, manifest: manifest{
+		APIVersion: version, Namespaces: []namespace{}, Services: []service{}, Instances: []instance{},
+	}}
+	namespaces, err := api.List[apiv1.Namespace](ctx, c, api.Path("namespaces"), nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range namespaces {
+		if n.Manual && n.ID != registry.DefaultNamespace && inScope(n.ID, scope) == nil {
+			l.Namespaces = append(l.Namespaces, namespace{n.ID, n.NamespaceSpec})
+		}
+	}
+	if err := l.readServices(ctx, c, scope); err != nil {
+		return nil, err
+	}
+	if err := l.readInstances(ctx, c, scope); err != nil {
+		return nil, err
+	}
+	l.Overrides, err = api.List[override](ctx, c, api.Path("overrides"), api.Query("namespace", scope))
+	return l, err
+}
+
+func (l *live) readServices(ctx context.Context, c *api.Client, scope string) (err error) {
+	l.services, err = api.List[apiv1.Service](ctx, c, api.Path("services"), api.Query("namespace", scope))
+	for _, s := range l.services {
+		if clusters := slices.DeleteFunc(s.Clusters, hasDefaults); s.Manual || len(clusters) > 0 {
+			l.Services = append(l.Services, service{s.ServiceKey, s.ServiceSpec, clusters})
+		}
+	}
+	return err
+}
+
+func defaultCluster() apiv1.ClusterSpec {
+	return apiv1.ClusterSpec{Checker: apiv1.Checker{Type: registry.CheckTCP}}
+}
+
+func hasDefaults(c apiv1.ServiceCluster) bool {
+	return c.Checker == defaultCluster().Checker && len(c.Metadata) == 0
+}
+
+func (l *live) readInstances(ctx context.Context, c *api.Client, scope string) error {
+	filter := api.Query("namespace", scope, "owner", apiv1.OwnerPersistent)
+	instances, err := api.List[apiv1.Instance](ctx, c, api.Path("instances"), filter)
+	for _, in := range instances {
+		own := cmp.Or(in.Registered, &in.Values)
+		l.Instances = append(l.Instances, instance{in.InstanceKey, &own.Weight, &own.Enabled, in.App, own.Metadata})
+		l.unhealthy[in.InstanceKey] = !in.Healthy
+	}
+	return err
+}
+
+// readAccounts adds users and permissions. The administrator's role cannot be granted or
+// taken away, so no manifest has it.
+func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
+	users, err := api.List[apiv1.User](ctx, c, api.Path("users"), nil)
+	if err != nil {
+		return err
+	}
+	l.Users, l.Permissions = []user{}, []permission{}
+	for _, u := range users {
+		if u.Admin {
+			l.admins = append(l.admins, u.Name)
+		}
+		roles := slices.DeleteFunc(u.Roles, func(role string) bool { return role == account.RoleAdmin })
+		l.Users = append(l.Users, user{u.Name, roles})
+	}
+	roles, err := api.List[apiv1.Role](ctx, c, api.Path("roles"), nil)
+	for _, r := range roles {
+		for _, p := range r.Permissions {
+			l.Permissions = append(l.Permissions, permission(p))
+		}
+	}
+	return err
+}

@@ -1,0 +1,121 @@
+package manifest
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// resource is the unit of comparison: something that one request writes.
+type resource struct {
+	kind, name string
+	// values are the fields that count in a comparison, by dotted path.
+	values      map[string]any
+	put, remove api.Request
+	// implicit marks values that hold without a record, such as a cluster's defaults.
+	implicit bool
+}
+
+func (r resource) id() string { return r.kind + "?" + r.remove.Query.Encode() }
+
+// newResource describes what PUT and DELETE of /api/v1/KIND write.
+func newResource(kind, name string, selector url.Values, spec any) resource {
+	return resource{
+		kind: kind, name: name, values: flatten(spec),
+		put:    api.Request{Method: http.MethodPut, Path: api.Path(kind), Query: selector, Body: spec},
+		remove: api.Request{Method: http.MethodDelete, Path: api.Path(kind), Query: selector},
+	}
+}
+
+// flatten returns the JSON fields of spec, those of metadata and checker as "metadata.KEY".
+func flatten(spec any) map[string]any {
+	var fields map[string]any
+	raw, _ := json.Marshal(spec) // specs were decoded from JSON, so both steps succeed
+	_ = json.Unmarshal(raw, &fields)
+	flat := map[string]any{}
+	for name, value := range fields {
+		nested, ok := value.(map[string]any)
+		if !ok {
+			flat[name] = value
+		}
+		for key, value := range nested {
+			flat[name+"."+key] = value
+		}
+	}
+	return flat
+}
+
+// resources lists what m describes, each after what it depends on. An override precedes its
+// instance, so that a drained instance never takes traffic.
+func (m *manifest) resources(l *live) (all []resource) {
+	for _, n := range m.Namespaces {
+		all = append(all, newResource("namespace", n.ID, api.Query("namespace", n.ID), n.NamespaceSpec))
+	}
+	for _, s := range m.Services {
+		all = append(all, s.resources()...)
+	}
+	for _, o := range m.Overrides {
+		all = append(all, o.resource())
+	}
+	for _, in := range m.Instances {
+		all = append(all, in.resource(!l.unhealthy[in.InstanceKey]))
+	}
+	for _, u := range m.Users {
+		all = append(all, u.resources()...)
+	}
+	for _, p := range m.Permissions {
+		selector := api.Query("role", p.Role, "resource", p.Resource, "action", p.Action)
+		all = append(all, newResource("permission", p.Action+" on "+p.Resource+" for "+p.Role, selector, nil))
+	}
+	return all
+}
+
+func serviceName(k apiv1.ServiceKey) string { return k.Namespace + "/" + k.Group + "@@" + k.Service }
+
+func instanceName(k apiv1.InstanceKey) string {
+	return serviceName(k.ServiceKey) + " " + net.JoinHostPort(k.IP, strconv.Itoa(int(k.Port))) + " " + k.Cluster
+}
+
+func (s service) resources() []resource {
+	all := []resource{newResource("service", serviceName(s.ServiceKey), api.ServiceQuery(s.ServiceKey), s.ServiceSpec)}
+	for _, c := range s.Clusters {
+		selector := api.InstanceQuery(apiv1.InstanceKey{ServiceKey: s.ServiceKey, Cluster: c.Name})
+		r := newResource("cluster", serviceName(s.ServiceKey)+" "+c.Name, selector, c.ClusterSpec)
+		r.put.Path, r.implicit = api.Path("service", "cluster"), hasDefaults(c)
+		r.remove = r.put
+		r.remove.Body = defaultCluster()
+		all = append(all, r)
+	}
+	return all
+}
+
+func (o override) resource() resource {
+	return newResource("override", instanceName(o.InstanceKey), api.ExactInstanceQuery(o.InstanceKey), o.OverrideValues)
+}
+
+// resource keeps the health that the probes found: an edit must not revive a dead instance.
+func (in instance) resource(healthy bool) resource {
+	spec := apiv1.InstanceSpec{Weight: in.Weight, Enabled: in.Enabled, App: in.App, Metadata: in.Metadata}
+	r := newResource("instance", instanceName(in.InstanceKey), api.ExactInstanceQuery(in.InstanceKey), spec)
+	spec.Ephemeral, spec.Healthy = new(false), &healthy
+	r.put.Body = spec
+	return r
+}
+
+// resources gives a new user a random password that nobody learns.
+func (u user) resources() []resource {
+	r := newResource("user", u.Name, api.Query("user", u.Name), nil)
+	credentials := apiv1.Credentials{User: u.Name, Password: rand.Text()}
+	r.put = api.Request{Method: http.MethodPost, Path: api.Path("users"), Body: credentials}
+	all := []resource{r}
+	for _, role := range u.Roles {
+		all = append(all, newResource("role", role+" of "+u.Name, api.Query("role", role, "user", u.Name), nil))
+	}
+	return all
+}

@@ -1,0 +1,57 @@
+package apiv1
+
+// Verification compares the replicated state of all members at one log index.
+type Verification struct {
+	Index    uint64       `json:"index"`
+	Equal    bool         `json:"equal" doc:"All members that have a digest have the same one."`
+	Nodes    []NodeDigest `json:"nodes"`
+	Services []ServiceKey `json:"differingServices" doc:"At most 100, without those that changed after the index."`
+}
+
+// NodeDigest is the part of one member in a Verification.
+type NodeDigest struct {
+	ID     string `json:"id"`
+	Digest string `json:"digest,omitempty"`
+	Error  string `json:"error,omitempty" doc:"Why there is no digest."`
+}
+
+// Diagnostics is what each member measures of its machine and its peers.
+type Diagnostics struct {
+	Nodes       []NodeDiagnostics `json:"nodes" doc:"By id."`
+	Unreachable []string          `json:"unreachable" doc:"Ids of the members that did not answer."`
+}
+
+// NodeDiagnostics are the measurements of one member. A number is 0 where it is unknown.
+type NodeDiagnostics struct {
+	ID             string       `json:"id"`
+	Version        string       `json:"version"`
+	HTTPAddress    string       `json:"httpAddress" doc:"As advertised to clients."`
+	PeerAddress    string       `json:"peerAddress" doc:"As advertised to members."`
+	GRPCPort       int          `json:"grpcPort" doc:"0 when gRPC is off."`
+	FreeDisk       uint64       `json:"freeDiskBytes"`
+	Appends        uint64       `json:"appends" doc:"Synced appends to the log since the start."`
+	AppendP99      Duration     `json:"appendP99" doc:"Upper bound of the histogram bucket."`
+	OpenFiles      uint64       `json:"openFiles"`
+	MaxOpenFiles   uint64       `json:"maxOpenFiles"`
+	MaxConnections int          `json:"maxConnections" doc:"As configured."`
+	FitConnections int          `json:"fitConnections" doc:"What the limit on open files leaves of maxConnections."`
+	Peers          []PeerProbe  `json:"peers"`
+	Details        *NodeDetails `json:"details,omitempty"`
+}
+
+// PeerProbe is the result of a new connection to a member's advertised peer address. A node
+// probes itself too and, before it has a cluster, the addresses that it is to join.
+type PeerProbe struct {
+	ID      string   `json:"id,omitempty"`
+	Address string   `json:"address"`
+	Error   string   `json:"error,omitempty"`
+	Reached bool     `json:"reached" doc:"The TCP connection was made; an error then comes from the handshake."`
+	Behind  Duration `json:"clockBehind,omitempty" doc:"The peer's clock is behind this node's by at least so much."`
+}
+
+// NodeDetails are the parts of a debug bundle that only a node has. They hold no secret.
+type NodeDetails struct {
+	Settings   map[string]string `json:"settings"`
+	Metrics    string            `json:"metrics" doc:"Prometheus text format."`
+	Goroutines string            `json:"goroutines" doc:"Stacks with their counts, without arguments."`
+}

@@ -22,6 +22,7 @@ func TestSettings(t *testing.T) {
 		s.Run("switches set pushEnabled maybe")
 		s.Golden("settings")
 
+		s.Mask(`"node": "n\d"`, `"node": "<node>"`)
 		for _, line := range []string{"audit -q storm --limit 1", "audit -q storm --limit 1 -o json"} {
 			s.Record(line, s.Until(line, clitest.Prints("storm")))
 		}

@@ -89,7 +89,7 @@ func newSwitches() *cobra.Command {
 	cmd.AddCommand(cli.Remote(cli.AddReason(&cobra.Command{
 		Use:               "set NAME VALUE",
 		Short:             "Change a switch on all nodes",
-		Example:           `  rollcall switches set healthCheckEnabled false --reason "network maintenance"`,
+		Example:           `  rollcall switches set expireInstance false --reason "network maintenance"`,
 		ValidArgsFunction: cli.Positional(cli.CompleteNames("switches", func(v apiv1.Switch) string { return v.Name })),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
 		put := write(http.MethodPut, "switch", apiv1.SwitchValue{Value: args[1]}, "name", args[0])

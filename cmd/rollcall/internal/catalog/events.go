@@ -60,7 +60,9 @@ func followEvents(ctx context.Context, s *cli.Session, filter url.Values, past [
 	show := func(events []apiv1.Event) error {
 		for _, e := range events {
 			filter.Set("after", strconv.FormatUint(e.Seq, 10))
-			err := s.Stream(e, func(t *output.Text) { t.Row(e.Time, e.Namespace, serviceName(e.ServiceKey), e.Summary) })
+			err := s.Stream(e, func(t *output.Text) {
+				t.Row(e.Time, e.Namespace, serviceName(e.ServiceKey), address(e.IP, e.Port), e.Summary)
+			})
 			if err != nil {
 				return err
 			}
@@ -78,8 +80,8 @@ func followEvents(ctx context.Context, s *cli.Session, filter url.Values, past [
 
 func eventListing(scope apiv1.ServiceKey) cli.Listing[apiv1.Event] {
 	return within(scope, cli.Listing[apiv1.Event]{
-		Header: []any{"TIME", "KIND", "EVENT"},
-		Row:    func(e apiv1.Event) []any { return []any{e.Time, e.Kind, e.Summary} },
+		Header: []any{"TIME", "ADDRESS", "KIND", "EVENT"},
+		Row:    func(e apiv1.Event) []any { return []any{e.Time, address(e.IP, e.Port), e.Kind, e.Summary} },
 		Empty:  "No events found",
 	}, func(e apiv1.Event) apiv1.ServiceKey { return e.ServiceKey })
 }

@@ -78,7 +78,7 @@ func classify(err error) (code int, advice string) {
 	case status == http.StatusUnauthorized:
 		return ExitDenied, "\nRun rollcall login, or pass --user with the password in ROLLCALL_PASSWORD"
 	case status == http.StatusForbidden:
-		return ExitDenied, "\nAsk an administrator for the permission, or use another account: rollcall login --user NAME"
+		return ExitDenied, "\nrollcall whoami shows your permissions; rollcall login --user NAME changes the account"
 	case status == http.StatusPreconditionFailed:
 		return ExitFailure, "\nSomeone else changed it at the same time: run the command again"
 	}

@@ -26,8 +26,11 @@ func init() {
 // NewRoot returns the rollcall command with the given subcommands.
 func NewRoot(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
-		Use:           "rollcall",
-		Short:         "A service registry for fleets that speak Nacos",
+		Use:   "rollcall",
+		Short: "A service registry for fleets that speak Nacos",
+		Example: `  rollcall serve                                  # run a node
+  rollcall register orders 10.0.0.1:8080 --keep   # in a second terminal
+  rollcall instances orders                       # in a third`,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Args:          Args(),
@@ -89,6 +92,11 @@ func Args(names ...string) cobra.PositionalArgs {
 func suggestion(cmd *cobra.Command, word string) string {
 	cmd.SuggestionsMinimumDistance = cmp.Or(cmd.SuggestionsMinimumDistance, 2)
 	if near := cmd.SuggestionsFor(word); len(near) > 0 {
+		// Of equally distant names, the one with the same letters is the likeliest.
+		letters := func(s string) string { return string(slices.Sorted(slices.Values([]rune(s)))) }
+		if i := slices.IndexFunc(near, func(name string) bool { return letters(name) == letters(word) }); i >= 0 {
+			near = near[i : i+1]
+		}
 		return ", did you mean " + strings.Join(near, " or ") + "?"
 	}
 	return ""

@@ -101,7 +101,7 @@ func Complete(list Candidates) cobra.CompletionFunc {
 func Words(words ...string) cobra.CompletionFunc {
 	return func(_ *cobra.Command, _ []string, typed string) (found []string, _ cobra.ShellCompDirective) {
 		for _, w := range words {
-			if strings.HasPrefix(w, typed) && output.Escape(w) == w && !strings.ContainsAny(w, "$`(") {
+			if strings.HasPrefix(w, typed) && output.Escape(w) == w && !strings.ContainsAny(w, "$`(;|&<>") {
 				found = append(found, w)
 			}
 		}

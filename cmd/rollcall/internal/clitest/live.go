@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gin-gonic/gin"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -46,6 +47,7 @@ func Live(t *testing.T, commands func() []*cobra.Command, tweak func(*server.Opt
 }
 
 func start(t *testing.T, commands func() []*cobra.Command, tweak func(*server.Options)) (*Shell, *cluster.Cluster) {
+	gin.SetMode(gin.ReleaseMode)
 	c := cluster.Start(t, 3, func(o *server.Options) {
 		o.Version, o.EmptyServiceTTL, o.ElectionTimeout = "test", 0, 5*time.Second
 		if o.NodeID == "n1" {

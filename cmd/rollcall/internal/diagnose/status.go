@@ -151,6 +151,9 @@ func (s *status) render(t *output.Text) {
 		t.Row(m.ID, s.stateOf(m), role, m.Voter, term, applied, snapshot, lag, version, m.Address, m.PeerAddress)
 	}
 	t.Line("")
+	if len(s.LevelWaitsFor) > 0 {
+		t.Line("feature level %d; the next waits for %s", s.FeatureLevel, output.Cell(s.LevelWaitsFor))
+	}
 	renderLeases(t, s.Leases)
 	if s.Sessions.Total > 0 {
 		t.Line("sessions: %d, of this node %d", s.Sessions.Total, s.Sessions.Own)

@@ -16,6 +16,7 @@ func commands() []*cobra.Command { return append(Commands(), catalog.Commands().
 
 func TestCommands(t *testing.T) {
 	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		s.Mask(`([Aa]pplied"?:? )(\d+)`, "${1}#${2}") // a count, which the mask of log indexes must spare
 		s.Must("register busy 10.0.0.9:80 -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000")
 		s.Must("apply -f testdata/full.yaml --dry-run")
 		s.Run("export", "apply -f testdata/full.yaml")

@@ -52,7 +52,7 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 	switch {
 	case p.Type != message.TypeServerCheck && !known:
 		s.metrics.count("other", outcomeUnknown)
-		return message.Error(message.ErrorNoHandler, p.Type+" is not served here")
+		return message.Error(message.ErrorNoHandler, fmt.Sprintf("%.128s is not served here", p.Type))
 	case !s.ready() || p.Type == message.TypeServerCheck && !s.welcome():
 		s.metrics.count(p.Type, outcomeStarting)
 		return message.Error(message.ErrorStarting, starting)

@@ -30,6 +30,9 @@ func newMetrics(reg prometheus.Registerer, s *Server) *metrics {
 		func() float64 { return listening(s, (*transport.Listener).Open) })
 	f.NewCounterFunc(prometheus.CounterOpts{Name: "rollcall_grpc_sockets_refused_total", Help: "TCP connections closed at once because all places were taken."},
 		func() float64 { return listening(s, (*transport.Listener).Refused) })
+	f.NewCounterFunc(prometheus.CounterOpts{
+		Name: "rollcall_grpc_sockets_dropped_total", Help: "TCP connections closed for too many bytes of unfinished messages.",
+	}, func() float64 { return listening(s, (*transport.Listener).Dropped) })
 	return &metrics{
 		calls: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "rollcall_grpc_calls_total",

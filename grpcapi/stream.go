@@ -46,7 +46,10 @@ func (s *Server) Stream(stream payload.Stream) error {
 		return status.Error(codes.Unavailable, starting)
 	}
 	info := conn.NewInfo(setup, first.ClientIP)
-	begun := func() { s.acknowledge(c, info, setup) }
+	begun := func() {}
+	if setup.AbilityTable != nil {
+		begun = func() { acknowledge(c, info) }
+	}
 	if err := c.Serve(stream, info, begun, func(p *payload.Payload) { s.took(c, p) }); err != nil {
 		return status.Error(codes.FailedPrecondition, err.Error())
 	}
@@ -55,10 +58,7 @@ func (s *Server) Stream(stream payload.Stream) error {
 
 // acknowledge ends the negotiation with a client that began one. Watching by pattern is a
 // promise for configurations too, so clients of these are not told of it.
-func (s *Server) acknowledge(c *conn.Conn, info conn.Info, setup message.ConnectionSetup) {
-	if setup.AbilityTable == nil {
-		return
-	}
+func acknowledge(c *conn.Conn, info conn.Info) {
 	abilities := map[string]bool{abilityPersistent: true}
 	if info.Module == conn.ModuleNaming {
 		abilities[abilityFuzzyWatch] = true

@@ -39,7 +39,7 @@ func NewInfo(m message.ConnectionSetup, clientIP string) Info {
 
 func clean(s string) string {
 	if len(s) > registry.MaxSessionText {
-		s = s[:registry.MaxSessionText]
+		s = strings.Clone(s[:registry.MaxSessionText]) // a slice would keep the whole text alive
 	}
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == '\uFFFD' {

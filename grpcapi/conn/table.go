@@ -73,11 +73,17 @@ func (t *Table) HandleConn(ctx context.Context, s stats.ConnStats) {
 	}
 }
 
-// TagRPC and HandleRPC take no part.
+// TagRPC takes no part.
 func (t *Table) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }
 
-// HandleRPC takes no part.
-func (t *Table) HandleRPC(context.Context, stats.RPCStats) {}
+// HandleRPC takes each decoded message out of its connection's backlog.
+func (t *Table) HandleRPC(ctx context.Context, s stats.RPCStats) {
+	if in, decoded := s.(*stats.InPayload); decoded {
+		if c := From(ctx); c != nil {
+			c.socket.Decoded(in.WireLength)
+		}
+	}
+}
 
 // setUp makes a connection known under its id; false when it has ended meanwhile.
 func (t *Table) setUp(c *Conn, info Info) bool {

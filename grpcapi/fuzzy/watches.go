@@ -17,6 +17,8 @@ const (
 	batchSize = 10
 	// maxFlight bounds the messages of one watch that are not acknowledged.
 	maxFlight = 32
+	// maxKey is the length of the longest `namespace@@group@@name`.
+	maxKey = registry.MaxNamespace + registry.MaxGroup + registry.MaxName + 4
 )
 
 // State is the applied state of this node.
@@ -99,9 +101,11 @@ func (w *Watches) Watch(to Sender, p Pattern, known []string, initial bool) erro
 		w.match(pat)
 		w.patterns[p.Text] = pat
 	}
-	one := &watch{pattern: pat, to: to, initial: initial, first: true, known: make(map[string]bool, len(known))}
+	one := &watch{pattern: pat, to: to, initial: initial, first: true, known: make(map[string]bool)}
 	for _, key := range known[:min(len(known), w.opts.MaxMatches)] {
-		one.known[key] = true
+		if len(key) <= maxKey {
+			one.known[key] = true
+		}
 	}
 	one.at = time.Now().Add(w.opts.FirstDelay)
 	pat.watches[to] = one

@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // The types below read what a client may write for a value in more than one way. Null
@@ -51,7 +54,7 @@ func (n *Number) UnmarshalJSON(b []byte) error {
 		return err
 	}
 	v, err := strconv.ParseFloat(text, 64)
-	if err != nil {
+	if err != nil || math.IsNaN(v) {
 		return fmt.Errorf("%.40q is no number", text)
 	}
 	*n = Number{v, true}
@@ -66,12 +69,40 @@ func (n Number) Or(otherwise float64) float64 {
 	return otherwise
 }
 
+// Array is a JSON array of at most registry.MaxPublish elements.
+type Array[T any] []T
+
+// skipped is a JSON value that takes no memory.
+type skipped struct{}
+
+// UnmarshalJSON accepts anything.
+func (*skipped) UnmarshalJSON([]byte) error { return nil }
+
+// UnmarshalJSON counts before it decodes: three bytes, `{},`, would become a whole element.
+func (a *Array[T]) UnmarshalJSON(b []byte) error {
+	var count []skipped
+	if json.Unmarshal(b, &count) != nil {
+		return fmt.Errorf("%.40q stands where a list belongs", b)
+	}
+	if len(count) > registry.MaxPublish {
+		return fmt.Errorf("a list has %d elements, the limit is %d", len(count), registry.MaxPublish)
+	}
+	return json.Unmarshal(b, (*[]T)(a))
+}
+
+// maxText bounds any text of a request, in bytes. It lies above every field's own limit, whose
+// error names the field.
+const maxText = 64 << 10
+
 // Text is text, or a number or boolean taken as it is written.
 type Text string
 
 // UnmarshalJSON reads a text.
 func (t *Text) UnmarshalJSON(b []byte) error {
 	text, _, err := scalar(b)
+	if len(text) > maxText {
+		return fmt.Errorf("%.40q has %d bytes, the limit is %d", text, len(text), maxText)
+	}
 	if err == nil {
 		*t = Text(text)
 	}

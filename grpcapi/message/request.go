@@ -116,8 +116,8 @@ type InstanceRequest struct {
 // BatchInstanceRequest makes Instances all that the connection publishes in the service.
 type BatchInstanceRequest struct {
 	Service
-	Type      Text       `json:"type"`
-	Instances []Instance `json:"instances"`
+	Type      Text            `json:"type"`
+	Instances Array[Instance] `json:"instances"`
 }
 
 // ServiceQueryRequest asks for a list once.
@@ -143,11 +143,11 @@ type ServiceListRequest struct {
 
 // FuzzyWatchRequest watches which services there are.
 type FuzzyWatchRequest struct {
-	Namespace         Text   `json:"namespace"`
-	GroupKeyPattern   Text   `json:"groupKeyPattern"`
-	ReceivedGroupKeys []Text `json:"receivedGroupKeys"`
-	WatchType         Text   `json:"watchType"`
-	Initializing      Flag   `json:"initializing"`
+	Namespace         Text        `json:"namespace"`
+	GroupKeyPattern   Text        `json:"groupKeyPattern"`
+	ReceivedGroupKeys Array[Text] `json:"receivedGroupKeys"`
+	WatchType         Text        `json:"watchType"`
+	Initializing      Flag        `json:"initializing"`
 }
 
 // Ack is what a client answers to a push. What it says of success is not read: Go tells

@@ -42,6 +42,11 @@ type Payload struct {
 // errTruncated says that a message ends in the middle of a field.
 var errTruncated = errors.New("payload: message is cut short")
 
+// maxMetadata bounds type, headers and client address together, in bytes.
+const maxMetadata = 64 << 10
+
+var errMetadata = errors.New("payload: type and headers exceed 64 KiB")
+
 // size is the number of bytes of the JSON.
 func (p *Payload) size() int {
 	n := len(p.Body)
@@ -98,12 +103,15 @@ func (p *Payload) Append(b []byte) []byte {
 
 // Parse reads a payload in its wire form. Body is a part of b. Fields that are not known
 // are skipped, of one that is repeated the last counts, as protobuf asks. The error says
-// that b is no protobuf message.
+// that b is no protobuf message, or has more than 64 KiB of metadata.
 func Parse(b []byte) (*Payload, error) {
-	p := new(Payload)
+	p, metadata := new(Payload), 0
 	err := fields(b, func(number protowire.Number, value []byte) error {
 		switch number {
 		case fieldMetadata:
+			if metadata += len(value); metadata > maxMetadata {
+				return errMetadata
+			}
 			return p.parseMetadata(value)
 		case fieldBody:
 			return fields(value, func(number protowire.Number, value []byte) error {

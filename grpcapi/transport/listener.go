@@ -21,6 +21,8 @@ type Listener struct {
 	free    time.Time     // when the pace is used up to; Accept's alone
 	stopCh  chan struct{}
 	stop    sync.Once
+
+	backlogs backlogs
 }
 
 // acceptBurst is how many connections come in at once before the pace counts.
@@ -28,7 +30,10 @@ const acceptBurst = 512
 
 // Listen wraps a listener. perSecond is how many connections are let in a second.
 func Listen(l net.Listener, max int, perSecond float64) *Listener {
-	return &Listener{Listener: l, max: int64(max), gap: time.Duration(float64(time.Second) / perSecond), stopCh: make(chan struct{})}
+	return &Listener{
+		Listener: l, max: int64(max), gap: time.Duration(float64(time.Second) / perSecond), stopCh: make(chan struct{}),
+		backlogs: backlogs{limit: sharedBacklog, held: make(map[*Socket]int64)},
+	}
 }
 
 // Accept waits for a connection that still fits.
@@ -42,7 +47,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		if l.open.Add(1) <= l.max {
-			return &Socket{Conn: c, open: &l.open}, nil
+			return &Socket{Conn: c, open: &l.open, backlogs: &l.backlogs}, nil
 		}
 		l.open.Add(-1)
 		l.refused.Add(1)
@@ -91,6 +96,10 @@ type Socket struct {
 	err  error
 	// secure is set by the handshake when the client chose TLS.
 	secure atomic.Bool
+	closed atomic.Bool
+	// backlog is the bytes of messages that were read and not yet decoded.
+	backlog  atomic.Int64
+	backlogs *backlogs
 }
 
 // Close closes the connection and frees its place; it does so once and may be called by
@@ -98,6 +107,8 @@ type Socket struct {
 func (s *Socket) Close() error {
 	s.once.Do(func() {
 		s.open.Add(-1)
+		s.closed.Store(true)
+		s.backlogs.update(s)
 		s.err = s.Conn.Close()
 	})
 	return s.err

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	_ "google.golang.org/grpc/encoding/gzip" // a client may compress
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/stats"
 

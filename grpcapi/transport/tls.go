@@ -24,6 +24,14 @@ var errPlain = errors.New("plain text on a port that takes TLS only")
 // ServerHandshake looks at the first byte and does what the client began. gRPC calls it in
 // a goroutine of the connection and has set a deadline.
 func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	conn, info, err := s.handshake(raw)
+	if socket, ok := raw.(*Socket); ok && err == nil {
+		conn = &metered{Conn: conn, socket: socket, left: prefaceSize}
+	}
+	return conn, info, err
+}
+
+func (s sniffing) handshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	if s.certs == nil {
 		return raw, plainInfo(), nil
 	}

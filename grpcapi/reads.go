@@ -1,0 +1,111 @@
+package grpcapi
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// maxClusterList bounds a comma-separated list of clusters, in bytes. A subscription keeps it.
+const maxClusterList = 1 << 10
+
+func (c *call) query() (*payload.Payload, error) {
+	var r message.ServiceQueryRequest
+	key, err := c.reads(&r, &r.Service)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.Cluster) > maxClusterList {
+		return nil, registry.TooLong("cluster", string(r.Cluster), maxClusterList)
+	}
+	v := message.View{Clusters: string(r.Cluster), HealthyOnly: r.HealthyOnly.Value}
+	return message.List(c.in.Type, "", c.lists.List(c.conns.Present(key), v)), nil
+}
+
+// subscribe begins or ends a subscription; both are answered with the present list.
+func (c *call) subscribe() (*payload.Payload, error) {
+	var r message.SubscribeRequest
+	key, err := c.reads(&r, &r.Service)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.Clusters) > maxClusterList {
+		return nil, registry.TooLong("clusters", string(r.Clusters), maxClusterList)
+	}
+	service := c.opts.State.Service(key)
+	shown := service
+	if shown == nil {
+		shown = c.conns.Present(key)
+	}
+	list := c.lists.List(shown, message.View{Clusters: string(r.Clusters)})
+	if !r.Subscribe.Value {
+		c.conn.Unsubscribe(key, string(r.Clusters))
+	} else if err := c.conn.Subscribe(key, string(r.Clusters), service); err != nil {
+		return nil, err
+	}
+	return message.List(c.in.Type, "success", list), nil
+}
+
+// list is a page of the plain names of a group's services, in order.
+func (c *call) list() (*payload.Payload, error) {
+	var r message.ServiceListRequest
+	if err := c.decode(&r); err != nil {
+		return nil, err
+	}
+	namespace, group := r.NamespaceID(), r.Group()
+	if err := c.mayScan(namespace); err != nil {
+		return nil, err
+	}
+	names := make([]string, 0)
+	for _, s := range c.opts.State.Services(namespace) {
+		if s.Key.Group() == group {
+			names = append(names, s.Key.Name())
+		}
+	}
+	slices.Sort(names)
+	size := int(min(max(r.PageSize.Value, 0), 1<<20))
+	from := min(int(min(max(r.PageNo.Value, 1), 1<<20)-1)*size, len(names))
+	page := names[from:min(from+size, len(names))]
+	return message.Answer(message.Answers[c.in.Type], message.ServiceListResponse{
+		Result: message.Done(), Count: len(names), ServiceNames: page,
+	}), nil
+}
+
+// fuzzyWatch begins or ends a watch of which services there are.
+func (c *call) fuzzyWatch() (*payload.Payload, error) {
+	var r message.FuzzyWatchRequest
+	if err := c.decode(&r); err != nil {
+		return nil, err
+	}
+	pattern, err := fuzzy.Parse(string(r.GroupKeyPattern))
+	if err != nil {
+		return nil, err
+	}
+	if err := c.mayScan(pattern.Namespace); err != nil {
+		return nil, err
+	}
+	kind := message.Answers[c.in.Type]
+	switch r.WatchType {
+	case message.CancelWatch:
+		c.watches.Cancel(c.conn, pattern.Text)
+	case message.Watch:
+		known := make([]string, 0, len(r.ReceivedGroupKeys))
+		for _, key := range r.ReceivedGroupKeys {
+			known = append(known, string(key))
+		}
+		var limit *fuzzy.LimitError
+		if err := c.watches.Watch(c.conn, pattern, known, r.Initializing.Value); errors.As(err, &limit) {
+			return message.Answer(kind, message.Failed(limit.Code, limit.Text)), nil
+		}
+		if c.conn.Ended() { // it may have left before it came
+			c.watches.Leave(c.conn)
+		}
+	default:
+		return nil, registry.Invalid("watchType", string(r.WatchType), "must be WATCH or CANCEL_WATCH")
+	}
+	return message.Answer(kind, message.Done()), nil
+}

@@ -37,14 +37,23 @@ func (s *Server) Fence(on bool) {
 	}
 	s.opts.Logger.Warn("gRPC clients that publish are sent to other nodes", "fenced", on)
 	if on {
-		select {
-		case s.fenceCh <- struct{}{}:
-		default:
-		}
+		s.Shed()
+	} else {
+		s.shedding.Store(false)
 	}
 }
 
-// runFence closes connections that publish while the node is fenced.
+// Shed closes the connections that publish, spread over FenceSpread, so that their clients try
+// the next node of their lists. Their instances stay, and they may come back. It does not block.
+func (s *Server) Shed() {
+	s.shedding.Store(true)
+	select {
+	case s.fenceCh <- struct{}{}:
+	default:
+	}
+}
+
+// runFence closes connections that publish after each Shed, until a fence is lifted.
 func (s *Server) runFence(ctx context.Context) error {
 	for {
 		select {
@@ -65,7 +74,7 @@ func (s *Server) runFence(ctx context.Context) error {
 			if !sleepUntil(ctx, at) {
 				return ctx.Err()
 			}
-			if !s.fenced.Load() {
+			if !s.shedding.Load() {
 				break
 			}
 			c.Close(conn.Fenced)

@@ -36,6 +36,7 @@ type Server struct {
 	wasReady atomic.Bool
 	draining atomic.Bool
 	fenced   atomic.Bool
+	shedding atomic.Bool
 	fenceCh  chan struct{} // holds one
 }
 

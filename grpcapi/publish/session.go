@@ -166,12 +166,12 @@ func (s *session) present() bool {
 	return unsure || found
 }
 
-// publishes tells whether the session has a set in the registry.
+// publishes tells whether the session has a set in the registry, or waits for one to commit.
 func (s *session) publishes() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range s.wants {
-		if len(w.committed) > 0 {
+		if len(w.committed) > 0 || len(w.specs) > 0 {
 			return true
 		}
 	}

@@ -9,10 +9,10 @@ import (
 
 // metrics are the package's series, all named rollcall_session_….
 type metrics struct {
-	age             *prometheus.GaugeVec
-	lost, excepted  prometheus.Counter
-	failed, unknown prometheus.Counter
-	fences          prometheus.Counter
+	age              *prometheus.GaugeVec
+	lost, excepted   prometheus.Counter
+	failed, unknown  prometheus.Counter
+	fences, renewing prometheus.Counter
 	// aged are the nodes that age shows; the scan loop's own.
 	aged map[string]bool
 }
@@ -44,9 +44,10 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 			Name: subsystem + "renew_age_seconds", Help: "Time since a node last renewed its sessions, on the leader.",
 		}, []string{"node"}),
 		lost: closes.WithLabelValues("node_lost"), excepted: closes.WithLabelValues("excepted"),
-		failed:  counter("renewals_failed_total", "Renewals that no leader took."),
-		unknown: counter("outcome_unknown_total", "Closes whose outcome was unknown at first."),
-		fences:  counter("fences_total", "Times that this node fenced itself."),
+		failed:   counter("renewals_failed_total", "Renewals that no leader took."),
+		unknown:  counter("outcome_unknown_total", "Closes whose outcome was unknown at first."),
+		renewing: counter("renewal_seconds_total", "Time spent on renewals, the round trip to the leader included."),
+		fences:   counter("fences_total", "Times that this node fenced itself."),
 	}
 }
 

@@ -46,6 +46,8 @@ type Connections interface {
 	// Fence tells that this node's sessions run out while others can serve: publishers are to
 	// be sent away within seconds and new ones refused, until it is called with false.
 	Fence(on bool)
+	// Shed sends the present publishers away within seconds and refuses nobody.
+	Shed()
 	// Publishing is the number of connections that publish.
 	Publishing() int
 }

@@ -20,6 +20,8 @@ const (
 type failure struct {
 	failing bool
 	since   time.Duration
+	// shedAfter is the length of the failure at which publishers are next sent away.
+	shedAfter time.Duration
 }
 
 // renewLoop renews this node's sessions until ctx ends.
@@ -42,7 +44,9 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 		m.renewed(f)
 		return true
 	}
+	began := m.opts.Now()
 	answer, err := m.renewAtLeader(ctx)
+	m.metrics.renewing.Add(max(m.opts.Now()-began, 0).Seconds())
 	if err == nil {
 		m.notes.set(answer.Term, answer.Silent, m.opts.Now())
 		m.renewed(f)
@@ -54,8 +58,12 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	m.metrics.failed.Inc()
 	now := m.opts.Now()
 	if !f.failing {
-		f.failing, f.since = true, now
+		*f = failure{failing: true, since: now, shedAfter: m.opts.fenceAfter()}
 		m.log.Debug("sessions not renewed", "err", err)
+	}
+	if now-f.since >= f.shedAfter {
+		f.shedAfter = 2 * (now - f.since)
+		m.shed(err)
 	}
 	if now-f.since >= m.opts.fenceAfter() {
 		m.fence(ctx, err)
@@ -92,8 +100,18 @@ func (m *Manager) renewed(f *failure) {
 	}
 }
 
-// fence sends the publishers elsewhere, if there is an elsewhere: without a leader that
-// somebody knows moving would not help them.
+// shed makes publishers try other nodes. A node that reaches no peer cannot tell a lost quorum
+// from a partition behind which a leader is about to close its sessions. Clients can: they find
+// the majority if there is one, and otherwise come back. See docs/decisions/021.
+func (m *Manager) shed(cause error) {
+	if c := m.opts.Connections; c != nil && c.Publishing() > 0 {
+		m.log.Warn("sessions cannot be renewed: publishers are asked to reconnect", "err", cause)
+		c.Shed()
+	}
+}
+
+// fence also refuses new clients, but only when a peer knows a leader: otherwise no node may be
+// better off, and this one can still serve reads.
 func (m *Manager) fence(ctx context.Context, cause error) {
 	if m.fenced.Load() || m.opts.Connections == nil {
 		return

@@ -372,3 +372,19 @@ func TestTakeOver_ANodeThatComesBackWithinTheGraceStays(t *testing.T) {
 		}
 	})
 }
+
+// A node that reached no peer kept its publishers, and the majority removed their instances.
+func TestShed_PublishersLeaveANodeThatReachesNobody(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		w.publish(n2, 3)
+		time.Sleep(5 * time.Second)
+		w.depose()
+		began := time.Now()
+		for want, second := range []time.Duration{7, 12, 28, 60, 120} { // less and less often
+			time.Sleep(time.Until(began.Add(second * time.Second)))
+			if got := int(n2.sheds.Load()); got != want {
+				t.Errorf("shed %d times after %d s, want %d", got, second, want)
+			}
+		}
+	})
+}

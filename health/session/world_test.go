@@ -45,6 +45,7 @@ type logged struct {
 
 // node is one node's view: State, Cluster and Connections of its Manager.
 type node struct {
+	sheds atomic.Int32
 	*world
 	id      string
 	epoch   uint64
@@ -299,6 +300,8 @@ func (n *node) Fence(bool) {
 	defer n.mu.Unlock()
 	n.fences = append(n.fences, time.Now())
 }
+
+func (n *node) Shed() { n.sheds.Add(1) }
 
 func (n *node) Publishing() int { return n.left(n) }
 

@@ -51,6 +51,9 @@ func (h *Instances) override(ctx context.Context, key registry.InstanceKey, edit
 	return err
 }
 
+// author is the caller's account or, without accounts, its address.
+func author(r *request.Context) string { return cmp.Or(r.Origin.User, r.Origin.Addr) }
+
 // update is PUT: it sets weight, enabled and metadata, omitted ones to their defaults. An
 // unknown instance of a known service is answered ok, as in Nacos.
 func (h *Instances) update(r *request.Context, key registry.ServiceKey) error {
@@ -88,6 +91,7 @@ func (h *Instances) overrideFields(
 		return spec, err
 	}
 	return spec, h.override(r.Context(), spec.Address.In(key), func(o *registry.Override) {
+		o.Author = author(r)
 		if chosen("weight") {
 			o.Weight = &spec.Weight
 		}
@@ -112,11 +116,14 @@ func (h *Instances) batch(combine func(old, given registry.Metadata) registry.Me
 		if err != nil {
 			return err
 		}
+		who := author(r)
 		group, ctx := errgroup.WithContext(r.Context())
 		group.SetLimit(batchWriters)
 		for _, t := range targets {
 			group.Go(func() error {
-				err := h.override(ctx, t.In(key), func(o *registry.Override) { o.Metadata = combine(o.Metadata, metadata) })
+				err := h.override(ctx, t.In(key), func(o *registry.Override) {
+					o.Metadata, o.Author = combine(o.Metadata, metadata), who
+				})
 				if errors.Is(err, registry.ErrInstanceNotFound) {
 					return nil // it left meanwhile
 				}

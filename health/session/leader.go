@@ -59,7 +59,7 @@ func (t *term) scanLoop(ctx context.Context) {
 func (t *term) scan() {
 	d := t.table.scan(t.opts.State.SessionNodes())
 	t.metrics.setAges(t.table.ages())
-	if len(d.lost)+len(d.excepted) == 0 {
+	if len(d.lost)+len(d.excepted)+len(d.silent)+len(d.disconnected) == 0 {
 		return
 	}
 	select {
@@ -98,7 +98,7 @@ func (t *term) close(ctx context.Context, d due) error {
 			}
 		}
 	}
-	return nil
+	return t.closeSuperseded(ctx, d)
 }
 
 // closeLost closes all sessions of a silent start, batch by batch. Leadership is proven after a

@@ -11,6 +11,7 @@ import (
 type metrics struct {
 	age              *prometheus.GaugeVec
 	lost, excepted   prometheus.Counter
+	superseded       prometheus.Counter
 	failed, unknown  prometheus.Counter
 	fences, renewing prometheus.Counter
 	// aged are the nodes that age shows; the scan loop's own.
@@ -29,7 +30,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 		auto.NewGaugeFunc(prometheus.GaugeOpts{Name: subsystem + name, Help: help}, of)
 	}
 	closes := auto.NewCounterVec(prometheus.CounterOpts{
-		Name: subsystem + "closes_total", Help: "Sessions that this leader closed, by reason: node_lost, excepted.",
+		Name: subsystem + "closes_total", Help: "Sessions that this leader closed, by reason: node_lost, excepted, superseded.",
 	}, []string{"reason"})
 	gauge("sessions", "Sessions in this node's state.", func() float64 { return float64(m.Status().Sessions) })
 	gauge("fenced", "1 while this node sends its publishers elsewhere.", func() float64 {
@@ -44,10 +45,11 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 			Name: subsystem + "renew_age_seconds", Help: "Time since a node last renewed its sessions, on the leader.",
 		}, []string{"node"}),
 		lost: closes.WithLabelValues("node_lost"), excepted: closes.WithLabelValues("excepted"),
-		failed:   counter("renewals_failed_total", "Renewals that no leader took."),
-		unknown:  counter("outcome_unknown_total", "Closes whose outcome was unknown at first."),
-		renewing: counter("renewal_seconds_total", "Time spent on renewals, the round trip to the leader included."),
-		fences:   counter("fences_total", "Times that this node fenced itself."),
+		superseded: closes.WithLabelValues("superseded"),
+		failed:     counter("renewals_failed_total", "Renewals that no leader took."),
+		unknown:    counter("outcome_unknown_total", "Closes whose outcome was unknown at first."),
+		renewing:   counter("renewal_seconds_total", "Time spent on renewals, the round trip to the leader included."),
+		fences:     counter("fences_total", "Times that this node fenced itself."),
 	}
 }
 

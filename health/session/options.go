@@ -23,6 +23,8 @@ type State interface {
 	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
 	// Session is a session by its connection id, and whether it is there.
 	Session(id string) (s *registry.Session, found bool)
+	// Instance is a registered instance, nil when there is none.
+	Instance(registry.InstanceKey) *registry.Instance
 }
 
 // Cluster is the way to the log, to the leader and to the other nodes.

@@ -90,6 +90,9 @@ type due struct {
 	at       time.Duration
 	lost     []start
 	excepted map[start][]string
+	// silent starts and disconnected sessions have time left, unless they are superseded.
+	silent       []start
+	disconnected []string
 }
 
 // scan takes up what the state shows and returns what is due.
@@ -116,6 +119,11 @@ func (t *table) scan(nodes []registry.SessionNode) due {
 		case t.lostLocked(e, now):
 			d.lost = append(d.lost, key)
 		default:
+			if now-e.seen > silentAfter {
+				d.silent = append(d.silent, key)
+			} else {
+				d.disconnected = slices.AppendSeq(d.disconnected, maps.Keys(e.excepted))
+			}
 			if ids := t.overdueLocked(e, now); len(ids) > 0 {
 				d.excepted[key] = ids
 			}

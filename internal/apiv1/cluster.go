@@ -49,9 +49,21 @@ type Status struct {
 	Members   []StatusMember `json:"members"`
 	Leases    Leases         `json:"leases"`
 	Sessions  Sessions       `json:"sessions"`
+	GRPC      *GRPCPort      `json:"grpc,omitempty" doc:"Absent when the gRPC port is off."`
 
 	FeatureLevel  uint32   `json:"featureLevel,omitempty"`
 	LevelWaitsFor []string `json:"levelWaitsFor,omitempty" doc:"Members that are older, hold the level or are down."`
+}
+
+// GRPCPort summarises a node's gRPC clients. Counters start at zero with the process.
+type GRPCPort struct {
+	Connections   int               `json:"connections"`
+	Subscriptions int               `json:"subscriptions"`
+	Clients       map[string]int    `json:"clients" doc:"Open connections by client name and version."`
+	Pushes        uint64            `json:"pushes"`
+	Acked         uint64            `json:"acked"`
+	AckMeanMs     float64           `json:"ackMeanMs" doc:"Mean time from a push to its acknowledgement."`
+	Ended         map[string]uint64 `json:"ended" doc:"Closed connections by reason."`
 }
 
 // Sessions counts the sessions of gRPC connections.

@@ -34,7 +34,7 @@ func Status(st report.NodeStatus) apiv1.Status {
 		LagMs: st.LagMs, FreeDisk: st.FreeDisk, Diverged: st.Diverged, Services: st.Services, Instances: st.Instances,
 		FeatureLevel: st.FeatureLevel, LevelWaitsFor: st.LevelWaitsFor,
 		Members: make([]apiv1.StatusMember, 0, len(st.Members)), Leases: leasesOf(st.Leases),
-		Sessions: sessionsOf(st.Sessions),
+		Sessions: sessionsOf(st.Sessions), GRPC: grpcOf(st.GRPC),
 	}
 	for _, m := range st.Members {
 		a.Members = append(a.Members, memberOf(m))
@@ -45,4 +45,14 @@ func Status(st report.NodeStatus) apiv1.Status {
 func memberOf(m report.Member) apiv1.StatusMember {
 	return apiv1.StatusMember{ID: m.ID, Address: m.Address, PeerAddress: m.PeerAddress, State: m.State,
 		Leader: m.Leader, Voter: m.Voter}
+}
+
+func grpcOf(g *report.GRPCStatus) *apiv1.GRPCPort {
+	if g == nil {
+		return nil
+	}
+	return &apiv1.GRPCPort{
+		Connections: g.Connections, Subscriptions: g.Subscriptions, Clients: g.Clients,
+		Pushes: g.Pushes, Acked: g.Acked, AckMeanMs: float64(g.AckMean.Microseconds()) / 1000, Ended: g.Ended,
+	}
 }

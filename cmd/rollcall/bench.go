@@ -1,27 +1,25 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
+	"context"
 	"fmt"
-	"io"
 	"os"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/loadgen"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 )
 
-func newBench() *cobra.Command {
-	o := loadgen.Options{Conns: 64, Duration: 10 * time.Second, Instances: 10_000, Interval: 5 * time.Second}
-	var output string
-	cmd := &cobra.Command{
-		Use:   "bench LOAD",
-		Short: "Put load on a cluster: " + strings.Join(loadgen.Ops, ", "),
-		Long: `Put load on a running cluster and report rates and latencies.
+// grpcFleet is the default size of a gRPC load, where each instance takes a socket.
+const grpcFleet = 1000
+
+const benchHelp = `Put load on a running cluster and report rates and latencies.
 
 register     registers new instances, at most --instances of them
 reregister   registers the same instances again
@@ -30,61 +28,85 @@ live         lets --instances beat every --interval for --duration, as a fleet a
              does, and reports by how much the Raft index moved (0 is right; the comparison of
              digests that the registrations before it are owed may add 1) and how many were
              shown unhealthy (0 is right)
+grpc         connects --instances gRPC clients, each of which registers one instance and
+             subscribes to its service; then makes --rate changes a second and measures the
+             time until subscribers on other nodes have them
+grpc-idle    connects such clients and lets them rest for --duration, with a health check every
+             --interval; reports log entries, memory and CPU of the nodes (run 3m or longer for
+             exact memory); then drops all connections and makes them again at once
 
 What a run registers is removed at its end, also when it is interrupted. With accounts on
 (serve --auth) name one with --user and put its password into the environment variable
-ROLLCALL_PASSWORD.`,
-		Example: "  rollcall bench register --addr n1:8848,n2:8848,n3:8848\n  rollcall bench live --instances 10000 --duration 5m",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return &usageError{fmt.Errorf("bench needs one load: %s", strings.Join(loadgen.Ops, ", "))}
-			}
-			return nil
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Op, o.Prefix = args[0], "bench-"+strconv.Itoa(os.Getpid())
-			o.Password = envOr("ROLLCALL_PASSWORD", "")
-			if err := o.Validate(); err != nil {
-				return &usageError{err}
-			}
-			if output != "table" && output != "json" {
-				return &usageError{fmt.Errorf("--output %q: must be table or json", output)}
-			}
-			report, err := loadgen.Run(cmd.Context(), o, cmd.ErrOrStderr())
-			if err != nil {
-				return err
-			}
-			return show(cmd.OutOrStdout(), output, report)
-		},
+ROLLCALL_PASSWORD.`
+
+const benchExamples = `  rollcall bench register --addr n1:8848,n2:8848,n3:8848
+  rollcall bench live --instances 10000 --duration 5m
+  rollcall bench grpc --addr n1:8848,n2:8848,n3:8848 -o json
+  rollcall bench grpc-idle --instances 5000 --duration 5m`
+
+func newBench() *cobra.Command {
+	var o loadgen.Options
+	cmd := &cobra.Command{
+		Use: "bench LOAD", Short: "Put load on a cluster and report rates and latencies", GroupID: cli.GroupCluster,
+		Long: benchHelp, Example: benchExamples, ValidArgsFunction: cli.Words(loadgen.Ops...),
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&o.Addrs, "addr", []string{"127.0.0.1:8848"}, "HTTP `addresses` of the nodes, comma separated")
-	f.IntVar(&o.Conns, "conns", o.Conns, "connections, spread over the nodes")
-	f.DurationVar(&o.Duration, "duration", o.Duration, "how long to measure")
-	f.IntVar(&o.Instances, "instances", o.Instances, "instances, ten in a service")
-	f.DurationVar(&o.Interval, "interval", o.Interval, "beat interval of a live run")
-	f.StringVar(&o.User, "user", envOr("ROLLCALL_USER", ""), "account `name`, its password in ROLLCALL_PASSWORD (ROLLCALL_USER)")
-	f.StringVarP(&output, "output", "o", "table", "table or json")
-	return cmd
+	f.StringSliceVar(&o.GRPCAddrs, "grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
+	f.IntVar(&o.Conns, "conns", 64, "requests in flight, spread over the nodes")
+	f.DurationVar(&o.Duration, "duration", 10*time.Second, "how long to measure")
+	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; gRPC loads take 1000 unless it is set")
+	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between beats (live) or health checks (grpc-idle)")
+	f.IntVar(&o.Rate, "rate", 100, "changes a second (grpc)")
+	f.StringVar(&o.User, "user", os.Getenv("ROLLCALL_USER"),
+		"account `name`, its password in ROLLCALL_PASSWORD (ROLLCALL_USER)")
+	return cli.Local(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		o.Op, o.Prefix, o.Password = args[0], "bench-"+strconv.Itoa(os.Getpid()), os.Getenv("ROLLCALL_PASSWORD")
+		if strings.HasPrefix(o.Op, loadgen.OpGRPC) && !f.Changed("instances") {
+			o.Instances = grpcFleet
+		}
+		if err := o.Validate(); err != nil {
+			return cli.Usagef("%w", err)
+		}
+		report, err := loadgen.Run(ctx, o, cmd.ErrOrStderr())
+		if err != nil {
+			return err
+		}
+		return s.Print(report, func(t *output.Text) { showBench(t, report) })
+	})
 }
 
-func show(w io.Writer, output string, r loadgen.Report) error {
-	if output == "json" {
-		return json.NewEncoder(w).Encode(r)
+func showBench(t *output.Text, whole loadgen.Report) {
+	rows := whole.Phases
+	if rows == nil {
+		rows = []loadgen.Report{whole}
 	}
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(t, "LOAD\tNODES\tCONNS\tSECONDS\tDONE\tFAILED\tPER SECOND\tP50 MS\tP99 MS\tMAX MS\tINDEX +\tUNHEALTHY")
-	times := fmt.Sprintf("%.2f\t%.2f\t%.2f", r.P50Ms, r.P99Ms, r.MaxMs)
-	if r.Op == "live" {
-		times = "-\t-\t-" // its requests wait for their turn
+	t.Row("LOAD", "NODES", "CONNS", "SECONDS", "DONE", "FAILED", "PER SECOND", "P50 MS", "P99 MS", "MAX MS",
+		"INDEX +", "UNHEALTHY")
+	failure := ""
+	for _, r := range rows {
+		t.Row(r.Op, r.Nodes, r.Conns, fmt.Sprintf("%.1f", r.Seconds), r.Done, r.Failed, fmt.Sprintf("%.0f", r.PerSecond),
+			latency(r.P50Ms), latency(r.P99Ms), latency(r.MaxMs), r.IndexGrowth, r.Unhealthy)
+		failure = cmp.Or(failure, r.FirstFailure)
 	}
-	fmt.Fprintf(t, "%s\t%d\t%d\t%.1f\t%d\t%d\t%.0f\t%s\t%d\t%d\n", r.Op, r.Nodes, r.Conns, r.Seconds,
-		r.Done, r.Failed, r.PerSecond, times, r.IndexGrowth, r.Unhealthy)
-	if r.Writes != nil {
-		fmt.Fprintf(t, "\n%s\n", r.Writes)
+	if whole.Writes != nil {
+		for line := range strings.SplitSeq("\n"+whole.Writes.String(), "\n") {
+			t.Line("%s", line)
+		}
 	}
-	if r.FirstFailure != "" {
-		fmt.Fprintf(t, "first failure: %s\n", r.FirstFailure)
+	if c := whole.Cost; c != nil {
+		t.Line("memory of all nodes per connection: %.1f KiB live, %.1f KiB resident", c.LiveKiB, c.ResidentKiB)
+		t.Line("CPU of all nodes at rest: %.1f %% of a core, renewals at most %.2f %%", c.CPUPercent, c.RenewalPercent)
 	}
-	return t.Flush()
+	if failure != "" {
+		t.Line("first failure: %s", failure)
+	}
+}
+
+// latency formats milliseconds; a load that measures none shows a dash.
+func latency(ms float64) string {
+	if ms == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%.2f", ms)
 }

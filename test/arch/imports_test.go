@@ -59,7 +59,7 @@ var allowed = map[string][]string{
 	"server/offline":                {"fsm", "raftnode/recovery"},
 	"server/diagnostics":            {"registry", "internal/apiv1"},
 	"test/cluster":                  {"registry", "server", "test/freeport", "test/wait", "raft"},
-	"test/grpcclient":               {"grpcapi/payload"},
+	"test/grpcclient":               {"grpcapi/simclient", "test/wait", "grpcapi/payload"},
 	"test/arch":                     {},
 	"client":                        {"client/internal/..."},
 	"client/internal/backoff":       {},
@@ -93,7 +93,7 @@ var allowed = map[string][]string{
 	"test/integration/restart":      {},
 	"test/faults":                   {"test/faults/figures"},
 	"test/faults/figures":           {},
-	"cmd/rollcall/internal/loadgen": {},
+	"cmd/rollcall/internal/loadgen": {"grpcapi/simclient"},
 	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd": {},
 

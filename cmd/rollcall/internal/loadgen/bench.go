@@ -1,6 +1,6 @@
-// Package loadgen puts load on a running cluster over HTTP and reports what it saw. It is
-// behind `rollcall bench`. It talks to the nodes as any client does and imports nothing
-// of ours. A run is bounded in time and in the number of instances, and removes what it
+// Package loadgen puts load on a running cluster over HTTP or gRPC and reports what it saw. It is
+// behind `rollcall bench`. It talks to the nodes as any client does.
+// A run is bounded in time and in the number of instances, and removes what it
 // registered.
 package loadgen
 
@@ -14,12 +14,24 @@ import (
 )
 
 // Ops are the kinds of load, in the order in which help lists them.
-var Ops = []string{"register", "reregister", "beat", "list", "live"}
+var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle}
+
+// The loads of gRPC clients, each with a connection and an instance of its own.
+const (
+	// OpGRPC registers, subscribes and measures how long changes take to reach subscribers.
+	OpGRPC = "grpc"
+	// OpGRPCIdle measures what the fleet costs at rest, and its restart.
+	OpGRPCIdle = "grpc-idle"
+)
 
 // Options say what load to make.
 type Options struct {
 	// Addrs are the nodes, host:port; connections are spread over them.
 	Addrs []string
+	// GRPCAddrs are their gRPC addresses in the same order; none means each port plus 1000.
+	GRPCAddrs []string
+	// Rate is the changes per second of OpGRPC.
+	Rate int
 	// Op is one of Ops: register new instances, register the same again, beat or list them
 	// as fast as Conns connections allow; or live: Instances beat every Interval, which is
 	// what a fleet at rest does.
@@ -59,6 +71,10 @@ type Report struct {
 	Unhealthy int `json:"unhealthy"`
 	// Writes is set for the load register if the leader is among the nodes.
 	Writes *Breakdown `json:"writes,omitempty"`
+	// Phases are the parts of a gRPC run. The fields above repeat the main one: push or idle.
+	Phases []Report `json:"phases,omitempty"`
+	// Cost is set by OpGRPCIdle.
+	Cost *Cost `json:"cost,omitempty"`
 }
 
 // Validate reports every option that cannot work, joined.
@@ -83,8 +99,20 @@ func (o Options) Validate() error {
 	if o.Interval < 100*time.Millisecond {
 		add("--interval %s: must be at least 100ms", o.Interval)
 	}
+	if o.grpc() {
+		_, err := o.grpcAddrs()
+		bad = append(bad, err)
+	}
+	if o.grpc() && o.Instances > maxClients {
+		add("--instances %d: a gRPC fleet has at most %d", o.Instances, maxClients)
+	}
+	if o.Op == OpGRPC && (o.Rate < 1 || o.Rate > 5000) {
+		add("--rate %d: must be from 1 to 5000", o.Rate)
+	}
 	return errors.Join(bad...)
 }
+
+func (o Options) grpc() bool { return o.Op == OpGRPC || o.Op == OpGRPCIdle }
 
 // Run makes the load and blocks until it is over. progress gets a line every few seconds.
 // What was registered is removed, also when ctx ends before; that takes two minutes at
@@ -112,6 +140,9 @@ func Run(ctx context.Context, o Options, progress io.Writer) (Report, error) {
 }
 
 func (r *run) load(ctx context.Context) (Report, error) {
+	if r.opts.grpc() {
+		return r.loadGRPC(ctx)
+	}
 	if r.opts.Op != "register" {
 		if err := r.prepare(ctx); err != nil {
 			return Report{}, err

@@ -52,18 +52,9 @@ func (s samples) add(exposition io.Reader) error {
 // scrape returns nil if a node does not show its metrics; the run is valid without them.
 func (f *fleet) scrape(ctx context.Context) samples {
 	all := samples{}
-	for _, addr := range f.opts.Addrs {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/metrics", nil)
-		if err != nil {
-			return nil
-		}
-		resp, err := f.client.Do(req)
-		if err != nil {
-			return nil
-		}
-		err = all.add(resp.Body)
-		resp.Body.Close()
-		if err != nil || resp.StatusCode != http.StatusOK {
+	for node := range f.opts.Addrs {
+		status, body, _, err := f.send(ctx, http.MethodGet, node, "/metrics")
+		if err != nil || status != http.StatusOK || all.add(strings.NewReader(body)) != nil {
 			return nil
 		}
 	}

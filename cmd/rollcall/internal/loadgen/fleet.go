@@ -38,8 +38,10 @@ func (f *fleet) service(i int) string {
 
 // query names instance i.
 func (f *fleet) query(i int) string {
-	return fmt.Sprintf("serviceName=%s&ip=10.%d.%d.%d&port=8080&clusterName=DEFAULT", f.service(i), i>>16&255, i>>8&255, i&255)
+	return fmt.Sprintf("serviceName=%s&ip=%s&port=8080&clusterName=DEFAULT", f.service(i), ipOf(i))
 }
+
+func ipOf(i int) string { return fmt.Sprintf("10.%d.%d.%d", i>>16&255, i>>8&255, i&255) }
 
 // do sends one request about instance i to a node and checks its answer.
 func (f *fleet) do(ctx context.Context, op string, i, node int) error {
@@ -67,7 +69,11 @@ func (f *fleet) expect(ctx context.Context, method string, node int, path, want 
 }
 
 func (f *fleet) call(ctx context.Context, method string, node int, path string) (int, string, http.Header, error) {
-	target := "http://" + f.opts.Addrs[node%len(f.opts.Addrs)] + "/nacos/v1/ns" + path
+	return f.send(ctx, method, node, "/nacos/v1/ns"+path)
+}
+
+func (f *fleet) send(ctx context.Context, method string, node int, path string) (int, string, http.Header, error) {
+	target := "http://" + f.opts.Addrs[node%len(f.opts.Addrs)] + path
 	req, err := http.NewRequestWithContext(ctx, method, target, nil)
 	if err != nil {
 		return 0, "", nil, err
@@ -155,4 +161,16 @@ func (f *fleet) missing(ctx context.Context, node int) (int, error) {
 		missing += min(instancesPerService, f.opts.Instances-first) - healthy
 	}
 	return missing, nil
+}
+
+// worstMissing is the highest count of missing over all nodes.
+func (f *fleet) worstMissing(ctx context.Context) (worst int, err error) {
+	for node := range f.opts.Addrs {
+		missing, err := f.missing(ctx, node)
+		if err != nil {
+			return 0, err
+		}
+		worst = max(worst, missing)
+	}
+	return worst, nil
 }

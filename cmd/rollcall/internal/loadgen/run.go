@@ -85,19 +85,27 @@ func (r *run) prepare(ctx context.Context) error {
 }
 
 func (r *run) measure(ctx context.Context) (Report, error) {
+	if r.opts.Op != "live" {
+		return r.timed(ctx, r.opts.Op, func() { r.full(ctx) })
+	}
+	report, err := r.timed(ctx, r.opts.Op, func() { r.live(ctx) })
+	if err == nil {
+		report.Unhealthy, err = r.fleet.worstMissing(ctx)
+	}
+	return report, err
+}
+
+// timed runs work, shows its progress under name, and sums up its requests.
+func (r *run) timed(ctx context.Context, name string, work func()) (Report, error) {
 	before, err := r.fleet.index(ctx)
 	if err != nil {
 		return Report{}, err
 	}
 	metrics := r.fleet.scrape(ctx)
 	r.done.Store(0)
-	stop := r.report(r.opts.Op)
+	stop := r.report(name)
 	began := time.Now()
-	if r.opts.Op == "live" {
-		r.live(ctx)
-	} else {
-		r.full(ctx)
-	}
+	work()
 	took := time.Since(began)
 	stop()
 	after, err := r.fleet.index(ctx)
@@ -108,15 +116,6 @@ func (r *run) measure(ctx context.Context) (Report, error) {
 	report.IndexGrowth = after - before
 	if r.opts.Op == "register" {
 		report.Writes = breakdown(metrics, r.fleet.scrape(ctx), len(r.opts.Addrs))
-	}
-	if r.opts.Op == "live" {
-		for node := range r.opts.Addrs {
-			missing, err := r.fleet.missing(ctx, node)
-			if err != nil {
-				return Report{}, err
-			}
-			report.Unhealthy = max(report.Unhealthy, missing)
-		}
 	}
 	return report, ctx.Err()
 }
@@ -143,10 +142,8 @@ func (r *run) live(ctx context.Context) {
 	began := time.Now()
 	r.each(ctx, max(1, rounds)*r.opts.Instances, func(ctx context.Context, i, node int) error {
 		due := began.Add(time.Duration(float64(r.opts.Interval) * float64(i) / float64(r.opts.Instances)))
-		select {
-		case <-ctx.Done():
+		if !sleepUntil(ctx, due) {
 			return nil
-		case <-time.After(time.Until(due)):
 		}
 		return r.fleet.do(ctx, "live", i%r.opts.Instances, node+i)
 	})
@@ -164,19 +161,35 @@ func (r *run) summary(took time.Duration) Report {
 	if r.opts.Op == "live" {
 		return report // its requests wait for their turn: their times say nothing
 	}
-	slices.Sort(r.latencies)
-	at := func(q float64) float64 {
-		if len(r.latencies) == 0 {
-			return 0
-		}
-		return r.latencies[int(q*float64(len(r.latencies)-1))].Seconds() * 1000
-	}
-	report.P50Ms, report.P99Ms, report.MaxMs = at(0.50), at(0.99), at(1)
+	report.P50Ms, report.P99Ms, report.MaxMs = percentiles(r.latencies)
 	return report
+}
+
+// percentiles sorts latencies and returns median, 99th percentile and maximum in milliseconds.
+func percentiles(latencies []time.Duration) (p50, p99, most float64) {
+	if len(latencies) == 0 {
+		return 0, 0, 0
+	}
+	slices.Sort(latencies)
+	at := func(q float64) float64 { return latencies[int(q*float64(len(latencies)-1))].Seconds() * 1000 }
+	return at(0.50), at(0.99), at(1)
+}
+
+// sleepUntil is false when ctx ends before that time.
+func sleepUntil(ctx context.Context, due time.Time) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(time.Until(due)):
+		return true
+	}
 }
 
 // cleanUp removes what the run registered, also when the run was cut off.
 func (r *run) cleanUp() error {
+	if r.registered.Load() == 0 {
+		return nil // each would take 0 for "no end"
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), cleanUpTimeout)
 	defer cancel()
 	stop := r.report("removing")

@@ -1,0 +1,50 @@
+package loadgen
+
+import (
+	"io"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func TestGRPC_LoadsRunAgainstANodeAndLeaveNothing(t *testing.T) {
+	c := cluster.Start(t, 1, nil)
+	node := c.Leader().Node
+	for _, op := range []string{OpGRPC, OpGRPCIdle} {
+		o := Options{
+			Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()}, Op: op, Prefix: op,
+			Conns: 4, Instances: 20, Rate: 20, Duration: time.Second, Interval: time.Second,
+		}
+		var r Report
+		c.Until("a run of "+op+" without a failure", func() bool { // a commit may time out on a busy machine
+			var err error
+			r, err = Run(t.Context(), o, io.Discard)
+			t.Logf("%+v, %v", r, err)
+			return err == nil && r.Done > 0 &&
+				!slices.ContainsFunc(r.Phases, func(p Report) bool { return p.Failed+p.Unhealthy > 0 })
+		})
+		if op == OpGRPC && r.Done != instancesPerService*r.Phases[2].Done {
+			t.Errorf("%d deliveries of %d changes", r.Done, r.Phases[2].Done)
+		}
+		if op == OpGRPCIdle && (r.Cost == nil || r.Phases[2].Done != o.Instances) {
+			t.Errorf("cost %v, %d clients came back", r.Cost, r.Phases[2].Done)
+		}
+		c.Until("no session", func() bool { return node.State().SessionCount() == 0 })
+	}
+}
+
+func TestPushes_AMergedPushDeliversEarlierChangesOnce(t *testing.T) {
+	p := newPushes(Options{Addrs: make([]string, 2), Instances: 4}) // clients 1 and 3 are on the other node
+	for range 3 {
+		p.expect(0)
+	}
+	for _, subscriber := range []int{1, 1, 2} {
+		p.received(subscriber, []simclient.Instance{{IP: ipOf(0), Metadata: map[string]string{changeKey: "2"}}})
+	}
+	if len(p.latencies) != 2 || p.outstanding() != 4 {
+		t.Errorf("%d delivered, %d outstanding; want 2 and 4", len(p.latencies), p.outstanding())
+	}
+}

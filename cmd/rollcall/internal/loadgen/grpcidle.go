@@ -1,0 +1,67 @@
+package loadgen
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+// Cost is what an idle gRPC fleet costs all nodes together, by their own metrics.
+type Cost struct {
+	// LiveKiB is the growth of live heap and stacks for each connection, its replicated session
+	// and instance included. It is exact after two idle minutes, when a collection has run.
+	LiveKiB float64 `json:"liveKiBPerConnection"`
+	// ResidentKiB is the growth of resident memory for each connection, garbage included.
+	ResidentKiB float64 `json:"residentKiBPerConnection"`
+	// CPUPercent is of one core, and includes the clients' health checks.
+	CPUPercent float64 `json:"cpuPercent"`
+	// RenewalPercent is the time spent on session renewals. It includes their round trips, so it
+	// is an upper bound of their CPU.
+	RenewalPercent float64 `json:"renewalPercent"`
+}
+
+// idle lets the fleet rest, with a health check from each client every interval, and then
+// drops all connections and makes them again at once.
+func (g *grpcRun) idle(ctx context.Context) (Report, error) {
+	empty := g.fleet.scrape(ctx)
+	register, err := g.register(ctx)
+	if err != nil {
+		return Report{}, err
+	}
+	var before, after samples
+	idle, err := g.phase(ctx, "idle", func() {
+		before = g.fleet.scrape(ctx)
+		g.paced(ctx, g.opts.Interval/time.Duration(len(g.clients)), func(n int) error {
+			return g.clients[n%len(g.clients)].HealthCheck(ctx)
+		})
+		after = g.fleet.scrape(ctx)
+	})
+	if err != nil {
+		return Report{}, err
+	}
+	if empty == nil || before == nil || after == nil {
+		return Report{}, errors.New("a node did not answer GET /metrics, which the costs are read from")
+	}
+	restart, err := g.phase(ctx, "restart", func() { g.restart(ctx) })
+	kib := func(name string) float64 { return (after[name] - empty[name]) / 1024 / float64(len(g.clients)) }
+	percent := func(name string) float64 { return 100 * (after[name] - before[name]) / idle.Seconds }
+	whole := idle
+	whole.Op, whole.Phases = OpGRPCIdle, []Report{register, idle, restart}
+	whole.Cost = &Cost{
+		LiveKiB:        kib("go_gc_heap_live_bytes") + kib("go_memstats_stack_inuse_bytes"),
+		ResidentKiB:    kib("process_resident_memory_bytes"),
+		CPUPercent:     percent("process_cpu_seconds_total"),
+		RenewalPercent: percent("rollcall_session_renewal_seconds_total"),
+	}
+	return whole, err
+}
+
+func (g *grpcRun) restart(ctx context.Context) {
+	g.disconnect()
+	var clients sync.WaitGroup
+	for i := range g.clients {
+		clients.Go(func() { g.record(func() error { return g.connect(ctx, i, 0) }) })
+	}
+	clients.Wait()
+}

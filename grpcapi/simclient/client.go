@@ -1,0 +1,163 @@
+// Package simclient is a minimal client of the gRPC port, for load and fault tests. It behaves
+// on the wire like a Nacos SDK but never retries or reconnects, so its caller sees every failure.
+//
+// Each Client runs one goroutine that reads and acknowledges pushes; Close waits for it.
+package simclient
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/grpcapi/transport"
+)
+
+// bufferSize keeps thousands of clients in one process small.
+const bufferSize = 4 << 10
+
+// Instance is an instance as it is published and listed.
+type Instance struct {
+	IP       string            `json:"ip"`
+	Port     int               `json:"port"`
+	Metadata map[string]string `json:"metadata"`
+}
+
+// Options configure a Client.
+type Options struct {
+	// Addr is the node's gRPC address, host:port.
+	Addr string
+	// Token is sent with each call unless it is empty.
+	Token string
+	// Timeout bounds the handshake and each call.
+	Timeout time.Duration
+	// Pushed, unless nil, is called with each pushed list by the client's goroutine.
+	Pushed func(hosts []Instance)
+}
+
+// Client is one connection. Its methods are safe for concurrent use.
+type Client struct {
+	opts Options
+	conn *grpc.ClientConn
+	done chan struct{}
+}
+
+type object = map[string]any
+
+// reply holds what the client reads of answers and pushes.
+type reply struct {
+	ResultCode, ErrorCode int
+	Message, RequestID    string
+	ServiceInfo           struct{ Hosts []Instance }
+}
+
+// Dial connects and sets the connection up. It fails when the node is down or turns clients
+// away. The stream ends with ctx.
+func Dial(ctx context.Context, o Options) (*Client, error) {
+	conn, err := grpc.NewClient("passthrough:///"+o.Addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithNoProxy(), grpc.WithReadBufferSize(bufferSize), grpc.WithWriteBufferSize(bufferSize),
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(transport.MaxMessage)))
+	if err != nil {
+		return nil, fmt.Errorf("connect to %s: %w", o.Addr, err)
+	}
+	c := &Client{opts: o, conn: conn, done: make(chan struct{})}
+	stream, err := c.setUp(ctx)
+	if err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	go c.receive(stream)
+	return c, nil
+}
+
+func (c *Client) setUp(ctx context.Context) (payload.Stream, error) {
+	if _, err := c.call(ctx, message.TypeServerCheck, object{}); err != nil {
+		return nil, err
+	}
+	stream, err := payload.Client{Conn: c.conn}.Stream(ctx)
+	if err == nil {
+		err = stream.Send(encode(message.TypeConnectionSetup, object{"clientVersion": "rollcall-bench"}))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open the stream to %s: %w", c.opts.Addr, err)
+	}
+	return stream, nil
+}
+
+func (c *Client) receive(stream payload.Stream) {
+	defer close(c.done)
+	for {
+		var push reply
+		p, err := stream.Recv()
+		if err != nil || json.Unmarshal(p.Body, &push) != nil {
+			return
+		}
+		if push.ServiceInfo.Hosts != nil && c.opts.Pushed != nil {
+			c.opts.Pushed(push.ServiceInfo.Hosts)
+		}
+		ack := object{"requestId": push.RequestID, "resultCode": message.CodeSuccess}
+		if stream.Send(encode(strings.TrimSuffix(p.Type, "Request")+"Response", ack)) != nil {
+			return
+		}
+	}
+}
+
+// Publish makes instances all that the connection publishes in a service of the default group;
+// none withdraws it. After an error the change may still take effect.
+func (c *Client) Publish(ctx context.Context, service string, instances ...Instance) error {
+	_, err := c.call(ctx, message.TypeBatchInstance,
+		object{"serviceName": service, "type": message.BatchRegister, "instances": instances})
+	return err
+}
+
+// Subscribe asks for pushes of a service and returns its present list.
+func (c *Client) Subscribe(ctx context.Context, service string) ([]Instance, error) {
+	r, err := c.call(ctx, message.TypeSubscribe, object{"serviceName": service, "subscribe": true})
+	return r.ServiceInfo.Hosts, err
+}
+
+// HealthCheck is the call that an idle SDK makes every five seconds.
+func (c *Client) HealthCheck(ctx context.Context) error {
+	_, err := c.call(ctx, message.TypeHealthCheck, object{})
+	return err
+}
+
+// Done is closed when the stream has ended.
+func (c *Client) Done() <-chan struct{} { return c.done }
+
+// Close drops the connection as a killed process would. It may be called more than once.
+func (c *Client) Close() {
+	_ = c.conn.Close() // fails only when it is closed already
+	<-c.done
+}
+
+func (c *Client) call(ctx context.Context, kind string, body object) (r reply, err error) {
+	ctx, cancel := context.WithTimeout(ctx, c.opts.Timeout)
+	defer cancel()
+	request := encode(kind, body)
+	if c.opts.Token != "" {
+		request.Headers = map[string]string{"accessToken": c.opts.Token}
+	}
+	answer, err := payload.Client{Conn: c.conn}.Request(ctx, request)
+	if err == nil {
+		err = json.Unmarshal(answer.Body, &r)
+	}
+	switch {
+	case err != nil:
+		return r, fmt.Errorf("%s to %s: %w", kind, c.opts.Addr, err)
+	case r.ResultCode != message.CodeSuccess:
+		return r, fmt.Errorf("%s to %s: error %d: %s", kind, c.opts.Addr, r.ErrorCode, r.Message)
+	}
+	return r, nil
+}
+
+func encode(kind string, body object) *payload.Payload {
+	text, _ := json.Marshal(body) // strings, integers and booleans cannot fail
+	return &payload.Payload{Type: kind, Body: text}
+}

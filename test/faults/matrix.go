@@ -3,7 +3,7 @@ package main
 // entry is a row of the matrix: a fault, and the tests that make it.
 type entry struct {
 	// ID is `M` and the row of the fault matrix, `I` and the number of the invariant, or
-	// `X` for what is in neither.
+	// `G` for gRPC sessions, or `X` for the rest.
 	ID    string
 	Fault string
 	Tests []string // package, point, name of the test
@@ -50,6 +50,11 @@ var matrix = []entry{
 	{"X6", "partition of processes that flaps", []string{"test/e2e.TestFlappingPartition_LosesNothing"}},
 
 	{"X7", "snapshots of many instances", []string{"test/e2e.TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites", "test/integration/leases.TestBigSnapshots_HoldUpNeitherBeatsNorWrites"}},
+
+	{"G1", "gRPC fleet, nodes killed and restarted", []string{"test/e2e.TestGRPCFleet_OutlivesKillsAndRestartsAndTheDeadLeave"}},
+	{"G2", "gRPC clients of a node that is cut off", []string{"test/integration/grpc.TestPartition_PublishersMoveToTheMajorityUnseen"}},
+	{"G3", "gRPC client loses power", []string{"test/integration/grpc.TestClientLosesPower_ItsInstanceLeavesWithAPush"}},
+	{"G4", "gRPC histories across elections", []string{"test/integration/grpc.TestHistories_OfPublishesAreLinearizableAcrossElections"}},
 
 	{"I1", "same log, same digest", []string{"fsm.TestReplicas_AreEqual", "fsm.TestDigestCheck_FindsDivergence", "fsm.TestFSM_UnderRaft"}},
 	{"I2", "nothing expires early after a take-over", []string{"health.TestTakeOver_NothingExpiresEarly", "health.TestTakeOver_LivingStayWhileLeadersChange"}},

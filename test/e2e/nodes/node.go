@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -21,6 +22,8 @@ type Node struct {
 	HTTP string
 	Peer string
 	Dir  string
+	// GRPC is the gRPC address; empty means any port, another one at each start.
+	GRPC string
 	// Command, if set, is another binary and its own flags, for the next Start.
 	Command []string
 
@@ -32,7 +35,7 @@ func (n *Node) Start() {
 	n.c.t.Helper()
 	command := n.Command
 	if command == nil {
-		command = []string{n.c.binary, "--grpc-addr", "127.0.0.1:0"}
+		command = []string{n.c.binary, "--grpc-addr", cmp.Or(n.GRPC, "127.0.0.1:0")}
 	}
 	program, args := n.c.site.Command(n.number, command[0], slices.Insert(n.args(), 1, command[1:]...))
 	p, err := spawn(n.logFile(), program, args...)

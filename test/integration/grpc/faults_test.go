@@ -1,0 +1,150 @@
+package grpc
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+func address(m *cluster.Member) string { return m.Node.GRPC().Addr().String() }
+
+// longTTL keeps the session TTL out of a test.
+func longTTL(o *server.Options) { o.SessionTTL = 10 * time.Minute }
+
+// connect makes a client that is closed with the test.
+func connect(t *testing.T, addr string, pushed func([]simclient.Instance)) *simclient.Client {
+	t.Helper()
+	c, err := simclient.Dial(t.Context(), simclient.Options{Addr: addr, Timeout: wait.Patience, Pushed: pushed})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+// publish tries until it succeeds, since an election may come at any time.
+func publish(t *testing.T, c *simclient.Client, service string, instances ...simclient.Instance) {
+	t.Helper()
+	var err error
+	wait.Until(t, "a publish in "+service, func() bool {
+		err = c.Publish(t.Context(), service, instances...)
+		return err == nil
+	}, func() string { return fmt.Sprint(err) })
+}
+
+// A node that reached no peer kept its clients, and the majority removed their instances. And the
+// sessions that clients left behind brought their instances back when they died.
+func TestPartition_PublishersMoveToTheMajorityUnseen(t *testing.T) {
+	const size = 50
+	row := figures.Track(t, "gRPC clients of a node that is cut off")
+	c := cluster.Start(t, 3, longTTL)
+	all := c.Members()
+	fleet := grpcclient.StartFleet(t, "orders", size, address(all[0]), address(all[1]), address(all[2]))
+	whole := slices.Repeat([]string{"10.0.0.1"}, size)
+	everywhere(c, "orders", whole...)
+	c.Isolate(all[0], cluster.Fault{Drop: true})
+	row.Rounds, row.FalseEvictions = 1, 0
+	wait.Within(t, 2*wait.Patience, "all clients on the majority, with one session each", func() bool {
+		row.FalseEvictions += size - len(shown(all[1], "orders"))
+		return fleet.At(1)+fleet.At(2) == size && all[1].Node.State().SessionCount() == size
+	})
+	if row.FalseEvictions > 0 {
+		t.Errorf("the majority lacked instances %d times", row.FalseEvictions)
+	}
+	c.Heal()
+	everywhere(c, "orders", whole...)
+	row.Wrote(int(fleet.Calls.Load()), int(fleet.Acknowledged.Load()), 0)
+	fleet.Kill()
+	everywhere(c, "orders")
+	row.Immortals = 0
+}
+
+// A half-open connection kept its instances healthy for hours (alibaba/nacos #13261, #12095).
+func TestClientLosesPower_ItsInstanceLeavesWithAPush(t *testing.T) {
+	row := figures.Track(t, "gRPC client loses power")
+	c := cluster.Start(t, 3, longTTL)
+	addr, unplug := cable(t, address(c.Members()[0]))
+	publish(t, connect(t, addr, nil), "orders", simclient.Instance{IP: "10.0.0.1"})
+	everywhere(c, "orders", "10.0.0.1")
+	subscriber := dial(t, c.Members()[1])
+	subscriber.Subscribe("orders", "")
+	unplug()
+	took := wait.Within(t, 2*wait.Patience, "the removal", func() bool { return len(shown(c.Members()[1], "orders")) == 0 })
+	subscriber.Told("orders")
+	everywhere(c, "orders")
+	row.Rounds, row.Immortals, row.Note = 1, 0, fmt.Sprintf("gone after %.1f s", took.Seconds())
+}
+
+// cable carries one connection to target. After unplug it drops what the client sends and
+// closes nothing.
+func cable(t *testing.T, target string) (addr string, unplug func()) {
+	l, errListen := net.Listen("tcp", "127.0.0.1:0")
+	far, errDial := net.Dial("tcp", target)
+	if err := errors.Join(errListen, errDial); err != nil {
+		t.Fatal(err)
+	}
+	var copying sync.WaitGroup
+	t.Cleanup(func() { l.Close(); far.Close(); copying.Wait() })
+	copying.Go(func() {
+		near, err := l.Accept()
+		if err != nil {
+			return
+		}
+		defer near.Close()
+		copying.Go(func() { _, _ = io.Copy(far, near) })
+		_, _ = io.Copy(near, far)
+	})
+	return l.Addr().String(), func() { _ = far.SetWriteDeadline(time.Now()) }
+}
+
+// Thousands of hosts passed the message limit, or cost a copy for each subscriber (alibaba/nacos #7429).
+func TestLargeService_ReachesEverySubscriber(t *testing.T) {
+	size, subscribers := 1000, 2
+	if cluster.LongForm() {
+		size, subscribers = 5000, 100
+	}
+	c := cluster.Start(t, 1, nil)
+	addr, hosts := address(c.Leader()), make([]simclient.Instance, 5000)
+	for i := range hosts {
+		hosts[i] = simclient.Instance{IP: "10.0.0.2", Port: i, Metadata: map[string]string{"pad": strings.Repeat("x", 300)}}
+	}
+	writer := connect(t, addr, nil)
+	c.Until("the refusal of a batch that fits no log entry", func() bool {
+		err := writer.Publish(t.Context(), "too-large", hosts[:3500]...)
+		return err != nil && strings.Contains(err.Error(), "error 400") && strings.Contains(err.Error(), "limit")
+	})
+	for part := range slices.Chunk(hosts[:size], 1000) {
+		publish(t, connect(t, addr, nil), "large", part...)
+	}
+	const changes = 20
+	var current atomic.Int64
+	for range subscribers {
+		caughtUp := sync.OnceFunc(func() { current.Add(1) })
+		list, err := connect(t, addr, func(list []simclient.Instance) {
+			if len(list) == size+1 && list[0].Port == changes {
+				caughtUp()
+			}
+		}).Subscribe(t.Context(), "large")
+		if len(list) != size {
+			t.Fatalf("a subscriber got %d of %d hosts: %v", len(list), size, err)
+		}
+	}
+	for port := 1; port <= changes; port++ {
+		publish(t, writer, "large", simclient.Instance{IP: "10.0.0.1", Port: port})
+	}
+	wait.Within(t, 4*wait.Patience, "the last list everywhere", func() bool { return current.Load() == int64(subscribers) })
+}

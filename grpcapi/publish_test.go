@@ -3,9 +3,12 @@ package grpcapi_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/registry"
@@ -284,4 +287,19 @@ func TestPublish_ACommandInFlightIsAwaitedBeforeTheClose(t *testing.T) {
 	}
 	close(release)
 	w.until("the close", func() bool { return proposed[command.SessionClose](w) == 1 && len(w.instances("orders")) == 0 })
+}
+
+// A second registration replaced the first without a word (alibaba/nacos #9261).
+func TestPublish_AReplacementIsLoggedOnce(t *testing.T) {
+	var mu sync.Mutex
+	var log strings.Builder
+	c := start(t, func(o *grpcapi.Options) { o.Logger = hclog.New(&hclog.LoggerOptions{Output: &log, Mutex: &mu}) }).dial()
+	for _, ip := range []string{"10.1.0.1", "10.1.0.1", "10.1.0.2", "10.1.0.3"} {
+		c.Register("orders", ip)
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	if text := log.String(); strings.Count(text, "use a batch") != 1 || !contains(text, "10.1.0.2:8080") {
+		t.Errorf("log: %s", text)
+	}
 }

@@ -23,6 +23,7 @@ type session struct {
 	ended   bool
 	// unsure tells that a command may or may not have taken effect since the last that did.
 	unsure bool
+	warned bool
 }
 
 // want is the set that a client wants in one service.
@@ -72,6 +73,7 @@ func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan e
 		return nil, nil
 	}
 	if !same || w.settled == w.version {
+		s.warnOfReplacement(w, specs)
 		w.specs = specs
 		w.version++
 	}
@@ -81,6 +83,17 @@ func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan e
 		s.enqueue(w)
 	}
 	return outcome, nil
+}
+
+// warnOfReplacement logs, once for a connection, that one instance replaces another. Applications
+// that expect both to stay are a common mistake (alibaba/nacos #9261). It needs mu.
+func (s *session) warnOfReplacement(w *want, specs []registry.Spec) {
+	if s.warned || len(w.specs) != 1 || len(specs) != 1 || w.specs[0].Address == specs[0].Address {
+		return
+	}
+	s.warned = true
+	s.m.opts.Logger.Warn("a second registration on one connection replaces the first; use a batch to keep both",
+		"connection", s.info.ID, "old", w.specs[0].In(w.key), "new", specs[0].In(w.key))
 }
 
 func equal(a, b []registry.Spec) bool {

@@ -28,10 +28,12 @@ func longTTL(o *server.Options) { o.SessionTTL = 10 * time.Minute }
 // connect makes a client that is closed with the test.
 func connect(t *testing.T, addr string, pushed func([]simclient.Instance)) *simclient.Client {
 	t.Helper()
-	c, err := simclient.Dial(t.Context(), simclient.Options{Addr: addr, Timeout: wait.Patience, Pushed: pushed})
-	if err != nil {
-		t.Fatal(err)
-	}
+	var c *simclient.Client
+	var err error
+	wait.Until(t, "a connection", func() bool {
+		c, err = simclient.Dial(t.Context(), simclient.Options{Addr: addr, Timeout: wait.Patience, Pushed: pushed})
+		return err == nil
+	}, func() string { return fmt.Sprint(err) })
 	t.Cleanup(c.Close)
 	return c
 }
@@ -147,4 +149,23 @@ func TestLargeService_ReachesEverySubscriber(t *testing.T) {
 		publish(t, writer, "large", simclient.Instance{IP: "10.0.0.1", Port: port})
 	}
 	wait.Within(t, 4*wait.Patience, "the last list everywhere", func() bool { return current.Load() == int64(subscribers) })
+}
+
+// Go and Python clients drop a list whose lastRefTime is not above the one that they have.
+func TestClockSetBack_PushesStillMoveForward(t *testing.T) {
+	var back atomic.Int64
+	c := cluster.Start(t, 1, func(o *server.Options) {
+		o.WallClock = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
+	})
+	subscriber, publisher := dial(t, c.Leader()), connect(t, address(c.Leader()), nil)
+	last := subscriber.Subscribe("orders", "")["lastRefTime"].(float64)
+	for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
+		publish(t, publisher, "orders", simclient.Instance{IP: ip})
+		stamp := subscriber.Told("orders", ip)["lastRefTime"].(float64)
+		if stamp <= last {
+			t.Errorf("lastRefTime %.0f after %.0f", stamp, last)
+		}
+		last = stamp
+		back.Add(int64(time.Hour))
+	}
 }

@@ -1,5 +1,5 @@
 # Short names for what the scripts do; none of them is needed to build or test.
-.PHONY: build test ci up down status bench generate upgrade-test faults faults-long faults-planted
+.PHONY: build test ci up down status bench bench-guard bench-scale generate upgrade-test faults faults-long faults-planted
 
 build:
 	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$$(git describe --tags --always --dirty)" -o bin/rollcall ./cmd/rollcall
@@ -15,6 +15,15 @@ up down status:
 
 bench:
 	go test -run '^$$' -bench . -benchmem ./registry ./fsm ./raftnode ./health ./httpapi
+
+# Counts per request against their budgets, and a large registry under faults; see docs/performance.md.
+bench-guard:
+	go test ./test/perf -bench Guard -benchtime 1x
+
+INSTANCES ?= 100000
+NODES ?= 3
+bench-scale:
+	go test ./test/perf -bench Scale -benchtime 1x -instances $(INSTANCES) -nodes $(NODES)
 
 generate:
 	go generate ./internal/...

@@ -1,0 +1,85 @@
+package perf
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+)
+
+// The counters that the budgets limit.
+const (
+	allocations = "go_memstats_mallocs_total"
+	heapBytes   = "go_memstats_alloc_bytes_total"
+	syncs       = `rollcall_store_seconds_count{op="append"}`
+	logBytes    = "rollcall_proposer_entry_bytes_sum"
+	beatBatches = "rollcall_health_batches_total"
+)
+
+// budget limits counters per request through a follower, summed over three nodes.
+type budget struct {
+	name         string
+	request      request
+	conns, count int
+	limits       map[string]float64
+}
+
+// Raise a limit only together with the change that needs it, and say why in the commit.
+var budgets = []budget{
+	{"register alone", register, 1, 200, map[string]float64{syncs: 3, logBytes: 270}},
+	{"register, 64 at once", register, 64, 5000, map[string]float64{allocations: 150, heapBytes: 20_000, syncs: 0.6}},
+	{"beat", beat, 8, 10_000, map[string]float64{allocations: 25, heapBytes: 3100, syncs: 0, beatBatches: 0.05}},
+	{"list", list, 8, 10_000, map[string]float64{allocations: 24, heapBytes: 3000, syncs: 0}},
+}
+
+// guardRounds is how often a budget is tried. A busy machine only adds to the counts, by
+// timers and elections, so the lowest of several rounds is the cost of the code.
+const guardRounds = 15
+
+// BenchmarkGuard fails when a hot path exceeds its budget.
+func BenchmarkGuard(b *testing.B) {
+	c := nodes.Start(b, binary(b), 3, "--election-timeout", "2s")
+	registered := 0
+	for _, budget := range budgets {
+		lowest := budget.measure(b, c, func() {
+			next := scattered(budget.count, 200)
+			if budget.request == register {
+				next = between(registered, registered+budget.count)
+				registered += budget.count
+			}
+			load(b, c.Followers()[:1], budget.conns, budget.request, next)
+		})
+		for _, series := range slices.Sorted(maps.Keys(lowest)) {
+			got, limit := lowest[series], budget.limits[series]
+			fmt.Printf("%-22s %-42s %10.3f of %g\n", budget.name, series, got, limit)
+			if got > limit {
+				b.Errorf("%s: %s is %.3f per request, the budget is %g", budget.name, series, got, limit)
+			}
+		}
+	}
+}
+
+// measure repeats a round until every counter has met its limit once, and returns the
+// lowest counts per request.
+func (g budget) measure(b *testing.B, c *nodes.Cluster, round func()) map[string]float64 {
+	lowest, before := map[string]float64{}, map[string]float64{}
+	for series := range g.limits {
+		lowest[series] = math.Inf(1)
+	}
+	order := slices.Sorted(maps.Keys(g.limits)) // a scrape allocates, so the order matters
+	for try, over := 0, true; over && try < guardRounds; try++ {
+		for _, series := range slices.Backward(order) {
+			before[series] = total(b, series, c.Nodes()...)
+		}
+		round()
+		over = false
+		for _, series := range order {
+			lowest[series] = min(lowest[series], (total(b, series, c.Nodes()...)-before[series])/float64(g.count))
+			over = over || lowest[series] > g.limits[series]
+		}
+	}
+	return lowest
+}

@@ -110,7 +110,8 @@ func TestDamage_ALoneNodeIsNotToldToRejoin(t *testing.T) {
 	c.fill(0, 0, 50, 0)
 	o := c.nodes[0].opts
 	c.stop(0)
-	if err := os.Truncate(filepath.Join(o.DataDir, "raft.db"), 3*4096); err != nil {
+	// Only the two meta pages stay: beside a write-ahead log, a third may hold all that is in use.
+	if err := os.Truncate(filepath.Join(o.DataDir, "raft.db"), 2*4096); err != nil {
 		t.Fatal(err)
 	}
 	_, err := Open(o, newTestFSM())

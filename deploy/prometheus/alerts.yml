@@ -1,0 +1,66 @@
+groups:
+  - name: rollcall
+    rules:
+      - alert: RollcallNodeDown
+        expr: up{job="rollcall"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          runbook: deploy/prometheus/README.md#rollcallnodedown
+      - alert: RollcallNoLeader
+        expr: rollcall_raft_leader_known == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader and refuses writes"
+          runbook: deploy/prometheus/README.md#rollcallnoleader
+      - alert: RollcallFrequentElections
+        expr: delta(rollcall_raft_term[15m]) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "more than five elections in 15 minutes"
+          runbook: deploy/prometheus/README.md#rollcallfrequentelections
+      - alert: RollcallNodeBehind
+        expr: rollcall_lag_seconds > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} serves old lists"
+          runbook: deploy/prometheus/README.md#rollcallnodebehind
+      - alert: RollcallStateDiverged
+        expr: rollcall_fsm_diverged == 1
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "the state of {{ $labels.instance }} differs from the leader's"
+          runbook: deploy/prometheus/README.md#rollcallstatediverged
+      - alert: RollcallDiskNearlyFull
+        expr: 0 < rollcall_disk_free_bytes < 2^30
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has less than 1 GiB free"
+          runbook: deploy/prometheus/README.md#rollcalldisknearlyfull
+      - alert: RollcallDiskSlow
+        expr: histogram_quantile(0.99, rate(rollcall_store_seconds_bucket{op="append"}[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "appends on {{ $labels.instance }} take over 100 ms"
+          runbook: deploy/prometheus/README.md#rollcalldiskslow
+      - alert: RollcallEvictionStorm
+        expr: increase(rollcall_health_storms_total[5m]) > 0
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "many instances fell silent together"
+          runbook: deploy/prometheus/README.md#rollcallevictionstorm
+      - alert: RollcallConnectionsRefused
+        expr: rate(rollcall_http_connections_refused_total[5m]) > 0 or rate(rollcall_grpc_sockets_refused_total[5m]) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} turns clients away"
+          runbook: deploy/prometheus/README.md#rollcallconnectionsrefused

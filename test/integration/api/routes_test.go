@@ -92,6 +92,10 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 		if op.method == "GET" {
 			c.await(example(op, "admin"), 200, "")
 		}
+		if op.path == "/backup/restore" {
+			file := c.await(call{user: "admin", method: "GET", target: "/backup"}, 200, "").Body
+			c.await(call{"admin", op.method, op.path, file, []string{"Content-Type: application/octet-stream"}}, 200, "")
+		}
 		if slices.Contains(openToAnybody, op.String()) {
 			continue
 		}

@@ -158,6 +158,25 @@ func BenchmarkHeapPerInstance(b *testing.B) {
 	}
 }
 
+// BenchmarkHeapWithFullTimeline is the worst case of the heap: every ring, or the whole timeline, is full.
+func BenchmarkHeapWithFullTimeline(b *testing.B) {
+	for _, n := range []int{10_000, 30_000, 100_000} {
+		b.Run(fmt.Sprintf("instances=%d", n), func(b *testing.B) {
+			for b.Loop() {
+				before := liveHeap()
+				f, s := fleet(b, n)
+				f.ApplyBatch(packed(s, 0, 60_000, func(i int) command.Command {
+					c := benchInstance(i % n)
+					c.Spec.Weight = float64(2 + i/n)
+					return c
+				}))
+				b.ReportMetric(float64(liveHeap()-before)/float64(n), "heapbytes/instance")
+				runtime.KeepAlive(f)
+			}
+		})
+	}
+}
+
 func liveHeap() uint64 {
 	runtime.GC()
 	var m runtime.MemStats

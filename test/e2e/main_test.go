@@ -75,8 +75,8 @@ var unhurried = []string{"--election-timeout", "2s"}
 // pass lets time go by in which something must not happen.
 func pass(d time.Duration) { <-time.After(d) }
 
-// checkAcked fails the test when a node does not list what was acknowledged. It returns how
-// many that are.
+// checkAcked fails the test when a node does not list what was acknowledged, or the nodes
+// differ in timeline or overrides. It returns the number of acknowledged writes.
 func checkAcked(t *testing.T, c *nodes.Cluster, acked map[string][]string) int {
 	t.Helper()
 	total := 0
@@ -92,6 +92,7 @@ func checkAcked(t *testing.T, c *nodes.Cluster, acked map[string][]string) int {
 			}
 		}
 	}
+	c.SameHistory()
 	return total
 }
 

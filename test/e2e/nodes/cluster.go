@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -65,6 +66,9 @@ func Start(t testing.TB, binary string, n int, args ...string) *Cluster {
 	c.WaitReady(c.nodes...)
 	return c
 }
+
+// AddArgs adds to the command line of nodes that start from now on.
+func (c *Cluster) AddArgs(args ...string) { c.args = slices.Concat(c.args, args) }
 
 // Root is a directory of the test's own, beside the nodes' directories.
 func (c *Cluster) Root() string { return c.root }

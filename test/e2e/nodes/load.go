@@ -119,6 +119,7 @@ func (c *Cluster) Write(clients int, pause time.Duration, via func() []*Node) *W
 // WriteTo is Write to services that begin with a name.
 func (c *Cluster) WriteTo(name string, clients int, pause time.Duration, via func() []*Node) *Writers {
 	w := &Writers{b: newBackground(c.t)}
+	w.b.every(overridePause, overriding(name+"-0", via))
 	for k := range clients {
 		i := 0
 		service := fmt.Sprintf("%s-%d", name, k)

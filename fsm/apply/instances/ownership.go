@@ -141,7 +141,8 @@ func setCovered(t *txn.Tx, key registry.InstanceKey, list []table.Claim) {
 }
 
 // putBack registers an instance that a session owns: beats take it over, with a lease.
-func putBack(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, spec *registry.Spec, timeouts registry.Timeouts) command.Result {
+func putBack(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, spec *registry.Spec,
+	timeouts registry.Timeouts) command.Result {
 	lease := t.State.Leases.Lowest()
 	if lease == 0 {
 		return t.Refuse(errNoLease)

@@ -50,7 +50,8 @@ func lose(t *txn.Tx, id string, key registry.InstanceKey) {
 	s := *t.State.Sessions.Get(id)
 	had := s.Publication(key.Service)
 	i, _ := slices.BinarySearchFunc(had, key.Address(), registry.Address.Compare)
-	replacePublication(t, &s, key.Service, registry.Publication{Service: key.Service, Addresses: slices.Concat(had[:i], had[i+1:])})
+	replacePublication(t, &s, key.Service,
+		registry.Publication{Service: key.Service, Addresses: slices.Concat(had[:i], had[i+1:])})
 	t.Observer.SessionLost(s.ID, key)
 }
 
@@ -58,7 +59,8 @@ func lose(t *txn.Tx, id string, key registry.InstanceKey) {
 // s in place of the session's present value; both share the other publications.
 func replacePublication(t *txn.Tx, s *registry.Session, k registry.ServiceKey, p registry.Publication) {
 	before := t.State.Sessions.Get(s.ID)
-	i, found := slices.BinarySearchFunc(s.Services, k, func(p registry.Publication, k registry.ServiceKey) int { return p.Service.Compare(k) })
+	i, found := slices.BinarySearchFunc(s.Services, k,
+		func(p registry.Publication, k registry.ServiceKey) int { return p.Service.Compare(k) })
 	if found {
 		if len(p.Addresses) > 0 {
 			p.Service = s.Services[i].Service

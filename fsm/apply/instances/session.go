@@ -65,7 +65,8 @@ func mayPublish(t *txn.Tx, c *command.SessionPublish) error {
 	if mark := t.State.Closed.Get(state.SessionMark{ID: s.ID}); mark != nil && t.Now < mark.Until {
 		return registry.ErrSessionClosed
 	}
-	if mark := t.State.Closed.Get(state.SessionMark{Node: s.Node}); mark != nil && t.Now < mark.Until && s.Epoch < mark.Value {
+	mark := t.State.Closed.Get(state.SessionMark{Node: s.Node})
+	if mark != nil && t.Now < mark.Until && s.Epoch < mark.Value {
 		return registry.ErrSessionClosed.Because("session is of an earlier start of its node")
 	}
 	before := t.State.Sessions.Get(s.ID)
@@ -76,7 +77,8 @@ func mayPublish(t *txn.Tx, c *command.SessionPublish) error {
 	case before.Epoch != s.Epoch:
 		return registry.Invalid("epoch", strconv.FormatUint(s.Epoch, 10),
 			"session is of epoch "+strconv.FormatUint(before.Epoch, 10))
-	case len(c.Specs) > 0 && len(before.Services) >= registry.MaxSessionServices && before.Publication(c.Service) == nil:
+	case len(c.Specs) > 0 && len(before.Services) >= registry.MaxSessionServices &&
+		before.Publication(c.Service) == nil:
 		return registry.Invalid("serviceName", c.Service.Grouped, "session publishes in "+
 			strconv.Itoa(len(before.Services))+" services, the limit is "+strconv.Itoa(registry.MaxSessionServices))
 	}
@@ -117,7 +119,8 @@ func claimsOf(t *txn.Tx, c *command.SessionPublish) ([]claim, error) {
 }
 
 func isAmong(claims []claim, a registry.Address) bool {
-	_, found := slices.BinarySearchFunc(claims, a, func(c claim, a registry.Address) int { return c.spec.Address.Compare(a) })
+	_, found := slices.BinarySearchFunc(claims, a,
+		func(c claim, a registry.Address) int { return c.spec.Address.Compare(a) })
 	return found
 }
 

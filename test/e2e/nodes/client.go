@@ -56,16 +56,16 @@ func (n *Node) Send(ctx context.Context, method, path string, form url.Values) (
 
 // SendRaw sends a body as it is, called a form, to an URL of any shape.
 func (n *Node) SendRaw(ctx context.Context, method, target, body string) (Answer, error) {
-	return n.send(ctx, method, target, "application/x-www-form-urlencoded", body)
+	return send(ctx, n.c.client, method, target, "application/x-www-form-urlencoded", body)
 }
 
-func (n *Node) send(ctx context.Context, method, target, contentType, body string) (Answer, error) {
+func send(ctx context.Context, client *http.Client, method, target, contentType, body string) (Answer, error) {
 	req, err := http.NewRequestWithContext(ctx, method, target, strings.NewReader(body))
 	if err != nil {
 		return Answer{}, err
 	}
 	req.Header.Set("Content-Type", contentType)
-	resp, err := n.c.client.Do(req)
+	resp, err := client.Do(req)
 	if err != nil {
 		return Answer{}, err
 	}

@@ -15,7 +15,7 @@ import (
 func (n *Node) Native(ctx context.Context, method, route, body string) (Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	return n.send(ctx, method, "http://"+n.HTTP+"/api/v1"+route, "application/json", body)
+	return send(ctx, n.c.client, method, "http://"+n.HTTP+"/api/v1"+route, "application/json", body)
 }
 
 // SameHistory waits until all nodes answer with the same bytes for the timeline and for the overrides.

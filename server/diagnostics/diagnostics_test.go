@@ -15,7 +15,8 @@ func TestDiffering_IgnoresServicesThatChangedAfterTheIndex(t *testing.T) {
 		return serviceDigest{registry.ServiceKey{Grouped: name}, revision, digest}
 	}
 	got := differing(map[string][]serviceDigest{
-		"n1": {service("equal", 5, "a"), service("other", 10, "a"), service("busy", 5, "a"), service("missing", 5, "a")},
+		"n1": {service("equal", 5, "a"), service("other", 10, "a"), service("busy", 5, "a"),
+			service("missing", 5, "a")},
 		"n2": {service("equal", 5, "a"), service("other", 10, "b"), service("busy", 11, "b"), service("new", 12, "a")},
 	}, 10)
 	if want := []registry.ServiceKey{{Grouped: "missing"}, {Grouped: "other"}}; !slices.Equal(got, want) {

@@ -34,7 +34,8 @@ func TestSettings(t *testing.T) {
 		s.Golden("contexts")
 
 		s.LoseQuorum(c)
-		s.NeedLeader("namespaces", "namespaces set a", "namespaces delete a", "switches", "switches set pushEnabled true",
+		s.NeedLeader("namespaces", "namespaces set a", "namespaces delete a", "switches",
+			"switches set pushEnabled true",
 			"accounts", "accounts roles", "accounts delete a -y", "accounts bind a b", "accounts unbind a b",
 			"accounts grant b *:*:* r", "accounts revoke b *:*:* r")
 		for _, line := range []string{"namespaces", "switches", "accounts", "accounts roles", "audit"} {

@@ -36,7 +36,8 @@ func newContexts() *cobra.Command {
 			Use: "use CONTEXT", Short: "Make a context the current one", Example: "  rollcall contexts use prod",
 		}, "Switched to context %s", func(f *contexts.File, name string) { f.Current = name }),
 		editContext(&cobra.Command{
-			Use: "delete CONTEXT", Short: "Forget a context and its token", Example: "  rollcall contexts delete staging",
+			Use: "delete CONTEXT", Short: "Forget a context and its token",
+			Example: "  rollcall contexts delete staging",
 		}, "Deleted context %s", func(f *contexts.File, name string) {
 			delete(f.Contexts, name)
 			if f.Current == name {

@@ -89,7 +89,8 @@ func login(ctx context.Context, s *cli.Session) (saved contexts.Context, err err
 	return saved, err
 }
 
-func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.Credentials) (t apiv1.Token, err error) {
+func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.Credentials,
+) (t apiv1.Token, err error) {
 	if who.User == "" {
 		if who.User, err = s.Ask("User: "); err != nil {
 			return t, err

@@ -40,7 +40,8 @@ func newNamespaces() *cobra.Command {
 		Example:           "  rollcall namespaces delete staging",
 		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		return s.Change(ctx, write(http.MethodDelete, "namespace", nil, "namespace", args[0]), "Deleted namespace %s", args[0])
+		return s.Change(ctx, write(http.MethodDelete, "namespace", nil, "namespace", args[0]),
+			"Deleted namespace %s", args[0])
 	}))
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		return cli.Listing[apiv1.Namespace]{
@@ -75,7 +76,8 @@ func newNamespaceSet() *cobra.Command {
 				spec.Description = all[i].Description
 			}
 		}
-		return s.Change(ctx, write(http.MethodPut, "namespace", spec, "namespace", args[0]), "Set namespace %s", args[0])
+		return s.Change(ctx, write(http.MethodPut, "namespace", spec, "namespace", args[0]),
+			"Set namespace %s", args[0])
 	})
 }
 
@@ -108,7 +110,7 @@ func newAudit() *cobra.Command {
 		Use:     "audit",
 		GroupID: cli.GroupAccess,
 		Short:   "Show who changed what, oldest first",
-		Example: "  rollcall audit --by ann\n  rollcall audit --action override.set -o json   # with old and new values",
+		Example: "  rollcall audit --by ann\n  rollcall audit --action override.set -o json   # old and new values",
 	}
 	f := cmd.Flags()
 	by := f.String("by", "", "only changes by this `user`")

@@ -66,7 +66,8 @@ func TestDo_WriteOfUnknownOutcomeIsNeverRepeated(t *testing.T) {
 			a, callsA := node(t, first)
 			b, callsB := node(t, ok)
 			c := connect(t, Config{Addrs: []string{a, b}})
-			if err := c.Do(t.Context(), put, nil); !errors.Is(err, ErrOutcomeUnknown) || callsA.Load()+callsB.Load() != 1 {
+			if err := c.Do(t.Context(), put, nil); !errors.Is(err, ErrOutcomeUnknown) ||
+				callsA.Load()+callsB.Load() != 1 {
 				t.Errorf("write: %v after %d and %d calls", err, callsA.Load(), callsB.Load())
 			}
 			if err := c.Get(t.Context(), Path("services"), nil, nil); err != nil {
@@ -142,8 +143,9 @@ func TestFirst_FollowsCursors(t *testing.T) {
 
 func TestBaseURL(t *testing.T) {
 	for addr, want := range map[string]string{
-		"n1": "http://n1:8848", "n1:80": "http://n1:80", "[::1]": "http://[::1]:8848", "https://lb/rc/": "https://lb/rc",
-		"": "", "ftp://n1": "", "n1:port": "", "http://ann:secret@n1": "",
+		"n1": "http://n1:8848", "n1:80": "http://n1:80", "[::1]": "http://[::1]:8848",
+		"https://lb/rc/": "https://lb/rc",
+		"":               "", "ftp://n1": "", "n1:port": "", "http://ann:secret@n1": "",
 	} {
 		if got, err := BaseURL(addr, false); got != want || (err == nil) != (want != "") {
 			t.Errorf("%q: %q, %v", addr, got, err)

@@ -64,7 +64,8 @@ func finalError(err error, written bool) error {
 	case rejectedByTLS(err):
 		return fmt.Errorf("%w: check the scheme of --addr, --ca-file, --cert-file and --key-file", err)
 	case written && (!answered || !refusal.notApplied()):
-		return fmt.Errorf("%w: %w\nThe change may or may not have been made: check before you repeat it", ErrOutcomeUnknown, err)
+		return fmt.Errorf("%w: %w\nThe change may or may not have been made: check before you repeat it",
+			ErrOutcomeUnknown, err)
 	}
 	return nil
 }
@@ -76,7 +77,9 @@ func (c *Client) attempt(ctx context.Context, base string, r Request, timeout ti
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
 	ctx, cancel := context.WithCancelCause(httptrace.WithClientTrace(ctx, trace))
-	timer := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("no answer within %s", timeout.Round(time.Millisecond))) })
+	timer := time.AfterFunc(timeout, func() {
+		cancel(fmt.Errorf("no answer within %s", timeout.Round(time.Millisecond)))
+	})
 	defer timer.Stop()
 	req, err := c.build(ctx, base, r)
 	if err == nil {

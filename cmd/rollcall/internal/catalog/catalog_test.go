@@ -26,12 +26,14 @@ func TestCommands(t *testing.T) {
 		completing(s)
 		connections(s, c.Members()[0])
 		mistakes(s)
+		nameWithTwoSeparatorsKeepsItsGroup(s)
 		withoutLeader(s, c)
 	})
 }
 
 func registering(s *clitest.Shell) {
-	s.Show("services", "register orders 10.0.0.1:8080 -m zone=eu"+lasting, "services set orders --threshold 0.25 -m team=a")
+	s.Show("services", "register orders 10.0.0.1:8080 -m zone=eu"+lasting,
+		"services set orders --threshold 0.25 -m team=a")
 	s.Must("register orders 10.0.0.2:8080 --weight 2" + lasting)
 	s.Must("register PAY@@billing [fd00::1]:443 -n prod -m note=\x1b[2J" + lasting)
 	s.Must("register old 10.0.0.3:80 --cluster east" + lasting)
@@ -70,7 +72,8 @@ func explaining(s *clitest.Shell) {
 
 func completing(s *clitest.Shell) {
 	s.Mask(`! Completion ended.*\n`, "")
-	s.Run("__complete drain o", `__complete drain orders ""`, `__complete service -n prod ""`, "__complete services -n pr",
+	s.Run("__complete drain o", `__complete drain orders ""`, `__complete service -n prod ""`,
+		"__complete services -n pr",
 		"__complete clients --node n2", "__complete drain --addr 127.0.0.1:1 o")
 	s.Golden("complete")
 }
@@ -98,11 +101,20 @@ func mistakes(s *clitest.Shell) {
 	s.Fails("watch orders --addr 127.0.0.1:1", cli.ExitUnavailable, "--addr")
 }
 
+func nameWithTwoSeparatorsKeepsItsGroup(s *clitest.Shell) {
+	s.Must("register c@@d@@e 10.0.0.1:80" + lasting)
+	if out := s.Must("services -g c"); !strings.Contains(out, "\nc@@d@@e ") {
+		s.T.Errorf("services of group c: %s", out)
+	}
+	s.Must("deregister c@@d@@e 10.0.0.1")
+}
+
 func withoutLeader(s *clitest.Shell, c *cluster.Cluster) {
 	s.LoseQuorum(c)
 	reads := []string{"services", "service orders", "instances", "overrides", "events", "explain orders"}
 	s.NeedLeader(append(reads, "watch orders", "register new 10.0.0.1:80", "deregister orders 10.0.0.1",
-		"set orders 10.0.0.1 --weight 2", "drain orders 10.0.0.2 --stale", "services set new", "services delete new")...)
+		"set orders 10.0.0.1 --weight 2", "drain orders 10.0.0.2 --stale", "services set new",
+		"services delete new")...)
 	for _, line := range reads {
 		if out := s.Must(line + " --stale"); !strings.Contains(out, "orders") {
 			s.T.Errorf("%s --stale: %s", line, out)

@@ -23,7 +23,8 @@ func newExplain() *cobra.Command {
 		Long: `Say in one sentence why a consumer gets an instance or does not, then list the checks, similar
 names and recent events. The flags describe the consumer. The exit code is 0 for either
 answer; scripts read "returned" from -o json.`,
-		Example: "  rollcall explain orders 10.0.0.1:8080\n  rollcall explain orders --clusters eu --healthy-only --as shop",
+		Example: "  rollcall explain orders 10.0.0.1:8080\n" +
+			"  rollcall explain orders --clusters eu --healthy-only --as shop",
 	}
 	f := cmd.Flags()
 	f.String("clusters", "", "the consumer asks for these comma-separated `names`")

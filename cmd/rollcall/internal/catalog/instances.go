@@ -47,9 +47,10 @@ OWNER is what keeps it registered: a lease (beats), a session (a gRPC connection
 
 func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.Instance] {
 	l := cli.Listing[apiv1.Instance]{
-		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "AGE", "LAST BEAT", "LEFT", "OWNER", "CLIENT", "OVERRIDE"},
-		Row:    instanceRow,
-		Empty:  "No instances found",
+		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "AGE", "LAST BEAT", "LEFT", "OWNER", "CLIENT",
+			"OVERRIDE"},
+		Row:   instanceRow,
+		Empty: "No instances found",
 	}
 	if metadata {
 		l.Header = append(l.Header, "METADATA")

@@ -118,7 +118,8 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey,
 	}
 	old := cmp.Or(in.Override, &apiv1.Override{InstanceKey: in.InstanceKey})
 	spec := apiv1.OverrideSpec{For: apiv1.Duration(e.limit), OverrideValues: apiv1.OverrideValues{
-		Weight: cmp.Or(e.weight, old.Weight), Enabled: cmp.Or(e.enabled, old.Enabled), Reason: cmp.Or(s.Reason(), old.Reason),
+		Weight: cmp.Or(e.weight, old.Weight), Enabled: cmp.Or(e.enabled, old.Enabled),
+		Reason: cmp.Or(s.Reason(), old.Reason),
 	}}
 	if spec.Metadata, err = editMetadata(old.Metadata, e.metadata); err != nil {
 		return err
@@ -143,7 +144,9 @@ func (e *edit) confirmLimit(s *cli.Session, old apiv1.OverrideValues) error {
 	}
 	old.Metadata = maps.Clone(old.Metadata)
 	maps.DeleteFunc(old.Metadata, func(key, _ string) bool {
-		return slices.ContainsFunc(e.metadata, func(m string) bool { return m == key+"-" || strings.HasPrefix(m, key+"=") })
+		return slices.ContainsFunc(e.metadata, func(m string) bool {
+			return m == key+"-" || strings.HasPrefix(m, key+"=")
+		})
 	})
 	switch others := overridden(old, nil); {
 	case others != "" && e.limit > 0:

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -77,8 +78,9 @@ func serviceOf(s *cli.Session, args []string) (key apiv1.ServiceKey) {
 	key.Group = f.Lookup("group").Value.String()
 	if len(args) > 0 {
 		key.Group, key.Service = cmp.Or(key.Group, registry.DefaultGroup), args[0]
-		if group, name, _ := strings.Cut(args[0], "@@"); group != "" && name != "" {
-			key.Group, key.Service = group, name
+		// Any other use of @@ goes to the API whole, which would split the rest again.
+		if parts := strings.Split(args[0], "@@"); len(parts) == 2 && !slices.Contains(parts, "") {
+			key.Group, key.Service = parts[0], parts[1]
 		}
 	}
 	return key
@@ -106,7 +108,7 @@ func address(ip string, port uint16) string {
 
 // serviceName spells a service as the SERVICE argument does.
 func serviceName(k apiv1.ServiceKey) string {
-	if k.Group == registry.DefaultGroup {
+	if k.Group == registry.DefaultGroup || strings.Contains(k.Service, "@@") {
 		return k.Service
 	}
 	return k.Group + "@@" + k.Service

@@ -34,7 +34,8 @@ func newServices() *cobra.Command {
 		return within(key.ServiceKey, cli.Listing[apiv1.Service]{
 			Header: []any{"INSTANCES", "HEALTHY", "UNHEALTHY", "DISABLED", "THRESHOLD", "CHANGED"},
 			Row: func(v apiv1.Service) []any {
-				return []any{v.Instances, v.Healthy, v.Unhealthy, v.Disabled, v.ProtectThreshold, output.Age(v.ChangedAt)}
+				return []any{v.Instances, v.Healthy, v.Unhealthy, v.Disabled, v.ProtectThreshold,
+					output.Age(v.ChangedAt)}
 			},
 			Empty: "No services found",
 		}, func(v apiv1.Service) apiv1.ServiceKey { return v.ServiceKey }).
@@ -106,7 +107,8 @@ func newServiceSet() *cobra.Command {
 		Example: "  rollcall services set orders --threshold 0.5 -m team=checkout",
 	})
 	f := cmd.Flags()
-	threshold := f.Float64("threshold", 0, "healthy `share`, 0 to 1, at or below which lists include unhealthy instances")
+	threshold := f.Float64("threshold", 0,
+		"healthy `share`, 0 to 1, at or below which lists include unhealthy instances")
 	edits := f.StringArrayP("metadata", "m", nil, "`KEY=VALUE` sets a key, KEY- removes it; repeatable")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		var svc apiv1.Service

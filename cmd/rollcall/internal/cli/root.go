@@ -39,7 +39,8 @@ func NewRoot(commands ...*cobra.Command) *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return Usagef("%w: see %s --help", err, cmd.CommandPath())
 	})
-	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".LocalFlags.FlagUsages", "flagSections .LocalFlags", 1))
+	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".LocalFlags.FlagUsages",
+		"flagSections .LocalFlags", 1))
 	root.AddGroup(
 		&cobra.Group{ID: GroupInspect, Title: "Inspect the registry:"},
 		&cobra.Group{ID: GroupChange, Title: "Change the registry:"},

@@ -72,7 +72,8 @@ func (f File) Names() []string { return slices.Sorted(maps.Keys(f.Contexts)) }
 func (f File) Get(name string) (Context, error) {
 	c, found := f.Contexts[name]
 	if !found {
-		return c, fmt.Errorf("context %q is not among %q: create it with rollcall login NAME --addr HOST", name, f.Names())
+		return c, fmt.Errorf("context %q is not among %q: create it with rollcall login NAME --addr HOST",
+			name, f.Names())
 	}
 	c.Name = name
 	return c, nil

@@ -37,14 +37,15 @@ func examine(st status, d apiv1.Diagnostics) []finding {
 func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	for _, problem := range st.Problems {
 		findings = append(findings, finding{"cluster", "", failed, problem,
-			"start the members that are down and read their logs; rollcall members remove drops one that is gone for good"})
+			"start the members that are down and read their logs; rollcall members remove drops a lost one"})
 	}
 	if len(findings) == 0 {
 		detail := fmt.Sprintf("%s up, %s leads", output.Count(len(st.Members), "member"), st.Leader)
 		findings = append(findings, finding{"cluster", "", passed, detail, ""})
 	}
 	for _, id := range d.Unreachable {
-		findings = append(findings, finding{"cluster", id, warned, "not checked: it is cut off or runs an older version",
+		findings = append(findings, finding{"cluster", id, warned,
+			"not checked: it is cut off or runs an older version",
 			"run rollcall doctor with the --addr of that member"})
 	}
 	return findings
@@ -87,7 +88,7 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 			f.Advice = "set --advertise of " + n.ID + " to an address that leads to its peer port"
 		case p.Reached:
 			f.Check = "handshake"
-			f.Advice = "check that " + peer + " responds, and that all nodes have the same --cluster-secret-file or CA"
+			f.Advice = "check that " + peer + " responds, and that all have the same --cluster-secret-file or CA"
 		default:
 			f.Check, f.Advice = "peers", "start "+peer+", open its peer port in the firewall, or correct its --advertise"
 		}

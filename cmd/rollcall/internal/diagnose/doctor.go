@@ -104,7 +104,7 @@ func reachAll(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics)
 			f.Detail = "this machine reaches " + net.JoinHostPort(host, strings.Join(ports, " and "))
 			if err := reach(ctx, host, ports); err != nil {
 				f.Result, f.Detail = warned, err.Error()
-				f.Advice = "if clients run in this machine's network, open the port or correct --http-addr and --advertise"
+				f.Advice = "if clients run in this network, open the port or correct --http-addr and --advertise"
 			}
 			findings[i] = f
 		})

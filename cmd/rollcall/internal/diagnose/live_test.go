@@ -88,7 +88,9 @@ func healthy(s *clitest.Shell) {
 	s.Mask(`(?s)\nWhat to do:.*`, "")
 	s.Mask(`("check": "(fsync|disk|open files)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
 	s.Mask(`(?s)(\n *"members": \[).*?\]`, "${1}<members>]") // in the order of joining, and as last heard
-	stalled := matches(`not checked|timeout|advertise\b|[Cc]andidate|"leader": ""|without the leader|(?m:^  "leases": \{\s+"leading": false)`)
+	// On a stalled machine a member can miss one round of questions.
+	stalled := matches(`not checked|timeout|advertise\b|[Cc]andidate|"leader": ""|` +
+		`without the leader|(?m:^  "leases": \{\s+"leading": false)`)
 	for _, line := range []string{"status", "status -o json", "verify", "verify -o json", "doctor", "doctor -o json"} {
 		s.Record(line, s.Until(line, func(r clitest.Result) bool { return clitest.Succeeds(r) && !stalled(r) }))
 	}

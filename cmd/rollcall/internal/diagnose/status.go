@@ -95,7 +95,8 @@ func readStatus(ctx context.Context, c *api.Client) (status, error) {
 	// A node that is not ready, or of an older version, has no overview. Its own view still counts.
 	var overview apiv1.Cluster
 	if st.Ready && c.Do(ctx, local("cluster"), &overview) == nil {
-		st.Peers = append(st.Peers, slices.DeleteFunc(overview.Nodes, func(n apiv1.Status) bool { return n.ID == st.ID })...)
+		self := func(n apiv1.Status) bool { return n.ID == st.ID }
+		st.Peers = append(st.Peers, slices.DeleteFunc(overview.Nodes, self)...)
 		st.unreachable = overview.Unreachable
 		if overview.Leases.Leading {
 			st.Leases = overview.Leases

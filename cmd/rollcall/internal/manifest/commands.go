@@ -26,7 +26,8 @@ const (
 func Commands() []*cobra.Command { return []*cobra.Command{newExport(), newDiff(), newApply()} }
 
 func addScope(cmd *cobra.Command) *string {
-	scope := cmd.Flags().StringP("namespace", "n", "", "only the namespace with this `id`, without accounts; default: all")
+	scope := cmd.Flags().StringP("namespace", "n", "",
+		"only the namespace with this `id`, without accounts; default: all")
 	cli.CompleteFlag(cmd, "namespace", cli.CompleteNamespaces())
 	return scope
 }

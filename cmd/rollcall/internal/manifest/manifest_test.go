@@ -17,7 +17,8 @@ func commands() []*cobra.Command { return append(Commands(), catalog.Commands().
 func TestCommands(t *testing.T) {
 	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
 		s.Mask(`([Aa]pplied"?:? )(\d+)`, "${1}#${2}") // a count, which the mask of log indexes must spare
-		s.Must("register busy 10.0.0.9:80 -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000")
+		s.Must("register busy 10.0.0.9:80" +
+			" -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000")
 		s.Must("apply -f testdata/full.yaml --dry-run")
 		s.Run("export", "apply -f testdata/full.yaml")
 		s.Show("apply -f testdata/full.yaml --prune")
@@ -30,7 +31,8 @@ func TestCommands(t *testing.T) {
 
 		s.Show("diff -f testdata/smaller.yaml")
 		s.Run("apply -f testdata/smaller.yaml --dry-run", "apply -f testdata/smaller.yaml --prune",
-			"apply -f testdata/smaller.yaml --prune --yes", "diff -f testdata/smaller.yaml --prune", "export", "services -A")
+			"apply -f testdata/smaller.yaml --prune --yes", "diff -f testdata/smaller.yaml --prune", "export",
+			"services -A")
 		s.Golden("prune")
 
 		s.LoseQuorum(c)

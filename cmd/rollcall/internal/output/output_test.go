@@ -12,8 +12,10 @@ import (
 )
 
 var awkward = []string{
-	"", " a", "a ", "a: b", "a #b", "- a", "no", "Null", "~", "1.0", "0x1f", "1e3", "10.0.0.1:80", "*a", `"`, `\n`, "订单",
-	"a\nb", "a\tb", "a\rb", "\x1b[2J", "\x00\a\x7f", "\u009b31m", "\u202eevil", "\U000e0001", "plain words", "{}", "a - b",
+	"", " a", "a ", "a: b", "a #b", "- a", "no", "Null", "~", "1.0", "0x1f", "1e3", "10.0.0.1:80", "*a",
+	`"`, `\n`, "订单",
+	"a\nb", "a\tb", "a\rb", "\x1b[2J", "\x00\a\x7f", "\u009b31m", "\u202eevil", "\U000e0001", "plain words",
+	"{}", "a - b",
 }
 
 func printed(t *testing.T, f Format, v any, render func(*Text)) string {

@@ -48,7 +48,7 @@ func askReady(ctx context.Context, addr string) (string, error) {
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, addr+"/readyz", nil)
 	if err != nil {
-		return "", &usageError{fmt.Errorf("--addr %q: %w", addr, err)}
+		return "", cli.Usagef("--addr %q: %w", addr, err)
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {

@@ -42,10 +42,3 @@ func commands() []*cobra.Command {
 		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(),
 	)
 }
-
-// usageError is a mistake in the command line, the environment or the settings file.
-type usageError struct{ err error }
-
-func (e *usageError) Error() string { return e.err.Error() }
-func (e *usageError) Unwrap() error { return e.err }
-func (e *usageError) ExitCode() int { return cli.ExitUsage }

@@ -38,10 +38,10 @@ environment over the file.`,
 		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := fillIn(cmd.Flags(), configFile); err != nil {
-				return &usageError{err}
+				return cli.Usagef("%w", err)
 			}
 			if err := opts.Validate(); err != nil {
-				return &usageError{err}
+				return cli.Usagef("%w", err)
 			}
 			for _, name := range strayEnv(cmd.Flags(), os.Environ()) {
 				cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)

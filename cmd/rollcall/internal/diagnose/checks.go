@@ -90,7 +90,7 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 			f.Check = "handshake"
 			f.Advice = "check that " + peer + " responds, and that all have the same --cluster-secret-file or CA"
 		default:
-			f.Check, f.Advice = "peers", "start "+peer+", open its peer port in the firewall, or correct its --advertise"
+			f.Check, f.Advice = "peers", "start "+peer+", open its peer port, or correct its --advertise"
 		}
 		findings = append(findings, f)
 	}

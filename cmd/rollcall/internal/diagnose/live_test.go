@@ -1,7 +1,9 @@
 package diagnose
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,14 +17,13 @@ import (
 
 	"archive/zip"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"
@@ -137,23 +138,42 @@ func TestVerify_NamesTheMemberAndTheServiceThatDiffer(t *testing.T) {
 	commands := func() []*cobra.Command { return append(Commands(), catalog.Commands()...) }
 	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
 		s.Must("services set intact")
+		s.Must("services set forged -m state=genuine")
 		s.Until("verify", clitest.Succeeds)
-		// n3 applies an entry that is in nobody's log.
-		forged, err := codec.EncodeCommand(command.Register{
-			Service: registry.NewServiceKey("", "", "forged"),
-			Spec:    registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "127.0.0.1", Port: 1}},
-		})
-		if err != nil {
+		n3 := c.Members()[2]
+		n3.Stop()
+		if err := rewriteLog(n3.Dir, "genuine", "altered"); err != nil {
 			s.T.Fatal(err)
 		}
-		n3 := c.Members()[2].Node
-		_, term, _ := n3.Raft().Leader()
-		entry := codec.PackEntry("n1", term, time.Now().UnixMilli(), [][]byte{forged})
-		n3.State().ApplyBatch([]*raft.Log{{Index: n3.State().Applied(), Term: term, Data: entry}})
-		s.Must("services set later")
+		n3.Start()
 
 		s.Mask(`[0-9a-f]{32}`, "<digest>")
 		s.Record("verify", s.Until("verify", matches(`(?s)ok.*ok.*DIFFERS.*forged`)))
 		s.Golden("differs")
 	})
+}
+
+// rewriteLog replaces a text with one of the same length in the log of a stopped node.
+// It removes the snapshot taken at the stop, so that the node replays the log.
+func rewriteLog(dir, from, to string) error {
+	if err := os.RemoveAll(filepath.Join(dir, "snapshots")); err != nil {
+		return err
+	}
+	st, err := store.Open(store.Options{
+		Dir: dir, Retain: 2, CacheEntries: 1, LockTimeout: wait.Patience, Log: hclog.NewNullLogger(),
+		Fatal: func(error) {},
+	})
+	if err != nil {
+		return err
+	}
+	last, err := st.Log.LastIndex()
+	var entries []*raft.Log
+	for index := uint64(1); index <= last && err == nil; index++ {
+		entry := &raft.Log{}
+		err = st.Log.GetLog(index, entry)
+		entry.Data = bytes.ReplaceAll(entry.Data, []byte(from), []byte(to))
+		entry.Extensions = nil // the checksum, which the store computes anew
+		entries = append(entries, entry)
+	}
+	return errors.Join(err, st.Log.DeleteRange(1, last), st.Log.StoreLogs(entries), st.Close())
 }

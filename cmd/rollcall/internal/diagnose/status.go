@@ -117,7 +117,7 @@ func (s *status) findProblems() {
 	add(s.Leader == "", "no leader is known: writes are refused until a majority is up")
 	for _, n := range s.nodes() {
 		add(!n.Ready, "%s is not ready: %s", n.ID, n.NotReady)
-		add(n.Sessions.Fenced, "%s cannot renew its sessions although there is a leader: its publishers go elsewhere", n.ID)
+		add(n.Sessions.Fenced, "%s cannot renew its sessions with the leader: its publishers go elsewhere", n.ID)
 		add(n.Diverged, "%s differs from the leader: stop it, wipe its data directory and let it rejoin", n.ID)
 	}
 	for _, m := range s.Members {

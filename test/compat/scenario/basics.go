@@ -23,6 +23,8 @@ var quiet = []scenario{
 	{"a second registration replaces the first", "", replaced},
 	{"a batch of three, two, none", "batch", batches},
 	{"pushes for changes by others", "", pushed},
+	{"pushes of a burst end with the last list", "", burst},
+	{"pushes under a Dubbo name, to a subscriber that other nodes show", "", dubboName},
 	{"no pushes after unsubscribing", "", unsubscribed},
 	{"services are listed in pages", "", listed},
 	{"namespaces \"\" and public are one", "", namespaces},

@@ -1,8 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
+	"net/url"
+	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
@@ -136,4 +141,59 @@ func fuzzyWatch(ctx context.Context, k *kit) error {
 		}
 	}
 	return nil
+}
+
+// burst: changes at once share a millisecond, and clients drop a list whose time is not newer.
+func burst(ctx context.Context, k *kit) error {
+	b, err := k.open(ctx, k.cluster.Nodes...)
+	if err != nil {
+		return err
+	}
+	defer b.Close(ctx)
+	service, hosts := k.name("burst"), make([]agent.Host, 30)
+	feed, err := b.Subscribe(ctx, group, service)
+	if err != nil {
+		return err
+	}
+	var wg sync.WaitGroup
+	errs := make([]error, len(hosts))
+	for i := range hosts {
+		hosts[i] = instance(i + 1)
+		at := k.cluster.Nodes[i%len(k.cluster.Nodes)]
+		wg.Go(func() {
+			errs[i] = eventually(ctx, lateWithin, func() error { return register(ctx, at, service, hosts[i]) })
+		})
+	}
+	wg.Wait()
+	_, err = feed.Await(ctx, 0, isList(hosts...))
+	return errors.Join(append(errs, err)...)
+}
+
+// dubboName uses characters that Nacos 1 refuses, and looks for the subscriber with the v3 admin API.
+func dubboName(ctx context.Context, k *kit) error {
+	c, err := k.open(ctx, k.cluster.Nodes[0])
+	if err != nil {
+		return err
+	}
+	defer c.Close(ctx)
+	service := k.name("providers:shop.Cart$Iface:*:")
+	feed, err := c.Subscribe(ctx, group, service)
+	if err != nil {
+		return err
+	}
+	err = eventually(ctx, lateWithin, func() error { _, err := c.Register(ctx, group, service, instance(1)); return err })
+	if err == nil {
+		_, err = feed.Await(ctx, 0, isList(instance(1)))
+	}
+	if err != nil {
+		return err
+	}
+	return eventually(ctx, lateWithin, func() error {
+		body, err := ask(ctx, http.MethodGet,
+			"http://"+k.cluster.Nodes[1].HTTP+"/nacos/v3/admin/ns/service/subscribers?serviceName="+url.QueryEscape(service))
+		if err == nil && !bytes.Contains(body, []byte(`"agent":"Nacos-`)) {
+			err = fmt.Errorf("another node shows %s", body)
+		}
+		return err
+	})
 }

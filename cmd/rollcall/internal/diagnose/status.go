@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -156,6 +157,9 @@ func (s *status) render(t *output.Text) {
 		t.Line("feature level %d; the next waits for %s", s.FeatureLevel, output.Cell(s.LevelWaitsFor))
 	}
 	renderLeases(t, s.Leases)
+	for _, n := range nodes {
+		renderGRPC(t, n.ID, n.GRPC)
+	}
 	if s.Sessions.Total > 0 {
 		t.Line("sessions: %d, of this node %d", s.Sessions.Total, s.Sessions.Own)
 	}
@@ -180,5 +184,21 @@ func renderLeases(t *output.Text, l apiv1.Leases) {
 	t.Line("STORM: many instances went silent at once; %d evictions wait one more delete timeout", l.Held)
 	for _, g := range l.Groups {
 		t.Line("  silent together: %d by %s %s", g.Leases, g.By, g.Name)
+	}
+}
+
+// renderGRPC shows a node's gRPC clients, once it has had any.
+func renderGRPC(t *output.Text, node string, g *apiv1.GRPCPort) {
+	if g == nil || g.Connections+len(g.Ended) == 0 {
+		return
+	}
+	t.Line("gRPC on %s: %s, %s, %d of %d pushes acknowledged (mean %.1f ms)", node,
+		output.Count(g.Connections, "connection"), output.Count(g.Subscriptions, "subscription"),
+		g.Acked, g.Pushes, g.AckMeanMs)
+	for _, client := range slices.Sorted(maps.Keys(g.Clients)) {
+		t.Line("  %d open: %s", g.Clients[client], client)
+	}
+	for _, reason := range slices.Sorted(maps.Keys(g.Ended)) {
+		t.Line("  %d closed: %s", g.Ended[reason], reason)
 	}
 }

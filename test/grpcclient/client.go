@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // Object is a JSON object.
@@ -193,10 +194,13 @@ func (c *Client) Try(kind string, body []byte) (*payload.Payload, error) {
 	return c.API.Request(ctx, &payload.Payload{Type: kind, ClientIP: "10.1.2.3", Headers: c.Headers, Body: body})
 }
 
-// OK makes a call that must succeed.
+// OK makes a call that must succeed. Like an SDK, it repeats one whose commit came too late.
 func (c *Client) OK(kind string, body any) Object {
 	c.tb.Helper()
 	answer, got := c.Call(kind, body)
+	for end := time.Now().Add(wait.Patience); got["errorCode"] == 500.0 && time.Now().Before(end); {
+		answer, got = c.Call(kind, body)
+	}
 	if answer == "ErrorResponse" || got["resultCode"] != 200.0 || got["success"] != true || got["errorCode"] != 0.0 {
 		c.tb.Fatalf("%s is answered %s %v", kind, answer, got)
 	}

@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestSessions_WhatAFollowerTakesIsSeenEverywhereAndGoesWithItsConnection(t *testing.T) {
@@ -20,11 +22,13 @@ func TestSessions_WhatAFollowerTakesIsSeenEverywhereAndGoesWithItsConnection(t *
 	}
 	everywhere(c, "orders", "10.0.0.1")
 
-	before := m.Node.State().Applied()
+	// An election moves the log too; the session's last publish is what must stand still.
+	sessions := func() []registry.SessionRef { return m.Node.State().SessionsOf(m.ID, m.Node.Epoch(), 0) }
+	before := sessions()
 	publisher.Register("orders", "10.0.0.1")
 	publisher.Batch("orders", "10.0.0.1")
-	if after := m.Node.State().Applied(); after != before {
-		t.Errorf("what was there already took %d entries", after-before)
+	if after := sessions(); !slices.Equal(after, before) {
+		t.Errorf("what was there already was published again: %v, then %v", before, after)
 	}
 	publisher.Batch("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")
 	everywhere(c, "orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")
@@ -143,15 +147,17 @@ func TestSessions_WithoutAMajorityCallsFailForNowAndAreMadeGood(t *testing.T) {
 	for _, other := range c.Members() {
 		c.Isolate(other, cluster.Fault{Drop: true})
 	}
-	answer, got := publisher.Call("InstanceRequest", grpcclient.InstanceBody("orders", "deregisterInstance", "10.0.0.1", 8080))
-	if answer != "ErrorResponse" || got["errorCode"] != 500.0 {
-		t.Errorf("without a majority: %s %v", answer, got)
-	}
 	if list := publisher.Subscribe("orders", ""); len(grpcclient.IPs(list)) != 1 {
 		t.Errorf("reading without a majority: %v", list)
 	}
 	publisher.OK("HealthCheckRequest", grpcclient.Object{})
+	answer, got := publisher.Call("InstanceRequest", grpcclient.InstanceBody("orders", "deregisterInstance", "10.0.0.1", 8080))
+	if answer != "ErrorResponse" || got["errorCode"] != 500.0 {
+		t.Errorf("without a majority: %s %v", answer, got)
+	}
 	c.Heal()
+	// If the election takes long, the node sheds the connection and the session ends with its TTL.
+	wait.Within(t, 3*wait.Patience, "the deregistration", func() bool { return len(shown(m, "orders")) == 0 })
 	everywhere(c, "orders")
 }
 

@@ -26,9 +26,14 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	if f.broken != nil {
 		return nil, f.broken
 	}
+	return &taken{f.Capture(), f.metrics}, nil
+}
+
+// Capture returns the applied state, which can be written while Apply goes on.
+func (f *FSM) Capture() *state.Capture {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	return &taken{f.state.Capture(), f.metrics}, nil
+	return f.state.Capture()
 }
 
 // Persist writes the snapshot to sink and closes it, or cancels it on an error.

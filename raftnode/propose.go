@@ -3,10 +3,13 @@ package raftnode
 import (
 	"context"
 	"fmt"
+	"io"
 	"sync"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/note"
@@ -163,4 +166,26 @@ func (n *Node) QueryPeers(ctx context.Context, topic string, payload []byte) map
 	}
 	group.Wait()
 	return answers
+}
+
+// Install replaces the state of all members by a snapshot of size bytes, which the FSM must be
+// known to accept: Raft panics otherwise. index must lie far beyond the log. It blocks until a
+// majority holds the snapshot. Errors: registry.ErrNotLeader unless this node leads in term,
+// and nothing changed; registry.ErrUncertain when some members may hold it.
+func (n *Node) Install(ctx context.Context, term, index uint64, snapshot io.Reader, size int64) error {
+	r := n.local.Raft()
+	if r == nil || n.VerifyLeader(ctx) != nil || r.CurrentTerm() != term || r.LastIndex() >= index {
+		return registry.ErrNotLeader
+	}
+	// Raft puts the snapshot one index above the one that it is given.
+	meta := &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, Index: index - 1, Size: size}
+	if err := r.Restore(meta, snapshot, 0); err != nil {
+		return registry.ErrUncertain.Because("install the snapshot: " + err.Error())
+	}
+	// While the replaced log is on disk or in the cache, Raft keeps offering it to a member
+	// that rejects it, and never sends the snapshot.
+	if err := n.store.Log.DeleteRange(0, index); err != nil {
+		n.log.Warn("delete the log that a restore replaced", "err", err)
+	}
+	return nil
 }

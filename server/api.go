@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/httpapi/native/accounts"
+	"github.com/rollcall-io/rollcall/httpapi/native/backups"
 	"github.com/rollcall-io/rollcall/httpapi/native/diagnose"
 	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -52,6 +53,7 @@ func nativeEndpoints(n *Node) []rest.Endpoint {
 		diagnose.Endpoints(diagnoser(n)),
 		registryEndpoints(n),
 		members.Endpoints(n.raft.Membership()),
+		backups.Endpoints(n.backups),
 	)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -43,6 +44,7 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return diagnoser(n).Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),
+		backup.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.backups.Answer(ctx, q) },
 		lastbeats.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return lastBeats(n).Answer(ctx, q) },
 		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 			return n.sessions.HandleRenewal(r)

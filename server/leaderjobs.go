@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"path/filepath"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -141,4 +145,17 @@ func levelOfAll(ctx context.Context, node levelNode) uint32 {
 		level = min(level, uint32(min(theirs, uint64(fsm.Level))))
 	}
 	return level
+}
+
+// newBackups builds what takes and restores backups, and the leader's schedule of them.
+func newBackups(n *Node, metrics prometheus.Registerer) (err error) {
+	log := n.log.Named("backup")
+	n.backups = backup.New(backup.Options{
+		State: n.state, Cluster: n.raft, Dir: filepath.Join(n.opts.DataDir, "restore.tmp"),
+		Version: n.opts.Version, Now: n.opts.wallClock, Log: log,
+	})
+	n.schedule, err = schedule.New(schedule.Options{
+		Settings: n.opts.Backup, Take: n.backups.Take, ClusterID: n.state.ClusterID, Log: log, Metrics: metrics,
+	})
+	return err
 }

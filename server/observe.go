@@ -61,6 +61,8 @@ func (o Options) effective() []any {
 		"dead_member_timeout", o.DeadMemberTimeout, "max_feature_level", o.featureLevel(),
 		"health_scan_interval", o.HealthScanInterval, "session_ttl", o.SessionTTL, "empty_service_ttl", o.EmptyServiceTTL,
 		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "trusted_proxies", strings.Join(o.TrustedProxies, ","),
+		"backup_dir", o.Backup.Dir, "backup_s3_url", o.Backup.S3URL,
+		"backup_interval", o.Backup.Interval, "backup_keep", o.Backup.Keep,
 		"dns_addr", o.DNS.Addr, "debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
@@ -87,6 +88,9 @@ type Options struct {
 	// X-Forwarded-For says where a login comes from; those who guess are slowed by address.
 	TrustedProxies []string
 
+	// Backup schedules backups, once it has a target.
+	Backup schedule.Settings
+
 	// DNS is off unless it has an address.
 	DNS dnsapi.Settings
 
@@ -130,6 +134,7 @@ func DefaultOptions() Options {
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
 		AuthTokenTTL: auth.DefaultTokenTTL,
 		DNS:          dnsapi.DefaultSettings(),
+		Backup:       schedule.DefaultSettings(),
 		LogLevel:     "info", LogFormat: "text",
 	}
 }

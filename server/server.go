@@ -19,6 +19,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/health"
@@ -54,6 +56,8 @@ type Node struct {
 	api       *httpapi.Server
 	authority *auth.Authority
 	audit     *audit.Log // nil when off
+	backups   *backup.Service
+	schedule  *schedule.Scheduler
 
 	// epoch is that of this start: milliseconds since 1970.
 	epoch    uint64
@@ -124,6 +128,9 @@ func (n *Node) assemble() (err error) {
 	}
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
 	n.authority = auth.New(n.authOptions())
+	if err = newBackups(n, metrics); err != nil {
+		return err
+	}
 	if err = newGRPC(n, metrics); err != nil {
 		return err
 	}
@@ -156,6 +163,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.LeaderJobs = []raftnode.LeaderJob{
 		func(ctx context.Context, term uint64) { n.monitor.Lead(ctx, term) },
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
+		func(ctx context.Context, _ uint64) { n.schedule.Lead(ctx) },
 		n.cleanEmptyServices,
 		func(ctx context.Context, term uint64) { expireOverrides(ctx, term, n) },
 		func(ctx context.Context, term uint64) { leadUpgrade(ctx, term, n) },

@@ -13,7 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/certs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
@@ -40,5 +42,6 @@ func commands() []*cobra.Command {
 		members.Commands(),
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newSecret(), newVersion()},
 		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(),
+		[]*cobra.Command{backups.Command(), certs.Command()},
 	)
 }

@@ -51,6 +51,7 @@ environment over the file.`,
 	}
 	addServeFlags(cmd.Flags(), &opts)
 	addHTTPSFlags(cmd.Flags(), &opts)
+	addBackupFlags(cmd.Flags(), &opts)
 	addDNSFlags(cmd.Flags(), &opts)
 	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	return cmd
@@ -104,6 +105,15 @@ func addHTTPSFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&s.ClientCA, "http-tls-client-ca-file", s.ClientCA,
 		"PEM `file` with the CA whose certificates HTTP clients must show; implies --http-tls-required")
 	f.BoolVar(&s.Required, "http-tls-required", s.Required, "refuse plain HTTP, except for /livez and /readyz")
+}
+
+func addBackupFlags(f *pflag.FlagSet, o *server.Options) {
+	b := &o.Backup
+	f.StringVar(&b.Dir, "backup-dir", b.Dir, "`directory` to which the leader saves scheduled backups; off when empty")
+	f.StringVar(&b.S3URL, "backup-s3-url", b.S3URL,
+		"`https://HOST/BUCKET/PREFIX` for scheduled backups; credentials come from AWS_* variables; off when empty")
+	f.DurationVar(&b.Interval, "backup-interval", b.Interval, "time between two scheduled backups")
+	f.IntVar(&b.Keep, "backup-keep", b.Keep, "`number` of scheduled backups to keep")
 }
 
 func addDNSFlags(f *pflag.FlagSet, o *server.Options) {

@@ -2,6 +2,7 @@ package publish
 
 import (
 	"context"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -113,24 +114,24 @@ func (m *Manager) compare() {
 	}
 	m.mu.Unlock()
 	for _, s := range all {
-		if s.vanished() {
+		if s.diverged() {
 			m.opts.Closed(s.info.ID)
 		}
 	}
 }
 
-// vanished tells whether the registry has nothing of a session that published and is at
-// rest.
-func (s *session) vanished() bool {
+// diverged tells whether the registry lacks a set that the session published, or holds one that
+// it withdrew, as after the restore of a backup. Sets on their way to the log do not count.
+func (s *session) diverged() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.running || len(s.wants) == 0 {
-		return false
-	}
 	for _, w := range s.wants {
-		if len(w.committed) > 0 && !s.shows(w) {
+		if w.settled == w.version && len(w.committed) > 0 && !s.shows(w) {
 			return true
 		}
 	}
-	return false
+	record, found := s.m.opts.State.Session(s.info.ID)
+	return found && slices.ContainsFunc(record.Services, func(p registry.Publication) bool {
+		return s.wants[p.Service] == nil
+	})
 }

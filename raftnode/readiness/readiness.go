@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
@@ -22,6 +23,9 @@ const (
 	pollPeer = 1 * time.Second        // bound of one question, and pace for the others
 	// maxLag is how far behind a known leader a node may be and still be ready.
 	maxLag = 10 * time.Second
+	// maxLead is how many entries a node may be ahead of its leader. Only the index jump of a
+	// restore that the majority never installed puts it further.
+	maxLead = 100_000_000
 )
 
 // Options make a Tracker. All are needed.
@@ -46,6 +50,8 @@ type Tracker struct {
 	opts     Options
 	started  time.Time
 	progress progress
+	// astray is set while this node is more than maxLead ahead of the leader.
+	astray atomic.Bool
 }
 
 // New makes a tracker.
@@ -62,6 +68,7 @@ func (t *Tracker) Run(ctx context.Context) {
 		v := t.opts.Observer.Load()
 		if v.Self {
 			t.progress.lead(now)
+			t.astray.Store(false)
 		} else if v.ID != "" {
 			t.poll(ctx, v.Address)
 		}
@@ -100,9 +107,12 @@ func (t *Tracker) poll(ctx context.Context, address string) {
 	if err != nil {
 		return
 	}
-	asked := time.Now()
+	asked, applied := time.Now(), t.opts.Applied()
 	if resp, err := client.Progress(ctx, &peerpb.ProgressRequest{}); err == nil {
 		t.progress.word(resp, asked)
+		if resp.Leads {
+			t.astray.Store(applied > resp.Applied+maxLead)
+		}
 	}
 }
 
@@ -125,6 +135,9 @@ func (t *Tracker) Ready() error {
 	}
 	if !t.caught() {
 		return registry.ErrNotReady.Because(t.missing())
+	}
+	if t.astray.Load() {
+		return registry.ErrNotReady.Because("node holds a restore that the others lack: restore again, or wipe this node")
 	}
 	if t.opts.Stalled() {
 		return registry.ErrNotReady.Because("the log store hangs")

@@ -121,8 +121,12 @@ func (l *log) DeleteRange(lo, hi uint64) error {
 	if lo > first {
 		return l.deleteOnce(lo, hi)
 	}
-	for ; lo <= hi; lo += deleteChunk {
-		if err := l.deleteOnce(lo, min(hi, lo+deleteChunk-1)); err != nil {
+	// Each piece begins at an entry: a restored backup leaves a gap of a billion indexes.
+	for first != 0 && first <= hi {
+		if err := l.deleteOnce(first, min(hi, first+deleteChunk-1)); err != nil {
+			return err
+		}
+		if first, err = l.FirstIndex(); err != nil {
 			return err
 		}
 	}

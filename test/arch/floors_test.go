@@ -13,6 +13,7 @@ import (
 var floors = [][]string{
 	{"cmd", "examples", "test"},
 	{"server"},
+	{"backup"}, // built on the snapshot format of fsm
 	{"fsm", "raftnode", "health", "httpapi", "grpcapi", "dnsapi", "push", "client"},
 	{"auth"},
 	{"internal"},

@@ -1,0 +1,102 @@
+// Package archive is the backup file: it writes one from a snapshot of the state, verifies
+// one, and turns one into the snapshot that a cluster installs. docs/formats.md has the layout.
+//
+// It works on streams of snapshot records, so a new kind of record is backed up, digested and
+// restored without a change here.
+package archive
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// Extension ends the name of a backup file.
+	Extension = ".rcbak"
+	// MaxSize bounds a backup file, in bytes.
+	MaxSize = 2 << 30
+
+	magic       = "rollcall-backup "
+	firstLine   = magic + "1\n"
+	maxManifest = 4 << 10
+)
+
+// The reasons for which a file is refused.
+var (
+	ErrNotBackup = errors.New("not a rollcall backup")
+	ErrDamaged   = errors.New("the backup is damaged or incomplete")
+	ErrNewer     = errors.New("a newer rollcall wrote the backup")
+)
+
+type (
+	// Manifest describes a backup.
+	Manifest = apiv1.BackupManifest
+	// Contents is the part of a manifest that follows from the state.
+	Contents = apiv1.BackupContents
+)
+
+// CheckOrigin refuses the backup of another cluster for one that has services: the likely
+// cause is a wrong file or address. The error is a registry.ErrInvalid.
+func CheckOrigin(backup, live Contents) error {
+	if live.ClusterID == backup.ClusterID || live.Services == 0 {
+		return nil
+	}
+	return registry.ErrInvalid.Because(fmt.Sprintf(
+		"the backup is of cluster %q, but this is cluster %q and it has services: --allow-foreign replaces them",
+		backup.ClusterID, live.ClusterID))
+}
+
+// survey is what one pass over the records of a snapshot finds.
+type survey struct {
+	Contents
+	sum     state.Sum
+	globals codec.Globals
+	stamp   int64 // the highest change stamp
+	authKey bool
+}
+
+func (s *survey) add(r record) error {
+	switch r.kind {
+	case codec.RecordGlobals:
+		decoded, err := r.decode()
+		s.globals, s.stamp = decoded.Globals, decoded.Globals.DeletedStamp
+		return err
+	case codec.RecordService:
+		decoded, err := r.decode()
+		if err != nil {
+			return err
+		}
+		s.Services++
+		s.stamp = max(s.stamp, decoded.Service.Stamp)
+		decoded.Service.Revision, decoded.Service.Stamp = 0, 0
+		r.bytes = codec.AppendService(nil, decoded.Service)
+	case codec.RecordInstance:
+		s.Instances++
+	case codec.RecordSession:
+		s.Sessions++
+	case codec.RecordUser:
+		s.Users++
+	case codec.RecordAuthKey:
+		s.authKey = true
+	}
+	if portable(r.kind) {
+		s.sum.Add(state.HashOf(r.bytes))
+	}
+	return nil
+}
+
+func (s *survey) finish(h codec.SnapshotHeader) {
+	s.ClusterID, s.Index, s.Term, s.Level = h.ClusterID, h.Index, h.Term, h.Level
+	s.Digest = fmt.Sprintf("%x", s.sum.Digest())
+}
+
+// portable tells whether records of a kind belong in a backup. Members belong to the cluster,
+// and the marks guard against requests that were in flight at the time.
+func portable(k codec.RecordKind) bool {
+	return k != codec.RecordMember && k != codec.RecordTombstone && k != codec.RecordSessionMark
+}

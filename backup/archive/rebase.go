@@ -1,0 +1,128 @@
+package archive
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// indexJump is the least distance between the restored index and both the backup's and
+	// the cluster's. Clients of a lost cluster have seen indexes that neither knows.
+	indexJump = 1_000_000_000
+	// termJump puts a repeated restore above the log of a deposed leader that installed the
+	// first attempt alone. Raft cannot bring a member back to a lower index.
+	termJump = 10_000
+	// maxIndex keeps indexes exact in JSON numbers.
+	maxIndex = 1 << 52
+
+	// StampLead is how far restored change stamps lie ahead. The cluster takes writes until
+	// the snapshot is installed, which must therefore happen within this time.
+	StampLead = 2 * time.Minute
+)
+
+// Plan says how a backup continues the history of one cluster.
+type Plan struct {
+	// Index is the Raft index of the restored state and the revision of all its services.
+	Index uint64
+	// Replaces is what the cluster holds now.
+	Replaces Contents
+	// KeepsAccounts is set when the cluster has accounts and the backup has none: without
+	// them nobody could log in after the restore.
+	KeepsAccounts bool
+
+	file    *File
+	globals codec.Globals
+	kept    []record // of the cluster, in order
+}
+
+// Plan rebases the backup onto the live state of a cluster, which keeps its id, members and
+// feature level. It returns registry.ErrUnsupported when the cluster's level is too low,
+// and registry.ErrNotReady before it has an id.
+func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
+	if live.Header.ClusterID == "" {
+		return nil, registry.ErrNotReady.Because("the cluster is still forming")
+	}
+	if need, have := f.Manifest.Level, live.Header.Level; need > have {
+		return nil, registry.ErrUnsupported.Because(fmt.Sprintf(
+			"the backup needs feature level %d, the cluster's is %d: start and upgrade all members first", need, have))
+	}
+	index := max(f.Manifest.Index, live.Header.Index)
+	if index > maxIndex {
+		return nil, registry.Invalid("index", fmt.Sprint(index), fmt.Sprint("the limit is ", uint64(maxIndex)))
+	}
+	p := &Plan{Index: (index/indexJump+2)*indexJump + live.Header.Term*termJump, file: f}
+	var found survey
+	var accounts []record
+	err := eachCaptured(live, func(r record) error {
+		switch {
+		case r.kind == codec.RecordMember:
+			p.kept = append(p.kept, record{r.kind, bytes.Clone(r.bytes)})
+		case isAccount(r.kind):
+			accounts = append(accounts, record{r.kind, bytes.Clone(r.bytes)})
+		}
+		return found.add(r)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the present state: %w", err)
+	}
+	found.finish(live.Header)
+	if p.KeepsAccounts = found.authKey && !f.found.authKey; p.KeepsAccounts {
+		p.kept = append(accounts, p.kept...)
+	}
+	p.Replaces, p.globals = found.Contents, found.globals
+	p.globals.LastTime = max(p.globals.LastTime, now.UnixMilli())
+	p.globals.DeletedStamp = max(p.globals.LastTime, found.stamp, f.found.stamp) + StampLead.Milliseconds()
+	return p, nil
+}
+
+func isAccount(k codec.RecordKind) bool { return k >= codec.RecordUser && k <= codec.RecordAuthKey }
+
+// Write writes the snapshot that the cluster installs at Index.
+func (p *Plan) Write(to io.Writer) error {
+	g := p.globals
+	w, err := newRecordWriter(to, codec.SnapshotHeader{
+		ClusterID: g.ClusterID, Index: p.Index, Term: p.Replaces.Term, Level: g.Level, Time: g.LastTime,
+	})
+	if err != nil {
+		return err
+	}
+	kept := p.kept
+	_, err = eachRecord(p.file.snapshot(), func(r record) error {
+		for ; len(kept) > 0 && kept[0].kind < r.kind; kept = kept[1:] {
+			w.add(kept[0].bytes)
+		}
+		return p.rebase(w, r)
+	})
+	if err != nil {
+		return err
+	}
+	for _, r := range kept {
+		w.add(r.bytes)
+	}
+	return w.finish()
+}
+
+// rebase writes one record of the backup as the cluster will hold it.
+func (p *Plan) rebase(w *recordWriter, r record) error {
+	switch {
+	case !portable(r.kind), p.KeepsAccounts && isAccount(r.kind):
+	case r.kind == codec.RecordGlobals:
+		w.add(codec.AppendGlobals(nil, p.globals))
+	case r.kind == codec.RecordService:
+		decoded, err := r.decode()
+		if err != nil {
+			return err
+		}
+		decoded.Service.Revision, decoded.Service.Stamp = p.Index, p.globals.DeletedStamp
+		w.add(codec.AppendService(nil, decoded.Service))
+	default:
+		w.add(r.bytes)
+	}
+	return w.file.Err()
+}

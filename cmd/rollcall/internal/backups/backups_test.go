@@ -1,0 +1,80 @@
+package backups
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func commands() []*cobra.Command { return []*cobra.Command{Command()} }
+
+func TestBackup_SaveInspectRestoreAndUndo(t *testing.T) {
+	m := cluster.Start(t, 1, nil).Members()[0]
+	s := clitest.New(t, commands)
+	t.Setenv("ROLLCALL_ADDR", m.HTTP)
+	t.Setenv("ROLLCALL_TIMEOUT", "1m")
+	s.Replace(m.Node.State().ClusterID(), "CLUSTER-ID")
+	s.Mask(`[0-9a-f]{32}`, "DIGEST")
+	s.Mask(`[0-9.]+ (Ki)?B\b`, "SIZE")
+	s.Mask(`(ytes": )\d+`, "${1}N")
+	m.Must(t, "PUT", "/operator/switches", "entry=check&value=false")
+	m.MustRegister("orders", "10.0.0.1", 80, "ephemeral=false")
+	s.Run("backup save $DIR/a", "backup save $DIR", "backup verify $DIR/a")
+	s.Show("backup inspect $DIR/a --services")
+
+	m.MustRegister("billing", "10.0.0.2", 80, "ephemeral=false")
+	for _, s.Stdin = range []string{"n\n", "y\n"} {
+		s.Run("backup restore $DIR/a --undo-file $DIR/undo", "backup verify --live $DIR/a")
+	}
+	s.Run("backup restore $DIR/undo --yes --undo-file $DIR/undo")
+	s.Golden("backup")
+
+	s.Must("backup restore $DIR/undo --yes --undo-file $DIR/redo")
+	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/no/such", cli.ExitFailure, "nothing was restored")
+	if err := os.Truncate(filepath.Join(s.Dir, "a"), 300); err != nil {
+		t.Fatal(err)
+	}
+	s.Fails("backup restore $DIR/a --yes", cli.ExitFailure, "damaged or incomplete")
+	if hosts, err := m.List("billing"); len(hosts) != 1 {
+		t.Errorf("billing after the undo: %v, %v", hosts, err)
+	}
+}
+
+func TestSave_BadDownloadKeepsTheOldFile(t *testing.T) {
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, "<html>please log in</html>")
+	}))
+	defer proxy.Close()
+	s := clitest.New(t, commands)
+	path := filepath.Join(s.Dir, "a")
+	if err := os.WriteFile(path, []byte("yesterday"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.Fails("backup save $DIR/a --timeout 1m --addr "+proxy.URL, cli.ExitFailure, "not a rollcall backup")
+	files, _ := filepath.Glob(path + "*")
+	if text, _ := os.ReadFile(path); string(text) != "yesterday" || len(files) != 1 {
+		t.Errorf("the file holds %q; there are %v", text, files)
+	}
+}
+
+func TestBar_DrawsEachPercentOnce(t *testing.T) {
+	var out strings.Builder
+	b := &bar{to: &out, label: "saving", total: 1000}
+	for _, n := range []int{400, 1, 599} {
+		b.Write(make([]byte, n))
+	}
+	want := "\rsaving [==========               ]  40% of 1000 B\rsaving [=========================] 100% of 1000 B\n"
+	if out.String() != want {
+		t.Errorf("drew %q", out.String())
+	}
+}

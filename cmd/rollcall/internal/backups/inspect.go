@@ -1,0 +1,161 @@
+package backups
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// loaded is a backup file that passed every check.
+type loaded struct {
+	described
+	state *registry.State
+}
+
+// withFile makes an action that is given the verified backup of its first argument, and the
+// open file, so that it cannot be replaced meanwhile.
+func withFile(action func(context.Context, *cli.Session, loaded, *os.File) error) cli.Action {
+	return func(ctx context.Context, s *cli.Session, args []string) error {
+		f, err := os.Open(args[0])
+		if err != nil {
+			return cli.Usagef("%v", err)
+		}
+		defer f.Close()
+		b, err := load(f)
+		if err != nil {
+			return fmt.Errorf("%s: %w", args[0], err)
+		}
+		return action(ctx, s, b, f)
+	}
+}
+
+func load(f *os.File) (loaded, error) {
+	info, err := f.Stat()
+	if err != nil {
+		return loaded{}, err
+	}
+	file, err := archive.Open(f, info.Size())
+	if err != nil {
+		return loaded{}, err
+	}
+	state, err := file.Load()
+	return loaded{described{f.Name(), info.Size(), file.Manifest}, state}, err
+}
+
+// liveManifest describes what the cluster holds now.
+func liveManifest(ctx context.Context, s *cli.Session) (m archive.Manifest, err error) {
+	if err := reachable(ctx, s); err != nil {
+		return m, err
+	}
+	err = s.API.Do(ctx, api.Request{Path: api.Path("backup", "manifest"), Timeout: transferTimeout}, &m)
+	return m, err
+}
+
+func verifyCommand() *cobra.Command {
+	var live bool
+	cmd := cli.Remote(&cobra.Command{
+		Use: "verify FILE", Short: "Check that a backup is intact and can be restored",
+		Long:    "Check the checksums, the manifest and every record of a backup. Only --live needs a cluster.",
+		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak",
+	}, withFile(func(ctx context.Context, s *cli.Session, b loaded, _ *os.File) error {
+		if !live {
+			return s.Done(b.described, "%s is intact: %s", b.File, b.summary())
+		}
+		now, err := liveManifest(ctx, s)
+		if err != nil {
+			return err
+		}
+		if now.Digest != b.Digest {
+			return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster differs:\n%s", b.File, comparison(now, b.Manifest))
+		}
+		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
+	}))
+	cmd.Flags().BoolVar(&live, "live", false, "also compare the digest with the cluster's; exit 7 if they differ")
+	return cmd
+}
+
+// tally counts the instances of a namespace or of one service.
+type tally struct {
+	Namespace  string `json:"namespace"`
+	Service    string `json:"service,omitempty"`
+	Services   int    `json:"services"`
+	Instances  int    `json:"instances"`
+	Healthy    int    `json:"healthy"`
+	Persistent int    `json:"persistent"`
+}
+
+func (t tally) of(services ...*registry.Service) tally {
+	for _, svc := range services {
+		t.Services++
+		for _, in := range svc.Instances() {
+			t.Instances++
+			if in.Healthy {
+				t.Healthy++
+			}
+			if !in.Ephemeral {
+				t.Persistent++
+			}
+		}
+	}
+	return t
+}
+
+type inspection struct {
+	described
+	ByNamespace []tally `json:"byNamespace"`
+	ByService   []tally `json:"byService,omitempty"`
+}
+
+func inspectCommand() *cobra.Command {
+	var services bool
+	cmd := cli.Local(&cobra.Command{
+		Use: "inspect FILE", Short: "Show what a backup holds, without a cluster",
+		Example: "  rollcall backup inspect monday.rcbak\n  rollcall backup inspect monday.rcbak --services -o json",
+	}, withFile(func(_ context.Context, s *cli.Session, b loaded, _ *os.File) error {
+		found := inspection{described: b.described, ByNamespace: []tally{}}
+		for _, id := range b.state.Namespaces() {
+			all := b.state.Services(id)
+			found.ByNamespace = append(found.ByNamespace, tally{Namespace: id}.of(all...))
+			if !services {
+				continue
+			}
+			for _, svc := range all {
+				found.ByService = append(found.ByService, tally{Namespace: id, Service: svc.Key.Grouped}.of(svc))
+			}
+		}
+		return s.Print(found, found.render)
+	}))
+	cmd.Flags().BoolVar(&services, "services", false, "list every service too")
+	return cmd
+}
+
+func (i inspection) render(t *output.Text) {
+	t.Row("cluster", i.ClusterID)
+	t.Row("taken", i.Created)
+	t.Row("node", i.Node)
+	t.Row("version", i.Version)
+	t.Row("position", fmt.Sprintf("index %d, term %d, feature level %d", i.Index, i.Term, i.Level))
+	t.Row("contents", i.summary())
+	t.Row("sessions", i.Sessions)
+	t.Row("users", i.Users)
+	t.Line("")
+	t.Row("NAMESPACE", "SERVICES", "INSTANCES", "HEALTHY", "PERSISTENT")
+	for _, n := range i.ByNamespace {
+		t.Row(n.Namespace, n.Services, n.Instances, n.Healthy, n.Persistent)
+	}
+	if len(i.ByService) > 0 {
+		t.Line("")
+		t.Row("NAMESPACE", "SERVICE", "INSTANCES", "HEALTHY", "PERSISTENT")
+	}
+	for _, s := range i.ByService {
+		t.Row(s.Namespace, s.Service, s.Instances, s.Healthy, s.Persistent)
+	}
+}

@@ -1,0 +1,103 @@
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+type restorer struct {
+	allowForeign     bool
+	undoFile, reason string
+}
+
+func restoreCommand() *cobra.Command {
+	var r restorer
+	cmd := cli.Remote(&cobra.Command{
+		Use: "restore FILE", Short: "Replace everything in the cluster by a backup",
+		Long: `Replace all services, instances, overrides, settings and accounts by those of a backup.
+The cluster keeps its id and members, and every lease starts afresh.
+
+The command verifies the file, shows what it replaces, asks, and saves the present state to
+an undo file before it changes anything.`,
+		Example: "  rollcall backup restore monday.rcbak\n  rollcall backup restore monday.rcbak --allow-foreign --yes",
+	}, withFile(r.run))
+	cli.AddYes(cmd)
+	f := cmd.Flags()
+	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services")
+	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state (default: before-restore-TIME.rcbak)")
+	f.StringVar(&r.reason, "reason", "", "why, for the audit log")
+	return cmd
+}
+
+func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *os.File) error {
+	undo := cmp.Or(r.undoFile, "before-restore-"+time.Now().UTC().Format("20060102T150405.000Z")+archive.Extension)
+	if _, err := os.Lstat(undo); err == nil {
+		return cli.Usagef("--undo-file %s exists: name a new file", undo)
+	}
+	if err := r.confirm(ctx, s, b); err != nil {
+		return err
+	}
+	if _, err := save(ctx, s, undo); err != nil {
+		return fmt.Errorf("nothing was restored, because the present state could not be saved (--undo-file): %w", err)
+	}
+	s.Note("to undo: rollcall backup restore %s", undo)
+	result := struct {
+		apiv1.RestoreResult
+		UndoFile string `json:"undoFile"`
+	}{UndoFile: undo}
+	err := s.API.Do(ctx, api.Request{
+		Method: http.MethodPost, Path: api.Path("backup", "restore"), Timeout: transferTimeout,
+		Query: api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "reason", r.reason),
+		Upload: func() (io.ReadCloser, error) {
+			return io.NopCloser(withProgress(s, "restoring", io.NewSectionReader(file, 0, b.Bytes), b.Bytes)), nil
+		},
+	}, &result)
+	if err != nil {
+		return err
+	}
+	if result.KeptAccounts {
+		s.Note("accounts were off where the backup was taken, so the cluster kept its own")
+	} else if b.Users > 0 {
+		s.Note("the accounts and passwords are now those of the backup: you may have to log in again")
+	}
+	return s.Done(result, "restored %s: %s", b.File, b.summary())
+}
+
+func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error {
+	now, err := liveManifest(ctx, s)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(now, b.Manifest))
+	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
+		return err
+	}
+	return s.Confirm("Replace everything in the cluster by the backup?")
+}
+
+func comparison(now, backup archive.Manifest) string {
+	return strings.TrimSpace(output.Render(func(t *output.Text) {
+		t.Row("WHAT", "CLUSTER", "BACKUP")
+		t.Row("cluster id", now.ClusterID, backup.ClusterID)
+		t.Row("as of", now.Created, backup.Created)
+		t.Row("services", now.Services, backup.Services)
+		t.Row("instances", now.Instances, backup.Instances)
+		t.Row("users", now.Users, backup.Users)
+		t.Row("digest", now.Digest, backup.Digest)
+	}))
+}

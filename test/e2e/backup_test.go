@@ -1,0 +1,71 @@
+package e2e
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+)
+
+// TestBackup_WipeAllNodesAndRestoreUnderLoad is the runbook "All nodes lost" of docs/backup.md.
+func TestBackup_WipeAllNodesAndRestoreUnderLoad(t *testing.T) {
+	c := nodes.Start(t, binary, 3)
+	file := filepath.Join(c.Root(), "all.rcbak")
+	registerAll(t, c, crowdOf(either(500, 100_000), nodes.Instance{}.Lasting()))
+	// Nothing is due in the short form: a stalled machine must not change the digest.
+	timeout := either(10*time.Minute, 15*time.Second)
+	live := block("live", "10.1.0.1", 1000, either(5, 200),
+		nodes.Instance{Interval: time.Second, Timeout: timeout, Delete: 2 * timeout})
+	c.Nodes()[0].MustRegister(live...)
+	defer c.KeepBeating(live...)()
+	acked := writeAWhile(c, "before", func() {})
+	writeAWhile(c, "during", func() { backupCommand(t, c, c.Followers()[0], "save", file) })
+
+	for _, n := range c.Nodes() {
+		n.Kill()
+		n.Wipe()
+	}
+	for _, n := range c.Nodes() {
+		n.Start()
+	}
+	c.WaitReady(c.Nodes()...)
+	t.Chdir(c.Root()) // for the undo file
+	backupCommand(t, c, c.Followers()[0], "restore", file, "--yes", "--allow-foreign")
+	for _, n := range c.Nodes() {
+		backupCommand(t, c, n, "verify", "--live", file)
+	}
+	checkAcked(t, c, acked)
+
+	watching := c.Watch("live", len(live))
+	checkAcked(t, c, writeAWhile(c, "after", func() { pass(either(0, 2*timeout+5*time.Second)) }))
+	if sights := watching(); len(sights) > 0 {
+		t.Errorf("beating instances were not healthy: %v", sights)
+	}
+}
+
+// writeAWhile runs do among writers, and returns what was acknowledged to them.
+func writeAWhile(c *nodes.Cluster, name string, do func()) map[string][]string {
+	began := time.Now()
+	writers := c.WriteTo(name, 4, 10*time.Millisecond, c.Nodes)
+	c.Until("a write", func() bool { return !writers.SentAfter(began).IsZero() })
+	do()
+	return writers.Stop()
+}
+
+// backupCommand repeats a command that an election, or a cluster that is still forming, fails.
+func backupCommand(t *testing.T, c *nodes.Cluster, via *nodes.Node, args ...string) {
+	t.Helper()
+	c.Within(5*time.Minute, "rollcall backup "+args[0], func() bool {
+		began := time.Now()
+		code, out := c.Run(3*time.Minute, slices.Concat([]string{"backup"}, args, []string{"--addr", via.HTTP})...)
+		t.Logf("%s through %s: exit %d after %s\n%s", args[0], via.ID, code, time.Since(began), out)
+		const unavailable, unknown = 5, 6
+		if code != 0 && code != unavailable && code != unknown && !strings.Contains(out, "feature level") {
+			t.FailNow()
+		}
+		return code == 0
+	})
+}

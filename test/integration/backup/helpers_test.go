@@ -1,0 +1,135 @@
+package backup_test
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+// rig is a cluster and a caller of its backup routes.
+type rig struct {
+	*cluster.Cluster
+	t     *testing.T
+	token string
+}
+
+func start(t *testing.T, nodes int, tweak func(*server.Options)) *rig {
+	return &rig{t: t, Cluster: cluster.Start(t, nodes, tweak)}
+}
+
+// onEachLogStore runs a test on three nodes. A restore empties the WAL, and leaves a gap in bolt.
+func onEachLogStore(t *testing.T, test func(*testing.T, *rig)) {
+	for _, store := range []string{"wal", "bolt"} {
+		t.Run(store, func(t *testing.T) {
+			test(t, start(t, 3, func(o *server.Options) { o.LogStore, o.TrailingLogs = store, 2 }))
+		})
+	}
+}
+
+// once sends one request. The status is 0 after an error, which is then the body.
+func (r *rig) once(m *cluster.Member, method, path string, body []byte) (int, []byte) {
+	req, _ := http.NewRequest(method, m.HTTP+"/api/v1"+path, bytes.NewReader(body))
+	req.Header.Set("Content-Type", "application/octet-stream")
+	if r.token != "" {
+		req.Header.Set("Authorization", "Bearer "+r.token)
+	}
+	resp, err := r.Client(3 * time.Minute).Do(req)
+	if err == nil {
+		defer resp.Body.Close()
+		body, err = io.ReadAll(resp.Body)
+	}
+	if err != nil {
+		return 0, []byte(err.Error())
+	}
+	return resp.StatusCode, body
+}
+
+// expect repeats a request that an election gets in the way of, and checks its status.
+func (r *rig) expect(want int, m *cluster.Member, method, path string, body []byte) (answer []byte) {
+	r.t.Helper()
+	var status int
+	wait.Within(r.t, 3*time.Minute, "an answer to "+path, func() bool {
+		status, answer = r.once(m, method, path, body)
+		return status != 0 && status < http.StatusServiceUnavailable
+	}, func() string { return string(answer) })
+	if status != want {
+		r.t.Fatalf("%s %s: %d %.300q, want %d", method, path, status, answer, want)
+	}
+	return answer
+}
+
+func (r *rig) save(m *cluster.Member) []byte {
+	r.t.Helper()
+	return r.expect(200, m, "GET", "/backup?consistency=linearizable", nil)
+}
+
+func (r *rig) restore(m *cluster.Member, file []byte) {
+	r.t.Helper()
+	r.expect(200, m, "POST", "/backup/restore", file)
+}
+
+func (r *rig) manifest(file []byte) archive.Manifest {
+	r.t.Helper()
+	f, err := archive.Open(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return f.Manifest
+}
+
+// holds checks that every running node has the contents of a backup.
+func (r *rig) holds(file []byte) {
+	r.t.Helper()
+	for _, m := range r.Running() {
+		if got, want := r.manifest(r.save(m)), r.manifest(file); got.Digest != want.Digest {
+			r.t.Fatalf("%s holds %+v, want %+v", m.ID, got, want)
+		}
+	}
+}
+
+// commit proposes a command that may be applied twice.
+func (r *rig) commit(cmd command.Command) {
+	r.t.Helper()
+	var err error
+	wait.Until(r.t, "a commit", func() bool {
+		_, err = r.Leader().Node.Raft().Propose(r.t.Context(), cmd)
+		return err == nil
+	}, func() string { return err.Error() })
+}
+
+// add registers an instance that outlives the test without beats.
+func (r *rig) add(name, ip string) {
+	r.t.Helper()
+	r.commit(command.Register{Service: key(name), Spec: registry.Spec{
+		Address: registry.Address{Cluster: "DEFAULT", IP: ip, Port: 80}, Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
+		Metadata: registry.Metadata{{Key: registry.KeyBeatTimeout, Value: "3600000"}, {Key: registry.KeyDeleteTimeout, Value: "3600000"}},
+	}})
+}
+
+// wipe replaces the cluster by a new, empty one.
+func (r *rig) wipe() {
+	for _, m := range r.Members() {
+		m.Stop()
+		m.Wipe()
+	}
+	for _, m := range r.Members() {
+		m.Start()
+	}
+	r.WaitReady()
+	r.Until("the feature level and the cluster id", func() bool {
+		state := r.Leader().Node.State()
+		return state.FeatureLevel() == fsm.Level && state.ClusterID() != ""
+	})
+}
+
+func key(name string) registry.ServiceKey { return registry.NewServiceKey("", "", name) }

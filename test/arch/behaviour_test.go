@@ -114,6 +114,18 @@ func TestCompatibility_EveryTestNamedExists(t *testing.T) {
 	}
 }
 
+func TestRunbooksAndSecurity_EveryTestNamedExists(t *testing.T) {
+	for _, page := range []string{"backup.md", "security.md"} {
+		text, err := os.ReadFile("../../docs/" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if missing, named := missingTests("../..", string(text)); len(missing) > 0 || named < 10 {
+			t.Errorf("%s names %d tests; missing: %v", page, named, missing)
+		}
+	}
+}
+
 func TestBehaviour_PlantedNamesAreFound(t *testing.T) {
 	missing, _ := missingTests("../..", "`test/arch.TestNothing`, `nowhere.TestX`, `httpapi.TestContract/nothing`, `test/arch.TestImports_FollowTheTable`")
 	if len(missing) != 3 {

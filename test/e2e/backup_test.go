@@ -40,6 +40,8 @@ func TestBackup_WipeAllNodesAndRestoreUnderLoad(t *testing.T) {
 	checkAcked(t, c, acked)
 
 	watching := c.Watch("live", len(live))
+	// Once more, now over a full cluster that has writes in flight.
+	writeAWhile(c, "replaced", func() { backupCommand(t, c, c.Leader(), "restore", file, "--yes", "--allow-foreign") })
 	checkAcked(t, c, writeAWhile(c, "after", func() { pass(either(0, 2*timeout+5*time.Second)) }))
 	if sights := watching(); len(sights) > 0 {
 		t.Errorf("beating instances were not healthy: %v", sights)

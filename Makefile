@@ -24,6 +24,7 @@ INSTANCES ?= 100000
 NODES ?= 3
 bench-scale:
 	go test ./test/perf -bench Scale -benchtime 1x -instances $(INSTANCES) -nodes $(NODES)
+
 # Need rclone and sslscan.
 .PHONY: s3-test tls-scan
 s3-test:

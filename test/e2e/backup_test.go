@@ -68,6 +68,9 @@ func backupCommand(t *testing.T, c *nodes.Cluster, via *nodes.Node, args ...stri
 		if code != 0 && code != unavailable && code != unknown && !strings.Contains(out, "feature level") {
 			t.FailNow()
 		}
+		if code != 0 && args[0] == "restore" {
+			via = c.Leader() // an interrupted restore may leave its node not ready
+		}
 		return code == 0
 	})
 }

@@ -73,9 +73,23 @@ func (r *rig) save(m *cluster.Member) []byte {
 	return r.expect(200, m, "GET", "/backup?consistency=linearizable", nil)
 }
 
+// restore goes through m and returns when m holds the backup. An attempt that an election
+// interrupts is repeated through the leader, because m may be left not ready.
 func (r *rig) restore(m *cluster.Member, file []byte) {
 	r.t.Helper()
-	r.expect(200, m, "POST", "/backup/restore", file)
+	via, path := m, "/backup/restore"
+	wait.Within(r.t, 5*time.Minute, "a restore", func() bool {
+		status, answer := r.once(via, "POST", path, file)
+		if status != http.StatusOK {
+			r.t.Logf("restore through %s: %d %s", via.ID, status, answer)
+			via, path = r.Leader(), "/backup/restore?allowForeign=true" // it may have services by now
+		}
+		if status > http.StatusOK && status < http.StatusServiceUnavailable {
+			r.t.FailNow()
+		}
+		return status == http.StatusOK
+	})
+	r.save(m)
 }
 
 func (r *rig) manifest(file []byte) archive.Manifest {

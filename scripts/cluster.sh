@@ -91,6 +91,8 @@ up() {
   local a=127.0.0.1:$(http_port 1) b=127.0.0.1:$(http_port 3)
   cat <<EOT
 
+Console: http://$a/ui/
+
 Try next (nobody sends beats for this instance: unhealthy after 15 s, gone after 30 s):
   curl -X POST 'http://$a/nacos/v1/ns/instance?serviceName=hello&ip=10.0.0.1&port=8080'
   curl 'http://$b/nacos/v1/ns/instance/list?serviceName=hello'

@@ -21,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/schedule"
+	"github.com/rollcall-io/rollcall/console"
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/health"
@@ -209,6 +210,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.base, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	n.group, n.failed = errgroup.WithContext(n.base)
 	n.server = n.api.HTTPServer(n.base)
+	n.server.Handler = console.Mount(n.server.Handler)
 	if n.listener, err = n.opts.HTTPS.Secure(n.listener, n.server, probePaths, n.log); err != nil {
 		return err
 	}

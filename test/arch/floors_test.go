@@ -14,7 +14,7 @@ var floors = [][]string{
 	{"cmd", "examples", "test"},
 	{"server"},
 	{"backup"}, // built on the snapshot format of fsm
-	{"fsm", "raftnode", "health", "httpapi", "grpcapi", "dnsapi", "push", "client"},
+	{"fsm", "raftnode", "health", "httpapi", "grpcapi", "console", "dnsapi", "push", "client"},
 	{"auth"},
 	{"internal"},
 	{"registry"},

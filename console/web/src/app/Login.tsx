@@ -1,0 +1,50 @@
+import { Button, Center, Group, Stack, TextInput, Title } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import type { FormEvent } from 'react';
+import { logIn } from '../api/session';
+import { useFields } from '../change/fields';
+import { t } from '../i18n';
+import { ErrorNotice } from '../ui/status';
+import { Hint } from '../ui/text';
+import { Brand, Preferences } from './controls';
+
+/** Stands in for any page, so that a deep link still leads to its target after the login. */
+export function Login() {
+  const [credentials, bind] = useFields({ user: '', password: '' });
+  const login = useMutation({ mutationFn: logIn });
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    login.mutate(credentials);
+  };
+  return (
+    <Center component="main" mih="90dvh" p="md">
+      <Stack component="form" className="panel" w={400} p="xl" onSubmit={submit}>
+        <Group justify="space-between">
+          <Brand />
+          <Preferences />
+        </Group>
+        <Title mt="sm">{t('Log in')}</Title>
+        <TextInput
+          label={t('User')}
+          required
+          autoFocus
+          autoComplete="username"
+          autoCapitalize="none"
+          {...bind('user')}
+        />
+        <TextInput
+          label={t('Password')}
+          required
+          type="password"
+          autoComplete="current-password"
+          {...bind('password')}
+        />
+        <ErrorNotice error={login.error} />
+        <Button type="submit" loading={login.isPending}>
+          {t('Log in')}
+        </Button>
+        <Hint>{t('One node printed the password of admin at the first start with --auth.')}</Hint>
+      </Stack>
+    </Center>
+  );
+}

@@ -1,0 +1,98 @@
+import { Anchor, AppShell, Box, Burger, Group, NavLink, Stack } from '@mantine/core';
+import { useDisclosure } from '@mantine/hooks';
+import { Notifications } from '@mantine/notifications';
+import { useEffect } from 'react';
+import { Route, Switch } from 'wouter';
+import { Link, useLocation } from 'wouter';
+import { closeDialog, DialogOutlet } from '../change/ChangeDialog';
+import { t } from '../i18n';
+import { ServicePage } from '../pages/service/ServicePage';
+import { Empty, Page } from '../ui/layout';
+import { ConnectionMark, ConnectionWarning } from './connection';
+import { AccountControls, Brand } from './controls';
+import { Palette } from './Palette';
+import { useSections } from './routes';
+
+export function Shell() {
+  const [opened, menu] = useDisclosure();
+  return (
+    <AppShell
+      header={{ height: 56 }}
+      navbar={{ width: 208, breakpoint: 'md', collapsed: { mobile: !opened } }}
+      padding={{ base: 'sm', sm: 'lg' }}
+    >
+      <AppShell.Header>
+        <Group h="100%" px="md" gap="xs" wrap="nowrap">
+          <Anchor className="skip" href="#content">
+            {t('Skip to content')}
+          </Anchor>
+          <Burger
+            size="sm"
+            hiddenFrom="md"
+            aria-label={t('Menu')}
+            aria-expanded={opened}
+            opened={opened}
+            onClick={menu.toggle}
+          />
+          <Box flex={1}>
+            <Brand />
+          </Box>
+          <ConnectionMark />
+          <Palette />
+        </Group>
+      </AppShell.Header>
+      <AppShell.Navbar p="xs" visibleFrom={opened ? undefined : 'md'} style={{ overflowY: 'auto' }}>
+        <Navigation onNavigate={menu.close} />
+        <AccountControls />
+      </AppShell.Navbar>
+      <AppShell.Main id="content">
+        <ConnectionWarning />
+        <Routes />
+      </AppShell.Main>
+      <DialogOutlet />
+      <Notifications zIndex={150} />
+    </AppShell>
+  );
+}
+
+function Navigation({ onNavigate }: { onNavigate: () => void }) {
+  const [here] = useLocation();
+  const section = here === '/service' ? '/services' : here;
+  useEffect(() => {
+    scrollTo(0, 0);
+    return closeDialog;
+  }, [here]);
+  return (
+    <Stack gap={2} flex={1}>
+      {useSections().map(({ path, href, title, Icon }) => (
+        <NavLink
+          key={path}
+          component={Link}
+          href={href}
+          label={t(title)}
+          leftSection={<Icon size={17} />}
+          aria-current={path === section ? 'page' : undefined}
+          bdrs="md"
+          fw={500}
+          onClick={onNavigate}
+        />
+      ))}
+    </Stack>
+  );
+}
+
+function Routes() {
+  return (
+    <Switch>
+      {useSections().map(({ path, View }) => (
+        <Route key={path} path={path} component={View} />
+      ))}
+      <Route path="/service" component={ServicePage} />
+      <Route>
+        <Page title={t('Not found')}>
+          <Empty>{t('There is no such page, or your account may not open it.')}</Empty>
+        </Page>
+      </Route>
+    </Switch>
+  );
+}

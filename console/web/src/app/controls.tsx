@@ -1,0 +1,60 @@
+import { ActionIcon, Group, Stack, Text, useComputedColorScheme, useMantineColorScheme } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import { Languages, LogOut, Moon, Sun } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { logOut, useCaller } from '../api/session';
+import { t, toggleLanguage } from '../i18n';
+import { ErrorNotice } from '../ui/status';
+import { Hint, UserText } from '../ui/text';
+import logo from './logo.svg';
+
+export function Brand() {
+  return (
+    <Group gap={10} wrap="nowrap">
+      <img src={logo} alt="" width={26} height={26} />
+      <Text fw={650} fz={17}>
+        rollcall
+      </Text>
+    </Group>
+  );
+}
+
+export function IconButton({ label, ...rest }: { label: string; onClick: () => void; children: ReactNode }) {
+  return <ActionIcon variant="default" size={32} aria-label={label} title={label} {...rest} />;
+}
+
+export function Preferences() {
+  const { toggleColorScheme } = useMantineColorScheme();
+  const dark = useComputedColorScheme() === 'dark';
+  return (
+    <Group gap={6}>
+      <IconButton label="English / 中文" onClick={toggleLanguage}>
+        <Languages size={16} />
+      </IconButton>
+      <IconButton label={dark ? t('Light mode') : t('Dark mode')} onClick={toggleColorScheme}>
+        {dark ? <Sun size={16} /> : <Moon size={16} />}
+      </IconButton>
+    </Group>
+  );
+}
+
+export function AccountControls() {
+  const { auth, user } = useCaller();
+  const logout = useMutation({ mutationFn: logOut });
+  return (
+    <Stack gap="xs" p="xs">
+      <ErrorNotice error={logout.error} />
+      <Hint>
+        <UserText text={auth ? t('Logged in as {user}', { user: user ?? '' }) : t('Authentication is off')} />
+      </Hint>
+      <Group justify="space-between">
+        <Preferences />
+        {auth && (
+          <IconButton label={t('Log out')} onClick={() => logout.mutate()}>
+            <LogOut size={16} />
+          </IconButton>
+        )}
+      </Group>
+    </Stack>
+  );
+}

@@ -1,0 +1,45 @@
+// The URL holds all view state, so that every view can be shared. Names are query parameters: a path
+// could not carry a service named "..".
+import { useLocation } from 'wouter';
+import { useSearch } from 'wouter/use-browser-location';
+
+export const defaultNamespace = 'public';
+export const defaultGroup = 'DEFAULT_GROUP';
+
+export interface ServiceKey {
+  namespace: string;
+  group: string;
+  service: string;
+}
+
+const defaults: Record<string, string> = { namespace: defaultNamespace, group: defaultGroup };
+
+/** Builds a link within the console, without empty and default parameters. */
+export function link(path: string, params: Record<string, string | number | undefined>): string {
+  const query = new URLSearchParams();
+  for (const [name, value = ''] of Object.entries(params)) {
+    if (value !== '' && value !== defaults[name]) query.set(name, String(value));
+  }
+  return query.size > 0 ? `${path}?${query}` : path;
+}
+
+export const serviceKey = ({ namespace, group, service }: ServiceKey) => ({ namespace, group, service });
+
+export const serviceLink = (key: ServiceKey) => link('/service', { ...serviceKey(key) });
+
+/** One query parameter as state. Setting it replaces the history entry. */
+export function useParam(name: string): [string, (value: string) => void] {
+  const [, navigate] = useLocation();
+  // wouter's own useSearch decodes the query once more, which damages names that contain a percent sign.
+  const search = useSearch();
+  const set = (value: string) =>
+    navigate(
+      link(`~${location.pathname}`, { ...Object.fromEntries(new URLSearchParams(location.search)), [name]: value }),
+      { replace: true },
+    );
+  return [new URLSearchParams(search).get(name) ?? defaults[name] ?? '', set];
+}
+
+export function useServiceKey(): ServiceKey {
+  return { namespace: useParam('namespace')[0], group: useParam('group')[0], service: useParam('service')[0] };
+}

@@ -1,0 +1,54 @@
+import {
+  Boxes,
+  Cable,
+  FolderTree,
+  History,
+  LayoutDashboard,
+  ScanSearch,
+  Server,
+  SlidersHorizontal,
+  Users,
+  type LucideIcon,
+} from 'lucide-react';
+import type { ReactNode } from 'react';
+import { useIsAdmin } from '../api/session';
+import type { Message } from '../i18n';
+import { AccessPage } from '../pages/access/AccessPage';
+import { AuditPage } from '../pages/AuditPage';
+import { ClientsPage } from '../pages/ClientsPage';
+import { ExplainPage } from '../pages/ExplainPage';
+import { NamespacesPage } from '../pages/NamespacesPage';
+import { NodesPage } from '../pages/NodesPage';
+import { OverviewPage } from '../pages/overview/OverviewPage';
+import { ServicesPage } from '../pages/services/ServicesPage';
+import { SettingsPage } from '../pages/SettingsPage';
+import { link, useParam } from './location';
+
+interface Section {
+  path: string;
+  title: Message;
+  Icon: LucideIcon;
+  View: () => ReactNode;
+  adminOnly?: boolean;
+}
+
+const sections: Section[] = [
+  { path: '/', title: 'Overview', Icon: LayoutDashboard, View: OverviewPage },
+  { path: '/services', title: 'Services', Icon: Boxes, View: ServicesPage },
+  { path: '/explain', title: 'Explain', Icon: ScanSearch, View: ExplainPage },
+  { path: '/clients', title: 'Clients', Icon: Cable, View: ClientsPage },
+  { path: '/namespaces', title: 'Namespaces', Icon: FolderTree, View: NamespacesPage },
+  { path: '/nodes', title: 'Nodes', Icon: Server, View: NodesPage },
+  { path: '/access', title: 'Access', Icon: Users, View: AccessPage, adminOnly: true },
+  { path: '/audit', title: 'Audit log', Icon: History, View: AuditPage, adminOnly: true },
+  { path: '/settings', title: 'Settings', Icon: SlidersHorizontal, View: SettingsPage },
+];
+
+/** The sections that the caller may open, with links that stay in the present namespace. */
+export function useSections() {
+  const admin = useIsAdmin();
+  const [namespace] = useParam('namespace');
+  return sections
+    .filter(({ adminOnly }) => admin || !adminOnly)
+    .map((section) => ({ ...section, href: link(section.path, { namespace }) }));
+}

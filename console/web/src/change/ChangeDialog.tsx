@@ -1,0 +1,101 @@
+import { Box, Button, Group, Modal, Stack, TextInput } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+import { refresh } from '../api/queries';
+import { useCaller } from '../api/session';
+import { t } from '../i18n';
+import { createStore } from '../store';
+import { ErrorNotice } from '../ui/status';
+import { Hint, UserText } from '../ui/text';
+import { announce, type Undo } from './announce';
+
+const current = createStore<ReactNode>(null);
+
+/** Opens a ChangeDialog above the page, where live updates of the row that opened it cannot disturb it. */
+export function openDialog(dialog: ReactNode) {
+  opener = document.activeElement;
+  current.set(dialog);
+}
+
+let opener: Element | null = null;
+
+export function closeDialog() {
+  current.set(null);
+  if (opener instanceof HTMLElement) opener.focus();
+}
+
+export const DialogOutlet = () => current.use();
+
+interface Props<Result> {
+  /** The verb: title of the dialog and label of its button. */
+  action: string;
+  subject: string;
+  /** What the change will cause. */
+  effect?: string;
+  danger?: boolean;
+  /** Holds the change back while a field shows an error. */
+  invalid?: boolean;
+  apply: (reason: string) => Promise<Result>;
+  undo?: (result: Result) => ReturnType<Undo>;
+  children?: ReactNode;
+}
+
+/** Every change passes through this dialog: it asks for the reason and shows a refusal in place. */
+export function ChangeDialog<Result>(props: Props<Result>) {
+  const { action, subject, effect, danger, invalid, apply, undo, children } = props;
+  const [reason, setReason] = useState('');
+  const change = useMutation({
+    mutationFn: () => apply(reason.trim()),
+    onSuccess: async (result) => {
+      await refresh();
+      closeDialog();
+      announce(action, subject, undo && (() => undo(result)));
+    },
+  });
+  const title = (
+    <b>
+      {action} <UserText text={subject} max={60} />
+    </b>
+  );
+  return (
+    <Modal opened onClose={closeDialog} title={title} size={520} closeButtonProps={{ 'aria-label': t('Close') }}>
+      <Stack
+        component="form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          change.mutate();
+        }}
+      >
+        {effect && <Box c="dimmed">{effect}</Box>}
+        {children}
+        <ReasonField value={reason} onChange={setReason} />
+        <ErrorNotice error={change.error} />
+        <Group justify="end" gap="xs">
+          <Button variant="default" onClick={closeDialog}>
+            {t('Cancel')}
+          </Button>
+          <Button type="submit" color={danger ? 'red.9' : undefined} disabled={invalid} loading={change.isPending}>
+            {action}
+          </Button>
+        </Group>
+      </Stack>
+    </Modal>
+  );
+}
+
+function ReasonField({ value, onChange }: { value: string; onChange: (reason: string) => void }) {
+  const { user } = useCaller();
+  return (
+    <Stack gap={4}>
+      <TextInput
+        label={t('Reason')}
+        required
+        pattern=".*\S.*"
+        data-autofocus
+        value={value}
+        onChange={(event) => onChange(event.target.value)}
+      />
+      <Hint>{user ? t('Recorded with your name, {user}.', { user }) : t('Recorded with your address.')}</Hint>
+    </Stack>
+  );
+}

@@ -1,0 +1,39 @@
+import { Slider, Stack, TextInput } from '@mantine/core';
+import { t } from '../i18n';
+
+export const inRange = (text: string, max: number) => text.trim() !== '' && Number(text) >= 0 && Number(text) <= max;
+
+interface Props {
+  label: string;
+  max: number;
+  sliderMax?: number;
+  value: string;
+  onChange: (text: string) => void;
+}
+
+/** A number from 0 to max, typed or dragged. A wrong one is shown as an error, never corrected silently. */
+export function RangeField({ label, max, sliderMax = max, value, onChange }: Props) {
+  const error = !inRange(value, max) && t('“{value}” is not a number from 0 to {max}.', { value, max });
+  return (
+    <Stack gap="xs">
+      <TextInput
+        label={label}
+        inputMode="decimal"
+        maxLength={24}
+        error={error}
+        value={value}
+        onChange={(event) => onChange(event.target.value)}
+      />
+      <Slider
+        size="sm"
+        thumbSize={18}
+        thumbLabel={label}
+        label={null}
+        max={sliderMax}
+        step={sliderMax > 1 ? 0.1 : 0.01}
+        value={Number(value) || 0}
+        onChange={(dragged) => onChange(String(dragged))}
+      />
+    </Stack>
+  );
+}

@@ -1,0 +1,39 @@
+import { Button, Group, Stack } from '@mantine/core';
+import { notifications } from '@mantine/notifications';
+import { useMutation } from '@tanstack/react-query';
+import { refresh } from '../api/queries';
+import { t } from '../i18n';
+import { ErrorNotice } from '../ui/status';
+import { UserText } from '../ui/text';
+
+export type Undo = () => Promise<unknown>;
+
+/** Confirms the latest change. An offer to undo it stays until it is dismissed or the next change is made. */
+export function announce(action: string, subject: string, undo?: Undo) {
+  notifications.clean();
+  notifications.show({
+    role: 'status',
+    color: 'teal',
+    withBorder: true,
+    styles: { description: { color: 'var(--mantine-color-dimmed)' } },
+    title: t('{action}: done', { action }),
+    message: undo ? <UndoOffer subject={subject} undo={undo} /> : <UserText text={subject} />,
+    autoClose: undo ? false : 4000,
+    closeButtonProps: { 'aria-label': t('Close') },
+  });
+}
+
+function UndoOffer({ subject, undo }: { subject: string; undo: Undo }) {
+  const change = useMutation({ mutationFn: undo, onSuccess: () => announce(t('Undo'), subject), onSettled: refresh });
+  return (
+    <Stack gap="xs">
+      <Group justify="space-between">
+        <UserText text={subject} />
+        <Button size="xs" variant="default" loading={change.isPending} onClick={() => change.mutate()}>
+          {t('Undo')}
+        </Button>
+      </Group>
+      <ErrorNotice error={change.error} />
+    </Stack>
+  );
+}

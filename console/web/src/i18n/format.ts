@@ -1,0 +1,29 @@
+import { language, t } from '.';
+
+export const formatCount = (n: number) => n.toLocaleString(language.get());
+
+export const formatTime = (time: string) => new Date(time).toLocaleString(language.get(), { hourCycle: 'h23' });
+
+/** Formats milliseconds in the largest unit of which there are at least two. */
+export function formatDuration(ms: number): string {
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  if (seconds < 120) return t('{n} s', { n: seconds });
+  if (seconds < 2 * 3600) return t('{n} min', { n: Math.floor(seconds / 60) });
+  if (seconds < 2 * 86400) return t('{n} h', { n: Math.floor(seconds / 3600) });
+  return t('{n} d', { n: Math.floor(seconds / 86400) });
+}
+
+const unitMs: Record<string, number> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+
+/** Reads a duration of the API, such as "1m30s", as milliseconds. */
+export function parseDuration(text = ''): number {
+  const parts = [...text.matchAll(/([\d.]+)([^\d.]+)/g)];
+  return parts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (unitMs[unit] ?? 0), 0);
+}
+
+export const formatAddress = ({ ip, port }: { ip: string; port: number }) =>
+  ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+
+/** Spells out direction controls, with which one name could pose as another. */
+export const revealControls = (text: string) =>
+  text.replace(/\p{Bidi_Control}/gu, (c) => `‹U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}›`);

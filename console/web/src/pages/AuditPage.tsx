@@ -1,0 +1,34 @@
+import { Group } from '@mantine/core';
+import type { Schemas } from '../api/client';
+import { useApi } from '../api/queries';
+import { t } from '../i18n';
+import type { Column } from '../ui/DataTable';
+import { SearchFilter, useSearchText } from '../ui/filters';
+import { Page } from '../ui/layout';
+import { ListPanel } from '../ui/ListPanel';
+import { Status } from '../ui/status';
+import { Ago, Captioned } from '../ui/text';
+
+type Entry = Schemas['AuditRecord'];
+
+const tones = { ok: 'good', refused: 'bad', unknown: 'warn' } as const;
+
+const columns: Column<Entry>[] = [
+  { title: 'Time', cell: ({ time }) => <Ago time={time} /> },
+  { title: 'User', width: 140, cell: ({ user, address }) => <Captioned text={user} caption={address} /> },
+  { title: 'Change', cell: ({ action, target }) => <Captioned text={action} caption={target} /> },
+  { title: 'Reason', cell: ({ reason, error }) => <Captioned text={reason} caption={error} /> },
+  { title: 'Status', cell: ({ outcome }) => <Status tone={tones[outcome]}>{t(outcome)}</Status> },
+];
+
+export function AuditPage() {
+  const records = useApi('/audit', { q: useSearchText('q'), limit: 200 });
+  return (
+    <Page title={t('Audit log')} subtitle={t('Who changed what, and why.')}>
+      <Group>
+        <SearchFilter name="q" label={t('Search')} />
+      </Group>
+      <ListPanel title={t('Recent changes')} query={records} columns={columns} rowKey={JSON.stringify} />
+    </Page>
+  );
+}

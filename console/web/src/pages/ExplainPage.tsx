@@ -1,0 +1,164 @@
+import { Button, Group, NativeSelect, SimpleGrid, Stack, Text, TextInput } from '@mantine/core';
+import { Check, X } from 'lucide-react';
+import type { FormEvent } from 'react';
+import { useLocation } from 'wouter';
+import type { Schemas } from '../api/client';
+import { useApi } from '../api/queries';
+import { link, useParam, useServiceKey } from '../app/location';
+import { useFields } from '../change/fields';
+import { t, term } from '../i18n';
+import { formatAddress } from '../i18n/format';
+import { DataTable, type Column } from '../ui/DataTable';
+import { Page, Panel } from '../ui/layout';
+import { ServiceAnchor, Timeline } from '../ui/registry';
+import { Loaded, Notice } from '../ui/status';
+import { Captioned, Hint, UserText } from '../ui/text';
+
+function useQuestion() {
+  return {
+    ...useServiceKey(),
+    cluster: useParam('cluster')[0],
+    ip: useParam('ip')[0],
+    port: useParam('port')[0],
+    clusters: useParam('clusters')[0],
+    healthyOnly: useParam('healthyOnly')[0],
+    protocol: useParam('protocol')[0],
+  };
+}
+
+type Question = ReturnType<typeof useQuestion>;
+
+export function ExplainPage() {
+  const question = useQuestion();
+  return (
+    <Page key={JSON.stringify(question)} title={t('Explain')} subtitle={t('Why is an instance returned, or not?')}>
+      <QuestionForm {...question} />
+      {question.service && <Answer {...question} />}
+    </Page>
+  );
+}
+
+function QuestionForm(question: Question) {
+  const [, navigate] = useLocation();
+  const [fields, bind] = useFields(question);
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    navigate(link('/explain', fields));
+  };
+  const protocols = [
+    { value: '', label: 'Nacos 1.x (HTTP)' },
+    { value: 'v2', label: 'Nacos 2.x, 3.x' },
+  ];
+  const wanted = [
+    { value: '', label: t('Any health') },
+    { value: 'true', label: t('Healthy only') },
+  ];
+  return (
+    <SimpleGrid
+      component="form"
+      className="panel"
+      p="md"
+      cols={{ base: 2, md: 5 }}
+      style={{ alignItems: 'end' }}
+      onSubmit={submit}
+    >
+      <TextInput label={t('Service')} required {...bind('service')} />
+      <TextInput label="IP" {...bind('ip')} />
+      <TextInput label={t('Port')} type="number" {...bind('port')} />
+      <TextInput label={t('Namespace')} {...bind('namespace')} />
+      <TextInput label={t('Group')} {...bind('group')} />
+      <TextInput label={t('Cluster')} {...bind('cluster')} />
+      <NativeSelect label={t('Consumer')} data={protocols} {...bind('protocol')} />
+      <NativeSelect label={t('Asks for')} data={wanted} {...bind('healthyOnly')} />
+      <TextInput label={t('Asks for clusters')} {...bind('clusters')} />
+      <Button type="submit">{t('Explain')}</Button>
+    </SimpleGrid>
+  );
+}
+
+function Answer({ port, healthyOnly, protocol, clusters, ...key }: Question) {
+  const query = useApi('/explain', {
+    ...key,
+    clusters: clusters ? [clusters] : undefined,
+    port: port ? Number(port) : undefined,
+    healthyOnly: healthyOnly === 'true',
+    protocol: protocol === 'v2' ? 'v2' : 'v1',
+  });
+  return (
+    <Loaded query={query}>
+      {({ returned, summary, facts, nearMisses, events, instance }) => (
+        <>
+          <Notice tone={returned ? 'good' : 'warn'}>
+            <Text fw={600}>{returned ? t('Returned') : t('Not returned')}</Text>
+            <UserText text={summary} max={1000} />
+          </Notice>
+          <SimpleGrid cols={{ base: 1, lg: 2 }} style={{ alignItems: 'start' }}>
+            <Stack>
+              <Checks facts={facts} />
+              {nearMisses.length > 0 && (
+                <Panel title={t('Did you mean')}>
+                  <DataTable rows={nearMisses} columns={nearMissColumns} rowKey={JSON.stringify} />
+                </Panel>
+              )}
+              {instance && <FullMetadata {...instance} />}
+            </Stack>
+            <Panel title={t('Timeline')}>
+              <Timeline events={events} named />
+            </Panel>
+          </SimpleGrid>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Checks({ facts }: { facts: Schemas['Fact'][] }) {
+  return (
+    <Panel title={t('Checks')}>
+      <ul className="rows">
+        {facts.map(({ check, ok, detail }, i) => (
+          <Group component="li" key={i} wrap="nowrap" gap="sm">
+            {ok ? (
+              <Check size={17} color="var(--good)" role="img" aria-label={t('Passed')} />
+            ) : (
+              <X size={17} color="var(--bad)" role="img" aria-label={t('Failed')} />
+            )}
+            <Text size="sm" c="dimmed" flex="0 0 84px">
+              {term(check)}
+            </Text>
+            <UserText text={detail} max={500} />
+          </Group>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+const nearMissColumns: Column<Schemas['NearMiss']>[] = [
+  {
+    title: 'Service',
+    cell: (miss) => (
+      <div>
+        <ServiceAnchor of={miss} />
+        <Hint>
+          <UserText text={`${miss.namespace} / ${miss.group}`} />
+        </Hint>
+      </div>
+    ),
+  },
+  { title: 'Instance', cell: (miss) => miss.ip && <Captioned text={formatAddress(miss)} caption={miss.cluster} /> },
+  { title: 'Differs in', cell: ({ differs }) => <UserText text={differs} /> },
+];
+
+const metadataColumns: Column<[string, string]>[] = [
+  { title: 'Key', cell: ([key]) => <UserText text={key} /> },
+  { title: 'Value', cell: ([, value]) => <UserText text={value} max={1000} /> },
+];
+
+function FullMetadata({ metadata }: Schemas['Instance']) {
+  return (
+    <Panel title={t('Metadata')}>
+      <DataTable rows={Object.entries(metadata)} columns={metadataColumns} rowKey={([key]) => key} />
+    </Panel>
+  );
+}

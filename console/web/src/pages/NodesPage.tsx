@@ -1,0 +1,108 @@
+import { Button, Group, Stack } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { api, bodyOf, serverNow, withQuery, type Schemas } from '../api/client';
+import { useApi } from '../api/queries';
+import { useIsAdmin } from '../api/session';
+import { ConfirmButton } from '../change/ChangeButton';
+import { t } from '../i18n';
+import type { Column } from '../ui/DataTable';
+import { Page, Panel } from '../ui/layout';
+import { ListPanel } from '../ui/ListPanel';
+import { ErrorNotice, Notice } from '../ui/status';
+import { Captioned, UserText } from '../ui/text';
+import { NodeState } from './overview/ClusterPicture';
+
+type Member = Schemas['Member'];
+
+const gibibytes = (bytes: number) => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+
+function columnsOf(nodes: Schemas['Status'][], admin: boolean): Column<Member>[] {
+  const reported = (cell: (node: Schemas['Status']) => ReactNode) => (member: Member) => {
+    const node = nodes.find(({ id }) => id === member.id);
+    return node ? cell(node) : '–';
+  };
+  return [
+    { title: 'Node', cell: ({ id, peerAddress }) => <Captioned text={id} caption={peerAddress} /> },
+    {
+      title: 'Status',
+      cell: (member) => (member.reachable ? reported((node) => <NodeState node={node} />)(member) : <NodeState />),
+    },
+    { title: 'Membership', cell: ({ state }) => t(state) },
+    {
+      title: 'Raft',
+      cell: reported(({ applied, term: n, snapshot }) => (
+        <Captioned
+          text={t('index {n}', { n: applied })}
+          caption={`${t('term {n}', { n })} · ${t('snapshot {n}', { n: snapshot })}`}
+        />
+      )),
+    },
+    { title: 'Lag', cell: reported(({ lagMs, notReady }) => <Captioned text={`${lagMs} ms`} caption={notReady} />) },
+    { title: 'Free disk', cell: reported(({ freeDiskBytes }) => gibibytes(freeDiskBytes)) },
+    { title: 'Version', cell: ({ version }) => <UserText text={version} max={20} /> },
+    { title: 'Actions', width: 230, hidden: !admin, cell: (member) => <Actions {...member} /> },
+  ];
+}
+
+export function NodesPage() {
+  const admin = useIsAdmin();
+  const members = useApi('/members');
+  const nodes = useApi('/cluster').data?.nodes ?? [];
+  const quorum = members.data?.quorum;
+  return (
+    <Page title={t('Nodes')}>
+      {quorum && (
+        <Notice tone={quorum.healthy === quorum.voters ? 'good' : 'warn'}>
+          {t('Healthy voters: {healthy} of {voters}. A majority needs {needed}.', quorum)}
+        </Notice>
+      )}
+      <ListPanel title={t('Members')} query={members} columns={columnsOf(nodes, admin)} rowKey={({ id }) => id} />
+      {admin && <Backup />}
+    </Page>
+  );
+}
+
+function Actions({ id, state, leader, voter, healthy }: Member) {
+  const post = (path: '/members/allow' | '/members/remove' | '/members/transfer-leader') => (reason: string) =>
+    api.POST(path, withQuery({ id, reason }));
+  if (state === 'removed')
+    return <ConfirmButton action={t('Allow back')} subject={id} apply={post('/members/allow')} />;
+  return (
+    <Group gap={6}>
+      <ConfirmButton
+        action={t('Remove')}
+        subject={id}
+        effect={t('The node leaves the cluster and cannot join until it is allowed back.')}
+        danger
+        apply={post('/members/remove')}
+      />
+      {voter && healthy && !leader && (
+        <ConfirmButton action={t('Make leader')} subject={id} apply={post('/members/transfer-leader')} />
+      )}
+    </Group>
+  );
+}
+
+/** A plain link would not do: it cannot send the header that the login cookie needs. */
+async function downloadBackup() {
+  const href = URL.createObjectURL(await bodyOf(api.GET('/backup', { parseAs: 'blob' })));
+  const download = `rollcall-${new Date(serverNow()).toISOString().replace(/[-:]|\.\d+/g, '')}.rcbak`;
+  Object.assign(document.createElement('a'), { href, download }).click();
+  URL.revokeObjectURL(href);
+}
+
+function Backup() {
+  const backup = useMutation({ mutationFn: downloadBackup });
+  return (
+    <Panel title={t('Backup')}>
+      <Stack p="md" align="start">
+        {t('One file with the whole registry, including password hashes. Restore it with rollcall backup restore.')}
+        <ErrorNotice error={backup.error} />
+        <Button loading={backup.isPending} onClick={() => backup.mutate()}>
+          {t('Download backup')}
+        </Button>
+      </Stack>
+    </Panel>
+  );
+}

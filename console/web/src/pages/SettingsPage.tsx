@@ -1,0 +1,64 @@
+import { NativeSelect, TextInput } from '@mantine/core';
+import { api, withQuery, type Schemas } from '../api/client';
+import { useApi } from '../api/queries';
+import { useIsAdmin } from '../api/session';
+import { ChangeButton } from '../change/ChangeButton';
+import { ChangeDialog } from '../change/ChangeDialog';
+import { useFields } from '../change/fields';
+import { t } from '../i18n';
+import type { Column } from '../ui/DataTable';
+import { Page } from '../ui/layout';
+import { ListPanel } from '../ui/ListPanel';
+import { Status } from '../ui/status';
+import { Captioned } from '../ui/text';
+
+type Setting = Schemas['Switch'];
+
+export function SettingsPage() {
+  const admin = useIsAdmin();
+  const switches = useApi('/switches');
+  const columns: Column<Setting>[] = [
+    { title: 'Name', cell: ({ name, description }) => <Captioned text={name} caption={description} /> },
+    {
+      title: 'Value',
+      cell: (row) => (row.value === row.default ? row.value : <Status tone="warn">{row.value}</Status>),
+    },
+    { title: 'Default', cell: (row) => row.default },
+    {
+      title: 'Actions',
+      width: 100,
+      hidden: !admin,
+      cell: (row) => (
+        <ChangeButton label={t('Edit')}>
+          <SwitchDialog {...row} />
+        </ChangeButton>
+      ),
+    },
+  ];
+  return (
+    <Page title={t('Settings')} subtitle={t('Switches apply to the whole cluster at once.')}>
+      <ListPanel title={t('Switches')} query={switches} columns={columns} rowKey={({ name }) => name} />
+    </Page>
+  );
+}
+
+function SwitchDialog({ name, type, description, value: before }: Setting) {
+  const [fields, bind] = useFields({ value: before });
+  const set = (value: string, reason: string) =>
+    api.PUT('/switch', { ...withQuery({ name, reason }), body: { value } });
+  return (
+    <ChangeDialog
+      action={t('Save')}
+      subject={name}
+      effect={description}
+      apply={(reason) => set(fields.value, reason)}
+      undo={() => set(before, t('Undo'))}
+    >
+      {type === 'boolean' ? (
+        <NativeSelect label={t('Value')} data={['true', 'false']} data-autofocus {...bind('value')} />
+      ) : (
+        <TextInput label={t('Value')} type="number" required data-autofocus {...bind('value')} />
+      )}
+    </ChangeDialog>
+  );
+}

@@ -1,0 +1,16 @@
+import { useSyncExternalStore } from 'react';
+
+/** A value outside React that components can follow. */
+export function createStore<T>(value: T) {
+  const listeners = new Set<() => void>();
+  const get = () => value;
+  const subscribe = (listener: () => void) => {
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  };
+  const set = (next: T) => {
+    value = next;
+    listeners.forEach((listener) => listener());
+  };
+  return { get, set, use: () => useSyncExternalStore(subscribe, get) };
+}

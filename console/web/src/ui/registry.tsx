@@ -1,0 +1,54 @@
+import { Anchor, Box, Group } from '@mantine/core';
+import { Link } from 'wouter';
+import type { Schemas } from '../api/client';
+import { serviceLink, type ServiceKey } from '../app/location';
+import { t, term } from '../i18n';
+import { formatAddress } from '../i18n/format';
+import { Empty } from './layout';
+import { Status, type Tone } from './status';
+import { Ago, Hint, UserText } from './text';
+
+export function ServiceAnchor({ of }: { of: ServiceKey }) {
+  return (
+    <Anchor component={Link} href={serviceLink(of)} fw={500}>
+      <UserText text={of.service} max={80} />
+    </Anchor>
+  );
+}
+
+type Counts = Pick<Schemas['Service'], 'instances' | 'healthy' | 'unhealthy' | 'disabled'>;
+
+export function HealthStatus({ instances, healthy, unhealthy, disabled }: Counts) {
+  if (instances === 0) return <Status tone="plain">{t('empty')}</Status>;
+  if (unhealthy > 0) return <Status tone={healthy > 0 ? 'warn' : 'bad'}>{t('{n} unhealthy', { n: unhealthy })}</Status>;
+  if (disabled > 0) return <Status tone="plain">{t('{n} disabled', { n: disabled })}</Status>;
+  return <Status tone="good">{t('healthy')}</Status>;
+}
+
+const eventTones: Record<string, Tone> = { registered: 'good', recovered: 'good', unhealthy: 'warn', evicted: 'bad' };
+
+/** Events, newest first. named adds the service to each. */
+export function Timeline({ events, named }: { events: Schemas['Event'][]; named?: boolean }) {
+  if (events.length === 0) return <Empty>{t('Nothing here yet.')}</Empty>;
+  return (
+    <ol className="rows">
+      {events.map(({ ip, port = 0, ...event }) => (
+        <li key={event.seq}>
+          <Group gap="xs" mb={3}>
+            <Status tone={eventTones[event.kind] ?? 'plain'}>{term(event.kind)}</Status>
+            {named && <ServiceAnchor of={event} />}
+            {ip && <UserText text={formatAddress({ ip, port })} />}
+            <Box ml="auto">
+              <Hint>
+                <Ago time={event.time} />
+              </Hint>
+            </Box>
+          </Group>
+          <Hint>
+            <UserText text={event.summary} max={500} />
+          </Hint>
+        </li>
+      ))}
+    </ol>
+  );
+}

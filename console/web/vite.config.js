@@ -1,0 +1,29 @@
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'fflate';
+import { defineConfig } from 'vite';
+
+// Replaces each asset by its gzip. fflate gives the same bytes on every machine; Node's zlib does not.
+const precompress = {
+  name: 'precompress',
+  writeBundle({ dir }) {
+    for (const name of readdirSync(join(dir, 'assets'))) {
+      const file = join(dir, 'assets', name);
+      writeFileSync(`${file}.gz`, gzipSync(readFileSync(file), { level: 9, mtime: 0 }));
+      rmSync(file);
+    }
+  },
+};
+
+export default defineConfig({
+  base: '/ui/',
+  plugins: [precompress],
+  build: {
+    assetsInlineLimit: 0, // the content security policy admits no data: URL
+    chunkSizeWarningLimit: 1000, // one script: an open page survives the upgrade of its node
+    license: { fileName: 'assets/licenses.txt' },
+    reportCompressedSize: false,
+    rolldownOptions: { checks: { moduleLevelDirective: false, pluginTimings: false } }, // 'use client' is for servers
+  },
+  server: { proxy: { '/api': { target: `http://${process.env.ROLLCALL_ADDR ?? '127.0.0.1:8848'}` } } },
+});

@@ -1,0 +1,43 @@
+import nacos from 'nacos';
+import { connect } from 'node:http2';
+
+const silent = { info() {}, debug() {}, warn() {}, error() {}, log() {} };
+
+/** The unmodified Node.js client of Nacos. */
+export async function nacosClient({ nodes, admin }) {
+  const serverList = nodes.map((node) => node.flags['http-addr']);
+  const client = new nacos.NacosNamingClient({
+    logger: silent,
+    serverList,
+    username: admin.user,
+    password: admin.password,
+  });
+  for (const part of [client, client._hostReactor]) part.on('error', silent.error); // it repeats a failed poll
+  await client.ready();
+  return client;
+}
+
+/** A length-delimited protobuf field of less than 16 KiB. */
+function field(number, content) {
+  const bytes = Buffer.from(content);
+  return Buffer.concat([Buffer.of((number << 3) | 2, bytes.length | 0x80, bytes.length >> 7), bytes]);
+}
+
+/** Opens the stream of a Nacos 2 client, which the Node.js client cannot do. Call destroy() on the result. */
+export function grpcConnection(node, app) {
+  const setup = JSON.stringify({
+    clientVersion: 'Nacos-Java-Client:v2.5.1',
+    labels: { source: 'sdk', module: 'naming', AppName: app },
+  });
+  const payload = Buffer.concat([field(2, field(3, 'ConnectionSetupRequest')), field(3, field(2, setup))]);
+  const session = connect(`http://${node.flags['grpc-addr']}`).on('error', silent.error);
+  const stream = session.request({
+    ':method': 'POST',
+    ':path': '/BiRequestStream/requestBiStream',
+    'content-type': 'application/grpc',
+  });
+  stream
+    .on('error', silent.error)
+    .write(Buffer.concat([Buffer.of(0, 0, 0, payload.length >> 8, payload.length), payload]));
+  return session;
+}

@@ -1,0 +1,140 @@
+import { expect } from '@playwright/test';
+import { spawn } from 'node:child_process';
+import { randomInt, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** Ports below those of test/freeport and of outgoing connections, so that a killed node finds its own again. */
+async function freeAddresses(count) {
+  const servers = [];
+  while (servers.length < count) {
+    const server = createServer().listen(randomInt(10_100, 12_000), '127.0.0.1');
+    await once(server, 'listening').then(
+      () => servers.push(server),
+      (error) => expect(error.code).toBe('EADDRINUSE'),
+    );
+  }
+  const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return addresses;
+}
+
+/** One rollcall process. */
+class Node {
+  output = '';
+
+  constructor(flags) {
+    this.flags = flags;
+    this.id = flags['node-id'];
+    this.url = `http://${flags['http-addr']}`;
+  }
+
+  /** Starts the process unless it runs, and waits until it is ready. */
+  async start() {
+    if (!this.process) {
+      const args = Object.entries(this.flags).map(([name, value]) => `--${name}=${value}`);
+      this.process = spawn(process.env.ROLLCALL_BINARY, ['serve', ...args]);
+      this.exited = once(this.process, 'exit');
+      for (const stream of [this.process.stdout, this.process.stderr])
+        stream.on('data', (text) => (this.output += text));
+    }
+    const state = () =>
+      fetch(`${this.url}/readyz`).then(
+        ({ status }) => status,
+        () => this.output.slice(-500),
+      );
+    await expect.poll(state).toBe(200);
+  }
+
+  async kill() {
+    this.process?.kill('SIGKILL');
+    this.process = undefined;
+    await this.exited;
+  }
+}
+
+/** Real nodes on loopback, and their native API as the administrator. */
+export class Cluster {
+  nodes = [];
+  dir = mkdtempSync(join(tmpdir(), 'rollcall-console-'));
+
+  async start({ size, auth }) {
+    const addresses = await freeAddresses(3 * size);
+    const peers = addresses.splice(0, size);
+    const secret = join(this.dir, 'secret');
+    writeFileSync(secret, randomUUID(), { mode: 0o600 });
+    this.nodes = peers.map(
+      (peer, i) =>
+        new Node({
+          'node-id': `n${i + 1}`,
+          'data-dir': join(this.dir, `n${i + 1}`),
+          'http-addr': addresses.pop(),
+          'grpc-addr': addresses.pop(),
+          'peer-addr': peer,
+          advertise: peer,
+          join: peers.join(),
+          'bootstrap-expect': size,
+          'cluster-secret-file': secret,
+          'election-timeout': '2s',
+          auth,
+        }),
+    );
+    await this.startAll();
+    if (auth) await this.#logIn();
+    // Overrides and the timeline begin at feature level 3.
+    await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(3);
+  }
+
+  async #logIn() {
+    const printed = () => this.nodes.map((node) => node.output.match(/only this once: (\S+)\n/)?.[1]).find(Boolean);
+    await expect.poll(printed).toBeDefined();
+    this.admin = { user: 'admin', password: printed() };
+    await expect(async () => (this.token = (await this.call('POST /login', {}, this.admin)).token)).toPass();
+  }
+
+  startAll() {
+    return Promise.all(this.nodes.map((node) => node.start()));
+  }
+
+  async stop() {
+    await Promise.all(this.nodes.map((node) => node.kill()));
+    rmSync(this.dir, { recursive: true });
+  }
+
+  /** Calls a route such as "PUT /instance" at a running node, and repeats the call while the cluster is unavailable. */
+  async call(route, query = {}, body = undefined) {
+    const [method, path] = route.split(' ');
+    const url = `${this.nodes.find((node) => node.process).url}/api/v1${path}?${new URLSearchParams(query)}`;
+    const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${this.token}` };
+    const send = () => fetch(url, { method, headers, body: JSON.stringify(body) });
+    let response = await send();
+    if (response.status > 500) await expect.poll(async () => (response = await send()).status).toBeLessThan(500);
+    if (!response.ok) throw new Error(`${route}: ${response.status} ${await response.text()}`);
+    return response.json();
+  }
+
+  /** Registers an instance that stays healthy for an hour without a beat. */
+  register(key, spec = {}) {
+    const timeouts = { 'preserved.heart.beat.timeout': '3600000', 'preserved.ip.delete.timeout': '7200000' };
+    return this.call('PUT /instance', { port: 8080, ...key }, { ...spec, metadata: { ...timeouts, ...spec.metadata } });
+  }
+
+  /** The nodes, the leader first. */
+  async byRole() {
+    let leader;
+    await expect.poll(async () => ({ leader } = await this.call('GET /status')).leader).not.toBe('');
+    return this.nodes.toSorted((a, b) => (b.id === leader) - (a.id === leader));
+  }
+}
+
+/** Calls work(0) to work(count - 1), 64 at a time. */
+export async function inParallel(count, work) {
+  let next = 0;
+  const worker = async () => {
+    while (next < count) await work(next++);
+  };
+  await Promise.all(Array.from({ length: 64 }, worker));
+}

@@ -1,0 +1,85 @@
+import { test as base, expect } from '@playwright/test';
+import { Cluster } from './cluster.js';
+
+export { expect };
+
+/** What a user does in the console, by the roles and names that a screen reader gets. */
+class Console {
+  constructor(page, cluster) {
+    Object.assign(this, { page, cluster });
+    this.dialog = page.getByRole('dialog');
+    this.connection = page.getByRole('status', { name: 'Connection' });
+  }
+
+  button = (name, within = this.page) => within.getByRole('button', { name, exact: true });
+  link = (name, within = this.page) => within.getByRole('link', { name, exact: true });
+  panel = (name) => this.page.getByRole('region', { name, exact: true });
+  row = (hasText, within = this.page) => within.getByRole('row').filter({ hasText });
+  field = (label, within = this.page) =>
+    within.getByLabel(new RegExp(`^${label}( \\*)?$`)).and(this.page.locator('input, select'));
+
+  /** Opens a page as the administrator. */
+  async open(path, { url } = this.cluster.nodes[0]) {
+    const headers = { 'X-Rollcall-Console': '1', Authorization: `Bearer ${this.cluster.token}` };
+    await this.page.request.put(`${url}/ui/cookie`, { headers });
+    await this.page.goto(`${url}/ui${path}`);
+    await this.loaded();
+  }
+
+  async loaded() {
+    await expect(this.page.getByRole('heading', { level: 1 })).toBeVisible();
+    await expect(this.page.getByRole('img', { name: 'Loading' })).toHaveCount(0);
+  }
+
+  async logIn({ user, password }) {
+    await this.field('User').fill(user);
+    await this.field('Password').fill(password);
+    await this.button('Log in').click();
+  }
+
+  /** Fills in the open dialog, by label, and submits it. */
+  async submit(fields = {}) {
+    for (const [label, value] of Object.entries({ Reason: 'scenario', ...fields }))
+      await this.field(label, this.dialog).fill(value);
+    await this.dialog.locator('[type=submit]').click();
+  }
+
+  /** Submits the open dialog and expects the change to be accepted. */
+  async confirm(fields) {
+    await this.submit(fields);
+    await expect(this.dialog.filter({ hasNot: this.page.getByRole('alert') })).toHaveCount(0);
+    expect(await this.dialog.allInnerTexts()).toEqual([]);
+  }
+
+  async change(button, within, fields) {
+    await this.button(button, within).click();
+    await this.confirm(fields);
+  }
+}
+
+const clusterFixture =
+  (options) =>
+  async ({}, use) => {
+    const cluster = new Cluster();
+    try {
+      await cluster.start(options);
+      await use(cluster);
+    } finally {
+      await cluster.stop();
+    }
+  };
+
+export const test = base.extend({
+  cluster: [clusterFixture({ size: 3, auth: true }), { scope: 'worker' }],
+  openCluster: clusterFixture({ size: 1, auth: false }),
+
+  // Every scenario also fails on an exception, a violation of the content security policy, or a foreign request.
+  async ui({ page, cluster }, use) {
+    const faults = [];
+    page.on('pageerror', (error) => faults.push(error.stack));
+    page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && faults.push(message.text()));
+    page.on('request', (request) => !request.url().includes('http://127.0.0.1:') && faults.push(request.url()));
+    await use(new Console(page, cluster));
+    expect(faults).toEqual([]);
+  },
+});

@@ -1,0 +1,23 @@
+import { defineConfig } from '@playwright/test';
+
+// The deadlines only end a run that has failed: a loaded machine may stand still for many seconds.
+const patience = Number(process.env.ROLLCALL_PATIENCE_SECONDS ?? 60) * 1000;
+
+export default defineConfig({
+  workers: 1,
+  // The console rightly shows an error when a change meets an election. CI repeats such a scenario on a new cluster.
+  retries: Number(process.env.ROLLCALL_RETRIES ?? 0),
+  maxFailures: 3,
+  forbidOnly: true,
+  timeout: 10 * patience,
+  expect: { timeout: patience, toPass: { timeout: patience } },
+  reporter: './kit/reporter.js',
+  use: {
+    actionTimeout: patience,
+    locale: 'en-US',
+    viewport: { width: 1360, height: 860 },
+    screenshot: 'only-on-failure',
+    contextOptions: { reducedMotion: 'reduce' },
+    launchOptions: { executablePath: process.env.ROLLCALL_CHROMIUM, args: ['--disable-gpu', '--disable-quic'] },
+  },
+});

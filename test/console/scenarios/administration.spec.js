@@ -1,0 +1,54 @@
+import { expect, test } from '../kit/fixtures.js';
+
+test('a login survives a reload, hides from scripts and forged requests, and ends', async ({ ui, page, cluster }) => {
+  await page.goto(`${cluster.nodes[0].url}/ui/settings`);
+  await ui.logIn({ user: 'admin', password: 'wrong' });
+  await expect(page.getByRole('alert')).toBeVisible();
+  await ui.logIn(cluster.admin);
+  await expect(ui.panel('Switches')).toBeVisible();
+  await page.reload();
+  await expect(ui.panel('Switches')).toBeVisible();
+  expect(await page.context().cookies()).toMatchObject([{ httpOnly: true, sameSite: 'Strict' }]);
+  expect(await page.evaluate(async () => (await fetch('/api/v1/users')).status)).toBe(401);
+  await ui.button('Log out').click();
+  await expect(ui.button('Log in')).toBeVisible();
+  expect(await page.context().cookies()).toEqual([]);
+});
+
+test('a read-only role sees no change buttons', async ({ ui, page, cluster }) => {
+  const reader = { user: 'rita', password: 'only-for-this-scenario' };
+  await cluster.register({ service: 'guarded', ip: '10.4.0.1' });
+  await ui.open('/access');
+  await ui.change('New user', page, { User: reader.user, Password: reader.password });
+  await ui.change('Assign role', page, { User: reader.user, Role: 'readers' });
+  await ui.change('Grant permission', page, { Role: 'readers' });
+
+  await page.context().clearCookies();
+  await page.goto(`${cluster.nodes[0].url}/ui/`);
+  await ui.logIn(reader);
+  await expect(ui.button('Log out')).toBeVisible();
+  await expect(ui.link('Access')).toHaveCount(0);
+  for (const path of ['namespaces', 'nodes', 'settings', 'service?service=guarded']) {
+    await page.goto(`${cluster.nodes[0].url}/ui/${path}`);
+    await expect(page.getByRole('cell').first()).toBeVisible();
+    await expect(page.getByRole('main').getByRole('button')).toHaveCount(0);
+  }
+  await cluster.call('PUT /permission', { role: 'readers', resource: 'public:*:naming/guarded', action: 'w' });
+  await expect(ui.button('Drain')).toBeVisible();
+});
+
+test('changes of namespaces and switches are audited with user and reason', async ({ ui, page }) => {
+  await ui.open('/namespaces');
+  await ui.change('New namespace', page, { ID: 'trial', Reason: 'for the fair' });
+  await ui.change('Delete', ui.row('trial'));
+  await expect(ui.row('trial')).toHaveCount(0);
+
+  await ui.link('Settings').click();
+  await ui.change('Edit', ui.row('defaultCacheMillis'), { Value: '4321', Reason: 'fewer polls' });
+  await expect(ui.row('defaultCacheMillis')).toContainText('4321');
+  await ui.button('Undo').click();
+  await expect(ui.row('defaultCacheMillis')).not.toContainText('4321');
+
+  await ui.link('Audit log').click();
+  for (const reason of ['for the fair', 'fewer polls']) await expect(ui.row(reason)).toContainText('admin');
+});

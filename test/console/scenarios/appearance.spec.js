@@ -1,0 +1,79 @@
+import AxeBuilder from '@axe-core/playwright';
+import { grpcConnection } from '../kit/clients.js';
+import { expect, test } from '../kit/fixtures.js';
+import { pagesOf, phone } from '../kit/pages.js';
+
+const hostile = `<script>alert(1)</script><img/src=x>"'%41&\u202eשלום`;
+// The server refuses markup in the name of a service; this is the worst that it accepts.
+const awkward = '../%41&lt;#?';
+const key = { service: awkward + 'W'.repeat(400), ip: '10.5.0.1', port: 8080 };
+
+async function expectAccessible(page, name, rules) {
+  const axe = new AxeBuilder({ page })
+    .setLegacyMode()
+    .options({ resultTypes: ['violations'], preload: false, runOnly: rules });
+  await expect(async () => {
+    // again, while colors are in transition
+    const serious = (await axe.analyze()).violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
+    expect(
+      serious.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`),
+      name,
+    ).toEqual([]);
+  }).toPass();
+}
+
+/** The parts of the page whose content is wider than they are. */
+const overflowing = () =>
+  [...document.querySelectorAll('html, .panel, .notice, :has(> .data-table), [role=dialog]')]
+    .filter((part) => part.scrollWidth > part.clientWidth + 1)
+    .map((part) => part.innerText.slice(0, 80));
+
+/** Checks the page as a light desktop and as a dark phone. */
+async function inspect(page, name) {
+  const desktop = page.viewportSize();
+  await expect(page.locator('body script, img[src=x]'), name).toHaveCount(0);
+  expect(await page.locator('body').innerText(), name).not.toContain('\u202e');
+  await expect.poll(() => page.evaluate(overflowing), name).toEqual([]);
+  await expectAccessible(page, name);
+
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.setViewportSize(phone);
+  await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', 'dark');
+  await expect.poll(() => page.evaluate(overflowing), `${name}, phone`).toEqual([]);
+  await expectAccessible(page, `${name}, dark`, ['color-contrast', 'button-name', 'scrollable-region-focusable']);
+  await page.emulateMedia({ colorScheme: 'light' });
+  await page.setViewportSize(desktop);
+}
+
+test('with hostile text, every page passes axe and keeps its layout', async ({ ui, page, cluster }) => {
+  await cluster.register(key, { metadata: { [hostile]: hostile + 'W'.repeat(16_000) } });
+  await cluster.register({ ...key, ip: '10.5.0.2' }, { healthy: false });
+  await cluster.call('PUT /namespace', { namespace: 'hostile' }, { description: hostile });
+  await page.goto(cluster.nodes[0].url);
+  await ui.loaded();
+  await inspect(page, 'login');
+
+  await ui.open('/services');
+  await page.getByRole('link', { name: awkward }).click();
+  await ui.change('Drain', ui.row(key.ip), { Reason: hostile + 'W'.repeat(180) });
+  await expect(ui.row(key.ip)).toContainText(`admin: ${hostile.replace('\u202e', '‹U+202E›')}`);
+  await ui.button('Edit', ui.row(key.ip)).click();
+  await ui.button('Add entry').click();
+  await inspect(page, 'override dialog');
+  await page.keyboard.press('Escape');
+  await expect(ui.button('Edit', ui.row(key.ip))).toBeFocused();
+  await page.keyboard.press('Control+k');
+  await expect(ui.dialog).toContainText(awkward);
+  await inspect(page, 'palette');
+  await page.keyboard.press('Escape');
+  await expect(ui.dialog).toHaveCount(0);
+
+  const connection = grpcConnection(cluster.nodes[1], hostile);
+  for (const [name, path] of [...pagesOf(key), ['refused name', `/service?service=${encodeURIComponent(hostile)}`]]) {
+    await ui.open(path);
+    if (!['nodes', 'access', 'settings'].includes(name))
+      await expect(page.getByRole('main'), name).toContainText(name === 'services' ? awkward : '<script>');
+    await inspect(page, name);
+  }
+  connection.destroy();
+});

@@ -1,0 +1,46 @@
+import { execFileSync } from 'node:child_process';
+import { expect, test } from '../kit/fixtures.js';
+
+test('a downloaded backup verifies', async ({ ui, page }) => {
+  await ui.open('/nodes');
+  const download = page.waitForEvent('download');
+  await ui.button('Download backup').click();
+  execFileSync(process.env.ROLLCALL_BINARY, ['backup', 'verify', await (await download).path()]);
+});
+
+test('leadership is transferred', async ({ ui, cluster }) => {
+  const [, follower] = await cluster.byRole();
+  await ui.open('/nodes');
+  await ui.change('Make leader', ui.row(follower.flags['peer-addr']));
+  await expect(ui.row(follower.flags['peer-addr']).getByText('leader', { exact: true })).toBeVisible();
+});
+
+test('the page goes on when the leader is killed, marks an outage, and reconnects', async ({ ui, page, cluster }) => {
+  const [leader, own, third] = await cluster.byRole();
+  await ui.open('/', own);
+  await leader.kill();
+  await expect(ui.panel('Cluster').getByRole('group', { name: leader.id })).toContainText('unreachable');
+  await cluster.register({ service: 'survivor', ip: '10.6.0.1' });
+  await expect(ui.panel('Recent changes')).toContainText('10.6.0.1');
+
+  await ui.link('Nodes').click();
+  await ui.button('Remove', ui.row(third.flags['peer-addr'])).click();
+  await ui.submit();
+  await expect(ui.dialog.getByRole('alert')).toContainText(/majority|quorum/);
+  await ui.button('Cancel').click();
+
+  await ui.link('Services').click();
+  await ui.link('survivor').click();
+  await expect(ui.row('10.6.0.1')).toBeVisible();
+  await third.kill();
+  await expect(ui.connection).toHaveText('No leader');
+  await own.kill();
+  await expect(ui.connection).toHaveText('Reconnecting');
+  await expect(ui.row('10.6.0.1')).toBeVisible();
+
+  await cluster.startAll();
+  await cluster.register({ service: 'survivor', ip: '10.6.0.2' });
+  await expect(ui.row('10.6.0.2')).toBeVisible();
+  await expect(ui.connection).toHaveText('Live');
+  await expect(page.getByRole('alert')).toHaveCount(0);
+});

@@ -17,10 +17,7 @@ import (
 	"time"
 )
 
-const (
-	defaultPort = "8848"
-	dialTimeout = 3 * time.Second
-)
+const defaultPort = "8848"
 
 // Config describes a cluster and the caller.
 type Config struct {
@@ -62,9 +59,10 @@ func New(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	dialer := net.Dialer{Timeout: cfg.Timeout / 3} // a host that is off leaves time for the others
 	c.http = &http.Client{
 		Transport: &http.Transport{
-			Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: dialTimeout}).DialContext,
+			Proxy: http.ProxyFromEnvironment, DialContext: dialer.DialContext,
 			TLSClientConfig: tlsConfig, TLSHandshakeTimeout: cfg.Timeout,
 		},
 		// The API never redirects, and following one would turn a write into a GET.

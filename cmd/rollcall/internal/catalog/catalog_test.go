@@ -72,9 +72,13 @@ func explaining(s *clitest.Shell) {
 
 func completing(s *clitest.Shell) {
 	s.Mask(`! Completion ended.*\n`, "")
-	s.Run("__complete drain o", `__complete drain orders ""`, `__complete service -n prod ""`,
-		"__complete services -n pr",
-		"__complete clients --node n2", "__complete drain --addr 127.0.0.1:1 o")
+	offers := func(r clitest.Result) bool { return !strings.HasPrefix(r.Stdout, ":") } // a slow answer offers nothing
+	for _, typed := range []string{
+		"drain o", `drain orders ""`, `service -n prod ""`, "services -n pr", "clients --node n2",
+	} {
+		s.Record("__complete "+typed, s.Until("__complete "+typed, offers))
+	}
+	s.Run("__complete drain --addr 127.0.0.1:1 o")
 	s.Golden("complete")
 }
 

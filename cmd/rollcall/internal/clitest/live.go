@@ -14,7 +14,7 @@ import (
 )
 
 // attempts is how often Live starts a script.
-const attempts = 5
+const attempts = 12
 
 // disturbed is the panic that abandons an attempt.
 type disturbed struct{}

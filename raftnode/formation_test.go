@@ -173,14 +173,14 @@ func TestFormation_ForeignNodeIsRefused(t *testing.T) {
 		})
 	}
 	b.stop(0)
-	b.nodes[0].opts.Join = []string{a.nodes[0].Address()}
+	b.nodes[0].opts.Join = []string{a.nodes[0].local.Address}
 	n := b.start(0)
 	b.waitReady()
 	_, err := n.mux.Dial(context.Background(), mux.RPC, "", mux.Identity{})
 	if err == nil {
 		t.Fatal("reached nobody")
 	}
-	_, err = n.mux.Dial(context.Background(), 2, a.nodes[0].Address(), doorkeeper{local: n.local, identity: n.identity}.self())
+	_, err = n.mux.Dial(context.Background(), 2, a.nodes[0].local.Address, doorkeeper{local: n.local, identity: n.identity}.self())
 	if err == nil || !strings.Contains(err.Error(), "cluster") {
 		t.Fatalf("dialling a foreign cluster: %v", err)
 	}

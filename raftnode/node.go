@@ -236,6 +236,3 @@ func assembleFailover(n *Node) {
 
 // ID is the node's id, given or made.
 func (n *Node) ID() string { return n.local.Node }
-
-// Address is the advertised peer address.
-func (n *Node) Address() string { return n.local.Address }

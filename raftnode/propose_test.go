@@ -82,7 +82,7 @@ func TestPropose_OneHop(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := other.peers.Connected(context.Background(), f.Address())
+	client, err := other.peers.Connected(context.Background(), f.local.Address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestPropose_OneHop(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !resp.NotLeader || resp.Leader.GetId() != c.nodes[l].opts.NodeID || resp.Leader.Address != c.nodes[l].Address() {
+	if !resp.NotLeader || resp.Leader.GetId() != c.nodes[l].opts.NodeID || resp.Leader.Address != c.nodes[l].local.Address {
 		t.Fatalf("answer %+v", resp)
 	}
 	if f.fsm.count() != 0 {
@@ -103,7 +103,7 @@ func TestPropose_OneHop(t *testing.T) {
 func TestPropose_LeaderRefusesWhatItCannotRead(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	l := c.nodes[c.leader()]
-	client, err := c.nodes[c.follower()].peers.Connected(context.Background(), l.Address())
+	client, err := c.nodes[c.follower()].peers.Connected(context.Background(), l.local.Address)
 	if err != nil {
 		t.Fatal(err)
 	}

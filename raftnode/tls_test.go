@@ -156,7 +156,7 @@ func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
 				TLS: row.tls, Secret: []byte("x"), Self: func() mux.Identity { return mux.Identity{Node: "x", Incarnation: "1"} },
 			})
 			defer stranger.Close()
-			_, err := stranger.Dial(context.Background(), mux.RPC, n.Address(), mux.Identity{})
+			_, err := stranger.Dial(context.Background(), mux.RPC, n.local.Address, mux.Identity{})
 			if err == nil || !strings.Contains(err.Error(), row.error) {
 				t.Errorf("dial error %v, want %q", err, row.error)
 			}
@@ -179,10 +179,10 @@ func TestTLS_NodeWithoutTheDialledNameIsRefused(t *testing.T) {
 	}).nodes[0]
 	me := func() mux.Identity { return mux.Identity{Node: "x", Incarnation: "1"} }
 	peer := mux.New(mux.Options{TLS: ca.config(nil), Self: me, Dial: func(ctx context.Context, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "tcp", n.Address())
+		return (&net.Dialer{}).DialContext(ctx, "tcp", n.local.Address)
 	}})
 	defer peer.Close()
-	if _, err := peer.Dial(context.Background(), mux.RPC, n.Address(), mux.Identity{}); err == nil || !strings.Contains(err.Error(), "127.0.0.1") {
+	if _, err := peer.Dial(context.Background(), mux.RPC, n.local.Address, mux.Identity{}); err == nil || !strings.Contains(err.Error(), "127.0.0.1") {
 		t.Errorf("an address that is not in the certificate: %v", err)
 	}
 	if _, err := peer.Dial(context.Background(), mux.RPC, "rollcall-1:7848", mux.Identity{}); err != nil {
@@ -196,7 +196,7 @@ func TestTLS_OldVersionIsRefused(t *testing.T) {
 	n := startCluster(t, 1, func(_ int, o *Options) { o.TLS = ca.config(nil) }).nodes[0]
 	old := ca.config(nil)
 	old.MinVersion, old.MaxVersion, old.ServerName = tls.VersionTLS12, tls.VersionTLS12, "127.0.0.1"
-	raw, err := net.Dial("tcp", n.Address())
+	raw, err := net.Dial("tcp", n.local.Address)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,13 +21,6 @@ const (
 	maxMethods = 25
 )
 
-// crowded are the folders that are over maxFiles today, with how many files they have at
-// most. The list only shrinks: a folder that came under the limit loses its row.
-var crowded = map[string]int{}
-
-// large are the types over maxMethods, in the same way.
-var large = map[string]int{}
-
 // tree is how many files of code each folder has, and how many methods each type.
 type tree struct{ files, methods map[string]int }
 
@@ -90,22 +83,12 @@ func receiver(t ast.Expr) string {
 	return fmt.Sprintf("%T", t)
 }
 
-// excess returns a line for each count over the limit, or over what an exemption grants,
-// and for each exemption that nothing needs any more.
-func excess(what string, counts map[string]int, limit int, exempt map[string]int) []string {
+// excess returns a line for each count over the limit.
+func excess(what string, counts map[string]int, limit int) []string {
 	var bad []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		n := counts[name]
-		switch most, has := exempt[name]; {
-		case has && n > most:
-			bad = append(bad, fmt.Sprintf("%s has grown to %d %s, its exemption says %d", name, n, what, most))
-		case !has && n > limit:
+		if n := counts[name]; n > limit {
 			bad = append(bad, fmt.Sprintf("%s has %d %s, at most %d are allowed", name, n, what, limit))
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(exempt)) {
-		if counts[name] <= limit {
-			bad = append(bad, fmt.Sprintf("%s has %d %s: its exemption is not needed, remove it", name, counts[name], what))
 		}
 	}
 	return bad
@@ -116,7 +99,7 @@ func TestSizes_FoldersAreReadAtALook(t *testing.T) {
 	if err != nil || len(found.files) < 10 {
 		t.Fatalf("%d folders found, %v", len(found.files), err)
 	}
-	for _, line := range excess("files of code", found.files, maxFiles, crowded) {
+	for _, line := range excess("files of code", found.files, maxFiles) {
 		t.Error(line)
 	}
 }
@@ -126,7 +109,7 @@ func TestSizes_TypesHaveFewMethods(t *testing.T) {
 	if err != nil || len(found.methods) < 10 {
 		t.Fatalf("%d types found, %v", len(found.methods), err)
 	}
-	for _, line := range excess("methods", found.methods, maxMethods, large) {
+	for _, line := range excess("methods", found.methods, maxMethods) {
 		t.Error(line)
 	}
 }
@@ -155,22 +138,12 @@ func TestSizes_PlantedOnesAreFound(t *testing.T) {
 	if n := found.files["full"]; n != maxFiles+1 || found.files["tested"]+found.files["made"] != 0 {
 		t.Fatalf("files %v", found.files)
 	}
-	for name, c := range map[string]struct {
-		counts, exempt map[string]int
-		limit          int
-		want           string
-	}{
-		"a full folder":            {found.files, nil, maxFiles, "full has 13"},
-		"a large type":             {found.methods, nil, maxMethods, "full.god has 26"},
-		"growth over an exemption": {map[string]int{"x": 15}, map[string]int{"x": 14}, maxFiles, "x has grown to 15"},
-		"an exemption too many":    {map[string]int{"x": 12}, map[string]int{"x": 14}, maxFiles, "not needed"},
-		"an exemption of nothing":  {nil, map[string]int{"x": 14}, maxFiles, "not needed"},
+	for want, bad := range map[string][]string{
+		"full has 13":     excess("files", found.files, maxFiles),
+		"full.god has 26": excess("methods", found.methods, maxMethods),
 	} {
-		if bad := excess("things", c.counts, c.limit, c.exempt); len(bad) != 1 || !strings.Contains(bad[0], c.want) {
-			t.Errorf("%s: told %q", name, bad)
+		if len(bad) != 1 || !strings.Contains(bad[0], want) {
+			t.Errorf("told %q, want %q", bad, want)
 		}
-	}
-	if bad := excess("things", map[string]int{"x": 13}, maxFiles, map[string]int{"x": 14}); bad != nil {
-		t.Errorf("what has shrunk within its exemption was refused: %v", bad)
 	}
 }

@@ -203,9 +203,13 @@ func TestAuth_Permissions(t *testing.T) {
 		{"DELETE", request.AuthPrefix + "/users?username=bob", 403},
 		{"PUT", request.CorePrefix + "/ops/log?logName=x&logLevel=info", 403},
 	} {
+		refusal := `"message":"authorization failed!"`
+		if strings.HasPrefix(tc.target, "/api/v1/") {
+			refusal = `"code":"forbidden"`
+		}
 		if w := ask(s, tc.method, tc.target, alice); w.Code != tc.alice {
 			t.Errorf("alice %s %s: %d %s, want %d", tc.method, tc.target, w.Code, w.Body, tc.alice)
-		} else if tc.alice == 403 && !strings.Contains(w.Body.String(), `"message":"authorization failed!"`) {
+		} else if tc.alice == 403 && !strings.Contains(w.Body.String(), refusal) {
 			t.Errorf("alice %s %s: %s", tc.method, tc.target, w.Body)
 		}
 		if strings.Contains(tc.target, "watch") || strings.Contains(tc.target, "newPassword") {

@@ -5,6 +5,7 @@
 # side by side than there are cores; $ROLLCALL_TEST_PACKAGES says how many.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+export GIN_MODE=release # or every server lists its routes, and buries a failure
 flags=()
 if [ "$(go env CGO_ENABLED)" = 1 ] && command -v "$(go env CC)" >/dev/null 2>&1; then
   # bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented.

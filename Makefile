@@ -33,6 +33,13 @@ s3-test:
 tls-scan:
 	test/tlsscan/run
 
+# Each script says what it needs.
+.PHONY: deploy-test
+deploy-test:
+	test/deploy/prometheus
+	test/deploy/spring-cloud
+	test/deploy/kubernetes
+
 generate:
 	go generate ./internal/...
 

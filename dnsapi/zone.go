@@ -67,7 +67,7 @@ func (z *zone) serving(key registry.ServiceKey) []*registry.Instance {
 	if service == nil {
 		return nil
 	}
-	hosts := registry.SelectLater(service, registry.Query{HealthyOnly: true}).Hosts
+	hosts := registry.SelectV2(service, registry.Query{HealthyOnly: true}).Hosts
 	instances := make([]*registry.Instance, 0, len(hosts))
 	for _, host := range hosts {
 		if host.Weight > 0 {

@@ -74,10 +74,10 @@ func (q Query) Wants(in *Instance) bool {
 	return len(q.Clusters) == 0 || slices.Contains(q.Clusters, in.Cluster)
 }
 
-// SelectLater applies the rules of Nacos 2.x (2.5.1, ServiceUtil): disabled instances are
+// SelectV2 applies the rules of Nacos 2.x (2.5.1, ServiceUtil): disabled instances are
 // left out and healthyOnly drops the unhealthy ones before the share of healthy ones is
 // taken, and only a service that was made or changed by hand has a protect threshold.
-func SelectLater(s *Service, q Query) Selection {
+func SelectV2(s *Service, q Query) Selection {
 	var sel Selection
 	healthy := 0
 	for _, in := range s.instances {

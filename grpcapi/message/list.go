@@ -35,7 +35,7 @@ func (v View) query() registry.Query {
 // every node, as clients throw away what is not newer than what they have. The name is the
 // plain one; the group stands beside it.
 func AppendList(b []byte, s *registry.Service, v View) []byte {
-	sel := registry.SelectLater(s, v.query())
+	sel := registry.SelectV2(s, v.query())
 	b = AppendString(append(b, `{"name":`...), s.Key.Name())
 	b = AppendString(append(b, `,"groupName":`...), s.Key.Group())
 	b = AppendString(append(b, `,"clusters":`...), v.Clusters)

@@ -115,13 +115,13 @@ func HasCluster(s *registry.Service, cluster string) bool {
 	return false
 }
 
-// AppendLaterHost appends an instance as Nacos 2 shows it.
-func AppendLaterHost(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
-	return AppendLaterFields(append(b, '{'), key, in, healthy)
+// AppendHostV2 appends an instance as Nacos 2 shows it.
+func AppendHostV2(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
+	return AppendFieldsV2(append(b, '{'), key, in, healthy)
 }
 
-// AppendLaterFields is AppendLaterHost for an object that the caller has opened.
-func AppendLaterFields(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
+// AppendFieldsV2 is AppendHostV2 for an object that the caller has opened.
+func AppendFieldsV2(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
 	b = AppendString(append(b, `"ip":`...), in.IP)
 	b = AppendInt(append(b, `,"port":`...), int64(in.Port))
 	b = AppendDouble(append(b, `,"weight":`...), in.Weight)

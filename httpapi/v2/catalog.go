@@ -42,7 +42,7 @@ func (h *Services) catalogInstances(r *request.Context) error {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = encode.AppendLaterHost(b, service.Key, in, in.Healthy)
+		b = encode.AppendHostV2(b, service.Key, in, in.Healthy)
 	}
 	b = encode.AppendInt(append(b, `],"count":`...), int64(len(kept)))
 	return r.JSON(append(b, '}'))

@@ -63,8 +63,8 @@ func (h *Console) Routes() []request.Route {
 // maxNamespaceName bounds the name of a namespace in the open API, in bytes.
 const maxNamespaceName = 256
 
-// appendLaterNamespace appends a namespace; one without a description has a null there.
-func appendLaterNamespace(b []byte, n registry.Namespace) []byte {
+// appendNamespaceV2 appends a namespace; one without a description has a null there.
+func appendNamespaceV2(b []byte, n registry.Namespace) []byte {
 	b = encode.AppendString(append(b, `{"namespace":`...), n.ID)
 	b = encode.AppendString(append(b, `,"namespaceShowName":`...), n.Name)
 	b = append(b, `,"namespaceDesc":`...)
@@ -90,13 +90,13 @@ func (h *Console) namespace(r *request.Context) error {
 	if n.ID == "" {
 		n.Description = "Default Namespace"
 	}
-	return r.JSON(append(appendLaterNamespace(envelope.Begin(r), n), '}'))
+	return r.JSON(append(appendNamespaceV2(envelope.Begin(r), n), '}'))
 }
 
 func (h *Console) namespaces(r *request.Context) error {
-	b := appendLaterNamespace(append(envelope.Begin(r), '['), form.PublicNamespace)
+	b := appendNamespaceV2(append(envelope.Begin(r), '['), form.PublicNamespace)
 	for _, n := range h.Reader.Namespaces() {
-		b = appendLaterNamespace(append(b, ','), n)
+		b = appendNamespaceV2(append(b, ','), n)
 	}
 	return r.JSON(append(b, "]}"...))
 }

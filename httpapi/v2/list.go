@@ -55,7 +55,7 @@ func (h *Instances) list(r *request.Context) error {
 		return err
 	}
 	if service != nil {
-		selection, stamp = registry.SelectLater(service, view.Query()), service.Stamp
+		selection, stamp = registry.SelectV2(service, view.Query()), service.Stamp
 	}
 	b := encode.AppendString(append(envelope.Begin(r), `{"name":`...), key.Grouped)
 	b = encode.AppendString(append(b, `,"groupName":`...), key.Group())
@@ -66,7 +66,7 @@ func (h *Instances) list(r *request.Context) error {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = encode.AppendLaterHost(b, key, host.Instance, host.Healthy)
+		b = encode.AppendHostV2(b, key, host.Instance, host.Healthy)
 	}
 	b = encode.AppendInt(append(b, `],"lastRefTime":`...), stamp)
 	b = encode.AppendBool(append(b, `,"checksum":"","allIPs":false,"reachProtectionThreshold":`...), selection.Protected)

@@ -130,7 +130,7 @@ func (h *Services) service(r *request.Context) error {
 	}
 	b = encode.AppendMetadata(append(b, `},"metadata":`...), service.Metadata)
 	b = encode.AppendFloat(append(b, `,"protectThreshold":`...), service.ProtectThreshold)
-	b = appendLaterSelector(append(b, `,"selector":`...), service.Selector)
+	b = appendSelectorV2(append(b, `,"selector":`...), service.Selector)
 	b = encode.AppendBool(append(b, `,"ephemeral":`...), ephemeral)
 	return r.JSON(append(b, "}}"...))
 }
@@ -141,7 +141,7 @@ func NoService(key registry.ServiceKey) error {
 		"service not found, namespace: "+key.Namespace+", serviceName: "+key.Grouped)
 }
 
-func appendLaterSelector(b []byte, s registry.Selector) []byte {
+func appendSelectorV2(b []byte, s registry.Selector) []byte {
 	if s.Type != registry.SelectorLabel {
 		return append(b, `{"type":"none","contextType":"NONE"}`...)
 	}

@@ -21,7 +21,7 @@ func appendHost(b []byte, key registry.ServiceKey, host registry.Selected) []byt
 	if hasID(host.Instance) {
 		b = append(encode.AppendString(append(b, `"instanceId":`...), host.ID(key)), ',')
 	}
-	return encode.AppendLaterFields(b, key, host.Instance, host.Healthy)
+	return encode.AppendFieldsV2(b, key, host.Instance, host.Healthy)
 }
 
 func appendHosts(b []byte, key registry.ServiceKey, hosts []registry.Selected) []byte {
@@ -49,7 +49,7 @@ func (h *Instances) clientList(r *request.Context, key registry.ServiceKey) erro
 	var hosts []registry.Selected
 	if service := h.V2.Reader.Service(key); service != nil {
 		query := registry.Query{Clusters: registry.SplitClusters(r.Optional("clusterName", ""))}
-		hosts = registry.SelectLater(service, query).Hosts
+		hosts = registry.SelectV2(service, query).Hosts
 	}
 	return r.JSON(append(appendHosts(envelope.Begin(r), key, hosts), '}'))
 }

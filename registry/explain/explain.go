@@ -134,7 +134,7 @@ func (q *Question) mayRead(k registry.ServiceKey) bool { return q.MayRead == nil
 
 func (q *Question) list(s *registry.Service) registry.Selection {
 	if q.V2 {
-		return registry.SelectLater(s, q.Query)
+		return registry.SelectV2(s, q.Query)
 	}
 	return registry.Select(s, q.Query)
 }

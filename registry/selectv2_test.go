@@ -2,7 +2,7 @@ package registry
 
 import "testing"
 
-func TestSelectLater(t *testing.T) {
+func TestSelectV2(t *testing.T) {
 	t.Parallel()
 	d := NewDraft(NewServiceKey("", "", "svc"), 1)
 	put := func(ip string, healthy, enabled bool) {
@@ -13,7 +13,7 @@ func TestSelectLater(t *testing.T) {
 	put("3", true, false)
 	check := func(name string, q Query, hosts, healthy int, protected bool) {
 		t.Helper()
-		sel := SelectLater(d.Service(), q)
+		sel := SelectV2(d.Service(), q)
 		n := 0
 		for _, h := range sel.Hosts {
 			if h.Healthy {

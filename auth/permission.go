@@ -19,7 +19,7 @@ type Resource struct {
 }
 
 // Service is the resource of one service.
-func Service(k registry.ServiceKey) Resource { return Resource{k.Namespace, k.Group(), k.Name()} }
+func Service(k registry.ServiceKey) Resource { return Resource{k.Namespace, k.Group(), k.FullName()} }
 
 // Namespace is the resource of a whole namespace.
 func Namespace(id string) Resource { return Resource{id, Any, Any} }

@@ -353,3 +353,16 @@ func TestNewPasswordThatBcryptCuts_IsRefused(t *testing.T) {
 		t.Errorf("proposed %v", f.proposed[proposed:])
 	}
 }
+
+func TestPermissionForOneService_DoesNotCoverNamesWithAThirdPart(t *testing.T) {
+	t.Parallel()
+	s, _ := newGuardedServer(t, nil)
+	for _, target := range []string{
+		"/nacos/v3/client/ns/instance/list?groupName=G&serviceName=shown@@other",
+		"/nacos/v1/ns/instance/list?serviceName=G@@shown@@other",
+	} {
+		if w := ask(s, "GET", target, tokenOf(t, s, "alice")); w.Code != http.StatusForbidden {
+			t.Errorf("%s: %d %s", target, w.Code, w.Body)
+		}
+	}
+}

@@ -26,7 +26,7 @@ const (
 
 // ServiceKey names a service: the two levels of the double map.
 // Grouped is the text `group@@name`, kept whole because Nacos keeps it whole
-// (a third part, as in `a@@b@@c`, is stored and never shown).
+// (a third part, as in `a@@b@@c`, is stored; Name leaves it out, FullName does not).
 type ServiceKey struct {
 	Namespace string
 	Grouped   string
@@ -61,6 +61,15 @@ func (k ServiceKey) Name() string {
 	}
 	name, _, _ := strings.Cut(rest, groupSeparator)
 	return name
+}
+
+// FullName is all of Grouped after the group. Unlike Name, it tells `g@@a` from `g@@a@@b`, so
+// permissions and watches use it.
+func (k ServiceKey) FullName() string {
+	if _, name, found := strings.Cut(k.Grouped, groupSeparator); found {
+		return name
+	}
+	return k.Grouped
 }
 
 // String is `namespace/group@@name`, for logs and errors.

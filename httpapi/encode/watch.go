@@ -94,7 +94,11 @@ func appendRealHost(b []byte, key registry.ServiceKey, in *registry.Instance) []
 func appendServiceName(b []byte, key registry.ServiceKey) []byte {
 	b = AppendString(append(b, `"namespace":`...), key.Namespace)
 	b = AppendString(append(b, `,"group":`...), key.Group())
-	return AppendString(append(b, `,"service":`...), key.Name())
+	name := key.Name()
+	if name != key.FullName() {
+		name = key.Grouped // as in all of the native API: only this form selects the service again
+	}
+	return AppendString(append(b, `,"service":`...), name)
 }
 
 // resetPart is how many services and about how many instances one object of a full state

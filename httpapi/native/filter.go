@@ -31,7 +31,7 @@ func (s Scope) grouped() string {
 func (s Scope) visible(c *rest.Call) func(registry.ServiceKey) bool {
 	grouped := s.grouped()
 	return func(k registry.ServiceKey) bool {
-		named := k.Grouped == grouped || grouped == "" && fits(s.Group, k.Group()) && fits(s.Service, k.Name())
+		named := k.Grouped == grouped || grouped == "" && fits(s.Group, k.Group()) && fits(s.Service, k.FullName())
 		return named && fits(s.Namespace, k.Namespace) && c.MayRead(k)
 	}
 }

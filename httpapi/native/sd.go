@@ -32,7 +32,7 @@ func targetOf(p placed) apiv1.TargetGroup {
 	labels := map[string]string{
 		labelPrefix + "namespace": p.service.Namespace,
 		labelPrefix + "group":     p.service.Group(),
-		labelPrefix + "service":   p.service.Name(),
+		labelPrefix + "service":   p.service.FullName(),
 		labelPrefix + "cluster":   p.Cluster,
 		labelPrefix + "ip":        ip,
 		labelPrefix + "port":      port,

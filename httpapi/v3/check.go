@@ -129,9 +129,3 @@ func bound(r *request.Context, names ...string) error {
 }
 
 func given(r *request.Context, name string) bool { return r.Optional(name, "") != "" }
-
-// serviceName is the name without its group. In this API it may hold `@@` itself.
-func serviceName(key registry.ServiceKey) string {
-	_, name, _ := strings.Cut(key.Grouped, "@@")
-	return name
-}

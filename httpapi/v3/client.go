@@ -62,7 +62,7 @@ type serviceRef struct {
 }
 
 func refOf(key registry.ServiceKey) serviceRef {
-	return serviceRef{key.Namespace, key.Group(), serviceName(key)}
+	return serviceRef{key.Namespace, key.Group(), key.FullName()}
 }
 
 type clientService struct {

@@ -98,7 +98,7 @@ func (h *Services) matching(r *request.Context) ([]*registry.Service, error) {
 	}
 	var kept []*registry.Service
 	for _, s := range h.V2.Reader.Services(form.Namespace(r)) {
-		if name.Matches(serviceName(s.Key)) && group.Matches(s.Key.Group()) && (s.Len() > 0 || !skipEmpty) {
+		if name.Matches(s.Key.FullName()) && group.Matches(s.Key.Group()) && (s.Len() > 0 || !skipEmpty) {
 			kept = append(kept, s)
 		}
 	}
@@ -114,7 +114,7 @@ func (h *Services) updateCluster(r *request.Context, key registry.ServiceKey) er
 	err = envelope.Commit(r, h.V2.Writer, command.ClusterUpdate{Key: key, Cluster: cluster})
 	if errors.Is(err, registry.ErrServiceNotFound) {
 		return envelope.Failure(http.StatusBadRequest, envelope.CodeServer,
-			"service not found groupName: "+key.Group()+",serviceName: "+serviceName(key))
+			"service not found groupName: "+key.Group()+",serviceName: "+key.FullName())
 	}
 	return err
 }

@@ -52,7 +52,7 @@ type serviceSummary struct {
 }
 
 func summaryOf(s *registry.Service) serviceSummary {
-	row := serviceSummary{Name: serviceName(s.Key), Group: s.Key.Group(), Clusters: len(inUse(s)), Instances: s.Len()}
+	row := serviceSummary{Name: s.Key.FullName(), Group: s.Key.Group(), Clusters: len(inUse(s)), Instances: s.Len()}
 	for _, in := range s.Instances() {
 		if in.Healthy {
 			row.Healthy++
@@ -99,7 +99,7 @@ type selector struct {
 
 func detailOf(s *registry.Service, complete func(*clusterDetail, registry.Cluster)) serviceDetail {
 	d := serviceDetail{
-		Name: serviceName(s.Key), Group: s.Key.Group(), Clusters: make(map[string]clusterDetail),
+		Name: s.Key.FullName(), Group: s.Key.Group(), Clusters: make(map[string]clusterDetail),
 		Metadata: encode.Metadata(s.Metadata), Threshold: encode.Float(s.ProtectThreshold),
 	}
 	for _, c := range inUse(s) {

@@ -47,7 +47,7 @@ func watchQuery(r *request.Context) (q notify.Watch, err error) {
 		if err := registry.ValidateServiceKey(key); err != nil {
 			return q, err
 		}
-		q.Group, q.Name = key.Group(), key.Name()
+		q.Group, q.Name = key.Group(), key.FullName()
 	}
 	q.After, q.Resume, err = watchIndex(r)
 	return q, err

@@ -60,7 +60,7 @@ type ServiceEvent struct {
 // Watch says which services are watched and from where on.
 type Watch struct {
 	Namespace string
-	// Group is the group, AnyGroup all of them.
+	// Group is the group; with Prefix, AnyGroup means all of them.
 	Group string
 	// Name is the service's name, or the beginning of the names when Prefix is set.
 	Name   string
@@ -72,18 +72,19 @@ type Watch struct {
 
 // Key is the service of a watch of one service, false for a watch of many.
 func (w Watch) Key() (registry.ServiceKey, bool) {
-	return registry.NewServiceKey(w.Namespace, w.Group, w.Name), !w.Prefix && w.Group != registry.AnyGroup
+	return registry.NewServiceKey(w.Namespace, "", w.Group+"@@"+w.Name), !w.Prefix
 }
 
 // Matches tells whether a service is watched.
 func (w Watch) Matches(k registry.ServiceKey) bool {
-	if k.Namespace != w.Namespace || w.Group != registry.AnyGroup && k.Group() != w.Group {
+	anyGroup := w.Prefix && w.Group == registry.AnyGroup
+	if k.Namespace != w.Namespace || !anyGroup && k.Group() != w.Group {
 		return false
 	}
 	if w.Prefix {
-		return strings.HasPrefix(k.Name(), w.Name)
+		return strings.HasPrefix(k.FullName(), w.Name)
 	}
-	return k.Name() == w.Name
+	return k.FullName() == w.Name
 }
 
 // WatchBatch is what a watcher is given at once: everything up to Index that it had not

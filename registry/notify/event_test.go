@@ -44,3 +44,19 @@ func TestReason_EveryOneHasAName(t *testing.T) {
 		t.Error("what is no reason has a name")
 	}
 }
+
+func TestWatchOfOneService_MatchesNoOther(t *testing.T) {
+	names := []string{"G@@a", "G@@a@@b", "a@@b", "*@@a"}
+	for _, name := range names {
+		k := registry.NewServiceKey("", "", name)
+		w := Watch{Namespace: k.Namespace, Group: k.Group(), Name: k.FullName()}
+		if got, one := w.Key(); got != k || !one {
+			t.Errorf("the watch of %s has the key %s, %t", k, got, one)
+		}
+		for _, other := range names {
+			if got := w.Matches(registry.NewServiceKey("", "", other)); got != (other == name) {
+				t.Errorf("the watch of %s matches %s: %t", name, other, got)
+			}
+		}
+	}
+}

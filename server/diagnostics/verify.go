@@ -32,7 +32,7 @@ func (n Node) Verify(ctx context.Context) apiv1.Verification {
 	lists := askAll[[]serviceDigest](ctx, n, question{Kind: askServices})
 	maps.DeleteFunc(lists, func(id string, _ []serviceDigest) bool { return digests[id].Digest == "" })
 	for _, k := range differing(lists, v.Index) {
-		v.Services = append(v.Services, apiv1.ServiceKey{Namespace: k.Namespace, Group: k.Group(), Service: k.Name()})
+		v.Services = append(v.Services, apiv1.ServiceKey{Namespace: k.Namespace, Group: k.Group(), Service: k.FullName()})
 	}
 	return v
 }

@@ -57,7 +57,7 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	if err != nil {
 		return err
 	}
-	r.Caller = caller
+	r.Caller, r.Rights = caller, a.authority
 	if err := a.permits(r, caller, want); err != nil {
 		a.metrics.refused(err)
 		return err

@@ -366,3 +366,31 @@ func TestPermissionForOneService_DoesNotCoverNamesWithAThirdPart(t *testing.T) {
 		}
 	}
 }
+
+func TestProbeCredentials_AreHiddenFromReaders(t *testing.T) {
+	t.Parallel()
+	s, _ := newGuardedServer(t, nil)
+	const service = "?groupName=G&serviceName=shown"
+	send := func(user, method, target string) string {
+		w := ask(s, method, "/nacos/"+target, tokenOf(t, s, user))
+		if w.Code != http.StatusOK {
+			t.Fatalf("%s %s: %d %s", method, target, w.Code, w.Body)
+		}
+		return w.Body.String()
+	}
+	send("admin", "POST", "v1/ns/instance"+service+"&ip=10.0.0.1&port=80&ephemeral=false")
+	for _, checker := range []string{
+		`{"type":"HTTP","path":"/","headers":"Authorization:hunter2"}`,
+		`{"type":"MYSQL","user":"u","pwd":"hunter2","cmd":"select 1"}`,
+	} {
+		send("admin", "PUT", "v1/ns/cluster"+service+
+			"&clusterName=DEFAULT&checkPort=80&useInstancePort4Check=true&healthChecker="+url.QueryEscape(checker))
+		for _, path := range []string{"v1/ns/service", "v1/ns/catalog/service", "v2/ns/service", "v3/admin/ns/service"} {
+			for _, user := range []string{"alice", "admin"} {
+				if body := send(user, "GET", path+service); strings.Contains(body, "hunter2") != (user == "admin") {
+					t.Errorf("%s gets from %s: %s", user, path, body)
+				}
+			}
+		}
+	}
+}

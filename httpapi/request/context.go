@@ -9,6 +9,7 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -31,6 +32,26 @@ type Env struct {
 	bodies  *budget.Budget // what clients send
 	answers *budget.Budget // what they take
 	headers answerHeaders
+}
+
+// Rights checks permissions. It is safe for concurrent use.
+type Rights interface {
+	// Authorize is nil when the caller may act on the resource.
+	Authorize(id auth.Identity, action auth.Action, r auth.Resource) error
+}
+
+// Redacted returns a service as the caller may see it. Only those who may change it get the
+// passwords and headers of its probes: their tools read the settings and write them back.
+func Redacted(r *Context, s *registry.Service) *registry.Service {
+	if r.Rights == nil || r.Rights.Authorize(r.Caller, auth.Write, auth.Service(s.Key)) == nil {
+		return s
+	}
+	shown := *s
+	shown.Clusters = slices.Clone(s.Clusters)
+	for i := range shown.Clusters {
+		shown.Clusters[i].Checker.Password, shown.Clusters[i].Checker.Headers = "", ""
+	}
+	return &shown
 }
 
 // Node tells where this node stands in its cluster. Its methods are called for every
@@ -78,6 +99,8 @@ type Context struct {
 	Native bool
 	// Caller is who proved to send the request; nobody when accounts are off.
 	Caller auth.Identity
+	// Rights decides what Caller may do; nil when accounts are off.
+	Rights Rights
 	// held is what the request counts for in the bodies' memory.
 	held int64
 	// out is the memory for a body, the request's and then the answer's.
@@ -100,7 +123,7 @@ func (r *Context) Begin(c *gin.Context, v2 bool) {
 func (r *Context) Release() {
 	r.Params.reset()
 	r.letGo()
-	r.Caller = auth.Identity{}
+	r.Caller, r.Rights = auth.Identity{}, nil
 	r.Gin, r.Index, r.HangUp, r.Native = nil, 0, false, false
 	if cap(r.Out) > maxPooled {
 		r.Out = nil

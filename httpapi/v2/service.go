@@ -118,7 +118,7 @@ func (h *Services) service(r *request.Context) error {
 	b = encode.AppendString(append(b, `,"serviceName":`...), key.Name())
 	b = encode.AppendString(append(b, `,"groupName":`...), key.Group())
 	b = append(b, `,"clusterMap":{`...)
-	for i, c := range service.Clusters {
+	for i, c := range request.Redacted(r, service).Clusters {
 		if i > 0 {
 			b = append(b, ',')
 		}

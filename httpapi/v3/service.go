@@ -66,7 +66,7 @@ func (h *Services) detail(r *request.Context, key registry.ServiceKey) error {
 	if service == nil {
 		return v2.NoService(key)
 	}
-	return envelope.Data(r, withSettings(service))
+	return envelope.Data(r, withSettings(request.Redacted(r, service)))
 }
 
 // list is a page of a namespace's services, sorted, with their counts or their instances.

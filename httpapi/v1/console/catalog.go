@@ -56,7 +56,7 @@ func (h *Catalog) catalogService(r *request.Context) error {
 	if service == nil {
 		return request.Failed("service " + request.Shorten(key.Grouped) + " is not found!")
 	}
-	return request.Answer(r, detailOf(service))
+	return request.Answer(r, detailOf(request.Redacted(r, service)))
 }
 
 // catalogServices is GET /catalog/services: a page of services with their numbers, or

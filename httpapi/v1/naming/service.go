@@ -160,7 +160,7 @@ func (h *Services) service(r *request.Context) error {
 		Metadata: encode.Metadata(service.Metadata), Selector: encode.Selector(service.Selector), Group: key.Group(),
 		Clusters: make([]clusterAnswer, 0, len(service.Clusters)),
 	}
-	for _, c := range service.Clusters {
+	for _, c := range request.Redacted(r, service).Clusters {
 		answer.Clusters = append(answer.Clusters, clusterAnswer{c.Name, encode.Checker(c.Checker), encode.Metadata(c.Metadata)})
 	}
 	return request.Answer(r, answer)

@@ -24,7 +24,9 @@ func TestSettings(t *testing.T) {
 
 		s.Mask(`"node": "n\d"`, `"node": "<node>"`)
 		for _, line := range []string{"audit -q storm --limit 1", "audit -q storm --limit 1 -o json"} {
-			s.Record(line, s.Until(line, clitest.Prints("storm")))
+			s.Record(line, s.Until(line, func(r clitest.Result) bool {
+				return clitest.Prints("storm")(r) && r.Stderr == "" // a stalled node causes a note
+			}))
 		}
 		s.Golden("audit")
 
@@ -41,7 +43,12 @@ func TestSettings(t *testing.T) {
 		for _, line := range []string{"namespaces", "switches", "accounts", "accounts roles", "audit"} {
 			s.Must(line + " --stale")
 		}
+		auditNamesMissingLogs(s)
 	})
+}
+
+func auditNamesMissingLogs(s *clitest.Shell) {
+	s.Until("audit --stale", func(r clitest.Result) bool { return strings.Contains(r.Stderr, "n2 does not answer") })
 }
 
 // lastWord keeps the last word written to it: the first password, which one node prints.

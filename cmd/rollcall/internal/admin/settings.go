@@ -123,6 +123,7 @@ func newAudit() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		noteMissingLogs(ctx, s)
 		slices.Reverse(records)
 		return cli.Listing[apiv1.AuditRecord]{
 			Header: []any{"TIME", "USER", "FROM", "ACTION", "TARGET", "OUTCOME", "REASON"},
@@ -132,4 +133,15 @@ func newAudit() *cobra.Command {
 			Empty: "No audit records found.",
 		}.Print(s, records)
 	})
+}
+
+// noteMissingLogs names the members that are down: each node keeps the only copy of its audit log.
+func noteMissingLogs(ctx context.Context, s *cli.Session) {
+	var cluster apiv1.Cluster
+	if err := s.API.Do(ctx, api.Request{Path: api.Path("cluster"), Local: true}, &cluster); err != nil {
+		s.Note("Records may be missing: %v", err)
+	}
+	for _, id := range cluster.Unreachable {
+		s.Note("Records may be missing: %s does not answer, and only it has the changes that it took.", id)
+	}
 }

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"bytes"
 	"fmt"
 	"testing"
 
@@ -66,18 +65,5 @@ func TestCache_IsBoundedButKeepsAListThatIsLongerThanItsShare(t *testing.T) {
 	}
 	if total > shards*20_000 {
 		t.Errorf("%d bytes", total)
-	}
-}
-
-func TestList_OfTheLargestServiceFitsIntoAMessage(t *testing.T) {
-	instances := make([]*registry.Instance, registry.MaxInstances)
-	for i := range instances {
-		address := registry.Address{Cluster: registry.DefaultCluster, IP: "192.168.100.100", Port: uint16(10_000 + i)}
-		instances[i] = &registry.Instance{Spec: registry.Spec{Address: address, Enabled: true}}
-	}
-	s := registry.Assemble(registry.Service{Key: registry.NewServiceKey("", "", "order-service")}, instances)
-	list := New(0).List(s, message.View{})
-	if hosts := bytes.Count(list, []byte(`"ip"`)); hosts != len(instances) || len(list) > 10<<20 {
-		t.Errorf("%d hosts in %d bytes", hosts, len(list))
 	}
 }

@@ -45,7 +45,9 @@ type namespace struct {
 }
 
 func publicNamespace(id string) namespace {
-	return namespace{ID: id, Name: registry.DefaultNamespace, Description: new("Default Namespace"), Quota: form.NamespaceQuota}
+	return namespace{
+		ID: id, Name: registry.DefaultNamespace, Description: new("Default Namespace"), Quota: form.NamespaceQuota,
+	}
 }
 
 func customNamespace(n registry.Namespace) namespace {

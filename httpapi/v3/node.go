@@ -83,7 +83,8 @@ func lookup(r *request.Context) error {
 	if !given(r, "type") {
 		return missingField("type")
 	}
-	return registry.Invalid("type", r.Optional("type", ""), "members are kept by Raft: change them with `rollcall members`")
+	return registry.Invalid("type", r.Optional("type", ""),
+		"members are kept by Raft: change them with `rollcall members`")
 }
 
 // responsible names the node that serves a client. Every node serves all, so it is this one.

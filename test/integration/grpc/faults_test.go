@@ -148,7 +148,10 @@ func TestLargeService_ReachesEverySubscriber(t *testing.T) {
 	for port := 1; port <= changes; port++ {
 		publish(t, writer, "large", simclient.Instance{IP: "10.0.0.1", Port: port})
 	}
-	wait.Within(t, 4*wait.Patience, "the last list everywhere", func() bool { return current.Load() == int64(subscribers) })
+	wait.Within(t, 4*wait.Patience, "the last list everywhere", func() bool { return current.Load() == int64(subscribers) },
+		func() string {
+			return fmt.Sprintf("%d have it; %+v", current.Load(), c.Leader().Node.GRPC().Roster().Status())
+		})
 }
 
 // Go and Python clients drop a list whose lastRefTime is not above the one that they have.

@@ -1,5 +1,6 @@
 import { inParallel } from '../kit/cluster.js';
 import { expect, test } from '../kit/fixtures.js';
+import { phone } from '../kit/pages.js';
 
 test('the service table is virtual, and its filters live in the URL', async ({ ui, page, cluster }) => {
   await inParallel(400, (i) =>
@@ -57,11 +58,14 @@ test('the palette goes to a service by keyboard; language and color scheme are k
   await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
 });
 
-test('without accounts, an empty registry leads to a first drained instance', async ({ ui, page, openCluster }) => {
+test('on a phone without accounts, an empty registry leads to a first drain', async ({ ui, page, openCluster }) => {
+  await page.setViewportSize(phone);
   await page.goto(`${openCluster.nodes[0].url}/nacos/`);
   const [, url] = (await page.locator('code').innerText()).split("'");
   await expect(async () => expect(await page.request.post(url)).toBeOK()).toPass();
-  await ui.link('demo').first().click();
+  await ui.button('Menu').click();
+  await ui.link('Services').click();
+  await ui.link('demo', page.getByRole('table')).click();
   await ui.change('Drain');
   expect((await openCluster.call('GET /overrides')).items).toMatchObject([{ service: 'demo', enabled: false }]);
 });

@@ -17,7 +17,7 @@ type Filter = QueryOf<'/services'>;
 const rowHeight = 46;
 
 /** The table loads this many rows before the visible ones, and twice as many from there on. */
-const step = 60;
+const step = 40;
 
 function useRowsAround(first: number, filter: Filter) {
   const offset = Math.max(0, Math.floor(first / step) - 1) * step;

@@ -63,6 +63,22 @@ func tokenOf(t *testing.T, s *Server, name string) string {
 	return s.opts.Auth.Token(u)
 }
 
+// A restarted node told the holder of a good token to log in again, until it had its accounts.
+func TestNodeThatIsNotReady_CallsNoTokenInvalid(t *testing.T) {
+	t.Parallel()
+	ahead, _ := newGuardedServer(t, nil)
+	s, f := newTestServer(t, func(o *Options) { o.Enforce = true })
+	status := "/api/v1/status?accessToken=" + tokenOf(t, ahead, "alice")
+	f.notReady = registry.ErrNotReady
+	if w := do(s, http.MethodGet, status); w.Code != http.StatusServiceUnavailable {
+		t.Errorf("before it is ready: %d %s", w.Code, w.Body)
+	}
+	f.notReady = nil
+	if w := do(s, http.MethodGet, status); w.Code != http.StatusUnauthorized {
+		t.Errorf("ready, and still without the account: %d %s", w.Code, w.Body)
+	}
+}
+
 // target is a route's path with something for its parameter.
 func target(rt request.Route) string { return strings.Replace(rt.Path, ":key", "G%40%40a", 1) }
 

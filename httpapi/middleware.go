@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"runtime/debug"
 	"strings"
@@ -48,7 +49,8 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 		return err
 	}
 	if err := s.auth.authorize(r, rt.Access); err != nil {
-		return err
+		// A node that has not caught up may not know the account yet: the caller should ask another.
+		return cmp.Or(s.ready(), err)
 	}
 	if rt.Access.State == request.NeedConsistent {
 		if err := s.reads.consistent(r); err != nil {

@@ -101,6 +101,8 @@ func TestAccounts(t *testing.T) {
 		s.Must("whoami")
 		s.Stdin = "another secret"
 		s.NeedLeader("accounts create bob")
+		s.Stdin = "another secret"
+		s.NeedLeader("accounts password bob")
 	})
 }
 

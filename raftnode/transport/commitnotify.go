@@ -30,6 +30,8 @@ type EntryID struct{ Index, Term uint64 }
 type commitNotifier struct {
 	in  <-chan raft.RPC
 	out chan raft.RPC
+	// intercept returns true for a call that it has answered in place of Raft.
+	intercept func(raft.RPC) bool
 	// request makes the append that tells of an entry, and says for how long it may be
 	// offered; nil when there is no use for it.
 	request func(EntryID) (*raft.AppendEntriesRequest, time.Duration)
@@ -47,9 +49,10 @@ type commitNotifier struct {
 }
 
 // newCommitNotifier starts the goroutine that hands on; close ends it.
-func newCommitNotifier(in <-chan raft.RPC, request func(EntryID) (*raft.AppendEntriesRequest, time.Duration)) *commitNotifier {
+func newCommitNotifier(in <-chan raft.RPC, intercept func(raft.RPC) bool,
+	request func(EntryID) (*raft.AppendEntriesRequest, time.Duration)) *commitNotifier {
 	n := &commitNotifier{
-		in: in, out: make(chan raft.RPC), request: request,
+		in: in, out: make(chan raft.RPC), intercept: intercept, request: request,
 		wake: make(chan struct{}, 1), stop: make(chan struct{}), ended: make(chan struct{}),
 	}
 	go n.run()
@@ -83,7 +86,7 @@ func (n *commitNotifier) run() {
 	for {
 		select {
 		case rpc := <-n.in:
-			if !n.forward(rpc) {
+			if !n.intercept(rpc) && !n.forward(rpc) {
 				return
 			}
 			n.note(rpc)

@@ -16,7 +16,7 @@ type toldRaft struct {
 
 func newToldRaft(t *testing.T) *toldRaft {
 	f := &toldRaft{t: t, in: make(chan raft.RPC)}
-	f.n = newCommitNotifier(f.in, func(e EntryID) (*raft.AppendEntriesRequest, time.Duration) {
+	f.n = newCommitNotifier(f.in, interceptNothing, func(e EntryID) (*raft.AppendEntriesRequest, time.Duration) {
 		return &raft.AppendEntriesRequest{Term: e.Term, PrevLogEntry: e.Index, PrevLogTerm: e.Term, LeaderCommitIndex: e.Index}, time.Minute
 	})
 	t.Cleanup(f.n.close)
@@ -103,3 +103,5 @@ func TestNews_EndWhileRaftTakesNothing(t *testing.T) {
 	f.n.close()
 	f.n.close()
 }
+
+func interceptNothing(raft.RPC) bool { return false }

@@ -103,7 +103,7 @@ func TestLateNews_NeitherRenewContactNorEndACandidacy(t *testing.T) {
 
 // What was offered while Raft followed is void once its leader or state has changed.
 func TestLateNews_AreRetracted(t *testing.T) {
-	n := newCommitNotifier(make(chan raft.RPC), func(e EntryID) (*raft.AppendEntriesRequest, time.Duration) {
+	n := newCommitNotifier(make(chan raft.RPC), interceptNothing, func(e EntryID) (*raft.AppendEntriesRequest, time.Duration) {
 		return &raft.AppendEntriesRequest{Term: e.Term, LeaderCommitIndex: e.Index}, time.Minute
 	})
 	t.Cleanup(n.close)

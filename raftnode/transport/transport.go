@@ -31,8 +31,8 @@ const (
 // ErrDiskStalled holds back Raft's calls while a store call hangs.
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
-// Transport is Raft's network transport with five changes; for the last two see pipeline
-// and commitNotifier.
+// Transport is Raft's network transport with six changes; for the last three see pipeline,
+// commitNotifier and answerStaleSnapshot.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -68,7 +68,7 @@ type Options struct {
 func New(c raft.NetworkTransportConfig, opts Options) *Transport {
 	c.MsgpackUseNewTimeFormat = true
 	t := &Transport{NetworkTransport: raft.NewNetworkTransportWithConfig(&c), opts: opts}
-	t.notifier = newCommitNotifier(t.NetworkTransport.Consumer(), t.emptyAppend)
+	t.notifier = newCommitNotifier(t.NetworkTransport.Consumer(), t.answerStaleSnapshot, t.emptyAppend)
 	c.Stream, c.Timeout = newDialOnly(c.Stream), SnapshotTimeout
 	t.snapshots = raft.NewNetworkTransportWithConfig(&c)
 	return t

@@ -158,7 +158,8 @@ type Options struct {
 	HeaderTimeout, RequestTimeout, AnswerTimeout, IdleTimeout time.Duration
 	// Heartbeat is how often a stream of events that has nothing to tell sends a comment.
 	Heartbeat time.Duration
-	// ListCacheBytes bounds the memory of rendered instance lists.
+	// ListCacheBytes bounds the memory of rendered instance lists; a large registry gets more,
+	// see listCacheLimit.
 	ListCacheBytes int64
 	// AccessLogEvery is the n of "one request in n is logged at debug"; 0 logs none.
 	AccessLogEvery uint64
@@ -206,4 +207,12 @@ func (o Options) validate() error {
 	need(o.Heartbeat > 0, "Heartbeat must be positive")
 	need(o.ListCacheBytes >= 0, "ListCacheBytes must not be negative")
 	return errors.Join(errs...)
+}
+
+// listCacheLimit leaves room for about one view of every service. HTTP clients poll all services
+// in turn, so a smaller cache would miss nearly every time.
+func (o *Options) listCacheLimit() int64 {
+	const perInstance = 512
+	_, instances := o.Reader.Counts()
+	return max(o.ListCacheBytes, int64(instances)*perInstance)
 }

@@ -86,7 +86,7 @@ func New(opts Options) (*Server, error) {
 	if opts.Auth == nil {
 		opts.Auth = auth.New(auth.Options{Accounts: opts.Reader.Accounts})
 	}
-	s := &Server{opts: opts, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.ListCacheBytes, m.lists),
+	s := &Server{opts: opts, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
 		writer: boundWriter{opts.Writer, opts.WriteTimeout},
 		reads:  &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
 	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams

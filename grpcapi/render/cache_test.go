@@ -41,29 +41,18 @@ func TestCache_AListIsBuiltOncePerStateAndView(t *testing.T) {
 func TestCache_WhatClientsInventIsNotKept(t *testing.T) {
 	c := New(1 << 20)
 	s := service("a", 1, 3)
-	for i := range 1000 {
-		c.List(s, message.View{Clusters: fmt.Sprintf("x%d", i)})
-	}
-	if n := len(c.shards[shardOf(s.Key)].entries[s.Key].views); n != 0 {
-		t.Errorf("%d views", n)
+	invented := message.View{Clusters: "A,x"}
+	c.List(s, invented)
+	if _, kept := c.lists.Get(s, invented); kept {
+		t.Error("a view of an unknown cluster is kept")
 	}
 }
 
-func TestCache_IsBoundedButKeepsAListThatIsLongerThanItsShare(t *testing.T) {
-	c := New(shards * 10_000)
+func TestCache_KeepsAListThatIsLongerThanItsShare(t *testing.T) {
+	c := New(160_000)
 	long := service("long", 1, 1000)
 	first := c.List(long, message.View{})
 	if &c.List(long, message.View{})[0] != &first[0] {
 		t.Error("a long list is built for each that asks")
-	}
-	for i := range 2000 {
-		c.List(service(fmt.Sprintf("s%d", i), 1, 5), message.View{})
-	}
-	total := int64(0)
-	for i := range c.shards {
-		total += c.shards[i].bytes
-	}
-	if total > shards*20_000 {
-		t.Errorf("%d bytes", total)
 	}
 }

@@ -1,7 +1,6 @@
 package encode
 
 import (
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -13,7 +12,7 @@ import (
 )
 
 func testCache(bytes int64) *Cache {
-	return NewCache(bytes, Metrics{Hits: prometheus.NewCounter(prometheus.CounterOpts{Name: "hits"}),
+	return NewCache(func() int64 { return bytes }, Metrics{Hits: prometheus.NewCounter(prometheus.CounterOpts{Name: "hits"}),
 		Misses: prometheus.NewCounter(prometheus.CounterOpts{Name: "misses"}), Bytes: prometheus.NewGauge(prometheus.GaugeOpts{Name: "bytes"})})
 }
 
@@ -46,52 +45,13 @@ func TestListCache_BuiltOncePerChange(t *testing.T) {
 			}
 		}
 	}
-	key := registry.NewServiceKey("", "", "svc")
-	if views := *c.shards[shardOf(key)].entries[key].views.Load(); len(views) != 1 {
-		t.Errorf("%d views of one kind", len(views))
-	}
 }
 
-func TestListCache_Bounded(t *testing.T) {
+func TestListCache_TheLargestServiceIsNotRenderedForEachRequest(t *testing.T) {
 	t.Parallel()
-	const limit = 64 << 10
-	c := testCache(limit)
-	for i := range 400 {
-		c.Rendered(cached("svc"+strconv.Itoa(i), 1, 1), View{CacheMillis: 3000})
-	}
-	held := int64(0)
-	for i := range c.shards {
-		sum := int64(0)
-		for _, e := range c.shards[i].entries {
-			sum += e.bytes
-		}
-		if sum != c.shards[i].bytes {
-			t.Errorf("shard %d counts %d bytes and holds %d", i, c.shards[i].bytes, sum)
-		}
-		held += sum
-	}
-	shown := prometheus.NewRegistry()
-	shown.MustRegister(c.metrics.Bytes)
-	families, err := shown.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := families[0].GetMetric()[0].GetGauge().GetValue(); held > limit || held == 0 || n != float64(held) {
-		t.Errorf("%d bytes held, limit %d, metric %v", held, limit, n)
-	}
-}
-
-// A reader that holds an older state must not displace the newer one.
-func TestListCache_OldStateIsNotKept(t *testing.T) {
-	t.Parallel()
-	c, old, newest := testCache(1<<20), cached("svc", 1, 1), cached("svc", 2, 2)
-	view := View{CacheMillis: 3000}
-	c.Rendered(newest, view)
-	if body := c.Rendered(old, view).Bytes; strings.Count(string(body), `"ip"`) != 1 {
-		t.Errorf("old state: %s", body)
-	}
-	if kept := c.shards[shardOf(old.Key)].entries[old.Key].service; kept != newest {
-		t.Errorf("kept revision %d, want %d", kept.Revision, newest.Revision)
+	c, s := testCache(64<<10), cached("svc", 1000, 1)
+	if first := c.Rendered(s, View{}); c.Rendered(s, View{}) != first {
+		t.Error("a list longer than its shard's share was rendered twice")
 	}
 }
 

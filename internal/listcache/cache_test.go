@@ -1,0 +1,80 @@
+package listcache
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+func service(name string, revision uint64) *registry.Service {
+	d := registry.NewDraft(registry.NewServiceKey("", "", name), 1)
+	d.Touch(revision, 1)
+	return d.Service()
+}
+
+// fixture is a cache whose lists are the revisions that they were rendered from.
+type fixture struct {
+	*Cache[int, uint64]
+	limit, reported int64
+}
+
+func newFixture(limit int64) *fixture {
+	f := &fixture{limit: limit}
+	f.Cache = New[int, uint64](Options{
+		Limit: func() int64 { return f.limit }, Resized: func(delta int64) { f.reported += delta },
+	})
+	return f
+}
+
+func (f *fixture) fill(s *registry.Service, view, size int) uint64 {
+	return f.Fill(s, view, func() (uint64, int) { return s.Revision, size })
+}
+
+func (f *fixture) has(s *registry.Service, view int) bool {
+	_, found := f.Get(s, view)
+	return found
+}
+
+func TestCache_FollowsItsLimitAndReportsItsSize(t *testing.T) {
+	const size = 1024
+	f := newFixture(0)
+	var all []*registry.Service
+	for _, f.limit = range []int64{32 * size, 128 * size, 16 * size} {
+		for range 2000 { // enough to fill every shard
+			s := service(strconv.Itoa(len(all)), 1)
+			all = append(all, s)
+			f.fill(s, 0, size-overhead)
+		}
+		held := int64(0)
+		for _, s := range all {
+			if f.has(s, 0) {
+				held += size
+			}
+		}
+		if held != f.limit || f.reported != held {
+			t.Errorf("holds %d bytes and reports %d, want %d", held, f.reported, f.limit)
+		}
+	}
+}
+
+func TestCache_KeepsOnlyTheNewestState(t *testing.T) {
+	f, old, newest := newFixture(1<<20), service("a", 1), service("a", 2)
+	for _, s := range []*registry.Service{old, newest, old} {
+		if got := f.fill(s, 0, 1); got != s.Revision {
+			t.Errorf("revision %d got the list of %d", s.Revision, got)
+		}
+	}
+	if f.has(old, 0) || !f.has(newest, 0) || f.reported != 1+overhead {
+		t.Errorf("old kept: %v, newest kept: %v, %d bytes", f.has(old, 0), f.has(newest, 0), f.reported)
+	}
+}
+
+func TestCache_BoundsTheViewsOfAService(t *testing.T) {
+	f, s := newFixture(1<<20), service("a", 1)
+	for view := range 2 * maxViews {
+		if f.fill(s, view, 1); f.has(s, view) != (view < maxViews) {
+			t.Errorf("view %d kept: %v", view, f.has(s, view))
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
@@ -69,16 +70,18 @@ func TestFuzzy_TheFirstListThenEachThatComesAndGoes(t *testing.T) {
 }
 
 func TestFuzzy_WhatIsMissedIsSentAgain(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { quick(o); o.Conn.AckTimeout = 30 * time.Millisecond })
-	w.changed(key("order-1"), put("10.0.0.1", 1))
-	c := w.open()
-	c.SetUp(grpcclient.JavaSetup)
-	c.Deaf(true)
-	c.OK("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>order*", true))
-	c.Push("NamingFuzzyWatchSyncRequest")
-	c.Push("NamingFuzzyWatchSyncRequest")
-	c.Deaf(false)
-	synced(t, c, "FUZZY_WATCH_INIT_NOTIFY")
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { quick(o); o.Conn.AckTimeout = 30 * time.Millisecond })
+		w.changed(key("order-1"), put("10.0.0.1", 1))
+		c := w.open()
+		c.SetUp(grpcclient.JavaSetup)
+		c.Deaf(true)
+		c.OK("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>order*", true))
+		c.Push("NamingFuzzyWatchSyncRequest")
+		c.Push("NamingFuzzyWatchSyncRequest")
+		c.Deaf(false)
+		synced(t, c, "FUZZY_WATCH_INIT_NOTIFY")
+	})
 }
 
 // A client that comes back says what it knows. Java takes what went for new when it is told
@@ -100,30 +103,32 @@ func TestFuzzy_WhoComesBackIsToldTheDifference(t *testing.T) {
 }
 
 func TestFuzzy_LimitsAreToldByTheirCodes(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { quick(o); o.Fuzzy.MaxPatterns, o.Fuzzy.MaxMatches = 2, 3 })
-	for i := range 5 {
-		w.changed(key(fmt.Sprintf("order-%d", i)), put("10.0.0.1", 1))
-	}
-	c := w.open()
-	c.SetUp(grpcclient.JavaSetup)
-	if answer, got := c.Call("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>order*", true)); answer != "NamingFuzzyWatchResponse" || got["errorCode"] != 50311.0 {
-		t.Errorf("too many matches: %s %v", answer, got)
-	}
-	if keys, _ := synced(t, c, "FUZZY_WATCH_INIT_NOTIFY"); len(keys) != 3 {
-		t.Errorf("%d services, 3 are allowed", len(keys))
-	}
-	c.OK("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>pay*", true))
-	if answer, got := c.Call("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>x", true)); answer != "NamingFuzzyWatchResponse" || got["errorCode"] != 50310.0 {
-		t.Errorf("too many patterns: %s %v", answer, got)
-	}
-	for _, bad := range []string{"", "order*", "a>>b", "a>>b>>c>>d"} {
-		if answer, got := c.Call("NamingFuzzyWatchRequest", watchBody(bad, true)); answer != "NamingFuzzyWatchResponse" || got["errorCode"] != 400.0 {
-			t.Errorf("%q: %s %v", bad, answer, got)
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { quick(o); o.Fuzzy.MaxPatterns, o.Fuzzy.MaxMatches = 2, 3 })
+		for i := range 5 {
+			w.changed(key(fmt.Sprintf("order-%d", i)), put("10.0.0.1", 1))
 		}
-	}
-	c.Close()
-	w.until("the connection's end", func() bool { return w.server.Status().Connections == 0 })
-	other := w.open()
-	other.SetUp(grpcclient.JavaSetup)
-	other.OK("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>x", true)) // its patterns went with it
+		c := w.open()
+		c.SetUp(grpcclient.JavaSetup)
+		if answer, got := c.Call("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>order*", true)); answer != "NamingFuzzyWatchResponse" || got["errorCode"] != 50311.0 {
+			t.Errorf("too many matches: %s %v", answer, got)
+		}
+		if keys, _ := synced(t, c, "FUZZY_WATCH_INIT_NOTIFY"); len(keys) != 3 {
+			t.Errorf("%d services, 3 are allowed", len(keys))
+		}
+		c.OK("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>pay*", true))
+		if answer, got := c.Call("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>x", true)); answer != "NamingFuzzyWatchResponse" || got["errorCode"] != 50310.0 {
+			t.Errorf("too many patterns: %s %v", answer, got)
+		}
+		for _, bad := range []string{"", "order*", "a>>b", "a>>b>>c>>d"} {
+			if answer, got := c.Call("NamingFuzzyWatchRequest", watchBody(bad, true)); answer != "NamingFuzzyWatchResponse" || got["errorCode"] != 400.0 {
+				t.Errorf("%q: %s %v", bad, answer, got)
+			}
+		}
+		c.Close()
+		synctest.Wait()
+		other := w.open()
+		other.SetUp(grpcclient.JavaSetup)
+		other.OK("NamingFuzzyWatchRequest", watchBody("public>>DEFAULT_GROUP>>x", true)) // its patterns went with it
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -17,7 +18,6 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestLifecycle_TheHandshakeOfEachClient(t *testing.T) {
@@ -48,32 +48,37 @@ func TestLifecycle_TheHandshakeOfEachClient(t *testing.T) {
 
 // The first call follows the first message by 100 ms in Go and old Java, at times by less.
 func TestLifecycle_ACallThatOvertakesTheSetupWaitsForIt(t *testing.T) {
-	w := start(t, nil)
-	c := w.open()
-	answered := make(chan string, 1)
-	go func() {
-		p, err := c.Try("HealthCheckRequest", []byte("{}"))
-		if err != nil {
-			answered <- err.Error()
-			return
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, nil)
+		c := w.open()
+		answered := make(chan string, 1)
+		go func() {
+			p, err := c.Try("HealthCheckRequest", []byte("{}"))
+			if err != nil {
+				answered <- err.Error()
+				return
+			}
+			answered <- p.Type
+		}()
+		synctest.Wait() // the call has arrived
+		c.SetUp(grpcclient.GoSetup)
+		if got := <-answered; got != "HealthCheckResponse" {
+			t.Error(got)
 		}
-		answered <- p.Type
-	}()
-	c.SetUp(grpcclient.GoSetup)
-	if got := <-answered; got != "HealthCheckResponse" {
-		t.Error(got)
-	}
+	})
 }
 
 func TestLifecycle_ACallWithoutAStreamIsTold301AndLosesItsConnection(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.SetupWait = 20 * time.Millisecond })
-	c := w.open()
-	for _, kind := range []string{"BatchInstanceRequest", "InstanceRequest", "ServiceQueryRequest"} {
-		if answer, got := c.Call(kind, object{"serviceName": "a"}); answer != "ErrorResponse" || got["errorCode"] != 301.0 || got["resultCode"] != 500.0 {
-			t.Errorf("%s: %s %v", kind, answer, got)
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.SetupWait = 20 * time.Millisecond })
+		c := w.open()
+		for _, kind := range []string{"BatchInstanceRequest", "InstanceRequest", "ServiceQueryRequest"} {
+			if answer, got := c.Call(kind, object{"serviceName": "a"}); answer != "ErrorResponse" || got["errorCode"] != 301.0 || got["resultCode"] != 500.0 {
+				t.Errorf("%s: %s %v", kind, answer, got)
+			}
 		}
-	}
-	w.until("the end of the TCP connection", func() bool { return gauge(w, "rollcall_grpc_sockets") == 0 })
+		w.until("the end of the TCP connection", func() bool { return gauge(w, "rollcall_grpc_sockets") == 0 })
+	})
 }
 
 // The Python client 2.0 does not see its stream end, its channel comes back by itself, and a
@@ -133,47 +138,53 @@ func TestLifecycle_ANodeThatStartsSendsClientsAway(t *testing.T) {
 }
 
 func TestLifecycle_SilentClientsAreAskedAndThenLeft(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) {
-		o.Conn.IdleAfter, o.Conn.DetectTimeout, o.Conn.Quiet = 200*time.Millisecond, 200*time.Millisecond, 0
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) {
+			o.Conn.IdleAfter, o.Conn.DetectTimeout, o.Conn.Quiet = 200*time.Millisecond, 200*time.Millisecond, 0
+		})
+		alive, dead := w.dial(), w.dial()
+		alive.Register("a", "10.0.0.1")
+		dead.Register("a", "10.0.0.2")
+		dead.Deaf(true)
+		dead.Push("ClientDetectionRequest")
+		w.until("the end of the silent one", dead.Gone)
+		w.until("the removal of what it published", func() bool { return len(w.instances("a")) == 1 })
+		alive.Push("ClientDetectionRequest")
+		alive.Push("ClientDetectionRequest")
+		if alive.Gone() {
+			t.Error("one that answers was left too")
+		}
 	})
-	alive, dead := w.dial(), w.dial()
-	alive.Register("a", "10.0.0.1")
-	dead.Register("a", "10.0.0.2")
-	dead.Deaf(true)
-	dead.Push("ClientDetectionRequest")
-	w.until("the end of the silent one", dead.Gone)
-	w.until("the removal of what it published", func() bool { return len(w.instances("a")) == 1 })
-	alive.Push("ClientDetectionRequest")
-	alive.Push("ClientDetectionRequest")
-	if alive.Gone() {
-		t.Error("one that answers was left too")
-	}
 }
 
 // Java takes what comes in the first second for its connection before.
 func TestLifecycle_NothingIsAskedInTheFirstSecond(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.Conn.IdleAfter = 10 * time.Millisecond })
-	c := w.dial()
-	begun := time.Now()
-	id := c.OK("ServerCheckRequest", object{})["connectionId"].(string)
-	if w.server.Redirect(id, "10.0.0.2", "8848") {
-		t.Error("asked to move at once")
-	}
-	c.Push("ClientDetectionRequest")
-	if age := time.Since(begun); age < 900*time.Millisecond {
-		t.Errorf("asked after %s", age)
-	}
-	w.until("a question to move", func() bool { return w.server.Redirect(id, "10.0.0.2", "8848") })
-	if got := c.Push("ConnectResetRequest"); got["serverIp"] != "10.0.0.2" || got["serverPort"] != "8848" || got["connectionId"] != id {
-		t.Errorf("%v", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.Conn.IdleAfter = 10 * time.Millisecond })
+		c := w.dial()
+		begun := time.Now()
+		id := c.OK("ServerCheckRequest", object{})["connectionId"].(string)
+		if w.server.Redirect(id, "10.0.0.2", "8848") {
+			t.Error("asked to move at once")
+		}
+		c.Push("ClientDetectionRequest")
+		if age := time.Since(begun); age < 900*time.Millisecond {
+			t.Errorf("asked after %s", age)
+		}
+		w.until("a question to move", func() bool { return w.server.Redirect(id, "10.0.0.2", "8848") })
+		if got := c.Push("ConnectResetRequest"); got["serverIp"] != "10.0.0.2" || got["serverPort"] != "8848" || got["connectionId"] != id {
+			t.Errorf("%v", got)
+		}
+	})
 }
 
 func TestLifecycle_WhoNeverSetsUpIsLeft(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.Conn.SetupTimeout = 100 * time.Millisecond })
-	c := w.open()
-	c.OK("ServerCheckRequest", object{})
-	w.until("the end of the connection", func() bool { return gauge(w, "rollcall_grpc_sockets") == 0 })
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.Conn.SetupTimeout = 100 * time.Millisecond })
+		c := w.open()
+		c.OK("ServerCheckRequest", object{})
+		w.until("the end of the connection", func() bool { return gauge(w, "rollcall_grpc_sockets") == 0 })
+	})
 }
 
 // Ending the stream alone is not noticed by every client.
@@ -204,37 +215,39 @@ func TestLifecycle_AnEndThatComesLateRemovesNothing(t *testing.T) {
 	old.Register("orders", "10.0.0.1")
 	fresh.Register("orders", "10.0.0.1")
 	old.Close()
-	w.until("the close", func() bool { return proposed[command.SessionClose](w) == 1 })
+	w.until("the close", func() bool { return len(w.SessionsOf("n1", 1_790_000_000_000, 0)) == 1 })
 	same(t, "what is published", w.instances("orders"), "10.0.0.1")
 }
 
 func TestLifecycle_ClientsMoveAwayOneByOneWhenTheNodeStops(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.DrainRate = 100 })
-	var all []*grpcclient.Client
-	for i := range 20 {
-		c := w.dial()
-		c.Register("orders", fmt.Sprintf("10.0.0.%d", i+10))
-		all = append(all, c)
-	}
-	begun := time.Now()
-	if err := w.server.Drain(t.Context()); err != nil {
-		t.Error(err)
-	}
-	if took := time.Since(begun); took < 100*time.Millisecond {
-		t.Errorf("all were closed within %s", took)
-	}
-	for _, c := range all {
-		w.until("the end of a connection", c.Gone)
-	}
-	if n := len(w.instances("orders")); n != 20 {
-		t.Errorf("%d of 20 are left", n)
-	}
-	if n := len(w.server.Exceptions()); n != 20 {
-		t.Errorf("%d of 20 sessions are not renewed", n)
-	}
-	if p := w.server.Publishing(); p != 0 {
-		t.Errorf("%d publish", p)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.DrainRate = 100 })
+		var all []*grpcclient.Client
+		for i := range 20 {
+			c := w.dial()
+			c.Register("orders", fmt.Sprintf("10.0.0.%d", i+10))
+			all = append(all, c)
+		}
+		begun := time.Now()
+		if err := w.server.Drain(t.Context()); err != nil {
+			t.Error(err)
+		}
+		if took := time.Since(begun); took < 100*time.Millisecond {
+			t.Errorf("all were closed within %s", took)
+		}
+		for _, c := range all {
+			w.until("the end of a connection", c.Gone)
+		}
+		if n := len(w.instances("orders")); n != 20 {
+			t.Errorf("%d of 20 are left", n)
+		}
+		if n := len(w.server.Exceptions()); n != 20 {
+			t.Errorf("%d of 20 sessions are not renewed", n)
+		}
+		if p := w.server.Publishing(); p != 0 {
+			t.Errorf("%d publish", p)
+		}
+	})
 }
 
 func TestLifecycle_AFencedNodeSendsPublishersAwayAndKeepsReaders(t *testing.T) {
@@ -309,21 +322,23 @@ func TestLifecycle_WhatIsNoResponseOnTheStreamHarmsNothing(t *testing.T) {
 }
 
 func TestLifecycle_TooManyConnectionsAreClosedAtOnce(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.MaxConnections = 2 })
-	first, second := w.dial(), w.dial()
-	third := w.open()
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	if _, err := third.API.Request(ctx, &payload.Payload{Type: "ServerCheckRequest"}); err == nil {
-		t.Error("a third was served")
-	}
-	if gauge(w, "rollcall_grpc_sockets_refused_total") == 0 {
-		t.Error("not counted")
-	}
-	first.Close()
-	w.until("room", func() bool { return gauge(w, "rollcall_grpc_sockets") < 2 })
-	third.SetUp(grpcclient.GoSetup)
-	second.OK("HealthCheckRequest", object{})
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.MaxConnections = 2 })
+		first, second := w.dial(), w.dial()
+		third := w.open()
+		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+		defer cancel()
+		if _, err := third.API.Request(ctx, &payload.Payload{Type: "ServerCheckRequest"}); err == nil {
+			t.Error("a third was served")
+		}
+		if gauge(w, "rollcall_grpc_sockets_refused_total") == 0 {
+			t.Error("not counted")
+		}
+		first.Close()
+		w.until("room", func() bool { return gauge(w, "rollcall_grpc_sockets") < 2 })
+		third.SetUp(grpcclient.GoSetup)
+		second.OK("HealthCheckRequest", object{})
+	})
 }
 
 // grpc-go takes 4 MiB unless it is told otherwise; Nacos takes 10.
@@ -428,7 +443,6 @@ func TestAccess_ConnectionsWithoutAnAccountAreBounded(t *testing.T) {
 	named.Headers = map[string]string{"accessToken": "root"}
 	named.OK("ServiceQueryRequest", object{"serviceName": "orders"})
 	first := w.dial()
-	wait.Until(t, "another millisecond", func() bool { return true })
 	second, third := w.dial(), w.dial()
 	w.until("the end of the oldest", first.Gone)
 	if named.Gone() || second.Gone() || third.Gone() {

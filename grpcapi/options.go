@@ -16,16 +16,11 @@ import (
 
 // State is the applied state of this node. What it returns is immutable.
 type State interface {
-	// Service is the service of a key, nil when there is none.
-	Service(registry.ServiceKey) *registry.Service
+	publish.State
 	// Services are the services of a namespace in the order of their grouped names.
 	Services(namespace string) []*registry.Service
 	// DeletedStamp is the highest change stamp of a service that was deleted.
 	DeletedStamp() int64
-	// Session is the record of a connection that publishes, and whether there is one.
-	Session(id string) (*registry.Session, bool)
-	// SessionsOf are the sessions of one start of a node; at most limit, all when it is 0.
-	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
 }
 
 // Access tells what a caller may do. The error is what he is told; it is nil when he may.

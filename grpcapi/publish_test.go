@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -110,37 +111,41 @@ func TestPublish_TheEndOfTheConnectionIsTheEndOfWhatItPublished(t *testing.T) {
 
 // An ErrorResponse makes Go register anew for ever, a typed failure never again.
 func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.Publish.Hold = 200 * time.Millisecond })
-	w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
-	c := w.dial()
-	begun := time.Now()
-	answer, got := c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "registerInstance", "10.0.0.1", 8080))
-	if answer != "ErrorResponse" || got["errorCode"] != 500.0 || got["success"] != false || time.Since(begun) < 150*time.Millisecond {
-		t.Errorf("without a leader: %s %v after %s", answer, got, time.Since(begun))
-	}
-	w.set(func() { w.before = nil })
-	w.until("the registration without another call", func() bool { return len(w.instances("orders")) == 1 })
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.Publish.Hold = 200 * time.Millisecond })
+		w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
+		c := w.dial()
+		begun := time.Now()
+		answer, got := c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "registerInstance", "10.0.0.1", 8080))
+		if answer != "ErrorResponse" || got["errorCode"] != 500.0 || got["success"] != false || time.Since(begun) < 150*time.Millisecond {
+			t.Errorf("without a leader: %s %v after %s", answer, got, time.Since(begun))
+		}
+		w.set(func() { w.before = nil })
+		w.until("the registration without another call", func() bool { return len(w.instances("orders")) == 1 })
 
-	w.set(func() { w.before = func(command.Command) error { return registry.ErrUncertain } })
-	if answer, _ := c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "deregisterInstance", "10.0.0.1", 8080)); answer != "ErrorResponse" {
-		t.Errorf("a deregistration without a leader is answered %s", answer)
-	}
-	w.set(func() { w.before = nil })
-	w.until("the deregistration without another call", func() bool { return len(w.instances("orders")) == 0 })
+		w.set(func() { w.before = func(command.Command) error { return registry.ErrUncertain } })
+		if answer, _ := c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "deregisterInstance", "10.0.0.1", 8080)); answer != "ErrorResponse" {
+			t.Errorf("a deregistration without a leader is answered %s", answer)
+		}
+		w.set(func() { w.before = nil })
+		w.until("the deregistration without another call", func() bool { return len(w.instances("orders")) == 0 })
+	})
 }
 
 func TestPublish_ANewerWishReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.Publish.Hold = 50 * time.Millisecond })
-	w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
-	c := w.dial()
-	for i := range 3 {
-		c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "registerInstance", fmt.Sprintf("10.0.0.%d", i+1), 8080))
-	}
-	w.set(func() { w.before, w.commands = nil, nil })
-	w.until("the newest", func() bool { return slices.Equal(w.instances("orders"), []string{"10.0.0.3"}) })
-	if n := proposed[command.SessionPublish](w); n != 1 {
-		t.Errorf("%d commands for three wishes of which the last counts", n)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, func(o *grpcapi.Options) { o.Publish.Hold = 50 * time.Millisecond })
+		w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
+		c := w.dial()
+		for i := range 3 {
+			c.Call("InstanceRequest", grpcclient.InstanceBody("orders", "registerInstance", fmt.Sprintf("10.0.0.%d", i+1), 8080))
+		}
+		w.set(func() { w.before, w.commands = nil, nil })
+		w.until("the newest", func() bool { return slices.Equal(w.instances("orders"), []string{"10.0.0.3"}) })
+		if n := proposed[command.SessionPublish](w); n != 1 {
+			t.Errorf("%d commands for three wishes of which the last counts", n)
+		}
+	})
 }
 
 func TestPublish_WhatIsRefusedForGoodIsToldInTheCallsOwnType(t *testing.T) {
@@ -199,35 +204,38 @@ func TestPublish_ASessionThatTheClusterClosedEndsItsConnection(t *testing.T) {
 }
 
 func TestPublish_AClosedSessionIsTold301AndLosesItsConnection(t *testing.T) {
-	w := start(t, nil)
-	w.set(func() { w.before = func(command.Command) error { return registry.ErrSessionClosed } })
-	c := w.dial()
-	if answer, got := c.Call("InstanceRequest", grpcclient.InstanceBody("a", "registerInstance", "10.0.0.1", 1)); answer != "ErrorResponse" || got["errorCode"] != 301.0 {
-		t.Errorf("%s %v", answer, got)
-	}
-	w.until("the end of the connection", c.Gone)
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, nil)
+		w.set(func() { w.before = func(command.Command) error { return registry.ErrSessionClosed } })
+		c := w.dial()
+		if answer, got := c.Call("InstanceRequest", grpcclient.InstanceBody("a", "registerInstance", "10.0.0.1", 1)); answer != "ErrorResponse" || got["errorCode"] != 301.0 {
+			t.Errorf("%s %v", answer, got)
+		}
+		w.until("the end of the connection", c.Gone)
+	})
 }
 
 func TestPublish_WhatAnOperatorDeregisteredIsForgotten(t *testing.T) {
-	w := start(t, nil)
-	c := w.dial()
-	c.Batch("orders", "10.0.0.1", "10.0.0.2")
-	id := w.SessionsOf("n1", 1_790_000_000_000, 0)[0].ID
-	gone := registry.Address{Cluster: "DEFAULT", IP: "10.0.0.1", Port: 8080}
-	w.set(func() {
-		s := *w.sessions[id]
-		s.Services = []registry.Publication{{Service: key("orders"), Addresses: s.Services[0].Addresses[1:]}}
-		w.sessions[id] = &s
+	synctest.Test(t, func(t *testing.T) {
+		w := startVirtual(t, nil)
+		c := w.dial()
+		c.Batch("orders", "10.0.0.1", "10.0.0.2")
+		id := w.SessionsOf("n1", 1_790_000_000_000, 0)[0].ID
+		gone := registry.Address{Cluster: "DEFAULT", IP: "10.0.0.1", Port: 8080}
+		w.set(func() {
+			s := *w.sessions[id]
+			s.Services = []registry.Publication{{Service: key("orders"), Addresses: s.Services[0].Addresses[1:]}}
+			w.sessions[id] = &s
+		})
+		w.changed(key("orders"), func(d *registry.Draft) { d.Remove(gone, 0) })
+		w.observer.SessionLost(id, gone.In(key("orders")))
+		synctest.Wait() // the event is handled
+		if c.Batch("orders", "10.0.0.2"); proposed[command.SessionPublish](w) != 1 {
+			t.Error("the rest of the set was published again")
+		}
+		c.Batch("orders", "10.0.0.1", "10.0.0.2")
+		same(t, "what the client asks for again", w.instances("orders"), "10.0.0.1", "10.0.0.2")
 	})
-	w.changed(key("orders"), func(d *registry.Draft) { d.Remove(gone, 0) })
-	w.observer.SessionLost(id, gone.In(key("orders")))
-	n := proposed[command.SessionPublish](w)
-	w.until("what is left is as it is wanted", func() bool {
-		c.Batch("orders", "10.0.0.2")
-		return proposed[command.SessionPublish](w) == n
-	})
-	c.Batch("orders", "10.0.0.1", "10.0.0.2")
-	same(t, "what the client asks for again", w.instances("orders"), "10.0.0.1", "10.0.0.2")
 }
 
 func TestPublish_AfterASnapshotConnectionsWithoutTheirSessionEnd(t *testing.T) {

@@ -67,8 +67,13 @@ func (s *Server) Listen() error {
 	if err != nil {
 		return fmt.Errorf("listen for gRPC clients: %w (--grpc-addr chooses another address, off none)", err)
 	}
-	s.listener.Store(transport.Listen(l, s.opts.MaxConnections, s.opts.AcceptRate))
+	s.ListenOn(l)
 	return nil
+}
+
+// ListenOn is Listen with a listener that is already open. The Server closes it.
+func (s *Server) ListenOn(l net.Listener) {
+	s.listener.Store(transport.Listen(l, s.opts.MaxConnections, s.opts.AcceptRate))
 }
 
 // assemble builds the parts, which tell one another of connections that come and go.

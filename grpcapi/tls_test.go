@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/credentials"
@@ -76,7 +77,7 @@ func (w *world) served(c *grpcclient.Client) bool {
 func TestTLS_PlainAndSecureClientsOnOnePort(t *testing.T) {
 	a := certify(t, t.TempDir(), "one")
 	w := start(t, func(o *grpcapi.Options) { o.TLS = a.files })
-	secure := w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool}))
+	secure := w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool, ServerName: "127.0.0.1"}))
 	secure.SetUp(grpcclient.JavaSetup)
 	plain := w.dial()
 	plain.Register("orders", "10.0.0.1")
@@ -89,28 +90,32 @@ func TestTLS_PlainAndSecureClientsOnOnePort(t *testing.T) {
 }
 
 func TestTLS_StrictRefusesPlainText(t *testing.T) {
-	a := certify(t, t.TempDir(), "one")
-	w := start(t, func(o *grpcapi.Options) { o.TLS, o.Strict = a.files, true })
-	if w.served(w.open()) {
-		t.Error("plain text was served")
-	}
-	if !w.served(w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool}))) {
-		t.Error("TLS was not")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		a := certify(t, t.TempDir(), "one")
+		w := startVirtual(t, func(o *grpcapi.Options) { o.TLS, o.Strict = a.files, true })
+		if w.served(w.open()) {
+			t.Error("plain text was served")
+		}
+		if !w.served(w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool, ServerName: "127.0.0.1"}))) {
+			t.Error("TLS was not")
+		}
+	})
 }
 
 func TestTLS_ClientsShowACertificateWhenAskedTo(t *testing.T) {
-	a := certify(t, t.TempDir(), "server")
-	clients := certify(t, t.TempDir(), "client")
-	files := a.files
-	files.ClientCA = clients.files.Cert
-	w := start(t, func(o *grpcapi.Options) { o.TLS = files })
-	if w.served(w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool}))) {
-		t.Error("a client without a certificate was served")
-	}
-	if !w.served(w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool, Certificates: []tls.Certificate{clients.pair}}))) {
-		t.Error("a client with one was not")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		a := certify(t, t.TempDir(), "server")
+		clients := certify(t, t.TempDir(), "client")
+		files := a.files
+		files.ClientCA = clients.files.Cert
+		w := startVirtual(t, func(o *grpcapi.Options) { o.TLS = files })
+		if w.served(w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool, ServerName: "127.0.0.1"}))) {
+			t.Error("a client without a certificate was served")
+		}
+		if !w.served(w.open(credentials.NewTLS(&tls.Config{RootCAs: a.pool, ServerName: "127.0.0.1", Certificates: []tls.Certificate{clients.pair}}))) {
+			t.Error("a client with one was not")
+		}
+	})
 }
 
 func TestTLS_FilesThatCannotBeUsedAreNamed(t *testing.T) {

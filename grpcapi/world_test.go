@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
+	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/push"
@@ -25,6 +26,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // world is a state without a log, with a Server over it.
 type world struct {
 	tb       testing.TB
+	memory   *bufconn.Listener // nil on loopback
 	server   *grpcapi.Server
 	streams  *push.Streams
 	metrics  *prometheus.Registry
@@ -44,10 +46,29 @@ type world struct {
 	before func(command.Command) error
 }
 
-// start runs a Server over a new world until the test ends.
+// start runs a Server on loopback until the test ends. None of its timeouts expires on a slow machine;
+// a test of a timeout uses startVirtual.
 func start(tb testing.TB, change func(*grpcapi.Options)) *world {
 	tb.Helper()
-	w := &world{tb: tb, metrics: prometheus.NewRegistry(), services: make(map[registry.ServiceKey]*registry.Service),
+	return startOn(tb, nil, func(o *grpcapi.Options) {
+		o.SetupWait, o.Publish.Hold, o.Publish.CommandTimeout = time.Hour, time.Hour, time.Hour
+		o.Conn.AckTimeout, o.Conn.IdleAfter = time.Hour, time.Hour
+		if change != nil {
+			change(o)
+		}
+	})
+}
+
+// startVirtual runs a Server on a network in memory, for tests inside synctest.Test.
+func startVirtual(tb testing.TB, change func(*grpcapi.Options)) *world {
+	tb.Helper()
+	return startOn(tb, bufconn.Listen(64<<10), change)
+}
+
+func startOn(tb testing.TB, memory *bufconn.Listener, change func(*grpcapi.Options)) *world {
+	tb.Helper()
+	w := &world{tb: tb, memory: memory,
+		metrics: prometheus.NewRegistry(), services: make(map[registry.ServiceKey]*registry.Service),
 		sessions: make(map[string]*registry.Session), switches: registry.DefaultSwitches(), index: 10, clock: 1_790_000_000_000}
 	so := push.DefaultStreamsOptions()
 	so.State, so.Current = w, func() bool { return true }
@@ -63,7 +84,9 @@ func start(tb testing.TB, change func(*grpcapi.Options)) *world {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if err := s.Listen(); err != nil {
+	if memory != nil {
+		s.ListenOn(memory)
+	} else if err := s.Listen(); err != nil {
 		tb.Fatal(err)
 	}
 	w.server, w.observer = s, s.Sessions()
@@ -159,8 +182,12 @@ func (w *world) Propose(_ context.Context, c command.Command) (command.Result, e
 		w.streams.ServiceChanged(task)
 		w.server.ServiceChanged(task)
 	}
-	return command.Result{Index: w.index}, nil
+	return command.Result{}, nil
 }
+
+// The world never lags.
+func (*world) ReadIndex(context.Context) (uint64, error) { return 0, nil }
+func (*world) WaitApplied(context.Context, uint64) error { return nil }
 
 // apply carries a command out and tells what changed.
 func (w *world) apply(c command.Command) (changed []registry.ServiceKey) {

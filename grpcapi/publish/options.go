@@ -19,12 +19,16 @@ type State interface {
 	Session(id string) (*registry.Session, bool)
 	// SessionsOf are the sessions of one start of a node; at most limit, all when it is 0.
 	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
+	// WaitApplied blocks until this node has applied the index, or ctx ends.
+	WaitApplied(ctx context.Context, index uint64) error
 }
 
 // Writer commits commands. Propose returns once the command is applied on this node; a
 // refusal comes back as the error. It blocks until ctx ends at most.
 type Writer interface {
 	Propose(ctx context.Context, c command.Command) (command.Result, error)
+	// ReadIndex is an index that covers every write acknowledged before the call. It asks the leader.
+	ReadIndex(ctx context.Context) (uint64, error)
 }
 
 // Options configure a Manager. State, Writer, Node and Epoch are required; for the

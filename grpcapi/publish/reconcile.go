@@ -19,7 +19,7 @@ func (s *session) reconcile() {
 		if !more {
 			return
 		}
-		err := s.propose(w.key, specs)
+		err := s.propose(w, specs, version)
 		if !s.settle(w, specs, version, err) {
 			pause = s.m.opts.RetryFirst
 			continue
@@ -54,7 +54,7 @@ func (s *session) next() (w *want, specs []registry.Spec, version uint64, more b
 }
 
 // propose commits one set, in turn with the node's other connections.
-func (s *session) propose(key registry.ServiceKey, specs []registry.Spec) error {
+func (s *session) propose(w *want, specs []registry.Spec, version uint64) error {
 	select {
 	case s.m.gate <- struct{}{}:
 		defer func() { <-s.m.gate }()
@@ -63,9 +63,31 @@ func (s *session) propose(key registry.ServiceKey, specs []registry.Spec) error 
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), s.m.opts.CommandTimeout)
 	defer cancel()
+	// This node may lag behind a deregistration, so only a linearizable read can spare the command.
+	if s.redundant(w, version) && s.m.catchUp(ctx) && s.redundant(w, version) {
+		s.m.metrics.unchanged.Inc()
+		return nil
+	}
+	if ctx.Err() != nil {
+		return registry.ErrTimeout
+	}
 	s.m.metrics.commands.Inc()
-	_, err := s.m.opts.Writer.Propose(ctx, command.SessionPublish{Session: s.info, Service: key, Specs: slices.Clone(specs)})
+	publish := command.SessionPublish{Session: s.info, Service: w.key, Specs: slices.Clone(specs)}
+	_, err := s.m.opts.Writer.Propose(ctx, publish)
 	return err
+}
+
+// redundant tells whether a version repeats a set that this node's state still shows.
+func (s *session) redundant(w *want, version uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return w.repeat && w.version == version && !s.unsure && s.shows(w)
+}
+
+// catchUp waits until this node has applied every acknowledged write; false when that failed.
+func (m *Manager) catchUp(ctx context.Context) bool {
+	index, err := m.opts.Writer.ReadIndex(ctx)
+	return err == nil && m.opts.State.WaitApplied(ctx, index) == nil
 }
 
 // settle notes the outcome of a command and tells those who wait; again tells that it is

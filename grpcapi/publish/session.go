@@ -31,6 +31,7 @@ type want struct {
 	key     registry.ServiceKey
 	specs   []registry.Spec
 	version uint64 // of specs
+	repeat  bool   // specs equal the settled version before them, so they may need no command
 	// settled is the version up to which the outcome is known, committed what was published
 	// with the last success, nil when nothing was.
 	settled   uint64
@@ -47,7 +48,7 @@ type waiter struct {
 }
 
 // wish makes specs the set that the client wants. The channel tells the outcome; it is nil
-// when all is as wished already.
+// for the withdrawal of nothing.
 func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan error, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -69,12 +70,9 @@ func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan e
 		s.wants[key] = w
 	}
 	same := w.version > 0 && equal(w.specs, specs)
-	if same && w.settled == w.version && s.shows(w) {
-		return nil, nil
-	}
 	if !same || w.settled == w.version {
 		s.warnOfReplacement(w, specs)
-		w.specs = specs
+		w.specs, w.repeat = specs, same
 		w.version++
 	}
 	outcome := make(chan error, 1)
@@ -198,6 +196,11 @@ func (s *session) forget(key registry.InstanceKey) {
 	defer s.mu.Unlock()
 	w := s.wants[key.Service]
 	if w == nil || w.settled != w.version {
+		return
+	}
+	// The event may be older than a publish that brought the instance back.
+	record, found := s.m.opts.State.Session(s.info.ID)
+	if found && slices.Contains(record.Publication(key.Service), key.Address()) {
 		return
 	}
 	without := func(specs []registry.Spec) []registry.Spec {

@@ -3,23 +3,26 @@ package transport
 import (
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
 func TestListener_MoreThanThePaceWait(t *testing.T) {
-	l := Listen(nil, 1, 1000)
-	for range acceptBurst {
-		if !l.wait() {
-			t.Fatal("closed")
+	synctest.Test(t, func(t *testing.T) {
+		l := Listen(nil, 1, 1000)
+		for range acceptBurst {
+			if !l.wait() {
+				t.Fatal("closed")
+			}
 		}
-	}
-	begun := time.Now()
-	for range 50 {
-		l.wait()
-	}
-	if took := time.Since(begun); took < 30*time.Millisecond {
-		t.Errorf("50 over the burst came in within %s at 1000 a second", took)
-	}
+		begun := time.Now()
+		for range 50 {
+			l.wait()
+		}
+		if took := time.Since(begun); took < 30*time.Millisecond {
+			t.Errorf("50 over the burst came in within %s at 1000 a second", took)
+		}
+	})
 }
 
 func TestListener_CloseEndsAWait(t *testing.T) {

@@ -65,13 +65,14 @@ const JavaSetup = `{"headers":{},"clientVersion":"Nacos-Java-Client:v3.0.3","lab
 const GoSetup = `{"requestId":"","module":"internal","clientVersion":"Nacos-Go-Client:v2.3.5","tenant":"","labels":{"module":"naming","source":"sdk"},"clientAbilities":{}}`
 
 // Open connects to an address without a stream. The connection ends with the test.
-func Open(tb testing.TB, address string, creds credentials.TransportCredentials) *Client {
+func Open(tb testing.TB, address string, creds credentials.TransportCredentials, more ...grpc.DialOption) *Client {
 	tb.Helper()
 	if creds == nil {
 		creds = insecure.NewCredentials()
 	}
-	conn, err := grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(creds),
-		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(10<<20), grpc.WaitForReady(true)))
+	options := []grpc.DialOption{grpc.WithTransportCredentials(creds), grpc.WithDefaultCallOptions(
+		grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(10<<20), grpc.WaitForReady(true))}
+	conn, err := grpc.NewClient("passthrough:///"+address, append(options, more...)...)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -80,17 +81,29 @@ func Open(tb testing.TB, address string, creds credentials.TransportCredentials)
 	return c
 }
 
-// Dial is a Go client that is set up.
-func Dial(tb testing.TB, address string) *Client {
+// Dial is a Go client that is set up. Like an SDK, it connects again when the node turns it away.
+func Dial(tb testing.TB, address string) (c *Client) {
 	tb.Helper()
-	c := Open(tb, address, nil)
-	c.SetUp(GoSetup)
+	var err error
+	wait.Until(tb, "connection to "+address, func() bool {
+		c = Open(tb, address, nil)
+		if err = c.setUp(GoSetup); err != nil {
+			c.Close()
+		}
+		return err == nil
+	}, func() string { return err.Error() })
 	return c
 }
 
 // SetUp opens the stream and waits until the server knows the connection.
 func (c *Client) SetUp(body string) {
 	c.tb.Helper()
+	if err := c.setUp(body); err != nil {
+		c.tb.Fatal(err)
+	}
+}
+
+func (c *Client) setUp(body string) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	c.cancel = cancel
 	var err error
@@ -98,13 +111,15 @@ func (c *Client) SetUp(body string) {
 		err = c.Stream.Send(&payload.Payload{Type: "ConnectionSetupRequest", ClientIP: "10.1.2.3", Body: []byte(body)})
 	}
 	if err != nil {
-		c.tb.Fatal(err)
+		return err
 	}
 	c.wg.Add(1)
 	go c.receive()
-	if kind, got := c.Call("HealthCheckRequest", Object{}); kind != "HealthCheckResponse" {
-		c.tb.Fatalf("not set up: %s %v", kind, got)
+	p, err := c.Try("HealthCheckRequest", []byte("{}"))
+	if err == nil && p.Type != "HealthCheckResponse" {
+		err = fmt.Errorf("not set up: %s %s", p.Type, p.Body)
 	}
+	return err
 }
 
 // receive takes pushes and acknowledges them, until the stream ends.
@@ -189,7 +204,7 @@ func (c *Client) Call(kind string, body any) (answer string, got Object) {
 
 // Try makes a call; it may be called by any goroutine.
 func (c *Client) Try(kind string, body []byte) (*payload.Payload, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*wait.Patience)
 	defer cancel()
 	return c.API.Request(ctx, &payload.Payload{Type: kind, ClientIP: "10.1.2.3", Headers: c.Headers, Body: body})
 }
@@ -251,7 +266,7 @@ func (c *Client) Unsubscribe(service, clusters string) {
 // Push waits for the next push of a type and reads its body.
 func (c *Client) Push(kind string) Object {
 	c.tb.Helper()
-	deadline := time.After(20 * time.Second)
+	deadline := time.After(wait.Patience)
 	for {
 		select {
 		case p := <-c.Pushes:

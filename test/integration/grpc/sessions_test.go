@@ -1,6 +1,7 @@
 package grpc
 
 import (
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -71,13 +72,13 @@ func TestSessions_AnInstanceHasAllOfItsOwners(t *testing.T) {
 	second.Register("orders", "10.0.0.1")
 	everywhere(c, "orders", "10.0.0.1")
 	second.Close()
-	c.Until("the second session's end", func() bool { return c.Members()[1].Node.GRPC().Status().Connections == 0 })
-	first.Register("orders", "10.0.0.1")
+	c.Until("the second session's end", func() bool { return c.Members()[1].Node.State().SessionCount() == 1 })
 	everywhere(c, "orders", "10.0.0.1")
 
 	// An HTTP client beats for the same instance: it stays while either of both does.
 	c.Members()[2].MustRegister("orders", "10.0.0.1", 8080)
 	first.Close()
+	c.Until("the first session's end", func() bool { return c.Members()[2].Node.State().SessionCount() == 0 })
 	everywhere(c, "orders", "10.0.0.1")
 }
 
@@ -86,9 +87,7 @@ func TestSessions_AnOperatorsDeregistrationCounts(t *testing.T) {
 	levelled(c)
 	publisher := dial(t, c.Members()[0])
 	publisher.Batch("orders", "10.0.0.1", "10.0.0.2")
-	if _, err := c.Members()[1].Deregister("orders", "10.0.0.1", 8080); err != nil {
-		t.Fatal(err)
-	}
+	c.Members()[1].Must(t, http.MethodDelete, "/instance", "serviceName=orders&ip=10.0.0.1&port=8080")
 	everywhere(c, "orders", "10.0.0.2")
 	publisher.Register("other", "10.0.0.9")
 	everywhere(c, "orders", "10.0.0.2")

@@ -1,0 +1,111 @@
+package publish
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+var orders = registry.NewServiceKey("", "", "orders")
+
+// replica holds what one session publishes in one service. Its Manager does not run, so the test
+// decides when an event is handled.
+type replica struct {
+	State
+	t       *testing.T
+	manager *Manager
+	// committed is the cluster's set; applied is this node's, which may be behind.
+	committed, applied []registry.Spec
+	commands           int
+}
+
+func newReplica(t *testing.T) *replica {
+	r, o := &replica{t: t}, DefaultOptions()
+	o.State, o.Writer, o.Hold = r, r, time.Hour
+	r.manager = New(o)
+	r.manager.Open("c1", "", "", "")
+	return r
+}
+
+func (r *replica) Propose(_ context.Context, c command.Command) (command.Result, error) {
+	r.commands++
+	r.committed = c.(command.SessionPublish).Specs
+	r.applied = r.committed
+	return command.Result{}, nil
+}
+
+func (r *replica) ReadIndex(context.Context) (uint64, error) { return 1, nil }
+
+func (r *replica) WaitApplied(context.Context, uint64) error {
+	r.applied = r.committed
+	return nil
+}
+
+func (r *replica) Session(string) (*registry.Session, bool) {
+	p := registry.Publication{Service: orders}
+	for _, spec := range r.applied {
+		p.Addresses = append(p.Addresses, spec.Address)
+	}
+	return &registry.Session{Services: []registry.Publication{p}}, len(r.applied) > 0
+}
+
+func (r *replica) Service(key registry.ServiceKey) *registry.Service {
+	d := registry.NewDraft(key, 1)
+	for _, spec := range r.applied {
+		d.Put(&registry.Instance{Spec: spec, Session: "c1"})
+	}
+	return d.Service()
+}
+
+func specs(ports ...uint16) (all []registry.Spec) {
+	for _, port := range ports {
+		all = append(all, registry.Spec{Address: registry.Address{IP: "10.0.0.1", Port: port}, Weight: 1})
+	}
+	return all
+}
+
+// publish fails the test unless the cluster has exactly these ports afterwards.
+func (r *replica) publish(ports ...uint16) {
+	r.t.Helper()
+	err := r.manager.Publish(r.t.Context(), "c1", orders, specs(ports...))
+	r.manager.reconcilers.Wait()
+	if err != nil || !equal(r.committed, specs(ports...)) {
+		r.t.Fatalf("publish of %v: error %v, and the cluster has %v", ports, err, r.committed)
+	}
+}
+
+func (r *replica) handleLoss(port uint16) {
+	r.manager.heard(event{kind: eventLost, id: "c1", key: specs(port)[0].In(orders)})
+}
+
+func TestLoss_KeepsTheRestOfTheSet(t *testing.T) {
+	r := newReplica(t)
+	r.publish(1, 2)
+	r.committed, r.applied = specs(2), specs(2)
+	r.handleLoss(1)
+	if r.publish(2); r.commands != 1 {
+		t.Errorf("%d commands, want none for the rest of the set", r.commands)
+	}
+	r.publish(1, 2)
+}
+
+// The node forgot the new registration, and answered the client's deregistration without a write.
+func TestLoss_HandledLateKeepsWhatWasPublishedAgain(t *testing.T) {
+	r := newReplica(t)
+	r.publish(1)
+	r.committed, r.applied = nil, nil
+	r.publish(1)
+	r.handleLoss(1)
+	r.publish()
+}
+
+// A follower that had not applied an operator's deregistration took the next registration for a repeat.
+func TestRepeat_OnALaggingNodeIsNotLost(t *testing.T) {
+	r := newReplica(t)
+	r.publish(1)
+	r.committed = nil
+	r.publish(1)
+}

@@ -97,8 +97,12 @@ func TestFounding_IsKeptForItsMajority(t *testing.T) {
 
 // TestFounding_HalfWrittenIsForgotten: the crash came between Raft's two writes. Raft
 // takes the first of them for state, and such a node would wait for a leader for ever.
-func TestFounding_HalfWrittenIsForgotten(t *testing.T) {
-	c := newTestCluster(t, 3, brisk)
+func TestFounding_HalfWrittenIsForgotten(t *testing.T) { startHalfWritten(t, 3) }
+
+func TestFounding_HalfWrittenIsForgottenByALoneNode(t *testing.T) { startHalfWritten(t, 1) }
+
+func startHalfWritten(t *testing.T, nodes int) {
+	c := newTestCluster(t, nodes, brisk)
 	c.opened(0, func(n *Node) {
 		if err := errors.Join(n.store.SetIncarnation(n.local.Incarnation), n.store.Stable.SetUint64([]byte("CurrentTerm"), 1)); err != nil {
 			t.Fatal(err)

@@ -18,7 +18,7 @@ type Dir string
 
 // Put stores what write writes under a name, whole or not at all.
 func (d Dir) Put(_ context.Context, name string, _ int64, write func(io.Writer) error) error {
-	if err := os.MkdirAll(string(d), 0o700); err != nil {
+	if err := atomicfile.MkdirAll(string(d), 0o700); err != nil {
 		return err
 	}
 	return atomicfile.Write(filepath.Join(string(d), name), 0o600, func(f *os.File) error { return write(f) })

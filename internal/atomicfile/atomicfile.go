@@ -31,12 +31,8 @@ func Write(path string, mode fs.FileMode, fill func(*os.File) error) error {
 	if err := os.Rename(f.Name(), path); err != nil {
 		return err
 	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	_ = d.Sync() // Windows and some network file systems cannot sync a directory
-	return d.Close()
+	_ = SyncDir(dir) // some network file systems cannot sync a directory
+	return nil
 }
 
 // WriteBytes is Write for content that is in memory.

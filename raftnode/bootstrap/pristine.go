@@ -76,8 +76,11 @@ func (b *Bootstrap) decidePristine(c raft.Configuration, answers []*peerpb.Hello
 // pristineNeedsOthers tells whether the state must be talked about before Raft runs.
 func (b *Bootstrap) pristineNeedsOthers() (bool, error) {
 	c, only, err := b.opts.Store.Pristine()
-	if err != nil || !only || !b.opts.Clustered {
+	if err != nil || !only {
 		return false, err
+	}
+	if !b.opts.Clustered {
+		return len(c.Servers) == 0, nil // a term without a configuration would never elect anybody
 	}
 	return b.decidePristine(c, nil, false) != pristineHolds, nil
 }

@@ -13,6 +13,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
 // Format is the newest format of a data directory that this build reads and the one
@@ -78,7 +80,7 @@ func Save(dir string, id Identity) error {
 	if err := os.Rename(path+".tmp", path); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
-	if err := syncDir(dir); err != nil {
+	if err := atomicfile.SyncDir(dir); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
 	return nil
@@ -111,12 +113,4 @@ func writeSynced(path string, b []byte) error {
 		return errors.Join(err, f.Close())
 	}
 	return f.Close()
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -13,6 +14,7 @@ import (
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 	"github.com/rollcall-io/rollcall/raftnode/store/wal"
 )
 
@@ -62,7 +64,7 @@ func (s *Store) openWAL(opts Options) error {
 		return err
 	}
 	s.wal, err = wal.Open(wal.Options{
-		Dir: filepath.Join(opts.Dir, walDir), SegmentBytes: segmentBytes, Manifest: manifest,
+		Dir: filepath.Join(opts.Dir, walDir), SegmentBytes: cmp.Or(opts.SegmentBytes, segmentBytes), Manifest: manifest,
 		Save: func(m []byte) error { return s.votes.put(keyManifest, seal(m)) },
 	})
 	if errors.Is(err, wal.ErrCorrupt) {
@@ -71,16 +73,26 @@ func (s *Store) openWAL(opts Options) error {
 	return err
 }
 
-// fresh reports whether Raft has never written to a raft.db that has no manifest.
+// fresh reports whether Raft has never written to a raft.db that has no manifest. If raft.db
+// holds the log, it removes the segments that an interrupted conversion left behind: beside a
+// log that is emptied later, they would look like a lost manifest.
 func (s *Store) fresh() (bool, error) {
-	if last, err := s.log.LastIndex(); err != nil || last > 0 {
+	last, err := s.log.LastIndex()
+	if err != nil {
 		return false, err
+	}
+	if last > 0 {
+		return false, removeWAL(s.guard.dir)
 	}
 	term, err := s.number(keyTerm)
 	if segments, _ := os.ReadDir(filepath.Join(s.guard.dir, walDir)); term > 0 && len(segments) > 0 {
 		return false, s.guard.damagef("raft.db has lost the list of the files in %s/", walDir)
 	}
 	return term == 0, err
+}
+
+func removeWAL(dir string) error {
+	return errors.Join(os.RemoveAll(filepath.Join(dir, walDir)), atomicfile.SyncDir(dir))
 }
 
 // Progress is told how many entries a conversion has copied; an error ends the conversion.
@@ -117,7 +129,8 @@ func (s *Store) copyLog(to Backend, progress Progress) (manifest []byte, err err
 		if err := s.bolt.DeleteRange(0, math.MaxUint64); err != nil { // left by an interrupted run
 			return nil, err
 		}
-		return nil, copyEntries(s.bolt, s.log, progress)
+		// An empty log must have no files when the manifest goes; see fresh.
+		return nil, errors.Join(copyEntries(s.bolt, s.log, progress), s.wal.Trim())
 	}
 	target, err := wal.Open(wal.Options{
 		Dir: filepath.Join(s.guard.dir, walDir), SegmentBytes: segmentBytes,
@@ -173,6 +186,10 @@ func switchBackend(dir string, manifest []byte) error {
 		if manifest == nil {
 			return conf.Delete(keyManifest)
 		}
+		// A node that ran meanwhile has removed the copy.
+		if _, err := os.Stat(filepath.Join(dir, walDir)); err != nil {
+			return fmt.Errorf("switch the log store: %w", err)
+		}
 		if err := tx.DeleteBucket(logs); err != nil {
 			return err
 		}
@@ -180,7 +197,7 @@ func switchBackend(dir string, manifest []byte) error {
 		return errors.Join(err, conf.Put(keyManifest, seal(manifest)))
 	})
 	if err == nil && manifest == nil {
-		err = os.RemoveAll(filepath.Join(dir, walDir))
+		err = removeWAL(dir)
 	}
 	return errors.Join(err, db.Close())
 }

@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 	"github.com/rollcall-io/rollcall/raftnode/store/boltcheck"
 )
 
@@ -21,6 +22,9 @@ const fileName = "raft.db"
 // process with a panic over pages that it cannot make sense of.
 func openBolt(opts Options, g *guard) (bolt *boltdb.BoltStore, err error) {
 	path := filepath.Join(opts.Dir, fileName)
+	if err := createBolt(path); err != nil {
+		return nil, refusal(err, path, opts)
+	}
 	if err := checkFile(path, opts, g); err != nil {
 		return nil, err
 	}
@@ -42,7 +46,43 @@ func openBolt(opts Options, g *guard) (bolt *boltdb.BoltStore, err error) {
 	if err != nil {
 		return nil, refusal(err, path, opts)
 	}
+	removeDrafts(opts.Dir)
 	return bolt, nil
+}
+
+// draftPattern names a new file until it is complete.
+const draftPattern = fileName + ".*" + atomicfile.Partial
+
+// createBolt makes an empty database unless path exists. bbolt would write its first pages in
+// place, where a power cut leaves a file that cannot be told from a damaged one.
+func createBolt(path string) error {
+	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	draft, err := os.CreateTemp(filepath.Dir(path), draftPattern)
+	if err != nil {
+		return err
+	}
+	defer os.Remove(draft.Name())
+	db, err := bbolt.Open(draft.Name(), 0o600, nil)
+	if err == nil {
+		err = db.Close()
+	}
+	if err := errors.Join(err, draft.Close()); err != nil {
+		return err
+	}
+	// Unlike a rename, a link never replaces the file of a process that was faster. On a file
+	// system without links, bbolt makes the file in place.
+	_ = os.Link(draft.Name(), path)
+	return nil
+}
+
+// removeDrafts removes what a crash in createBolt left behind. The next start retries a failure.
+func removeDrafts(dir string) {
+	drafts, _ := fs.Glob(os.DirFS(dir), draftPattern)
+	for _, name := range drafts {
+		_ = os.Remove(filepath.Join(dir, name))
+	}
 }
 
 // checkFile looks at all pages of a file that is there. It reads as much as bbolt does

@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
 // Snapshots is the file snapshot store, measured.
 type Snapshots struct {
 	*raft.FileSnapshotStore
 
+	dir     string
 	observe func(op string, took time.Duration, err error)
 	last    atomic.Uint64
 }
@@ -39,7 +42,11 @@ func openSnapshots(opts Options) (*Snapshots, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open snapshot store: %w", err)
 	}
-	s := &Snapshots{FileSnapshotStore: files, observe: opts.Observe}
+	// A killed process may have renamed its last snapshot without syncing the name.
+	if err := atomicfile.SyncDir(dir); err != nil {
+		return nil, fmt.Errorf("open snapshot store: %w", err)
+	}
+	s := &Snapshots{FileSnapshotStore: files, dir: dir, observe: opts.Observe}
 	if s.observe == nil {
 		s.observe = func(string, time.Duration, error) {}
 	}
@@ -60,6 +67,11 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 	if err != nil {
 		s.observe("snapshot", 0, err)
 		return nil, err
+	}
+	// The library syncs the snapshot's two files and its name, but not the names of the files.
+	if err := atomicfile.SyncDir(filepath.Join(s.dir, sink.ID()+temporary)); err != nil {
+		s.observe("snapshot", 0, err)
+		return nil, errors.Join(err, sink.Cancel())
 	}
 	return &sinkTimer{SnapshotSink: sink, store: s, index: index, began: time.Now()}, nil
 }

@@ -13,7 +13,6 @@ package store
 import (
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -21,6 +20,7 @@ import (
 	"github.com/hashicorp/raft"
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 	"github.com/rollcall-io/rollcall/raftnode/store/wal"
 )
 
@@ -31,6 +31,8 @@ type Options struct {
 	// Backend is the backend of a new directory; empty means Bolt. An existing directory
 	// keeps its own; see Convert.
 	Backend Backend
+	// SegmentBytes is the size at which the WAL starts a new file; 0 means 16 MiB.
+	SegmentBytes int64
 	// Retain is the number of snapshots kept. At least 1.
 	Retain int
 	// CacheEntries is the number of newest log entries kept in memory. Entries may have
@@ -79,7 +81,7 @@ type Store struct {
 // open the error matches ErrLocked and names the directory. The error of a file that bbolt
 // cannot make sense of matches ErrDamaged.
 func Open(opts Options) (*Store, error) {
-	if err := os.MkdirAll(opts.Dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(opts.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make data directory: %w", err)
 	}
 	g := &guard{dir: opts.Dir, fatal: opts.Fatal, log: opts.Log}
@@ -184,4 +186,7 @@ func (s *Store) Within(bytes uint64) (entries uint64, bounded bool) { return s.l
 // store was opened, less at most Options.SizeStep and what one call appended.
 func (s *Store) After(index uint64) uint64 { return s.log.sizes.after(index) }
 
-func isTemporary(name string) bool { return strings.HasSuffix(name, ".tmp") }
+// temporary ends the name of an unfinished snapshot.
+const temporary = ".tmp"
+
+func isTemporary(name string) bool { return strings.HasSuffix(name, temporary) }

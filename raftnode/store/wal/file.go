@@ -7,7 +7,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
+
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
 const (
@@ -33,7 +34,7 @@ func createFile(path string) (*file, error) {
 		return nil, err
 	}
 	f := &file{os: handle}
-	if err := errors.Join(f.setMark(0), handle.Sync(), syncDir(filepath.Dir(path))); err != nil {
+	if err := errors.Join(f.setMark(0), handle.Sync(), atomicfile.SyncDir(filepath.Dir(path))); err != nil {
 		return nil, errors.Join(err, handle.Close(), os.Remove(path))
 	}
 	return f, nil
@@ -77,14 +78,3 @@ func (f *file) WriteAt(b []byte, offset int64) (int, error) {
 func (f *file) ReadAt(b []byte, offset int64) (int, error) { return f.os.ReadAt(b, markPage+offset) }
 func (f *file) Sync() error                                { return syncData(f.os) }
 func (f *file) Close() error                               { return f.os.Close() }
-
-func syncDir(path string) error {
-	if runtime.GOOS == "windows" {
-		return nil // directories cannot be synced there
-	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
-}

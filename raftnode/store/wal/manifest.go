@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
 // manifest says which files make the log. A file is durable before the manifest lists it
@@ -39,7 +41,7 @@ func (l *Log) create() error {
 	if err := os.Mkdir(l.opts.Dir, 0o700); err != nil {
 		return err
 	}
-	if err := syncDir(filepath.Dir(l.opts.Dir)); err != nil {
+	if err := atomicfile.SyncDir(filepath.Dir(l.opts.Dir)); err != nil {
 		return err
 	}
 	return l.commit(nil, false)
@@ -97,6 +99,17 @@ func (l *Log) commit(segments []span, appendable bool) error {
 		_ = os.Remove(filepath.Join(l.opts.Dir, s.name())) // the next commit tries again
 	}
 	return nil
+}
+
+// Trim durably removes the files that hold no entry of the log.
+func (l *Log) Trim() error {
+	l.write.Lock()
+	defer l.write.Unlock()
+	first, last, err := l.bounds()
+	if err != nil {
+		return err
+	}
+	return errors.Join(l.commit(l.between(first, last), false), atomicfile.SyncDir(l.opts.Dir))
 }
 
 func (l *Log) lists(s span) bool {

@@ -25,6 +25,13 @@ NODES ?= 3
 bench-scale:
 	go test ./test/perf -bench Scale -benchtime 1x -instances $(INSTANCES) -nodes $(NODES)
 
+.PHONY: bench-hot bench-elections
+bench-hot:
+	go test ./test/perf -bench HotService -benchtime 1x
+
+bench-elections:
+	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
+
 # Need rclone and sslscan.
 .PHONY: s3-test tls-scan
 s3-test:

@@ -3,10 +3,12 @@ package perf
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -25,12 +27,17 @@ const (
 )
 
 // request is one kind of HTTP request about an instance, and a text in its good answer.
-type request struct{ route, extra, want string }
+type request struct {
+	route, extra, want string
+	service            string // empty spreads the instances over services of perService
+}
 
 var (
-	register = request{"POST " + nodes.NS + "/instance", "&" + cluster.Timeouts(300_000, 900_000, 1_800_000), "ok"}
-	beat     = request{"PUT " + nodes.NS + "/instance/beat", "", `"code":10200`}
-	list     = request{"GET " + nodes.NS + "/instance/list", "", `"hosts":[{`}
+	register = request{
+		route: "POST " + nodes.NS + "/instance", extra: "&" + cluster.Timeouts(300_000, 900_000, 1_800_000), want: "ok",
+	}
+	beat = request{route: "PUT " + nodes.NS + "/instance/beat", want: `"code":10200`}
+	list = request{route: "GET " + nodes.NS + "/instance/list", want: `"hosts":[{`}
 )
 
 // client is one keep-alive connection. It shares the cores with the nodes, and net/http's
@@ -63,8 +70,8 @@ func (c *client) send(r request, i int) (err error) {
 		c.reader = bufio.NewReader(c.conn)
 	}
 	c.conn.SetDeadline(time.Now().Add(patience))
-	_, err = fmt.Fprintf(c.conn, "%s?serviceName=s%d&ip=10.%d.%d.%d&port=80%s HTTP/1.1\r\nHost: n\r\n\r\n",
-		r.route, i/perService, i>>16&255, i>>8&255, i&255, r.extra)
+	_, err = fmt.Fprintf(c.conn, "%s?serviceName=%s&ip=10.%d.%d.%d&port=80%s HTTP/1.1\r\nHost: n\r\n\r\n",
+		r.route, cmp.Or(r.service, "s"+strconv.Itoa(i/perService)), i>>16&255, i>>8&255, i&255, r.extra)
 	if err != nil {
 		return err
 	}

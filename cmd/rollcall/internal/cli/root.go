@@ -4,6 +4,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,10 +19,6 @@ const (
 	GroupCluster = "cluster"
 	GroupAccess  = "access"
 )
-
-func init() {
-	cobra.AddTemplateFunc("flagSections", flagSections)
-}
 
 // NewRoot returns the rollcall command with the given subcommands.
 func NewRoot(commands ...*cobra.Command) *cobra.Command {
@@ -39,8 +36,7 @@ func NewRoot(commands ...*cobra.Command) *cobra.Command {
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return Usagef("%w: see %s --help", err, cmd.CommandPath())
 	})
-	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".LocalFlags.FlagUsages",
-		"flagSections .LocalFlags", 1))
+	root.SetUsageFunc(withFlagSections(root.UsageFunc()))
 	root.AddGroup(
 		&cobra.Group{ID: GroupInspect, Title: "Inspect the registry:"},
 		&cobra.Group{ID: GroupChange, Title: "Change the registry:"},
@@ -54,6 +50,22 @@ func NewRoot(commands ...*cobra.Command) *cobra.Command {
 // Help is the RunE of a command that only holds subcommands. Together with Args() it makes
 // an unknown subcommand an error.
 func Help(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+
+// withFlagSections regroups the flags in cobra's usage text. A usage template could do the same, but
+// text/template makes the linker keep every exported method of the program (decision 040).
+func withFlagSections(usage func(*cobra.Command) error) func(*cobra.Command) error {
+	return func(cmd *cobra.Command) error {
+		var text strings.Builder
+		out, flags := cmd.OutOrStderr(), cmd.LocalFlags()
+		cmd.SetOut(&text)
+		defer cmd.SetOut(out)
+		if err := usage(cmd); err != nil {
+			return err
+		}
+		_, err := fmt.Fprint(out, strings.Replace(text.String(), flags.FlagUsages(), flagSections(flags), 1))
+		return err
+	}
+}
 
 // flagSections lists the flags of a command before those that all remote commands share.
 func flagSections(flags *pflag.FlagSet) string {

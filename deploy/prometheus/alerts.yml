@@ -64,3 +64,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} turns clients away"
           runbook: deploy/prometheus/README.md#rollcallconnectionsrefused
+      - alert: RollcallBackupFailed
+        expr: increase(rollcall_backup_failures_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "backups to {{ $labels.target }} keep failing"
+          runbook: deploy/prometheus/README.md#rollcallbackupfailed
+      - alert: RollcallBackupTooOld
+        # Only leaders set the metric. Three hours are three times the default --backup-interval.
+        expr: time() - max without (instance, pod) (rollcall_backup_last_success_timestamp_seconds) > 3 * 3600
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "no backup to {{ $labels.target }} for three hours"
+          runbook: deploy/prometheus/README.md#rollcallbackuptooold

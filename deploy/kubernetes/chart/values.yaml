@@ -9,8 +9,19 @@ founders: 3
 # An existing Secret whose key "secret" holds the cluster secret.
 clusterSecret: rollcall
 
-# More flags of `rollcall serve`, such as --auth.
+# More flags of `rollcall serve`, such as --auth or --trace-endpoint.
 args: []
+
+# Scheduled backups to S3-compatible storage; see docs/backup.md.
+backup:
+  # https://HOST/BUCKET/PREFIX. Empty turns them off.
+  s3URL: ""
+  interval: 1h
+  keep: 48
+  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecret: ""
+  # A ConfigMap of PEM files with the CA of the S3 server. Required with https: the image has no root certificates.
+  caConfigMap: ""
 
 storage:
   size: 10Gi

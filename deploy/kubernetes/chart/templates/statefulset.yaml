@@ -1,6 +1,9 @@
 {{- if lt (int .Values.replicas) (int .Values.founders) }}
 {{- fail (printf "replicas %v: must be at least founders, %v" .Values.replicas .Values.founders) }}
 {{- end }}
+{{- if and (hasPrefix "https:" .Values.backup.s3URL) (not .Values.backup.caConfigMap) }}
+{{- fail "backup.caConfigMap: required with an https backup.s3URL, because the image has no root certificates" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -41,6 +44,9 @@ spec:
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          {{- with .Values.backup.credentialsSecret }}
+          envFrom: [{secretRef: {name: {{ . }}}}]
+          {{- end }}
           args:
             - serve
             - --node-id=$(POD)
@@ -53,6 +59,11 @@ spec:
             - --tls-cert-file=/tls/tls.crt
             - --tls-key-file=/tls/tls.key
             - --tls-ca-file=/tls/ca.crt
+            {{- end }}
+            {{- if .Values.backup.s3URL }}
+            - --backup-s3-url={{ .Values.backup.s3URL }}
+            - --backup-interval={{ .Values.backup.interval }}
+            - --backup-keep={{ int .Values.backup.keep }}
             {{- end }}
             {{- range .Values.args }}
             - {{ quote . }}
@@ -75,10 +86,16 @@ spec:
             {{- if .Values.peerIssuer }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
+            {{- if .Values.backup.caConfigMap }}
+            - {name: backup-ca, mountPath: /etc/ssl/certs, readOnly: true}
+            {{- end }}
       volumes:
         - {name: secret, secret: {secretName: {{ .Values.clusterSecret }}}}
         {{- if .Values.peerIssuer }}
         - {name: tls, secret: {secretName: {{ .Release.Name }}-peers}}
+        {{- end }}
+        {{- with .Values.backup.caConfigMap }}
+        - {name: backup-ca, configMap: {name: {{ . }}}}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}

@@ -2,7 +2,7 @@
 .PHONY: build test ci up down status bench bench-guard bench-scale generate upgrade-test faults faults-long faults-planted
 
 build:
-	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$$(git describe --tags --always --dirty)" -o bin/rollcall ./cmd/rollcall
+	scripts/build.sh
 
 test:
 	scripts/test.sh
@@ -43,8 +43,8 @@ tls-scan:
 # Each script says what it needs.
 .PHONY: deploy-test
 deploy-test:
-	test/deploy/prometheus
-	test/deploy/spring-cloud
+	ROLLCALL_E2E=long .ci/run deploy
+	test/deploy/pods
 	test/deploy/kubernetes
 
 generate:

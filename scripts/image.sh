@@ -10,17 +10,18 @@ cd "$(dirname "$0")/.."
 image=${ROLLCALL_IMAGE:-rollcall:latest}
 builder=${ROLLCALL_BUILDER:-golang:1.26}
 version=${ROLLCALL_VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo devel)}
+labels=(--build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD 2>/dev/null || true)")
 
 source_image() {
-  docker build -f deploy/docker/Dockerfile --build-arg "BUILDER=$builder" --build-arg "VERSION=$version" -t "$image" .
+  docker build -f deploy/docker/Dockerfile --build-arg "BUILDER=$builder" "${labels[@]}" -t "$image" .
 }
 
 prebuilt_image() {
   rm -rf bin/image
   mkdir -p bin/image/data bin/image/secret
   echo "building the binary with $(go env GOVERSION)"
-  CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w -X main.version=$version" -o bin/image/rollcall ./cmd/rollcall
-  docker build -f deploy/docker/Dockerfile.prebuilt -t "$image" .
+  GOOS=linux ROLLCALL_VERSION=$version scripts/build.sh bin/image/rollcall
+  docker build -f deploy/docker/Dockerfile.prebuilt "${labels[@]}" -t "$image" .
 }
 
 case "${1:-auto}" in

@@ -16,10 +16,18 @@ ARG VERSION=
 # No step here needs a shell, and the version reaches the linker by GOFLAGS.
 ENV CGO_ENABLED=0 GOFLAGS="-trimpath '-ldflags=-s -w -X=main.version=${VERSION}'"
 COPY . .
-RUN ["go", "build", "-o", "/root-of-image/rollcall", "./cmd/rollcall"]
+# The tags are those of scripts/build.sh.
+RUN ["go", "build", "-tags=nomsgpack,grpcnotrace,validator_novalidatefn", \
+     "-o", "/root-of-image/rollcall", "./cmd/rollcall"]
 
 FROM scratch
 COPY --from=build --chown=65532:65532 /root-of-image/ /
+ARG VERSION=
+ARG REVISION=
+LABEL org.opencontainers.image.title="rollcall" \
+      org.opencontainers.image.description="A service registry for fleets that speak Nacos" \
+      org.opencontainers.image.version="${VERSION}" \
+      org.opencontainers.image.revision="${REVISION}"
 USER 65532:65532
 ENV ROLLCALL_DATA_DIR=/data
 EXPOSE 8848 9848 7848

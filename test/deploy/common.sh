@@ -2,16 +2,49 @@
 # Everything that was started is stopped at exit.
 cd "$(dirname "$0")/../.."
 work=$(mktemp -d)
-trap '{ kill -KILL $(jobs -p); wait; } 2>/dev/null || true; rm -rf "$work"' EXIT
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall-deploy # filled by test/deploy/prepare
+PATH=$PATH:$cache/helm/bin:$cache/python/bin
+clean_up() { { kill -KILL $(jobs -p); wait; } 2>/dev/null || true; rm -rf "$work"; }
+trap clean_up EXIT
 
-# eventually runs a command until it succeeds, for two minutes at most.
+# fail ends the test with the logs and the output of the last check.
+fail() { tail -n 20 "$work"/*.log "$work/output" 2>/dev/null || true; echo "FAIL  $1"; exit 1; }
+
+check() { # what, command...
+  "${@:2}" >"$work/output" 2>&1 || fail "$1"
+  echo "ok    $1"
+}
+
+same() { check "$1" diff <(echo "$2") <(echo "$3"); } # what, wanted, got
+
+refuses() { # what, text of the error, command...
+  ! "${@:3}" >"$work/output" 2>&1 && grep -q "$2" "$work/output" || fail "$1"
+  echo "ok    $1"
+}
+
+# eventually runs a command until it succeeds, for five minutes at most.
 eventually() { # what, command...
-  local what=$1 end=$((SECONDS + 120)); shift
-  until "$@" >/dev/null 2>&1; do
-    [ $SECONDS -lt $end ] || { tail -n 20 "$work"/*.log; echo "FAIL  $what"; exit 1; }
+  local end=$((SECONDS + 300))
+  until "${@:2}" >"$work/output" 2>&1; do
+    [ $SECONDS -lt $end ] || fail "$1"
     sleep 0.5
   done
-  echo "ok    $what"
+  echo "ok    $1"
+}
+
+# retry is for commands that download.
+retry() { "$@" || { sleep 5; "$@"; } || { sleep 20; "$@"; }; }
+
+# need_binary sets rollcall to $ROLLCALL_BINARY, or builds one.
+need_binary() {
+  rollcall=${ROLLCALL_BINARY:-$work/rollcall}
+  [ -x "$rollcall" ] || scripts/build.sh "$rollcall"
+}
+
+# register adds instances that stay healthy for an hour without beats. The query may hold a range of curl.
+register() { # host:port, query
+  curl -fsS --fail-early --max-time 10 "$1/nacos/v1/ns/instance?$2" --data-urlencode \
+    'metadata={"preserved.heart.beat.timeout":"3600000","preserved.ip.delete.timeout":"7200000"}'
 }
 
 # shows succeeds when the answer of a URL holds a text.
@@ -19,8 +52,8 @@ shows() { [[ $(curl -gfsS --max-time 5 "$1") == *"$2"* ]]; }
 
 # start_nodes starts three nodes on ports 8848 to 8850 of a host; pids has their processes by port.
 start_nodes() { # host
-  local port rollcall=${ROLLCALL_BINARY:-$work/rollcall}
-  [ -x "$rollcall" ] || go build -o "$rollcall" ./cmd/rollcall
+  local port
+  need_binary
   "$rollcall" secret --file "$work/secret" >/dev/null
   for port in 8848 8849 8850; do
     "$rollcall" serve --data-dir "$work/$port" --http-addr "$1:$port" --peer-addr "$1:$((port - 1000))" \

@@ -1,0 +1,22 @@
+# For `promtool test rules`: the alerts that take too long to raise with real nodes.
+rule_files: [../../deploy/prometheus/alerts.yml]
+tests:
+  - name: the newest backup of any node counts
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_backup_last_success_timestamp_seconds{instance="follower",target="s3"}', values: 0x400}
+      - {series: 'rollcall_backup_last_success_timestamp_seconds{instance="leader",target="s3"}', values: 7200x400}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 4h, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5h20m
+        exp_samples: [{labels: '{alertname="RollcallBackupTooOld"}', value: 1}]
+  - name: one failed backup is no alert, repeated failures are
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_backup_failures_total{target="dir"}', values: 0 1x30}
+      - {series: 'rollcall_backup_failures_total{target="s3"}', values: 0+1x30}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="RollcallBackupFailed",target="s3"}', value: 1}]

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -102,4 +103,17 @@ func (s *Server) ready() error {
 	}
 	s.wasReady.Store(true)
 	return nil
+}
+
+// traced gives each request to a known route a span.
+func traced(t *tracing.Tracer) gin.HandlerFunc {
+	return func(c *gin.Context) {
+		if c.FullPath() == "" {
+			return
+		}
+		r, end := t.Request(c.Request, c.FullPath())
+		defer func() { end(c.Writer.Status()) }()
+		c.Request = r
+		c.Next()
+	}
 }

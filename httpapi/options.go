@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -111,6 +112,9 @@ type Options struct {
 	Native []rest.Endpoint
 	// Audit is Record of the audit.Recorder that is the Writer; nil without an audit log.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
+
+	// Tracer is nil when tracing is off.
+	Tracer *tracing.Tracer
 
 	// Status tells how this node is; nil means the little that Cluster knows.
 	Status func() report.NodeStatus

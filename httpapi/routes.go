@@ -74,6 +74,9 @@ func (s *Server) newEngine() *gin.Engine {
 	if err := e.SetTrustedProxies(nil); err != nil { // never fails for nil
 		s.log.Error("trusted proxies", "err", err)
 	}
+	if s.opts.Tracer != nil {
+		e.Use(traced(s.opts.Tracer))
+	}
 	for _, rt := range s.routes {
 		h := s.adapt(rt)
 		s.paths[rt.Path] = strings.HasPrefix(rt.Path, "/nacos/")

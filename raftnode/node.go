@@ -205,7 +205,7 @@ func (n *Node) assembleWays() {
 	})
 	n.router = proposer.NewRouter(n.proposer, n.forwarder, proposer.RouterOptions{
 		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Full: n.disk.RefusesWrites, Visible: n.visible.Await,
-		Unchanged: o.Unchanged, WriteTimeout: o.WriteTimeout, Metrics: ways,
+		Unchanged: o.Unchanged, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
@@ -129,6 +130,8 @@ type Options struct {
 	Fatal   func(code int, err error)
 	Log     hclog.Logger
 	Metrics prometheus.Registerer
+	// Tracer is nil when tracing is off.
+	Tracer *tracing.Tracer
 
 	// Listen, Dial and FreeSpace replace the operating system's in tests, Disk wraps the
 	// log store under its clock; nil means the real ones.

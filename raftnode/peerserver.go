@@ -87,6 +87,7 @@ func decodeBatch(req *peerpb.ProposeRequest, now time.Time) ([]proposer.Pending,
 		}
 		remaining := time.Duration(req.RemainingMs[i]) * time.Millisecond
 		commands[i] = proposer.Pending{Cmd: cmd, Encoded: encoded, Deadline: now.Add(remaining)}
+		commands[i].Trace = req.Traceparents[uint32(i)]
 	}
 	if len(rest) > 0 {
 		return nil, registry.Invalid("commands", "", "longer than their lengths")

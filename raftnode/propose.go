@@ -35,7 +35,7 @@ func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result
 	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.router.Propose(ctx, command.Annotate(cmd, note.From(ctx), level))
+	return n.opts.Tracer.Propose(ctx, command.Annotate(cmd, note.From(ctx), level), n.router.Propose)
 }
 
 // ProposeAsLeader takes a command of a leader's own work into the log: only while this

@@ -31,7 +31,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	apiOpts.Connections = clientRoster(n).Connections
 	apiOpts.LastBeats, apiOpts.ProbeTimes = lastBeats(n).Of, probes(n).Times
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
-	apiOpts.Status = n.status
+	apiOpts.Status, apiOpts.Tracer = n.status, n.tracer
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err

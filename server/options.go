@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server/https"
 	"github.com/rollcall-io/rollcall/server/peerauth"
@@ -93,6 +94,8 @@ type Options struct {
 
 	// DNS is off unless it has an address.
 	DNS dnsapi.Settings
+	// Trace is off unless it has an endpoint.
+	Trace tracing.Settings
 
 	// Audit configures the audit log. An empty path means audit/audit.log in DataDir; "off" means none.
 	Audit audit.Options
@@ -134,6 +137,7 @@ func DefaultOptions() Options {
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
 		AuthTokenTTL: auth.DefaultTokenTTL,
 		DNS:          dnsapi.DefaultSettings(),
+		Trace:        tracing.DefaultSettings(),
 		Backup:       schedule.DefaultSettings(),
 		LogLevel:     "info", LogFormat: "text",
 	}

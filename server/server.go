@@ -29,6 +29,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -45,6 +46,7 @@ type Node struct {
 	log  hclog.Logger
 
 	metrics *prometheus.Registry
+	tracer  *tracing.Tracer // nil when off
 
 	state     *fsm.FSM
 	raft      *raftnode.Node
@@ -90,8 +92,11 @@ func New(opts Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log)}
+	if n.tracer, err = tracing.New(opts.Trace, opts.NodeID, opts.Version, log.Named("trace")); err != nil {
+		return nil, err
+	}
 	if err := n.assemble(); err != nil {
-		return nil, errors.Join(err, n.discard())
+		return nil, errors.Join(err, n.discard(), n.tracer.Close())
 	}
 	return n, nil
 }
@@ -171,7 +176,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	}
 	o.Unchanged = n.unchanged
 	o.Fatal = n.fatal
-	o.Log, o.Metrics = n.log, metrics
+	o.Log, o.Metrics, o.Tracer = n.log, metrics, n.tracer
 	o.Listen, o.Dial = n.opts.ListenPeer, n.opts.DialPeer
 	o.WallClock = n.opts.wallClock
 	certs := tlsconf.Files{Cert: n.opts.TLSCertFile, Key: n.opts.TLSKeyFile, ClientCA: n.opts.TLSCAFile}

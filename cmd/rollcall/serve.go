@@ -53,6 +53,7 @@ environment over the file.`,
 	addHTTPSFlags(cmd.Flags(), &opts)
 	addBackupFlags(cmd.Flags(), &opts)
 	addDNSFlags(cmd.Flags(), &opts)
+	addTraceFlags(cmd.Flags(), &opts)
 	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	return cmd
 }
@@ -114,6 +115,12 @@ func addBackupFlags(f *pflag.FlagSet, o *server.Options) {
 		"`https://HOST/BUCKET/PREFIX` for scheduled backups; credentials come from AWS_* variables; off when empty")
 	f.DurationVar(&b.Interval, "backup-interval", b.Interval, "time between two scheduled backups")
 	f.IntVar(&b.Keep, "backup-keep", b.Keep, "`number` of scheduled backups to keep")
+}
+
+func addTraceFlags(f *pflag.FlagSet, o *server.Options) {
+	t := &o.Trace
+	f.StringVar(&t.Endpoint, "trace-endpoint", t.Endpoint, "`URL` of an OTLP/HTTP collector of traces; off when empty")
+	f.Float64Var(&t.Sample, "trace-sample", t.Sample, "`share` of requests to trace, 0 to 1, unless the caller decides")
 }
 
 func addDNSFlags(f *pflag.FlagSet, o *server.Options) {

@@ -160,7 +160,9 @@ type ProposeRequest struct {
 	Commands []byte   `protobuf:"bytes,2,opt,name=commands,proto3" json:"commands,omitempty"`
 	Lengths  []uint32 `protobuf:"varint,3,rep,packed,name=lengths,proto3" json:"lengths,omitempty"`
 	// What is left of each command's time, in milliseconds.
-	RemainingMs   []uint32 `protobuf:"varint,4,rep,packed,name=remaining_ms,json=remainingMs,proto3" json:"remaining_ms,omitempty"`
+	RemainingMs []uint32 `protobuf:"varint,4,rep,packed,name=remaining_ms,json=remainingMs,proto3" json:"remaining_ms,omitempty"`
+	// The W3C traceparent of each sampled command, by its number. Older nodes ignore it.
+	Traceparents  map[uint32]string `protobuf:"bytes,5,rep,name=traceparents,proto3" json:"traceparents,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -219,6 +221,13 @@ func (x *ProposeRequest) GetLengths() []uint32 {
 func (x *ProposeRequest) GetRemainingMs() []uint32 {
 	if x != nil {
 		return x.RemainingMs
+	}
+	return nil
+}
+
+func (x *ProposeRequest) GetTraceparents() map[uint32]string {
+	if x != nil {
+		return x.Traceparents
 	}
 	return nil
 }
@@ -1919,12 +1928,16 @@ const file_peer_proto_rawDesc = "" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x14\n" +
 	"\x05field\x18\x02 \x01(\tR\x05field\x12\x14\n" +
 	"\x05value\x18\x03 \x01(\tR\x05value\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"}\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"\x96\x02\n" +
 	"\x0eProposeRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x1a\n" +
 	"\bcommands\x18\x02 \x01(\fR\bcommands\x12\x18\n" +
 	"\alengths\x18\x03 \x03(\rR\alengths\x12!\n" +
-	"\fremaining_ms\x18\x04 \x03(\rR\vremainingMs\"\xf1\x01\n" +
+	"\fremaining_ms\x18\x04 \x03(\rR\vremainingMs\x12V\n" +
+	"\ftraceparents\x18\x05 \x03(\v22.rollcall.peer.v1.ProposeRequest.TraceparentsEntryR\ftraceparents\x1a?\n" +
+	"\x11TraceparentsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xf1\x01\n" +
 	"\x0fProposeResponse\x12\x1d\n" +
 	"\n" +
 	"not_leader\x18\x01 \x01(\bR\tnotLeader\x12.\n" +
@@ -2080,7 +2093,7 @@ func file_peer_proto_rawDescGZIP() []byte {
 	return file_peer_proto_rawDescData
 }
 
-var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_peer_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_peer_proto_goTypes = []any{
 	(*Hint)(nil),                 // 0: rollcall.peer.v1.Hint
 	(*Fault)(nil),                // 1: rollcall.peer.v1.Fault
@@ -2110,49 +2123,51 @@ var file_peer_proto_goTypes = []any{
 	(*AskResponse)(nil),          // 25: rollcall.peer.v1.AskResponse
 	(*SessionRenewal)(nil),       // 26: rollcall.peer.v1.SessionRenewal
 	(*SessionRenewalAnswer)(nil), // 27: rollcall.peer.v1.SessionRenewalAnswer
+	nil,                          // 28: rollcall.peer.v1.ProposeRequest.TraceparentsEntry
 }
 var file_peer_proto_depIdxs = []int32{
-	0,  // 0: rollcall.peer.v1.ProposeResponse.leader:type_name -> rollcall.peer.v1.Hint
-	5,  // 1: rollcall.peer.v1.ProposeResponse.details:type_name -> rollcall.peer.v1.Detail
-	4,  // 2: rollcall.peer.v1.ProposeResponse.last:type_name -> rollcall.peer.v1.Entry
-	1,  // 3: rollcall.peer.v1.Detail.fault:type_name -> rollcall.peer.v1.Fault
-	6,  // 4: rollcall.peer.v1.Detail.touched:type_name -> rollcall.peer.v1.Touched
-	0,  // 5: rollcall.peer.v1.ReadIndexResponse.leader:type_name -> rollcall.peer.v1.Hint
-	10, // 6: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
-	0,  // 7: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
-	1,  // 8: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
-	0,  // 9: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 10: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
-	15, // 11: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
-	15, // 12: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
-	15, // 13: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
-	0,  // 14: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 15: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
-	0,  // 16: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
-	4,  // 17: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
-	2,  // 18: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
-	7,  // 19: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
-	9,  // 20: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
-	13, // 21: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
-	16, // 22: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
-	18, // 23: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
-	20, // 24: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
-	22, // 25: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
-	24, // 26: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
-	3,  // 27: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
-	8,  // 28: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
-	11, // 29: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
-	14, // 30: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
-	17, // 31: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
-	19, // 32: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
-	21, // 33: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
-	23, // 34: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
-	25, // 35: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
-	27, // [27:36] is the sub-list for method output_type
-	18, // [18:27] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	28, // 0: rollcall.peer.v1.ProposeRequest.traceparents:type_name -> rollcall.peer.v1.ProposeRequest.TraceparentsEntry
+	0,  // 1: rollcall.peer.v1.ProposeResponse.leader:type_name -> rollcall.peer.v1.Hint
+	5,  // 2: rollcall.peer.v1.ProposeResponse.details:type_name -> rollcall.peer.v1.Detail
+	4,  // 3: rollcall.peer.v1.ProposeResponse.last:type_name -> rollcall.peer.v1.Entry
+	1,  // 4: rollcall.peer.v1.Detail.fault:type_name -> rollcall.peer.v1.Fault
+	6,  // 5: rollcall.peer.v1.Detail.touched:type_name -> rollcall.peer.v1.Touched
+	0,  // 6: rollcall.peer.v1.ReadIndexResponse.leader:type_name -> rollcall.peer.v1.Hint
+	10, // 7: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
+	0,  // 8: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
+	1,  // 9: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
+	0,  // 10: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 11: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
+	15, // 12: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
+	15, // 13: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
+	15, // 14: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
+	0,  // 15: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 16: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
+	0,  // 17: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
+	4,  // 18: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
+	2,  // 19: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
+	7,  // 20: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
+	9,  // 21: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
+	13, // 22: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
+	16, // 23: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
+	18, // 24: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
+	20, // 25: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
+	22, // 26: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
+	24, // 27: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
+	3,  // 28: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
+	8,  // 29: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
+	11, // 30: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
+	14, // 31: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
+	17, // 32: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
+	19, // 33: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
+	21, // 34: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
+	23, // 35: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
+	25, // 36: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
+	28, // [28:37] is the sub-list for method output_type
+	19, // [19:28] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }
@@ -2166,7 +2181,7 @@ func file_peer_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_peer_proto_rawDesc), len(file_peer_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
@@ -63,6 +64,7 @@ func (f *Forwarder) Forward(ctx context.Context, encoded []byte) peermsg.Outcome
 	g := NewGroup(1)
 	g.Items[0].Encoded = encoded
 	g.Items[0].Deadline, _ = ctx.Deadline()
+	g.Items[0].Trace = tracing.Parent(ctx)
 	f.queue.Put(g, Client)
 	outcomes, err := g.Wait(ctx)
 	if err != nil {
@@ -162,6 +164,12 @@ func (f *Forwarder) request(items []*Item, now time.Time) *peerpb.ProposeRequest
 		req.Commands = append(req.Commands, it.Encoded...)
 		req.Lengths[i] = uint32(len(it.Encoded))
 		req.RemainingMs[i] = uint32(max(1, it.Deadline.Sub(now).Milliseconds()))
+		if it.Trace != "" {
+			if req.Traceparents == nil {
+				req.Traceparents = make(map[uint32]string)
+			}
+			req.Traceparents[uint32(i)] = it.Trace
+		}
 	}
 	return req
 }

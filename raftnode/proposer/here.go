@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -14,6 +15,7 @@ type Pending struct {
 	Cmd      command.Command
 	Encoded  []byte
 	Deadline time.Time
+	Trace    string // the traceparent of a sampled command
 }
 
 // ProposeHere proposes commands on this node and waits for all of them. Registrations
@@ -21,13 +23,30 @@ type Pending struct {
 // its way. What has a result is visible on all members in contact then. An error leaves the
 // outcomes of all unknown, or says that none was proposed.
 func (r *Router) ProposeHere(ctx context.Context, commands []Pending) ([]peermsg.Outcome, error) {
+	began := r.opts.Tracer.Now()
 	outcomes, err := r.propose(ctx, commands)
+	applied := r.opts.Tracer.Now()
 	last := uint64(0)
 	for i := range outcomes {
 		last = max(last, outcomes[i].Result.Index)
 	}
 	r.opts.Visible(ctx, last)
+	if r.opts.Tracer != nil {
+		r.trace(tracing.Commit{Began: began, Applied: applied, Visible: time.Now()}, commands, outcomes, err)
+	}
 	return outcomes, err
+}
+
+// trace records the leader's spans of the sampled commands.
+func (r *Router) trace(c tracing.Commit, commands []Pending, outcomes []peermsg.Outcome, err error) {
+	for i := range commands {
+		if err != nil {
+			c.Fault = AsError(err)
+		} else {
+			c.Index, c.Fault = outcomes[i].Result.Index, outcomes[i].Err
+		}
+		r.opts.Tracer.Commit(commands[i].Trace, c)
+	}
 }
 
 func (r *Router) propose(ctx context.Context, commands []Pending) ([]peermsg.Outcome, error) {

@@ -18,6 +18,8 @@ type Item struct {
 	// Key is the instance that the command is about, if HasKey.
 	Key    registry.InstanceKey
 	HasKey bool
+	// Trace is the traceparent of a sampled command.
+	Trace string
 
 	group *Group
 	slot  int

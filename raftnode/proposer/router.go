@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
+	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -19,7 +20,7 @@ type State interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// RouterOptions make a Router. All but Unchanged are needed.
+// RouterOptions make a Router. All but Unchanged and Tracer are needed.
 type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
@@ -36,6 +37,7 @@ type RouterOptions struct {
 	// WriteTimeout bounds a write whose context has no earlier deadline.
 	WriteTimeout time.Duration
 	Metrics      *Metrics
+	Tracer       *tracing.Tracer
 }
 
 // Router brings a command into the log from any node, through the Proposer of this one or
@@ -118,7 +120,7 @@ func (r *Router) route(ctx context.Context, cmd command.Command, encoded []byte)
 // proposeOne proposes on this node.
 func (r *Router) proposeOne(ctx context.Context, cmd command.Command, encoded []byte) peermsg.Outcome {
 	deadline, _ := ctx.Deadline()
-	one := [1]Pending{{Cmd: cmd, Encoded: encoded, Deadline: deadline}}
+	one := [1]Pending{{Cmd: cmd, Encoded: encoded, Deadline: deadline, Trace: tracing.Parent(ctx)}}
 	outcomes, err := r.ProposeHere(ctx, one[:])
 	if err != nil {
 		return peermsg.Outcome{Err: AsError(err)}

@@ -170,8 +170,9 @@ func (l *leadership) endTerm(t *leaderTerm) {
 	t.cancel()
 	l.proposer.Close()
 	l.observer.Refresh()
-	if !waitFor(t.done, stopJobTimeout) {
-		l.faults.stuck(fmt.Errorf("work of term %d did not end within %v", t.number, stopJobTimeout))
+	// A leader without a majority gets the answer to an entry only when its lease has run out.
+	if limit := stopJobTimeout + l.opts.ElectionTimeout; !waitFor(t.done, limit) {
+		l.faults.stuck(fmt.Errorf("work of term %d did not end within %v", t.number, limit))
 		<-t.done
 	}
 	l.mu.Lock()

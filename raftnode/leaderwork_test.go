@@ -2,8 +2,12 @@ package raftnode
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/rollcall-io/rollcall/raftnode/maintenance"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // A check is an entry too: when it counted as a change, an idle cluster wrote an entry an
@@ -23,4 +27,31 @@ func TestDigest_IdleClusterIsComparedOnce(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// When all nodes stop together, one may be handed the leadership just before the others go. With a
+// long election timeout it took the wait for its first entry for a hang, and exited with an error.
+func TestStop_ANewLeaderWithoutAMajorityIsNotStuck(t *testing.T) {
+	var c *testCluster
+	var armed [3]atomic.Bool
+	cut := make(chan struct{})
+	c = startCluster(t, 3, func(i int, o *Options) {
+		o.ElectionTimeout = stopJobTimeout + maintenance.Wait + time.Second
+		o.WallClock = func() time.Time { // stamps the first entry of a term
+			if armed[i].Swap(false) {
+				c.cutOff(i, true)
+				close(cut)
+			}
+			return time.Now()
+		}
+	})
+	next := c.follower()
+	armed[next].Store(true)
+	Campaign(t.Context(), c.nodes[next].Node)
+	select {
+	case <-cut:
+	case <-time.After(wait.Patience):
+		t.Fatal("the follower was not elected")
+	}
+	c.close() // fails the test on a fatal exit
 }

@@ -72,8 +72,8 @@ func (p *Pusher) send(packet []byte, targets []*subscriber, shown *registry.Serv
 			continue
 		}
 		if err := p.socket.Send(packet, sub.Addr); err != nil {
-			p.metrics.dropSocket.Inc()
 			p.notSent(sub, now)
+			p.metrics.dropSocket.Inc()
 			continue
 		}
 		sent = true

@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // attacker is somebody with a way to the peer port.
@@ -68,8 +69,8 @@ func (a *attacker) loris(n int) {
 				if _, err := c.Write(hello[i%len(hello):][:1]); err != nil {
 					return
 				}
-				if time.Since(began) > 5*time.Second {
-					a.t.Error("a slow connection lives for 5s")
+				if time.Since(began) > wait.Patience/2 {
+					a.t.Errorf("a slow connection lives for %s", time.Since(began))
 					return
 				}
 				<-time.After(50 * time.Millisecond)

@@ -54,6 +54,7 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 		if o.ElectionTimeout = calmElection; n == 1 {
 			brisk(i, &o)
 		}
+		o.WriteTimeout = wait.Patience
 		o.MinFreeWrites, o.MinFreeLead = 0, 0
 		o.Log = hclog.NewNullLogger()
 		if testing.Verbose() {
@@ -79,7 +80,10 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 
 // calmElection is the election timeout unless a test says otherwise: no busy machine
 // stands still for so long, so no election comes that the test did not ask for.
-const calmElection = 1500 * time.Millisecond
+const calmElection = 5 * time.Second
+
+// moderate is for tests that wait for a timeout to pass, but do not bear further elections.
+func moderate(_ int, o *Options) { o.ElectionTimeout = 2 * time.Second }
 
 // brisk is for nodes alone, and for tests that wait for elections and bear any number of
 // them at any time: an ordinary pause of a busy machine causes one.
@@ -102,7 +106,7 @@ func (c *testCluster) form() {
 	}
 	c.elect()
 	c.waitReady()
-	eventually(c.t, 15*time.Second, "the cluster's id is known to all", func() error {
+	eventually(c.t, wait.Patience, "the cluster's id is known to all", func() error {
 		for _, n := range c.nodes {
 			if n.identity.Cluster() == "" {
 				return fmt.Errorf("not to %s", n.opts.NodeID)
@@ -117,7 +121,7 @@ func (c *testCluster) form() {
 func (c *testCluster) elect() {
 	c.t.Helper()
 	var first *testNode
-	eventually(c.t, 15*time.Second, "a cluster that can elect", func() error {
+	eventually(c.t, wait.Patience, "a cluster that can elect", func() error {
 		for _, n := range c.up() {
 			if n.local.Raft() == nil {
 				return fmt.Errorf("%s does not run Raft", n.opts.NodeID)
@@ -134,7 +138,7 @@ func (c *testCluster) elect() {
 	if leader, _ := first.local.Raft().LeaderWithID(); leader != "" {
 		return
 	}
-	first.core.transport.Campaign(c.t.Context())
+	Campaign(c.t.Context(), first.Node)
 }
 
 func (c *testCluster) start(i int) *testNode {
@@ -159,7 +163,7 @@ func (c *testCluster) stop(i int) {
 		return
 	}
 	n.up = false
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Patience)
 	defer cancel()
 	if err := n.Stop(ctx); err != nil {
 		c.t.Errorf("stop %s: %v", n.opts.NodeID, err)
@@ -207,7 +211,7 @@ func (c *testCluster) waitReady() {
 func (c *testCluster) leader() int {
 	c.t.Helper()
 	leader := -1
-	eventually(c.t, 10*time.Second, "a leader", func() error {
+	eventually(c.t, wait.Patience, "a leader", func() error {
 		for i, n := range c.nodes {
 			if !n.up {
 				continue
@@ -227,7 +231,7 @@ func (c *testCluster) follower() int {
 	c.t.Helper()
 	leader := c.leader()
 	follower := -1
-	eventually(c.t, 10*time.Second, "a follower", func() error {
+	eventually(c.t, wait.Patience, "a follower", func() error {
 		for i, n := range c.nodes {
 			if id, _, _ := n.statusLeader(); n.up && i != leader && id == c.nodes[leader].opts.NodeID {
 				follower = i

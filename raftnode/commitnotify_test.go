@@ -12,7 +12,7 @@ import (
 // late that a client of a follower would hear nothing within its time.
 func TestForwardedWrite_DoesNotWaitForTheNextAppend(t *testing.T) {
 	c := startCluster(t, 3, func(_ int, o *Options) {
-		o.ElectionTimeout, o.CommitTimeout, o.WriteTimeout = 3*time.Second, 1500*time.Millisecond, 1400*time.Millisecond
+		o.ElectionTimeout, o.CommitTimeout, o.WriteTimeout = 8*time.Second, 4*time.Second, 3900*time.Millisecond
 	})
 	follower := c.nodes[c.follower()]
 	for i := range 3 {

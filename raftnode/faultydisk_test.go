@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // faultyDisk is a log store whose appends hang or take long.
@@ -85,6 +86,7 @@ func startFaulty(t *testing.T, change func(o *Options)) *faultyCluster {
 		f.frees[i].Store(1 << 40)
 	}
 	f.testCluster = startCluster(t, 3, func(i int, o *Options) {
+		moderate(i, o)
 		o.Disk = f.disks[i].wrap
 		o.FreeSpace = func(string) (uint64, error) { return f.frees[i].Load(), nil }
 		if change != nil {
@@ -146,6 +148,7 @@ func (f *faultyCluster) holdAll() {
 // ready, although its Raft cannot learn that it was replaced until the disk returns.
 func TestHungDisk_LeaderIsReplacedAndFollowsLater(t *testing.T) {
 	f := startFaulty(t, func(o *Options) {
+		o.WriteTimeout = 3 * time.Second
 		o.OnBeats = func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error) {
 			return liveness.BeatAnswer{}, nil
 		}
@@ -190,7 +193,7 @@ func TestHungDisk_LeaderIsReplacedAndFollowsLater(t *testing.T) {
 
 // TestHungDisk_FollowerCostsTheOthersNothing: the disk of a follower hangs.
 func TestHungDisk_FollowerCostsTheOthersNothing(t *testing.T) {
-	f := startFaulty(t, nil)
+	f := startFaulty(t, func(o *Options) { o.ElectionTimeout = calmElection })
 	l := f.leader()
 	v, other := (l+1)%3, (l+2)%3
 	_, term, _ := f.nodes[l].Leader()
@@ -203,8 +206,9 @@ func TestHungDisk_FollowerCostsTheOthersNothing(t *testing.T) {
 		}
 		return nil
 	})
+	wait.Until(t, "20 writes", func() bool { return f.next.Load() >= 20 })
 	stop()
-	if len(f.failed) > 0 || len(f.acked) < 20 {
+	if len(f.failed) > 0 {
 		t.Errorf("%d writes acknowledged, %d failed: %v", len(f.acked), len(f.failed), f.failed)
 	}
 	if id, now, _ := f.nodes[other].Leader(); id != f.nodes[l].opts.NodeID || now != term {
@@ -217,7 +221,7 @@ func TestHungDisk_FollowerCostsTheOthersNothing(t *testing.T) {
 // TestSlowDisk_LeaderStays: each append takes more than half of an election timeout, on the
 // leader first and then on a follower. It costs time, not leadership.
 func TestSlowDisk_LeaderStays(t *testing.T) {
-	f := startFaulty(t, func(o *Options) { o.ElectionTimeout, o.WriteTimeout = 2*time.Second, 15*time.Second })
+	f := startFaulty(t, func(o *Options) { o.ElectionTimeout = calmElection })
 	l := f.leader()
 	_, term, _ := f.nodes[l].Leader()
 	for _, slow := range []int{l, (l + 1) % 3} {

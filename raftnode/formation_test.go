@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // stays polls that a condition holds for a while.
@@ -42,6 +43,7 @@ func TestFormation_WaitsForAllExpectedNodes(t *testing.T) {
 	})
 	c.start(2)
 	c.waitReady()
+	wait.Until(t, "cluster id", func() bool { return c.nodes[0].fsm.ClusterID() != "" })
 	id := c.nodes[0].fsm.ClusterID()
 	for _, n := range c.nodes {
 		eventually(t, 15*time.Second, "cluster id kept", func() error {

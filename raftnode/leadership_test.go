@@ -98,7 +98,10 @@ func TestLeadership_PrepareStopMovesItAndStillForwards(t *testing.T) {
 }
 
 func TestLeadership_IsolatedLeaderSaysUncertainThenHolds(t *testing.T) {
-	c := startCluster(t, 3, func(_ int, o *Options) { o.WriteTimeout = 2 * time.Second })
+	c := startCluster(t, 3, func(i int, o *Options) {
+		moderate(i, o)
+		o.WriteTimeout = 3 * time.Second
+	})
 	l := c.leader()
 	old := c.nodes[l]
 	c.cutOff(l, true)

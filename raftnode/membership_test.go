@@ -18,7 +18,7 @@ import (
 func TestMembership_LeaderDiesWhileAWipedNodeReturns(t *testing.T) {
 	for _, at := range []string{"removed", "without a vote"} {
 		t.Run(at, func(t *testing.T) {
-			c := startCluster(t, 3, nil)
+			c := startCluster(t, 3, moderate)
 			c.fill(0, 0, 50, 0)
 			l, f := c.leader(), c.follower()
 			old := c.nodes[f].local.ID()
@@ -66,7 +66,7 @@ func TestMembership_LeaderDiesWhileAWipedNodeReturns(t *testing.T) {
 // The addresses on disk were those of before, and no leader was found (hashicorp/consul
 // #457, rqlite/rqlite #1293).
 func TestMembership_AllAddressesChangedAtOnce(t *testing.T) {
-	c := startCluster(t, 3, nil)
+	c := startCluster(t, 3, moderate)
 	if _, err := c.nodes[0].Propose(t.Context(), instance(0)); err != nil {
 		t.Fatal(err)
 	}

@@ -39,9 +39,6 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/visibility"
 )
 
-// visibleWait is how long a write is held for a member that does not follow; decision 006.
-const visibleWait = 10 * time.Millisecond
-
 // Node is one member. Its methods are safe for concurrent use.
 type Node struct {
 	opts   Options
@@ -159,7 +156,7 @@ func (n *Node) assemble() (err error) {
 	n.leadership = newLeadership(n)
 	n.observer = leaderview.New(n.local, n.leadership.leads, o.MaxHolders, n.done)
 	n.visible = visibility.New(visibility.Options{
-		Others: n.local.Others, Wait: visibleWait, Metrics: o.Metrics,
+		Others: n.local.Others, Wait: o.VisibleWait, Metrics: o.Metrics,
 		Dial: func(address string) (visibility.Opener, error) { return n.peers.Client(address) },
 	})
 	n.core = &core{opts: o, fsm: n.fsm, local: n.local, store: n.store, mux: n.mux, visible: n.visible.Committed, log: n.log}
@@ -226,7 +223,7 @@ func assembleFailover(n *Node) {
 		ID: n.local.ID(), ElectionTimeout: n.opts.ElectionTimeout, Servers: n.local.Servers,
 		Network:  failover.PeerPort{Mux: n.mux, Peers: n.peers},
 		Status:   func() failover.Status { return failover.StatusOf(n.local.Raft(), n.store.Hanging() > 0) },
-		Campaign: func(ctx context.Context) bool { return n.core.transport.Campaign(ctx) },
+		Campaign: func(ctx context.Context) bool { return Campaign(ctx, n) },
 		Log:      n.log, Metrics: n.opts.Metrics,
 	})
 	handlers := map[string]QueryHandler{failover.Topic: n.failover.Answer}

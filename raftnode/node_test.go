@@ -50,7 +50,7 @@ func TestNode_RefusalOfApplyIsAnError(t *testing.T) {
 }
 
 func TestNode_LeaderLossKeepsAcknowledgedWrites(t *testing.T) {
-	c := startCluster(t, 3, func(_ int, o *Options) { o.WriteTimeout = 15 * time.Second })
+	c := startCluster(t, 3, nil)
 	l := c.leader()
 	if _, err := c.nodes[l].Propose(context.Background(), instance(0)); err != nil {
 		t.Fatal(err)

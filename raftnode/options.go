@@ -108,6 +108,8 @@ type Options struct {
 
 	// WriteTimeout bounds a write whose context has no earlier deadline.
 	WriteTimeout time.Duration
+	// VisibleWait is how long an answer is held for a member that has not applied the write; decision 006.
+	VisibleWait time.Duration
 	// MaxHolders bounds the writes that wait for a leader.
 	MaxHolders int
 	// Under MinFreeWrites bytes of free disk client writes are refused, under
@@ -152,7 +154,7 @@ func DefaultOptions() Options {
 		SnapshotInterval: 30 * time.Second, SnapshotEntries: 30_000, SnapshotBytes: 64 << 20,
 		TrailingLogs: 60_000, TrailingBytes: 256 << 20,
 		DigestInterval: time.Minute, WriteTimeout: 3 * time.Second, MaxHolders: 1000,
-		MinFreeWrites: 512 << 20, MinFreeLead: 128 << 20,
+		MinFreeWrites: 512 << 20, MinFreeLead: 128 << 20, VisibleWait: 10 * time.Millisecond,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestQueryPeers_EveryOtherMemberThatKnowsAnswers(t *testing.T) {
@@ -20,10 +21,14 @@ func TestQueryPeers_EveryOtherMemberThatKnowsAnswers(t *testing.T) {
 			o.QueryHandlers["hangs"] = func(ctx context.Context, _ []byte) ([]byte, error) { <-ctx.Done(); return nil, ctx.Err() }
 		}
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Patience)
 	defer cancel()
-	answers := c.nodes[0].QueryPeers(ctx, "names", []byte("node "))
-	if len(answers) != 2 || string(answers[c.nodes[1].ID()]) != "node 1" || string(answers[c.nodes[2].ID()]) != "node 2" {
+	var answers map[string][]byte
+	wait.Until(t, "two answers", func() bool { // a connection may still be in its backoff
+		answers = c.nodes[0].QueryPeers(ctx, "names", []byte("node "))
+		return len(answers) == 2
+	})
+	if string(answers[c.nodes[1].ID()]) != "node 1" || string(answers[c.nodes[2].ID()]) != "node 2" {
 		t.Errorf("%q", answers)
 	}
 	for _, topic := range []string{"fails", "unknown"} {
@@ -50,7 +55,7 @@ func TestQueryLeader_OnlyTheLeaderIsAsked(t *testing.T) {
 		}
 	})
 	leader := c.leader()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Patience)
 	defer cancel()
 	for _, n := range c.nodes {
 		want := fmt.Sprintf("node %d", leader)

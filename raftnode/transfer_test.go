@@ -55,7 +55,7 @@ func TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 // TestMembership_RemovedNodeThatRunsOnDisturbsNobody: it was taken out of the
 // configuration while its process goes on.
 func TestMembership_RemovedNodeThatRunsOnDisturbsNobody(t *testing.T) {
-	c := startCluster(t, 3, nil)
+	c := startCluster(t, 3, moderate)
 	l, f := c.leader(), c.follower()
 	for _, n := range c.nodes {
 		n.fsm.removed.Store(&roster.Record{ID: c.nodes[f].ID(), State: roster.Removed})

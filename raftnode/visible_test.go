@@ -1,112 +1,87 @@
 package raftnode
 
 import (
-	"context"
-	"fmt"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
+
+// startInContact starts three nodes of which none falls out of contact by being slow. The
+// tests of package visibility cover that bound, on a fake clock.
+func startInContact(t *testing.T) *testCluster {
+	t.Helper()
+	c := startCluster(t, 3, func(_ int, o *Options) { o.VisibleWait, o.CommitTimeout = time.Hour, time.Second })
+	c.waitInContact()
+	return c
+}
+
+func (c *testCluster) waitInContact() {
+	c.t.Helper()
+	leader := c.nodes[c.leader()]
+	wait.Until(c.t, "contact with all members", func() bool {
+		_, err := leader.Propose(c.t.Context(), command.NoOp{})
+		return err == nil && leader.visible.OutOfContact() == 0
+	})
+}
+
+// writeAndRead writes instance i through one node and expects it on the readers at once.
+func writeAndRead(t *testing.T, i int, writer *testNode, readers ...*testNode) {
+	t.Helper()
+	if _, err := writer.Propose(t.Context(), instance(i)); err != nil {
+		t.Errorf("write %d through %s: %v", i, writer.ID(), err)
+		return
+	}
+	for _, n := range readers {
+		if n.fsm.times(instance(i)) != 1 {
+			t.Errorf("write %d through %s is not there on %s", i, writer.ID(), n.ID())
+		}
+	}
+}
 
 // TestVisible_WhatIsAcknowledgedIsReadOnEveryNode: a client that was answered by one node
 // and read on another in the next moment did not find what it had written in 3 of 100
 // reads under load, and in most of an idle cluster.
 func TestVisible_WhatIsAcknowledgedIsReadOnEveryNode(t *testing.T) {
-	const callers, tries = 64, 10_000
-	c := startCluster(t, 3, nil)
-	leader := c.nodes[c.leader()]
-	var next, counted, missing, away atomic.Int64
+	const callers, writes = 64, 10_000
+	c := startInContact(t)
 	var group sync.WaitGroup
-	deadline := time.Now().Add(2 * time.Minute)
 	for k := range callers {
 		group.Go(func() {
-			writer, reader := c.nodes[k%3], c.nodes[(k/3+k+1)%3]
-			for counted.Load() < tries && time.Now().Before(deadline) {
-				i := int(next.Add(1))
-				misses, out := leader.visible.Missed(), leader.visible.OutOfContact()
-				if _, err := writer.Propose(context.Background(), instance(i)); err != nil {
-					t.Errorf("write: %v", err)
-					return
-				}
-				seen := reader.fsm.times(instance(i)) == 1
-				// What is promised is promised of those in contact, and a busy machine may
-				// hold a member up for longer than that.
-				if out > 0 || leader.visible.Missed() != misses {
-					away.Add(1)
-					continue
-				}
-				counted.Add(1)
-				if !seen {
-					missing.Add(1)
-				}
+			for i := k; i < writes && !t.Failed(); i += callers {
+				writeAndRead(t, i, c.nodes[k%3], c.nodes...)
 			}
 		})
 	}
 	group.Wait()
-	if counted.Load() < tries || missing.Load() > 0 {
-		t.Errorf("%d of %d reads missed what was acknowledged before they began; %d more while a node was out of contact",
-			missing.Load(), counted.Load(), away.Load())
-	}
-	t.Logf("%d reads found all, %d more while a node was out of contact", counted.Load(), away.Load())
 }
 
 // TestVisible_AnIdleClusterReadsItsWritesEverywhere makes one write at a time, while Raft
 // itself tells followers of a commit a second later.
 func TestVisible_AnIdleClusterReadsItsWritesEverywhere(t *testing.T) {
-	c := startCluster(t, 3, func(_ int, o *Options) { o.ElectionTimeout, o.CommitTimeout = 3*time.Second, time.Second })
-	leader := c.nodes[c.leader()]
+	c := startInContact(t)
 	for i := range 100 {
-		misses, out := leader.visible.Missed(), leader.visible.OutOfContact()
-		if _, err := c.nodes[i%3].Propose(context.Background(), instance(i)); err != nil {
-			t.Fatal(err)
-		}
-		for _, n := range c.nodes {
-			if n.fsm.times(instance(i)) != 1 && out == 0 && leader.visible.Missed() == misses {
-				t.Fatalf("write %d through %s is not there on %s", i, c.nodes[i%3].opts.NodeID, n.opts.NodeID)
-			}
-		}
+		writeAndRead(t, i, c.nodes[i%3], c.nodes...)
 	}
 }
 
-// TestVisible_ADeadMemberCostsOneWait stops one member: the writes after that do not wait
+// TestVisible_ADeadMemberCostsOneWait cuts one member off: the writes after that do not wait
 // for it, and when it is back its clients see them again.
 func TestVisible_ADeadMemberCostsOneWait(t *testing.T) {
-	c := startCluster(t, 3, nil)
+	c := startInContact(t)
 	l := c.leader()
-	dead := (l + 1) % 3
+	leader, dead, other := c.nodes[l], (l+1)%3, c.nodes[(l+2)%3]
+	before := leader.visible.Missed()
 	c.cutOff(dead, true)
-	leader := c.nodes[l]
-	write := func(i int) {
-		t.Helper()
-		if _, err := leader.Propose(context.Background(), instance(i)); err != nil {
-			t.Fatal(err)
-		}
+	for i := 0; i < 50 && !t.Failed(); i++ {
+		writeAndRead(t, i, leader, other)
 	}
-	write(0)
-	if leader.visible.OutOfContact() != 1 {
-		t.Fatalf("%d members are out of contact after a wait that one missed", leader.visible.OutOfContact())
-	}
-	misses := leader.visible.Missed()
-	for i := range 50 {
-		write(i)
-	}
-	if now := leader.visible.Missed(); now > misses+1 { // the other may be held up once by the machine
-		t.Errorf("%d waits were missed by a member that was out of contact", now-misses)
+	if missed, out := leader.visible.Missed()-before, leader.visible.OutOfContact(); missed != 1 || out != 1 {
+		t.Errorf("%d waits were missed and %d members are out of contact, want 1 and 1", missed, out)
 	}
 	c.cutOff(dead, false)
-	i := 100
-	eventually(t, 20*time.Second, "level again", func() error {
-		i++
-		write(i)
-		misses, out := leader.visible.Missed(), leader.visible.OutOfContact()
-		write(i + 10_000)
-		if out > 0 || leader.visible.Missed() != misses {
-			return fmt.Errorf("%d out of contact", out)
-		}
-		if c.nodes[dead].fsm.times(instance(i+10_000)) != 1 {
-			t.Error("a write is not there on a member that is in contact again")
-		}
-		return nil
-	})
+	c.waitInContact()
+	writeAndRead(t, 50, leader, c.nodes...)
 }

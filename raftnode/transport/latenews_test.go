@@ -88,6 +88,11 @@ func TestLateNews_NeitherRenewContactNorEndACandidacy(t *testing.T) {
 	contact := r.LastContact()
 	tr.Committed(EntryID{2, 7})
 	wait.Until(t, "timeout that Raft has not seen", func() bool { return time.Since(contact) > 3*heartbeats })
+	wait.Until(t, "the end of the offer", func() bool {
+		tr.notifier.mu.Lock()
+		defer tr.notifier.mu.Unlock()
+		return tr.notifier.told == EntryID{} && tr.notifier.offered == nil
+	})
 	close(stuck)
 	wait.Until(t, "candidate", func() bool { return r.State() == raft.Candidate })
 	for deadline := time.Now().Add(5 * heartbeats); time.Now().Before(deadline); <-time.After(time.Millisecond) {

@@ -89,11 +89,11 @@ func (c *slowConn) SetDeadline(t time.Time) error { c.deadline = t; return nil }
 // A large append over a slow link is no silence.
 func TestTimeout_LargeAppendsHaveTheTimeThatTheyNeed(t *testing.T) {
 	inner := &slowConn{}
-	p := &patient{Conn: inner}
+	p, began := &patient{Conn: inner}, time.Now()
 	if _, err := p.Write(make([]byte, 8<<20)); err != nil || inner.taken != 8<<20 {
 		t.Fatalf("sent %d, %v", inner.taken, err)
 	}
-	if left := time.Until(inner.deadline); left < 9*time.Second || left > 11*time.Second {
+	if left := inner.deadline.Sub(began); left < 9*time.Second || left > 11*time.Second+time.Since(began) {
 		t.Errorf("the answer to 8 MiB is waited for for %v", left)
 	}
 }

@@ -66,7 +66,7 @@ var allowed = map[string][]string{
 	"server/peers":                  {"registry", "internal/codec/peermsg", "internal/peerpb"},
 	"server/offline":                {"fsm", "raftnode/recovery"},
 	"server/diagnostics":            {"registry", "internal/apiv1"},
-	"test/cluster":                  {"registry", "server", "test/freeport", "test/wait", "raft"},
+	"test/cluster":                  {"registry", "raftnode", "server", "test/freeport", "test/wait", "raft"},
 	"test/grpcclient":               {"grpcapi/simclient", "test/wait", "grpcapi/payload"},
 	"test/arch":                     {},
 	"client":                        {"client/internal/..."},

@@ -22,9 +22,6 @@ import (
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
-// electionTimeout is short, but leaves room for fsync and the race detector on two cores.
-const electionTimeout = 300 * time.Millisecond
-
 // Cluster is a number of nodes and the links between them. Its methods are for the test's
 // goroutine, except where they say otherwise.
 type Cluster struct {
@@ -36,6 +33,7 @@ type Cluster struct {
 	// indexes maps peer addresses to indexes of nodes, for the goroutines that dial.
 	indexes sync.Map
 
+	election  time.Duration   // the election timeout of its nodes
 	transport *http.Transport // of the test's own requests
 }
 
@@ -52,13 +50,10 @@ type Member struct {
 	held  bool // its feature level is held
 }
 
-// Start makes a cluster of n nodes and waits until all are ready. tweak, if not nil,
-// changes each node's options. The cluster is stopped when the test ends, which fails it if
-// goroutines or descriptors are left then; so no two of a process's tests may run at once.
-func Start(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
+func start(t testing.TB, n int, election time.Duration, tweak func(*server.Options)) *Cluster {
 	t.Helper()
 	watchLeaks(t)
-	c := &Cluster{t: t, dir: t.TempDir(), transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+	c := &Cluster{t: t, dir: t.TempDir(), election: election, transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 	c.links = make([][]*link, n)
 	for i := range n {
 		c.links[i] = make([]*link, n)
@@ -123,6 +118,9 @@ func (c *Cluster) Running() []*Member {
 // WaitReady waits until all running nodes are ready.
 func (c *Cluster) WaitReady() {
 	c.t.Helper()
+	if c.election == calmElection {
+		c.Until("Raft on all running nodes", c.hurryElection)
+	}
 	c.Until("all running nodes ready", func() bool {
 		for _, m := range c.Running() {
 			if m.Node.Raft().Ready() != nil {
@@ -187,7 +185,7 @@ func (m *Member) Start() {
 	o := server.DefaultOptions()
 	o.NodeID, o.DataDir, o.Advertise = m.ID, m.Dir, m.Peer
 	o.PeerAddr, o.HTTPAddr = m.Peer, "127.0.0.1:0"
-	o.ElectionTimeout = electionTimeout
+	o.ElectionTimeout = m.c.election
 	o.Logger = hclog.New(&hclog.LoggerOptions{Name: m.ID, Level: hclog.Warn, Output: testWriter{m.c.t}})
 	if len(m.c.nodes) > 1 {
 		o.BootstrapExpect = len(m.c.links)
@@ -219,7 +217,7 @@ func (m *Member) Stop() {
 	if m.Node == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Patience)
 	defer cancel()
 	if err := m.Node.Stop(ctx); err != nil {
 		m.c.t.Errorf("stop %s: %v", m.ID, err)

@@ -67,6 +67,11 @@ func (c *Cluster) CheckWrites(t *testing.T, service string, all []Sent) {
 		t.Fatal("not one write was acknowledged")
 	}
 	c.WaitReady()
+	// A write of unknown outcome may still be on its way; a later one through the same node settles it.
+	for _, m := range c.Members() {
+		m.MustRegister(service+"-barrier", "10.1.0.1", m.index, Lasting)
+	}
+	c.Sync()
 	var first []Host
 	for _, m := range c.Members() {
 		var hosts []Host
@@ -94,7 +99,7 @@ func (c *Cluster) CheckWrites(t *testing.T, service string, all []Sent) {
 }
 
 // Fill registers instances of 10.1.0.1, ports from..to-1, several at a time through all
-// running nodes. What an election refused is sent again.
+// running nodes. What an election refused is sent again. On return all of these nodes list them.
 func (c *Cluster) Fill(t *testing.T, service string, from, to int, more ...string) {
 	t.Helper()
 	const clients = 12
@@ -116,4 +121,18 @@ func (c *Cluster) Fill(t *testing.T, service string, from, to int, more ...strin
 		})
 	}
 	wg.Wait()
+	c.Sync()
+}
+
+// Sync waits until every running node has applied all that any of them has applied now. An answer
+// to a write waits only a few milliseconds for other nodes, so call it before reading there.
+func (c *Cluster) Sync() {
+	c.t.Helper()
+	var index uint64
+	for _, m := range c.Running() {
+		index = max(index, m.Node.State().Applied())
+	}
+	for _, m := range c.Running() {
+		c.Until("the last write on "+m.ID, func() bool { return m.Node.State().Applied() >= index })
+	}
 }

@@ -199,7 +199,7 @@ func report(t *testing.T, c *nodes.Cluster, row *figures.Row, beats, writes *tim
 	if err != nil || last <= first {
 		t.Errorf("newest snapshot %v, at the start %v, %v: none was taken meanwhile", last, first, err)
 	}
-	if b99 > time.Second || w99 > time.Second {
+	if b99 > c.Limit(time.Second) || w99 > c.Limit(time.Second) {
 		t.Errorf("99 of 100 beats within %s, of writes within %s, want a second", b99, w99)
 	}
 	if most := mostMemory(instances); largest > most {

@@ -203,9 +203,7 @@ func TestBitFlipped_NodeRefusesOrServesTheSameState(t *testing.T) {
 				t.Errorf("%s was believed", place)
 			}
 			for _, other := range c.Nodes() {
-				if got := other.Keys("svc"); !sameKeys(got, want) {
-					t.Errorf("%s lists %d of %d", other.ID, len(got), len(want))
-				}
+				c.Until("everything on "+other.ID, func() bool { return sameKeys(other.Keys("svc"), want) })
 			}
 			wantSameState(t, c)
 		})

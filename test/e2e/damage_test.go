@@ -64,7 +64,7 @@ func refusesFlippedEntry(t *testing.T, row *figures.Row, store string) {
 func TestBitFlippedInTheLeadersLog_ItEndsAndSendsNothingWrong(t *testing.T) {
 	t.Parallel()
 	row := figures.Track(t, "one bit flipped in a log entry")
-	c := nodes.Start(t, binary, 3)
+	c := nodes.Start(t, binary, 3, unhurried...)
 	leader, away := c.Leader(), c.Followers()[0]
 	away.Kill()
 	// More than the leader keeps in memory.

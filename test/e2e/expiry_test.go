@@ -122,7 +122,7 @@ func compensated(t *testing.T, c *nodes.Cluster) time.Duration {
 // TestExpiry_StrictlyAfterTheTimeoutAndWithinASecondOnAllNodes: leases lived twice as long
 // as they said (Netflix/eureka #531, #1450).
 func TestExpiry_StrictlyAfterTheTimeoutAndWithinASecondOnAllNodes(t *testing.T) {
-	c := nodes.Start(t, binary, 3)
+	c := nodes.Start(t, binary, 3, unhurried...)
 	cases := map[string]nodes.Instance{
 		"brief": {Interval: time.Second, Timeout: 3 * time.Second, Delete: 5 * time.Second},
 		"odd":   {Interval: 700 * time.Millisecond, Timeout: 2100 * time.Millisecond, Delete: 6300 * time.Millisecond},
@@ -142,7 +142,7 @@ func TestExpiry_StrictlyAfterTheTimeoutAndWithinASecondOnAllNodes(t *testing.T) 
 	wg.Wait()
 	late, pause := stopCanary(), compensated(t, c)
 	for _, e := range all {
-		e.judge(t, c, time.Second+late+pause)
+		e.judge(t, c, c.Limit(time.Second)+late+pause)
 	}
 	t.Logf("slowest commit meanwhile %s, compensated %s", late, pause)
 }

@@ -23,6 +23,7 @@ func killForwarder(t *testing.T, row *figures.Row) {
 	c := nodes.Start(t, binary, 3)
 	f := c.Followers()[0]
 	writers := c.Write(32, time.Millisecond, func() []*nodes.Node { return []*nodes.Node{f} })
+	c.Until("a write", func() bool { return !writers.SentAfter(time.Time{}).IsZero() })
 	pass(700 * time.Millisecond)
 	f.Kill()
 	pass(200 * time.Millisecond) // refused connections: nothing is acknowledged any more

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // bad is a request that must be refused with an answer that holds says.
@@ -46,7 +47,7 @@ func TestBadInput_IsNamedAndChangesNothingOnLeaderAndFollower(t *testing.T) {
 	answers := map[string]string{}
 	for _, n := range []*nodes.Node{leader, c.Others(leader)[0]} {
 		for _, b := range badInput() {
-			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+			ctx, cancel := context.WithTimeout(context.Background(), wait.Patience)
 			a, err := n.SendRaw(ctx, b.method, "http://"+n.HTTP+nodes.NS+b.path, b.body)
 			cancel()
 			if err != nil {

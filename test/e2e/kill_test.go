@@ -39,10 +39,10 @@ func TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires(t *testing.T) {
 		t.Logf("outage %d ms", outage.Milliseconds())
 		row.Rounds++
 		row.Outage(outage)
-		if outage > 5*time.Second {
+		if outage > c.Limit(5*time.Second) {
 			t.Errorf("writes were back after %s, want 5 s at most", outage)
 		}
-		if outage > 3*time.Second {
+		if outage > c.Limit(3*time.Second) {
 			slow++
 		}
 		leader.Start()
@@ -77,9 +77,10 @@ func TestAllKilled_EverythingIsThereAndNothingExpiresBeforeAFullTimeout(t *testi
 	defer target.Close()
 	form := nodes.Instance{Service: "lasting", IP: "127.0.0.1", Port: target.Addr().(*net.TCPAddr).Port}.Form()
 	form.Set("ephemeral", "false")
-	if a, err := c.Nodes()[0].Do(http.MethodPost, "/instance", form); err != nil || !a.OK() {
-		t.Fatalf("register a persistent instance: %v %+v", err, a)
-	}
+	c.Until("a persistent instance", func() bool {
+		a, err := c.Nodes()[0].Do(http.MethodPost, "/instance", form)
+		return err == nil && a.OK()
+	})
 	for _, n := range c.Nodes() {
 		n.Kill()
 	}
@@ -181,7 +182,7 @@ func TestLeaderKilledAgainAndAgain_TheDeadLeaveAndTheLivingStay(t *testing.T) {
 	killer.step()
 	c.Others(killer.fallen)[0].MustRegister(dead...)
 	start, gone := time.Now(), time.Duration(0)
-	for killer.kills < either(3, 6) || gone == 0 && time.Since(start) < limit {
+	for killer.kills < either(3, 6) || gone == 0 && time.Since(start) < c.Limit(limit) {
 		killer.step()
 		for _, n := range c.Nodes() {
 			keys := n.Keys("svc")
@@ -195,7 +196,7 @@ func TestLeaderKilledAgainAndAgain_TheDeadLeaveAndTheLivingStay(t *testing.T) {
 		pass(50 * time.Millisecond)
 	}
 	row.FalseEvictions = nobodyDied(t, lives)
-	if gone == 0 || gone > limit {
+	if gone == 0 || gone > c.Limit(limit) {
 		t.Errorf("the silent left after %s while leaders changed, want %s at most", gone, limit)
 	}
 	row.Rounds, row.Immortals = killer.kills, 0

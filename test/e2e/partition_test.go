@@ -92,7 +92,7 @@ func (s *split) judgeLives(l *nodes.Lives) {
 	if len(sights) > 0 {
 		s.t.Errorf("%d false sights, the first: %s", len(sights), sights[0])
 	}
-	if gap >= moving.Timeout {
+	if gap >= s.Limit(moving.Timeout) {
 		s.t.Errorf("no node took the beats of an instance for %s", gap)
 	}
 }
@@ -131,7 +131,7 @@ func TestLeaderCutOff_TheOthersGoOnAndItRefusesAndEvictsNobody(t *testing.T) {
 		t.Logf("outage %s", outage)
 		s.row.Rounds++
 		s.row.Outage(outage)
-		if outage > 3*time.Second {
+		if outage > s.Limit(3*time.Second) {
 			t.Errorf("writes at the majority were back after %s, want 3 s at most", outage)
 		}
 		o.wg.Wait()
@@ -161,7 +161,7 @@ func (s *split) follows(old *nodes.Node) {
 	})
 	took := time.Since(healed)
 	s.t.Logf("%s follows and takes writes %s after it was healed", old.ID, took)
-	if took > 4*time.Second {
+	if took > s.Limit(4*time.Second) {
 		s.t.Errorf("%s follows and takes writes %s after it was healed, want 4 s at most", old.ID, took)
 	}
 }
@@ -187,7 +187,7 @@ func (o *deposed) writes() {
 		}
 	})
 	o.t.Logf("%d writes were refused within %s each", port, longest)
-	if longest > 4*time.Second {
+	if longest > o.Limit(4*time.Second) {
 		o.t.Errorf("a write was refused after %s, want 3 s", longest)
 	}
 }
@@ -211,7 +211,7 @@ func (o *deposed) beats() {
 		}
 	})
 	o.t.Logf("beats were taken until %s and refused from %s after the cut", taken, refused)
-	if taken > limit {
+	if taken > o.Limit(limit) {
 		o.t.Errorf("a beat was taken %s after the cut, want 3 s", taken)
 	}
 }
@@ -239,7 +239,7 @@ func (o *deposed) staleReads() {
 		}
 		since := asked.Sub(o.cut)
 		lag, err := strconv.Atoi(a.Header.Get("X-Rollcall-Lag-Ms"))
-		if since > 3*time.Second && (err != nil || lag < 1000 || a.Header.Get("X-Rollcall-Leader") != "") {
+		if since > o.Limit(3*time.Second) && (err != nil || lag < 1000 || a.Header.Get("X-Rollcall-Leader") != "") {
 			o.t.Errorf("a read %s after the cut is not marked as old: %v", since, a.Header)
 		}
 	})

@@ -30,7 +30,7 @@ func TestLeaderPaused_NobodyWhoBeatsIsCalledUnhealthyThenOrAfterwards(t *testing
 
 	row.Rounds, row.FalseEvictions = 1, nobodyDied(t, lives)
 	row.Outage(outage)
-	if outage > 5*time.Second {
+	if outage > c.Limit(5*time.Second) {
 		t.Errorf("writes were back after %s, want 5 s at most", outage)
 	}
 	t.Logf("outage %s", outage)

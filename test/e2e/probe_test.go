@@ -139,7 +139,7 @@ func shows(c *nodes.Cluster, service, key string, want bool) func() bool {
 func TestProbes_OfManyPersistentInstances(t *testing.T) {
 	many := either(1000, 5000)
 	c := nodes.Start(t, binary, 3)
-	fleet, one := listen(t, "127.0.0.1:0"), listen(t, "127.0.0.1:0")
+	fleet, one := listen(t, "127.0.0.1:0"), listen(t, c.FreeAddress())
 	defer fleet.close()
 	registerMany(t, c, many, fleet.port())
 	registerPersistent(c, c.Nodes()[0], "one", "DEFAULT", one.port())

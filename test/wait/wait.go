@@ -1,4 +1,4 @@
-// Package wait polls conditions in tests. It is for tests only.
+// Package wait polls conditions and measures stalls of the machine. It is for tests only.
 package wait
 
 import (

@@ -78,7 +78,7 @@ export class Cluster {
           join: peers.join(),
           'bootstrap-expect': size,
           'cluster-secret-file': secret,
-          'election-timeout': '2s',
+          'election-timeout': '5s', // longer than any pause that the browser causes
           auth,
         }),
     );

@@ -138,7 +138,7 @@ func (n *Node) Keys(service string) map[string]bool {
 
 // Metric reads one series of /metrics by its name, with labels as they are printed.
 func (n *Node) Metric(series string) (float64, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	a, err := n.Send(ctx, http.MethodGet, "/metrics", nil)
 	if err != nil {

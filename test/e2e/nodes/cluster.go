@@ -22,6 +22,8 @@ const logLines = 25
 // Cluster is a number of node processes. Its methods are for the test's goroutine,
 // except where they say otherwise.
 type Cluster struct {
+	*wait.Stalls // since the cluster was made
+
 	t      testing.TB
 	site   Site
 	binary string
@@ -52,11 +54,12 @@ func NewAt(t testing.TB, site Site, binary string, n int, args ...string) *Clust
 	if err := os.WriteFile(c.SecretFile(), []byte("a secret for tests only"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	c.Stalls = wait.MeasureStalls(t)
 	t.Cleanup(c.close)
 	return c
 }
 
-// Start is New with all nodes started and ready.
+// Start is New with all nodes started and ready, and a log that does not grow by itself.
 func Start(t testing.TB, binary string, n int, args ...string) *Cluster {
 	t.Helper()
 	c := New(t, binary, n, args...)
@@ -64,6 +67,9 @@ func Start(t testing.TB, binary string, n int, args ...string) *Cluster {
 		node.Start()
 	}
 	c.WaitReady(c.nodes...)
+	for _, node := range c.nodes {
+		c.Until("the last entries of the formation on "+node.ID, func() bool { return formed(node) })
+	}
 	return c
 }
 
@@ -105,10 +111,17 @@ func (c *Cluster) Until(what string, cond func() bool) {
 	c.Within(wait.Patience, what, cond)
 }
 
-// Within is Until with a patience of its own. It returns how long it took.
+// Within is Until with a patience of its own, extended as by Limit. It returns how long it took.
 func (c *Cluster) Within(d time.Duration, what string, cond func() bool) time.Duration {
 	c.t.Helper()
-	return wait.Within(c.t, d, what, cond)
+	began := time.Now()
+	return wait.Within(c.t, d+wait.Patience, what, func() bool {
+		asked, holds := time.Since(began), cond()
+		if limit := c.Limit(d); !holds && asked > limit {
+			c.t.Fatalf("no %s within %s", what, limit)
+		}
+		return holds
+	})
 }
 
 // WaitReady waits until each of the nodes answers /readyz with 200.

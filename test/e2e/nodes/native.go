@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -16,6 +17,18 @@ func (n *Node) Native(ctx context.Context, method, route, body string) (Answer, 
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	return send(ctx, n.c.client, method, "http://"+n.HTTP+"/api/v1"+route, "application/json", body)
+}
+
+// formed reports whether n has applied the cluster id and the member records, which a leader writes
+// after it is ready. A node that wants credentials or holds its feature level counts as formed.
+func formed(n *Node) bool {
+	status, _ := n.Native(context.Background(), http.MethodGet, "/status", "")
+	if status.Status/100 == 4 || strings.Contains(strings.Join(n.c.args, " "), "--max-feature-level") {
+		return true
+	}
+	members, _ := n.Native(context.Background(), http.MethodGet, "/members", "")
+	return status.Status == http.StatusOK && !strings.Contains(status.Body, `"clusterId":""`) &&
+		members.Status == http.StatusOK && !strings.Contains(members.Body, `"revision":0`)
 }
 
 // SameHistory waits until all nodes answer with the same bytes for the timeline and for the overrides.

@@ -13,7 +13,7 @@ import (
 // A new cluster of one version is at its feature level at once, and sessions publish
 // through every node.
 func TestFeatureLevel_NewClusterPublishesSessions(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	c.Until("level of sessions on all nodes", func() bool {
 		for _, m := range c.Members() {
 			if m.Node.State().FeatureLevel() < command.LevelOperations {

@@ -20,7 +20,7 @@ import (
 var patient = cluster.Timeouts(500, 4000, 6000)
 
 func TestCluster_RegistrationThroughAFollowerIsListedThereAtOnce(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	f := c.Followers()[0]
 	for i := range 50 {
 		f.MustRegister("svc", "10.0.0.1", 1000+i, cluster.Lasting)
@@ -45,6 +45,7 @@ func TestCluster_LeaderCutOffRefusesWritesAndEvictsNobody(t *testing.T) {
 			for i := range 20 {
 				stops = append(stops, c.BeatAll("svc", "10.0.0.1", 1000+i))
 			}
+			c.Sync()
 			c.Isolate(old, fault)
 			c.AwaitOther(old)
 			if a, err := old.Register("lost", "10.0.0.9", 9); err != nil || a.Status != http.StatusServiceUnavailable {
@@ -109,7 +110,7 @@ func TestCluster_OneWayLossOfAnyLinkKeepsAcknowledgedWrites(t *testing.T) {
 }
 
 func TestCluster_SlowAndChoppedLinksOnlyCostTime(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	f := c.Followers()
 	c.Isolate(f[0], cluster.Fault{Delay: 5 * time.Millisecond, Jitter: 5 * time.Millisecond})
 	c.Isolate(f[1], cluster.Fault{OneByOne: true})

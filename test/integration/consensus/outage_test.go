@@ -124,7 +124,7 @@ func TestReturningFollower_DeposesNobody(t *testing.T) {
 // old view for ever, without an error (alibaba/nacos #6018, #5189, #12151, #6728;
 // nacos-group/r-nacos #139, #206).
 func TestNodeThatWasAway_DoesNotStayStale(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	away := c.Followers()[0]
 	rest := c.Others(away)
 	change := func(round int) {
@@ -149,6 +149,7 @@ func TestNodeThatWasAway_DoesNotStayStale(t *testing.T) {
 	change(1)
 	away.Stop()
 	change(2)
+	c.Sync()
 	away.Start()
 	c.Until("the node ready", func() bool { return away.Node.Raft().Ready() == nil })
 	a, err := away.Do(http.MethodGet, "/instance/list", "serviceName=svc-0")

@@ -78,7 +78,7 @@ func TestPartition_PublishersMoveToTheMajorityUnseen(t *testing.T) {
 // A half-open connection kept its instances healthy for hours (alibaba/nacos #13261, #12095).
 func TestClientLosesPower_ItsInstanceLeavesWithAPush(t *testing.T) {
 	row := figures.Track(t, "gRPC client loses power")
-	c := cluster.Start(t, 3, longTTL)
+	c := cluster.StartCalm(t, 3, longTTL)
 	addr, unplug := cable(t, address(c.Members()[0]))
 	publish(t, connect(t, addr, nil), "orders", simclient.Instance{IP: "10.0.0.1"})
 	everywhere(c, "orders", "10.0.0.1")

@@ -11,7 +11,7 @@ import (
 )
 
 func TestConnections_AreShownByEveryNode(t *testing.T) {
-	c := cluster.Start(t, 3, longTTL)
+	c := cluster.StartCalm(t, 3, longTTL)
 	holder, asked := c.Members()[0], c.Members()[1]
 	client := connect(t, address(holder), nil)
 	publish(t, client, "orders", simclient.Instance{IP: "10.0.0.1"})

@@ -13,7 +13,7 @@ import (
 )
 
 func TestSessions_WhatAFollowerTakesIsSeenEverywhereAndGoesWithItsConnection(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	levelled(c)
 	m := follower(c)
 	publisher := dial(t, m)
@@ -40,7 +40,7 @@ func TestSessions_WhatAFollowerTakesIsSeenEverywhereAndGoesWithItsConnection(t *
 }
 
 func TestSessions_SubscribersOfAllNodesAreTold(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	levelled(c)
 	var readers []*grpcclient.Client
 	for _, m := range c.Members() {
@@ -65,7 +65,7 @@ func TestSessions_SubscribersOfAllNodesAreTold(t *testing.T) {
 
 // Two connections, one key: the end of one must not take the other's instance away.
 func TestSessions_AnInstanceHasAllOfItsOwners(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	levelled(c)
 	first, second := dial(t, c.Members()[0]), dial(t, c.Members()[1])
 	first.Register("orders", "10.0.0.1")
@@ -83,7 +83,7 @@ func TestSessions_AnInstanceHasAllOfItsOwners(t *testing.T) {
 }
 
 func TestSessions_AnOperatorsDeregistrationCounts(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	levelled(c)
 	publisher := dial(t, c.Members()[0])
 	publisher.Batch("orders", "10.0.0.1", "10.0.0.2")
@@ -96,7 +96,7 @@ func TestSessions_AnOperatorsDeregistrationCounts(t *testing.T) {
 // A client that is kicked comes back at once and publishes anew; nothing is missing
 // meanwhile, on any node.
 func TestSessions_AKickHidesNothing(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	levelled(c)
 	old := dial(t, c.Members()[0])
 	old.Register("orders", "10.0.0.1")
@@ -163,7 +163,7 @@ func TestSessions_WithoutAMajorityCallsFailForNowAndAreMadeGood(t *testing.T) {
 // What the clients of a node publish stays while that node stops, until they had time to
 // publish it elsewhere.
 func TestSessions_AStoppingNodeSendsItsClientsAwayUnseen(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	levelled(c)
 	m := follower(c)
 	publisher := dial(t, m)

@@ -38,7 +38,7 @@ func repeatedly(calls ...func()) (stop func()) {
 // (alibaba/nacos #6693, PR #6710; hyperf/hyperf #3873). Each instance lives on one form of
 // beat alone, until one that is silent has gone.
 func TestGroupOfABeat_NoSecondServiceAndNoExpiry(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	full := func(name string, port int) string {
 		return "&beat=" + url.QueryEscape(fmt.Sprintf(`{"ip":"10.1.0.1","port":%d,"serviceName":"%s"}`, port, name))
 	}
@@ -77,9 +77,10 @@ func TestGroupOfABeat_NoSecondServiceAndNoExpiry(t *testing.T) {
 // under the timer of those that beat, and it was evicted when they ended (alibaba/nacos
 // #910; nacos-sdk-python #96). Its timeouts say 1.5 and 3 seconds, in vain.
 func TestBeatOfAPersistentInstance_NeitherConvertsNorEvicts(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	c.Leader().Must(t, http.MethodPost, "/instance", "serviceName=svc&ip=127.0.0.1&port=1&ephemeral=false&"+cluster.Brief)
 	c.Leader().Must(t, http.MethodPost, "/instance", "serviceName=other&ip=10.1.0.1&port=1&"+cluster.Brief)
+	c.Sync()
 	for i, beat := range []string{`{"ip":"127.0.0.1","port":1}`, `{"ip":"127.0.0.1","port":1,"ephemeral":true}`, `{"ip":"127.0.0.1","port":1,"ephemeral":false}`} {
 		text := c.Members()[i].Must(t, http.MethodPut, "/instance/beat", "serviceName=svc&beat="+url.QueryEscape(beat))
 		if !strings.Contains(text, `"code":10200`) {

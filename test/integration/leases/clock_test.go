@@ -61,6 +61,7 @@ func underLeader(t *testing.T, c *cluster.Cluster, service string) {
 		return err == nil && a.Status == http.StatusOK
 	})
 	defer stop()
+	c.Sync()
 	for _, m := range c.Members() {
 		c.Until("only the beating instance of "+service+" on "+m.ID, func() bool {
 			hosts, err := m.List(service)

@@ -16,7 +16,7 @@ var unhurried = cluster.Timeouts(300, 5000, 8000)
 // a flip of its health, a restarted follower and another leader do not bring it back
 // (alibaba/nacos #1814, #11112, #8653, #3934, #11890, #5243; Netflix/eureka #1116, #955).
 func TestDisabledInstance_StaysDisabled(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	c.Leader().MustRegister("svc", "10.1.0.1", 8080, cluster.Timeouts(300, 2000, 120_000), "weight=3")
 	c.Followers()[0].Must(t, http.MethodPatch, "/instance", "serviceName=svc&ip=10.1.0.1&port=8080&enabled=false")
 	for _, m := range c.Running() { // those that were not asked hear of it a moment later
@@ -68,7 +68,7 @@ func TestDisabledInstance_StaysDisabled(t *testing.T) {
 // has the beat's data, not that of an earlier registration, and not nothing
 // (alibaba/nacos #3404; polarismesh/polaris-java #592).
 func TestBeatAfterEviction_BringsWhatTheBeatSays(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	m := c.Followers()[0]
 	m.MustRegister("svc", "10.1.0.1", 8080, cluster.Brief)
 	m.MustRegister("svc", "10.1.0.1", 8080, cluster.Brief, "weight=2")
@@ -86,7 +86,7 @@ func TestBeatAfterEviction_BringsWhatTheBeatSays(t *testing.T) {
 // had not seen the registration yet and was told that there is no such instance
 // (polarismesh/polaris #974, #180).
 func TestBeatRightAfterRegistration_IsKnownOnOtherNodes(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	nodes := c.Members()
 	for i := range 300 {
 		nodes[i%3].MustRegister("svc", "10.1.0.1", 1000+i, cluster.Lasting)
@@ -102,7 +102,7 @@ func TestBeatRightAfterRegistration_IsKnownOnOtherNodes(t *testing.T) {
 // TestTwoClusters_BeatsOfOneDoNotRenewTheOther is about one address in two clusters
 // (alibaba/nacos #3919, #1470).
 func TestTwoClusters_BeatsOfOneDoNotRenewTheOther(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	m := c.Leader()
 	m.MustRegister("svc", "10.1.0.1", 8080, cluster.Short, "clusterName=c1")
 	m.MustRegister("svc", "10.1.0.1", 8080, cluster.Short, "clusterName=c2")
@@ -154,7 +154,7 @@ func TestDeadClients_LeaveWhileANodeIsDown(t *testing.T) {
 }
 
 func TestCluster_SilentInstanceLeavesAndBeatingOneStays(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	f := c.Followers()[0]
 	f.MustRegister("svc", "10.0.0.1", 1, cluster.Short)
 	f.MustRegister("svc", "10.0.0.2", 2, cluster.Short)

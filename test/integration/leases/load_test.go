@@ -55,7 +55,7 @@ func (cr *crowd) disturb() {
 // #8597).
 func TestBeatsUnderLoad_AreAnsweredInTime(t *testing.T) {
 	const instances, beaters = 600, 12
-	c := cluster.Start(t, 3, func(o *server.Options) { o.ElectionTimeout = 2 * time.Second }) // elections are not what is looked at
+	c := cluster.StartCalm(t, 3, nil)
 	c.Fill(t, "svc", 1000, 1000+instances, cluster.Timeouts(2000, 30_000, 60_000))
 	cr := crowd{c: c, done: make(chan struct{})}
 	cr.disturb()
@@ -97,7 +97,7 @@ func TestBeatsUnderLoad_AreAnsweredInTime(t *testing.T) {
 // memory doubled and beats stood still for seconds (rqlite/rqlite #273, #1297, #1016).
 func TestBigSnapshots_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	const instances, beaters = 1200, 8
-	c := cluster.Start(t, 3, func(o *server.Options) {
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 1, 100*time.Millisecond, 100
 	})
 	lives := cluster.Timeouts(3000, 90_000, 180_000)

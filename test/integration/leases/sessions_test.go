@@ -14,7 +14,7 @@ import (
 // peer port, with the shortest TTL.
 func TestSessions_OfLostNodesAndEarlierStartsAreClosedOthersStay(t *testing.T) {
 	// A gRPC port would report these sessions as having no connection, and they would expire.
-	c := cluster.Start(t, 3, func(o *server.Options) { o.SessionTTL, o.GRPCAddr = 10*time.Second, "off" })
+	c := cluster.StartCalm(t, 3, func(o *server.Options) { o.SessionTTL, o.GRPCAddr = 10*time.Second, "off" })
 	nodes := c.Members()
 	c.Until("sessions are known to all", func() bool {
 		for _, m := range nodes {
@@ -37,7 +37,7 @@ func TestSessions_OfLostNodesAndEarlierStartsAreClosedOthersStay(t *testing.T) {
 			t.Fatalf("publish %s: %v", id, err)
 		}
 	}
-	there := func(id string) bool { _, found := nodes[2].Node.State().Session(id); return found }
+	there := func(id string) bool { _, found := nodes[0].Node.State().Session(id); return found }
 	began := time.Now()
 	publish("lost", "a-node-that-is-gone", 1, 1)
 	publish("earlier", nodes[1].ID, 1, 2)
@@ -53,7 +53,7 @@ func TestSessions_OfLostNodesAndEarlierStartsAreClosedOthersStay(t *testing.T) {
 			t.Errorf("the session of %s, which lives, was closed", m.ID)
 		}
 	}
-	if n := nodes[2].Node.State().Service(registry.NewServiceKey("", "", "orders")).Len(); n != 3 {
+	if n := nodes[0].Node.State().Service(registry.NewServiceKey("", "", "orders")).Len(); n != 3 {
 		t.Errorf("%d instances, want the 3 of the living", n)
 	}
 }

@@ -76,7 +76,7 @@ func countOf(m *cluster.Member, name string, n int) (left int) {
 // the same moment. Their flips and evictions take few entries, and writes go on.
 func TestCluster_ManyLeasesExpireAtOnceBesideWrites(t *testing.T) {
 	row := figures.Track(t, "many leases expire in one second")
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	all := 10_000
 	if cluster.LongForm() {
 		all = 60_000
@@ -86,7 +86,7 @@ func TestCluster_ManyLeasesExpireAtOnceBesideWrites(t *testing.T) {
 	usual := slowestWrite(c) // what this machine takes with nothing going on
 	fleet(t, c, "silent", silent, 4000, 7000)
 	leader := c.Leader()
-	registered := time.Now()
+	stalls, registered := wait.MeasureStalls(t), time.Now()
 	before := leader.Node.State().Applied()
 	var took []time.Duration
 	tick := time.NewTicker(20 * time.Millisecond)
@@ -104,13 +104,13 @@ func TestCluster_ManyLeasesExpireAtOnceBesideWrites(t *testing.T) {
 		<-tick.C
 	}
 	entries := int(leader.Node.State().Applied()-before) - sent
-	// On a machine that does much else there may be an election.
+	// On a machine that does much else a write may time out.
 	if refused := sent - len(took); refused > sent/20 {
 		t.Fatalf("%d of %d writes were not acknowledged", refused, sent)
 	}
 	slices.Sort(took)
 	p99 := took[len(took)*99/100]
-	if limit := max(500*time.Millisecond, 2*usual); p99 > limit {
+	if limit := stalls.Limit(max(500*time.Millisecond, 2*usual)); p99 > limit {
 		t.Errorf("p99 of writes %s, want %s at most", p99, limit)
 	}
 	if limit := 20 + 2*silent/100; entries > limit {

@@ -18,7 +18,7 @@ import (
 // #7429).
 func TestVeryLargeService_IsServedWhole(t *testing.T) {
 	const instances, changes = 1500, 10
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	padded := strings.Replace(cluster.Lasting, "metadata=%7B", "metadata=%7B%22k%22%3A%22"+strings.Repeat("v", 250)+"%22%2C", 1)
 	c.Fill(t, "svc", 0, instances, padded)
 	for i := range 30 {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestCluster_EveryChangeThroughAnyNodeIsPushedByTheNodeThatWasAsked(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	followers := c.Followers()
 	asked, other := followers[0], followers[1]
 	u := newSubscriber(t)
@@ -63,7 +63,7 @@ func TestCluster_EveryChangeThroughAnyNodeIsPushedByTheNodeThatWasAsked(t *testi
 }
 
 func TestCluster_SubscribersAndPushStateAreThoseOfAllNodes(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	var clients []*subscriber
 	for _, m := range c.Members() {
 		u := newSubscriber(t)

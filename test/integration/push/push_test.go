@@ -20,7 +20,7 @@ import (
 // #472), and another view of the protect threshold than the list (alibaba/nacos #2031,
 // #5083).
 func TestPush_SaysWhatTheListSays(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	asked := c.Followers()[0]
 	c.Leader().Must(t, http.MethodPost, "/service", "serviceName=svc&protectThreshold=0.5")
 	s := newSubscriber(t)
@@ -61,7 +61,7 @@ func gone(m *cluster.Member, service string, port int) {
 // #4595; alibaba/nacos #60). It goes by a request, by its silence, and together with
 // another.
 func TestPush_TheLastInstanceReallyLeaves(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	for service, leave := range map[string]func(service string){
 		"by-request": func(service string) {
 			c.Followers()[1].Must(t, http.MethodDelete, "/instance", "serviceName="+service+"&ip=10.1.0.1&port=1")
@@ -104,7 +104,7 @@ func TestPush_TheLastInstanceReallyLeaves(t *testing.T) {
 // so that who asked for one cluster got all, or kept it under a key that nobody reads
 // (alibaba/nacos #64, and the cache key of the nacos-sdk-go 1.x).
 func TestPush_EachClusterFilterGetsItsOwnView(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	subscribers := map[string]*subscriber{}
 	for i, clusters := range []string{"c1", "", "c1,c2"} {
 		subscribers[clusters] = newSubscriber(t)
@@ -144,7 +144,7 @@ func TestPush_EachClusterFilterGetsItsOwnView(t *testing.T) {
 // subscriber (Netflix/eureka #1120, #1173).
 func TestPush_BurstIsMergedAndTheLastStateComes(t *testing.T) {
 	const clients, changes = 32, 640 // so many at once that they meet, however slow the machine
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	var all []*subscriber
 	for i := range 12 {
 		s := newSubscriber(t)

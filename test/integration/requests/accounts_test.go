@@ -62,7 +62,7 @@ func mustLogin(t *testing.T, m *cluster.Member, user, password string) string {
 // and after all were restarted, and a permission granted at one holds at all.
 func TestCluster_Accounts(t *testing.T) {
 	out := new(output)
-	c := cluster.Start(t, 3, func(o *server.Options) { o.Auth, o.Stdout = true, out })
+	c := cluster.StartCalm(t, 3, func(o *server.Options) { o.Auth, o.Stdout = true, out })
 	c.Until("a password", func() bool { return passwordLine.MatchString(out.String()) })
 	password := passwordLine.FindStringSubmatch(out.String())[1]
 	nodes := c.Members()

@@ -32,7 +32,7 @@ func leave(m *cluster.Member, text string, after time.Duration) {
 // TestAbandonedRequests_LeakNothing: clients that left in the middle of a call left behind
 // goroutines, watches and descriptors (hashicorp/consul #9647, #15010, #3631).
 func TestAbandonedRequests_LeakNothing(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	c.Fill(t, "svc", 0, 100, cluster.Lasting)
 	requests := func(round int) []string {
 		return []string{
@@ -73,8 +73,7 @@ func TestAbandonedRequests_LeakNothing(t *testing.T) {
 // nacos-sdk-nodejs #61).
 func TestForwardedBeats_OpenNoConnections(t *testing.T) {
 	var dials atomic.Int64
-	c := cluster.Start(t, 3, func(o *server.Options) {
-		o.ElectionTimeout = 2 * time.Second // an election is a reason to connect
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		dial := o.DialPeer
 		o.DialPeer = func(ctx context.Context, address string) (net.Conn, error) {
 			dials.Add(1)

@@ -52,7 +52,7 @@ func split(c call, how string) (query, body string) {
 // leader and through a follower: the answers and the effect are the same
 // (alibaba/nacos #2537: a body was gone once a filter had read it; rqlite/rqlite #329).
 func TestForwarding_LosesNeitherBodyNorQuery(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	through := map[string]*cluster.Member{"leader": c.Leader(), "follower": c.Followers()[0]}
 	want := map[string]string{}
 	for _, how := range []string{"query", "body", "both"} {

@@ -14,7 +14,7 @@ import (
 // data, and count was the size of the page (alibaba/nacos #4477, #5204, #7502, #824,
 // #13449).
 func TestServiceList_PagesWithoutGapsAndPastTheEnd(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	for i := range 25 {
 		c.Leader().MustRegister(fmt.Sprintf("G1@@page-%02d", i), "10.1.0.1", 80, cluster.Lasting)
 	}
@@ -52,7 +52,7 @@ func TestServiceList_PagesWithoutGapsAndPastTheEnd(t *testing.T) {
 // TestList_IsTheSameTextOnEveryNodeAndCall: the order of hosts changed from call to call,
 // and clients took that for news (alibaba/nacos #865, #3471, #3499; nacos-sdk-go #285).
 func TestList_IsTheSameTextOnEveryNodeAndCall(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	for i := range 50 {
 		c.Members()[i%3].MustRegister("svc", fmt.Sprintf("10.1.%d.1", i*37%50), 1000+i*13%50, cluster.Lasting)
 	}

@@ -23,14 +23,7 @@ func (g *guarded) setUp(t testing.TB, posts ...string) {
 			t.Fatalf("%s: %d %s", target, status, text)
 		}
 	}
-	g.Until("the same accounts on all nodes", func() bool {
-		for _, m := range g.Members() {
-			if m.Node.State().Applied() < g.Leader().Node.State().Applied() {
-				return false
-			}
-		}
-		return true
-	})
+	g.Sync()
 }
 
 // TestWrongLoginsFromOneAddress_LockNobodyOut: fifty wrong passwords for made-up users from

@@ -13,7 +13,7 @@ import (
 // TestProbeTimes_AreMeasuredAndShownByEveryNode: the catalog always showed the values of a
 // service that nobody had probed, whose best time is above its worst.
 func TestProbeTimes_AreMeasuredAndShownByEveryNode(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	instance := httptest.NewServer(http.NotFoundHandler())
 	defer instance.Close()
 	c.Leader().MustRegister("db", "127.0.0.1", instance.Listener.Addr().(*net.TCPAddr).Port, "ephemeral=false")

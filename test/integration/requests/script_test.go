@@ -195,7 +195,7 @@ func judgeHost(host map[string]any, fields string) string {
 
 // TestScripts plays every script of testdata through the leader and through a follower.
 func TestScripts(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)

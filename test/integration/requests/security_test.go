@@ -40,7 +40,7 @@ func startGuarded(t testing.TB, tweaks ...func(*server.Options)) *guarded {
 		defer mu.Unlock()
 		return printed.Write(b)
 	})
-	g := &guarded{Cluster: cluster.Start(t, 3, func(o *server.Options) {
+	g := &guarded{Cluster: cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.Auth, o.Stdout = true, out
 		for _, tweak := range tweaks {
 			tweak(o)

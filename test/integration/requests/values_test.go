@@ -36,7 +36,7 @@ func sendAll(t *testing.T, n *cluster.Member, service, ip, port string) map[stri
 // TestPorts_OneRuleInEveryCall: what was no number, or none of a port, gave a 500 or
 // wrapped around in one call and not in another (alibaba/nacos #461, #9680).
 func TestPorts_OneRuleInEveryCall(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	for name, n := range throughBoth(c) {
 		for _, good := range []string{"0", "65535", "08080", " 8080"} {
 			for call, a := range sendAll(t, n, "good."+name, "10.1.0.1", good) {
@@ -65,7 +65,7 @@ func TestPorts_OneRuleInEveryCall(t *testing.T) {
 // so that an instance could register and never leave (alibaba/nacos #978, #2937, #10199,
 // #9234; nacos-group/nacos-examples #38).
 func TestAddresses_OneRuleInEveryCall(t *testing.T) {
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	for name, n := range throughBoth(c) {
 		for ip, want := range map[string]int{
 			"2001:db8::1": 200, "::ffff:10.1.0.1": 200, "::": 200, "fe80::1%eth0": 200, "host-a.internal": 200, "10.1.0.1": 200,

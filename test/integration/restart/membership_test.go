@@ -51,8 +51,7 @@ func wantMembers(t *testing.T, c *cluster.Cluster, moved map[*cluster.Member]str
 // disk panicked, voted twice or was refused for ever (etcd-io/etcd #3504, #20269, #2907;
 // hashicorp/raft #502).
 func TestWipedNode_ComesBackUnderLoadAndDisturbsNobody(t *testing.T) {
-	c := cluster.Start(t, 3, func(o *server.Options) {
-		o.ElectionTimeout = 2 * time.Second // a busy machine may stand still for a moment
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 50, 100*time.Millisecond, 10
 	})
 	wiped := c.Followers()[0]

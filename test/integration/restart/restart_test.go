@@ -44,7 +44,7 @@ func ask(m *cluster.Member, what string) string {
 // disabled and persistent instances came back wrong, or not at all, from a snapshot
 // (alibaba/nacos #2962, #6684, #11178; Netflix/eureka #856).
 func TestSnapshotAndRestart_KeepEveryAnswer(t *testing.T) {
-	c := cluster.Start(t, 3, func(o *server.Options) {
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 50, 100*time.Millisecond, 10
 	})
 	m := c.Leader()

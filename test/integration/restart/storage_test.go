@@ -37,10 +37,10 @@ func size(t *testing.T, m *cluster.Member) (total int64) {
 // ArcadeData/arcadedb #5345).
 func TestLogOfChanges_DoesNotGrowForEver(t *testing.T) {
 	const round, rounds = 600, 5
-	c := cluster.Start(t, 3, func(o *server.Options) {
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 100, 100*time.Millisecond, 50
 	})
-	padding := "metadata=k%3D" + strings.Repeat("v", 2000)
+	padding := strings.Replace(cluster.Lasting, "%7B", "%7B%22k%22%3A%22"+strings.Repeat("v", 2000)+"%22%2C", 1)
 	largest := make([]int64, rounds)
 	for r := range rounds {
 		c.Fill(t, "svc", 0, round/2, padding, fmt.Sprintf("weight=%d", r+1))

@@ -63,7 +63,7 @@ func TestRotation_UnderLoadFailsNoRequest(t *testing.T) {
 	dir, secret := authority(t, nodes...), filepath.Join(t.TempDir(), "secret")
 	put := func(path, text string) { must(t, atomicfile.WriteBytes(path, 0o600, []byte(text))) }
 	put(secret, oldSecret)
-	c := cluster.Start(t, 3, func(o *server.Options) {
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.HTTPS.Cert, o.HTTPS.Key = dir.Cert(o.NodeID), dir.Key(o.NodeID)
 		o.TLSCertFile, o.TLSKeyFile, o.TLSCAFile, o.ClusterSecretFile = o.HTTPS.Cert, o.HTTPS.Key, dir.CA(), secret
 	})

@@ -1,0 +1,51 @@
+package cluster
+
+import (
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/raftnode"
+	"github.com/rollcall-io/rollcall/server"
+)
+
+// Election timeouts. An ordinary pause of a busy machine exceeds the first, but not the second.
+const (
+	briskElection = 300 * time.Millisecond
+	calmElection  = 5 * time.Second
+)
+
+// Start makes a cluster of n nodes and waits until all are ready. tweak, if not nil,
+// changes each node's options. The cluster is stopped when the test ends, which fails it if
+// goroutines or descriptors are left then; so no two of a process's tests may run at once.
+//
+// The cluster replaces a lost leader quickly, and on a busy machine may do so at any time.
+func Start(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
+	t.Helper()
+	return start(t, n, briskElection, tweak)
+}
+
+// StartCalm is Start for tests whose subject is not elections: the leader stays until the test
+// stops it or cuts it off. Noticing such a cut takes five to ten seconds.
+func StartCalm(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
+	t.Helper()
+	return start(t, n, calmElection, tweak)
+}
+
+// hurryElection lets the running node with the longest log campaign, unless there is a leader or a
+// candidate. It reports false while a node has not started Raft.
+func (c *Cluster) hurryElection() (done bool) {
+	var best *raftnode.Node
+	for _, m := range c.Running() {
+		node := m.Node.Raft()
+		status := node.Status()
+		switch {
+		case status.State == "Leader" || status.State == "Candidate":
+			return true
+		case status.State != "Follower":
+			return false
+		case best == nil || status.LastIndex > best.Status().LastIndex:
+			best = node
+		}
+	}
+	return best == nil || raftnode.Campaign(c.t.Context(), best)
+}

@@ -18,7 +18,7 @@ const Nacos = "/nacos/v1/ns"
 
 // clientTimeout is far above the server's own deadline of a write, so that its answer is
 // seen, also by a machine that hashes passwords under the race detector beside other work.
-const clientTimeout = 20 * time.Second
+const clientTimeout = time.Minute
 
 // Answer is what a node said.
 type Answer struct {

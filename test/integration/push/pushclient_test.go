@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 const javaAgent = "Nacos-Java-Client:v1.4.7"
@@ -120,8 +121,8 @@ func parsePush(text []byte) (p push, err error) {
 // await reads packets until one fits, tells whether one came in time, and returns the last
 // one and how many there were. Their times never go back. It may be called from any goroutine.
 func (s *subscriber) await(fits func(pushedList) bool) (p push, packets int, found bool) {
-	for end := time.Now().Add(30 * time.Second); ; {
-		next, came := s.next(max(time.Until(end), time.Millisecond))
+	for {
+		next, came := s.next(wait.Patience) // for each packet: a burst takes as long as the machine needs
 		if !came {
 			return p, packets, false
 		}

@@ -25,7 +25,7 @@ func genAccountsCommand(t *rapid.T) command.Command {
 	}
 	binding := account.RoleBinding{Role: rapid.SampledFrom([]string{"ops", "dev", account.RoleAdmin}).Draw(t, "role"), User: user.Name}
 	permission := account.Permission{Role: binding.Role, Resource: rapid.SampledFrom([]string{"*:*:*", "dev:*:*", ""}).Draw(t, "resource"), Action: "r"}
-	switch rapid.IntRange(0, 7).Draw(t, "about accounts") {
+	switch rapid.IntRange(0, 10).Draw(t, "about accounts") {
 	case 0:
 		return command.AuthInit{Key: testAuthKey, Admin: user}
 	case 1:
@@ -40,6 +40,12 @@ func genAccountsCommand(t *rapid.T) command.Command {
 		return command.RoleRemove{Binding: binding}
 	case 6:
 		return command.PermissionRemove{Permission: permission}
+	case 7:
+		return command.TokenCreate{Token: testToken(user.Name)}
+	case 8:
+		return command.TokenRevoke{Name: user.Name}
+	case 9:
+		return command.Logout{User: user.Name, Login: account.Login{Expires: rapid.Int64Range(0, 3).Draw(t, "expires")}}
 	}
 	return command.PermissionAdd{Permission: permission}
 }
@@ -78,5 +84,54 @@ func TestAccounts_Apply(t *testing.T) {
 	}
 	if _, d := n.Digest(); d != recount(t, n.FSM) {
 		t.Error("the digest is not that of the records")
+	}
+}
+
+func testToken(name string) account.APIToken {
+	return account.APIToken{Name: name, Verifier: testAuthKey + testAuthKey, Namespaces: []string{"dev", "public"},
+		Action: "rw", Created: 1, Expires: 2}
+}
+
+// richTokens is richTimeline at the level of tokens, with their records.
+func richTokens(t testing.TB) *node {
+	n := richTimeline(t)
+	commands := []command.Command{
+		command.TokenCreate{Token: testToken("ci")}, command.TokenCreate{Token: testToken("old")},
+		command.TokenRevoke{Name: "old"}, command.Logout{User: "alice", Login: account.Login{Expires: 9, ID: 7}},
+		command.Logout{User: "admin", Login: account.Login{Expires: 9, ID: 8}},
+	}
+	for _, c := range commands {
+		n.refused(c, registry.ErrUnsupported)
+	}
+	n.ok(command.FeatureLevel{Level: command.LevelTokens})
+	for _, c := range commands {
+		n.ok(c)
+	}
+	return n
+}
+
+func TestLogouts_AreBoundedAndNoneIsForgotten(t *testing.T) {
+	n := richTokens(t)
+	var revoked []account.Login
+	for i := range 2 * account.MaxLogouts {
+		revoked = append(revoked, account.Login{Expires: int64(10 + i*37%401), ID: uint64(i)})
+		n.ok(command.Logout{User: "alice", Login: revoked[i]})
+	}
+	n.ok(command.UserUpdate{User: testUser("alice")}) // the same hash revokes nothing, so the list must stay
+	restored := newFSM(t, Options{})
+	load(t, restored, save(t, n.FSM))
+	a := restored.Accounts()
+	for _, login := range revoked {
+		if !a.LoggedOut("alice", login) || a.LoggedOut("admin", login) {
+			t.Fatalf("%v must be revoked for alice alone", login)
+		}
+	}
+	if l := a.Logouts[1]; len(l.Logins) != account.MaxLogouts || a.LoggedOut("alice", account.Login{Expires: 400}) {
+		t.Errorf("%d log-outs, cutoff %d", len(l.Logins), l.Cutoff)
+	}
+	n.ok(command.UserDelete{Name: "alice"})
+	n.ok(command.UserUpdate{User: account.User{Name: "admin", Hash: strings.ReplaceAll(testUser("").Hash, "x", "y")}})
+	if _, d := n.Digest(); len(n.Accounts().Logouts) != 0 || d != recount(t, n.FSM) {
+		t.Errorf("log-outs outlive their password, in the state or the digest: %v", n.Accounts().Logouts)
 	}
 }

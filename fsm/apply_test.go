@@ -282,6 +282,9 @@ func TestStamp_NeverGoesBack(t *testing.T) {
 // A kind that the codec reads and Apply has no function for would stop every node.
 func TestApply_EveryKindHasAFunction(t *testing.T) {
 	for k := command.KindRegister; k < command.KindEnd; k++ {
+		if k > command.KindMembersSet && k < command.KindTokenCreate {
+			continue // unassigned
+		}
 		if apply.Known(k) != (codec.KindName(k) != "") {
 			t.Errorf("no function for %s", codec.KindName(k))
 		}

@@ -22,7 +22,8 @@ func contents(tb testing.TB, f *FSM) string {
 	g := f.state.Globals
 	fmt.Fprintf(&b, "cluster %q level %d term %d deleted %d\n", g.ClusterID, g.Level, g.TermStart, g.DeletedStamp)
 	fmt.Fprintf(&b, "switches %+v\nnamespaces %+v known %q\n", f.state.Switches, f.state.Records(), f.state.Reg.Namespaces())
-	fmt.Fprintf(&b, "accounts %+v\n", *f.state.Accounts)
+	accounts, _ := json.Marshal(f.state.Accounts) // follows pointers
+	fmt.Fprintf(&b, "accounts %s\n", accounts)
 	for _, ns := range f.state.Reg.Namespaces() {
 		for _, s := range f.state.Reg.Services(ns) {
 			settings := *s

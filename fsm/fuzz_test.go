@@ -16,7 +16,7 @@ import (
 func FuzzReadSnapshot(f *testing.F) {
 	n := newNode(f)
 	f.Add(save(f, n.FSM))
-	for _, name := range []string{"snapshot-v1.bin", "snapshot-v2.bin", "snapshot-v3.bin"} {
+	for _, name := range []string{"snapshot-v1.bin", "snapshot-v2.bin", "snapshot-v3.bin", "snapshot-v4.bin"} {
 		file, err := os.ReadFile(filepath.Join("testdata", name))
 		if err != nil {
 			f.Fatal(err)

@@ -2,8 +2,10 @@ package archive
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
@@ -74,6 +76,7 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 	found.finish(live.Header)
 	if p.KeepsAccounts = found.authKey && !f.found.authKey; p.KeepsAccounts {
 		p.kept = append(accounts, p.kept...)
+		slices.SortStableFunc(p.kept, func(a, b record) int { return cmp.Compare(a.kind, b.kind) })
 	}
 	p.Replaces, p.globals = found.Contents, found.globals
 	p.globals.LastTime = max(p.globals.LastTime, now.UnixMilli())
@@ -81,7 +84,9 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 	return p, nil
 }
 
-func isAccount(k codec.RecordKind) bool { return k >= codec.RecordUser && k <= codec.RecordAuthKey }
+func isAccount(k codec.RecordKind) bool {
+	return k >= codec.RecordUser && k <= codec.RecordAuthKey || k == codec.RecordAPIToken || k == codec.RecordLogouts
+}
 
 // Write writes the snapshot that the cluster installs at Index.
 func (p *Plan) Write(to io.Writer) error {

@@ -23,6 +23,8 @@ func accounts(t *txn.Tx, c command.Command) command.Result {
 	compareLists(t, before.Users, next.Users, codec.AppendUser)
 	compareLists(t, before.Bindings, next.Bindings, codec.AppendBinding)
 	compareLists(t, before.Permissions, next.Permissions, codec.AppendPermission)
+	compareLists(t, before.Tokens, next.Tokens, codec.AppendAPIToken)
+	compareLists(t, before.Logouts, next.Logouts, codec.AppendLogouts)
 	if before.Key != next.Key {
 		t.AddRecord(codec.AppendAuthKey(nil, next.Key))
 	}

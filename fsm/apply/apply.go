@@ -48,6 +48,9 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindRoleRemove:       accounts,
 	command.KindPermissionAdd:    accounts,
 	command.KindPermissionRemove: accounts,
+	command.KindTokenCreate:      accounts,
+	command.KindTokenRevoke:      accounts,
+	command.KindLogout:           accounts,
 
 	command.KindOverrideSet:    on(overrideSet),
 	command.KindOverrideClear:  on(overrideClear),

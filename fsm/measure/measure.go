@@ -86,6 +86,9 @@ func New(reg prometheus.Registerer, gauges []Gauge) *Metrics {
 		if codec.KindName(k) == "" {
 			continue // an unassigned number
 		}
+		if codec.KindName(k) == "" {
+			continue // an unassigned number
+		}
 		for o, name := range outcomeNames {
 			m.commands[k][o] = commands.WithLabelValues(codec.KindName(k), name)
 		}

@@ -24,10 +24,12 @@ func TestAccounts_BadRecords(t *testing.T) {
 		"role of nobody":  {alice, {Kind: codec.RecordBinding, Binding: account.RoleBinding{Role: "ops", User: "bob"}}},
 		"unsorted":        {{Kind: codec.RecordUser, User: testUser("bob")}, alice},
 		"permission":      {{Kind: codec.RecordPermission, Permission: account.Permission{Role: "r", Resource: "x", Action: "all"}}},
+		"bad token":       {{Kind: codec.RecordAPIToken, APIToken: &account.APIToken{Name: "ci"}}},
+		"stray log-outs":  {alice, {Kind: codec.RecordLogouts, Logouts: &account.Logouts{User: "bob"}}},
 		"short key":       {{Kind: codec.RecordAuthKey, AuthKey: "k"}},
 		"a key and a key": {{Kind: codec.RecordAuthKey, AuthKey: testAuthKey}, {Kind: codec.RecordAuthKey, AuthKey: testAuthKey}},
 	} {
-		b := newBuilder(codec.SnapshotHeader{})
+		b := newBuilder(codec.SnapshotHeader{Level: codec.Level})
 		var err error
 		for _, r := range records {
 			if err == nil {

@@ -93,6 +93,7 @@ func (s *Capture) Write(to io.Writer) error {
 	for _, m := range s.members {
 		w.Record(codec.AppendMember(w.Scratch(), m))
 	}
+	writeTokens(w, s.accounts)
 	return w.Finish(s.digest)
 }
 
@@ -139,5 +140,15 @@ func writeAccounts(w *snapshot.Writer, a *account.Accounts) {
 	}
 	if a.Key != "" {
 		w.Record(codec.AppendAuthKey(w.Scratch(), a.Key))
+	}
+}
+
+// writeTokens writes API tokens by name, then log-outs by user.
+func writeTokens(w *snapshot.Writer, a *account.Accounts) {
+	for _, t := range a.Tokens {
+		w.Record(codec.AppendAPIToken(w.Scratch(), t))
+	}
+	for _, l := range a.Logouts {
+		w.Record(codec.AppendLogouts(w.Scratch(), l))
 	}
 }

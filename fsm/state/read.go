@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Read reads and checks a whole snapshot file. texts are those that the state shares. The
@@ -55,6 +56,9 @@ func readSnapshot(from io.Reader) (*builder, error) {
 
 // account takes one record of the accounts from a snapshot.
 func (b *builder) account(r codec.Record) (err error) {
+	if r.Kind >= codec.RecordAPIToken && b.header.Level < command.LevelTokens {
+		return fmt.Errorf("record of kind %d at feature level %d", r.Kind, b.header.Level)
+	}
 	a := &b.accounts
 	switch r.Kind {
 	case codec.RecordUser:
@@ -71,6 +75,11 @@ func (b *builder) account(r codec.Record) (err error) {
 			return fmt.Errorf("the key of tokens is there twice")
 		}
 		a.Key, err = strings.Clone(r.AuthKey), account.ValidateAuthKey(r.AuthKey)
+	case codec.RecordAPIToken:
+		a.Tokens, err = ascending(a.Tokens, r.APIToken.Clone(), r.APIToken.Validate())
+	case codec.RecordLogouts:
+		r.Logouts.User = strings.Clone(r.Logouts.User)
+		a.Logouts, err = ascending(a.Logouts, r.Logouts, a.ValidateLogouts(r.Logouts))
 	}
 	return err
 }

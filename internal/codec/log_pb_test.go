@@ -144,6 +144,9 @@ type Command struct {
 	//	*Command_OverrideClear
 	//	*Command_OverrideExpire
 	//	*Command_MembersSet
+	//	*Command_TokenCreate
+	//	*Command_TokenRevoke
+	//	*Command_Logout
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -540,6 +543,33 @@ func (x *Command) GetMembersSet() *MembersSet {
 	return nil
 }
 
+func (x *Command) GetTokenCreate() *APIToken {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_TokenCreate); ok {
+			return x.TokenCreate
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetTokenRevoke() *Text {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_TokenRevoke); ok {
+			return x.TokenRevoke
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLogout() *Logout {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Logout); ok {
+			return x.Logout
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -692,6 +722,18 @@ type Command_MembersSet struct {
 	MembersSet *MembersSet `protobuf:"bytes,40,opt,name=members_set,json=membersSet,proto3,oneof"`
 }
 
+type Command_TokenCreate struct {
+	TokenCreate *APIToken `protobuf:"bytes,43,opt,name=token_create,json=tokenCreate,proto3,oneof"`
+}
+
+type Command_TokenRevoke struct {
+	TokenRevoke *Text `protobuf:"bytes,44,opt,name=token_revoke,json=tokenRevoke,proto3,oneof"` // the name
+}
+
+type Command_Logout struct {
+	Logout *Logout `protobuf:"bytes,45,opt,name=logout,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -765,6 +807,12 @@ func (*Command_OverrideClear) isCommand_Kind() {}
 func (*Command_OverrideExpire) isCommand_Kind() {}
 
 func (*Command_MembersSet) isCommand_Kind() {}
+
+func (*Command_TokenCreate) isCommand_Kind() {}
+
+func (*Command_TokenRevoke) isCommand_Kind() {}
+
+func (*Command_Logout) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3675,6 +3723,158 @@ func (x *SessionCloseEpochs) GetEpoch() uint64 {
 	return 0
 }
 
+type APIToken struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Signs         bool                   `protobuf:"varint,2,opt,name=signs,proto3" json:"signs,omitempty"`
+	Verifier      string                 `protobuf:"bytes,3,opt,name=verifier,proto3" json:"verifier,omitempty"`
+	Namespaces    []*Text                `protobuf:"bytes,4,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
+	Action        string                 `protobuf:"bytes,5,opt,name=action,proto3" json:"action,omitempty"`
+	CreatedMs     int64                  `protobuf:"varint,6,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"`
+	ExpiresMs     int64                  `protobuf:"varint,7,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *APIToken) Reset() {
+	*x = APIToken{}
+	mi := &file_log_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *APIToken) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*APIToken) ProtoMessage() {}
+
+func (x *APIToken) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
+func (*APIToken) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *APIToken) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *APIToken) GetSigns() bool {
+	if x != nil {
+		return x.Signs
+	}
+	return false
+}
+
+func (x *APIToken) GetVerifier() string {
+	if x != nil {
+		return x.Verifier
+	}
+	return ""
+}
+
+func (x *APIToken) GetNamespaces() []*Text {
+	if x != nil {
+		return x.Namespaces
+	}
+	return nil
+}
+
+func (x *APIToken) GetAction() string {
+	if x != nil {
+		return x.Action
+	}
+	return ""
+}
+
+func (x *APIToken) GetCreatedMs() int64 {
+	if x != nil {
+		return x.CreatedMs
+	}
+	return 0
+}
+
+func (x *APIToken) GetExpiresMs() int64 {
+	if x != nil {
+		return x.ExpiresMs
+	}
+	return 0
+}
+
+type Logout struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ExpiresS      int64                  `protobuf:"varint,1,opt,name=expires_s,json=expiresS,proto3" json:"expires_s,omitempty"`
+	Id            uint64                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
+	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Logout) Reset() {
+	*x = Logout{}
+	mi := &file_log_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Logout) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Logout) ProtoMessage() {}
+
+func (x *Logout) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Logout.ProtoReflect.Descriptor instead.
+func (*Logout) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *Logout) GetExpiresS() int64 {
+	if x != nil {
+		return x.ExpiresS
+	}
+	return 0
+}
+
+func (x *Logout) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Logout) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -3685,7 +3885,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xfc\x13\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xab\x15\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -3738,7 +3938,10 @@ const file_log_proto_rawDesc = "" +
 	"\x0eoverride_clear\x18& \x01(\v2\x1e.rollcall.log.v1.OverrideClearH\x00R\roverrideClear\x12J\n" +
 	"\x0foverride_expire\x18' \x01(\v2\x1f.rollcall.log.v1.OverrideExpireH\x00R\x0eoverrideExpire\x12>\n" +
 	"\vmembers_set\x18( \x01(\v2\x1b.rollcall.log.v1.MembersSetH\x00R\n" +
-	"membersSetB\x06\n" +
+	"membersSet\x12>\n" +
+	"\ftoken_create\x18+ \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\vtokenCreate\x12:\n" +
+	"\ftoken_revoke\x18, \x01(\v2\x15.rollcall.log.v1.TextH\x00R\vtokenRevoke\x121\n" +
+	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logoutB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -3977,7 +4180,23 @@ const file_log_proto_rawDesc = "" +
 	"\x04lost\x18\x03 \x01(\bR\x04lost\">\n" +
 	"\x12SessionCloseEpochs\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\x04R\x05epochb\x06proto3"
+	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\"\xdd\x01\n" +
+	"\bAPIToken\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05signs\x18\x02 \x01(\bR\x05signs\x12\x1a\n" +
+	"\bverifier\x18\x03 \x01(\tR\bverifier\x125\n" +
+	"\n" +
+	"namespaces\x18\x04 \x03(\v2\x15.rollcall.log.v1.TextR\n" +
+	"namespaces\x12\x16\n" +
+	"\x06action\x18\x05 \x01(\tR\x06action\x12\x1d\n" +
+	"\n" +
+	"created_ms\x18\x06 \x01(\x03R\tcreatedMs\x12\x1d\n" +
+	"\n" +
+	"expires_ms\x18\a \x01(\x03R\texpiresMs\"I\n" +
+	"\x06Logout\x12\x1b\n" +
+	"\texpires_s\x18\x01 \x01(\x03R\bexpiresS\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04userb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -3991,7 +4210,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -4039,6 +4258,8 @@ var file_log_proto_goTypes = []any{
 	(*SessionRef)(nil),         // 43: rollcall.log.v1.SessionRef
 	(*SessionClose)(nil),       // 44: rollcall.log.v1.SessionClose
 	(*SessionCloseEpochs)(nil), // 45: rollcall.log.v1.SessionCloseEpochs
+	(*APIToken)(nil),           // 46: rollcall.log.v1.APIToken
+	(*Logout)(nil),             // 47: rollcall.log.v1.Logout
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -4079,32 +4300,36 @@ var file_log_proto_depIdxs = []int32{
 	10, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
 	11, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
 	2,  // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
-	3,  // 38: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 39: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 40: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 41: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 42: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 43: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 44: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 45: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 46: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 47: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 48: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 49: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 50: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 51: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 52: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 53: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 54: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 55: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 56: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 57: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 58: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	59, // [59:59] is the sub-list for method output_type
-	59, // [59:59] is the sub-list for method input_type
-	59, // [59:59] is the sub-list for extension type_name
-	59, // [59:59] is the sub-list for extension extendee
-	0,  // [0:59] is the sub-list for field type_name
+	46, // 38: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
+	13, // 39: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
+	47, // 40: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
+	3,  // 41: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 42: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 43: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 44: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 45: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 46: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 47: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 48: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 49: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 50: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 51: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 52: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 53: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 54: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 55: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 56: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 57: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 58: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 59: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 60: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 61: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 62: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	63, // [63:63] is the sub-list for method output_type
+	63, // [63:63] is the sub-list for method input_type
+	63, // [63:63] is the sub-list for extension type_name
+	63, // [63:63] is the sub-list for extension extendee
+	0,  // [0:63] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -4150,6 +4375,9 @@ func file_log_proto_init() {
 		(*Command_OverrideClear)(nil),
 		(*Command_OverrideExpire)(nil),
 		(*Command_MembersSet)(nil),
+		(*Command_TokenCreate)(nil),
+		(*Command_TokenRevoke)(nil),
+		(*Command_Logout)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -4159,7 +4387,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   46,
+			NumMessages:   48,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

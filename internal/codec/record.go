@@ -43,6 +43,9 @@ const (
 	RecordMinute   RecordKind = 18
 	// RecordMember is a member of the cluster.
 	RecordMember RecordKind = 20
+	// The parts of the accounts that need command.LevelTokens.
+	RecordAPIToken RecordKind = 22
+	RecordLogouts  RecordKind = 23
 )
 
 // Globals are the single values of the replicated state.
@@ -76,11 +79,13 @@ type Record struct {
 	Override *registry.Override
 	Event    *timeline.Event
 	Minute   *timeline.Minute
-	// User, Binding, Permission and AuthKey are the parts of the accounts.
+	// User, Binding, Permission, AuthKey, APIToken and Logouts are the parts of the accounts.
 	User       account.User
 	Binding    account.RoleBinding
 	Permission account.Permission
 	AuthKey    string
+	APIToken   *account.APIToken
+	Logouts    *account.Logouts
 	Member     roster.Record
 	// Session is a session without its publications.
 	Session *registry.Session
@@ -186,42 +191,6 @@ func AppendTombstone(b []byte, k registry.InstanceKey, until int64) []byte {
 	return e.Buf
 }
 
-// AppendUser appends an account.
-func AppendUser(b []byte, u account.User) []byte {
-	e := &wire.Encoder{Buf: b}
-	mark := e.Begin(protowire.Number(RecordUser))
-	value.WriteUser(e, u)
-	e.End(mark)
-	return e.Buf
-}
-
-// AppendBinding appends a role of a user.
-func AppendBinding(b []byte, r account.RoleBinding) []byte {
-	e := &wire.Encoder{Buf: b}
-	mark := e.Begin(protowire.Number(RecordBinding))
-	value.WriteBinding(e, r)
-	e.End(mark)
-	return e.Buf
-}
-
-// AppendPermission appends a permission of a role.
-func AppendPermission(b []byte, p account.Permission) []byte {
-	e := &wire.Encoder{Buf: b}
-	mark := e.Begin(protowire.Number(RecordPermission))
-	value.WritePermission(e, p)
-	e.End(mark)
-	return e.Buf
-}
-
-// AppendAuthKey appends the key that signs tokens.
-func AppendAuthKey(b []byte, key string) []byte {
-	e := &wire.Encoder{Buf: b}
-	mark := e.Begin(protowire.Number(RecordAuthKey))
-	e.Str(1, key)
-	e.End(mark)
-	return e.Buf
-}
-
 // AppendMember appends a member's record.
 func AppendMember(b []byte, m roster.Record) []byte {
 	e := &wire.Encoder{Buf: b}
@@ -282,14 +251,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Event = readEvent(d)
 	case RecordMinute:
 		r.Minute = readMinute(d)
-	case RecordUser:
-		r.User = value.ReadUser(d)
-	case RecordBinding:
-		r.Binding = value.ReadBinding(d)
-	case RecordPermission:
-		r.Permission = value.ReadPermission(d)
-	case RecordAuthKey:
-		r.AuthKey = d.Str(1)
+	case RecordUser, RecordBinding, RecordPermission, RecordAuthKey, RecordAPIToken, RecordLogouts:
+		readAccountRecord(d, r)
 	case RecordMember:
 		r.Member = value.ReadMember(d)
 	case RecordSession:

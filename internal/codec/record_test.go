@@ -132,6 +132,12 @@ var records = map[string]struct {
 	"permission": {
 		codec.AppendPermission(nil, samplePermission), codec.Record{Kind: codec.RecordPermission, Permission: samplePermission},
 	},
+	"API token": {
+		codec.AppendAPIToken(nil, &sampleToken), codec.Record{Kind: codec.RecordAPIToken, APIToken: &sampleToken},
+	},
+	"logouts": {
+		codec.AppendLogouts(nil, &sampleLogouts), codec.Record{Kind: codec.RecordLogouts, Logouts: &sampleLogouts},
+	},
 	"auth key": {codec.AppendAuthKey(nil, "k"), codec.Record{Kind: codec.RecordAuthKey, AuthKey: "k"}},
 	"tombstone": {
 		codec.AppendTombstone(nil, sampleKey, 77),
@@ -253,6 +259,10 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendBinding(nil, r.Binding)
 		case codec.RecordPermission:
 			again = codec.AppendPermission(nil, r.Permission)
+		case codec.RecordAPIToken:
+			again = codec.AppendAPIToken(nil, r.APIToken)
+		case codec.RecordLogouts:
+			again = codec.AppendLogouts(nil, r.Logouts)
 		case codec.RecordAuthKey:
 			again = codec.AppendAuthKey(nil, r.AuthKey)
 		case codec.RecordOverride:

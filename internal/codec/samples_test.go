@@ -79,9 +79,18 @@ var samples = map[string]command.Command{
 	"role-remove":       command.RoleRemove{Binding: account.RoleBinding{Role: "ops"}},
 	"permission-add":    command.PermissionAdd{Permission: samplePermission},
 	"permission-remove": command.PermissionRemove{Permission: samplePermission},
+	"token-create":      command.TokenCreate{Token: sampleToken},
+	"token-revoke":      command.TokenRevoke{Name: "ci"},
+	"logout":            command.Logout{User: "alice", Login: sampleLogouts.Logins[0]},
 
 	"session-publish":      command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{sampleSpec, {}}},
 	"session-publish-none": command.SessionPublish{Session: registry.SessionInfo{ID: "c"}, Service: sampleService},
 	"session-close":        command.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
 	"session-close-epochs": command.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
 }
+
+var (
+	sampleToken = account.APIToken{Name: "ci", Signs: true, Verifier: "ab", Namespaces: []string{"dev", ""},
+		Action: "rw", Created: 1_800_000_000_000, Expires: 1_900_000_000_000}
+	sampleLogouts = account.Logouts{User: "alice", Cutoff: 7, Logins: []account.Login{{Expires: 9, ID: 1 << 63}, {}}}
+)

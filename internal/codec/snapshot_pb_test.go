@@ -175,6 +175,8 @@ type Record struct {
 	//	*Record_Event
 	//	*Record_Minute
 	//	*Record_Member
+	//	*Record_ApiToken
+	//	*Record_Logouts
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -388,6 +390,24 @@ func (x *Record) GetMember() *MemberRecord {
 	return nil
 }
 
+func (x *Record) GetApiToken() *APIToken {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_ApiToken); ok {
+			return x.ApiToken
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetLogouts() *Logouts {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Logouts); ok {
+			return x.Logouts
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -468,6 +488,14 @@ type Record_Member struct {
 	Member *MemberRecord `protobuf:"bytes,20,opt,name=member,proto3,oneof"`
 }
 
+type Record_ApiToken struct {
+	ApiToken *APIToken `protobuf:"bytes,22,opt,name=api_token,json=apiToken,proto3,oneof"`
+}
+
+type Record_Logouts struct {
+	Logouts *Logouts `protobuf:"bytes,23,opt,name=logouts,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -505,6 +533,10 @@ func (*Record_Event) isRecord_Kind() {}
 func (*Record_Minute) isRecord_Kind() {}
 
 func (*Record_Member) isRecord_Kind() {}
+
+func (*Record_ApiToken) isRecord_Kind() {}
+
+func (*Record_Logouts) isRecord_Kind() {}
 
 type Globals struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1689,6 +1721,118 @@ func (x *SessionMark) GetUntilMs() int64 {
 	return 0
 }
 
+type Logouts struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	CutoffS       int64                  `protobuf:"varint,2,opt,name=cutoff_s,json=cutoffS,proto3" json:"cutoff_s,omitempty"`
+	Logins        []*Login               `protobuf:"bytes,3,rep,name=logins,proto3" json:"logins,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Logouts) Reset() {
+	*x = Logouts{}
+	mi := &file_snapshot_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Logouts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Logouts) ProtoMessage() {}
+
+func (x *Logouts) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Logouts.ProtoReflect.Descriptor instead.
+func (*Logouts) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Logouts) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Logouts) GetCutoffS() int64 {
+	if x != nil {
+		return x.CutoffS
+	}
+	return 0
+}
+
+func (x *Logouts) GetLogins() []*Login {
+	if x != nil {
+		return x.Logins
+	}
+	return nil
+}
+
+type Login struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ExpiresS      int64                  `protobuf:"varint,1,opt,name=expires_s,json=expiresS,proto3" json:"expires_s,omitempty"`
+	Id            uint64                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Login) Reset() {
+	*x = Login{}
+	mi := &file_snapshot_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Login) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Login) ProtoMessage() {}
+
+func (x *Login) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Login.ProtoReflect.Descriptor instead.
+func (*Login) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Login) GetExpiresS() int64 {
+	if x != nil {
+		return x.ExpiresS
+	}
+	return 0
+}
+
+func (x *Login) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -1703,7 +1847,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\x86\t\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xfb\t\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -1726,7 +1870,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\boverride\x18\x10 \x01(\v2\x19.rollcall.log.v1.OverrideH\x00R\boverride\x123\n" +
 	"\x05event\x18\x11 \x01(\v2\x1b.rollcall.snapshot.v1.EventH\x00R\x05event\x126\n" +
 	"\x06minute\x18\x12 \x01(\v2\x1c.rollcall.snapshot.v1.MinuteH\x00R\x06minute\x127\n" +
-	"\x06member\x18\x14 \x01(\v2\x1d.rollcall.log.v1.MemberRecordH\x00R\x06memberB\x06\n" +
+	"\x06member\x18\x14 \x01(\v2\x1d.rollcall.log.v1.MemberRecordH\x00R\x06member\x128\n" +
+	"\tapi_token\x18\x16 \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\bapiToken\x129\n" +
+	"\alogouts\x18\x17 \x01(\v2\x1d.rollcall.snapshot.v1.LogoutsH\x00R\alogoutsB\x06\n" +
 	"\x04kind\"\xa4\x01\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -1847,7 +1993,14 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12\x19\n" +
-	"\buntil_ms\x18\x04 \x01(\x03R\auntilMsb\x06proto3"
+	"\buntil_ms\x18\x04 \x01(\x03R\auntilMs\"m\n" +
+	"\aLogouts\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x19\n" +
+	"\bcutoff_s\x18\x02 \x01(\x03R\acutoffS\x123\n" +
+	"\x06logins\x18\x03 \x03(\v2\x1b.rollcall.snapshot.v1.LoginR\x06logins\"4\n" +
+	"\x05Login\x12\x1b\n" +
+	"\texpires_s\x18\x01 \x01(\x03R\bexpiresS\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\x04R\x02idb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -1861,7 +2014,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),       // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),      // 1: rollcall.snapshot.v1.Trailer
@@ -1878,51 +2031,57 @@ var file_snapshot_proto_goTypes = []any{
 	(*Covered)(nil),      // 12: rollcall.snapshot.v1.Covered
 	(*Claim)(nil),        // 13: rollcall.snapshot.v1.Claim
 	(*SessionMark)(nil),  // 14: rollcall.snapshot.v1.SessionMark
-	(*MetadataSet)(nil),  // 15: rollcall.log.v1.MetadataSet
-	(*Text)(nil),         // 16: rollcall.log.v1.Text
-	(*Namespace)(nil),    // 17: rollcall.log.v1.Namespace
-	(*User)(nil),         // 18: rollcall.log.v1.User
-	(*RoleBinding)(nil),  // 19: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),   // 20: rollcall.log.v1.Permission
-	(*Override)(nil),     // 21: rollcall.log.v1.Override
-	(*MemberRecord)(nil), // 22: rollcall.log.v1.MemberRecord
-	(*Pair)(nil),         // 23: rollcall.log.v1.Pair
-	(*Cluster)(nil),      // 24: rollcall.log.v1.Cluster
-	(*Spec)(nil),         // 25: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),     // 26: rollcall.log.v1.LeaseRef
+	(*Logouts)(nil),      // 15: rollcall.snapshot.v1.Logouts
+	(*Login)(nil),        // 16: rollcall.snapshot.v1.Login
+	(*MetadataSet)(nil),  // 17: rollcall.log.v1.MetadataSet
+	(*Text)(nil),         // 18: rollcall.log.v1.Text
+	(*Namespace)(nil),    // 19: rollcall.log.v1.Namespace
+	(*User)(nil),         // 20: rollcall.log.v1.User
+	(*RoleBinding)(nil),  // 21: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),   // 22: rollcall.log.v1.Permission
+	(*Override)(nil),     // 23: rollcall.log.v1.Override
+	(*MemberRecord)(nil), // 24: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),     // 25: rollcall.log.v1.APIToken
+	(*Pair)(nil),         // 26: rollcall.log.v1.Pair
+	(*Cluster)(nil),      // 27: rollcall.log.v1.Cluster
+	(*Spec)(nil),         // 28: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),     // 29: rollcall.log.v1.LeaseRef
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	15, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	16, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	17, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	17, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	18, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	19, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	18, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	19, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	20, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	16, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	20, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	21, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	22, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	18, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	12, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	14, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	21, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	23, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	22, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	23, // 19: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	24, // 20: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	25, // 21: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	26, // 22: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	11, // 23: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
-	13, // 24: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	25, // 25: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	26, // [26:26] is the sub-list for method output_type
-	26, // [26:26] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	24, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	25, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	15, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
+	26, // 21: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 22: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	28, // 23: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	29, // 24: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	11, // 25: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
+	13, // 26: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	28, // 27: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	16, // 28: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	29, // [29:29] is the sub-list for method output_type
+	29, // [29:29] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -1951,6 +2110,8 @@ func file_snapshot_proto_init() {
 		(*Record_Event)(nil),
 		(*Record_Minute)(nil),
 		(*Record_Member)(nil),
+		(*Record_ApiToken)(nil),
+		(*Record_Logouts)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1958,7 +2119,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   15,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,4 +1,4 @@
-// Package account holds users, roles and permissions as one immutable value. It is pure,
+// Package account holds users, roles, permissions and tokens as one immutable value. It is pure,
 // like registry: package auth checks passwords and tokens against it.
 package account
 
@@ -59,6 +59,8 @@ type Accounts struct {
 	Users       []User
 	Bindings    []RoleBinding
 	Permissions []Permission
+	Tokens      []*APIToken
+	Logouts     []*Logouts
 }
 
 // User is the account of a name, and whether there is one.
@@ -131,10 +133,14 @@ func (a *Accounts) SetUser(u User) (*Accounts, error) {
 	if err := ValidateUser(u); err != nil {
 		return a, err
 	}
-	if _, found := a.User(u.Name); !found {
+	old, found := a.User(u.Name)
+	if !found {
 		return a, registry.ErrUserNotFound
 	}
 	next := *a
+	if old != u { // the new password revokes all login tokens
+		next.Logouts = without(a.Logouts, &Logouts{User: u.Name})
+	}
 	next.Users = with(without(a.Users, u), u)
 	return &next, nil
 }
@@ -150,6 +156,7 @@ func (a *Accounts) DropUser(name string) (*Accounts, error) {
 	}
 	next := *a
 	next.Users = without(a.Users, User{Name: name})
+	next.Logouts = without(a.Logouts, &Logouts{User: name})
 	next.Bindings = slices.DeleteFunc(slices.Clone(a.Bindings), func(b RoleBinding) bool { return b.User == name })
 	return &next, nil
 }
@@ -223,26 +230,6 @@ func (a *Accounts) Forbid(p Permission) *Accounts {
 		return a
 	}
 	return &next
-}
-
-type ordered[T any] interface{ Compare(T) int }
-
-// with is a copy of a sorted list with v in its place; a list that has it is returned as
-// it is, and without is the reverse.
-func with[T ordered[T]](list []T, v T) []T {
-	i, found := slices.BinarySearchFunc(list, v, T.Compare)
-	if found {
-		return list
-	}
-	return slices.Insert(slices.Clone(list), i, v)
-}
-
-func without[T ordered[T]](list []T, v T) []T {
-	i, found := slices.BinarySearchFunc(list, v, T.Compare)
-	if !found {
-		return list
-	}
-	return slices.Delete(slices.Clone(list), i, i+1)
 }
 
 // Clone is a copy with texts of its own.

@@ -41,8 +41,12 @@ func ValidatePermission(p Permission) error {
 	if p.Resource == "" || len(p.Resource) > MaxResource || !registry.Plain(p.Resource) {
 		return registry.Invalid("resource", p.Resource, fmt.Sprintf("must be a text of at most %d bytes", MaxResource))
 	}
-	if p.Action != "r" && p.Action != "w" && p.Action != "rw" {
-		return registry.Invalid("action", p.Action, "must be r, w or rw")
+	return validateAction(p.Action)
+}
+
+func validateAction(action string) error {
+	if action != "r" && action != "w" && action != "rw" {
+		return registry.Invalid("action", action, "must be r, w or rw")
 	}
 	return nil
 }

@@ -26,6 +26,15 @@ type (
 	PermissionAdd struct{ Permission account.Permission }
 	// PermissionRemove is Accounts.Forbid.
 	PermissionRemove struct{ Permission account.Permission }
+	// TokenCreate is Accounts.AddToken.
+	TokenCreate struct{ Token account.APIToken }
+	// TokenRevoke is Accounts.DropToken.
+	TokenRevoke struct{ Name string }
+	// Logout is Accounts.LogOut.
+	Logout struct {
+		User  string
+		Login account.Login
+	}
 )
 
 // ApplyToAccounts returns the accounts after c; ok is false when c is no command about accounts.
@@ -48,6 +57,12 @@ func ApplyToAccounts(a *account.Accounts, c Command) (next *account.Accounts, ok
 		next, err = a.Allow(c.Permission)
 	case PermissionRemove:
 		next = a.Forbid(c.Permission)
+	case TokenCreate:
+		next, err = a.AddToken(&c.Token)
+	case TokenRevoke:
+		next = a.DropToken(c.Name)
+	case Logout:
+		next = a.LogOut(c.User, c.Login)
 	default:
 		return a, false, nil
 	}

@@ -47,8 +47,14 @@ const (
 
 	KindMembersSet Kind = 40
 
+	// 41 and 42 are unassigned.
+
+	KindTokenCreate Kind = 43
+	KindTokenRevoke Kind = 44
+	KindLogout      Kind = 45
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 41
+	KindEnd Kind = 46
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -56,13 +62,18 @@ const (
 const LevelSessions = 2
 
 // LevelOperations is the feature level of overrides, the timeline, conditional writes and
-// every other command whose kind follows those of sessions.
+// member records.
 const LevelOperations = 3
+
+// LevelTokens is the feature level of API tokens and log-outs.
+const LevelTokens = 4
 
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindMembersSet:
+		return LevelTokens
 	case k > KindSessionCloseEpochs:
 		return LevelOperations
 	case k >= KindSessionPublish:
@@ -166,3 +177,12 @@ func (SessionClose) CommandKind() Kind { return KindSessionClose }
 
 // CommandKind is KindSessionCloseEpochs.
 func (SessionCloseEpochs) CommandKind() Kind { return KindSessionCloseEpochs }
+
+// CommandKind is KindTokenCreate.
+func (TokenCreate) CommandKind() Kind { return KindTokenCreate }
+
+// CommandKind is KindTokenRevoke.
+func (TokenRevoke) CommandKind() Kind { return KindTokenRevoke }
+
+// CommandKind is KindLogout.
+func (Logout) CommandKind() Kind { return KindLogout }

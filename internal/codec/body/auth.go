@@ -51,3 +51,21 @@ func readPermissionAdd(d *wire.Decoder) command.PermissionAdd {
 func readPermissionRemove(d *wire.Decoder) command.PermissionRemove {
 	return command.PermissionRemove{Permission: value.ReadPermission(d)}
 }
+
+func writeTokenCreate(e *wire.Encoder, c command.TokenCreate) { value.WriteAPIToken(e, &c.Token) }
+func writeTokenRevoke(e *wire.Encoder, c command.TokenRevoke) { e.Str(1, c.Name) }
+
+func readTokenCreate(d *wire.Decoder) command.TokenCreate {
+	return command.TokenCreate{Token: *value.ReadAPIToken(d)}
+}
+
+func readTokenRevoke(d *wire.Decoder) command.TokenRevoke { return command.TokenRevoke{Name: d.Str(1)} }
+
+func writeLogout(e *wire.Encoder, c command.Logout) {
+	value.WriteLogin(e, c.Login)
+	e.Str(3, c.User)
+}
+
+func readLogout(d *wire.Decoder) command.Logout {
+	return command.Logout{Login: value.ReadLogin(d), User: d.Str(3)}
+}

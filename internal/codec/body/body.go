@@ -56,6 +56,9 @@ var bodies = [command.KindEnd]Body{
 	command.KindRoleRemove:       row("role_remove", 1, writeRoleRemove, readRoleRemove),
 	command.KindPermissionAdd:    row("permission_add", 1, writePermissionAdd, readPermissionAdd),
 	command.KindPermissionRemove: row("permission_remove", 1, writePermissionRemove, readPermissionRemove),
+	command.KindTokenCreate:      row("token_create", 1, writeTokenCreate, readTokenCreate),
+	command.KindTokenRevoke:      row("token_revoke", 1, writeTokenRevoke, readTokenRevoke),
+	command.KindLogout:           row("logout", 1, writeLogout, readLogout),
 
 	command.KindOverrideSet:    row("override_set", 1, writeOverrideSet, readOverrideSet),
 	command.KindOverrideClear:  row("override_clear", 1, writeOverrideClear, readOverrideClear),

@@ -82,12 +82,12 @@ func TestToken(t *testing.T) {
 	w := newWorld(t)
 	alice, _ := w.accounts.User("alice")
 	token := w.Token(alice)
-	if got, err := w.Verify(token); err != nil || got != alice {
+	if got, err := w.Verify(token); err != nil || got.Name != alice.Name {
 		t.Fatal(got, err)
 	}
 	parts := strings.Split(token, ".")
 	none := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`))
-	other := base64.RawURLEncoding.EncodeToString([]byte(`{"sub":"admin","exp":9999999999,"ver":"` + version(alice) + `"}`))
+	other := base64.RawURLEncoding.EncodeToString([]byte(`{"sub":"admin","exp":9999999999,"ver":"` + version(alice.Hash) + `"}`))
 	for name, bad := range map[string]string{
 		"empty": "", "dots": "...", "no signature": parts[0] + "." + parts[1] + ".", "alg none": none + "." + parts[1] + ".",
 		"none with a signature": none + "." + parts[1] + "." + encode(sign(w.accounts.Key, none+"."+parts[1])),

@@ -1,5 +1,5 @@
-// Package auth tells who a caller is and what he may do: passwords, tokens, permissions,
-// and the turns in which passwords are checked.
+// Package auth tells who a caller is and what he may do: passwords, tokens, signatures,
+// permissions, and the turns in which passwords are checked.
 //
 // The accounts are part of the replicated state; this package only reads them. What it
 // keeps itself, failed tries and passwords that were right a moment ago, belongs to one

@@ -16,8 +16,7 @@ var (
 	// ErrUnknownUser says that no account proved itself: no credentials, no such user or
 	// a wrong password, which are not told apart.
 	ErrUnknownUser error = refusal("unknown user!")
-	// ErrTokenInvalid says that a token was not made with the cluster's key, or for an
-	// account or password that is no more.
+	// ErrTokenInvalid says that a token was not made with the cluster's key, or is revoked.
 	ErrTokenInvalid error = refusal("token invalid!")
 	// ErrTokenExpired says that a token is too old.
 	ErrTokenExpired error = refusal("token expired!")
@@ -25,9 +24,18 @@ var (
 	ErrDenied error = refusal("authorization failed!")
 )
 
+// Refusals of signatures, which Nacos itself does not check.
+var (
+	// ErrSignatureInvalid says that the access key is unknown, the secret key is wrong, or the
+	// signature names another service than the request.
+	ErrSignatureInvalid error = refusal("signature invalid!")
+	// ErrSignatureExpired says that the time of a right signature is outside ReplayWindow.
+	ErrSignatureExpired error = refusal("signature expired! check the clocks of client and server")
+)
+
 // Refused tells whether an error says no to the caller, now and at every other node, in
 // difference to one that says that this node cannot tell now. It matches all errors of
-// the list above, wrapped or not.
+// the lists above, wrapped or not.
 func Refused(err error) bool {
 	var r refusal
 	return errors.As(err, &r)

@@ -1,74 +1,138 @@
 package auth
 
 import (
+	"cmp"
 	"context"
+	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Credentials are what a caller shows, taken from wherever the protocol has them. A token
-// counts before user and password.
+// counts first, then user and password, then a signature.
 type Credentials struct {
-	Token          string
+	// Token is a login token or the secret of an API token.
+	Token string
+	// User and Password may also be the name and secret of an API token: Nacos clients have no
+	// setting for a token.
 	User, Password string
+	Signature      account.Signature
 	// Address is where the caller is, for slowing those who guess: the address of the peer,
 	// or what Proxies.Client makes of it. No text of the caller's own choice.
 	Address string
 }
 
-// Identity is a caller who proved to be a user. It says what was proven then: Authorize
-// looks whether it still holds. The zero Identity is nobody. It can be compared and kept,
-// for a connection that shows its credentials once.
+// Empty reports whether the caller is anonymous.
+func (c Credentials) Empty() bool {
+	return c.Token == "" && c.User == "" && c.Signature.AccessKey == ""
+}
+
+// Identity is a caller who proved to be a user or to hold an API token. It says what was proven
+// then: Authorize looks whether it still holds. The zero Identity is nobody. It can be compared
+// and kept, for a connection that shows its credentials once.
 type Identity struct {
-	// Name is the user's.
-	Name    string
-	version string
+	// Name is the user's, or `token:NAME`. A user may have such a name too: ask APIToken.
+	Name     string
+	token    string
+	verifier string // the user's password hash or the API token's verifier
+	login    account.Login
+	scope    scope
 }
 
-// Authenticate proves a caller by a token, which takes no time, or by user and password,
-// which may wait: see Password. No credentials are an ErrUnknownUser. Errors for which
-// Refused is false say that this node cannot tell now.
+// APIToken returns the name of the caller's API token, "" for a user.
+func (id Identity) APIToken() string { return id.token }
+
+// Login returns the login token that a user showed; ok is false for any other credential.
+func (id Identity) Login() (login account.Login, ok bool) {
+	return id.login, id.login != account.Login{}
+}
+
+// Authenticate proves a caller. Only a user's password may have to wait: see Password. No
+// credentials are an ErrUnknownUser. Errors for which Refused is false say that this node cannot
+// tell now.
 func (a *Authority) Authenticate(ctx context.Context, c Credentials) (Identity, error) {
-	var u account.User
-	var err error
-	if c.Token != "" {
-		u, err = a.Verify(c.Token)
-	} else {
-		u, err = a.Password(ctx, c.User, c.Password, c.Address)
+	if c.Token != "" || c.User == "" {
+		return a.withoutPassword(c)
 	}
-	if err != nil {
-		return Identity{}, err
+	if nameInSecret(c.Password) == c.User {
+		if id, err := a.bySecret(c.Password); err != ErrTokenInvalid { // else it may be a user's password
+			return id, err
+		}
 	}
-	return Identity{u.Name, version(u)}, nil
+	u, err := a.Password(ctx, c.User, c.Password, c.Address)
+	return Identity{Name: u.Name, verifier: u.Hash}, err
 }
 
-// Issue is a token for a caller who was proven, good at every node, and whether he is an
+func (a *Authority) withoutPassword(c Credentials) (Identity, error) {
+	switch {
+	case strings.HasPrefix(c.Token, secretPrefix):
+		return a.bySecret(c.Token)
+	case c.Token != "":
+		return a.Verify(c.Token)
+	case c.Signature.AccessKey != "":
+		return a.bySignature(c.Signature)
+	}
+	return Identity{}, ErrUnknownUser
+}
+
+// Claimed returns whose credentials c claims to be, for the audit log. It is "" unless the cluster
+// knows the name: an unknown one may be a password in the wrong field.
+func (a *Authority) Claimed(c Credentials) string {
+	accounts := a.accounts()
+	if claims, _, ok := openToken(accounts.Key, c.Token); ok {
+		return claims.Subject
+	}
+	if u, found := accounts.User(c.User); found {
+		return u.Name
+	}
+	if t := accounts.Token(cmp.Or(nameInSecret(c.Token), c.User, c.Signature.AccessKey)); t != nil {
+		return machine(t).Name
+	}
+	return ""
+}
+
+// Issue is a login token for a caller who was proven, good at every node, and whether he is an
 // administrator. It does not block. Errors are those of Authorize, but ErrDenied.
 func (a *Authority) Issue(id Identity) (token string, admin bool, err error) {
-	accounts, err := a.present(id)
-	if err != nil {
+	if err := a.Present(id); err != nil {
 		return "", false, err
 	}
-	u, _ := accounts.User(id.Name) // is there: present
-	return a.Token(u), Admin(accounts, id.Name), nil
+	return a.tokenOf(id), a.Administer(id) == nil, nil
 }
 
 // Authorize is nil when a caller may do something, as the accounts are now: it does not
-// block. The error is ErrUnknownUser for nobody, ErrTokenInvalid when the user was deleted
-// or has another password since, ErrDenied when no role of the user permits it.
+// block. The error is ErrUnknownUser for nobody, ErrTokenInvalid after a revocation,
+// ErrTokenExpired after the end of an API token, ErrSignatureInvalid for what the signature does
+// not name, ErrDenied without a permission.
 func (a *Authority) Authorize(id Identity, action Action, r Resource) error {
-	accounts, err := a.present(id)
-	if err == nil && !Allowed(accounts, id.Name, r, action) {
-		err = ErrDenied
-	}
+	_, err := a.permission(id, action, r)
 	return err
+}
+
+// permission is Authorize, and also returns the permission of a role if one was needed.
+func (a *Authority) permission(id Identity, action Action, r Resource) (by account.Permission, err error) {
+	accounts, err := a.present(id)
+	var allowed bool
+	switch {
+	case err != nil:
+		return by, err
+	case !id.scope.covers(r, action):
+		return by, ErrSignatureInvalid
+	case id.token != "":
+		allowed = tokenAllows(accounts.Token(id.token), r, action)
+	default:
+		by, allowed = allowedBy(accounts, id.Name, r, action)
+	}
+	if !allowed {
+		return by, ErrDenied
+	}
+	return by, nil
 }
 
 // Administer is nil for an administrator. Errors are those of Authorize.
 func (a *Authority) Administer(id Identity) error {
 	accounts, err := a.present(id)
-	if err == nil && !Admin(accounts, id.Name) {
+	if err == nil && (id.token != "" || !Admin(accounts, id.Name)) {
 		err = ErrDenied
 	}
 	return err
@@ -81,45 +145,33 @@ func (a *Authority) Present(id Identity) error {
 	return err
 }
 
+// confirmed returns id unless it is revoked or has ended.
+func (a *Authority) confirmed(id Identity) (Identity, error) {
+	if err := a.Present(id); err != nil {
+		return Identity{}, err
+	}
+	return id, nil
+}
+
 func (a *Authority) present(id Identity) (*account.Accounts, error) {
 	accounts := a.accounts()
-	if id.Name == "" {
-		return accounts, ErrUnknownUser
-	}
-	if u, found := accounts.User(id.Name); !found || version(u) != id.version {
-		return accounts, ErrTokenInvalid
+	switch {
+	case id.Name == "":
+		return nil, ErrUnknownUser
+	case id.token != "":
+		t := accounts.Token(id.token)
+		if t == nil || t.Verifier != id.verifier {
+			return nil, ErrTokenInvalid
+		}
+		if a.now().UnixMilli() >= t.Expires {
+			return nil, ErrTokenExpired
+		}
+	default:
+		u, found := accounts.User(id.Name)
+		login, byToken := id.Login()
+		if !found || u.Hash != id.verifier || byToken && accounts.LoggedOut(id.Name, login) {
+			return nil, ErrTokenInvalid
+		}
 	}
 	return accounts, nil
-}
-
-// Tokens answers what a caller may do who shows a token with each call. Its methods do not
-// block. Errors are those of Authenticate and Authorize.
-type Tokens struct{ authority *Authority }
-
-// Tokens are for a protocol that has no passwords.
-func (a *Authority) Tokens() Tokens { return Tokens{a} }
-
-// Service asks for one service, to read or to write it.
-func (t Tokens) Service(token string, key registry.ServiceKey, write bool) error {
-	action := Read
-	if write {
-		action = Write
-	}
-	return t.may(token, action, Service(key))
-}
-
-// Namespace asks to read a whole namespace.
-func (t Tokens) Namespace(token, namespace string) error {
-	return t.may(token, Read, Namespace(namespace))
-}
-
-func (t Tokens) may(token string, action Action, r Resource) error {
-	if token == "" {
-		return ErrUnknownUser
-	}
-	u, err := t.authority.Verify(token)
-	if err != nil {
-		return err
-	}
-	return t.authority.Authorize(Identity{u.Name, version(u)}, action, r)
 }

@@ -27,7 +27,7 @@ func TestAuthority_AuthenticateAndAuthorize(t *testing.T) {
 	if err != nil || alice.Name != "alice" {
 		t.Fatal(alice, err)
 	}
-	if byToken, err := w.prove(Credentials{Token: w.Token(account), User: "root", Password: "wrong"}); err != nil || byToken != alice {
+	if byToken, err := w.prove(Credentials{Token: w.Token(account), User: "root", Password: "wrong"}); err != nil || byToken.Name != alice.Name {
 		t.Errorf("by a token: %v, %v", byToken, err)
 	}
 	root, err := w.prove(Credentials{User: "root", Password: "r"})

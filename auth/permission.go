@@ -38,8 +38,14 @@ func Admin(a *account.Accounts, user string) bool { return a.Has(user, account.R
 
 // Allowed tells whether one of the user's roles permits an action on a resource.
 func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
+	_, allowed := allowedBy(a, user, r, action)
+	return allowed
+}
+
+// allowedBy is Allowed with the permission that decides; an administrator needs none.
+func allowedBy(a *account.Accounts, user string, r Resource, action Action) (by account.Permission, allowed bool) {
 	if Admin(a, user) {
-		return true
+		return by, true
 	}
 	for _, b := range a.Bindings {
 		if b.User != user {
@@ -47,11 +53,11 @@ func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
 		}
 		for _, p := range a.PermissionsOf(b.Role) {
 			if strings.IndexByte(p.Action, byte(action)) >= 0 && Covers(p.Resource, r) {
-				return true
+				return p, true
 			}
 		}
 	}
-	return false
+	return by, false
 }
 
 // kindPrefix stands before the service in a permission: Nacos has others for

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"strings"
@@ -25,6 +26,10 @@ type claims struct {
 	Subject string `json:"sub"`
 	Expires int64  `json:"exp"`
 	Version string `json:"ver"`
+	// Nonce makes two logins of one second differ, so that a log-out ends only one.
+	Nonce string `json:"jti"`
+	// APIToken names the API token that logged in; it is empty for a user.
+	APIToken string `json:"api,omitempty"`
 }
 
 // NewKey is a random key for signing tokens.
@@ -35,47 +40,66 @@ func NewKey() string {
 }
 
 // Token is a JSON web token, signed with the cluster's key, that proves the user to every
-// node until it expires or the password changes. Without a key it is "".
+// node until it expires or is revoked. Without a key it is "".
 func (a *Authority) Token(u account.User) string {
+	return a.tokenOf(Identity{Name: u.Name, verifier: u.Hash})
+}
+
+func (a *Authority) tokenOf(id Identity) string {
 	key := a.accounts().Key
 	if key == "" {
 		return ""
 	}
-	text, _ := json.Marshal(claims{u.Name, a.now().Add(a.ttl).Unix(), version(u)}) // never fails: texts and a number
+	c := claims{id.Name, a.now().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token}
+	text, _ := json.Marshal(c) // never fails: texts and a number
 	signed := header + "." + encode(text)
 	return signed + "." + encode(sign(key, signed))
 }
 
-// Verify is the user whom a token proves; the error is ErrTokenInvalid or ErrTokenExpired.
-func (a *Authority) Verify(token string) (account.User, error) {
+// Verify is the caller whom a login token proves; the error is ErrTokenInvalid or ErrTokenExpired.
+func (a *Authority) Verify(token string) (Identity, error) {
 	accounts := a.accounts()
+	c, tokenID, ok := openToken(accounts.Key, token)
+	if !ok {
+		return Identity{}, ErrTokenInvalid
+	}
+	if a.now().Unix() >= c.Expires {
+		return Identity{}, ErrTokenExpired
+	}
+	var id Identity
+	if c.APIToken == "" {
+		u, _ := accounts.User(c.Subject)
+		id = Identity{Name: u.Name, verifier: u.Hash, login: account.Login{Expires: c.Expires, ID: tokenID}}
+	} else if t := accounts.Token(c.APIToken); t != nil {
+		id = machine(t)
+	}
+	if id.Name == "" || version(id.verifier) != c.Version {
+		return Identity{}, ErrTokenInvalid
+	}
+	return a.confirmed(id)
+}
+
+// openToken returns the claims of a token that key signed. Its id comes from the signature, so
+// tokens of earlier versions, which have no nonce, can be revoked too.
+func openToken(key, token string) (c claims, id uint64, ok bool) {
 	at := strings.LastIndexByte(token, '.')
-	if at < 0 || len(token) > maxToken || accounts.Key == "" {
-		return account.User{}, ErrTokenInvalid
+	if at < 0 || len(token) > maxToken || key == "" {
+		return c, 0, false
 	}
 	// Compared as text: decoding would take several texts for one signature.
-	if !hmac.Equal([]byte(token[at+1:]), []byte(encode(sign(accounts.Key, token[:at])))) {
-		return account.User{}, ErrTokenInvalid
+	mac := sign(key, token[:at])
+	if !hmac.Equal([]byte(token[at+1:]), []byte(encode(mac))) {
+		return c, 0, false
 	}
 	first, body, _ := strings.Cut(token[:at], ".")
 	text, err := base64.RawURLEncoding.DecodeString(body)
-	var c claims
-	if first != header || err != nil || json.Unmarshal(text, &c) != nil {
-		return account.User{}, ErrTokenInvalid
-	}
-	if a.now().Unix() >= c.Expires {
-		return account.User{}, ErrTokenExpired
-	}
-	u, found := accounts.User(c.Subject)
-	if !found || version(u) != c.Version {
-		return account.User{}, ErrTokenInvalid
-	}
-	return u, nil
+	ok = first == header && err == nil && json.Unmarshal(text, &c) == nil
+	return c, binary.BigEndian.Uint64(mac), ok
 }
 
-// version names the password that a user has now.
-func version(u account.User) string {
-	sum := sha256.Sum256([]byte(u.Hash))
+// version names a password hash or the verifier of an API token without showing it.
+func version(verifier string) string {
+	sum := sha256.Sum256([]byte(verifier))
 	return hex.EncodeToString(sum[:8])
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // starting is what Nacos says while it starts.
@@ -151,12 +152,19 @@ func (c *call) token() string {
 	return bearer
 }
 
+// proof collects the credentials of the call.
+func (c *call) proof() account.Proof {
+	h := c.in.Headers
+	return account.Proof{Token: c.token(), Address: c.conn.Addr().Addr().Unmap().String(),
+		Signature: account.Signature{AccessKey: h["ak"], Data: h["data"], MAC: h["signature"]}}
+}
+
 // may asks whether the caller may read or write a service.
 func (c *call) may(key registry.ServiceKey, write bool) error {
 	if c.opts.Access == nil {
 		return nil
 	}
-	return c.judged(c.opts.Access.Service(c.token(), key, write))
+	return c.judged(c.opts.Access.Service(c.proof(), key, write))
 }
 
 // mayScan asks whether the caller may read a namespace.
@@ -164,13 +172,13 @@ func (c *call) mayScan(namespace string) error {
 	if c.opts.Access == nil {
 		return nil
 	}
-	return c.judged(c.opts.Access.Namespace(c.token(), namespace))
+	return c.judged(c.opts.Access.Namespace(c.proof(), namespace))
 }
 
-func (c *call) judged(err error) error {
+func (c *call) judged(grant account.Grant, err error) error {
 	if err != nil {
 		return denied{err}
 	}
-	c.conn.Proven()
+	c.conn.Proven(grant)
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -393,15 +394,22 @@ func TestLifecycle_ServiceListsAreSortedAndPaged(t *testing.T) {
 // keys opens services to tokens.
 type keys map[string]string
 
-func (k keys) Service(token string, s registry.ServiceKey, write bool) error {
-	may := k[token]
+func (k keys) Service(p account.Proof, s registry.ServiceKey, write bool) (account.Grant, error) {
+	may := k[p.Token]
 	if may == "*" || may == s.Name()+":r" && !write || may == s.Name()+":w" {
-		return nil
+		return lasting{}, nil
 	}
-	return errors.New("authorization failed!")
+	return nil, errors.New("authorization failed!")
 }
 
-func (k keys) Namespace(token, _ string) error { return k.Service(token, registry.ServiceKey{}, false) }
+func (k keys) Namespace(p account.Proof, _ string) (account.Grant, error) {
+	return k.Service(p, registry.ServiceKey{}, false)
+}
+
+// lasting is a grant that is never revoked.
+type lasting struct{}
+
+func (lasting) Holds() bool { return true }
 
 func TestAccess_EveryKindOfCallIsRefusedInItsOwnType(t *testing.T) {
 	w := start(t, func(o *grpcapi.Options) { o.Access = keys{"root": "*", "reader": "orders:r"} })

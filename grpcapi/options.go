@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // State is the applied state of this node. What it returns is immutable.
@@ -27,9 +28,9 @@ type State interface {
 // Both methods are called for each call and must be cheap; they do not block.
 type Access interface {
 	// Service asks for one service, to read or to write it.
-	Service(token string, key registry.ServiceKey, write bool) error
+	Service(p account.Proof, key registry.ServiceKey, write bool) (account.Grant, error)
 	// Namespace asks to read a whole namespace.
-	Namespace(token, namespace string) error
+	Namespace(p account.Proof, namespace string) (account.Grant, error)
 }
 
 // Options configure a Server. State, Writer, Pushes, Ready, Node and Epoch are required;

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -10,10 +11,12 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // authority proves callers and says what they may do. It is safe for concurrent use; only
@@ -27,6 +30,8 @@ type authority interface {
 	Authorize(id auth.Identity, action auth.Action, r auth.Resource) error
 	Administer(id auth.Identity) error
 	Present(id auth.Identity) error
+	// Claimed is the name under which credentials go into the audit log.
+	Claimed(c auth.Credentials) string
 }
 
 // authorizer asks the authority for each request what its route declares. It is safe for
@@ -36,6 +41,7 @@ type authorizer struct {
 	authority authority
 	proxies   auth.Proxies
 	metrics   *metrics
+	audit     func(ctx context.Context, action, target string, before, after any, err error) // nil when off
 	log       hclog.Logger
 	once      oncelog.Log // of its own: who guesses must not keep other things out of the log
 }
@@ -53,19 +59,50 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	if !a.enforce || want.Right == request.RightNone {
 		return nil
 	}
+	err := a.check(r, want)
+	if err != nil && auth.Refused(err) && !errors.Is(err, auth.ErrDenied) {
+		a.record(r, audit.ActionRefused, credentials(r), "", err)
+	}
+	if recorded {
+		r.Origin.User = r.Caller.Name
+	}
+	return err
+}
+
+// check proves the caller and asks for the permission. Open watches repeat it.
+func (a *authorizer) check(r *request.Context, want request.Access) error {
+	if !a.enforce {
+		return nil
+	}
 	caller, err := a.prove(r, credentials(r))
 	if err != nil {
 		return err
 	}
 	r.Caller, r.Rights = caller, a.authority
-	if err := a.permits(r, caller, want); err != nil {
+	if err = a.permits(r, caller, want); err != nil {
 		a.metrics.refused(err)
-		return err
 	}
-	if recorded {
-		r.Origin.User = caller.Name
+	return err
+}
+
+// login is prove with a line in the audit log.
+func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identity, error) {
+	id, err := a.prove(r, c)
+	if err == nil || auth.Refused(err) {
+		a.record(r, audit.ActionLogin, c, id.Name, err)
 	}
-	return nil
+	return id, err
+}
+
+// record writes an access record, unless the caller showed no credentials.
+func (a *authorizer) record(r *request.Context, action string, c auth.Credentials, proven string, err error) {
+	if a.audit == nil || c.Empty() {
+		return
+	}
+	who := audit.Request{Method: r.Gin.Request.Method, Path: r.Gin.FullPath()}
+	who.Origin.User, who.Origin.Addr = proven, a.clientAddress(r)
+	who.Origin.Agent, _ = r.AgentHeader()
+	a.audit(audit.WithRequest(r.Context(), who), action, cmp.Or(proven, a.authority.Claimed(c)), nil, nil, err)
 }
 
 // clientAddress is the peer of the connection, or the client that a trusted proxy names.
@@ -74,7 +111,7 @@ func (a *authorizer) clientAddress(r *request.Context) string {
 }
 
 // credentials are what a request shows: a token or a password in the header Authorization,
-// a token as parameter, or username and password as parameters.
+// a token as parameter, username and password as parameters, or a signature.
 func credentials(r *request.Context) (c auth.Credentials) {
 	if text := r.Gin.Request.Header.Get("Authorization"); text != "" {
 		if token, found := cutPrefixFold(text, "Bearer "); found {
@@ -94,7 +131,19 @@ func credentials(r *request.Context) (c auth.Credentials) {
 		// The maintainer client of Nacos 3 sends these as headers.
 		c.Token, c.User, c.Password = header.Get("accessToken"), header.Get("username"), header.Get("password")
 	}
+	if c.Empty() {
+		c.Signature = signature(r)
+	}
 	return c
+}
+
+// signature reads headers, as the Go SDK sends them, or else parameters.
+func signature(r *request.Context) account.Signature {
+	get := r.Gin.Request.Header.Get
+	if get("ak") == "" {
+		get = func(name string) string { return r.Optional(name, "") }
+	}
+	return account.Signature{AccessKey: get("ak"), Data: get("data"), MAC: get("signature")}
 }
 
 // prove proves a caller and counts a refusal. That tries are slowed is logged once for each
@@ -128,7 +177,7 @@ func (a *authorizer) permits(r *request.Context, caller auth.Identity, want requ
 	case request.RightUser:
 		return a.authority.Present(caller)
 	case request.RightOwner:
-		if name, _ := r.Params.Get("username"); name == caller.Name {
+		if name, _ := r.Params.Get("username"); name == caller.Name && caller.APIToken() == "" {
 			return a.authority.Present(caller)
 		}
 		return a.authority.Administer(caller)

@@ -76,6 +76,10 @@ func (m *metrics) refused(err error) {
 		reason = "token invalid"
 	case errors.Is(err, auth.ErrTokenExpired):
 		reason = "token expired"
+	case errors.Is(err, auth.ErrSignatureInvalid):
+		reason = "signature invalid"
+	case errors.Is(err, auth.ErrSignatureExpired):
+		reason = "signature expired"
 	case errors.Is(err, auth.ErrDenied):
 		reason = "denied"
 	case errors.Is(err, registry.ErrOverloaded):

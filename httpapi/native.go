@@ -19,7 +19,7 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 
 // nativeRoutes are the routes of /api/v1, watch apart.
 func (s *Server) nativeRoutes() []request.Route {
-	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.prove, Writer: s.writer,
+	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.writer,
 		Audit: s.opts.Audit}
 	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status))
 }

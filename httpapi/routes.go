@@ -35,7 +35,7 @@ func (s *Server) v1Routes() []request.Route {
 	operators := &operator.Operator{Reader: o.Reader, Writer: s.writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
 	namespaces := &console.Namespaces{Reader: o.Reader, Writer: s.writer}
-	users := &accounts.Accounts{Reader: o.Reader, Writer: s.writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.prove}
+	users := &accounts.Accounts{Reader: o.Reader, Writer: s.writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login}
 	return slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())
 }
@@ -60,7 +60,7 @@ func (s *Server) v2Routes() []request.Route {
 // watches answer the routes of watches.
 func (s *Server) watches() *watch.Watches {
 	return &watch.Watches{Watcher: s.opts.Watcher, State: s.opts.Reader, ReadTimeout: s.opts.ReadTimeout, Heartbeat: s.opts.Heartbeat,
-		Memory: &s.streams, Authorize: s.auth.authorize}
+		Memory: &s.streams, Authorize: s.auth.check}
 }
 
 // newEngine builds the router.

@@ -91,7 +91,8 @@ func New(opts Options) (*Server, error) {
 		reads:  &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
 	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
-	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log}
+	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
+		audit: opts.Audit}
 	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
 	s.pool.New = func() any { return request.New(s.env) }
 	s.routes = s.allRoutes()

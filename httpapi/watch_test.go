@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
@@ -244,4 +245,27 @@ func TestWatch_StreamBeyondTheTimeoutsOfOrdinaryAnswers(t *testing.T) {
 		t.Errorf("%s after %d heartbeats", got, heartbeats)
 	}
 	<-f.closed
+}
+
+// watcherFunc opens watches with a function.
+type watcherFunc func(notify.Watch) (watch.Stream, error)
+
+func (f watcherFunc) Watch(q notify.Watch) (watch.Stream, error) { return f(q) }
+
+func TestLongPoll_TellsNothingAfterARevocation(t *testing.T) {
+	t.Parallel()
+	s, _ := newGuardedServer(t, func(o *Options) {
+		o.Watcher = watcherFunc(func(notify.Watch) (watch.Stream, error) {
+			stream := newFakeWatch()
+			stream.batches <- manyReasons()
+			_, err := o.Writer.Propose(t.Context(), command.UserDelete{Name: "alice"})
+			return stream, err
+		})
+	})
+	got := httptest.NewRecorder()
+	target := "/api/v1/watch?namespace=dev&service=a&wait=60s&accessToken=" + tokenOf(t, s, "alice")
+	s.Handler().ServeHTTP(got, httptest.NewRequest(http.MethodGet, target, nil))
+	if _, stays := s.opts.Reader.Accounts().User("alice"); stays || got.Code != http.StatusUnauthorized {
+		t.Errorf("user still exists: %t; answer %d %s", stays, got.Code, got.Body)
+	}
 }

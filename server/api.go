@@ -65,7 +65,19 @@ func registryEndpoints(n *Node) []rest.Endpoint {
 		Statuses: func(ctx context.Context) []apiv1.Status { return statusTopic(n).All(ctx, struct{}{}) },
 	}
 	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now}
-	return slices.Concat(resources.Endpoints(), users.Endpoints(), audit.Endpoints(auditTopic(n).All))
+	return slices.Concat(resources.Endpoints(), users.Endpoints(), auditEndpoints(n))
+}
+
+func auditEndpoints(n *Node) []rest.Endpoint {
+	return audit.Endpoints(func(ctx context.Context, q audit.Query) ([][]apiv1.AuditRecord, []string) {
+		var others []string
+		for _, m := range (cluster{n.raft}).Members() {
+			if m.ID != n.raft.ID() {
+				others = append(others, m.ID)
+			}
+		}
+		return auditTopic(n).From(ctx, q, others)
+	})
 }
 
 // openAudit returns nil when the audit log is off.

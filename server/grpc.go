@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
@@ -44,7 +45,8 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	o := grpcapi.DefaultOptions()
 	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.raft, n.streams, n.raft.Ready
 	if n.opts.Auth {
-		o.Access = n.authority.Tokens()
+		refused := func(name, address string, err error) { n.audit.Refused(name, address, err) } // n.audit is set later
+		o.Access = auth.Calls{Authority: n.authority, Refused: refused}
 	}
 	o.Node, o.Epoch = n.raft.ID(), n.epoch
 	o.Addr, o.TLS, o.Strict = settings.Address(), settings.TLS, settings.Strict()

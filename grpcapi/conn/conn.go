@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // answering is how long an answer has to reach the client before its connection ends.
@@ -22,6 +23,7 @@ type Conn struct {
 	identity
 	table  *Table
 	proven atomic.Bool
+	grants grants
 	known  chan struct{} // closed when the client has told who it is
 
 	// writer is the goroutine that sends, while there is one.
@@ -45,8 +47,11 @@ type Conn struct {
 	later   map[*view]time.Time // views that are to be sent again
 }
 
-// Proven notes that the client has shown an account.
-func (c *Conn) Proven() {
+// Proven notes that the client has shown an account. The connection ends when the grant is revoked.
+func (c *Conn) Proven(grant account.Grant) {
+	if !c.grants.add(grant) {
+		c.Close(Revoked)
+	}
 	if !c.proven.Swap(true) {
 		c.table.unnamed(c)
 	}
@@ -161,6 +166,7 @@ const (
 	Anonymous     Reason = "anonymous"      // too many clients without an account
 	Unregistered  Reason = "unregistered"   // it called without a stream, and is to start anew
 	SessionClosed Reason = "session_closed" // the cluster closed its session
+	Revoked       Reason = "revoked"        // a credential or permission that it used is gone
 	Operator      Reason = "operator"
 	Fenced        Reason = "fenced"  // this node is cut off from the cluster
 	Drained       Reason = "drained" // this node stops
@@ -171,7 +177,7 @@ const (
 // what it publishes is to stay until it did.
 func (r Reason) Keeps() bool {
 	switch r {
-	case Blocked, Operator, Fenced, Drained, Anonymous, Unregistered:
+	case Blocked, Operator, Fenced, Drained, Anonymous, Revoked, Unregistered:
 		return true
 	}
 	return false

@@ -74,7 +74,11 @@ func (t *Table) tick(now time.Time) {
 // examine looks at all connections.
 func (t *Table) examine(now time.Time) {
 	for _, c := range t.open() {
-		if why := c.examine(now); why != "" {
+		why := c.examine(now)
+		if why == "" && !c.grants.hold() {
+			why = Revoked
+		}
+		if why != "" {
 			t.opts.Logger.Info("connection ended by this node", "connection", c.id, "reason", string(why))
 			c.Close(why)
 		}

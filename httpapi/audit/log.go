@@ -1,16 +1,18 @@
-// Package audit records who changed what over HTTP, as JSON lines in a file that rotates, and serves
-// the newest records. Each node records the requests that it took. The rotation library runs one
-// goroutine from the first record until Close.
+// Package audit records who logged in and who changed what over HTTP, as JSON lines in two files that
+// rotate, and serves the newest records. Each node records the requests that it took. The rotation
+// library runs one goroutine for each file from its first record until Close.
 package audit
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -48,10 +50,16 @@ type Log struct {
 	now    func() time.Time
 	logger hclog.Logger
 
-	mu     sync.Mutex
+	mu              sync.Mutex
+	changes, access journal
+	limiter         limiter // of access
+	last            time.Time
+}
+
+// journal is one file with its newest records.
+type journal struct {
 	file   io.WriteCloser // nil after Close
-	last   time.Time
-	recent []entry // oldest first
+	recent []entry        // oldest first
 	size   int
 }
 
@@ -62,19 +70,27 @@ type entry struct {
 
 // Open loads the end of an existing log. It holds no resource until the first record.
 func Open(o Options, node string, now func() time.Time, logger hclog.Logger) (*Log, error) {
-	l := &Log{node: node, now: now, logger: logger,
-		file: &timberjack.Logger{Filename: o.Path, MaxSize: o.MaxMiB, MaxBackups: o.Keep, FileMode: 0o600}}
+	l := &Log{node: node, now: now, logger: logger, limiter: limiter{}}
+	access := Options{Path: accessPath(o.Path), MaxMiB: o.MaxMiB, Keep: min(o.Keep, 1)}
+	if err := cmp.Or(l.changes.open(o), l.access.open(access)); err != nil {
+		return nil, fmt.Errorf("open the audit log: %w (--audit-log chooses another file)", err)
+	}
+	return l, nil
+}
+
+func (j *journal) open(o Options) error {
+	j.file = &timberjack.Logger{Filename: o.Path, MaxSize: o.MaxMiB, MaxBackups: o.Keep, FileMode: 0o600}
 	tail, err := readTail(o.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("open the audit log: %w (--audit-log chooses another file)", err)
+		return err
 	}
 	for line := range bytes.Lines(tail) {
 		var r apiv1.AuditRecord
 		if json.Unmarshal(line, &r) == nil { // the tail may begin inside a line
-			l.remember(r, len(line))
+			j.remember(r, len(line))
 		}
 	}
-	return l, nil
+	return nil
 }
 
 // readTail reads the last recentBytes of a file, and ends a line that a crash left unfinished.
@@ -110,6 +126,12 @@ func (l *Log) append(r apiv1.AuditRecord) (line []byte, err error) {
 	r.Node, r.Time = l.node, l.now().UTC()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	j := &l.changes
+	if strings.HasPrefix(r.Action, accessPrefix) {
+		if j = &l.access; !l.limiter.admit(&r) {
+			return nil, nil
+		}
+	}
 	// The time is the cursor, so it must rise; but a clock that was really set back is followed.
 	if !r.Time.After(l.last) && l.last.Sub(r.Time) < time.Second {
 		r.Time = l.last.Add(time.Nanosecond)
@@ -118,19 +140,19 @@ func (l *Log) append(r apiv1.AuditRecord) (line []byte, err error) {
 	if line, err = json.Marshal(r); err != nil {
 		return nil, err
 	}
-	l.remember(r, len(line))
-	if l.file == nil {
+	j.remember(r, len(line))
+	if j.file == nil {
 		return line, fs.ErrClosed
 	}
-	_, err = l.file.Write(append(line, '\n'))
+	_, err = j.file.Write(append(line, '\n'))
 	return line, err
 }
 
-func (l *Log) remember(r apiv1.AuditRecord, size int) {
-	l.recent, l.size = append(l.recent, entry{r, size}), l.size+size
-	for l.size > recentBytes {
-		l.size -= l.recent[0].size
-		l.recent[0], l.recent = entry{}, l.recent[1:]
+func (j *journal) remember(r apiv1.AuditRecord, size int) {
+	j.recent, j.size = append(j.recent, entry{r, size}), j.size+size
+	for j.size > recentBytes {
+		j.size -= j.recent[0].size
+		j.recent[0], j.recent = entry{}, j.recent[1:]
 	}
 }
 
@@ -140,11 +162,11 @@ func (l *Log) Close() error {
 		return nil
 	}
 	l.mu.Lock()
-	file := l.file
-	l.file = nil
+	changes, access := l.changes.file, l.access.file
+	l.changes.file, l.access.file = nil, nil
 	l.mu.Unlock()
-	if file == nil {
+	if changes == nil {
 		return nil
 	}
-	return file.Close()
+	return errors.Join(changes.Close(), access.Close())
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -81,5 +82,41 @@ func TestRecord_LostLeadershipIsNoRefusal(t *testing.T) {
 		if got := w.Log.Recent(Query{Limit: 1})[0].Outcome; got != want {
 			t.Errorf("%v: %s, want %s", err, got, want)
 		}
+	}
+}
+
+func TestLog_FloodOfLoginsIsBoundedAndDisplacesNoChange(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit.log")
+	l := open(t, path, io.Discard)
+	login := func(address int, outcome string) {
+		from := apiv1.Origin{Address: strconv.Itoa(address)}
+		l.write(apiv1.AuditRecord{Action: ActionLogin, Origin: from, Outcome: outcome})
+	}
+	logins := Query{Filter: Filter{Action: "auth"}, Limit: 10_000}
+	l.write(apiv1.AuditRecord{Action: "switch.set"})
+	for range 1000 {
+		login(0, "refused")
+	}
+	if got := len(l.Recent(logins)); got != perAddressMinute {
+		t.Errorf("%d records of one address, want %d", got, perAddressMinute)
+	}
+	for address := range 1000 {
+		login(address, "refused")
+	}
+	login(0, "ok")
+	later := l.now().Add(time.Minute)
+	l.now = func() time.Time { return later }
+	login(0, "refused")
+
+	got := open(t, path, io.Discard).Recent(logins)
+	var skipped uint64
+	for _, r := range got {
+		skipped += r.Skipped
+	}
+	if len(got) != perMinute+2 || skipped != 2000-perMinute || got[1].Outcome != "ok" {
+		t.Errorf("%d records, %d skipped, the newest %+v", len(got), skipped, got[:2])
+	}
+	if changes, err := os.ReadFile(path); err != nil || strings.Count(string(changes), "\n") != 1 {
+		t.Errorf("the file of changes: %s, %v", changes, err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // Filter selects records; an empty field matches all.
 type Filter struct {
 	User   string `query:"user"`
-	Action string `query:"action" example:"override" doc:"The start of an action."`
+	Action string `query:"action" example:"override" doc:"The start of an action. Logins are listed only under auth."`
 	Text   string `query:"q" doc:"Part of the target or the reason."`
 }
 
@@ -39,8 +39,12 @@ func (l *Log) Recent(q Query) (found []apiv1.AuditRecord) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i := len(l.recent) - 1; i >= 0 && len(found) < q.Limit; i-- {
-		if r := l.recent[i].AuditRecord; q.matches(r) {
+	j := &l.changes // a flood of logins must not bury them
+	if strings.HasPrefix(q.Action+".", accessPrefix) {
+		j = &l.access
+	}
+	for i := len(j.recent) - 1; i >= 0 && len(found) < q.Limit; i-- {
+		if r := j.recent[i].AuditRecord; q.matches(r) {
 			found = append(found, r)
 		}
 	}
@@ -52,17 +56,19 @@ type listInput struct {
 	rest.Paging
 }
 
-// Endpoints serves GET /api/v1/audit. ask returns Recent of each node that answers.
-func Endpoints(ask func(context.Context, Query) [][]apiv1.AuditRecord) []rest.Endpoint {
-	list := func(c *rest.Call, in *listInput) (apiv1.Feed[apiv1.AuditRecord], error) {
+// Endpoints serves GET /api/v1/audit. ask returns Recent of each node that answers, and the ids of
+// the other members.
+func Endpoints(ask func(context.Context, Query) ([][]apiv1.AuditRecord, []string)) []rest.Endpoint {
+	list := func(c *rest.Call, in *listInput) (apiv1.AuditFeed, error) {
 		before, err := in.Before()
 		if err != nil {
-			return apiv1.Feed[apiv1.AuditRecord]{}, err
+			return apiv1.AuditFeed{}, err
 		}
-		all := slices.Concat(ask(c, Query{Filter: in.Filter, Before: before, Limit: in.Limit + 1})...)
+		answers, unanswered := ask(c, Query{Filter: in.Filter, Before: before, Limit: in.Limit + 1})
+		all := slices.Concat(answers...)
 		slices.SortFunc(all, func(a, b apiv1.AuditRecord) int { return b.Time.Compare(a.Time) })
-		return rest.Feed(in.Paging, all, position), nil
+		return apiv1.AuditFeed{Feed: rest.Feed(in.Paging, all, position), Unanswered: unanswered}, nil
 	}
-	op := rest.Get("/audit", "listAudit", "List the newest changes of all nodes that answer", request.AdminReads)
+	op := rest.Get("/audit", "listAudit", "List the newest changes or logins of all nodes", request.AdminReads)
 	return rest.Tagged("events", rest.JSON(op, list))
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -102,6 +103,9 @@ func (w *Recorder) finish(req Request, r apiv1.AuditRecord, err error) {
 		// The message could repeat a secret value; code and field cannot.
 		e := rest.Translate(err)
 		r.Outcome, r.Error = "refused", strings.TrimSpace(e.Code+" "+e.Field)
+		if auth.Refused(err) {
+			r.Error = err.Error() // a fixed text
+		}
 		if e.Code == apiv1.CodeOutcomeUnknown || e.Code == apiv1.CodeInternal {
 			r.Outcome = "unknown"
 		}

@@ -2,7 +2,9 @@ package audit
 
 import (
 	"fmt"
+	"net"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/form"
@@ -72,14 +74,25 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.role("permission.add", c.Permission.Role)
 	case command.PermissionRemove:
 		return w.role("permission.remove", c.Permission.Role)
+	case command.TokenCreate:
+		return w.token("token.create", c.Token.Name)
+	case command.TokenRevoke:
+		return w.token("token.revoke", c.Name)
+	case command.Logout:
+		return subject{ActionLogout, c.User, noValue}
 	}
 	return subject{action: fmt.Sprintf("%T", c), value: noValue}
 }
 
 func noValue() any { return nil }
 
+// addressText is "host:port cluster", with an IPv6 host in brackets.
+func addressText(a registry.Address) string {
+	return net.JoinHostPort(strings.Trim(a.IP, "[]"), strconv.Itoa(int(a.Port))) + " " + a.Cluster
+}
+
 func (w *Recorder) instance(action string, key registry.InstanceKey) subject {
-	return subject{action, key.String(), func() any {
+	return subject{action, key.Service.String() + " " + addressText(key.Address()), func() any {
 		in := w.State.Instance(key)
 		if in == nil {
 			return nil
@@ -106,7 +119,7 @@ func (w *Recorder) metadataBatch(c command.MetadataBatch) subject {
 		shown := map[string]map[string]string{}
 		for _, in := range instances[:min(len(instances), batchShown)] {
 			if in != nil {
-				shown[fmt.Sprintf("%s:%d %s", in.IP, in.Port, in.Cluster)] = redacted(in.Registered().Metadata)
+				shown[addressText(in.Address)] = redacted(in.Registered().Metadata)
 			}
 		}
 		return shown
@@ -114,7 +127,7 @@ func (w *Recorder) metadataBatch(c command.MetadataBatch) subject {
 }
 
 func (w *Recorder) override(action string, key registry.InstanceKey) subject {
-	return subject{action, key.String(), func() any {
+	return subject{action, key.Service.String() + " " + addressText(key.Address()), func() any {
 		o := w.Override(key)
 		if o == nil {
 			return nil
@@ -165,6 +178,15 @@ func (w *Recorder) user(action, name string) subject {
 		accounts := w.State.Accounts()
 		if user, found := accounts.User(name); found {
 			return view.User(accounts, user.Name)
+		}
+		return nil
+	}}
+}
+
+func (w *Recorder) token(action, name string) subject {
+	return subject{action, name, func() any {
+		if t := w.State.Accounts().Token(name); t != nil {
+			return view.APIToken(t)
 		}
 		return nil
 	}}

@@ -147,7 +147,14 @@ func (h *Watches) pollWatch(r *request.Context, stream Stream, wait time.Duratio
 	case err != nil:
 		return err
 	}
+	if err := h.Authorize(r, request.NativeReads); err != nil {
+		return err // revoked during the wait
+	}
 	extend(rc, pollMargin)
+	return answerPoll(r, stream, batch)
+}
+
+func answerPoll(r *request.Context, stream Stream, batch notify.WatchBatch) error {
 	r.Index = batch.Index
 	r.Head(http.StatusOK, request.TypeJSON)
 	b := encode.AppendInt(append(r.Buffer(), `{"index":`...), int64(batch.Index))
@@ -155,7 +162,7 @@ func (h *Watches) pollWatch(r *request.Context, stream Stream, wait time.Duratio
 	r.Out = b
 	_, _ = r.Gin.Writer.Write(b)
 	first := true
-	err = encode.EachObject(nil, batch, func(object []byte, _ bool) error {
+	err := encode.EachObject(nil, batch, func(object []byte, _ bool) error {
 		if !first {
 			object = append([]byte{','}, object...)
 		}

@@ -55,3 +55,38 @@ type Permission struct {
 	Resource string `json:"resource" doc:"namespace:group:naming/service, where * matches any text."`
 	Action   string `json:"action" enum:"r,w,rw"`
 }
+
+// The kinds of API tokens.
+const (
+	KindBearer    = "bearer"
+	KindAccessKey = "access-key"
+)
+
+// APITokenSpec names an API token and limits its rights.
+type APITokenSpec struct {
+	Name       string   `json:"name" example:"prometheus"`
+	Kind       string   `json:"kind,omitempty" enum:"bearer,access-key" doc:"Default bearer. An access key signs."`
+	Namespaces []string `json:"namespaces" doc:"Namespace ids, or * for all."`
+	Action     string   `json:"action" enum:"r,w,rw"`
+}
+
+// APITokenRequest is the body that creates an API token.
+type APITokenRequest struct {
+	APITokenSpec
+	TTL Duration `json:"ttl" doc:"How long it is valid; at most 87600h."`
+}
+
+// APIToken is the credential of a machine.
+type APIToken struct {
+	APITokenSpec
+	CreatedAt time.Time `json:"createdAt"`
+	ExpiresAt time.Time `json:"expiresAt"`
+	Expired   bool      `json:"expired,omitempty"`
+}
+
+// NewAPIToken is the only answer that holds the secret of an API token.
+type NewAPIToken struct {
+	APIToken
+	Secret string `json:"secret" doc:"The bearer token, or the secret key (SK) whose access key (AK) is the name."`
+	Result
+}

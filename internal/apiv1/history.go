@@ -64,6 +64,13 @@ type AuditRecord struct {
 	Outcome string `json:"outcome" enum:"ok,refused,unknown"`
 	Error   string `json:"error,omitempty"`
 	Index   uint64 `json:"index,omitempty"`
+	Skipped uint64 `json:"skipped,omitempty" doc:"Records of this action and outcome left out before this one."`
+}
+
+// AuditFeed is a page of the audit logs of all nodes.
+type AuditFeed struct {
+	Feed[AuditRecord]
+	Unanswered []string `json:"unanswered,omitempty" doc:"Members that did not answer: their records are missing."`
 }
 
 // WatchBatch is the answer to a long poll.

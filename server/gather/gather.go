@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -22,20 +23,27 @@ type Topic[Q, A any] struct {
 
 // All returns this node's answer, then those of the members that answer within a second.
 func (t Topic[Q, A]) All(ctx context.Context, q Q) []A {
-	answers := []A{t.Local(q)}
+	answers, _ := t.From(ctx, q, nil)
+	return answers
+}
+
+// From is All, and also returns those of the expected members that gave no readable answer.
+func (t Topic[Q, A]) From(ctx context.Context, q Q, expected []string) (answers []A, unanswered []string) {
+	answers, unanswered = []A{t.Local(q)}, slices.Clone(expected)
 	question, err := json.Marshal(q)
 	if err != nil {
-		return answers
+		return answers, unanswered
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	for _, text := range t.Ask(ctx, t.Name, question) {
+	for id, text := range t.Ask(ctx, t.Name, question) {
 		var answer A
 		if json.Unmarshal(text, &answer) == nil {
 			answers = append(answers, answer)
+			unanswered = slices.DeleteFunc(unanswered, func(other string) bool { return other == id })
 		}
 	}
-	return answers
+	return answers, unanswered
 }
 
 // Answer answers another member's question. It fails for one that cannot be read.

@@ -1,4 +1,4 @@
-// Package accounts holds the handlers of /api/v1 for logins, users, roles and permissions. It
+// Package accounts holds the handlers of /api/v1 for logins, tokens, users, roles and permissions. It
 // starts no goroutines.
 package accounts
 
@@ -27,6 +27,7 @@ func (a *API) Endpoints() []rest.Endpoint {
 	read, write := request.AdminReads, request.AdminWrite
 	return rest.Tagged("accounts",
 		rest.JSON(rest.Post("/login", "login", "Exchange a password for a token", request.Login), a.login),
+		rest.JSON(rest.Post("/logout", "logout", "Revoke the login token that you send", request.UserWrite), logout),
 		rest.JSON(rest.Get("/whoami", "whoami", "Get your roles and permissions", request.Shared), a.whoami),
 		rest.JSON(rest.Put("/whoami/password", "changePassword", "Change your password; this revokes your tokens",
 			request.UserWrite), a.changePassword),
@@ -39,6 +40,9 @@ func (a *API) Endpoints() []rest.Endpoint {
 		rest.JSON(rest.Delete("/role", "revokeRole", "Take a role from a user, or delete it", write), revokeRole),
 		rest.JSON(rest.Put("/permission", "addPermission", "Give a permission to a role", write), addPermission),
 		rest.JSON(rest.Delete("/permission", "removePermission", "Take a permission away", write), removePermission),
+		rest.JSON(rest.Get("/tokens", "listTokens", "List API tokens, without secrets", read), a.tokens),
+		rest.JSON(rest.Post("/tokens", "createToken", "Create an API token or access key", write), a.createToken),
+		rest.JSON(rest.Delete("/token", "revokeToken", "Revoke an API token", write), revokeToken),
 	)
 }
 
@@ -46,7 +50,7 @@ type credentials struct{ Body apiv1.Credentials }
 
 func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
 	if !c.Enforced() {
-		return apiv1.Token{Identity: a.identity(c, "")}, nil
+		return apiv1.Token{Identity: a.identity(c, auth.Identity{})}, nil
 	}
 	id, err := c.Prove(in.Body.User, in.Body.Password)
 	if err != nil {
@@ -54,15 +58,19 @@ func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
 	}
 	expires := a.Now().Add(a.Auth.TokenTTL()).UTC().Truncate(time.Second)
 	token, _, err := a.Auth.Issue(id)
-	return apiv1.Token{Token: token, ExpiresAt: expires, Identity: a.identity(c, id.Name)}, err
+	return apiv1.Token{Token: token, ExpiresAt: expires, Identity: a.identity(c, id)}, err
 }
 
 func (a *API) whoami(c *rest.Call, _ *struct{}) (apiv1.Identity, error) {
-	return a.identity(c, c.Request.Caller.Name), nil
+	return a.identity(c, c.Request.Caller), nil
 }
 
-func (a *API) identity(c *rest.Call, name string) apiv1.Identity {
-	accounts := a.Accounts()
+func (a *API) identity(c *rest.Call, id auth.Identity) apiv1.Identity {
+	accounts, name := a.Accounts(), id.Name
+	if id.APIToken() != "" {
+		return apiv1.Identity{Auth: true, User: name, Roles: []string{},
+			Permissions: view.TokenPermissions(accounts.Token(id.APIToken()))}
+	}
 	user := view.User(accounts, name)
 	return apiv1.Identity{Auth: c.Enforced(), User: name, Admin: user.Admin || !c.Enforced(), Roles: user.Roles,
 		Permissions: view.Permissions(accounts, user.Roles...)}
@@ -74,7 +82,7 @@ func (a *API) changePassword(c *rest.Call, in *struct{ Body apiv1.PasswordChange
 		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict, "accounts are off, so you are not logged in")
 	}
 	id, err := c.Prove(c.Request.Caller.Name, in.Body.OldPassword)
-	if auth.Refused(err) { // not 401: the caller's token is still good
+	if auth.Refused(err) || id.APIToken() != "" { // not 401: the caller's token is still good
 		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Message: "the old password is wrong"}
 	}
 	if err != nil {

@@ -3,13 +3,12 @@ package members
 
 import (
 	"context"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -33,18 +32,25 @@ func Endpoints(cluster Cluster) []rest.Endpoint {
 }
 
 // input is the parameters of a change.
-type input interface{ change() roster.Change }
+type input interface{ change() (roster.Change, error) }
 
 // Ref selects the member to change. It is exported because only exported inputs can be embedded.
 type Ref struct {
-	ID      string `query:"id" required:"true" maxLength:"64"`
-	DryRun  bool   `query:"dryRun" doc:"Check the change and report its cost only."`
-	IfMatch string `header:"If-Match" pattern:"^\"[1-9][0-9]{0,17}\"$" doc:"The member's revision, in quotes."`
+	ID     string `query:"id" required:"true" maxLength:"64"`
+	DryRun bool   `query:"dryRun" doc:"Check the change and report its cost only."`
+	rest.Conditional
 }
 
-func (r Ref) change() roster.Change {
-	revision, _ := strconv.ParseUint(strings.Trim(r.IfMatch, `"`), 10, 64) // 0 when absent; the pattern does the rest
-	return roster.Change{ID: r.ID, DryRun: r.DryRun, Revision: revision}
+func (r Ref) change() (roster.Change, error) {
+	change := roster.Change{ID: r.ID, DryRun: r.DryRun}
+	revision, err := r.Revision()
+	if revision == nil {
+		return change, err
+	}
+	if change.Revision = *revision; change.Revision == 0 { // to the roster, 0 is no condition
+		err = registry.Invalid("If-Match", r.IfMatch, "must not be 0: only a member that exists can change")
+	}
+	return change, err
 }
 
 type forcible struct {
@@ -52,10 +58,10 @@ type forcible struct {
 	Force bool `query:"force" doc:"Do it even if it costs the quorum."`
 }
 
-func (f forcible) change() roster.Change {
-	c := f.Ref.change()
+func (f forcible) change() (roster.Change, error) {
+	c, err := f.Ref.change()
 	c.Force = f.Force
-	return c
+	return c, err
 }
 
 type successor struct {
@@ -63,12 +69,17 @@ type successor struct {
 	DryRun bool   `query:"dryRun" doc:"Check the change only."`
 }
 
-func (s successor) change() roster.Change { return roster.Change{ID: s.ID, DryRun: s.DryRun} }
+func (s successor) change() (roster.Change, error) {
+	return roster.Change{ID: s.ID, DryRun: s.DryRun}, nil
+}
 
 func changes[I input](cluster Cluster, action roster.Action, id, summary string) rest.Endpoint {
 	op := rest.Post("/members/"+string(action), id, summary, request.AdminWrite)
 	return rest.JSON(op, func(c *rest.Call, in *I) (apiv1.MemberChange, error) {
-		change := (*in).change()
+		change, err := (*in).change()
+		if err != nil {
+			return apiv1.MemberChange{}, err
+		}
 		change.Action = action
 		plan, err := cluster.Change(c, change)
 		result := apiv1.MemberChange{

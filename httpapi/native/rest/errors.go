@@ -101,6 +101,8 @@ func Translate(err error) apiv1.Error {
 		return apiv1.Error{Code: apiv1.CodeForbidden, Message: "none of your roles permits this: ask an administrator"}
 	case errors.Is(err, auth.ErrUnknownUser):
 		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Message: "missing or wrong user name or password"}
+	case errors.Is(err, auth.ErrSignatureInvalid), errors.Is(err, auth.ErrSignatureExpired):
+		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Message: err.Error()}
 	case auth.Refused(err):
 		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Message: "the token is invalid or expired: log in again"}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

@@ -47,14 +47,27 @@ type Conditional struct {
 	IfMatch string `header:"If-Match" doc:"Change only if the item has this revision; 0 means that it must not exist."`
 }
 
-// Commit commits cmd under the condition, which the state machine checks atomically.
-func (cond Conditional) Commit(c *Call, cmd command.Command) (apiv1.Result, error) {
+// Revision returns the revision that the change requires, nil without a condition. The error is an
+// ErrInvalid.
+func (cond Conditional) Revision() (*uint64, error) {
 	if cond.IfMatch == "" {
-		return c.Commit(cmd)
+		return nil, nil
 	}
 	revision, err := strconv.ParseUint(strings.Trim(cond.IfMatch, `"`), 10, 64)
 	if err != nil {
-		return apiv1.Result{}, registry.Invalid("If-Match", cond.IfMatch, `must be one revision, such as "42"`)
+		return nil, registry.Invalid("If-Match", cond.IfMatch, `must be one revision, such as "42"`)
 	}
-	return c.Commit(command.IfRevision(cmd, revision))
+	return &revision, nil
+}
+
+// Commit commits cmd under the condition, which the state machine checks atomically.
+func (cond Conditional) Commit(c *Call, cmd command.Command) (apiv1.Result, error) {
+	revision, err := cond.Revision()
+	if err != nil {
+		return apiv1.Result{}, err
+	}
+	if revision != nil {
+		cmd = command.IfRevision(cmd, *revision)
+	}
+	return c.Commit(cmd)
 }

@@ -37,3 +37,23 @@ func Permissions(a *account.Accounts, roles ...string) []apiv1.Permission {
 	}
 	return all
 }
+
+// APIToken describes an API token without its verifier.
+func APIToken(t *account.APIToken) apiv1.APIToken {
+	spec := apiv1.APITokenSpec{Name: t.Name, Kind: apiv1.KindBearer, Namespaces: t.Namespaces, Action: t.Action}
+	if t.Signs {
+		spec.Kind = apiv1.KindAccessKey
+	}
+	return apiv1.APIToken{APITokenSpec: spec, CreatedAt: apiv1.Time(t.Created), ExpiresAt: apiv1.Time(t.Expires)}
+}
+
+// TokenPermissions lists the rights of an API token as permissions without a role; nil has none.
+func TokenPermissions(t *account.APIToken) []apiv1.Permission {
+	all := []apiv1.Permission{}
+	if t != nil {
+		for _, id := range t.Namespaces {
+			all = append(all, apiv1.Permission{Resource: id + ":*:*", Action: t.Action})
+		}
+	}
+	return all
+}

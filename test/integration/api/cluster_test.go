@@ -37,7 +37,7 @@ func TestCluster(t *testing.T) {
 		c.await(get("/subscribers?service=orders"), 200, `{"items":[{"protocol":"udp","address":"127.0.0.1:9"}]}`)
 		c.await(get("/leases"), 200, `{"leading":true,"total":1}`)
 		c.await(get("/cluster"), 200, `{"nodes":[{"id":"n1"},{"id":"n2"},{"id":"n3"}],"unreachable":[]}`)
-		c.await(get("/audit?limit=1"), 200, `{"items":[{"node":"n1","action":"override.set"}]}`)
+		c.await(get("/audit?limit=1"), 200, `{"items":[{"node":"n1","action":"override.set"}],"unanswered":null}`)
 	}
 	t.Run("gRPC clients of another node", func(t *testing.T) {
 		c := newClient(t, all[0])
@@ -64,6 +64,7 @@ func TestCluster(t *testing.T) {
 		all[1].Stop()
 		all[2].Stop()
 		c.await(get("/cluster"), 200, `{"leader":"","unreachable":["*","*"],"leases":{"leading":false}}`)
+		c.await(get("/audit"), 200, `{"unanswered":["*","*"]}`)
 		c.await(get("/overrides"), 200, `{"total":1}`)
 		c.await(get("/leases"), 503, `{"error":{"code":"no_leader"}}`)
 		c.await(call{method: "PUT", target: "/service?service=a", body: "{}"}, 503, `{"error":{"code":"no_leader"}}`)

@@ -53,6 +53,8 @@ func exampleOf(s *openapi3.Schema) any {
 			fields[name] = exampleOf(s.Properties[name].Value)
 		}
 		return fields
+	case s.Type.Is("array"):
+		return []any{exampleOf(s.Items.Value)}
 	case s.Type.Is("boolean"):
 		return true
 	case s.Type.Is("integer"), s.Type.Is("number"):
@@ -102,6 +104,9 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 		want := map[string]int{"": 401, "forger": 401, "bob": 403}
 		if op.method == "GET" && slices.Contains(openToUsers, op.path) {
 			want["bob"] = 200
+		}
+		if op.path == "/logout" {
+			delete(want, "bob") // every user may, and he needs his token
 		}
 		for user, status := range want {
 			r := example(op, user)

@@ -2,8 +2,6 @@ package api
 
 import (
 	"cmp"
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -62,6 +60,9 @@ func play(c *client, file string) (finished bool) {
 				c.t.Errorf("%s:%d: %v\n got %d %swant %s", file, i+1, step, a.Status, a.Body, rest)
 			}
 			vars["ETAG"] = cmp.Or(a.Header.Get("ETag"), vars["ETAG"])
+			if strings.Contains(a.Body, `"secret":"`) {
+				c.tokens["token"] = decode[apiv1.NewAPIToken](a).Secret
+			}
 			if strings.Contains(a.Body, `"next":"`) {
 				vars["NEXT"] = decode[apiv1.Feed[any]](a).Next
 			}
@@ -75,11 +76,11 @@ func play(c *client, file string) (finished bool) {
 
 // checkNoSecretAudited relies on every secret in the scripts holding "s3cr3t".
 func checkNoSecretAudited(c *client) {
-	log, err := os.ReadFile(filepath.Join(c.node.Dir, "audit", "audit.log"))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.t.Fatal(err)
+	var log []byte
+	for _, file := range must(filepath.Glob(filepath.Join(c.node.Dir, "audit", "*"))) {
+		log = append(log, must(os.ReadFile(file))...)
 	}
-	for _, secret := range []string{"s3cr3t", "$2a$", c.tokens["admin"]} {
+	for _, secret := range []string{"s3cr3t", "$2a$", "rct_", c.tokens["admin"], c.tokens["alice"]} {
 		if strings.Contains(string(log), secret) {
 			c.t.Errorf("the audit log holds %s:\n%s", secret, log)
 		}

@@ -147,10 +147,24 @@ func TestBackup_AdministratorsOnlyAndNoLockOut(t *testing.T) {
 		r.expect(want, m, "POST", "/backup/restore", file)
 	}
 	r.token = issuer.Token(admin)
+	token := account.APIToken{Name: "ci", Namespaces: []string{"dev"}, Action: "r", Expires: 1}
+	issuer.Mint(&token)
+	r.Until("an API token", func() bool {
+		_, _ = m.Node.Raft().Propose(t.Context(), command.TokenCreate{Token: token}) // the state tells
+		return state.Accounts().Token("ci") != nil
+	})
+	r.commit(command.Logout{User: "app", Login: account.Login{Expires: 1}})
 	r.restore(m, file)
 	if got := r.manifest(r.save(m)).Users; got != 2 {
 		t.Errorf("%d users after restoring a backup without accounts, want the cluster's 2", got)
 	}
+	file = r.save(m)
+	r.commit(command.TokenRevoke{Name: "ci"})
+	r.commit(command.UserDelete{Name: "app"})
+	r.restore(m, file)
+	r.Until("token and log-out after both restores", func() bool {
+		return state.Accounts().Token("ci") != nil && len(state.Accounts().Logouts) == 1
+	})
 }
 
 func TestBackup_StaleSaveOfTheLastNodeRebuildsTheCluster(t *testing.T) {

@@ -18,6 +18,8 @@ func TestAPI_StatusCodes(t *testing.T) {
 	}{
 		{"allow?id=n1", own, http.StatusOK},
 		{"allow?id=n1", `"999999"`, http.StatusPreconditionFailed},
+		{"allow?id=n1", "999999", http.StatusPreconditionFailed},
+		{"allow?id=n1", `"0"`, http.StatusBadRequest},
 		{"allow?id=n1", "soon", http.StatusBadRequest},
 		{"remove", own, http.StatusBadRequest},
 		{"remove?id=n2", own, http.StatusNotFound},

@@ -10,9 +10,19 @@ test('a login survives a reload, hides from scripts and forged requests, and end
   await expect(ui.panel('Switches')).toBeVisible();
   expect(await page.context().cookies()).toMatchObject([{ httpOnly: true, sameSite: 'Strict' }]);
   expect(await page.evaluate(async () => (await fetch('/api/v1/users')).status)).toBe(401);
+  const [{ value: token }] = await page.context().cookies();
+  const useCopy = () =>
+    fetch(`${cluster.nodes[0].url}/api/v1/whoami`, { headers: { Authorization: `Bearer ${token}` } });
+  expect((await useCopy()).status).toBe(200);
+  let warned = false; // during an election the revocation may fail, and then the console must say so
+  page.on('dialog', (dialog) => {
+    warned = true;
+    return dialog.accept();
+  });
   await ui.button('Log out').click();
   await expect(ui.button('Log in')).toBeVisible();
   expect(await page.context().cookies()).toEqual([]);
+  if (!warned) expect((await useCopy()).status).toBe(401);
 });
 
 test('a read-only role sees no change buttons', async ({ ui, page, cluster }) => {

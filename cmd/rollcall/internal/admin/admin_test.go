@@ -93,9 +93,12 @@ func TestAccounts(t *testing.T) {
 		typed("n\n", "accounts delete ann")
 		s.Show("accounts delete ann --yes")
 		s.Golden("accounts")
+		useToken(s)
+		logoutRevokes(s, *password.Load())
 
 		s.LoseQuorum(c)
-		s.Must("logout")
+		s.Until("logout --timeout 200ms", func(r clitest.Result) bool { return strings.Contains(r.Stderr, "--local") })
+		s.Must("logout --local")
 		s.T.Setenv(cli.EnvPassword, *password.Load())
 		s.Must("login")
 		s.Must("whoami")
@@ -104,6 +107,30 @@ func TestAccounts(t *testing.T) {
 		s.Stdin = "another secret"
 		s.NeedLeader("accounts password bob")
 	})
+}
+
+func useToken(s *clitest.Shell) {
+	made := s.Must("tokens create ci prod,test rw --ttl 30d")
+	s.Mask(`\b[0-9a-f]{64}\b`, "<secret>")
+	s.Run("tokens create shop * r --access-key", "tokens create x prod r --ttl soon", "tokens")
+	s.T.Setenv(cli.EnvToken, strings.TrimSpace(made))
+	s.Run("whoami", "tokens")
+	s.T.Setenv(cli.EnvToken, "")
+	s.Run("tokens revoke ci --yes", "tokens revoke ci --yes")
+	s.Golden("tokens")
+}
+
+func logoutRevokes(s *clitest.Shell, password string) {
+	file, err := contexts.Load()
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	s.Must("logout")
+	s.Stdin = password
+	s.Must("login")
+	s.T.Setenv(cli.EnvToken, file.Contexts[file.Current].Token)
+	s.Until("whoami", func(r clitest.Result) bool { return r.Code == cli.ExitDenied })
+	s.T.Setenv(cli.EnvToken, "")
 }
 
 func checkContextsFile(s *clitest.Shell, password string) {

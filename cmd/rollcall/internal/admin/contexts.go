@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"os"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -63,27 +62,13 @@ func listContexts(_ context.Context, s *cli.Session, _ []string) error {
 	}.Print(s, all)
 }
 
-func newLogout() *cobra.Command {
-	return editContext(&cobra.Command{
-		Use:     "logout [CONTEXT]",
-		GroupID: cli.GroupAccess,
-		Short:   "Forget the token of a context",
-		Long:    "Remove the saved token; the addresses stay. A copy of the token remains valid until it expires.",
-		Example: "  rollcall logout\n  rollcall logout prod",
-	}, "Logged out of %s", func(f *contexts.File, name string) {
-		c := f.Contexts[name]
-		c.Token, c.Expires = "", time.Time{}
-		f.Contexts[name] = c
-	})
-}
-
 // editContext makes cmd change the context that its argument names, or the one in use.
 func editContext(cmd *cobra.Command, done string, edit func(f *contexts.File, name string)) *cobra.Command {
 	cmd.ValidArgsFunction = cli.Positional(cli.CompleteContexts)
 	return cli.Local(cmd, func(_ context.Context, s *cli.Session, args []string) error {
 		var result summary
 		err := contexts.Update(func(f *contexts.File) error {
-			name := cmp.Or(append(args, os.Getenv(cli.EnvName("context")), f.Current, defaultContext)...)
+			name := contextName(args, f.Current)
 			if _, err := f.Get(name); err != nil {
 				return cli.Exitf(cli.ExitNotFound, "%w", err)
 			}
@@ -96,4 +81,8 @@ func editContext(cmd *cobra.Command, done string, edit func(f *contexts.File, na
 		}
 		return s.Done(result, done, result.Name)
 	})
+}
+
+func contextName(args []string, current string) string {
+	return cmp.Or(append(args, os.Getenv(cli.EnvName("context")), current, defaultContext)...)
 }

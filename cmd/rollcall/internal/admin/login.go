@@ -3,9 +3,11 @@ package admin
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -132,4 +134,49 @@ func newWhoami() *cobra.Command {
 			t.Row(id.User, id.Admin, id.Roles, permissionList(id.Permissions))
 		})
 	})
+}
+
+func newLogout() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "logout [CONTEXT]",
+		GroupID: cli.GroupAccess,
+		Short:   "Revoke and forget the token of a context",
+		Long:    "Revoke the saved token on all nodes, then remove it from the context; the addresses stay.",
+		Example: "  rollcall logout\n  rollcall logout prod --local",
+	}
+	local := cmd.Flags().Bool("local", false, "only forget the token; a copy stays valid until it expires")
+	timeout := cmd.Flags().Duration("timeout", 10*time.Second, "how long to wait for an answer or a leader")
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		file, err := contexts.Load()
+		if err != nil || *local {
+			return err
+		}
+		if *timeout <= 0 {
+			return cli.Usagef("--timeout %s: must be positive", *timeout)
+		}
+		return revokeLogin(cmd.Context(), file.Contexts[contextName(args, file.Current)], *timeout)
+	}
+	return editContext(cmd, "Logged out of %s", func(f *contexts.File, name string) {
+		c := f.Contexts[name]
+		c.Token, c.Expires = "", time.Time{}
+		f.Contexts[name] = c
+	})
+}
+
+// revokeLogin ignores the environment: a saved token goes only to the cluster that issued it.
+func revokeLogin(ctx context.Context, saved contexts.Context, timeout time.Duration) error {
+	if saved.Token == "" {
+		return nil
+	}
+	c, err := api.New(api.Config{Addrs: saved.Addrs, CAFile: saved.CAFile, CertFile: saved.CertFile,
+		KeyFile: saved.KeyFile, Token: saved.Token, Timeout: timeout})
+	if err == nil {
+		defer c.Close()
+		post := api.Request{Method: http.MethodPost, Path: api.Path("logout"), Repeatable: true}
+		err = c.Do(ctx, post, new(apiv1.Result))
+	}
+	if err == nil || api.Status(err) == http.StatusUnauthorized { // the token has ended already
+		return nil
+	}
+	return fmt.Errorf("revoke the token (--local only forgets it): %w", err)
 }

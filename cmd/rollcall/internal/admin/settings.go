@@ -18,7 +18,8 @@ import (
 // Commands returns the top-level commands of this package.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
-		newNamespaces(), newSwitches(), newAccounts(), newAudit(), newLogin(), newLogout(), newWhoami(), newContexts(),
+		newNamespaces(), newSwitches(), newAccounts(), newTokens(), newAudit(),
+		newLogin(), newLogout(), newWhoami(), newContexts(),
 	}
 }
 
@@ -114,7 +115,7 @@ func newAudit() *cobra.Command {
 	}
 	f := cmd.Flags()
 	by := f.String("by", "", "only changes by this `user`")
-	action := f.String("action", "", "only this `action`, such as override.set")
+	action := f.String("action", "", "only this `action`, such as override.set; auth shows logins")
 	search := f.StringP("search", "q", "", "only records that contain this `text`")
 	limit := f.Uint16("limit", 50, "show the newest `N` records; 0 shows all")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {

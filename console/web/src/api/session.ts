@@ -1,5 +1,6 @@
 import { createContext, use } from 'react';
-import { api, bodyOf, consoleHeader, type Schemas } from './client';
+import { t } from '../i18n';
+import { api, bodyOf, consoleHeader, hasStatus, type Schemas } from './client';
 
 export const CallerContext = createContext<Pick<Schemas['Identity'], 'auth' | 'user' | 'admin'>>({
   auth: true,
@@ -14,17 +15,26 @@ export function useIsAdmin() {
   return admin || !auth;
 }
 
-/** Stores the token in the HttpOnly cookie, or deletes the cookie. The reload drops the previous user's data. */
+/** Stores the token in the HttpOnly cookie, or deletes the cookie. */
 async function setCookie(token?: string) {
   const headers = { ...consoleHeader, ...(token && { Authorization: `Bearer ${token}` }) };
   const response = await fetch('/ui/cookie', { method: 'PUT', headers });
   if (!response.ok) throw new Error(await response.text());
-  location.reload();
 }
 
 export async function logIn(body: Schemas['Credentials']) {
   const { token } = await bodyOf(api.POST('/login', { body }));
   await setCookie(token);
+  location.reload(); // drops the previous user's data
 }
 
-export const logOut = () => setCookie();
+/** Revokes the token. The cookie goes even when that fails: nobody must stay logged in on a shared computer. */
+export async function logOut() {
+  const revoked = await api.POST('/logout').then(
+    () => true,
+    (error) => hasStatus(error, 401),
+  );
+  await setCookie();
+  if (!revoked) alert(t('You are logged out here, but the cluster could not revoke your token.'));
+  location.reload();
+}

@@ -1,4 +1,4 @@
-import { Group } from '@mantine/core';
+import { Alert, Group } from '@mantine/core';
 import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
 import { t } from '../i18n';
@@ -28,6 +28,11 @@ export function AuditPage() {
       <Group>
         <SearchFilter name="q" label={t('Search')} />
       </Group>
+      {records.data?.unanswered && (
+        <Alert color="yellow">
+          {t('The records of these nodes are missing, as they do not answer:')} {records.data.unanswered.join(', ')}
+        </Alert>
+      )}
       <ListPanel title={t('Recent changes')} query={records} columns={columns} rowKey={JSON.stringify} />
     </Page>
   );

@@ -34,6 +34,8 @@ export default {
   'Someone else changed this meanwhile. Check the new values and try again.': '其他人已修改此项。请查看新值后重试。',
   'Log in': '登录',
   'Log out': '退出登录',
+  'You are logged out here, but the cluster could not revoke your token.': '已在此处退出登录，但集群未能吊销你的令牌。',
+  'The records of these nodes are missing, as they do not answer:': '以下节点无响应，缺少其记录：',
   User: '用户',
   Password: '密码',
   'One node printed the password of admin at the first start with --auth.':

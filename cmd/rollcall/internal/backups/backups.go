@@ -47,13 +47,19 @@ func (d described) summary() string {
 }
 
 func saveCommand() *cobra.Command {
-	return cli.Remote(&cobra.Command{
+	cmd := cli.Remote(&cobra.Command{
 		Use: "save FILE", Short: "Save a backup of the running cluster",
 		Long: `Save a backup of the running cluster, from any node. It holds every write that was
 acknowledged before; with --stale it holds what the node has, and needs no leader.
-FILE is replaced only by a complete, verified backup. Keep it secret: it holds the accounts.`,
+If FILE exists the command asks, and replaces it only by a complete, verified backup.
+Keep it secret: it holds the accounts.`,
 		Example: "  rollcall backup save monday.rcbak\n  rollcall backup save --stale --addr survivor last.rcbak",
 	}, func(ctx context.Context, s *cli.Session, args []string) error {
+		if info, err := os.Lstat(args[0]); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+			if err := s.Confirm(args[0] + " exists. Replace it?"); err != nil {
+				return err
+			}
+		}
 		if err := reachable(ctx, s); err != nil {
 			return err
 		}
@@ -63,6 +69,8 @@ FILE is replaced only by a complete, verified backup. Keep it secret: it holds t
 		}
 		return s.Done(saved, "saved %s: %s", saved.File, saved.summary())
 	})
+	cli.AddYes(cmd)
+	return cmd
 }
 
 // reachable fails within --timeout where a transfer would wait long for a node or a leader.

@@ -33,11 +33,13 @@ func TestBackup_SaveInspectRestoreAndUndo(t *testing.T) {
 	s.Show("backup inspect $DIR/a --services")
 
 	m.MustRegister("billing", "10.0.0.2", 80, "ephemeral=false")
+	s.Run("backup save $DIR/a") // unconfirmed: the restore below finds the first backup
 	for _, s.Stdin = range []string{"n\n", "y\n"} {
 		s.Run("backup restore $DIR/a --undo-file $DIR/undo", "backup verify --live $DIR/a")
 	}
 	s.Run("backup restore $DIR/undo --yes --undo-file $DIR/undo")
 	s.Golden("backup")
+	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/a&b --addr "+m.HTTP, 0, "/a&b' --addr="+m.HTTP)
 
 	s.Must("backup restore $DIR/undo --yes --undo-file $DIR/redo")
 	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/no/such", cli.ExitFailure, "nothing was restored")
@@ -60,7 +62,7 @@ func TestSave_BadDownloadKeepsTheOldFile(t *testing.T) {
 	if err := os.WriteFile(path, []byte("yesterday"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.Fails("backup save $DIR/a --timeout 1m --addr "+proxy.URL, cli.ExitFailure, "not a rollcall backup")
+	s.Fails("backup save $DIR/a --yes --timeout 1m --addr "+proxy.URL, cli.ExitFailure, "not a rollcall backup")
 	files, _ := filepath.Glob(path + "*")
 	if text, _ := os.ReadFile(path); string(text) != "yesterday" || len(files) != 1 {
 		t.Errorf("the file holds %q; there are %v", text, files)

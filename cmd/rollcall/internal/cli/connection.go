@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -120,3 +121,27 @@ func selectContext(flag *pflag.Flag, addrs []string) (contexts.Context, error) {
 	}
 	return saved, err
 }
+
+// CommandLine returns a rollcall command, quoted for a POSIX shell, with the connection flags
+// that this one was given, so that it reaches the same cluster.
+func (s *Session) CommandLine(args ...string) string {
+	words := append([]string{"rollcall"}, args...)
+	s.Cmd.Flags().Visit(func(f *pflag.Flag) {
+		value := f.Value.String()
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			value = strings.Join(list.GetSlice(), ",")
+		}
+		if f.Annotations[connectionFlag] != nil {
+			words = append(words, "--"+f.Name+"="+value)
+		}
+	})
+	for i, word := range words {
+		if !shellWord.MatchString(word) {
+			words[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// shellWord matches what needs no quotes.
+var shellWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)

@@ -6,6 +6,7 @@ package simclient
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
@@ -34,6 +36,8 @@ type Instance struct {
 type Options struct {
 	// Addr is the node's gRPC address, host:port.
 	Addr string
+	// TLS secures the connection; nil means plain text.
+	TLS *tls.Config
 	// Token is sent with each call unless it is empty.
 	Token string
 	// Timeout bounds the handshake and each call.
@@ -61,7 +65,11 @@ type reply struct {
 // Dial connects and sets the connection up. It fails when the node is down or turns clients
 // away. The stream ends with ctx.
 func Dial(ctx context.Context, o Options) (*Client, error) {
-	conn, err := grpc.NewClient("passthrough:///"+o.Addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
+	security := insecure.NewCredentials()
+	if o.TLS != nil {
+		security = credentials.NewTLS(o.TLS)
+	}
+	conn, err := grpc.NewClient("passthrough:///"+o.Addr, grpc.WithTransportCredentials(security),
 		grpc.WithNoProxy(), grpc.WithReadBufferSize(bufferSize), grpc.WithWriteBufferSize(bufferSize),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(transport.MaxMessage)))
 	if err != nil {

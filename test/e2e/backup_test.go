@@ -1,6 +1,8 @@
 package e2e
 
 import (
+	"maps"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,23 +23,21 @@ func TestBackup_WipeAllNodesAndRestoreUnderLoad(t *testing.T) {
 		nodes.Instance{Interval: time.Second, Timeout: timeout, Delete: 2 * timeout})
 	c.Nodes()[0].MustRegister(live...)
 	defer c.KeepBeating(live...)()
+	others := registerOthers(c)
 	acked := writeAWhile(c, "before", func() {})
-	writeAWhile(c, "during", func() { backupCommand(t, c, c.Followers()[0], "save", file) })
+	writeAWhile(c, "during", func() { backupCommand(t, c, c.Followers()[0], "save", file, "--yes") })
+	c.Leader().MustRegister(others[1])
 
-	for _, n := range c.Nodes() {
-		n.Kill()
-		n.Wipe()
-	}
-	for _, n := range c.Nodes() {
-		n.Start()
-	}
-	c.WaitReady(c.Nodes()...)
+	wipeAll(c)
 	t.Chdir(c.Root()) // for the undo file
 	backupCommand(t, c, c.Followers()[0], "restore", file, "--yes", "--allow-foreign")
 	for _, n := range c.Nodes() {
 		backupCommand(t, c, n, "verify", "--live", file)
 	}
 	checkAcked(t, c, acked)
+	restored := map[string]bool{others[0].Key(): false, others[2].Key(): true}
+	c.Until("the health of the backup", func() bool { return maps.Equal(c.Leader().Keys("others"), restored) })
+	checkHealthyAfterTwoBeats(t, c, others)
 
 	watching := c.Watch("live", len(live))
 	// Once more, now over a full cluster that has writes in flight.
@@ -46,6 +46,57 @@ func TestBackup_WipeAllNodesAndRestoreUnderLoad(t *testing.T) {
 	if sights := watching(); len(sights) > 0 {
 		t.Errorf("beating instances were not healthy: %v", sights)
 	}
+}
+
+func wipeAll(c *nodes.Cluster) {
+	for _, n := range c.Nodes() {
+		n.Kill()
+		n.Wipe()
+	}
+	for _, n := range c.Nodes() {
+		n.Start()
+	}
+	c.WaitReady(c.Nodes()...)
+}
+
+// registerOthers returns three instances that do not beat: an unhealthy one, one that is not
+// registered yet, and a healthy one.
+func registerOthers(c *nodes.Cluster) []nodes.Instance {
+	others := block("others", "10.2.0.1", 1000, 3, nodes.Instance{}.Lasting())
+	form := others[0].Registration()
+	form.Set("healthy", "false")
+	c.Until("an unhealthy registration", func() bool {
+		a, err := c.Leader().Do(http.MethodPost, "/instance", form)
+		return err == nil && a.OK()
+	})
+	c.Leader().MustRegister(others[2])
+	return others
+}
+
+// checkHealthyAfterTwoBeats gives each instance two answered beats, as a client sends them, and
+// then waits until every node lists it as healthy. An election may drop a beat, so the count
+// starts again in a new term.
+func checkHealthyAfterTwoBeats(t *testing.T, c *nodes.Cluster, instances []nodes.Instance) {
+	for i, in := range instances {
+		via, counted := c.Nodes()[i%len(c.Nodes())], -1
+		c.Until(in.Key()+" healthy after two beats", func() bool {
+			if now := termsLed(c); now != counted {
+				counted = now
+				for range 2 {
+					c.Until("an answered beat", func() bool { return via.Sustain(t.Context(), in) })
+				}
+			}
+			return !slices.ContainsFunc(c.Nodes(), func(n *nodes.Node) bool { return !n.Keys(in.Service)[in.Key()] })
+		})
+	}
+	t.Logf("%d instances are healthy on all nodes after two beats", len(instances))
+}
+
+func termsLed(c *nodes.Cluster) (terms int) {
+	for _, n := range c.Nodes() {
+		terms += strings.Count(n.Log(), "entering leader state")
+	}
+	return terms
 }
 
 // writeAWhile runs do among writers, and returns what was acknowledged to them.

@@ -39,7 +39,7 @@ func (c *Cluster) KeepAlive(via func(instance int) []*Node, instances ...Instanc
 		l.b.every(in.Interval, func(ctx context.Context) {
 			for range through {
 				sent := time.Now()
-				if through[turn%len(through)].sustain(ctx, in) {
+				if through[turn%len(through)].Sustain(ctx, in) {
 					l.prove(one, sent)
 					return
 				}
@@ -62,8 +62,8 @@ func (c *Cluster) KeepAlive(via func(instance int) []*Node, instances ...Instanc
 	return l
 }
 
-// sustain is a beat, or a registration where the instance is not known.
-func (n *Node) sustain(ctx context.Context, in Instance) bool {
+// Sustain is a beat, or a registration where the instance is not known.
+func (n *Node) Sustain(ctx context.Context, in Instance) bool {
 	switch n.beat(ctx, in) {
 	case beatTaken:
 		return true

@@ -7,16 +7,19 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/internal/atomicfile"
 	"github.com/rollcall-io/rollcall/internal/pki"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // peerWith completes a handshake with a node's peer port.
@@ -28,10 +31,10 @@ func peerWith(t *testing.T, m *cluster.Member, conf *tls.Config, secret string) 
 	return err
 }
 
-// load registers instances over HTTPS, each on a new connection.
+// load registers instances over HTTPS and gRPC, each on a new connection.
 type load struct {
-	trust atomic.Pointer[tls.Config]
-	acked atomic.Int64
+	trust            atomic.Pointer[tls.Config]
+	acked, published atomic.Int64
 }
 
 // start fails the test on any request that is answered neither 200 nor, as in an election, 503.
@@ -53,7 +56,41 @@ func (l *load) start(t *testing.T, nodes []*cluster.Member) (stop func()) {
 			<-tick
 		}
 	})
+	group.Go(func() {
+		tick := time.Tick(50 * time.Millisecond)
+		for i := 0; !done.Load(); i++ {
+			l.publishWithRetries(t, nodes[i%len(nodes)], i+1)
+			<-tick
+		}
+	})
 	return func() { done.Store(true); group.Wait() }
+}
+
+// publishWithRetries repeats a refused call as an SDK does. A TLS error fails the test at once.
+func (l *load) publishWithRetries(t *testing.T, m *cluster.Member, port int) {
+	deadline := time.Now().Add(wait.Patience)
+	for tick := time.Tick(100 * time.Millisecond); ; <-tick {
+		err := publish(t, m, l.trust.Load(), port)
+		if err == nil {
+			l.published.Add(1)
+			return
+		}
+		if strings.Contains(err.Error(), "tls: ") || time.Now().After(deadline) {
+			t.Errorf("gRPC through %s: %v", m.ID, err)
+			return
+		}
+	}
+}
+
+func publish(t *testing.T, m *cluster.Member, conf *tls.Config, port int) error {
+	client, err := simclient.Dial(t.Context(), simclient.Options{
+		Addr: m.Node.GRPC().Addr().String(), TLS: conf, Timeout: wait.Patience,
+	})
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return client.Publish(t.Context(), "billing", simclient.Instance{IP: "10.0.0.2", Port: port})
 }
 
 // The three steps of docs/security.md, for the CA, all certificates and the secret at once.
@@ -65,6 +102,7 @@ func TestRotation_UnderLoadFailsNoRequest(t *testing.T) {
 	put(secret, oldSecret)
 	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.HTTPS.Cert, o.HTTPS.Key = dir.Cert(o.NodeID), dir.Key(o.NodeID)
+		o.GRPCAddr, o.GRPCTLSCertFile, o.GRPCTLSKeyFile = "127.0.0.1:0", o.HTTPS.Cert, o.HTTPS.Key
 		o.TLSCertFile, o.TLSKeyFile, o.TLSCAFile, o.ClusterSecretFile = o.HTTPS.Cert, o.HTTPS.Key, dir.CA(), secret
 	})
 	var clients load
@@ -77,6 +115,8 @@ func TestRotation_UnderLoadFailsNoRequest(t *testing.T) {
 		}
 		before := clients.acked.Load()
 		c.Until("writes go on", func() bool { return clients.acked.Load() > before+3 })
+		before = clients.published.Load()
+		c.Until("gRPC writes go on", func() bool { return clients.published.Load() > before+3 })
 	}
 
 	must(t, dir.AddCA())
@@ -95,7 +135,7 @@ func TestRotation_UnderLoadFailsNoRequest(t *testing.T) {
 	fresh.RootCAs = newestCA(t, dir)
 	everywhere("shows its new certificate", func(m *cluster.Member) bool {
 		_, err := call(fresh, http.MethodGet, "https://"+m.Node.HTTPAddr()+"/livez")
-		return err == nil && peerWith(t, m, fresh, oldSecret) == nil
+		return err == nil && peerWith(t, m, fresh, oldSecret) == nil && publish(t, m, fresh, 1) == nil
 	})
 
 	must(t, dir.DropOldCAs())
@@ -111,7 +151,7 @@ func TestRotation_UnderLoadFailsNoRequest(t *testing.T) {
 	restarted.Stop()
 	restarted.Start()
 	c.WaitReady()
-	t.Logf("%d registrations over HTTPS during the rotation", clients.acked.Load())
+	t.Logf("%d registrations over HTTPS and %d over gRPC", clients.acked.Load(), clients.published.Load())
 }
 
 func newestCA(t *testing.T, dir pki.Dir) *x509.CertPool {

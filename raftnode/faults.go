@@ -28,6 +28,13 @@ func (f *faults) fatal(code int, err error) {
 // stuck ends a process whose leadership neither works nor leaves.
 func (f *faults) stuck(err error) { f.fatal(ExitStuck, err) }
 
+// state ends a process that must not run on its data directory, unless err is nil.
+func (f *faults) state(err error) {
+	if err != nil {
+		f.fatal(ExitState, err)
+	}
+}
+
 // store ends the process: Raft would go on without what is damaged, or panic.
 func (f *faults) store(err error) {
 	if errors.Is(err, store.ErrDamaged) {

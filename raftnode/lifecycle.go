@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -70,11 +71,8 @@ func (n *Node) run() error {
 	n.group.Go(func() { n.failover.Run(n.ctx) })
 	n.group.Go(func() { n.readiness.Run(n.ctx) })
 	n.group.Go(func() { compaction.Run(n.ctx, r) })
-	n.group.Go(func() {
-		if err := n.bootstrap.KeepClusterID(n.ctx, n.fsm.ClusterID); err != nil {
-			n.faults.fatal(ExitState, err)
-		}
-	})
+	n.group.Go(func() { n.faults.state(n.bootstrap.KeepClusterID(n.ctx, n.fsm.ClusterID)) })
+	n.group.Go(func() { n.faults.state(bootstrap.WatchForDuplicate(n.ctx, n.bootstrap)) })
 	n.group.Go(func() { doorOf(n).Run(n.ctx, n.mux) })
 	n.group.Go(func() { n.bootstrap.Advertise(n.ctx) })
 	n.group.Go(func() { n.bootstrap.LookAround(n.ctx) })

@@ -1,14 +1,18 @@
 package raftnode
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/test/freeport"
 )
@@ -94,4 +98,36 @@ func TestMembership_AllAddressesChangedAtOnce(t *testing.T) {
 			t.Errorf("%s has lost what was written before", n.opts.NodeID)
 		}
 	}
+}
+
+// The leader used to hand the member's place to whichever of the two asked last.
+func TestMembership_CopyOfARunningMemberDoesNotGetItsPlace(t *testing.T) {
+	c := startCluster(t, 3, nil)
+	original := c.nodes[c.follower()]
+	opts := original.opts
+	opts.DataDir, opts.PeerAddr = t.TempDir(), freeport.FreeAddress(t)
+	id := original.identity.Identity()
+	id.Started = false // else a directory without Raft state gets a new incarnation
+	if err := identity.Save(opts.DataDir, id); err != nil {
+		t.Fatal(err)
+	}
+	duplicate, err := Open(opts, newTestFSM())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer duplicate.Stop(context.Background())
+	duplicate.group.Go(func() { duplicate.server.Serve(duplicate.mux.RPC()) })
+
+	request := &peerpb.JoinRequest{Node: duplicate.bootstrap.Hello().Node}
+	eventually(t, time.Minute, "a refusal", func() error {
+		leader := c.nodes[c.leader()]
+		if _, heard := leader.readiness.LastProgress(id.Node); heard.IsZero() && leader != original {
+			return errors.New("the leader has not heard from the original")
+		}
+		refusal, err := leader.membership.Join(t.Context(), request)
+		if !strings.Contains(fmt.Sprint(refusal), "already runs at "+original.opts.PeerAddr) {
+			return fmt.Errorf("refusal %v, error %v", refusal, err)
+		}
+		return nil
+	})
 }

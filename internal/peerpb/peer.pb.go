@@ -10,11 +10,12 @@
 package peerpb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1284,8 +1285,10 @@ type HelloResponse struct {
 	Expect uint32    `protobuf:"varint,4,opt,name=expect,proto3" json:"expect,omitempty"`
 	View   []*Member `protobuf:"bytes,5,rep,name=view,proto3" json:"view,omitempty"`
 	// The configuration that it knows; empty when there is none.
-	Members       []*Member `protobuf:"bytes,6,rep,name=members,proto3" json:"members,omitempty"`
-	Leader        *Hint     `protobuf:"bytes,7,opt,name=leader,proto3" json:"leader,omitempty"`
+	Members []*Member `protobuf:"bytes,6,rep,name=members,proto3" json:"members,omitempty"`
+	Leader  *Hint     `protobuf:"bytes,7,opt,name=leader,proto3" json:"leader,omitempty"`
+	// Random for each start: tells apart processes that run on copies of one data directory.
+	Process       string `protobuf:"bytes,8,opt,name=process,proto3" json:"process,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1367,6 +1370,13 @@ func (x *HelloResponse) GetLeader() *Hint {
 		return x.Leader
 	}
 	return nil
+}
+
+func (x *HelloResponse) GetProcess() string {
+	if x != nil {
+		return x.Process
+	}
+	return ""
 }
 
 type JoinRequest struct {
@@ -2025,7 +2035,7 @@ const file_peer_proto_rawDesc = "" +
 	"\aaddress\x18\x03 \x01(\tR\aaddress\x12\x14\n" +
 	"\x05voter\x18\x04 \x01(\bR\x05voter\"<\n" +
 	"\fHelloRequest\x12,\n" +
-	"\x04node\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04node\"\x97\x02\n" +
+	"\x04node\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04node\"\xb1\x02\n" +
 	"\rHelloResponse\x12,\n" +
 	"\x04node\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x14\n" +
@@ -2033,7 +2043,8 @@ const file_peer_proto_rawDesc = "" +
 	"\x06expect\x18\x04 \x01(\rR\x06expect\x12,\n" +
 	"\x04view\x18\x05 \x03(\v2\x18.rollcall.peer.v1.MemberR\x04view\x122\n" +
 	"\amembers\x18\x06 \x03(\v2\x18.rollcall.peer.v1.MemberR\amembers\x12.\n" +
-	"\x06leader\x18\a \x01(\v2\x16.rollcall.peer.v1.HintR\x06leader\"k\n" +
+	"\x06leader\x18\a \x01(\v2\x16.rollcall.peer.v1.HintR\x06leader\x12\x18\n" +
+	"\aprocess\x18\b \x01(\tR\aprocess\"k\n" +
 	"\vJoinRequest\x12,\n" +
 	"\x04node\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04node\x12\x18\n" +
 	"\acluster\x18\x02 \x01(\tR\acluster\x12\x14\n" +

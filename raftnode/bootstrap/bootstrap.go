@@ -40,6 +40,7 @@ type Options struct {
 // Bootstrap brings a node into a cluster. Its methods are safe for concurrent use.
 type Bootstrap struct {
 	opts    Options
+	process string      // see peerpb.HelloResponse
 	decided atomic.Bool // the node has state, or is about to make some
 	removed atomic.Bool // see Removed
 	reached discovered
@@ -47,7 +48,7 @@ type Bootstrap struct {
 
 // New makes a Bootstrap. The error is one of the store.
 func New(opts Options) (*Bootstrap, error) {
-	b := &Bootstrap{opts: opts}
+	b := &Bootstrap{opts: opts, process: identity.NewIncarnation()}
 	has, err := opts.Store.HasState()
 	if err != nil {
 		return nil, err
@@ -177,6 +178,7 @@ func (b *Bootstrap) Hello() *peerpb.HelloResponse {
 	resp := &peerpb.HelloResponse{
 		Node: b.self(), Cluster: b.opts.Identity.Cluster(), Empty: !b.decided.Load() || b.HasNoState(),
 		Expect: uint32(b.opts.Expect), View: b.reached.get(), Leader: b.opts.Observer.Load().Hint(),
+		Process: b.process,
 	}
 	for _, server := range b.opts.Local.Servers() {
 		node, incarnation := member.Split(server.ID)

@@ -86,15 +86,19 @@ func (b *Bootstrap) joinList() []string {
 	return others
 }
 
-// probe asks one node; nil when it does not answer sensibly.
-func (b *Bootstrap) probe(ctx context.Context, address string) *peerpb.HelloResponse {
+func hello(ctx context.Context, b *Bootstrap, address string) (*peerpb.HelloResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	client, err := b.opts.Peers.Client(address)
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	resp, err := client.Hello(ctx, &peerpb.HelloRequest{Node: b.self()})
+	return client.Hello(ctx, &peerpb.HelloRequest{Node: b.self()})
+}
+
+// probe asks one node; nil when it does not answer sensibly.
+func (b *Bootstrap) probe(ctx context.Context, address string) *peerpb.HelloResponse {
+	resp, err := hello(ctx, b, address)
 	if err != nil {
 		b.noteRefusal(err.Error())
 		b.opts.Warn("node of the join list does not answer", "address", address, "err", err)

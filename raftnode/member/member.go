@@ -7,10 +7,12 @@
 package member
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 
@@ -59,4 +61,13 @@ func ValidNodeID(id string) bool {
 		}
 	}
 	return true
+}
+
+// IDOf is the server id of a member in a message, which may be nil.
+func IDOf(m *peerpb.Member) raft.ServerID { return ServerID(m.GetId(), m.GetIncarnation()) }
+
+// Duplicate is the error for a process whose identity another one, at address, is using.
+func Duplicate(node, address string) error {
+	return fmt.Errorf("node %s already runs at %s on a copy of the same data directory: "+
+		"keep that one, and give the second an empty directory and another --node-id", node, address)
 }

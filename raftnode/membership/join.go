@@ -66,6 +66,11 @@ func (l *leader) admit(ctx context.Context, req *peerpb.JoinRequest) error {
 	if err := l.probe(ctx, address, id); err != nil {
 		return fmt.Errorf("node cannot be reached under its address: %w", err)
 	}
+	if isMember {
+		if err := checkMoved(ctx, l, known, node); err != nil {
+			return err
+		}
+	}
 	for _, s := range servers {
 		if s.ID == id || member.NodeOf(s.ID) != node.Id && s.Address != address {
 			continue

@@ -45,6 +45,10 @@ var matrix = []entry{
 	{"X3", "elections, beats as the oracle", []string{"test/integration/leases.TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot", "test/e2e.TestLeaderKilledAgainAndAgain_TheDeadLeaveAndTheLivingStay"}},
 	{"X4", "all nodes killed", []string{"test/e2e.TestAllKilled_EverythingIsThereAndNothingExpiresBeforeAFullTimeout"}},
 	{"X5", "second process, foreign secret", []string{"test/e2e.TestSecondProcess_OnTheSameDirectoryIsRefusedAndNamesIt", "test/e2e.TestForeignSecret_GetsNowhereAndChangesNothing", "raftnode.TestFormation_ForeignNodeIsRefused"}},
+	{"X5", "copy of a running node's directory", []string{
+		"test/e2e.TestDirectoryCopied_TheSecondProcessEndsAndTheFirstKeepsItsPlace",
+		"raftnode.TestMembership_CopyOfARunningMemberDoesNotGetItsPlace",
+	}},
 	{"X6", "follower's process cut off", []string{"test/e2e.TestFollowerCutOff_ClientsThatMoveStayAndTheOthersDie"}},
 	{"X6", "slow and lossy links between processes", []string{"test/e2e.TestSlowLossyLinks_CostTimeAndNothingElse"}},
 	{"X6", "partition of processes that flaps", []string{"test/e2e.TestFlappingPartition_LosesNothing"}},

@@ -1,0 +1,43 @@
+package membership
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"syscall"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/raftnode/member"
+)
+
+// moveSilence is how long a member must have been silent before it may leave an address that
+// neither answers nor refuses connections. The process there may only be paused.
+const moveSilence = 10 * time.Second
+
+// checkMoved refuses the new address of a member while another process runs for it at the old
+// one. The old address may also be a second name of the process that asks.
+func checkMoved(ctx context.Context, l *leader, known raft.Server, node *peerpb.Member) error {
+	if known.ID == l.Local.ID() {
+		return member.Duplicate(node.Id, l.Local.Address)
+	}
+	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
+	defer cancel()
+	if errors.Is(l.probe(ctx, known.Address, known.ID), syscall.ECONNREFUSED) {
+		return nil
+	}
+	var old *peerpb.HelloResponse
+	client, err := l.Peers.Connected(ctx, string(known.Address))
+	if err == nil {
+		old, err = client.Hello(ctx, &peerpb.HelloRequest{})
+	}
+	if _, heard := l.LastProgress(node.Id); err != nil && time.Since(heard) < moveSilence {
+		return fmt.Errorf("node %s may still run at %s: waiting for %s of silence", node.Id, known.Address, moveSilence)
+	}
+	if err == nil && member.IDOf(old.Node) == known.ID && old.Node.Address != node.Address {
+		return member.Duplicate(node.Id, string(known.Address))
+	}
+	return nil
+}

@@ -32,6 +32,11 @@ bench-hot:
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 
+# Needs r-nacos.
+.PHONY: rnacos-test
+rnacos-test:
+	go test -tags rnacos -count 1 -v -run TestRNacos ./cmd/rollcall/internal/migrate
+
 # Need rclone and sslscan.
 .PHONY: s3-test tls-scan
 s3-test:

@@ -14,6 +14,10 @@ const (
 	KeyIDGenerator   = "preserved.instance.id.generator"
 )
 
+// KeyMirror is the metadata key that marks a mirror: the copy that `rollcall import --follow`
+// keeps of an instance of another registry. Its value names that registry and is not empty.
+const KeyMirror = "rollcall.mirror"
+
 // Defaults of an instance's timeouts, in milliseconds, and the largest value kept
 // (a larger one is lowered to it): 24 days.
 const (

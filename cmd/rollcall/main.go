@@ -21,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate"
 )
 
 func main() {
@@ -41,7 +42,7 @@ func commands() []*cobra.Command {
 		[]*cobra.Command{logstore.Command()},
 		members.Commands(),
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newSecret(), newVersion()},
-		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(),
+		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(), migrate.Commands(),
 		[]*cobra.Command{backups.Command(), certs.Command()},
 	)
 }

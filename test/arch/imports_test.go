@@ -120,6 +120,11 @@ var allowed = map[string][]string{
 	cliTree + "output":   {},
 	cliTree + "cli":      {"internal/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
+
+	cliTree + "migrate":        commandsMay("registry", cliTree+"manifest", cliTree+"migrate/..."),
+	cliTree + "migrate/plan":   {"registry", "internal/apiv1"},
+	cliTree + "migrate/nacos":  {"registry", "internal/apiv1", cliTree + "api", cliTree + "migrate/plan"},
+	cliTree + "migrate/bridge": {"internal/apiv1", cliTree + "api", cliTree + "migrate/plan"},
 }
 
 // cliTree holds the packages of the command line.

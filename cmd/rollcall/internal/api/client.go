@@ -63,7 +63,7 @@ func New(cfg Config) (*Client, error) {
 	c.http = &http.Client{
 		Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, DialContext: dialer.DialContext,
-			TLSClientConfig: tlsConfig, TLSHandshakeTimeout: cfg.Timeout,
+			TLSClientConfig: tlsConfig, TLSHandshakeTimeout: cfg.Timeout, MaxIdleConnsPerHost: 2 * Workers,
 		},
 		// The API never redirects, and following one would turn a write into a GET.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

@@ -60,3 +60,18 @@ func ExactInstanceQuery(k apiv1.InstanceKey) url.Values {
 	q.Set("port", strconv.Itoa(int(k.Port)))
 	return q
 }
+
+// ListIn is List for the given namespaces; none means all.
+func ListIn[T any](ctx context.Context, c *Client, path string, namespaces []string) (all []T, err error) {
+	if len(namespaces) == 0 {
+		return List[T](ctx, c, path, nil)
+	}
+	for _, id := range namespaces {
+		items, err := List[T](ctx, c, path, Query("namespace", id))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, items...)
+	}
+	return all, nil
+}

@@ -3,7 +3,6 @@ package backups
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -29,8 +28,7 @@ func (b *bar) Write(p []byte) (int, error) {
 	b.done += int64(len(p))
 	if percent := int(min(100, 100*b.done/b.total)); percent != b.shown {
 		b.shown = percent
-		fmt.Fprintf(b.to, "\r%s [%-25s] %3d%% of %s",
-			b.label, strings.Repeat("=", percent/4), percent, output.Bytes(uint64(b.total)))
+		fmt.Fprint(b.to, "\r", output.Bar(b.label, percent, output.Bytes(uint64(b.total))))
 		if percent == 100 {
 			fmt.Fprintln(b.to)
 		}

@@ -1,0 +1,126 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+)
+
+func newCompare() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "compare SOURCE",
+		GroupID: cli.GroupInspect,
+		Short:   "Show where Nacos and rollcall answer consumers differently; exits 7 if they do",
+		Long: `Ask both registries for the instances of each service that has subscribers on either, as a
+consumer would. A difference counts if it is still there after --interval. Without any
+subscribers, all services are compared.`,
+		Example: `  rollcall compare nacos://nacos.internal --all
+  rollcall compare nacos://nacos.internal --follow -o json`,
+	}
+	all := cmd.Flags().Bool("all", false, "also compare services without subscribers")
+	follow := cmd.Flags().Bool("follow", false, "keep comparing; print each difference when it appears and ends")
+	return withSource(cmd, 5*time.Second, func(ctx context.Context, m *migration) error {
+		if err := m.source.Connect(ctx); err != nil {
+			return err
+		}
+		if *follow {
+			return comparer{m, *all, true}.follow(ctx)
+		}
+		r, err := comparer{m, *all, false}.compare(ctx, nil)
+		if err != nil {
+			return err
+		}
+		if err := m.Print(r, r.render); err != nil || len(r.Differences) == 0 {
+			return err
+		}
+		return cli.Exitf(cli.ExitDiffers, "the registries differ")
+	})
+}
+
+// comparison is the result of compare.
+type comparison struct {
+	Services    int               `json:"services"`
+	Compared    int               `json:"compared"`
+	Differences []plan.Difference `json:"differences"`
+}
+
+func (r comparison) summary() string {
+	return fmt.Sprintf("Compared %d of %s: %s.",
+		r.Compared, output.Count(r.Services, "service"), output.Count(len(r.Differences), "difference"))
+}
+
+func (r comparison) render(t *output.Text) {
+	if len(r.Differences) > 0 {
+		t.Row("SERVICE", "INSTANCE", "CLUSTER", "FIELD", "NACOS", "ROLLCALL")
+	}
+	for _, d := range r.Differences {
+		t.Row(plan.ServiceName(d.ServiceKey), instanceOf(d), d.Cluster, d.Field, d.Nacos, d.Rollcall)
+	}
+	t.Line("%s", r.summary())
+}
+
+func instanceOf(d plan.Difference) string {
+	if d.IP == "" {
+		return output.Cell(nil)
+	}
+	return address(d.InstanceKey)
+}
+
+// differenceEvent is one line of the output of compare --follow.
+type differenceEvent struct {
+	Time  time.Time `json:"time"`
+	Event string    `json:"event"`
+	plan.Difference
+}
+
+func (e differenceEvent) render(t *output.Text) {
+	t.Line("%s %s %s %s %s %s: nacos %s, rollcall %s", output.Cell(e.Time), e.Event,
+		plan.ServiceName(e.ServiceKey), instanceOf(e.Difference), e.Cluster, e.Field, e.Nacos, e.Rollcall)
+}
+
+// follow compares until ctx ends, and outlasts a registry that is down.
+func (c comparer) follow(ctx context.Context) error {
+	var standing problems
+	last := comparison{Compared: -1}
+	for live := true; live; live = api.Pause(ctx, c.interval) {
+		r, err := c.compare(ctx, last.Differences)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case api.Status(err) != 0 || nacos.IsDenied(err):
+			return err
+		case err != nil:
+			standing.update(c.Session, problems{"compare": err})
+			continue
+		}
+		standing.update(c.Session, nil)
+		ended, begun := without(last.Differences, r.Differences), without(r.Differences, last.Differences)
+		if err := cmp.Or(c.stream("resolved", ended), c.stream("differs", begun)); err != nil {
+			return err
+		}
+		if r.summary() != last.summary() {
+			c.Note("%s", r.summary())
+		}
+		last = r
+	}
+	return nil
+}
+
+func (c comparer) stream(event string, differences []plan.Difference) error {
+	for _, d := range differences {
+		line := differenceEvent{time.Now().UTC(), event, d}
+		if err := c.Stream(line, line.render); err != nil {
+			return err
+		}
+	}
+	return nil
+}

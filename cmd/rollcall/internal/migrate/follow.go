@@ -1,0 +1,74 @@
+package migrate
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// mirrorEvent is one line of the output of --follow.
+type mirrorEvent struct {
+	Time   time.Time   `json:"time"`
+	Action plan.Action `json:"action"`
+	Target string      `json:"target"`
+	apiv1.InstanceKey
+	DryRun bool `json:"dryRun,omitempty"`
+}
+
+func (e mirrorEvent) render(t *output.Text) {
+	when := output.Cell(e.Time)
+	if e.DryRun {
+		when = "Would"
+	}
+	t.Line("%s %s mirror in %s: %s %s %s",
+		when, e.Action, e.Target, plan.ServiceName(e.ServiceKey), address(e.InstanceKey), e.Cluster)
+}
+
+// follow runs the bridge. Changes go to standard output; counts and problems go to standard
+// error when they change.
+func (m *migration) follow(ctx context.Context, f importFlags) error {
+	f.bridge.Namespaces, f.bridge.Interval = m.namespaces, m.interval
+	b := bridge.New(m.source, bridge.Rollcall{API: m.API, Limiter: m.limiter}, f.bridge)
+	if f.dryRun {
+		r := b.Preview(ctx)
+		return errors.Join(m.printEvents(r.Events, true), errors.Join(slices.Collect(maps.Values(r.Problems))...))
+	}
+	var standing problems
+	shown := map[string]bridge.Status{}
+	defer m.Note("Stopped. The mirrors expire within %s unless a bridge renews them.", f.bridge.TTL)
+	return b.Run(ctx, func(r bridge.Report) error {
+		for _, err := range r.Problems {
+			if api.Status(err) == http.StatusUnauthorized { // a saved token has expired, and will stay so
+				return err
+			}
+		}
+		standing.update(m.Session, r.Problems)
+		for _, s := range r.Status {
+			if shown[s.Target] != s {
+				m.Note("%s -> %s: %s, %s, %d held", s.Source, s.Target,
+					output.Count(s.Originals, "original"), output.Count(s.Mirrors, "mirror"), s.Held)
+			}
+			shown[s.Target] = s
+		}
+		return m.printEvents(r.Events, false)
+	})
+}
+
+func (m *migration) printEvents(events []bridge.Event, dryRun bool) error {
+	for _, e := range events {
+		line := mirrorEvent{time.Now().UTC(), e.Action, e.Target, e.InstanceKey, dryRun}
+		if err := m.Stream(line, line.render); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+package migrate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+)
+
+// minTTL keeps the beats of a bridge, one every third of the TTL, distinct from those of a client.
+const minTTL = time.Minute
+
+type importFlags struct {
+	dryRun, overwrite, follow, skipCopy bool
+	bridge                              bridge.Options
+}
+
+func newImport() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "import SOURCE",
+		GroupID: cli.GroupChange,
+		Short:   "Copy from Nacos; with --follow, bridge both registries while clients move",
+		Long: `Copy namespaces, service settings, persistent instances and the names of accounts. The copy
+adds what is missing and deletes nothing: after an interruption, run it again.
+
+--follow then mirrors the ephemeral instances of each registry into the other until it is
+stopped, so that clients can move one by one, and move back.`,
+		Example: `  rollcall import nacos://nacos.internal --dry-run
+  rollcall import nacos://admin@n1,n2,n3 -n public,prod
+  rollcall import nacos://nacos.internal --follow --skip-copy`,
+	}
+	var f importFlags
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show the changes without making them")
+	cmd.Flags().BoolVar(&f.overwrite, "overwrite", false, "also replace what has other values in rollcall")
+	cmd.Flags().BoolVar(&f.follow, "follow", false, "keep mirroring ephemeral instances in both directions")
+	following := f.followFlags()
+	cmd.Flags().AddFlagSet(following)
+	return withSource(cmd, time.Second, func(ctx context.Context, m *migration) error {
+		if err := f.validate(following); err != nil {
+			return err
+		}
+		return m.runImport(ctx, f)
+	})
+}
+
+func (f *importFlags) followFlags() *pflag.FlagSet {
+	flags, b := &pflag.FlagSet{}, &f.bridge
+	flags.BoolVar(&f.skipCopy, "skip-copy", false, "only mirror; starts even while a registry is down")
+	flags.BoolVar(&b.OneWay, "one-way", false, "write nothing to the source")
+	flags.StringVar(&b.Source, "name", "nacos", "the `name` of the source in the marks of its mirrors")
+	flags.DurationVar(&b.TTL, "ttl", 90*time.Second, "how long mirrors outlive this command")
+	flags.DurationVar(&b.Linger, "linger", 2*time.Second, "how long a mirror outlives its original")
+	flags.DurationVar(&b.Hold, "hold", 15*time.Minute, "how long mirrors outlive a registry that is down")
+	flags.DurationVar(&b.Settle, "settle", time.Minute, "how long clients get to return to a restarted registry")
+	flags.VisitAll(func(flag *pflag.Flag) { flag.Usage = "with --follow: " + flag.Usage })
+	return flags
+}
+
+func (f *importFlags) validate(following *pflag.FlagSet) (err error) {
+	following.VisitAll(func(flag *pflag.Flag) {
+		if flag.Changed && !f.follow {
+			err = cli.Usagef("--%s needs --follow", flag.Name)
+		} else if d, _ := following.GetDuration(flag.Name); d < 0 { // 0 for other types
+			err = cli.Usagef("--%s %s: must not be negative", flag.Name, d)
+		}
+	})
+	switch b := f.bridge; {
+	case b.TTL < minTTL || b.TTL > time.Hour:
+		return cli.Usagef("--ttl %s: must be between 1m and 1h", b.TTL)
+	case b.Source == "" || b.Source == bridge.RollcallName:
+		return cli.Usagef("--name %q: must be neither empty nor %s", b.Source, bridge.RollcallName)
+	case f.skipCopy && f.overwrite:
+		return cli.Usagef("--overwrite has no effect with --skip-copy")
+	}
+	return err
+}
+
+func (m *migration) runImport(ctx context.Context, f importFlags) error {
+	// A bridge that restarts during an outage must still renew the mirrors that it can reach.
+	if err := m.source.Connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
+		return err
+	}
+	if f.skipCopy {
+		return m.follow(ctx, f)
+	}
+	result, err := m.copy(ctx, f)
+	if err != nil {
+		return err
+	}
+	if f.follow {
+		if err := m.Stream(result, result.render); err != nil {
+			return err
+		}
+		return m.follow(ctx, f)
+	}
+	if err := m.Print(result, result.render); err != nil || len(result.Failed) == 0 {
+		return err
+	}
+	return fmt.Errorf("cannot import %s: correct the source and run the import again",
+		output.Count(len(result.Failed), "item"))
+}

@@ -1,0 +1,101 @@
+// Package migrate holds import and compare: the commands that move a fleet from Nacos to
+// rollcall and back. docs/migration.md describes the procedure.
+package migrate
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/time/rate"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+const sourceHelp = `
+
+SOURCE is nacos://[USER@]HOST[:PORT][,HOST[:PORT]...][/CONTEXT], or nacos+https:// for TLS:
+Nacos 1.x, 2.x or 3.x, or r-nacos. The password of USER is in ` + nacos.EnvPassword + "."
+
+// Commands returns the top-level commands of this package.
+func Commands() []*cobra.Command { return []*cobra.Command{newImport(), newCompare()} }
+
+// migration is one run of a command that talks to both registries.
+type migration struct {
+	*cli.Session
+	source     *nacos.Client
+	limiter    *rate.Limiter // of requests to rollcall
+	namespaces []string
+	interval   time.Duration
+}
+
+// withSource gives cmd the flags that both commands share, and makes it run action.
+func withSource(cmd *cobra.Command, interval time.Duration, action func(context.Context, *migration) error,
+) *cobra.Command {
+	var m migration
+	flags := cmd.Flags()
+	flags.StringSliceVarP(&m.namespaces, "namespace", "n", nil, "only the namespaces with these `ids`; default: all")
+	flags.DurationVar(&m.interval, "interval", interval, "pause between two readings")
+	limit := flags.Int("rate", 200, "at most this many `requests` per second to each registry, not counting beats")
+	cmd.Long += sourceHelp
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		cfg, err := nacos.ParseURL(args[0])
+		cfg.Password, cfg.Rate, cfg.Timeout = os.Getenv(nacos.EnvPassword), *limit, s.API.Config().Timeout
+		switch {
+		case err != nil:
+			return cli.Usagef("%w", err)
+		case cfg.User != "" && cfg.Password == "":
+			return cli.Usagef("put the password of %s in %s", cfg.User, nacos.EnvPassword)
+		case cfg.Rate <= 0:
+			return cli.Usagef("--rate %d: must be positive", cfg.Rate)
+		case m.interval <= 0:
+			return cli.Usagef("--interval %s: must be positive", m.interval)
+		case slices.Contains(m.namespaces, ""):
+			return cli.Usagef("--namespace holds an empty id: the default namespace is public")
+		}
+		m.Session, m.source, m.limiter = s, nacos.New(cfg), rate.NewLimiter(rate.Limit(cfg.Rate), api.Workers)
+		defer m.source.Close()
+		return withExitCode(action(ctx, &m))
+	})
+}
+
+// withExitCode classifies the errors of the source.
+func withExitCode(err error) error {
+	switch {
+	case nacos.IsDenied(err):
+		return cli.Exitf(cli.ExitDenied, "%w\nUse nacos://USER@HOST with an administrator, and the password in %s",
+			err, nacos.EnvPassword)
+	case errors.Is(err, nacos.ErrUnavailable):
+		return cli.Exitf(cli.ExitUnavailable, "%w", err)
+	}
+	return err
+}
+
+// problems reports failures that last: once when they begin, and once when they end.
+type problems map[string]error
+
+func (p *problems) update(s *cli.Session, now map[string]error) {
+	for _, subject := range slices.Sorted(maps.Keys(now)) {
+		if (*p)[subject] == nil {
+			s.Note("Cannot %s, retrying: %s", subject, strings.Join(strings.Fields(now[subject].Error()), " "))
+		}
+	}
+	for _, subject := range slices.Sorted(maps.Keys(*p)) {
+		if now[subject] == nil {
+			s.Note("No longer failing: %s.", subject)
+		}
+	}
+	*p = now
+}
+
+func address(k apiv1.InstanceKey) string { return net.JoinHostPort(k.IP, strconv.Itoa(int(k.Port))) }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/pprof"
 	"regexp"
+	"runtime"
 	"strings"
 	"time"
 
@@ -94,6 +95,7 @@ func (n *Node) startDebug() error {
 	if err != nil {
 		return fmt.Errorf("listen for the profiler (--debug-addr): %w", err)
 	}
+	runtime.SetMutexProfileFraction(100) // one contention in 100; at the default the profile stays empty
 	mux := http.NewServeMux()
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)

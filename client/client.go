@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/client/internal/disk"
 	"github.com/rollcall-io/rollcall/client/internal/nacosapi"
 	"github.com/rollcall-io/rollcall/client/internal/registrations"
+	"github.com/rollcall-io/rollcall/client/internal/session"
 	"github.com/rollcall-io/rollcall/client/internal/subscription"
 	"github.com/rollcall-io/rollcall/client/internal/udp"
 )
@@ -19,6 +20,8 @@ import (
 type Client struct {
 	opts          Options
 	api           *nacosapi.API
+	session       *session.Session // nil with Protocol HTTP
+	servers       servers
 	metrics       *metrics
 	registrations *registrations.Registrations
 	subscriptions *subscription.Set
@@ -31,7 +34,7 @@ type Client struct {
 	close  sync.Once
 }
 
-// New makes a client and starts its scheduler. It sends nothing, so it succeeds while no
+// New makes a client and starts its scheduler. It waits for no server, so it succeeds while no
 // server answers. It blocks on reading CacheDir and FailoverDir alone. Errors:
 // *InvalidError; that of the Registerer, when it has metrics of that name already; that of
 // making CacheDir, an *fs.PathError.
@@ -47,6 +50,13 @@ func New(o Options) (*Client, error) {
 		return nil, err
 	}
 	c.registrations.Start(c.ctx)
+	if c.session != nil {
+		c.spawn(func() { c.session.Run(c.ctx) })
+	}
+	if o.Endpoint != "" {
+		failed := func(err error) { o.Logger.Warn("the server list stays as it is", "error", err) }
+		c.spawn(func() { c.api.FollowEndpoint(o.EndpointInterval, failed) })
+	}
 	if c.failover != nil {
 		c.spawn(func() { c.failover.Run(c.ctx, o.FailoverInterval, c.subscriptions.Repin) })
 	}
@@ -59,9 +69,10 @@ func (c *Client) open() (err error) {
 	if c.api, err = nacosapi.New(c.ctx, c.apiOptions()); err != nil {
 		return err
 	}
+	c.openProtocol()
 	c.registrations = registrations.New(registrations.Options{
-		Servers: c.api, Timeout: c.opts.Timeout, Workers: c.opts.BeatWorkers, Max: c.opts.MaxInstances, Logger: c.opts.Logger,
-		Spawn: c.spawn, Beat: c.metrics.beat, Lag: c.metrics.late,
+		Servers: c.servers, Timeout: c.opts.Timeout, Workers: c.opts.BeatWorkers, Max: c.opts.MaxInstances,
+		Logger: c.opts.Logger, Spawn: c.spawn, Beat: c.metrics.beat, Lag: c.metrics.late,
 	})
 	var cache subscription.Cache
 	if c.opts.CacheDir != "" {
@@ -84,6 +95,7 @@ func (c *Client) apiOptions() nacosapi.Options {
 	return nacosapi.Options{
 		Servers: o.Servers, ContextPath: o.ContextPath, Namespace: o.Namespace, Username: o.Username, Password: o.Password,
 		UserAgent: o.UserAgent, Version: Version, Timeout: o.Timeout, AttemptTimeout: o.AttemptTimeout,
+		Endpoint: o.Endpoint, Secure: o.TLS != nil, Token: o.Token, AccessKey: o.AccessKey, SecretKey: o.SecretKey,
 		Transport: o.Transport, Count: c.metrics.request,
 	}
 }
@@ -91,7 +103,7 @@ func (c *Client) apiOptions() nacosapi.Options {
 // subscriptionOptions reads the fail-over directory and makes the receiver of pushes.
 func (c *Client) subscriptionOptions(cache subscription.Cache) subscription.Options {
 	o := subscription.Options{
-		Servers: c.api, Cache: cache, MaxStreams: c.opts.MaxStreams, PollInterval: c.opts.PollInterval,
+		Servers: c.servers, Cache: cache, MaxStreams: c.opts.MaxStreams, PollInterval: c.opts.PollInterval,
 		AttemptTimeout: c.opts.AttemptTimeout, ProtectEmpty: c.opts.ProtectEmpty, Logger: c.opts.Logger, Spawn: c.spawn,
 		Followed: c.metrics.followed.Add, Updated: c.metrics.update, Hint: c.metrics.hint,
 	}

@@ -18,15 +18,15 @@ import (
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
-// startNodes is three nodes whose HTTP addresses stay the same when they start again.
+// startNodes is three nodes whose addresses stay the same when they start again.
 func startNodes(t *testing.T, more func(*server.Options)) (c *cluster.Cluster, servers []string) {
 	t.Helper()
-	at := map[string]string{}
+	at := map[string][2]string{}
 	for n := range 3 {
-		at[fmt.Sprint("n", n+1)] = freeport.FreeAddress(t)
+		at[fmt.Sprint("n", n+1)] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
 	}
 	c = cluster.Start(t, 3, func(o *server.Options) {
-		o.HTTPAddr = at[o.NodeID]
+		o.HTTPAddr, o.GRPCAddr = at[o.NodeID][0], at[o.NodeID][1]
 		if more != nil {
 			more(o)
 		}

@@ -1,5 +1,5 @@
-// Package client joins a Go service to a registry that speaks Nacos over HTTP: rollcall,
-// or a stock Nacos 1.x or 2.x server. It registers instances and sends their beats, finds
+// Package client joins a Go service to a registry that speaks Nacos over gRPC or HTTP: rollcall,
+// or a stock Nacos 1.x or 2.x server. It registers instances and keeps them alive, finds
 // instances of other services, and tells of changes.
 //
 //	c, err := client.New(client.Options{Servers: []string{"10.0.0.1:8848", "10.0.0.2:8848"}})
@@ -13,12 +13,13 @@
 // compared with the servers by one scheduler: it beats for ephemeral instances, registers
 // again what a server has forgotten, repeats a registration that failed and a
 // deregistration that did not get through. Registrar ties this to the life of a process.
+// Over gRPC a connection takes the place of the beats; see Protocol.
 //
 // # Discovery
 //
 // A followed service is a Snapshot in memory, swapped as a whole. Reading and choosing
 // from it blocks on nothing and allocates nothing. It is kept up to date by the server's
-// watch stream; by UDP pushes where there is no such stream; by asking again in any case.
+// gRPC pushes or watch stream; by UDP pushes where there is no such stream; by asking again in any case.
 // Stream and push are hints only: what counts is a list that was asked for, so a lost,
 // repeated, late or forged one costs a request and nothing else.
 //

@@ -31,6 +31,7 @@ func startFake(t testing.TB) *fake.Server {
 func newClient(t testing.TB, tweak func(*client.Options), servers ...string) *client.Client {
 	t.Helper()
 	o := client.Options{Servers: servers, Timeout: 20 * time.Second} // an election on a busy machine, and another
+	o.Protocol = client.HTTP                                         // beats, watches and UDP; tests of gRPC say so
 	if tweak != nil {
 		tweak(&o)
 	}

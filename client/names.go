@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/rollcall-io/rollcall/client/internal/naming"
@@ -13,7 +14,14 @@ import (
 // one that took a registration. Errors: *ServerError, when a server
 // refused; ErrUnavailable, with the context's when that ended it; ErrClosed.
 func (c *Client) ServiceNames(ctx context.Context, group string) ([]string, error) {
-	return c.api.ServiceNames(ctx, group)
+	return c.SelectServiceNames(ctx, group, "")
+}
+
+// SelectServiceNames is ServiceNames for the services that match a label selector of Nacos:
+// "SERVICE.metadata.KEY = 'VALUE'", or "INSTANCE.metadata.KEY = 'VALUE'" for services with such an
+// instance. The server evaluates it: rollcall and Nacos 1 do, Nacos 2 ignores it and lists all.
+func (c *Client) SelectServiceNames(ctx context.Context, group, selector string) ([]string, error) {
+	return c.servers.ServiceNames(ctx, cmp.Or(group, DefaultGroup), selector)
 }
 
 // ServerStatus is what one server says of itself: "UP" when it serves, "DOWN" and the like

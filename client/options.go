@@ -16,26 +16,42 @@ import (
 // Version is what the User-Agent calls this client's version.
 const Version = "0.1.0"
 
-// Options say what a Client does. Only Servers is needed; the zero value of all else is
+// Options say what a Client does. Only Servers or Endpoint is needed; the zero value of all else is
 // good. New takes a copy: what is changed afterwards has no effect. Durations below 1 ms
 // are refused, since they are numbers of seconds that were meant to be durations.
 type Options struct {
 	// Servers are the registry's nodes: "host", "host:port" or "http(s)://host:port".
 	// The port is 8848 when not given. Every one is asked in turn, from a random one on;
-	// one that failed is asked last for 5 s. The list never changes by itself.
+	// one that failed is asked last for 5 s.
 	Servers []string
+	// Endpoint is an address server that lists the nodes, one "host[:port]" on each line: "host"
+	// (port 8080), "host:port" or a URL, whose path is ContextPath/serverlist when not given. Its list
+	// replaces Servers, and is read again within each EndpointInterval, 30 s when 0. A failure or an
+	// empty list changes nothing. When TLS is set, the listed nodes are https servers.
+	Endpoint         string
+	EndpointInterval time.Duration
+	// Protocol is Auto when empty; HTTP and GRPC force one.
+	Protocol Protocol
+	// GRPCAddr maps a server's "host:port" to that of its gRPC port; nil adds 1000 to the port.
+	// It must be safe for concurrent use.
+	GRPCAddr func(hostPort string) string
 	// ContextPath is before every Nacos path; "/nacos" when empty, "/" for none.
 	ContextPath string
 	// Namespace, by its id, of everything this client does; DefaultNamespace when empty.
 	// It need not exist before.
 	Namespace string
 
-	// Username and Password log in; without a name no request carries credentials.
+	// Username and Password log in. Set at most one of Username, Token and AccessKey.
 	// Tokens are renewed at 90 % of their life and when a server refuses one. A password
 	// that is wrong is an error of each call, a *ServerError with Op "login", and is tried
 	// again every 5 s at most.
 	Username, Password string
-	// TLS is for https servers; nil takes Go's defaults. Without effect with a Transport.
+	// Token is an API token, sent with every request in place of a login.
+	Token string
+	// AccessKey and SecretKey (AK/SK) sign every request as Nacos' clients do. The secret is never
+	// sent. A signature holds this host's time, so servers refuse it when the clock is far off.
+	AccessKey, SecretKey string
+	// TLS is for https servers, on both of their ports; nil takes Go's defaults. A Transport ignores it.
 	TLS *tls.Config
 	// UserAgent is put before the client's own; it names the application.
 	UserAgent string
@@ -51,7 +67,7 @@ type Options struct {
 	// deregistered; 100,000 when 0. One more is an *InvalidError of Register.
 	MaxInstances int
 
-	// MaxStreams bounds the watch streams, one connection each; 256 when 0, and none when
+	// MaxStreams bounds the watch streams, over HTTP one connection each; 256 when 0, and none when
 	// negative. Services beyond are pushed to by UDP until one is free.
 	MaxStreams int
 	// NoPush leaves out the UDP socket, which is otherwise opened, at a free port, once a
@@ -104,6 +120,14 @@ func (o Options) withDefaults() Options {
 	def(&o.MaxInstances, 100_000)
 	def(&o.MaxStreams, 256)
 	def(&o.FailoverInterval, 5*time.Second)
+	def(&o.EndpointInterval, 30*time.Second)
+	def(&o.Protocol, Auto)
+	if o.Protocol == Auto && o.Transport != nil { // gRPC would bypass its headers, proxy and TLS
+		o.Protocol = HTTP
+	}
+	if o.GRPCAddr == nil {
+		o.GRPCAddr = defaultGRPCAddr
+	}
 	o.UserAgent = strings.TrimSpace(o.UserAgent + " rollcall-go/" + Version)
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -126,8 +150,12 @@ func def[T comparable](field *T, value T) {
 
 func (o Options) validate() error {
 	switch {
-	case len(o.Servers) == 0:
-		return naming.Invalid("Servers", "", "must name at least one server")
+	case len(o.Servers) == 0 && o.Endpoint == "":
+		return naming.Invalid("Servers", "", "must name at least one server, unless Endpoint is set")
+	case o.Protocol != Auto && o.Protocol != HTTP && o.Protocol != GRPC:
+		return naming.Invalid("Protocol", string(o.Protocol), "must be auto, http or grpc")
+	case o.EndpointInterval < leastDuration:
+		return naming.Invalid("EndpointInterval", o.EndpointInterval.String(), tooShort)
 	case o.Timeout < leastDuration:
 		return naming.Invalid("Timeout", o.Timeout.String(), tooShort)
 	case o.AttemptTimeout < leastDuration:
@@ -140,10 +168,25 @@ func (o Options) validate() error {
 		return naming.Invalid("BeatWorkers", fmt.Sprint(o.BeatWorkers), "must be from 1 to 64")
 	case o.MaxInstances < 1:
 		return naming.Invalid("MaxInstances", fmt.Sprint(o.MaxInstances), "must be positive")
-	case o.Username == "" && o.Password != "":
-		return naming.Invalid("Username", "", "must be given with a password")
 	case strings.ContainsAny(o.UserAgent, "\r\n"):
 		return naming.Invalid("UserAgent", o.UserAgent, "must be one line")
+	}
+	return o.validateCredentials()
+}
+
+// validateCredentials puts no secret into its errors.
+func (o Options) validateCredentials() error {
+	switch {
+	case o.Username == "" && o.Password != "":
+		return naming.Invalid("Username", "", "must be given with a password")
+	case (o.AccessKey == "") != (o.SecretKey == ""):
+		return naming.Invalid("AccessKey", o.AccessKey, "AccessKey and SecretKey must be given together")
+	case o.AccessKey != "" && o.Username != "":
+		return naming.Invalid("AccessKey", o.AccessKey, "must not be combined with Username")
+	case o.Token != "" && (o.Username != "" || o.AccessKey != ""):
+		return naming.Invalid("Token", "", "must not be combined with Username or AccessKey")
+	case strings.ContainsAny(o.Token, " \r\n"):
+		return naming.Invalid("Token", "", "must not contain spaces or line breaks")
 	}
 	return nil
 }

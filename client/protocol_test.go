@@ -19,7 +19,7 @@ import (
 )
 
 // protocol are scenarios that hold against every server of the protocol.
-var protocol = map[string]func(t *testing.T, servers []string){
+var protocol = map[string]func(t *testing.T, at target){
 	"values":       protocolValues,
 	"update":       protocolUpdate,
 	"disabled":     protocolDisabled,
@@ -32,13 +32,14 @@ var protocol = map[string]func(t *testing.T, servers []string){
 }
 
 func TestProtocol_Rollcall(t *testing.T) {
-	_, servers := startNodes(t, nil)
-	runProtocol(t, servers, nil)
+	nodes, _ := startNodes(t, nil)
+	runProtocol(t, targetOf(nodes), nil)
 }
 
 // rnacosCannot are the scenarios that r-nacos 0.8.8 fails, and why.
 var rnacosCannot = map[string]string{
-	"removed": "a beat of an unknown instance registers it, with weight 1 and without metadata, and is never answered 20404",
+	"removed": "a beat of an unknown instance registers it, with weight 1 and without metadata, and is never answered 20404; " +
+		"over gRPC the client repeats a publication at rollcall only",
 }
 
 // TestProtocol_RNacos runs against r-nacos, found by ROLLCALL_TEST_RNACOS or in the PATH.
@@ -47,17 +48,19 @@ func TestProtocol_RNacos(t *testing.T) {
 	if err != nil {
 		t.Skip("no r-nacos here: set ROLLCALL_TEST_RNACOS to the binary; TestProtocol_Rollcall runs the same scenarios")
 	}
-	runProtocol(t, []string{startRNacos(t, binary)}, rnacosCannot)
+	runProtocol(t, startRNacos(t, binary), rnacosCannot)
 }
 
-func runProtocol(t *testing.T, servers []string, cannot map[string]string) {
-	for name, scenario := range protocol {
-		t.Run(name, func(t *testing.T) {
-			if why, known := cannot[name]; known {
-				t.Skip("this server cannot: " + why)
-			}
-			scenario(t, servers)
-		})
+func runProtocol(t *testing.T, at target, cannot map[string]string) {
+	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC, client.Auto} {
+		for name, scenario := range protocol {
+			t.Run(string(at.protocol)+"/"+name, func(t *testing.T) {
+				if why, known := cannot[name]; known {
+					t.Skip("this server cannot: " + why)
+				}
+				scenario(t, at)
+			})
+		}
 	}
 }
 
@@ -75,7 +78,7 @@ func lowPort(t *testing.T) string {
 	return ""
 }
 
-func startRNacos(t *testing.T, binary string) (server string) {
+func startRNacos(t *testing.T, binary string) target {
 	t.Helper()
 	ports := []string{lowPort(t), lowPort(t), lowPort(t)}
 	cmd := exec.Command(binary)
@@ -86,7 +89,7 @@ func startRNacos(t *testing.T, binary string) (server string) {
 		_ = cmd.Process.Kill() // it may have ended
 		_ = cmd.Wait()
 	})
-	server = "http://127.0.0.1:" + ports[0]
+	server := "http://127.0.0.1:" + ports[0]
 	pool := &http.Transport{}
 	t.Cleanup(pool.CloseIdleConnections)
 	wait.Until(t, "r-nacos ready", func() bool {
@@ -98,7 +101,7 @@ func startRNacos(t *testing.T, binary string) (server string) {
 		_, err = io.Copy(io.Discard, resp.Body)
 		return err == nil && resp.StatusCode == http.StatusOK
 	})
-	return server
+	return target{servers: []string{server}, grpc: map[string]string{"127.0.0.1:" + ports[0]: "127.0.0.1:" + ports[1]}}
 }
 
 // pollFast hears of changes wherever stream and push are missing or slow.
@@ -112,8 +115,8 @@ func followed(t *testing.T, c *client.Client, service string) *client.Service {
 	return s
 }
 
-func protocolValues(t *testing.T, servers []string) {
-	c := newClient(t, pollFast, servers...)
+func protocolValues(t *testing.T, at target) {
+	c := at.client(t, pollFast)
 	meta := map[string]string{"a;b%c+d": `{"ü":"&= "}`, "version": "1"}
 	r := client.Registration{Service: "values", Group: "G", Cluster: "C1", IP: "10.0.0.1", Port: 443, Weight: 0.5, Metadata: meta}
 	must(t, c.Register(t.Context(), r))
@@ -126,8 +129,8 @@ func protocolValues(t *testing.T, servers []string) {
 	}
 }
 
-func protocolUpdate(t *testing.T, servers []string) {
-	c := newClient(t, pollFast, servers...)
+func protocolUpdate(t *testing.T, at target) {
+	c := at.client(t, pollFast)
 	r := client.Registration{Service: "update", IP: "10.0.0.1", Port: 80, Metadata: map[string]string{"v": "1"}}
 	if err := c.Update(t.Context(), r); !errors.Is(err, client.ErrUnknown) {
 		t.Errorf("update before registration: %v", err)
@@ -136,11 +139,12 @@ func protocolUpdate(t *testing.T, servers []string) {
 	s := followed(t, c, "update")
 	r.Weight, r.Metadata = 4, map[string]string{"v": "2"}
 	must(t, c.Update(t.Context(), r))
-	wait.Until(t, "new values", func() bool { i, err := s.Pick(); return err == nil && i.Weight == 4 && i.Metadata["v"] == "2" })
+	wait.Until(t, "new values", func() bool { i, err := s.Pick(); return err == nil && i.Weight == 4 && i.Metadata["v"] == "2" },
+		func() string { return fmt.Sprint(s.Pick()) })
 }
 
-func protocolDisabled(t *testing.T, servers []string) {
-	c := newClient(t, pollFast, servers...)
+func protocolDisabled(t *testing.T, at target) {
+	c := at.client(t, pollFast)
 	r := client.Registration{Service: "disabled", IP: "10.0.0.1", Port: 80, Disabled: true}
 	must(t, c.RegisterAll(t.Context(), []client.Registration{r, {Service: "disabled", IP: "10.0.0.2", Port: 80}}))
 	s := followed(t, c, "disabled")
@@ -150,8 +154,8 @@ func protocolDisabled(t *testing.T, servers []string) {
 	wait.Until(t, "both", func() bool { return healthy(s) == 2 })
 }
 
-func protocolPersistent(t *testing.T, servers []string) {
-	c := newClient(t, pollFast, servers...)
+func protocolPersistent(t *testing.T, at target) {
+	c := at.client(t, pollFast)
 	r := client.Registration{Service: "persistent", IP: "10.0.0.1", Port: 80, Persistent: true}
 	must(t, c.Register(t.Context(), r))
 	s := followed(t, c, "persistent")
@@ -160,35 +164,29 @@ func protocolPersistent(t *testing.T, servers []string) {
 	wait.Until(t, "instance gone", func() bool { return len(s.Snapshot().All()) == 0 })
 }
 
-// What somebody else deregisters comes back by its beats.
-func protocolRemoved(t *testing.T, servers []string) {
-	c, other := newClient(t, nil, servers...), newClient(t, pollFast, servers...)
+// What somebody else deregisters comes back.
+func protocolRemoved(t *testing.T, at target) {
+	c, other := at.client(t, nil), at.client(t, func(o *client.Options) { pollFast(o); o.Protocol = client.HTTP })
 	r := steady("removed", 80)
 	r.Weight = 3
 	must(t, c.Register(t.Context(), r))
+	r.Weight = 5
 	must(t, other.Register(t.Context(), r))
-	s := followed(t, other, "removed")
-	wait.Until(t, "instance", func() bool { return healthy(s) == 1 })
-	w := &watcher{}
-	s.Subscribe(w.event)
 	must(t, other.Deregister(t.Context(), r.Key()))
-	wait.Until(t, "instance removed", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.lost) == 1 })
-	wait.Until(t, "instance back", func() bool { return healthy(s) == 1 })
-	if i, err := s.Pick(); err != nil || i.Weight != 3 {
-		t.Errorf("it came back as %+v, %v", i, err)
-	}
+	s := followed(t, other, "removed")
+	wait.Until(t, "instance back with its own weight", func() bool { i, err := s.Pick(); return err == nil && i.Weight == 3 })
 }
 
-func protocolStaysAlive(t *testing.T, servers []string) {
-	c := newClient(t, pollFast, servers...)
+func protocolStaysAlive(t *testing.T, at target) {
+	c := at.client(t, pollFast)
 	must(t, c.Register(t.Context(), steady("alive", 80)))
 	s := followed(t, c, "alive")
 	wait.Until(t, "instance", func() bool { return healthy(s) == 1 })
 	wait.Throughout(t, 5*time.Second, "healthy all the time", func() bool { return healthy(s) == 1 })
 }
 
-func protocolBatch(t *testing.T, servers []string) {
-	c, other := newClient(t, nil, servers...), newClient(t, pollFast, servers...)
+func protocolBatch(t *testing.T, at target) {
+	c, other := at.client(t, nil), at.client(t, pollFast)
 	var all []client.Registration
 	for i := range 100 {
 		all = append(all, client.Registration{Service: "batch", IP: "10.0.0.1", Port: 80 + i})
@@ -201,9 +199,16 @@ func protocolBatch(t *testing.T, servers []string) {
 }
 
 // With the client's own choice of stream, push and polling, as the server has them.
-func protocolSubscribe(t *testing.T, servers []string) {
-	provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
+func protocolSubscribe(t *testing.T, at target) {
+	provider, consumer := at.client(t, nil), at.client(t, func(o *client.Options) {
+		if at.protocol != client.HTTP {
+			neverPoll(o)
+		}
+	})
 	s := followed(t, consumer, "subscribe")
+	if at.protocol == client.Auto && consumer.Protocol() != client.GRPC {
+		t.Errorf("the server offers gRPC, the client chose %s", consumer.Protocol())
+	}
 	m := &mirror{t: t, state: map[string]float64{}}
 	s.Subscribe(m.event)
 	want := map[string]float64{}
@@ -218,8 +223,8 @@ func protocolSubscribe(t *testing.T, servers []string) {
 	wait.Until(t, "one less", func() bool { return m.is(want) })
 }
 
-func protocolNames(t *testing.T, servers []string) {
-	c := newClient(t, nil, servers...)
+func protocolNames(t *testing.T, at target) {
+	c := at.client(t, nil)
 	for _, name := range []string{"n-1", "n-2", "n-3"} {
 		must(t, c.Register(t.Context(), client.Registration{Service: name, Group: "names", IP: "10.0.0.1", Port: 80}))
 	}

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 // After Close, its own or the client's, it still gives what was known then or later.
 type Service struct {
 	sub    *subscription.Subscription
+	view   *snapshot.View  // nil unless Select made the handle
 	ctx    context.Context // of the handle's subscriptions
 	cancel context.CancelFunc
 	closed atomic.Bool
@@ -83,7 +85,7 @@ func (c *Client) FollowLazy(name ServiceName, clusters ...string) (*Service, err
 func (s *Service) Name() ServiceName { return s.sub.Name() }
 
 // Snapshot is what is known now, never nil. It blocks on nothing and allocates nothing.
-func (s *Service) Snapshot() *Snapshot { return s.sub.Snapshot() }
+func (s *Service) Snapshot() *Snapshot { return s.view.Of(s.sub.Snapshot()) }
 
 // Pick chooses a healthy instance at random by weight, see Snapshot.Pick. It blocks on
 // nothing. The only error is ErrNoInstance.
@@ -120,10 +122,10 @@ func found(i *Instance) (*Instance, error) {
 // waited for, except by Client.Close, which f must not call. On a closed handle f is never
 // called.
 func (s *Service) Subscribe(f func(Event)) (stop func()) {
-	if s.closed.Load() {
+	if s.ctx.Err() != nil {
 		return func() {}
 	}
-	return s.sub.Subscribe(s.ctx, f)
+	return s.sub.Subscribe(s.ctx, s.view, f)
 }
 
 // Refresh asks a server now and waits for its list to be in place, at most as long as
@@ -131,7 +133,7 @@ func (s *Service) Subscribe(f func(Event)) (stop func()) {
 // error. Errors: ErrClosed, ErrUnavailable (with the context's when that ended it), a
 // *ServerError when a server refused.
 func (s *Service) Refresh(ctx context.Context) error {
-	if s.closed.Load() {
+	if s.ctx.Err() != nil {
 		return ErrClosed
 	}
 	return s.sub.Refresh(ctx)
@@ -140,7 +142,7 @@ func (s *Service) Refresh(ctx context.Context) error {
 // Hint has the list asked for soon, for a caller who has seen an instance fail. Any number
 // of hints within 20 ms is one request. It does not block, and does nothing after Close.
 func (s *Service) Hint() {
-	if !s.closed.Load() {
+	if s.ctx.Err() == nil {
 		s.sub.Hint(0, 0, "caller")
 	}
 }
@@ -149,8 +151,41 @@ func (s *Service) Hint() {
 // client stops to ask for it and to be told; Close does not wait for that. Closing twice
 // does nothing.
 func (s *Service) Close() {
-	if s.closed.CompareAndSwap(false, true) {
-		s.cancel()
+	s.cancel()
+	if s.view == nil && s.closed.CompareAndSwap(false, true) {
 		s.sub.Leave()
 	}
+}
+
+// Selector tells whether an instance is wanted; see Service.Select. It must depend on the instance
+// alone, must not block, and must be safe for concurrent use.
+type Selector func(*Instance) bool
+
+// ByMetadata selects instances whose metadata has the key with one of the values, or with any
+// value when none is given.
+func ByMetadata(key string, values ...string) Selector {
+	values = slices.Clone(values)
+	return func(i *Instance) bool {
+		value, found := i.Metadata[key]
+		return found && (len(values) == 0 || slices.Contains(values, value))
+	}
+}
+
+// ByNetwork selects instances whose IP address is in the network. A host name never matches.
+func ByNetwork(network netip.Prefix) Selector {
+	return func(i *Instance) bool {
+		ip, err := netip.ParseAddr(i.IP)
+		return err == nil && network.Contains(ip.Unmap())
+	}
+}
+
+// Select returns a handle that sees only the instances which pass the selector: in snapshots, picks
+// and events. An instance that starts or stops to match is Added or Removed. Calls can be chained.
+//
+// The client does the filtering, once for each new list, so Select sends nothing and does not block.
+// The handle ends with s; its own Close leaves s open. Keep it instead of selecting for each request.
+func (s *Service) Select(selector Selector) *Service {
+	selected := &Service{sub: s.sub, view: s.view.Narrow(selector)}
+	selected.ctx, selected.cancel = context.WithCancel(s.ctx)
+	return selected
 }

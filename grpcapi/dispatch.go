@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
@@ -60,6 +63,8 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 	}
 	c := conn.From(ctx)
 	if p.Type == message.TypeServerCheck {
+		// Our Go client recognizes rollcall by this header. Setting it fails only when the call is over.
+		_ = grpc.SetHeader(ctx, metadata.Pairs("x-rollcall-node", s.opts.Node))
 		return s.serverCheck(c)
 	}
 	if c == nil || !setUp(ctx, c, s.opts.SetupWait) {

@@ -1,5 +1,5 @@
 // Provider is an HTTP service that takes part in a registry: registered once it listens,
-// kept alive by beats, gone from lists before it ends on SIGTERM or Ctrl-C.
+// kept registered, gone from lists before it ends on SIGTERM or Ctrl-C.
 //
 //	go run ./examples/provider -servers 127.0.0.1:8848,127.0.0.1:8850 -service hello
 package main
@@ -22,16 +22,19 @@ func main() {
 	service := flag.String("service", "hello", "name to register")
 	listen := flag.String("listen", "127.0.0.1:0", "address to serve at")
 	drain := flag.Duration("drain", time.Second, "how long to go on serving after leaving the lists")
+	protocol := flag.String("protocol", "auto", "auto, http or grpc")
 	flag.Parse()
-	if err := run(strings.Split(*servers, ","), *service, *listen, *drain); err != nil {
+	registry := client.Options{Servers: strings.Split(*servers, ","), Protocol: client.Protocol(*protocol)}
+	if err := run(registry, *service, *listen, *drain); err != nil {
 		fmt.Fprintln(os.Stderr, "provider:", err)
 		os.Exit(1)
 	}
 }
 
-func run(servers []string, service, listen string, drain time.Duration) error {
+func run(registry client.Options, service, listen string, drain time.Duration) error {
 	logger := slog.Default()
-	c, err := client.New(client.Options{Servers: servers, UserAgent: "provider-example", Logger: logger})
+	registry.UserAgent, registry.Logger = "provider-example", logger
+	c, err := client.New(registry)
 	if err != nil {
 		return err
 	}

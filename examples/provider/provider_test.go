@@ -22,7 +22,7 @@ func start(t *testing.T, c *nodes.Cluster) *exec.Cmd {
 	for _, n := range c.Nodes() {
 		servers += "," + n.HTTP
 	}
-	cmd := exec.Command(binary, "-servers", servers[1:], "-drain", "100ms")
+	cmd := exec.Command(binary, "-servers", servers[1:], "-drain", "100ms", "-protocol", "http")
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -75,6 +75,9 @@ var allowed = map[string][]string{
 	"client/internal/nacosapi":      {"client/internal/backoff", "client/internal/naming", "client/internal/snapshot"},
 	"client/internal/naming":        {},
 	"client/internal/registrations": {"client/internal/backoff", "client/internal/nacosapi", "client/internal/naming"},
+	"client/internal/router":        clientParts("nacosapi", "naming", "rpc", "session", "snapshot"),
+	"client/internal/rpc":           clientParts("backoff", "nacosapi", "naming", "snapshot"),
+	"client/internal/session":       clientParts("backoff", "nacosapi", "naming", "rpc"),
 	"client/internal/snapshot":      {"client/internal/naming"},
 	"client/internal/subscription":  {"client/internal/backoff", "client/internal/nacosapi", "client/internal/naming", "client/internal/snapshot"},
 	"client/internal/udp":           {"client/internal/backoff", "client/internal/naming"},
@@ -133,6 +136,14 @@ const cliTree = "cmd/rollcall/internal/"
 // commandsMay is what a package of commands may import: the shared parts and more.
 func commandsMay(more ...string) []string {
 	return append(more, "internal/apiv1", cliTree+"api", cliTree+"cli", cliTree+"output")
+}
+
+// clientParts are the paths of packages in client/internal.
+func clientParts(names ...string) (paths []string) {
+	for _, name := range names {
+		paths = append(paths, "client/internal/"+name)
+	}
+	return paths
 }
 
 // pureStd is all that the domain may use of the standard library.

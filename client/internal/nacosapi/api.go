@@ -11,10 +11,14 @@ import (
 	"time"
 )
 
-// Options say whom to ask and as whom. All fields but the account must be filled in; they
+// Options say whom to ask and as whom. Credentials and one of Servers and Endpoint may be empty; they
 // are as those of the client's own options of the same names.
 type Options struct {
 	Servers                 []string
+	Endpoint                string
+	Secure                  bool // the servers of the Endpoint speak TLS
+	Token                   string
+	AccessKey, SecretKey    string
 	ContextPath, Namespace  string
 	Username, Password      string
 	UserAgent, Version      string // Version is what Client-Version says
@@ -29,11 +33,12 @@ type Options struct {
 // lacking, ErrClosed once the API has ended, otherwise ErrUnavailable with the last
 // failure, which may be the context's.
 type API struct {
-	opts    Options
-	http    *http.Client
-	servers *servers
-	login   *login
-	ctx     context.Context // of all calls
+	opts     Options
+	http     *http.Client
+	servers  *servers
+	endpoint *endpoint // nil without Options.Endpoint
+	login    *login
+	ctx      context.Context // of all calls
 }
 
 // New makes an API whose calls end with ctx. It sends nothing. Errors: *InvalidError for a
@@ -48,7 +53,10 @@ func New(ctx context.Context, o Options) (*API, error) {
 		http: &http.Client{Transport: o.Transport, CheckRedirect: noRedirect},
 	}
 	a.login = newLogin(a)
-	return a, nil
+	if o.Endpoint != "" {
+		a.endpoint, err = newEndpoint(o)
+	}
+	return a, err
 }
 
 // CloseIdle closes the connections that no call uses.

@@ -11,7 +11,7 @@ import (
 type ServerError struct {
 	Op     string // register, deregister, beat, list, watch, names, status or login
 	Server string // base URL without credentials
-	Status int    // of HTTP
+	Status int    // of HTTP, or the nearest to a gRPC error code
 	Text   string // the beginning of the body, 512 bytes at most
 }
 
@@ -39,8 +39,8 @@ func Refused(err error) bool {
 	return errors.As(err, &e) && e.Refused()
 }
 
-// denied tells that the server refuses for lack of rights.
-func denied(err error) bool {
+// Denied tells that the server refuses for lack of rights.
+func Denied(err error) bool {
 	var e *ServerError
 	return errors.As(err, &e) && (e.Status == 401 || e.Status == 403)
 }

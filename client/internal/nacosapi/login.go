@@ -28,11 +28,11 @@ const (
 
 func newLogin(a *API) *login { return &login{a: a, turn: make(chan struct{}, 1)} }
 
-// token is the present token, after a login when there is none or it is 90 % old; empty
+// token is the present token, after a login when there is none or it is 90 % old; Options.Token
 // when the client has no user. It blocks on the login of one server after the other.
-func (l *login) token(ctx context.Context, open bool) (string, error) {
-	if l.a.opts.Username == "" || open {
-		return "", nil
+func (l *login) token(ctx context.Context) (string, error) {
+	if l.a.opts.Username == "" {
+		return l.a.opts.Token, nil
 	}
 	select {
 	case l.turn <- struct{}{}:

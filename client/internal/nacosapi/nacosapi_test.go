@@ -1,6 +1,7 @@
 package nacosapi
 
 import (
+	"slices"
 	"testing"
 )
 
@@ -21,5 +22,12 @@ func TestBaseURL(t *testing.T) {
 		if got, err := baseURL(in); err != nil || got != want {
 			t.Errorf("%q: %q, %v", in, got, err)
 		}
+	}
+}
+
+func TestServerList_CannotTurnTLSOff(t *testing.T) {
+	got, err := parseServerList("a\nhttp://b:1\nhttps://c", true)
+	if err != nil || !slices.Equal(got, []string{"https://a", "https://b:1", "https://c"}) {
+		t.Errorf("%v, %v", got, err)
 	}
 }

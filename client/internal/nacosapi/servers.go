@@ -1,9 +1,11 @@
 package nacosapi
 
 import (
+	"context"
 	"math/rand/v2"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -36,34 +38,60 @@ func (s *server) isDown(now time.Time) bool {
 
 // servers hands out the nodes in turn.
 type servers struct {
-	all  []*server
+	all  atomic.Pointer[[]*server]
 	turn atomic.Uint64
 }
 
 func newServers(addresses []string) (*servers, error) {
 	s := &servers{}
-	seen := map[string]bool{}
+	s.all.Store(new([]*server))
+	s.turn.Store(uint64(rand.Uint32())) // not every process starts at the first
+	return s, s.replace(addresses)
+}
+
+func (s *servers) list() []*server { return *s.all.Load() }
+
+// replace swaps the list, unless an address is invalid. Servers that stay keep their marks.
+func (s *servers) replace(addresses []string) error {
+	var all []*server
+	known := map[string]*server{}
+	for _, at := range s.list() {
+		known[at.base] = at
+	}
 	for _, a := range addresses {
 		base, err := baseURL(a)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if !seen[base] {
-			seen[base] = true
-			s.all = append(s.all, &server{base: base})
+		if known[base] == nil {
+			known[base] = &server{base: base}
+		}
+		if !slices.Contains(all, known[base]) {
+			all = append(all, known[base])
 		}
 	}
-	s.turn.Store(rand.Uint64N(uint64(len(s.all)))) // not every process starts at the first
-	return s, nil
+	s.all.Store(&all)
+	return nil
+}
+
+// Servers returns the base URLs of all servers, at least one. While none is known it waits for the
+// address server's first answer, and returns its error.
+func (a *API) Servers(ctx context.Context) (bases []string, err error) {
+	err = a.awaitServers(ctx)
+	for _, at := range a.servers.list() {
+		bases = append(bases, at.base)
+	}
+	return bases, err
 }
 
 // order is every server once, in turn, those that failed lately last.
 func (s *servers) order() []*server {
-	n := uint64(len(s.all))
+	all := s.list()
+	n := uint64(len(all))
 	start, now := s.turn.Add(1), time.Now()
 	order, down := make([]*server, 0, n), []*server(nil)
 	for i := range n {
-		if at := s.all[(start+i)%n]; at.isDown(now) {
+		if at := all[(start+i)%n]; at.isDown(now) {
 			down = append(down, at)
 		} else {
 			order = append(order, at)
@@ -95,10 +123,14 @@ func baseURL(server string) (string, error) {
 }
 
 // LocalIP is this host's address towards the first server for which it is known; empty for
-// none. It sends nothing, but may look up the servers' names.
+// none. It sends nothing, but may look up the servers' names and wait as Servers does.
 func (a *API) LocalIP() string {
-	for _, s := range a.servers.all {
-		if ip := localIP(s.base); ip != "" {
+	bases, err := a.Servers(a.ctx)
+	if err != nil { // the address server is likely to be on the same network
+		bases = []string{"//" + net.JoinHostPort(a.endpoint.url.Hostname(), "80")}
+	}
+	for _, base := range bases {
+		if ip := localIP(base); ip != "" {
 			return ip
 		}
 	}

@@ -48,68 +48,73 @@ type reply struct {
 	from  *server
 }
 
-// do asks servers in turn until one answers, over and over until the deadline unless the
-// call says once. Errors: *ServerError when the answer is a refusal or rights are lacking,
-// ErrClosed when Close is done with its own requests, otherwise naming.ErrUnavailable with the
-// last failure, which may be the context's.
-func (a *API) do(ctx context.Context, q call) (reply, error) {
-	if a.ctx.Err() != nil {
-		return reply{}, fmt.Errorf("%s: %w", q.op, naming.ErrClosed)
-	}
-	if err := ctx.Err(); err != nil { // no server is to blame
-		return reply{}, fmt.Errorf("%s: %w: %w", q.op, naming.ErrUnavailable, err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, a.opts.Timeout)
-	defer cancel()
-	defer context.AfterFunc(a.ctx, cancel)()
-	r, err := a.rounds(ctx, q)
-	if err != nil && a.ctx.Err() != nil {
-		return reply{}, fmt.Errorf("%s: %w", q.op, naming.ErrClosed)
-	}
+// do asks servers in turn until one answers; see Retry.
+func (a *API) do(ctx context.Context, q call) (r reply, err error) {
+	err = a.Retry(ctx, q.op, q.once, func(ctx context.Context) (err error) {
+		r, err = a.round(ctx, q)
+		return err
+	})
 	return r, err
 }
 
-// rounds is do's loop over all servers.
-func (a *API) rounds(ctx context.Context, q call) (reply, error) {
+// Retry repeats attempt until it succeeds or Options.Timeout is over; with once it makes one attempt.
+// Errors: *ServerError when the answer is a refusal or rights are lacking, ErrClosed once the API
+// has ended, otherwise naming.ErrUnavailable with the last failure, which may be the context's.
+func (a *API) Retry(ctx context.Context, op string, once bool, attempt func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, a.opts.Timeout)
+	defer cancel()
+	defer context.AfterFunc(a.ctx, cancel)()
 	var last error
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		for _, at := range a.servers.order() {
-			r, err := a.ask(ctx, at, q)
-			if err == nil || Refused(err) {
-				return r, err
-			}
-			if ctx.Err() == nil || last == nil {
-				last = err // what ended by our own deadline says less than what came before
-			}
-			if ctx.Err() != nil {
-				break
-			}
+	for pause := firstPause; ctx.Err() == nil && a.ctx.Err() == nil; pause = min(2*pause, longestPause) {
+		err := attempt(ctx)
+		if err == nil || Refused(err) || Denied(err) { // rights do not change within a call
+			return err
 		}
-		if denied(last) {
-			return reply{}, last // rights do not change within a call
+		if last = telling(ctx, last, err); once {
+			break
 		}
-		if q.once || !backoff.Pause(ctx, pause) {
-			return reply{}, fmt.Errorf("%s: %w: %w", q.op, naming.ErrUnavailable, last)
-		}
+		backoff.Pause(ctx, pause)
 	}
+	if a.ctx.Err() != nil {
+		return fmt.Errorf("%s: %w", op, naming.ErrClosed)
+	}
+	return fmt.Errorf("%s: %w: %w", op, naming.ErrUnavailable, cmp.Or(last, ctx.Err()))
 }
 
-// ask sends the call to one server, twice when the first time shows that the token is no
-// longer good.
-func (a *API) ask(ctx context.Context, at *server, q call) (reply, error) {
-	token, err := a.login.token(ctx, q.open)
-	if err != nil {
+// telling picks the error to report: one that our own deadline caused says less than the one before.
+func telling(ctx context.Context, before, now error) error {
+	if ctx.Err() != nil && before != nil {
+		return before
+	}
+	return now
+}
+
+// round asks each server once, until one answers or refuses.
+func (a *API) round(ctx context.Context, q call) (_ reply, last error) {
+	if err := a.awaitServers(ctx); err != nil {
 		return reply{}, err
 	}
-	r, err := a.send(ctx, at, q, token)
-	var e *ServerError
-	if errors.As(err, &e) && (e.Status == http.StatusForbidden || e.Status == http.StatusUnauthorized) && token != "" {
-		a.login.drop(ctx, token)
-		if token, err = a.login.token(ctx, q.open); err != nil {
-			return reply{}, err
+	for _, at := range a.servers.order() {
+		r, err := a.ask(ctx, at, q)
+		if err == nil || Refused(err) {
+			return r, err
 		}
-		r, err = a.send(ctx, at, q, token)
+		if last = telling(ctx, last, err); ctx.Err() != nil {
+			break
+		}
 	}
+	return reply{}, last
+}
+
+// ask sends the call to one server, with the token unless the call is open.
+func (a *API) ask(ctx context.Context, at *server, q call) (r reply, err error) {
+	if q.open {
+		return a.send(ctx, at, q, "")
+	}
+	err = a.Authorized(ctx, func(token string) (err error) {
+		r, err = a.send(ctx, at, q, token)
+		return err
+	})
 	return r, err
 }
 
@@ -151,7 +156,7 @@ func (a *API) send(ctx context.Context, at *server, q call, token string) (reply
 
 func (a *API) request(ctx context.Context, at *server, q call, token string) (*http.Request, error) {
 	target := at.base + a.opts.ContextPath + q.path
-	query, form := q.query.Encode(), q.form.Encode()
+	query, form := signed(q.query, a.Signature(q.query.Get("serviceName"))), q.form.Encode()
 	if (q.method == http.MethodPost || q.method == http.MethodPut) && len(query) > maxQuery {
 		query, form = "", strings.Trim(query+"&"+form, "&")
 	}

@@ -21,43 +21,56 @@ const maxEventHead = 4 << 10
 // ErrNoWatch: the server has no watch.
 var ErrNoWatch = errors.New("the server has no watch")
 
-// Stream is an open watch. It is for one goroutine.
-type Stream struct {
-	body  io.Closer
+// ErrBehind is the cause with which a reader cancels a stream that missed a change which another node knew.
+var ErrBehind = errors.New("the stream's node is behind")
+
+// Event is what a stream reports: a change, or only that the stream lives.
+type Event struct {
+	Changed bool
+	Index   uint64 // of the change in the replicated log; 0 when unknown
+	Stamp   int64  // lastRefTime of the changed list; 0 when unknown
+}
+
+// Stream is an open watch over either protocol. It is for one goroutine.
+type Stream interface {
+	// Next blocks until the next event; a live stream has one every 15 s. An error ends the stream.
+	Next() (Event, error)
+	io.Closer
+}
+
+// eventStream reads server-sent events.
+type eventStream struct {
+	io.Closer
 	lines *bufio.Reader
 }
 
-// Next blocks until the server says something, a comment included: event tells whether it
-// was an event, index its index, 0 when it does not say. The error is that of reading.
-func (s *Stream) Next() (event bool, index uint64, err error) {
+// Next implements Stream.
+func (s eventStream) Next() (Event, error) {
 	line, err := headOfLine(s.lines)
-	if err != nil {
-		return false, 0, err
+	if data, found := strings.CutPrefix(line, "data:"); found && err == nil {
+		return Event{Changed: true, Index: eventIndex(data)}, nil
 	}
-	data, event := strings.CutPrefix(line, "data:")
-	if event {
-		index = eventIndex(data)
-	}
-	return event, index, nil
+	return Event{}, err
 }
-
-// Close ends the stream.
-func (s *Stream) Close() error { return s.body.Close() }
 
 // Watch opens a stream of the events of a service after an index, 0 for none, at the server
 // whose turn it is. It blocks until the server answers or ctx ends, and the stream lives
 // until then. Errors: ErrNoWatch, *ServerError, the context's, what the connection gave.
-func (a *API) Watch(ctx context.Context, name naming.ServiceName, index uint64) (*Stream, error) {
+func (a *API) Watch(ctx context.Context, name naming.ServiceName, index uint64) (Stream, error) {
+	if err := a.awaitServers(ctx); err != nil {
+		return nil, err
+	}
 	at := a.servers.order()[0]
 	q := url.Values{"namespace": {a.opts.Namespace}, "group": {name.Group}, "service": {name.Name}}
 	if index > 0 {
 		q.Set("index", strconv.FormatUint(index, 10))
 	}
-	token, err := a.login.token(ctx, false)
+	token, err := a.login.token(ctx)
 	if err != nil {
 		return nil, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.base+"/api/v1/watch?"+q.Encode(), nil)
+	target := at.base + "/api/v1/watch?" + signed(q, a.Signature(name.String()))
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -66,11 +79,11 @@ func (a *API) Watch(ctx context.Context, name naming.ServiceName, index uint64) 
 	if err != nil {
 		a.opts.Count("watch", "error")
 		at.failed(time.Now())
-		return nil, err
+		return nil, withoutURL(err)
 	}
 	a.opts.Count("watch", strconv.Itoa(resp.StatusCode))
 	if resp.StatusCode == http.StatusOK && strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
-		return &Stream{resp.Body, bufio.NewReaderSize(resp.Body, maxEventHead)}, nil
+		return eventStream{resp.Body, bufio.NewReaderSize(resp.Body, maxEventHead)}, nil
 	}
 	defer resp.Body.Close()
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, maxErrorText)) // only for the message

@@ -94,10 +94,13 @@ func (s *Snapshot) Time() time.Time { return s.at }
 // one that did not answer. It takes time and memory by the number of instances. Instances
 // are told apart by their Key.
 func (s *Snapshot) Without(lost ...*Instance) *Snapshot {
-	left := slices.DeleteFunc(slices.Clone(s.all), func(i *Instance) bool {
-		return slices.ContainsFunc(lost, func(l *Instance) bool { return i.compare(l) == 0 })
-	})
-	next := New(s.service, left, s.healthy.turn)
+	return s.filter(func(i *Instance) bool {
+		return !slices.ContainsFunc(lost, func(l *Instance) bool { return i.compare(l) == 0 })
+	}, s.healthy.turn)
+}
+
+func (s *Snapshot) filter(keep func(*Instance) bool, turn *atomic.Uint64) *Snapshot {
+	next := New(s.service, slices.DeleteFunc(slices.Clone(s.all), func(i *Instance) bool { return !keep(i) }), turn)
 	next.stamp, next.index, next.ordered, next.source, next.at = s.stamp, s.index, s.ordered, s.source, s.at
 	return next
 }

@@ -9,14 +9,15 @@ import (
 // listener is who is told what changes.
 type listener struct {
 	signal chan struct{} // something may have changed
+	view   *snapshot.View
 	call   func(snapshot.Event)
 }
 
 // Subscribe starts a listener's goroutine, which ends with ctx, that of a handle, and tells
-// what is there and then what changed. stop ends it too; neither blocks.
-func (s *Subscription) Subscribe(ctx context.Context, call func(snapshot.Event)) (stop func()) {
+// what the view shows and then what changed. stop ends it too; neither blocks.
+func (s *Subscription) Subscribe(ctx context.Context, view *snapshot.View, call func(snapshot.Event)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	l := &listener{signal: make(chan struct{}, 1), call: call}
+	l := &listener{signal: make(chan struct{}, 1), view: view, call: call}
 	l.signal <- struct{}{} // what is there already
 	s.mu.Lock()
 	s.listeners[l] = true
@@ -44,7 +45,7 @@ func (l *listener) run(ctx context.Context, s *Subscription) {
 			return
 		case <-l.signal:
 		}
-		now := s.current.Load()
+		now := l.view.Of(s.current.Load())
 		first := told.Source() == snapshot.FromNowhere && now.Source() != snapshot.FromNowhere // is told even when it is empty
 		if e := snapshot.Diff(told, now); (first || !snapshot.Empty(e)) && ctx.Err() == nil {
 			l.tell(s, e)

@@ -19,7 +19,7 @@ import (
 // Servers are who is asked. The calls block, as nacosapi.API says.
 type Servers interface {
 	List(ctx context.Context, q nacosapi.ListQuery) (l snapshot.List, index uint64, err error)
-	Watch(ctx context.Context, name naming.ServiceName, index uint64) (*nacosapi.Stream, error)
+	Watch(ctx context.Context, name naming.ServiceName, index uint64) (nacosapi.Stream, error)
 }
 
 // Push is where servers without a watch may push to: port 0 when they may not.

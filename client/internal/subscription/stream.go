@@ -112,19 +112,19 @@ func (s *Subscription) stream() error {
 	s.set.streams.absent.Store(false)
 	s.streaming.Store(true)
 	s.mu.Lock()
-	s.cutStream = func() { cancel(errBehind) }
+	s.cutStream = func() { cancel(nacosapi.ErrBehind) }
 	s.opened++
 	s.mu.Unlock()
 	s.kick() // from here on all is told; what came before is in the list
 	for {
 		watchdog.Reset(streamSilence)
-		event, index, err := events.Next()
+		event, err := events.Next()
 		if err != nil {
 			return err
 		}
-		if event {
+		if event.Changed {
 			s.told.Add(1)
-			s.Hint(index, 0, "stream")
+			s.Hint(event.Index, event.Stamp, "stream")
 		}
 	}
 }

@@ -1,15 +1,11 @@
 package subscription
 
 import (
-	"errors"
 	"time"
 )
 
 // streamLate is how long after a list a stream may tell of what the list shows.
 const streamLate = time.Second
-
-// errBehind: another node knew of a change that the stream has not told of.
-var errBehind = errors.New("the stream's node is behind")
 
 // streamHealth is whether the open stream tells of what lists show. A node that is cut off from
 // the others streams nothing and does not know it.

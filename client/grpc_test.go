@@ -1,0 +1,273 @@
+package client_test
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+// target is a registry and the protocol to use with it. Each protocol has a namespace of its name.
+type target struct {
+	servers  []string
+	grpc     map[string]string // by HTTP address
+	protocol client.Protocol
+}
+
+func targetOf(nodes *cluster.Cluster) target {
+	at := target{grpc: map[string]string{}, protocol: client.Auto}
+	for _, m := range nodes.Members() {
+		at.servers = append(at.servers, m.HTTP)
+		at.grpc[m.Node.HTTPAddr()] = m.Node.GRPC().Addr().String()
+	}
+	return at
+}
+
+// client has timeouts that a busy machine does not reach, so that it changes no connection by itself.
+func (at target) client(t *testing.T, tweak func(*client.Options)) *client.Client {
+	return newClient(t, func(o *client.Options) {
+		o.Protocol, o.Namespace = at.protocol, string(at.protocol)
+		o.Timeout, o.AttemptTimeout = 2*time.Minute, time.Minute
+		o.GRPCAddr = func(hostPort string) string { return at.grpc[hostPort] }
+		if tweak != nil {
+			tweak(o)
+		}
+	}, at.servers...)
+}
+
+func neverPoll(o *client.Options) { o.PollInterval, o.NoPush = time.Hour, true }
+
+// instances are n registrations that do not expire during a test.
+func instances(service string, n int) (all []client.Registration) {
+	for i := range n {
+		all = append(all, client.Registration{Service: service, IP: "10.0.0.1", Port: 80 + i, Metadata: map[string]string{
+			client.MetaBeatTimeout: "3600000", client.MetaDeleteTimeout: "3600000",
+		}})
+	}
+	return all
+}
+
+// grpcCluster is three nodes whose sessions outlast a test, for clients with Protocol Auto.
+type grpcCluster struct {
+	*cluster.Cluster
+	target
+}
+
+// owners counts the instances of a service by their session, which is "" for those that beat.
+func (g grpcCluster) owners(service string) map[string]int {
+	owners := map[string]int{}
+	for _, s := range g.Running()[0].Node.State().Services(string(g.protocol)) {
+		if s.Key.Name() == service {
+			for _, in := range s.Instances() {
+				owners[in.Session]++
+			}
+		}
+	}
+	return owners
+}
+
+// connection waits until one open connection other than old owns all n instances of a service.
+func (g grpcCluster) connection(t *testing.T, service string, n int, old string) (node *cluster.Member, id string) {
+	t.Helper()
+	wait.Until(t, "one connection owns "+service, func() bool {
+		for _, node = range g.Running() {
+			for _, c := range node.Node.GRPC().Roster().Connections("") {
+				if id = c.ID; id != old && g.owners(service)[id] == n {
+					return true
+				}
+			}
+		}
+		return false
+	}, func() string { return fmt.Sprint(g.owners(service)) })
+	return node, id
+}
+
+// subscribed are the nodes that push a service over gRPC.
+func (g grpcCluster) subscribed(service string) []*cluster.Member {
+	q := notify.SubscriberQuery{Namespace: string(g.protocol), Group: client.DefaultGroup, Name: service}
+	return slices.DeleteFunc(g.Running(), func(m *cluster.Member) bool {
+		return len(m.Node.GRPC().Roster().Subscribers(q)) == 0
+	})
+}
+
+// blockable returns a client whose new gRPC connections are refused while blocked is set.
+func (g grpcCluster) blockable(t *testing.T, p client.Protocol) (c *client.Client, blocked *atomic.Bool) {
+	blocked, closed := new(atomic.Bool), freeport.FreeAddress(t)
+	return g.client(t, func(o *client.Options) {
+		o.Protocol = p
+		o.GRPCAddr = func(hostPort string) string {
+			if blocked.Load() {
+				return closed
+			}
+			return g.grpc[hostPort]
+		}
+	}), blocked
+}
+
+func TestGRPC(t *testing.T) {
+	nodes, _ := startNodes(t, func(o *server.Options) { o.SessionTTL = 10 * time.Minute })
+	g := grpcCluster{nodes, targetOf(nodes)}
+	t.Run("redo after a kick, a reset and a node's stop", g.redo)
+	t.Run("a refused instance leaves the set alone", g.refusal)
+	t.Run("deregistration while disconnected", g.deregisterDisconnected)
+	t.Run("falls back to beats when the port goes away", g.fallback)
+	t.Run("a large set overflows to beats", g.overflow)
+	t.Run("the last handle unsubscribes", g.unsubscribe)
+	t.Run("names by selector", g.selectNames)
+	t.Run("leaves a node that is cut off", g.cutOff)
+}
+
+func (g grpcCluster) redo(t *testing.T) {
+	c := g.client(t, func(o *client.Options) { neverPoll(o); o.Protocol = client.GRPC })
+	all := instances("redo", 3)
+	for _, r := range all {
+		r.Metadata[client.MetaBeatInterval] = "3600000" // so that only the redo can publish them
+	}
+	must(t, c.RegisterAll(t.Context(), all))
+	s := followed(t, c, "redone")
+	node, id := g.connection(t, "redo", 3, "")
+	node.Node.GRPC().Kick(id)
+	node, id = g.connection(t, "redo", 3, id)
+	wait.Until(t, "a reset, which young connections do not get", func() bool {
+		return node.Node.GRPC().Redirect(id, "", "") || g.owners("redo")[id] == 0
+	})
+	node, id = g.connection(t, "redo", 3, id)
+	node.Stop()
+	defer func() { node.Start(); g.WaitReady() }()
+	g.connection(t, "redo", 3, id)
+	wait.Until(t, "subscribed again", func() bool { return len(g.subscribed("redone")) > 0 })
+	for n, r := range instances("redone", 3) {
+		must(t, c.Register(t.Context(), r))
+		wait.Until(t, "the push", func() bool { return healthy(s) == n+1 })
+	}
+}
+
+func (g grpcCluster) refusal(t *testing.T) {
+	c, _ := g.blockable(t, client.GRPC)
+	all := instances("refusal", 3)
+	all[1].Cluster = "no spaces"
+	must(t, c.Register(t.Context(), all[0]))
+	err := c.Register(t.Context(), all[1])
+	if e, ok := errors.AsType[*client.ServerError](err); !ok || !e.Refused() || !strings.Contains(e.Text, "no spaces") {
+		t.Errorf("an invalid cluster: %v", err)
+	}
+	must(t, c.Register(t.Context(), all[2]))
+	g.connection(t, "refusal", 2, "")
+}
+
+// A kicked session keeps its instances, like that of a dead node.
+func (g grpcCluster) deregisterDisconnected(t *testing.T) {
+	c, blocked := g.blockable(t, client.GRPC)
+	all := instances("leaving", 2)
+	must(t, c.RegisterAll(t.Context(), all))
+	node, id := g.connection(t, "leaving", 2, "")
+	blocked.Store(true)
+	node.Node.GRPC().Kick(id)
+	if err := c.Deregister(shortly(t), all[0].Key()); !errors.Is(err, client.ErrPending) {
+		must(t, err)
+	}
+	blocked.Store(false)
+	g.connection(t, "leaving", 1, id)
+	wait.Until(t, "nothing left of the old session", func() bool { return len(g.owners("leaving")) == 1 })
+}
+
+func (g grpcCluster) fallback(t *testing.T) {
+	c, blocked := g.blockable(t, client.Auto)
+	must(t, c.RegisterAll(t.Context(), instances("fallback", 2)))
+	blocked.Store(true)
+	for _, m := range g.Running() {
+		for _, conn := range m.Node.GRPC().Roster().Connections("") {
+			m.Node.GRPC().Kick(conn.ID)
+		}
+	}
+	wait.Within(t, 3*time.Minute, "both beat", func() bool { return g.owners("fallback")[""] == 2 })
+	if c.Protocol() != client.HTTP {
+		t.Errorf("protocol %s", c.Protocol())
+	}
+}
+
+func (g grpcCluster) overflow(t *testing.T) {
+	c, all := g.client(t, nil), instances("overflow", 130)
+	must(t, c.RegisterAll(t.Context(), all[:128]))
+	must(t, c.RegisterAll(t.Context(), all[128:]))
+	wait.Until(t, "two beat", func() bool { return g.owners("overflow")[""] == 2 })
+	must(t, c.DeregisterAll(t.Context(), []client.Key{all[0].Key(), all[129].Key()}))
+	g.connection(t, "overflow", 127, "")
+	wait.Until(t, "one beats", func() bool { return g.owners("overflow")[""] == 1 })
+}
+
+func (g grpcCluster) unsubscribe(t *testing.T) {
+	c := g.client(t, func(o *client.Options) { neverPoll(o); o.Protocol = client.GRPC })
+	whole, part := follow(t, c), follow(t, c, client.DefaultCluster)
+	for n, r := range instances("orders", 4) {
+		must(t, c.Register(t.Context(), r))
+		wait.Until(t, "the push", func() bool { return healthy(part) == n+1 })
+		whole.Close()
+	}
+	part.Close()
+	wait.Until(t, "no subscription", func() bool { return len(g.subscribed("orders")) == 0 })
+}
+
+// The isolated node goes on answering health checks and pushes nothing.
+func (g grpcCluster) cutOff(t *testing.T) {
+	followed(t, g.client(t, pollFast), "cut")
+	var nodes []*cluster.Member
+	wait.Until(t, "subscribed", func() bool { nodes = g.subscribed("cut"); return len(nodes) == 1 })
+	g.Isolate(nodes[0], cluster.Fault{Drop: true})
+	defer g.Heal()
+	writer, changes := g.Others(nodes[0])[0], 0
+	wait.Within(t, 3*time.Minute, "subscribed elsewhere", func() bool {
+		changes++ // some writes fail, during an election
+		_, _ = writer.Register("cut", "10.0.0.1", 80, "namespaceId=auto", fmt.Sprint("weight=", changes%10_000))
+		return slices.ContainsFunc(g.subscribed("cut"), func(m *cluster.Member) bool { return m != nodes[0] })
+	})
+}
+
+func TestAuto_UsesHTTPWhereThereIsNoGRPC(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer silent.Close()
+	for name, addr := range map[string]func(string) string{
+		"refused": nil, "silent": func(string) string { return silent.Addr().String() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startFake(t)
+			c := newClient(t, func(o *client.Options) {
+				o.Protocol, o.GRPCAddr, o.AttemptTimeout, o.Timeout = "", addr, time.Second, time.Minute
+			}, s.URL())
+			must(t, c.Register(t.Context(), quick("orders", "10.0.0.1", 80)))
+			wait.Until(t, "beats", func() bool { return s.Beats() > 0 && c.Protocol() == client.HTTP })
+		})
+	}
+}
+
+func TestAuto_AnOutageDecidesNothing(t *testing.T) {
+	s := startFake(t)
+	s.Pause()
+	c := newClient(t, func(o *client.Options) { o.Protocol = client.Auto }, s.URL())
+	_, err := c.Follow(t.Context(), client.ServiceName{Name: "orders"})
+	if !errors.Is(err, client.ErrUnavailable) || c.Protocol() != client.Auto {
+		t.Errorf("protocol %s, %v", c.Protocol(), err)
+	}
+	must(t, s.Restart())
+	wait.Until(t, "HTTP", func() bool { return c.Protocol() == client.HTTP })
+}
+
+func TestGRPC_ForcedNeverFallsBack(t *testing.T) {
+	c := newClient(t, func(o *client.Options) { o.Protocol = client.GRPC }, startFake(t).URL())
+	_, err := c.Follow(t.Context(), client.ServiceName{Name: "orders"})
+	if !errors.Is(err, client.ErrUnavailable) || !strings.Contains(err.Error(), "no gRPC connection") {
+		t.Error(err)
+	}
+}

@@ -28,14 +28,14 @@ func (s *Server) ready() bool {
 func (s *Server) welcome() bool { return s.ready() && !s.draining.Load() && !s.fenced.Load() }
 
 // Fence tells that this node is cut off from the others, which go on without it, or that
-// it is back. While it is cut off, new connections are turned away, and those that publish
+// it is back. While it is cut off, new connections are turned away, and the open ones
 // are closed within a few seconds: their clients publish through another node before what
-// they published here goes. Those that only subscribe stay.
+// they published here goes, and get current lists there.
 func (s *Server) Fence(on bool) {
 	if s.fenced.Swap(on) == on {
 		return
 	}
-	s.opts.Logger.Warn("gRPC clients that publish are sent to other nodes", "fenced", on)
+	s.opts.Logger.Warn("gRPC clients are sent to other nodes", "fenced", on)
 	if on {
 		s.Shed()
 	} else {
@@ -43,7 +43,7 @@ func (s *Server) Fence(on bool) {
 	}
 }
 
-// Shed closes the connections that publish, spread over FenceSpread, so that their clients try
+// Shed closes all connections, spread over FenceSpread, so that their clients try
 // the next node of their lists. Their instances stay, and they may come back. It does not block.
 func (s *Server) Shed() {
 	s.shedding.Store(true)
@@ -53,7 +53,7 @@ func (s *Server) Shed() {
 	}
 }
 
-// runFence closes connections that publish after each Shed, until a fence is lifted.
+// runFence closes the connections after each Shed, until a fence is lifted.
 func (s *Server) runFence(ctx context.Context) error {
 	for {
 		select {
@@ -61,12 +61,7 @@ func (s *Server) runFence(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		var all []*conn.Conn
-		for _, c := range s.conns.All() {
-			if s.sessions.Publishes(c.ID()) {
-				all = append(all, c)
-			}
-		}
+		all := s.conns.All()
 		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		start := time.Now()
 		for i, c := range all {
@@ -101,8 +96,8 @@ func sleepUntil(ctx context.Context, at time.Time) bool {
 // connections have ended, by the client or by this node.
 func (s *Server) Exceptions() []string { return s.sessions.Exceptions() }
 
-// Publishing is how many connections of this node publish something.
-func (s *Server) Publishing() int { return s.sessions.Publishing() }
+// Connected is how many connections are set up.
+func (s *Server) Connected() int { return s.conns.Len() }
 
 // Kick closes a connection, false when there is none of that id. Every client then makes
 // a new one, to the next server of its list; what it publishes stays meanwhile.

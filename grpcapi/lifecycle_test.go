@@ -245,24 +245,24 @@ func TestLifecycle_ClientsMoveAwayOneByOneWhenTheNodeStops(t *testing.T) {
 		if n := len(w.server.Exceptions()); n != 20 {
 			t.Errorf("%d of 20 sessions are not renewed", n)
 		}
-		if p := w.server.Publishing(); p != 0 {
+		if p := w.server.Status().Publishing; p != 0 {
 			t.Errorf("%d publish", p)
 		}
 	})
 }
 
-func TestLifecycle_AFencedNodeSendsPublishersAwayAndKeepsReaders(t *testing.T) {
+func TestLifecycle_AFencedNodeSendsItsClientsAway(t *testing.T) {
 	w := start(t, func(o *grpcapi.Options) { o.FenceSpread = 100 * time.Millisecond })
 	publisher, reader := w.dial(), w.dial()
 	publisher.Register("orders", "10.0.0.1")
 	reader.Subscribe("orders", "")
-	if n := w.server.Publishing(); n != 1 {
+	if n := w.server.Status().Publishing; n != 1 {
 		t.Errorf("%d publish", n)
 	}
 	w.server.Fence(true)
 	w.until("the end of the publisher's connection", publisher.Gone)
 	same(t, "what is published", w.instances("orders"), "10.0.0.1")
-	reader.OK("ServiceQueryRequest", object{"serviceName": "orders"})
+	w.until("the end of the subscriber's connection", reader.Gone)
 	if answer, got := w.open().Call("ServerCheckRequest", object{}); answer != "ErrorResponse" || got["errorCode"] != 300.0 {
 		t.Errorf("a new client is told %s %v", answer, got)
 	}

@@ -61,8 +61,7 @@ type Options struct {
 	// SetupWait is how long a call waits for its connection's stream.
 	SetupWait time.Duration
 	// DrainRate is how many connections are closed a second when the node stops or is
-	// fenced, at least; FenceSpread the time over which a fenced node closes those that
-	// publish.
+	// fenced, at least; FenceSpread the time over which a fenced node closes them all.
 	DrainRate   int
 	FenceSpread time.Duration
 	// ListCacheBytes bounds the memory of rendered lists.

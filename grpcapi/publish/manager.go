@@ -159,14 +159,6 @@ func (m *Manager) Publishing() int {
 	return n
 }
 
-// Publishes tells whether an open connection has something in the registry.
-func (m *Manager) Publishes(id string) bool {
-	m.mu.Lock()
-	s := m.open[id]
-	m.mu.Unlock()
-	return s != nil && s.publishes()
-}
-
 // lateFor is for how long a command that nobody waits for any more may still take effect.
 const lateFor = 10 * time.Second
 

@@ -19,8 +19,11 @@ const (
 	// maxHeaders bounds the HTTP/2 headers of a call, in bytes.
 	maxHeaders = 16 << 10
 	// buffer is the size of a connection's buffers; it is kept for each idle connection
-	// when reading, and lent when writing.
-	readBuffer, writeBuffer = 2 << 10, 16 << 10
+	// when reading, and lent when writing. A health check fits in one read.
+	readBuffer, writeBuffer = 512, 16 << 10
+	// headerTable turns HPACK's dynamic table off. Each call of a Go client adds its own value of
+	// grpc-timeout to it, so the health checks of an idle connection would fill it.
+	headerTable = 0
 	// window is how much a client may send ahead, in bytes.
 	window = 64 << 10
 
@@ -41,6 +44,7 @@ func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *g
 		grpc.MaxRecvMsgSize(MaxMessage),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),
+		grpc.HeaderTableSize(headerTable),
 		grpc.ReadBufferSize(readBuffer),
 		grpc.WriteBufferSize(writeBuffer),
 		grpc.StaticStreamWindowSize(window),

@@ -7,7 +7,7 @@
 // that was silent for longer than the TTL loses its sessions through the log, in batches that
 // name the term. A renewal is never a log entry.
 //
-// A node that cannot renew although there is a leader fences itself: its publishers are sent
+// A node that cannot renew although there is a leader fences itself: its clients are sent
 // elsewhere before the TTL is over. What a node's earlier starts left it closes itself when it
 // was ready for the TTL and the leader has not.
 //

@@ -33,7 +33,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 		Name: subsystem + "closes_total", Help: "Sessions that this leader closed, by reason: node_lost, excepted, superseded.",
 	}, []string{"reason"})
 	gauge("sessions", "Sessions in this node's state.", func() float64 { return float64(m.Status().Sessions) })
-	gauge("fenced", "1 while this node sends its publishers elsewhere.", func() float64 {
+	gauge("fenced", "1 while this node sends its gRPC clients elsewhere.", func() float64 {
 		if m.fenced.Load() {
 			return 1
 		}

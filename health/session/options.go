@@ -45,13 +45,13 @@ type Connections interface {
 	// Exceptions are the ids of sessions that this node holds no more and whose close is not
 	// in the log yet.
 	Exceptions() []string
-	// Fence tells that this node's sessions run out while others can serve: publishers are to
+	// Fence tells that this node's sessions run out while others can serve: clients are to
 	// be sent away within seconds and new ones refused, until it is called with false.
 	Fence(on bool)
-	// Shed sends the present publishers away within seconds and refuses nobody.
+	// Shed sends the present clients away within seconds and refuses nobody.
 	Shed()
-	// Publishing is the number of connections that publish.
-	Publishing() int
+	// Connected is the number of connections.
+	Connected() int
 }
 
 // Options make a Manager.

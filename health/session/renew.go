@@ -20,7 +20,7 @@ const (
 type failure struct {
 	failing bool
 	since   time.Duration
-	// shedAfter is the length of the failure at which publishers are next sent away.
+	// shedAfter is the length of the failure at which clients are next sent away.
 	shedAfter time.Duration
 }
 
@@ -40,8 +40,7 @@ func (m *Manager) renewLoop(ctx context.Context) {
 
 // renew makes one renewal and tells whether it was taken.
 func (m *Manager) renew(ctx context.Context, f *failure) bool {
-	if m.idle() {
-		m.renewed(f)
+	if !f.failing && m.idle() { // only a renewal ends a failure: the clients may have been shed
 		return true
 	}
 	began := m.opts.Now()
@@ -72,9 +71,9 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 }
 
 // idle tells whether there is nothing to renew and nobody to hear of: no session in the
-// state and no connection here that publishes.
+// state and no connection here. A node with only subscribers renews too, to notice that it is cut off.
 func (m *Manager) idle() bool {
-	return len(m.opts.State.SessionNodes()) == 0 && (m.opts.Connections == nil || m.opts.Connections.Publishing() == 0)
+	return len(m.opts.State.SessionNodes()) == 0 && (m.opts.Connections == nil || m.opts.Connections.Connected() == 0)
 }
 
 func (m *Manager) renewAtLeader(ctx context.Context) (liveness.SessionRenewalAnswer, error) {
@@ -96,16 +95,16 @@ func (m *Manager) renewed(f *failure) {
 	f.failing = false
 	if m.fenced.CompareAndSwap(true, false) {
 		m.opts.Connections.Fence(false)
-		m.log.Info("sessions renewed again: publishers are welcome")
+		m.log.Info("sessions renewed again: clients are welcome")
 	}
 }
 
-// shed makes publishers try other nodes. A node that reaches no peer cannot tell a lost quorum
+// shed makes clients try other nodes. A node that reaches no peer cannot tell a lost quorum
 // from a partition behind which a leader is about to close its sessions. Clients can: they find
 // the majority if there is one, and otherwise come back. See docs/decisions/021.
 func (m *Manager) shed(cause error) {
-	if c := m.opts.Connections; c != nil && c.Publishing() > 0 {
-		m.log.Warn("sessions cannot be renewed: publishers are asked to reconnect", "err", cause)
+	if c := m.opts.Connections; c != nil && c.Connected() > 0 {
+		m.log.Warn("sessions cannot be renewed: clients are asked to reconnect", "err", cause)
 		c.Shed()
 	}
 }
@@ -123,7 +122,7 @@ func (m *Manager) fence(ctx context.Context, cause error) {
 	}
 	m.fenced.Store(true)
 	m.metrics.fences.Inc()
-	m.log.Warn("sessions cannot be renewed here although there is a leader: publishers are sent elsewhere",
-		"publishing", m.opts.Connections.Publishing(), "err", cause)
+	m.log.Warn("sessions cannot be renewed here although there is a leader: clients are sent elsewhere",
+		"connections", m.opts.Connections.Connected(), "err", cause)
 	m.opts.Connections.Fence(true)
 }

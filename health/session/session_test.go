@@ -388,3 +388,22 @@ func TestShed_PublishersLeaveANodeThatReachesNobody(t *testing.T) {
 		}
 	})
 }
+
+// Clients that only subscribe stayed on a node that was cut off, with its last lists.
+func TestFence_ANodeWithOnlySubscribersNoticesThatItIsCutOff(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		n2.subscribers.Store(1)
+		w.with(func() { n2.cut = true })
+		time.Sleep(12 * time.Second)
+		n2.subscribers.Store(0)
+		time.Sleep(time.Minute)
+		if sheds, fenced := n2.sheds.Load(), n2.manager.Status().Fenced; sheds != 1 || !fenced {
+			t.Errorf("shed %d times, fenced %v; want once, and a fence that outlasts the clients", sheds, fenced)
+		}
+		w.with(func() { n2.cut = false })
+		time.Sleep(2 * time.Second)
+		if n2.manager.Status().Fenced {
+			t.Error("still fenced after the cut")
+		}
+	})
+}

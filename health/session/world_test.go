@@ -45,7 +45,7 @@ type logged struct {
 
 // node is one node's view: State, Cluster and Connections of its Manager.
 type node struct {
-	sheds atomic.Int32
+	sheds, subscribers atomic.Int32
 	*world
 	id      string
 	epoch   uint64
@@ -303,7 +303,7 @@ func (n *node) Fence(bool) {
 
 func (n *node) Shed() { n.sheds.Add(1) }
 
-func (n *node) Publishing() int { return n.left(n) }
+func (n *node) Connected() int { return n.left(n) + int(n.subscribers.Load()) }
 
 // fenceTimes are when the fence went up and down, in turn.
 func (n *node) fenceTimes() []time.Time {

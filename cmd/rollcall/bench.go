@@ -96,6 +96,7 @@ func showBench(t *output.Text, whole loadgen.Report) {
 	}
 	if c := whole.Cost; c != nil {
 		t.Line("memory of all nodes per connection: %.1f KiB live, %.1f KiB resident", c.LiveKiB, c.ResidentKiB)
+		t.Line("log entries at rest: %d, besides %d for the comparison of replicas", c.OtherEntries, c.DigestChecks)
 		t.Line("CPU of all nodes at rest: %.1f %% of a core, renewals at most %.2f %%", c.CPUPercent, c.RenewalPercent)
 	}
 	if failure != "" {

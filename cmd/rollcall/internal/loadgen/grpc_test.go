@@ -48,3 +48,13 @@ func TestPushes_AMergedPushDeliversEarlierChangesOnce(t *testing.T) {
 		t.Errorf("%d delivered, %d outstanding; want 2 and 4", len(p.latencies), p.outstanding())
 	}
 }
+
+func TestLogEntries_TellsDigestChecksFromOtherEntries(t *testing.T) {
+	const index, checks = "rollcall_raft_applied_index", `rollcall_fsm_commands_total{kind="digest_check",outcome="ok"}`
+	for sum, want := range map[float64]int{33: 0, 34: 1, 39: 2} {
+		digests, others := logEntries(samples{index: 30, checks: 3}, samples{index: sum, checks: 6}, 3)
+		if digests != 1 || others != want {
+			t.Errorf("indexes sum to %v: %d checks and %d others, want 1 and %d", sum, digests, others, want)
+		}
+	}
+}

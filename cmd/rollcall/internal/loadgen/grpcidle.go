@@ -3,6 +3,8 @@ package loadgen
 import (
 	"context"
 	"errors"
+	"math"
+	"strings"
 	"sync"
 	"time"
 )
@@ -19,6 +21,25 @@ type Cost struct {
 	// RenewalPercent is the time spent on session renewals. It includes their round trips, so it
 	// is an upper bound of their CPU.
 	RenewalPercent float64 `json:"renewalPercent"`
+	// DigestChecks is the number of log entries that compared the replicas. The leader writes one
+	// within a minute after any change, so one follows the fleet's registrations.
+	DigestChecks int `json:"digestChecks"`
+	// OtherEntries is the rest of the log's growth, whoever caused it. An idle fleet causes none.
+	OtherEntries int `json:"otherEntries"`
+}
+
+// logEntries splits the log's growth between two scrapes. A scrape may find an entry applied on only
+// some of the nodes; it counts as a whole one.
+func logEntries(before, after samples, nodes int) (digestChecks, others int) {
+	const applied, prefix = "rollcall_raft_applied_index", `rollcall_fsm_commands_total{kind="digest_check",`
+	var checks float64
+	for series, value := range after {
+		if strings.HasPrefix(series, prefix) {
+			checks += value - before[series]
+		}
+	}
+	perNode := func(sum float64) int { return int(math.Ceil(sum / float64(nodes))) }
+	return perNode(checks), perNode(after[applied] - before[applied] - checks)
 }
 
 // idle lets the fleet rest, with a health check from each client every interval, and then
@@ -54,6 +75,7 @@ func (g *grpcRun) idle(ctx context.Context) (Report, error) {
 		CPUPercent:     percent("process_cpu_seconds_total"),
 		RenewalPercent: percent("rollcall_session_renewal_seconds_total"),
 	}
+	whole.Cost.DigestChecks, whole.Cost.OtherEntries = logEntries(before, after, len(g.addrs))
 	return whole, err
 }
 

@@ -12,7 +12,7 @@ import (
 // Cost is what an idle gRPC fleet costs all nodes together, by their own metrics.
 type Cost struct {
 	// LiveKiB is the growth of live heap and stacks for each connection, its replicated session
-	// and instance included. It is exact after two idle minutes, when a collection has run.
+	// and instance included. It is exact when the rest lasts exactAfter or longer.
 	LiveKiB float64 `json:"liveKiBPerConnection"`
 	// ResidentKiB is the growth of resident memory for each connection, garbage included.
 	ResidentKiB float64 `json:"residentKiBPerConnection"`
@@ -42,10 +42,33 @@ func logEntries(before, after samples, nodes int) (digestChecks, others int) {
 	return perNode(checks), perNode(after[applied] - before[applied] - checks)
 }
 
+// exactAfter is a time within which every node collects garbage: Go does so every two minutes at least.
+const exactAfter = 3 * time.Minute
+
+// baseline scrapes the nodes before the fleet connects. A node reports its live heap as of its last
+// collection, which on a new node ran in the middle of its start. A long run therefore waits for the next.
+func (g *grpcRun) baseline(ctx context.Context) (samples, error) {
+	const collections = "go_gc_duration_seconds_count"
+	now := g.fleet.scrape(ctx)
+	if now == nil || g.opts.Duration < exactAfter {
+		return now, nil
+	}
+	want, end := now[collections]+float64(len(g.addrs)), time.Now().Add(exactAfter)
+	_, err := g.timed(ctx, "waiting for the nodes to collect garbage", func() {
+		for now[collections] < want && time.Now().Before(end) && sleepUntil(ctx, time.Now().Add(time.Second)) {
+			now = g.fleet.scrape(ctx)
+		}
+	})
+	return now, err
+}
+
 // idle lets the fleet rest, with a health check from each client every interval, and then
 // drops all connections and makes them again at once.
 func (g *grpcRun) idle(ctx context.Context) (Report, error) {
-	empty := g.fleet.scrape(ctx)
+	empty, err := g.baseline(ctx)
+	if err != nil {
+		return Report{}, err
+	}
 	register, err := g.register(ctx)
 	if err != nil {
 		return Report{}, err

@@ -2,6 +2,7 @@ package grpcapi
 
 import (
 	"errors"
+	"net"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -51,6 +52,8 @@ type Options struct {
 
 	// Addr is what the server listens on, host:port.
 	Addr string
+	// Listen opens Addr.
+	Listen func(network, address string) (net.Listener, error)
 	// TLS turns TLS on when it names files; plain text goes on beside it unless Strict.
 	TLS    tlsconf.Files
 	Strict bool
@@ -80,7 +83,7 @@ type Options struct {
 // DefaultOptions are the settings of a production node, without its collaborators.
 func DefaultOptions() Options {
 	return Options{
-		Addr: ":9848", MaxConnections: 20_000, AcceptRate: 2_000, SetupWait: time.Second,
+		Addr: ":9848", Listen: net.Listen, MaxConnections: 20_000, AcceptRate: 2_000, SetupWait: time.Second,
 		DrainRate: 200, FenceSpread: 3 * time.Second, ListCacheBytes: 64 << 20,
 		Logger: hclog.NewNullLogger(),
 		Conn:   conn.DefaultOptions(), Publish: publish.DefaultOptions(), Fuzzy: fuzzy.DefaultOptions(),
@@ -99,6 +102,7 @@ func (o Options) validate() error {
 	need(o.Writer != nil, "no Writer")
 	need(o.Pushes != nil, "no Pushes")
 	need(o.Ready != nil, "no Ready")
+	need(o.Listen != nil, "no Listen")
 	need(o.Logger != nil, "no Logger")
 	need(o.Node != "" && o.Epoch > 0, "Node and Epoch must be set")
 	need(o.MaxConnections > 0 && o.AcceptRate > 0 && o.DrainRate > 0, "MaxConnections, AcceptRate and DrainRate must be positive")

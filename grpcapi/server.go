@@ -63,17 +63,12 @@ func New(o Options) (*Server, error) {
 
 // Listen opens the port; nobody is served before Run. After it the Server must be Run.
 func (s *Server) Listen() error {
-	l, err := net.Listen("tcp", s.opts.Addr)
+	l, err := s.opts.Listen("tcp", s.opts.Addr)
 	if err != nil {
 		return fmt.Errorf("listen for gRPC clients: %w (--grpc-addr chooses another address, off none)", err)
 	}
-	s.ListenOn(l)
-	return nil
-}
-
-// ListenOn is Listen with a listener that is already open. The Server closes it.
-func (s *Server) ListenOn(l net.Listener) {
 	s.listener.Store(transport.Listen(l, s.opts.MaxConnections, s.opts.AcceptRate))
+	return nil
 }
 
 // assemble builds the parts, which tell one another of connections that come and go.

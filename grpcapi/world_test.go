@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"net"
 	"slices"
 	"sync"
 	"testing"
@@ -80,13 +81,14 @@ func startOn(tb testing.TB, memory *bufconn.Listener, change func(*grpcapi.Optio
 	if change != nil {
 		change(&o)
 	}
+	if memory != nil {
+		o.Listen = func(_, _ string) (net.Listener, error) { return memory, nil }
+	}
 	s, err := grpcapi.New(o)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if memory != nil {
-		s.ListenOn(memory)
-	} else if err := s.Listen(); err != nil {
+	if err := s.Listen(); err != nil {
 		tb.Fatal(err)
 	}
 	w.server, w.observer = s, s.Sessions()

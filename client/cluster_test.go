@@ -19,13 +19,20 @@ import (
 )
 
 // startNodes is three nodes whose addresses stay the same when they start again.
-func startNodes(t *testing.T, more func(*server.Options)) (c *cluster.Cluster, servers []string) {
+func startNodes(t *testing.T, more func(*server.Options)) (*cluster.Cluster, []string) {
+	t.Helper()
+	return startNodesBy(t, cluster.Start, more)
+}
+
+type starter func(testing.TB, int, func(*server.Options)) *cluster.Cluster
+
+func startNodesBy(t *testing.T, start starter, more func(*server.Options)) (c *cluster.Cluster, servers []string) {
 	t.Helper()
 	at := map[string][2]string{}
 	for n := range 3 {
 		at[fmt.Sprint("n", n+1)] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
 	}
-	c = cluster.Start(t, 3, func(o *server.Options) {
+	c = start(t, 3, func(o *server.Options) {
 		o.HTTPAddr, o.GRPCAddr = at[o.NodeID][0], at[o.NodeID][1]
 		if more != nil {
 			more(o)

@@ -51,9 +51,8 @@ func neverPoll(o *client.Options) { o.PollInterval, o.NoPush = time.Hour, true }
 // instances are n registrations that do not expire during a test.
 func instances(service string, n int) (all []client.Registration) {
 	for i := range n {
-		all = append(all, client.Registration{Service: service, IP: "10.0.0.1", Port: 80 + i, Metadata: map[string]string{
-			client.MetaBeatTimeout: "3600000", client.MetaDeleteTimeout: "3600000",
-		}})
+		hour := map[string]string{client.MetaBeatTimeout: "3600000", client.MetaDeleteTimeout: "3600000"}
+		all = append(all, client.Registration{Service: service, IP: "10.0.0.1", Port: 80 + i, Metadata: hour})
 	}
 	return all
 }
@@ -116,7 +115,7 @@ func (g grpcCluster) blockable(t *testing.T, p client.Protocol) (c *client.Clien
 }
 
 func TestGRPC(t *testing.T) {
-	nodes, _ := startNodes(t, func(o *server.Options) { o.SessionTTL = 10 * time.Minute })
+	nodes, _ := startNodesBy(t, cluster.StartCalm, func(o *server.Options) { o.SessionTTL = 10 * time.Minute })
 	g := grpcCluster{nodes, targetOf(nodes)}
 	t.Run("redo after a kick, a reset and a node's stop", g.redo)
 	t.Run("a refused instance leaves the set alone", g.refusal)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -32,15 +33,19 @@ var protocol = map[string]func(t *testing.T, at target){
 }
 
 func TestProtocol_Rollcall(t *testing.T) {
-	nodes, _ := startNodes(t, nil)
+	nodes, _ := startNodesBy(t, cluster.StartCalm, nil)
 	runProtocol(t, targetOf(nodes), nil)
 }
 
 // rnacosCannot are the scenarios that r-nacos 0.8.8 fails, and why.
 var rnacosCannot = map[string]string{
-	"removed": "a beat of an unknown instance registers it, with weight 1 and without metadata, and is never answered 20404; " +
-		"over gRPC the client repeats a publication at rollcall only",
+	"removed": "a beat of an unknown instance registers it, with weight 1 and without metadata, " +
+		"and is never answered 20404; over gRPC the client repeats a publication at rollcall only",
+	"grpc/update": keepsMetadata,
+	"auto/update": keepsMetadata,
 }
+
+const keepsMetadata = "over gRPC an instance keeps its first metadata, also with nacos-sdk-python"
 
 // TestProtocol_RNacos runs against r-nacos, found by ROLLCALL_TEST_RNACOS or in the PATH.
 func TestProtocol_RNacos(t *testing.T) {
@@ -55,7 +60,7 @@ func runProtocol(t *testing.T, at target, cannot map[string]string) {
 	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC, client.Auto} {
 		for name, scenario := range protocol {
 			t.Run(string(at.protocol)+"/"+name, func(t *testing.T) {
-				if why, known := cannot[name]; known {
+				if why := cmp.Or(cannot[name], cannot[string(at.protocol)+"/"+name]); why != "" {
 					t.Skip("this server cannot: " + why)
 				}
 				scenario(t, at)
@@ -139,8 +144,10 @@ func protocolUpdate(t *testing.T, at target) {
 	s := followed(t, c, "update")
 	r.Weight, r.Metadata = 4, map[string]string{"v": "2"}
 	must(t, c.Update(t.Context(), r))
-	wait.Until(t, "new values", func() bool { i, err := s.Pick(); return err == nil && i.Weight == 4 && i.Metadata["v"] == "2" },
-		func() string { return fmt.Sprint(s.Pick()) })
+	wait.Until(t, "new values", func() bool {
+		i, err := s.Pick()
+		return err == nil && i.Weight == 4 && i.Metadata["v"] == "2"
+	}, func() string { return fmt.Sprint(s.Pick()) })
 }
 
 func protocolDisabled(t *testing.T, at target) {
@@ -174,7 +181,7 @@ func protocolRemoved(t *testing.T, at target) {
 	must(t, other.Register(t.Context(), r))
 	must(t, other.Deregister(t.Context(), r.Key()))
 	s := followed(t, other, "removed")
-	wait.Until(t, "instance back with its own weight", func() bool { i, err := s.Pick(); return err == nil && i.Weight == 3 })
+	wait.Until(t, "its own weight again", func() bool { i, err := s.Pick(); return err == nil && i.Weight == 3 })
 }
 
 func protocolStaysAlive(t *testing.T, at target) {

@@ -28,7 +28,7 @@ func (c *Conn) Publish(ctx context.Context, set []naming.Registration) error {
 // deregistration removes the named instance. At Nacos and rollcall both replace the whole set.
 func (m message) additive() bool { return m.Type == "registerInstance" }
 
-// Reweigh is Publish for a set in which r has a new Weight or Disabled. r-nacos ignores such a change
+// Reweigh is Publish for a set in which r has a new Weight or Disabled. r-nacos ignores some such changes
 // of a known instance, so there the instance is removed and registered again.
 func (c *Conn) Reweigh(ctx context.Context, r naming.Registration, set []naming.Registration) error {
 	m, err := c.batch(ctx, "register", set)
@@ -91,10 +91,13 @@ func (c *Conn) List(ctx context.Context, key snapshot.ListKey) (snapshot.List, e
 }
 
 // Subscribe switches the pushes of a service on or off. It covers all clusters, because Nacos keeps
-// one subscription for each connection and service.
-func (c *Conn) Subscribe(ctx context.Context, name naming.ServiceName, on bool) error {
-	_, err := c.call(ctx, name, request{"watch", "SubscribeServiceRequest", object{"subscribe": on, "clusters": ""}})
-	return err
+// one subscription for each connection and service. stamp is that of the present list, 0 for an empty one.
+func (c *Conn) Subscribe(ctx context.Context, name naming.ServiceName, on bool) (stamp int64, err error) {
+	m, err := c.call(ctx, name, request{"watch", "SubscribeServiceRequest", object{"subscribe": on, "clusters": ""}})
+	if len(m.ServiceInfo.Hosts) == 0 { // the stamp of an unknown service is not its own
+		return 0, err
+	}
+	return m.ServiceInfo.LastRefTime, err
 }
 
 // Names returns one page, counted from 1, of a group's service names, and how many there are in all.

@@ -30,11 +30,15 @@ func (s *Session) Watch(ctx context.Context, name naming.ServiceName) (nacosapi.
 		return nil, err
 	}
 	w := &watch{s, ctx, conn, name, make(chan int64, 1)}
-	w.stamps <- 0 // stands for the changes before the subscription
 	s.mu.Lock()
 	s.watches[name] = append(s.watches[name], w)
 	s.mu.Unlock()
-	if err := s.subscribing.with(ctx, name, func() error { return conn.Subscribe(ctx, name, true) }); err != nil {
+	err = s.subscribing.with(ctx, name, func() error {
+		stamp, err := conn.Subscribe(ctx, name, true)
+		s.pushed(name, stamp) // stands for the changes before the subscription
+		return err
+	})
+	if err != nil {
 		_ = w.Close() // the first error says more
 		return nil, err
 	}
@@ -46,7 +50,8 @@ func (s *Session) pushed(name naming.ServiceName, stamp int64) {
 	defer s.mu.Unlock()
 	for _, w := range s.watches[name] {
 		select {
-		case <-w.stamps:
+		case unread := <-w.stamps:
+			stamp = max(stamp, unread)
 		default:
 		}
 		w.stamps <- stamp
@@ -78,7 +83,8 @@ func (w *watch) Close() error {
 		if last := s.unwatch(w); !last || w.conn.Err() != nil {
 			return nil
 		}
-		return w.conn.Subscribe(ctx, w.name, false)
+		_, err := w.conn.Subscribe(ctx, w.name, false)
+		return err
 	})
 }
 

@@ -153,6 +153,19 @@ func TestSession_BeatsAreAnOwner(t *testing.T) {
 	}
 }
 
+func TestSession_MirrorDoesNotReturnWhenItsClientLeaves(t *testing.T) {
+	for level, want := range map[uint32]string{command.LevelMirrors - 1: "80::", command.LevelMirrors: ""} {
+		n, mirror := newNode(t), spec("10.0.0.1", 80)
+		mirror.Metadata = registry.Metadata{{Key: registry.KeyMirror, Value: "nacos"}}
+		n.ok(command.FeatureLevel{Level: level})
+		n.ok(command.Register{Service: key("orders"), Spec: mirror})
+		n.ok(publish("c1", 80))
+		n.wantShown("80:c1:c1")
+		n.closeSession("c1")
+		n.wantShown(want)
+	}
+}
+
 // An owner that says the same as the one before is no change that anybody sees.
 func TestSession_SameDataIsNoChange(t *testing.T) {
 	n := sessionNode(t)

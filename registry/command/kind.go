@@ -68,6 +68,10 @@ const LevelOperations = 3
 // LevelTokens is the feature level of API tokens and log-outs.
 const LevelTokens = 4
 
+// LevelMirrors is the feature level from which a session that takes over a mirror ends it; see
+// registry.KeyMirror.
+const LevelMirrors = 4
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

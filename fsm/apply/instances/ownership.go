@@ -45,6 +45,10 @@ func take(t *txn.Tx, k registry.ServiceKey, c claim) (visible bool) {
 // number that beats need, 0 for a session.
 func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim, lease uint32) (visible bool) {
 	key := ownKey(t, k, old)
+	if isMirror(t, old) {
+		setCovered(t, key, t.State.Covered.Without(key, c.owner))
+		return settleOwner(t, k, old, c, lease)
+	}
 	list, dropped, lost := t.State.Covered.With(key,
 		table.Claim{Session: old.Session, Spec: old.Spec, Timeouts: old.Timeouts}, c.owner, registry.MaxCovered)
 	setCovered(t, key, list)
@@ -53,6 +57,13 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 		lose(t, dropped, key)
 	}
 	return visible
+}
+
+// isMirror reports whether an instance only stands in for a client of another registry. It
+// must not wait behind that client: it would return when the client shuts down.
+func isMirror(t *txn.Tx, in *registry.Instance) bool {
+	source, _ := in.Metadata.Get(registry.KeyMirror)
+	return source != "" && in.Session == "" && t.State.Globals.Level >= command.LevelMirrors
 }
 
 // settleOwner replaces an instance's owner and content, without a word about covered ones.

@@ -48,6 +48,24 @@ func TestFollow_CarriesChangesBothWays(t *testing.T) {
 	})
 }
 
+func TestFollow_GRPCClientMovesAndMovesBack(t *testing.T) {
+	theirs, ours := startPair(t)
+	ours.shell(t).Start("import --follow --linger 1h " + sourceURL(theirs.base) + fast)
+	leave := func() {}
+	for _, step := range []struct {
+		home, away side
+		mark       string
+	}{{theirs, ours, "nacos"}, {ours, theirs, "rollcall"}, {theirs, ours, "nacos"}} {
+		leave()
+		client := grpcclient.StartFleet(t, "web", 1, step.home.grpc)
+		wait.Until(t, "original and mirror", func() bool {
+			original := step.home.shows("web")
+			return original != "" && step.away.shows("web") == original+"<"+step.mark
+		}, func() string { return step.home.shows("web") + " and " + step.away.shows("web") })
+		leave = client.Kill
+	}
+}
+
 // The client registers after the bridge has planned a change to its address.
 func TestApply_NeverTouchesAClientThatCameFirst(t *testing.T) {
 	bothEditions(t, func(t *testing.T, theirs, ours side, source string) {

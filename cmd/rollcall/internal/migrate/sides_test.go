@@ -99,7 +99,8 @@ func (s side) instance(method, service, ip, more string) {
 func (s side) list(service string) []plan.Instance {
 	s.t.Helper()
 	var list nacos.List
-	if err := json.Unmarshal(s.must("GET", "/ns/instance/list?healthyOnly=false&serviceName="+service), &list); err != nil {
+	body := s.must("GET", "/ns/instance/list?healthyOnly=false&serviceName="+service)
+	if err := json.Unmarshal(body, &list); err != nil {
 		s.t.Fatal(err)
 	}
 	return list.Instances(apiv1.ServiceKey{})
@@ -127,8 +128,11 @@ func (s side) await(service, want string) {
 
 func sourceURL(base string) string { return strings.Replace(base, "http", "nacos", 1) }
 
-// front puts a proxy before s and returns its URL. intercept may answer a request itself.
-func (s side) front(intercept func(http.ResponseWriter, *http.Request) bool) string {
+// interceptor reports whether it has answered a request itself.
+type interceptor func(http.ResponseWriter, *http.Request) bool
+
+// front puts a proxy before s and returns its URL.
+func (s side) front(intercept interceptor) string {
 	target, _ := url.Parse(s.base)
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.Transport = s.client.Transport
@@ -156,7 +160,7 @@ func asNacos3(w http.ResponseWriter, r *http.Request) bool {
 
 // bothEditions runs a test against the v1 and against the v3 routes.
 func bothEditions(t *testing.T, test func(t *testing.T, theirs, ours side, source string)) {
-	for name, edition := range map[string]func(http.ResponseWriter, *http.Request) bool{"v1": asNacos1, "v3": asNacos3} {
+	for name, edition := range map[string]interceptor{"v1": asNacos1, "v3": asNacos3} {
 		t.Run(name, func(t *testing.T) {
 			theirs, ours := startPair(t)
 			test(t, theirs, ours, sourceURL(theirs.front(edition)))

@@ -94,7 +94,8 @@ func TestRead_RefusedServiceIsUnread(t *testing.T) {
 		fmt.Fprint(w, `{"count":2,"serviceList":[{"name":"secret","groupName":"G"},{"name":"open","groupName":"G"}]}`)
 	})
 	s, err := c.Read(t.Context(), []string{"n"})
-	if err != nil || len(s.Unread) != 1 || s.Unread[apiv1.ServiceKey{Namespace: "n", Group: "G", Service: "secret"}] == nil {
+	secret := apiv1.ServiceKey{Namespace: "n", Group: "G", Service: "secret"}
+	if err != nil || len(s.Unread) != 1 || s.Unread[secret] == nil {
 		t.Errorf("%+v, %v", s, err)
 	}
 }
@@ -155,7 +156,8 @@ func TestApply_FailedWriteGoesToNoOtherNode(t *testing.T) {
 		}
 		fmt.Fprint(w, "{}")
 	})
-	if _, err := c.Apply(t.Context(), plan.Change{Action: plan.Create}); !errors.Is(err, ErrUnavailable) || writes != 1 {
+	_, err := c.Apply(t.Context(), plan.Change{Action: plan.Create})
+	if !errors.Is(err, ErrUnavailable) || writes != 1 {
 		t.Errorf("%d writes, %v", writes, err)
 	}
 }

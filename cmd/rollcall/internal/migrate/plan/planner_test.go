@@ -16,7 +16,9 @@ import (
 
 var (
 	orders = apiv1.ServiceKey{Namespace: "public", Group: "G", Service: "orders"}
-	policy = Policy{Source: "nacos", TTL: 90 * time.Second, Linger: 2 * time.Second, Hold: time.Hour, Settle: time.Minute}
+	policy = Policy{
+		Source: "nacos", TTL: 90 * time.Second, Linger: 2 * time.Second, Hold: time.Hour, Settle: time.Minute,
+	}
 )
 
 type list = []Instance
@@ -68,9 +70,11 @@ func TestPlan_OneRound(t *testing.T) {
 		source, target list
 		want           string
 	}{
-		"new":                    {source: list{original(1)}, want: "create A1, renew 0"},
-		"current":                {source: list{original(1)}, target: list{mirror(1)}, want: "renew 1"},
-		"creations last":         {Traits{}, list{original(1), original(2, heavier)}, list{mirror(2)}, "update A2, create A1, renew 1"},
+		"new":     {source: list{original(1)}, want: "create A1, renew 0"},
+		"current": {source: list{original(1)}, target: list{mirror(1)}, want: "renew 1"},
+		"creations last": {
+			Traits{}, list{original(1), original(2, heavier)}, list{mirror(2)}, "update A2, create A1, renew 1",
+		},
 		"disabled":               {Traits{}, list{original(1, disabled)}, list{mirror(1)}, "update A1, renew 1"},
 		"unhealthy gets no beat": {Traits{}, list{original(1, unhealthy)}, list{mirror(1)}, "update A1, renew 0"},
 		"recovered":              {Traits{}, list{original(1)}, list{mirror(1, unhealthy)}, "update A1, renew 1"},
@@ -78,12 +82,18 @@ func TestPlan_OneRound(t *testing.T) {
 		"never sent back":        {source: list{original(1, foreign)}, want: "renew 0"},
 		"persistent":             {source: list{original(1, persistent)}, want: "renew 0"},
 		"taken over":             {Traits{}, list{original(1, heavier)}, list{original(1)}, "renew 0"},
-		"moved to other cluster": {Traits{}, list{original(1)}, list{mirror(1), original(1, inB)}, "remove A1, renew 0"},
-		"beside its client":      {target: list{mirror(1), original(1)}, want: "remove A1, renew 0"},
-		"of another bridge":      {Traits{}, list{original(1)}, list{original(1, foreign), original(2, foreign)}, "renew 0"},
-		"listed twice":           {Traits{}, list{original(1), original(1, unhealthy)}, list{mirror(1)}, "renew 1"},
-		"not serving":            {limited, list{original(1, disabled), original(2, unhealthy)}, list{mirror(1)}, "remove A1, renew 0"},
-		"one per endpoint":       {limited, list{original(1, inB), original(1)}, nil, "create A1, renew 0"},
+		"moved to other cluster": {
+			Traits{}, list{original(1)}, list{mirror(1), original(1, inB)}, "remove A1, renew 0",
+		},
+		"beside its client": {target: list{mirror(1), original(1)}, want: "remove A1, renew 0"},
+		"of another bridge": {
+			Traits{}, list{original(1)}, list{original(1, foreign), original(2, foreign)}, "renew 0",
+		},
+		"listed twice": {Traits{}, list{original(1), original(1, unhealthy)}, list{mirror(1)}, "renew 1"},
+		"not serving": {
+			limited, list{original(1, disabled), original(2, unhealthy)}, list{mirror(1)}, "remove A1, renew 0",
+		},
+		"one per endpoint": {limited, list{original(1, inB), original(1)}, nil, "create A1, renew 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			expect(t, New(policy, c.traits), 0, holding(c.source...), holding(c.target...), c.want)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -90,6 +91,7 @@ func (a *agent) open(r request) error {
 	}
 	naming, err := clients.NewNamingClient(vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &constant.ClientConfig{
 		NamespaceId: r.Namespace, TimeoutMs: callTimeout, UpdateCacheWhenEmpty: true, NotLoadCacheAtStart: true,
+		AccessKey: os.Getenv("AGENT_ACCESS_KEY"), SecretKey: os.Getenv("AGENT_SECRET_KEY"),
 		CacheDir: filepath.Join("cache", r.Client), LogDir: "log", LogLevel: "warn",
 	}})
 	if err != nil {

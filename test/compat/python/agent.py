@@ -89,6 +89,8 @@ class Agent:
         config = (
             ClientConfigBuilder()
             .server_address(request["servers"])
+            .access_key(os.getenv("AGENT_ACCESS_KEY", ""))
+            .secret_key(os.getenv("AGENT_SECRET_KEY", ""))
             .namespace_id(request.get("namespace") or "")
             .log_dir(os.path.join(os.getcwd(), "log"))
             .cache_dir(os.path.join(os.getcwd(), "cache", request["client"]))

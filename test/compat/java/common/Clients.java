@@ -81,6 +81,10 @@ final class Clients {
 
     private static NamingService connect(Agent.Request r) throws Exception {
         Properties p = new Properties();
+        if (System.getenv("AGENT_ACCESS_KEY") != null) {
+            p.put(PropertyKeyConst.ACCESS_KEY, System.getenv("AGENT_ACCESS_KEY"));
+            p.put(PropertyKeyConst.SECRET_KEY, System.getenv("AGENT_SECRET_KEY"));
+        }
         p.put(PropertyKeyConst.SERVER_ADDR, r.servers);
         if (r.namespace != null) {
             p.put(PropertyKeyConst.NAMESPACE, r.namespace);

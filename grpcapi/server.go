@@ -94,6 +94,7 @@ func (s *Server) assemble() {
 		s.sessions.Open(c.ID(), info.ClientIP, info.App, info.Version)
 	}
 	c.Ended = func(c *conn.Conn, why conn.Reason) {
+		s.sessions.LogEnd(c.ID(), string(why))
 		s.sessions.Close(c.ID(), why.Keeps())
 		s.watches.Leave(c)
 	}

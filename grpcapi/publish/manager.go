@@ -77,6 +77,24 @@ func (m *Manager) Close(id string, keeps bool) {
 	}
 }
 
+// LogEnd logs, at debug level, why the connection of each instance ended. Call it before Close.
+func (m *Manager) LogEnd(id, reason string) {
+	m.mu.Lock()
+	s := m.open[id]
+	m.mu.Unlock()
+	if s == nil || !m.opts.Logger.IsDebug() {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.wants {
+		for _, spec := range w.specs {
+			m.opts.Logger.Debug("publisher disconnected",
+				"reason", reason, "service", w.key.Name(), "ip", spec.IP, "port", spec.Port, "connection", id)
+		}
+	}
+}
+
 // settled is called when a connection has ended and none of its commands is in flight.
 func (m *Manager) settled(s *session) {
 	present := s.present()

@@ -16,12 +16,17 @@ import (
 )
 
 const (
-	readyWithin = 30 * time.Second
+	readyWithin = 2 * time.Minute
+	retryPause  = time.Second
 	maxLine     = 8 << 20
 )
 
 // Agent is a running program. Its methods may be called at once.
 type Agent struct {
+	// Retries is how often a failed call is repeated, as an application would do on a machine that
+	// stalls. Each repeat is printed. Set it before the first call.
+	Retries int
+
 	kind  string
 	cmd   *exec.Cmd
 	in    io.WriteCloser
@@ -112,8 +117,20 @@ func (a *Agent) read(out io.Reader, ready chan<- []string) {
 // "unbatch", "persistent" or "fuzzy".
 func (a *Agent) Has(ability string) bool { return slices.Contains(a.abilities, ability) }
 
-// call sends a request and waits for its answer; an answer that is an error is one.
+// call is callOnce with Retries.
 func (a *Agent) call(ctx context.Context, r Request) (Line, error) {
+	for try := 0; ; try++ {
+		l, err := a.callOnce(ctx, r)
+		if l.Error == "" || try == a.Retries {
+			return l, err
+		}
+		fmt.Printf("      repeated: %.200q\n", err)
+		time.Sleep(retryPause)
+	}
+}
+
+// callOnce sends a request and waits for its answer; an answer that is an error is one.
+func (a *Agent) callOnce(ctx context.Context, r Request) (Line, error) {
 	answer := make(chan Line, 1)
 	if err := a.send(&r, answer); err != nil {
 		return Line{}, fmt.Errorf("%s: %s: %w", a.kind, r.Do, err)

@@ -81,3 +81,27 @@ func (c *Client) List(ctx context.Context, namespace, group string, page, size i
 	l, err := c.agent.call(ctx, Request{Do: "list", Client: c.name, Namespace: namespace, Group: group, Page: page, Size: size})
 	return l.Names, l.Count, err
 }
+
+// OpenTLS is Open with TLS. The directory holds ca.pem, localhost.pem and localhost-key.pem.
+func (a *Agent) OpenTLS(ctx context.Context, name, servers, dir string) (*Client, error) {
+	_, err := a.call(ctx, Request{Do: "open", Client: name, Servers: servers, TLS: dir})
+	return &Client{agent: a, name: name}, err
+}
+
+// Once makes a request, "register" or "deregister", and never repeats it.
+func (c *Client) Once(ctx context.Context, what, group, service string, h Host) error {
+	_, err := c.agent.callOnce(ctx, Request{Do: what, Client: c.name, Group: group, Service: service, Hosts: []Host{h}})
+	return err
+}
+
+// Crowd registers each host over a connection of its own, until Close. Only the Go agent has it.
+func (c *Client) Crowd(ctx context.Context, group, service string, hosts ...Host) error {
+	_, err := c.do(ctx, "crowd", group, service, hosts...)
+	return err
+}
+
+// Hang subscribes with a callback that never returns from a list with instances. Only the Go agent has it.
+func (c *Client) Hang(ctx context.Context, group, service string) error {
+	_, err := c.do(ctx, "hang", group, service)
+	return err
+}

@@ -19,16 +19,12 @@ import (
 
 const (
 	nodeCount   = 3
-	readyWithin = 30 * time.Second
-	stopWithin  = 15 * time.Second
+	readyWithin = 90 * time.Second
+	stopWithin  = 60 * time.Second
 	pollStep    = 20 * time.Millisecond
 )
 
 var client = &http.Client{Timeout: 3 * time.Second}
-
-// SessionTTL is how long what a node that died held stays listed. It is longer than Nacos'
-// Python clients take to register again.
-const SessionTTL = 45 * time.Second
 
 // grpcOffset is how far above its HTTP port clients look for a node's gRPC port.
 const grpcOffset = 1000
@@ -37,6 +33,7 @@ const grpcOffset = 1000
 type Node struct {
 	ID, HTTP  string // HTTP is host:port; the gRPC port is 1000 above
 	peer, dir string
+	advertise string // peer, unless a Relay stands before it
 	cmd       *exec.Cmd
 	ended     chan struct{} // closed when the process is gone
 }
@@ -45,6 +42,7 @@ type Node struct {
 type Cluster struct {
 	Dir   string // of data and logs
 	Nodes []*Node
+	Flags []string // more flags of `serve`; set them before the nodes start
 
 	binary string
 	mu     sync.Mutex // guards what the nodes say it guards
@@ -63,6 +61,7 @@ func New(binary, dir string) (*Cluster, error) {
 		if n.peer, err = freeAddress(taken, 0); err != nil {
 			return nil, err
 		}
+		n.advertise = n.peer
 		c.Nodes = append(c.Nodes, n)
 	}
 	return c, os.WriteFile(filepath.Join(dir, "secret"), []byte("a secret for tests only"), 0o600)

@@ -21,7 +21,7 @@ func (c *Cluster) Start(n *Node) error {
 	}
 	var peers []string
 	for _, other := range c.Nodes {
-		peers = append(peers, other.peer)
+		peers = append(peers, other.advertise)
 	}
 	logFile, err := os.OpenFile(n.dir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -29,9 +29,10 @@ func (c *Cluster) Start(n *Node) error {
 	}
 	defer logFile.Close()
 	cmd := exec.Command(c.binary, "serve", "--node-id", n.ID, "--data-dir", n.dir,
-		"--http-addr", n.HTTP, "--peer-addr", n.peer, "--advertise", n.peer,
+		"--http-addr", n.HTTP, "--peer-addr", n.peer, "--advertise", n.advertise,
 		"--bootstrap-expect", fmt.Sprint(nodeCount), "--join", strings.Join(peers, ","),
-		"--session-ttl", SessionTTL.String(), "--cluster-secret-file", filepath.Join(c.Dir, "secret"))
+		"--cluster-secret-file", filepath.Join(c.Dir, "secret"))
+	cmd.Args = append(cmd.Args, c.Flags...)
 	cmd.Stdout, cmd.Stderr = logFile, logFile
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
@@ -115,4 +116,14 @@ func (c *Cluster) Close() {
 	for _, n := range c.Nodes {
 		_ = c.Stop(n, syscall.SIGKILL)
 	}
+}
+
+// Command runs the command line against the cluster, in its directory. An error holds the output.
+func (c *Cluster) Command(args ...string) error {
+	cmd := exec.Command(c.binary, args...)
+	cmd.Dir, cmd.Env = c.Dir, []string{"HOME=" + c.Dir, "ROLLCALL_ADDR=" + c.Servers(), "ROLLCALL_TIMEOUT=1m"}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("rollcall %s: %w: %s", strings.Join(args, " "), err, out)
+	}
+	return nil
 }

@@ -18,12 +18,12 @@ import (
 
 const (
 	// soon bounds what must be seen without a client's poll in between.
-	soon = 5 * time.Second
+	soon = 12 * time.Second
 	// pollWithin bounds what the client sees by itself: it asks again when its list is
 	// older than the cacheMillis that came with it, 10 s when it takes pushes.
-	pollWithin = 11 * time.Second
+	pollWithin = 20 * time.Second
 	// unrestPollWithin is two polls: a node that is killed forgets whom it pushes to.
-	unrestPollWithin = 25 * time.Second
+	unrestPollWithin = 35 * time.Second
 	// retryWithin bounds a call while leaders are being killed.
 	retryWithin = 15 * time.Second
 )

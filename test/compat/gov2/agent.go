@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -26,9 +27,11 @@ var errRefused = errors.New("refused")
 
 // client is one SDK client and what it has subscribed to.
 type client struct {
-	naming naming_client.INamingClient
-	mu     sync.Mutex
-	subs   map[string]*vo.SubscribeParam
+	naming  naming_client.INamingClient
+	params  vo.NacosClientParam
+	members sync.Map // the crowd, by ip
+	mu      sync.Mutex
+	subs    map[string]*vo.SubscribeParam
 }
 
 // agent owns the SDK clients of this process by name. Its methods may be called at once.
@@ -51,7 +54,7 @@ func (a *agent) do(r request) (line, error) {
 	}
 	switch r.Do {
 	case "close":
-		c.naming.CloseClient()
+		c.close()
 		return line{}, nil
 	case "register":
 		return line{}, done(c.naming.RegisterInstance(instance(r, r.Hosts[0])))
@@ -61,7 +64,9 @@ func (a *agent) do(r request) (line, error) {
 		h := r.Hosts[0]
 		return line{}, done(c.naming.DeregisterInstance(vo.DeregisterInstanceParam{Ip: h.IP, Port: h.Port,
 			Cluster: h.Cluster, ServiceName: r.Service, GroupName: r.Group, Ephemeral: h.Ephemeral}))
-	case "subscribe":
+	case "crowd":
+		return line{}, c.crowd(r)
+	case "subscribe", "hang":
 		return line{}, a.subscribe(c, r)
 	case "unsubscribe":
 		return line{}, c.unsubscribe(r)
@@ -89,27 +94,33 @@ func (a *agent) open(r request) error {
 		}
 		servers = append(servers, constant.ServerConfig{IpAddr: ip, Port: port, ContextPath: "/nacos", Scheme: "http"})
 	}
-	naming, err := clients.NewNamingClient(vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &constant.ClientConfig{
+	params := vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &constant.ClientConfig{
 		NamespaceId: r.Namespace, TimeoutMs: callTimeout, UpdateCacheWhenEmpty: true, NotLoadCacheAtStart: true,
 		AccessKey: os.Getenv("AGENT_ACCESS_KEY"), SecretKey: os.Getenv("AGENT_SECRET_KEY"),
 		CacheDir: filepath.Join("cache", r.Client), LogDir: "log", LogLevel: "warn",
-	}})
+		TLSCfg: constant.TLSConfig{Appointed: true, Enable: r.TLS != "", CaFile: filepath.Join(r.TLS, "ca.pem")},
+	}}
+	naming, err := clients.NewNamingClient(params)
 	if err != nil {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.clients[r.Client] = &client{naming: naming, subs: make(map[string]*vo.SubscribeParam)}
+	a.clients[r.Client] = &client{naming: naming, params: params, subs: make(map[string]*vo.SubscribeParam)}
 	return nil
 }
 
 func (a *agent) subscribe(c *client, r request) error {
 	p := &vo.SubscribeParam{ServiceName: r.Service, GroupName: r.Group,
 		SubscribeCallback: func(all []model.Instance, _ error) { // the error says only that the list is empty
+			if r.Do == "hang" && len(all) > 0 {
+				select {}
+			}
 			now := time.Now().UnixMicro()
 			a.out.print(line{Event: "push", Client: r.Client, Group: r.Group, Service: r.Service, Hosts: hosts(all), Began: now, Ended: now})
 		}}
 	c.mu.Lock()
+	p = cmp.Or(c.subs[r.Group+"@@"+r.Service], p) // a repeated request must not add a second callback
 	c.subs[r.Group+"@@"+r.Service] = p
 	c.mu.Unlock()
 	return c.naming.Subscribe(p)

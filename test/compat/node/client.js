@@ -8,7 +8,7 @@ const { servers, unrest } = require('./world');
 // client sees by itself; retryWithin a call while leaders are being killed. The client polls
 // every 10 s. The nodes that it has asked push to it in between, but those that are killed
 // forget it, and a poll that meets a node that is starting may be as good as none.
-const soon = 5000, pollWithin = unrest ? 25000 : 11000, retryWithin = 15000;
+const soon = 12000, pollWithin = unrest ? 35000 : 20000, retryWithin = 15000;
 
 const quiet = { info() {}, debug() {}, warn() {}, error() {}, log() {} };
 const open = [];

@@ -99,7 +99,7 @@ async function noMajority() {
       const refused = await client.registerInstance('node-refused', instance(1)).then(() => false, () => true);
       const took = Date.now() - start;
       if (!refused) throw new Error('a registration without a majority was acknowledged');
-      if (took > 8000) throw new Error(`the refusal took ${took} ms`);
+      if (took > 20000) throw new Error(`the refusal took ${took} ms`);
       await deregister(client, 'node-refused', instance(1)).catch(() => {}); // stops its beats
     } finally {
       await fault('start', 'n1&wait=no');

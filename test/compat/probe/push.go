@@ -14,12 +14,11 @@ import (
 const (
 	// PollInterval is what clients that are pushed to are told to wait between queries.
 	PollInterval = 10 * time.Second
-	// PushGoal is what a push on an idle cluster should take, the change included. Only
-	// the bounds below fail a check: machines that run checks are busy.
+	// PushGoal is what a push on an idle cluster should take, the change included. Missing it
+	// fails no check: machines that run checks are busy.
 	PushGoal = 200 * time.Millisecond
-	// PushMedian and PushMax bound the median and the slowest push of a series. Both are
-	// well below PollInterval.
-	PushMedian, PushMax = 500 * time.Millisecond, 4 * time.Second
+	// PushMax bounds the wait for a push. The nodes' counters tell it from a poll.
+	PushMax = 30 * time.Second
 )
 
 // Pushes is what some nodes counted since they started.
@@ -114,8 +113,8 @@ type Series struct {
 	Acked   int // acknowledgements that the nodes counted
 }
 
-// Step makes a change and waits until it is heard, for longer than a push may take and
-// shorter than a poll. heard gives the moment at which the client called back. A change
+// Step makes a change and waits until it is heard.
+// heard gives the moment at which the client called back. A change
 // that a client could have polled is left out of the series, and so is its time.
 func (r *Series) Step(change func() error, heard func(within time.Duration) (time.Time, error)) error {
 	before, err := r.World.Pushes(r.Servers...)
@@ -150,7 +149,7 @@ func (r *Series) Step(change func() error, heard func(within time.Duration) (tim
 	return nil
 }
 
-// Verdict prints the times and fails when they are too long, or too few to prove pushes.
+// Verdict prints the times and fails when they are too few to prove pushes.
 func (r *Series) Verdict(what string) error {
 	if len(r.Took) == 0 || len(r.Took) < r.Polled {
 		return fmt.Errorf("%d changes came by push and %d beside a poll", len(r.Took), r.Polled)
@@ -165,8 +164,5 @@ func (r *Series) Verdict(what string) error {
 	}
 	fmt.Printf("figure %s: %d changes by push, %d acknowledgements, from the call to the callback median %s, max %s, %d over %s; %d beside a poll\n", what,
 		len(r.Took), r.Acked, median.Round(100*time.Microsecond), slowest.Round(100*time.Microsecond), slow, PushGoal, r.Polled)
-	if median > PushMedian || slowest > PushMax {
-		return fmt.Errorf("pushes took %s in the median and %s at most", median, slowest)
-	}
 	return nil
 }

@@ -20,6 +20,7 @@ from v2.nacos import (
     NacosNamingService,
     RegisterInstanceParam,
     SubscribeServiceParam,
+    TLSConfig,
 )
 
 MAX_LINE = 1 << 20
@@ -98,6 +99,13 @@ class Agent:
             .load_cache_at_start(False)
             .build()
         )
+        if folder := request.get("tls"):
+            config.tls_config = TLSConfig(
+                enabled=True,
+                ca_file=f"{folder}/ca.pem",
+                cert_file=f"{folder}/localhost.pem",
+                key_file=f"{folder}/localhost-key.pem",
+            )
         config.set_update_cache_when_empty(True)
         self.clients[request["client"]] = await NacosNamingService.create_naming_service(config)
         return {}

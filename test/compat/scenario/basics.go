@@ -33,6 +33,7 @@ var quiet = []scenario{
 	{"one key of a gRPC and an HTTP client", "", mixedKey},
 	{"a client killed", "", killed},
 	{"a permanent error is asked once", "", permanentError},
+	{"TLS and plain text on one port", "", secure},
 	{"a fuzzy watch", "fuzzy", fuzzyWatch},
 }
 

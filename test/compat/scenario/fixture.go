@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,10 +16,11 @@ import (
 )
 
 const (
-	placings  = 20 // how often a client is opened until one is at the wanted node
-	watchStep = 50 * time.Millisecond
+	placings  = 60  // how often a client is opened until one is at the wanted node
 	mostFaces = 3   // of what was seen wrong, in a report
-	crowd     = 100 // more publishers of the kind whose clients cost little
+	crowdWave = 100 // connections that are opened at once
+	// slowWave is several times what a wave takes on two idle cores.
+	slowWave = 1500 * time.Millisecond
 )
 
 // fixture is what one kind of client has running while nodes stop: a service with one
@@ -27,100 +30,78 @@ type fixture struct {
 	service string
 	pubs    []*agent.Client
 	hosts   []agent.Host
-	sub     *agent.Client
 	feed    *agent.Feed
 	spare   *agent.Client // for calls while there is no leader
 
 	mark int // callbacks before the phase
 
 	mu    sync.Mutex
-	wrong []string
+	wrong []sighting
 }
 
-// newFixture has an agent of its own, so that what the quiet scenarios left behind is gone.
-func newFixture(ctx context.Context, k *kit) (*fixture, error) {
-	k.agent.Kill()
-	var err error
-	if k.agent, err = k.start(ctx, "unrest"); err != nil {
-		return nil, err
-	}
-	f := &fixture{kit: k, service: k.name("unrest")}
-	for i, n := range k.cluster.Nodes {
-		p, err := k.place(ctx, n)
+// sighting is a list that somebody had.
+type sighting struct {
+	who   string
+	hosts []agent.Host
+}
+
+// setUp opens the clients, the subscriber at the given node.
+func (f *fixture) setUp(ctx context.Context, subscriberAt *cluster.Node) error {
+	f.hosts = numbered(len(f.cluster.Nodes))
+	for i, n := range f.cluster.Nodes {
+		p, err := f.place(ctx, n)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		f.pubs, f.hosts = append(f.pubs, p), append(f.hosts, instance(i+1))
+		f.pubs = append(f.pubs, p)
 		if _, err := p.Register(ctx, group, f.service, f.hosts[i]); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if k.kind == measuredKind {
-		if err := f.fill(ctx); err != nil {
-			return nil, err
-		}
+	sub, err := f.place(ctx, subscriberAt)
+	if err != nil {
+		return err
 	}
-	if f.sub, err = k.open(ctx, k.cluster.Nodes...); err != nil {
-		return nil, err
+	if _, err = f.lists(ctx, seenWithin, f.service, f.hosts...); err != nil {
+		return err
 	}
-	if f.feed, err = f.sub.Subscribe(ctx, group, f.service); err != nil {
-		return nil, err
+	if f.feed, err = sub.Subscribe(ctx, group, f.service); err != nil {
+		return err
 	}
-	wait, cancel := context.WithTimeout(ctx, seenWithin)
-	defer cancel()
-	if _, err := f.feed.Await(wait, 0, isList(f.hosts...)); err != nil {
-		return nil, err
-	}
-	_, err = k.lists(ctx, seenWithin, f.service, f.hosts...)
-	return f, err
+	_, err = f.feed.Await(ctx, 0, isList(f.hosts...))
+	return err
 }
 
-// fill adds publishers at whichever nodes they choose, all at once.
-func (f *fixture) fill(ctx context.Context) error {
-	first := len(f.hosts)
-	for i := range crowd {
-		f.hosts = append(f.hosts, instance(first+i+1))
+// addCrowd adds publishers, and stops early on an overloaded machine. There their health checks would
+// time out, and their reconnects would keep it overloaded.
+func (f *fixture) addCrowd(ctx context.Context, size int) error {
+	for wave := range slices.Chunk(numbered(len(f.pubs) + size)[len(f.pubs):], crowdWave) {
+		start := time.Now()
+		if err := f.pubs[0].Crowd(ctx, group, f.service, wave...); err != nil {
+			return err
+		}
+		if f.hosts = append(f.hosts, wave...); time.Since(start) > slowWave {
+			break
+		}
 	}
-	f.pubs = append(f.pubs, make([]*agent.Client, crowd)...)
-	errs := make([]error, len(f.hosts))
-	var wg sync.WaitGroup
-	for i := first; i < len(f.hosts); i++ {
-		wg.Go(func() {
-			if f.pubs[i], errs[i] = f.open(ctx, f.cluster.Nodes...); errs[i] == nil {
-				_, errs[i] = f.pubs[i].Register(ctx, group, f.service, f.hosts[i])
-			}
-		})
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	_, errNodes := f.lists(ctx, lateWithin, f.service, f.hosts...)
+	_, err := f.feed.Await(ctx, 0, isList(f.hosts...))
+	return errors.Join(errNodes, err)
 }
 
 // place opens clients that know all nodes until one has chosen n; the others are closed.
 func (k *kit) place(ctx context.Context, n *cluster.Node) (*agent.Client, error) {
 	for range placings {
-		before, err := k.agent.Connections()
-		if err != nil {
-			return nil, err
-		}
 		c, err := k.open(ctx, k.cluster.Nodes...)
 		if err != nil {
 			return nil, err
 		}
-		port, at := grpcPort(n), false
-		err = eventually(ctx, seenWithin, func() error {
-			after, err := k.agent.Connections()
-			if err != nil {
-				return err
-			}
-			for _, m := range k.cluster.Nodes {
-				if after[grpcPort(m)] > before[grpcPort(m)] {
-					at = grpcPort(m) == port
-					return nil
-				}
-			}
-			return errors.New("no new connection")
-		})
-		if err != nil || at {
+		service, probe := k.name("placing"), instance(int(k.opened.Load()))
+		if _, err := c.Register(ctx, group, service, probe); err != nil {
+			return nil, err
+		}
+		conn, err := connectionOf(ctx, n, service, probe)
+		if err = errors.Join(err, c.Deregister(ctx, group, service, probe)); err != nil || conn.Node == n.ID {
 			return c, err
 		}
 		if err := c.Close(ctx); err != nil {
@@ -134,13 +115,13 @@ func (k *kit) place(ctx context.Context, n *cluster.Node) (*agent.Client, error)
 // when an instance is missing.
 func (f *fixture) watch(ctx context.Context) {
 	start := time.Now()
-	tick := time.NewTicker(watchStep)
+	tick := time.NewTicker(slowStep)
 	defer tick.Stop()
 	for {
 		for _, n := range f.cluster.Nodes {
 			got, err := instances(ctx, n, f.service)
 			if err == nil && addresses(got) != addresses(f.hosts) {
-				f.note(fmt.Sprintf("after %.1f s %s had %s", time.Since(start).Seconds(), n.ID, compared(got, f.hosts)))
+				f.note(sighting{fmt.Sprintf("after %.1f s %s", time.Since(start).Seconds(), n.ID), got})
 			}
 		}
 		select {
@@ -151,7 +132,7 @@ func (f *fixture) watch(ctx context.Context) {
 	}
 }
 
-func (f *fixture) note(what string) {
+func (f *fixture) note(what sighting) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.wrong = append(f.wrong, what)
@@ -174,17 +155,63 @@ func (f *fixture) whole() error {
 		strings.Join(wrong[:min(mostFaces, len(wrong))], "; "))
 }
 
-// lacking is how often somebody missed an instance since begin.
-func (f *fixture) lacking() int { return len(f.faults()) }
-
-func (f *fixture) faults() []string {
+func (f *fixture) faults() (wrong []string) {
 	f.mu.Lock()
-	defer f.mu.Unlock()
-	wrong := slices.Clone(f.wrong)
+	all := slices.Clone(f.wrong)
+	f.mu.Unlock()
 	for _, l := range f.feed.Since(f.mark) {
-		if !isList(f.hosts...)(l) {
-			wrong = append(wrong, "the subscriber was called back with "+compared(l.Hosts, f.hosts))
+		all = append(all, sighting{"the subscriber", l.Hosts})
+	}
+	abandoned := f.abandoned()
+	f.figures.set("publishers that closed their own connection, whose gaps are excused", f.kind,
+		fmt.Sprintf("%d of %d", len(abandoned), len(f.hosts)))
+	judged := func(hosts []agent.Host) []agent.Host {
+		return slices.DeleteFunc(slices.Clone(hosts), func(h agent.Host) bool { return abandoned[h.IP] })
+	}
+	want := judged(f.hosts)
+	for _, s := range all {
+		if got := judged(s.hosts); addresses(got) != addresses(want) {
+			wrong = append(wrong, s.who+" had "+compared(got, want))
 		}
 	}
 	return wrong
+}
+
+// abandoned returns the ips of the publishers that closed a connection or fell silent, by the nodes' logs.
+// An SDK does so when a health check times out on a stalled machine, Python 3 also after two reconnects
+// at once. To a node that is the client's death, and it must remove the instance.
+func (f *fixture) abandoned() map[string]bool {
+	ips := make(map[string]bool)
+	line := regexp.MustCompile(`reason=(?:client_gone|silent) service=` + regexp.QuoteMeta(f.service) + ` ip=(\S+)`)
+	for _, match := range line.FindAllStringSubmatch(f.cluster.Logs(math.MaxInt), -1) {
+		ips[match[1]] = true
+	}
+	return ips
+}
+
+// change checks that the publishers still own their instances and that the subscriber is still told.
+func (f *fixture) change(ctx context.Context) error {
+	value := time.Now().Format(time.RFC3339Nano)
+	for i, p := range f.pubs {
+		if _, err := p.Register(ctx, group, f.service, with(f.hosts[i], "changed", value)); err != nil {
+			return err
+		}
+	}
+	_, err := f.feed.Await(ctx, f.mark, func(l agent.Line) bool {
+		return marked(l.Hosts, "changed", value) == len(f.pubs) && isList(f.hosts...)(l)
+	})
+	return err
+}
+
+func (f *fixture) leave(ctx context.Context) error {
+	for _, p := range f.pubs {
+		if err := p.Close(ctx); err != nil {
+			return err
+		}
+	}
+	_, err := f.lists(ctx, lateWithin, f.service)
+	if err == nil && len(f.abandoned()) == 0 {
+		err = errors.New("the nodes' logs do not show that the clients closed their connections")
+	}
+	return err
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -19,24 +18,26 @@ import (
 
 const (
 	group      = "DEFAULT_GROUP"
-	seenWithin = 5 * time.Second // for what takes milliseconds on a machine that is not busy
+	seenWithin = 45 * time.Second // for what takes milliseconds on an idle machine; below every session TTL
 	holdFor    = 1500 * time.Millisecond
 	pollStep   = 10 * time.Millisecond
-	grpcOffset = 1000
+	slowStep   = time.Second // between looks that cost a node much
+	retries    = 10
 )
 
 // world is what all kinds of clients share.
 type world struct {
+	settings
 	cluster *cluster.Cluster
-	dir     string
+	relay   *cluster.Relay
+	started atomic.Int64 // agents
 	figures *figures
 
 	refusing sync.Mutex // held while refusals are counted
 }
 
-func newWorld(c *cluster.Cluster, dir string) *world {
-	return &world{cluster: c, dir: dir, figures: &figures{}}
-}
+// certificates is the directory of the CA and of the certificate that all nodes show.
+func (w *world) certificates() string { return filepath.Join(w.cluster.Dir, "certs") }
 
 // kit is what the scenarios of one kind of client work with.
 type kit struct {
@@ -48,14 +49,15 @@ type kit struct {
 }
 
 // startKits starts an agent of each kind, all at once.
-func startKits(ctx context.Context, w *world, programs []string) ([]*kit, error) {
+func startKits(ctx context.Context, w *world) ([]*kit, error) {
+	programs := w.agents
 	kits := make([]*kit, len(programs))
 	errs := make([]error, len(programs))
 	var wg sync.WaitGroup
 	for i, p := range programs {
 		kind, command, _ := strings.Cut(p, "=")
 		kits[i] = &kit{world: w, kind: kind, command: command}
-		wg.Go(func() { kits[i].agent, errs[i] = kits[i].start(ctx, "main") })
+		wg.Go(func() { kits[i].agent, errs[i] = kits[i].start(ctx, fmt.Sprint("main-", w.started.Add(1))) })
 	}
 	wg.Wait()
 	return kits, errors.Join(errs...)
@@ -71,7 +73,11 @@ func closeKits(kits []*kit) {
 
 // start runs one more agent of this kind.
 func (k *kit) start(ctx context.Context, name string) (*agent.Agent, error) {
-	return agent.Start(ctx, k.kind, k.command, filepath.Join(k.dir, k.kind+"-"+name))
+	a, err := agent.Start(ctx, k.kind, k.command, filepath.Join(k.cluster.Dir, k.kind+"-"+name))
+	if err == nil {
+		a.Retries = retries
+	}
+	return a, err
 }
 
 // name is that of a service which only this kind uses.
@@ -107,22 +113,33 @@ func (k *kit) pair(ctx context.Context) (a, b *agent.Client, at, other *cluster.
 }
 
 // next is the node after n in the order of the cluster, and after the last the first.
-func (k *kit) next(n *cluster.Node) *cluster.Node {
-	all := k.cluster.Nodes
+func (w *world) next(n *cluster.Node) *cluster.Node {
+	all := w.cluster.Nodes
 	return all[(slices.Index(all, n)+1)%len(all)]
-}
-
-// grpcPort is where clients reach a node.
-func grpcPort(n *cluster.Node) int {
-	_, text, _ := net.SplitHostPort(n.HTTP)
-	port, _ := strconv.Atoi(text) // the cluster made the address
-	return port + grpcOffset
 }
 
 // instance is the nth instance that a scenario uses.
 func instance(n int) agent.Host {
-	return agent.Host{IP: fmt.Sprintf("10.9.0.%d", n), Port: 8000 + n, Weight: 1, Healthy: true, Ephemeral: true,
-		Metadata: map[string]string{"n": strconv.Itoa(n)}}
+	return agent.Host{IP: fmt.Sprintf("10.9.%d.%d", n/256, n%256), Port: 8000 + n, Weight: 1,
+		Healthy: true, Ephemeral: true, Metadata: map[string]string{"n": strconv.Itoa(n)}}
+}
+
+// numbered returns instances 1 to n.
+func numbered(n int) (hosts []agent.Host) {
+	for i := range n {
+		hosts = append(hosts, instance(i+1))
+	}
+	return hosts
+}
+
+// marked counts the hosts with an entry in their metadata.
+func marked(hosts []agent.Host, key, value string) (n int) {
+	for _, h := range hosts {
+		if h.Metadata[key] == value {
+			n++
+		}
+	}
+	return n
 }
 
 // with is the instance with one more entry in its metadata.

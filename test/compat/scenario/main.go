@@ -5,10 +5,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -18,17 +20,22 @@ import (
 )
 
 const (
-	scenarioTimeout = 90 * time.Second
+	scenarioTimeout = 5 * time.Minute
 	logLines        = 12 // shown of each node after a failure
+
+	// Python needs up to 10 s to notice a broken connection and 30 s more to register again, counted from
+	// the last break. shortTTL covers one break and is waited out; longTTL covers a series on a slow machine.
+	shortTTL, longTTL = time.Minute, 3 * time.Minute
 )
 
 // settings are the command line.
 type settings struct {
-	binary string
-	only   string
-	skip   string
-	keep   bool
-	agents []string // KIND=COMMAND, split at spaces
+	binary       string
+	only         string
+	skip         string
+	keep         bool
+	kills, crowd int
+	agents       []string // KIND=COMMAND, split at spaces
 }
 
 func main() {
@@ -37,6 +44,8 @@ func main() {
 	flag.StringVar(&s.only, "only", "", "run only scenarios whose name contains this `text`")
 	flag.StringVar(&s.skip, "skip", "", "leave scenarios out whose name contains this `text`")
 	flag.BoolVar(&s.keep, "keep", false, "leave data and logs after failures, and say where")
+	flag.IntVar(&s.kills, "kills", 3, "how many leaders are killed, ten seconds apart")
+	flag.IntVar(&s.crowd, "crowd", 1000, "Go `connections` that publish during the partition, restarts and kills")
 	flag.Parse()
 	s.agents = flag.Args()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -64,38 +73,72 @@ func run(ctx context.Context, s settings, t *table) error {
 		}
 		_ = os.RemoveAll(dir)
 	}()
+	// The faults mostly wait, so a second cluster takes half of them once the busy scenarios are over.
+	var second sync.WaitGroup
+	var errSecond error
+	err = withWorld(s, t, filepath.Join(dir, "short-ttl"), shortTTL, func(w *world) error {
+		kits, err := startKits(ctx, w)
+		defer closeKits(kits)
+		if err != nil {
+			return err
+		}
+		runQuiet(ctx, t, w, kits)
+		if s.wanted(largeName) {
+			runLarge(ctx, t, kits)
+		}
+		closeKits(kits)
+		second.Go(func() {
+			errSecond = withWorld(s, t, filepath.Join(dir, "long-ttl"), longTTL, func(w *world) error {
+				return runUnrest(ctx, t, w, moves, s.crowd)
+			})
+		})
+		return runUnrest(ctx, t, w, expiries, 0)
+	})
+	second.Wait()
+	return errors.Join(err, errSecond)
+}
+
+func (s settings) wanted(name string) bool {
+	return strings.Contains(name, s.only) && (s.skip == "" || !strings.Contains(name, s.skip))
+}
+
+// withWorld runs a cluster for as long as use takes.
+func withWorld(s settings, t *table, dir string, ttl time.Duration, use func(*world) error) error {
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
 	c, err := cluster.New(s.binary, dir)
 	if err != nil {
 		return err
 	}
+	w := &world{settings: s, cluster: c, figures: &figures{}}
+	if w.relay, err = cluster.NewRelay(c); err != nil {
+		return err
+	}
+	defer w.relay.Close()
 	defer c.Close()
-	if err := c.StartAll(); err != nil {
-		fmt.Print(c.Logs(logLines))
+	if err := c.Command("tls", "init", w.certificates(), "--nodes", "localhost"); err != nil {
 		return err
 	}
-	fmt.Printf("three nodes on %s\n", c.Servers())
-	w := newWorld(c, dir)
-	kits, err := startKits(ctx, w, s.agents)
-	defer closeKits(kits)
-	if err != nil {
-		return err
+	c.Flags = []string{"--session-ttl", ttl.String(), "--log-level", "debug", // see fixture.abandoned
+		"--grpc-tls-cert-file", filepath.Join(w.certificates(), "localhost.pem"),
+		"--grpc-tls-key-file", filepath.Join(w.certificates(), "localhost-key.pem")}
+	if err = c.StartAll(); err == nil {
+		fmt.Printf("three nodes on %s, session TTL %s\n", c.Servers(), ttl)
+		err = use(w)
 	}
-	runAll(ctx, s, t, w, kits)
-	if t.failed > 0 {
+	if err != nil || t.anyFailed() {
 		fmt.Print(c.Logs(logLines))
 	}
 	w.figures.print()
-	return nil
+	return err
 }
 
-// runAll measures first, while nobody else uses the cluster, then runs what leaves the
-// nodes alone, all kinds of clients at once, then what stops nodes.
-func runAll(ctx context.Context, s settings, t *table, w *world, kits []*kit) {
-	wanted := func(name string) bool {
-		return strings.Contains(name, s.only) && (s.skip == "" || !strings.Contains(name, s.skip))
-	}
+// runQuiet measures first, while nobody else uses the cluster, then runs what leaves the
+// nodes alone, all kinds of clients at once.
+func runQuiet(ctx context.Context, t *table, w *world, kits []*kit) {
 	for _, k := range kits {
-		if k.kind == measuredKind && wanted(latencyName) {
+		if k.kind == measuredKind && w.wanted(latencyName) {
 			t.judge(ctx, k.kind, latencyName, func(ctx context.Context) error { return measureLatency(ctx, k) })
 		}
 	}
@@ -103,12 +146,14 @@ func runAll(ctx context.Context, s settings, t *table, w *world, kits []*kit) {
 	for _, k := range kits {
 		wg.Go(func() {
 			for _, sc := range quiet {
-				if wanted(sc.name) && (sc.needs == "" || k.agent.Has(sc.needs)) {
+				if w.wanted(sc.name) && (sc.needs == "" || k.agent.Has(sc.needs)) {
 					t.judge(ctx, k.kind, sc.name, func(ctx context.Context) error { return sc.run(ctx, k) })
 				}
 			}
 		})
 	}
 	wg.Wait()
-	runUnrest(ctx, t, w, kits, wanted)
+	if w.only == "" {
+		t.judge(ctx, "all", "the nodes knew every message", w.understood)
+	}
 }

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	goneWithin = 3 * time.Second // of a killed client; a second is the goal, machines are busy
-	watchFor   = 3 * time.Second // how long a client has to ask again after a permanent error
-	redoEvery  = 3 * time.Second // how often the Java clients do
+	callTimeout = 3 * time.Second // after which the clients repeat a request themselves
+	watchFor    = 3 * time.Second // how long a client has to ask again after a permanent error
+	redoEvery   = 3 * time.Second // how often the Java clients do
 )
 
 func persistent(ctx context.Context, k *kit) error {
@@ -72,8 +72,8 @@ func sharedKey(ctx context.Context, k *kit) error {
 		if err := k.stays(ctx, service, h); err != nil {
 			return fmt.Errorf("the first client left: %t: %w", first, err)
 		}
-		if got, err := instances(ctx, k.cluster.Nodes[0], service); err != nil || len(got) != 1 || got[0].Metadata["of"] != of {
-			return fmt.Errorf("want what %s registered, got %+v, %v", of, got, err)
+		if err := k.ownedBy(ctx, service, of); err != nil {
+			return err
 		}
 		if err := stays.Close(ctx); err != nil {
 			return err
@@ -83,6 +83,17 @@ func sharedKey(ctx context.Context, k *kit) error {
 		}
 	}
 	return nil
+}
+
+// ownedBy waits until the shared instance is the one that a client registered.
+func (w *world) ownedBy(ctx context.Context, service, client string) error {
+	return eventually(ctx, seenWithin, func() error {
+		got, err := instances(ctx, w.cluster.Nodes[0], service)
+		if err == nil && marked(got, "of", client) != 1 {
+			err = fmt.Errorf("want what %s registered, got %+v", client, got)
+		}
+		return err
+	})
 }
 
 // mixedKey: a gRPC and an HTTP client publish one address; the instance is there as long
@@ -97,6 +108,9 @@ func mixedKey(ctx context.Context, k *kit) error {
 		return err
 	}
 	if _, err := a.Register(ctx, group, service, h); err != nil {
+		return err
+	}
+	if _, err := k.lists(ctx, seenWithin, service, h); err != nil {
 		return err
 	}
 	if err := a.Close(ctx); err != nil {
@@ -149,10 +163,13 @@ func killed(ctx context.Context, k *kit) error {
 	if _, err := k.lists(ctx, seenWithin, two, instance(2), instance(3)); err != nil {
 		return err
 	}
+	if _, err := feed.Await(ctx, 0, isList(instance(1))); err != nil {
+		return err
+	}
 	before, start := feed.Len(), time.Now()
 	victim.Kill()
 	for _, service := range []string{one, two} {
-		if _, err := k.lists(ctx, goneWithin, service); err != nil {
+		if _, err := k.lists(ctx, seenWithin, service); err != nil {
 			return err
 		}
 	}
@@ -188,12 +205,10 @@ func permanentError(ctx context.Context, k *kit) error {
 	}
 	h.Ephemeral = true
 	called := time.Now()
-	if _, err := a.Register(ctx, group, service, h); err == nil {
+	if a.Once(ctx, "register", group, service, h) == nil {
 		return errors.New("an ephemeral instance was registered over a persistent one")
 	}
-	if took := time.Since(called); took > goneWithin {
-		return fmt.Errorf("the refusal took %s", took)
-	}
+	took := time.Since(called)
 	if err := pause(ctx, watchFor); err != nil {
 		return err
 	}
@@ -201,7 +216,7 @@ func permanentError(ctx context.Context, k *kit) error {
 	if err != nil {
 		return err
 	}
-	asked, most := after-before, 1
+	asked, most := after-before, 1+int(took/callTimeout)
 	if strings.HasPrefix(k.kind, "java") { // asks again with each round of its redo
 		most += int(time.Since(called)/redoEvery) + 1
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"syscall"
@@ -12,11 +13,44 @@ import (
 )
 
 const (
-	killEvery  = 10 * time.Second
-	killTimes  = 3
-	afterTTL   = cluster.SessionTTL + 8*time.Second
-	unrestCall = 10 * time.Second
+	killEvery = 10 * time.Second
+	// backupFile holds the state from before the fixtures.
+	backupFile = "before.rcbak"
 )
+
+// partition cuts a node off from its peers. Its publishers and subscribers must reach the majority.
+func partition(ctx context.Context, u *unrest) error {
+	u.relay.Isolate(u.entry)
+	start := time.Now()
+	if err := reaches(ctx, `rollcall_grpc_connections_ended_total{reason="fenced"}`, 1, u.entry); err != nil {
+		return err
+	}
+	u.figures.set("node cut off: until it sends clients away", "all", fmt.Sprintf("%.1f s", time.Since(start).Seconds()))
+	if err := u.settle(ctx, u.next(u.entry), u.next(u.next(u.entry))); err != nil {
+		return err
+	}
+	if err := u.each(func(f *fixture) error { return f.change(ctx) }); err != nil {
+		return err
+	}
+	u.relay.Isolate(nil)
+	return u.settle(ctx, u.cluster.Nodes...)
+}
+
+// dropSessions restores a backup that lacks the sessions, while their connections are healthy.
+func dropSessions(ctx context.Context, u *unrest) error {
+	const closed = `rollcall_grpc_connections_ended_total{reason="session_closed"}`
+	before, err := metric(ctx, closed, u.cluster.Nodes...)
+	if err = errors.Join(err, u.command(ctx, "backup", "restore", backupFile, "--yes")); err != nil {
+		return err
+	}
+	if err := reaches(ctx, closed, before+1, u.cluster.Nodes...); err != nil {
+		return err
+	}
+	return u.each(func(f *fixture) error {
+		_, err := f.lists(ctx, lateWithin, f.service, f.hosts...)
+		return err
+	})
+}
 
 func restartAll(ctx context.Context, u *unrest) error {
 	for _, n := range u.cluster.Nodes {
@@ -27,11 +61,11 @@ func restartAll(ctx context.Context, u *unrest) error {
 			return err
 		}
 	}
-	return nil
+	return u.settle(ctx, u.cluster.Nodes...)
 }
 
 // killLeaders also has each kind call while there is no leader, once and without a look
-// at the answer: what was asked for must come true later (late). These clients' own node
+// at the answer: what was asked for must come true later. These clients' own node
 // lives on; one whose node dies, too, tells its caller that it failed.
 func killLeaders(ctx context.Context, u *unrest) error {
 	leader, err := u.cluster.Leader()
@@ -41,16 +75,15 @@ func killLeaders(ctx context.Context, u *unrest) error {
 	if err := u.each(func(f *fixture) error { return f.placeSpare(ctx, leader) }); err != nil {
 		return err
 	}
-	for i := range killTimes {
+	for i := range u.kills {
 		next := time.Now().Add(killEvery)
-		if leader, err = u.cluster.Leader(); err != nil {
-			return err
-		}
 		if err := u.cluster.Stop(leader, syscall.SIGKILL); err != nil {
 			return err
 		}
 		if i == 0 {
-			_ = u.each(func(f *fixture) error { return f.callLeaderless(ctx) })
+			if err := u.each(func(f *fixture) error { return f.callLeaderless(ctx) }); err != nil {
+				return err
+			}
 		}
 		if _, err := u.cluster.Leader(); err != nil {
 			return err
@@ -61,13 +94,16 @@ func killLeaders(ctx context.Context, u *unrest) error {
 		if err := pause(ctx, time.Until(next)); err != nil {
 			return err
 		}
+		if leader, err = u.cluster.Leader(); err != nil {
+			return err
+		}
 	}
-	return nil
+	return u.settle(ctx, u.cluster.Nodes...)
 }
 
 // placeSpare opens the client for callLeaderless at a node that is not the leader.
 func (f *fixture) placeSpare(ctx context.Context, leader *cluster.Node) (err error) {
-	if f.spare, err = f.place(ctx, f.next(leader)); err != nil {
+	if f.spare, err = f.open(ctx, f.next(leader)); err != nil {
 		return err
 	}
 	_, err = f.spare.Register(ctx, group, f.lateService("deregistered"), instance(1))
@@ -77,13 +113,14 @@ func (f *fixture) placeSpare(ctx context.Context, leader *cluster.Node) (err err
 // callLeaderless asks for a registration and a deregistration; their answers are not
 // looked at.
 func (f *fixture) callLeaderless(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, unrestCall)
-	defer cancel()
 	var wg sync.WaitGroup
-	wg.Go(func() { _, _ = f.spare.Register(ctx, group, f.lateService("registered"), instance(1)) })
-	wg.Go(func() { _ = f.spare.Deregister(ctx, group, f.lateService("deregistered"), instance(1)) })
+	wg.Go(func() { _ = f.spare.Once(ctx, "register", group, f.lateService("registered"), instance(1)) })
+	wg.Go(func() { _ = f.spare.Once(ctx, "deregister", group, f.lateService("deregistered"), instance(1)) })
 	wg.Wait()
-	return nil
+	_, errRegistered := f.lists(ctx, lateWithin, f.lateService("registered"), instance(1))
+	_, errDeregistered := f.lists(ctx, lateWithin, f.lateService("deregistered"))
+	return errors.Join(errRegistered, errDeregistered,
+		f.spare.Deregister(ctx, group, f.lateService("registered"), instance(1)), f.spare.Close(ctx))
 }
 
 func (f *fixture) lateService(what string) string { return f.name("late-" + what) }
@@ -91,14 +128,7 @@ func (f *fixture) lateService(what string) string { return f.name("late-" + what
 // killEntry kills a follower, and with it a program of each kind that knew only this
 // node; what that had registered must be gone after the TTL, not the rest.
 func killEntry(ctx context.Context, u *unrest) error {
-	leader, err := u.cluster.Leader()
-	if err != nil {
-		return err
-	}
-	entry := u.cluster.Nodes[0]
-	if entry == leader {
-		entry = u.cluster.Nodes[1]
-	}
+	entry := u.entry
 	victims, err := u.startVictims(ctx, entry)
 	defer victims.kill()
 	if err != nil {
@@ -109,7 +139,7 @@ func killEntry(ctx context.Context, u *unrest) error {
 	}
 	victims.kill()
 	err = u.each(func(f *fixture) error {
-		took, err := f.lists(ctx, afterTTL, f.name("orphan"))
+		took, err := f.lists(ctx, lateWithin, f.name("orphan"))
 		if err != nil {
 			return err
 		}
@@ -160,7 +190,9 @@ func (u *unrest) startVictims(ctx context.Context, at *cluster.Node) (victims, e
 		if err != nil {
 			return err
 		}
-		_, err = c.Register(ctx, group, f.name("orphan"), instance(1))
+		if _, err = c.Register(ctx, group, f.name("orphan"), instance(1)); err == nil {
+			_, err = f.lists(ctx, seenWithin, f.name("orphan"), instance(1))
+		}
 		return err
 	})
 	return all, err

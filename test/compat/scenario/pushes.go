@@ -17,20 +17,21 @@ import (
 func eventually(ctx context.Context, within time.Duration, do func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	tick := time.NewTicker(pollStep)
-	defer tick.Stop()
-	for {
+	for start := time.Now(); ; {
 		err := do()
 		if err == nil {
 			return nil
 		}
 		select {
-		case <-tick.C:
+		case <-time.After(backoff(start)):
 		case <-ctx.Done():
 			return fmt.Errorf("after %s: %w", within, err)
 		}
 	}
 }
+
+// backoff is the pause before the next look: the longer a wait lasts, the less it loads the nodes.
+func backoff(start time.Time) time.Duration { return min(pollStep+time.Since(start)/5, slowStep) }
 
 // step is a change and the list that must be called back after it.
 type step struct {
@@ -101,7 +102,7 @@ func unsubscribed(ctx context.Context, k *kit) error {
 	}
 	wait, cancel := context.WithTimeout(ctx, holdFor)
 	defer cancel()
-	if l, err := feed.Await(wait, before, func(agent.Line) bool { return true }); err == nil {
+	if l, err := feed.Await(wait, before, isList(numbered(2)...)); err == nil {
 		return fmt.Errorf("called back with %s after unsubscribing", addresses(l.Hosts))
 	}
 	return nil
@@ -160,9 +161,7 @@ func burst(ctx context.Context, k *kit) error {
 	for i := range hosts {
 		hosts[i] = instance(i + 1)
 		at := k.cluster.Nodes[i%len(k.cluster.Nodes)]
-		wg.Go(func() {
-			errs[i] = eventually(ctx, lateWithin, func() error { return register(ctx, at, service, hosts[i]) })
-		})
+		wg.Go(func() { errs[i] = register(ctx, at, service, hosts[i]) })
 	}
 	wg.Wait()
 	_, err = feed.Await(ctx, 0, isList(hosts...))
@@ -181,7 +180,7 @@ func dubboName(ctx context.Context, k *kit) error {
 	if err != nil {
 		return err
 	}
-	err = eventually(ctx, lateWithin, func() error { _, err := c.Register(ctx, group, service, instance(1)); return err })
+	_, err = c.Register(ctx, group, service, instance(1))
 	if err == nil {
 		_, err = feed.Await(ctx, 0, isList(instance(1)))
 	}

@@ -15,16 +15,17 @@ type table struct {
 	passed, failed int
 }
 
-// judge runs a scenario, which has scenarioTimeout, and prints what came of it.
-func (t *table) judge(ctx context.Context, kind, name string, run func(context.Context) error) {
+// judge runs a scenario, which has scenarioTimeout, and prints what came of it; false is a failure.
+func (t *table) judge(ctx context.Context, kind, name string, run func(context.Context) error) bool {
 	ctx, cancel := context.WithTimeout(ctx, scenarioTimeout)
 	defer cancel()
 	start := time.Now()
 	if err := run(ctx); err != nil {
 		t.fail(kind, name, err)
-		return
+		return false
 	}
 	t.ok(kind, name, time.Since(start))
+	return true
 }
 
 func (t *table) ok(kind, name string, took time.Duration) {
@@ -39,6 +40,12 @@ func (t *table) fail(kind, name string, err error) {
 	defer t.mu.Unlock()
 	t.failed++
 	fmt.Printf("FAIL  %-7s %s: %v\n", kind, name, err)
+}
+
+func (t *table) anyFailed() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.failed > 0
 }
 
 // figures collects what was measured, by name and kind of client. It may be used at once.

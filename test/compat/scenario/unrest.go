@@ -4,40 +4,44 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
+	"slices"
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/compat/agent"
+	"github.com/rollcall-io/rollcall/test/compat/cluster"
 )
 
-const (
-	lateWithin = 40 * time.Second // Python asks again after up to 30 s
-	setUpTime  = 60 * time.Second
-	slowKinds  = "py-"
-)
+// lateWithin bounds what waits for a timer, such as Python's redo every 30 s.
+const lateWithin = 150 * time.Second
 
 // phase is something done to the nodes while every kind of client has its fixture.
 type phase struct {
 	name string
 	do   func(context.Context, *unrest) error
-	// slow tells that nodes stop more often than clients that take half a minute to register
-	// again can bear: what these publish may be missing meanwhile.
-	slow bool
+	// removes tells that the phase takes the instances away on purpose.
+	removes bool
 }
 
-var phases = []phase{
-	{"no instance is missing while all nodes are restarted", restartAll, true},
-	{"no instance is missing while leaders are killed", killLeaders, true},
-	{"no instance is missing when its node is killed, nor left over", killEntry, false},
-}
+// In moves clients change their node before any session expires; in expiries the TTL is waited out.
+// The first of each needs the clients where they were placed.
+var (
+	moves = []phase{
+		{name: "no instance is missing when a node is cut off, and its clients move", do: partition},
+		{name: "no instance is missing while all nodes are restarted", do: restartAll},
+		{name: "no instance is missing while leaders are killed, and calls without one come true", do: killLeaders},
+		{name: "clients whose sessions the cluster dropped register again", do: dropSessions, removes: true},
+	}
+	expiries = []phase{
+		{name: "no instance is missing when its node is killed, nor left over", do: killEntry},
+	}
+)
 
 // unrest is the state of the scenarios that stop nodes.
 type unrest struct {
 	*world
 	t        *table
 	fixtures []*fixture
+	entry    *cluster.Node // a follower at the start; all subscribers begin there
 }
 
 // each does the same for all kinds at once and joins their errors.
@@ -45,137 +49,109 @@ func (u *unrest) each(do func(*fixture) error) error {
 	errs := make([]error, len(u.fixtures))
 	var wg sync.WaitGroup
 	for i, f := range u.fixtures {
-		wg.Go(func() { errs[i] = do(f) })
+		wg.Go(func() {
+			if err := do(f); err != nil {
+				errs[i] = fmt.Errorf("%s: %w", f.kind, err)
+			}
+		})
 	}
 	wg.Wait()
 	return errors.Join(errs...)
 }
 
-// runUnrest runs the phases one after the other, with all kinds of clients in each.
-func runUnrest(ctx context.Context, t *table, w *world, kits []*kit, wanted func(string) bool) {
+// runUnrest runs the phases one after the other, with new agents of all kinds.
+func runUnrest(ctx context.Context, t *table, w *world, phases []phase, crowd int) error {
+	phases = slices.DeleteFunc(slices.Clone(phases), func(p phase) bool { return !w.wanted(p.name) })
+	if len(phases) == 0 {
+		return nil
+	}
+	kits, err := startKits(ctx, w)
+	defer closeKits(kits)
+	if err != nil {
+		return err
+	}
 	u := &unrest{world: w, t: t}
-	var mine []phase
+	if err := u.setUp(ctx, kits, crowd); err != nil {
+		return fmt.Errorf("set up the clients: %w", err)
+	}
 	for _, p := range phases {
-		if wanted(p.name) {
-			mine = append(mine, p)
+		if err := u.run(ctx, p); err != nil {
+			return fmt.Errorf("%s: %w", p.name, err)
 		}
 	}
-	if len(mine) == 0 {
-		return
-	}
-	u.setUp(ctx, kits)
-	for _, p := range mine {
-		u.run(ctx, p)
-	}
-	_ = u.each(func(f *fixture) error {
-		t.judge(ctx, f.kind, "calls while there was no leader come true", f.late)
+	return u.each(func(f *fixture) error {
 		t.judge(ctx, f.kind, "afterwards changes reach everybody", f.change)
 		t.judge(ctx, f.kind, "closed clients leave nothing behind", f.leave)
 		return nil
 	})
 }
 
-func (u *unrest) setUp(ctx context.Context, kits []*kit) {
-	ctx, cancel := context.WithTimeout(ctx, setUpTime)
+func (u *unrest) setUp(ctx context.Context, kits []*kit, crowd int) error {
+	ctx, cancel := context.WithTimeout(ctx, scenarioTimeout)
 	defer cancel()
-	made := make([]*fixture, len(kits))
-	var wg sync.WaitGroup
-	for i, k := range kits {
-		wg.Go(func() {
-			f, err := newFixture(ctx, k)
-			if err != nil {
-				u.t.fail(k.kind, "clients for the unrest", err)
-				return
-			}
-			made[i] = f
-		})
+	leader, err := u.cluster.Leader()
+	if err = errors.Join(err, u.command(ctx, "backup", "save", backupFile)); err != nil {
+		return err
 	}
-	wg.Wait()
-	for _, f := range made {
-		if f != nil {
-			u.fixtures = append(u.fixtures, f)
+	u.entry = u.next(leader)
+	for _, k := range kits {
+		u.fixtures = append(u.fixtures, &fixture{kit: k, service: k.name("unrest")})
+	}
+	if err := u.each(func(f *fixture) error { return f.setUp(ctx, u.entry) }); err != nil {
+		return err
+	}
+	return u.each(func(f *fixture) error {
+		if f.kind != measuredKind {
+			return nil
 		}
-	}
+		return f.addCrowd(ctx, crowd)
+	})
 }
 
-// settle waits until everything is published again after the phase before.
-func (u *unrest) settle(ctx context.Context, p phase) {
-	_ = u.each(func(f *fixture) error {
-		if _, err := f.lists(ctx, lateWithin, f.service, f.hosts...); err != nil {
-			u.t.fail(f.kind, p.name, fmt.Errorf("before it began: %w", err))
+// command repeats a command line until it succeeds, since an election may come at any time.
+func (u *unrest) command(ctx context.Context, args ...string) error {
+	return eventually(ctx, lateWithin, func() error { return u.cluster.Command(args...) })
+}
+
+// settle waits until every publisher has a live connection to one of the nodes and no other session
+// is left. From then on no instance depends on a TTL.
+func (u *unrest) settle(ctx context.Context, nodes ...*cluster.Node) error {
+	want := 0
+	for _, f := range u.fixtures {
+		want += len(f.hosts)
+	}
+	return eventually(ctx, lateWithin, func() error {
+		live, errLive := metric(ctx, "rollcall_grpc_sessions ", nodes...)
+		if errLive != nil || live != want {
+			return errors.Join(errLive, fmt.Errorf("%d connections publish, want %d", live, want))
 		}
-		return nil
+		stored, err := metric(ctx, "rollcall_session_sessions ", nodes...)
+		if err == nil && stored != want*len(nodes) {
+			err = fmt.Errorf("%d nodes hold %d sessions, want %d each", len(nodes), stored, want)
+		}
+		return err
 	})
 }
 
 // run does a phase while everything is watched, and judges each kind.
-func (u *unrest) run(ctx context.Context, p phase) {
-	if !p.slow {
-		u.settle(ctx, p)
-	}
-	watching, stop := context.WithCancel(ctx)
+func (u *unrest) run(ctx context.Context, p phase) error {
+	ctx, stop := context.WithTimeout(ctx, scenarioTimeout+time.Duration(u.kills)*killEvery)
 	var wg sync.WaitGroup
 	for _, f := range u.fixtures {
 		f.begin()
-		wg.Go(func() { f.watch(watching) })
+		wg.Go(func() { f.watch(ctx) })
 	}
 	start := time.Now()
 	err := p.do(ctx, u)
-	took := time.Since(start)
 	stop()
 	wg.Wait()
-	if err != nil {
-		u.t.fail("all", p.name, err)
-	}
 	for _, f := range u.fixtures {
-		if p.slow && strings.HasPrefix(f.kind, slowKinds) {
-			f.figures.set("looks at a node, and callbacks, that lacked an instance: "+p.name, f.kind, strconv.Itoa(f.lacking()))
-			continue
-		}
-		if err := f.whole(); err != nil {
-			u.t.fail(f.kind, p.name, err)
-		} else {
-			u.t.ok(f.kind, p.name, took)
+		if gaps := f.whole(); gaps != nil && !p.removes {
+			u.t.fail(f.kind, p.name, gaps)
+		} else if err == nil {
+			u.t.ok(f.kind, fmt.Sprintf("%s: %d publishers", p.name, len(f.hosts)), time.Since(start))
 		}
 	}
-}
-
-// late: what was asked for while there was no leader.
-func (f *fixture) late(ctx context.Context) error {
-	if _, err := f.lists(ctx, lateWithin, f.lateService("registered"), instance(1)); err != nil {
-		return err
-	}
-	_, err := f.lists(ctx, lateWithin, f.lateService("deregistered"))
-	return err
-}
-
-// change: the publishers still own their instances, and the subscriber is still told.
-func (f *fixture) change(ctx context.Context) error {
-	for i, p := range f.pubs {
-		if _, err := p.Register(ctx, group, f.service, with(f.hosts[i], "after", "yes")); err != nil {
-			return err
-		}
-	}
-	wait, cancel := context.WithTimeout(ctx, lateWithin)
-	defer cancel()
-	_, err := f.feed.Await(wait, f.mark, func(l agent.Line) bool {
-		for _, h := range l.Hosts {
-			if h.Metadata["after"] != "yes" {
-				return false
-			}
-		}
-		return addresses(l.Hosts) == addresses(f.hosts)
-	})
-	return err
-}
-
-func (f *fixture) leave(ctx context.Context) error {
-	for _, p := range f.pubs {
-		if err := p.Close(ctx); err != nil {
-			return err
-		}
-	}
-	_, err := f.lists(ctx, seenWithin, f.service)
 	return err
 }
 

@@ -3,18 +3,20 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 )
 
-var web = &http.Client{Timeout: 3 * time.Second}
+var web = &http.Client{Timeout: seenWithin}
 
 // call asks a node by the HTTP API of Nacos 1.x, as its clients do.
 func call(ctx context.Context, n *cluster.Node, method, path string, form url.Values) ([]byte, error) {
@@ -39,6 +41,8 @@ func ask(ctx context.Context, method, address string) ([]byte, error) {
 }
 
 func form(service string, h agent.Host) url.Values {
+	// Nobody beats for these instances.
+	h = with(with(h, "preserved.heart.beat.timeout", "600000"), "preserved.ip.delete.timeout", "600000")
 	meta, _ := json.Marshal(h.Metadata) // a map of strings
 	return url.Values{"serviceName": {group + "@@" + service}, "ip": {h.IP}, "port": {strconv.Itoa(h.Port)},
 		"ephemeral": {strconv.FormatBool(h.Ephemeral)}, "metadata": {string(meta)}}
@@ -46,14 +50,20 @@ func form(service string, h agent.Host) url.Values {
 
 // register registers as a client of Nacos 1.x does.
 func register(ctx context.Context, n *cluster.Node, service string, h agent.Host) error {
-	_, err := call(ctx, n, http.MethodPost, "/instance", form(service, h))
-	return err
+	return write(ctx, n, http.MethodPost, form(service, h))
 }
 
 // deregister deregisters as a client of Nacos 1.x does.
 func deregister(ctx context.Context, n *cluster.Node, service string, h agent.Host) error {
-	_, err := call(ctx, n, http.MethodDelete, "/instance", form(service, h))
-	return err
+	return write(ctx, n, http.MethodDelete, form(service, h))
+}
+
+// write repeats the request until it succeeds, since an election may come at any time.
+func write(ctx context.Context, n *cluster.Node, method string, form url.Values) error {
+	return eventually(ctx, seenWithin, func() error {
+		_, err := call(ctx, n, method, "/instance", form)
+		return err
+	})
 }
 
 // instances is what a client of Nacos 1.x gets from a node.
@@ -96,6 +106,7 @@ func (w *world) lists(ctx context.Context, within time.Duration, service string,
 		if ctx.Err() == nil {
 			bad = now
 		}
+		tick.Reset(backoff(start))
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -136,4 +147,73 @@ func (w *world) stays(ctx context.Context, service string, want ...agent.Host) e
 		}
 	}
 	return nil
+}
+
+// metric is the sum over the nodes of the series that begin with prefix. Labels are in alphabetical order.
+func metric(ctx context.Context, prefix string, nodes ...*cluster.Node) (sum int, err error) {
+	for _, n := range nodes {
+		body, err := ask(ctx, http.MethodGet, "http://"+n.HTTP+"/metrics")
+		if err != nil {
+			return 0, err
+		}
+		for line := range strings.Lines(string(body)) {
+			if !strings.HasPrefix(line, prefix) {
+				continue
+			}
+			v, err := strconv.ParseFloat(strings.TrimSpace(line[strings.LastIndex(line, " "):]), 64)
+			if err != nil {
+				return 0, fmt.Errorf("%s: %w", prefix, err)
+			}
+			sum += int(v)
+		}
+	}
+	return sum, nil
+}
+
+// reaches waits until a metric is at least want.
+func reaches(ctx context.Context, prefix string, want int, nodes ...*cluster.Node) error {
+	return eventually(ctx, lateWithin, func() error {
+		got, err := metric(ctx, prefix, nodes...)
+		if err == nil && got < want {
+			err = fmt.Errorf("%s is %d, want %d", prefix, got, want)
+		}
+		return err
+	})
+}
+
+// refusals counts requests for one instance that were answered with a refusal.
+func (k *kit) refusals(ctx context.Context) (int, error) {
+	return metric(ctx, `rollcall_grpc_calls_total{outcome="refused",type="InstanceRequest"}`, k.cluster.Nodes...)
+}
+
+// connection is a client's connection as the cluster sees it.
+type connection struct {
+	Node string
+	TLS  bool
+}
+
+// connectionOf asks a node which connection publishes an instance.
+func connectionOf(ctx context.Context, n *cluster.Node, service string, h agent.Host) (c connection, err error) {
+	get := func(path string, into any) error {
+		body, err := ask(ctx, http.MethodGet, "http://"+n.HTTP+path)
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(body, into)
+	}
+	err = eventually(ctx, seenWithin, func() error {
+		var owners struct{ Data []struct{ ClientID string } }
+		query := url.Values{"serviceName": {service}, "ip": {h.IP}, "port": {strconv.Itoa(h.Port)}}
+		err := get("/nacos/v2/ns/client/service/publisher/list?"+query.Encode(), &owners)
+		if err != nil || len(owners.Data) != 1 {
+			return errors.Join(err, fmt.Errorf("%s in %s has the publishers %v", h.IP, service, owners.Data))
+		}
+		var page struct{ Items []connection }
+		if err := get("/api/v1/clients?client="+owners.Data[0].ClientID, &page); err != nil || len(page.Items) != 1 {
+			return errors.Join(err, fmt.Errorf("no connection %v", owners.Data))
+		}
+		c = page.Items[0]
+		return nil
+	})
+	return c, err
 }

@@ -89,6 +89,11 @@ final class Clients {
         if (r.namespace != null) {
             p.put(PropertyKeyConst.NAMESPACE, r.namespace);
         }
+        if (r.tls != null) {
+            p.put("nacos.remote.client.rpc.tls.enable", "true");
+            p.put("nacos.remote.client.rpc.tls.provider", "JDK");
+            p.put("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:" + r.tls + "/ca.pem");
+        }
         return NamingFactory.createNamingService(p);
     }
 

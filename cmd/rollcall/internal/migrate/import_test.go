@@ -30,10 +30,10 @@ func replay(t *testing.T, name string) string {
 	}
 	player := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := strings.TrimPrefix(r.URL.Path, "/nacos")
-		answer, recorded := answers[path]
+		answer := answers[path]
 		if !strings.HasSuffix(cmp.Or(r.FormValue("serviceName"), "orders"), "orders") ||
 			cmp.Or(r.FormValue("clusterName"), "DEFAULT") != "DEFAULT" || r.FormValue("namespaceId") == "dev" {
-			if answer, recorded = answers[path+" unknown"]; !recorded {
+			if answer = answers[path+" unknown"]; answer.Status == 0 {
 				answer.Status, answer.Body = http.StatusOK, `{"count":0}`
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/wait"
 
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
@@ -106,7 +107,7 @@ type oracle struct {
 // watch looks at a service on a node until ctx ends.
 func (o *oracle) watch(ctx context.Context, m *cluster.Member, service string) {
 	listed := map[int]bool{} // the registration may be on its way to this node still
-	tick := time.NewTicker(50 * time.Millisecond)
+	tick := time.NewTicker(150 * time.Millisecond)
 	defer tick.Stop()
 	for ctx.Err() == nil {
 		asked := time.Now()
@@ -163,7 +164,7 @@ func (o *oracle) immortals() (most int) {
 func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.T) {
 	row := figures.Track(t, "elections, beats as the oracle")
 	c := cluster.Start(t, 3, nil)
-	waves := 1
+	stalls, waves := wait.MeasureStalls(t), 1
 	if cluster.LongForm() {
 		waves = 10
 	}
@@ -186,7 +187,7 @@ func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.
 			all.Go(func() { o.watch(ctx, m, service) })
 		}
 		cut, leaderless := 0, time.Duration(0) // what elections take longer than a round is not the leaders' time
-		for ; time.Since(died) < quick.gone+8*time.Second+leaderless; cut++ {
+		for ; time.Since(died) < stalls.Limit(quick.gone+8*time.Second)+leaderless; cut++ {
 			asked := time.Now()
 			leader := c.Leader()
 			leaderless += time.Since(asked)

@@ -170,3 +170,24 @@ func TestRun_LogsInAtNodesWithAccounts(t *testing.T) {
 		t.Errorf("with the right one: %+v, %v", r, err)
 	}
 }
+
+func TestRun_ARegistrationInFlightAtTheEndIsRemoved(t *testing.T) {
+	s := registry{known: map[string]map[string]bool{}}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			cancel()
+			time.Sleep(200 * time.Millisecond) // a slow commit
+		}
+		s.ServeHTTP(w, r)
+	}))
+	_, err := Run(ctx, Options{
+		Addrs: []string{node.Listener.Addr().String()}, Op: "register", Conns: 1,
+		Duration: time.Minute, Instances: 1, Interval: time.Second, Prefix: "t",
+	}, io.Discard)
+	node.Close() // waits for the handlers
+	if n := s.left(); n != 0 || !errors.Is(err, context.Canceled) {
+		t.Errorf("%d instances left behind, %v", n, err)
+	}
+}

@@ -45,6 +45,10 @@ func ipOf(i int) string { return fmt.Sprintf("10.%d.%d.%d", i>>16&255, i>>8&255,
 
 // do sends one request about instance i to a node and checks its answer.
 func (f *fleet) do(ctx context.Context, op string, i, node int) error {
+	if op == "register" || op == "reregister" {
+		// Wait for the answer: an abandoned registration could take effect after the clean-up.
+		ctx = context.WithoutCancel(ctx)
+	}
 	switch op {
 	case "register", "reregister":
 		return f.expect(ctx, http.MethodPost, node, "/instance?"+f.query(i), "ok")

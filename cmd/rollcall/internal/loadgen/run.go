@@ -130,7 +130,7 @@ func (r *run) full(ctx context.Context) {
 	}
 	r.each(bounded, n, func(ctx context.Context, i, node int) error {
 		if r.opts.Op == "register" {
-			r.registered.Store(max(r.registered.Load(), int64(i+1)))
+			r.registered.Add(1) // each sends every number that it draws
 		}
 		return r.fleet.do(ctx, r.opts.Op, i%modulo, node)
 	})

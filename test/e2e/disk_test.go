@@ -1,11 +1,13 @@
 package e2e
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -36,19 +38,31 @@ func onSmallDisks(t *testing.T, c *nodes.Cluster) {
 	}
 }
 
-// fill writes zeros to a file on the node's disk until so many bytes are there, or the
-// disk is full.
-func fill(t *testing.T, n *nodes.Node, bytesWanted int) {
+// leaveFree resizes the disk of a node so that it has this many free bytes. The disk is memory, and
+// writing hundreds of megabytes instead would hold up the machine, with all tests that run on it.
+func leaveFree(t *testing.T, n *nodes.Node, free uint64) {
 	t.Helper()
+	var fs syscall.Statfs_t
+	if err := syscall.Statfs(n.Dir, &fs); err != nil {
+		t.Fatal(err)
+	}
+	options := fmt.Sprint("remount,size=", (fs.Blocks-fs.Bfree)*uint64(fs.Bsize)+free)
+	if out, err := exec.Command("mount", "-o", options, n.Dir).CombinedOutput(); err != nil {
+		t.Fatalf("mount -o %s: %v: %s", options, err, out)
+	}
+}
+
+// fill leaves no free byte on the disk of a node.
+func fill(t *testing.T, n *nodes.Node) {
+	t.Helper()
+	leaveFree(t, n, 8<<20)
 	f, err := os.OpenFile(filepath.Join(n.Dir, "ballast"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	for zeros := make([]byte, 1<<20); bytesWanted > 0; bytesWanted -= len(zeros) {
-		if _, err := f.Write(zeros[:min(bytesWanted, len(zeros))]); err != nil {
-			return // full
-		}
+	for zeros := make([]byte, 1<<20); err == nil; {
+		_, err = f.Write(zeros)
 	}
 }
 
@@ -56,9 +70,7 @@ func fill(t *testing.T, n *nodes.Node, bytesWanted int) {
 // clear message; before is what it had printed until then.
 func makeRoom(t *testing.T, c *nodes.Cluster, n *nodes.Node, before string) {
 	t.Helper()
-	if err := os.Remove(filepath.Join(n.Dir, "ballast")); err != nil {
-		t.Fatal(err)
-	}
+	leaveFree(t, n, 700<<20)
 	if !n.Running() {
 		if said := strings.TrimPrefix(n.Log(), before); !strings.Contains(said, "space") {
 			t.Errorf("%s ended without a word about space: %s", n.ID, said)
@@ -73,7 +85,7 @@ func makeRoom(t *testing.T, c *nodes.Cluster, n *nodes.Node, before string) {
 // hashicorp/vault #14372).
 func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 	row := figures.Track(t, "disk full on the leader")
-	c := nodes.New(t, binary, 3)
+	c := nodes.New(t, binary, 3, unhurried...)
 	onSmallDisks(t, c)
 	for _, n := range c.Nodes() {
 		n.Start()
@@ -83,14 +95,14 @@ func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 	full := c.Leader()
 	before := full.Log()
 
-	fill(t, full, 300<<20) // under 512 MiB are free: refused clearly, while it leads
+	leaveFree(t, full, 400<<20) // under 512 MiB are free: refused clearly, while it leads
 	c.Within(10*time.Second, "refusal for want of disk", func() bool {
 		a, err := full.Register(nodes.Instance{Service: "svc", IP: "10.0.0.1", Port: 80}.Lasting())
 		return err == nil && a.Status == http.StatusServiceUnavailable && strings.Contains(a.Body, "disk")
 	})
 
 	filled := time.Now()
-	fill(t, full, 1<<30) // to the brim
+	fill(t, full)
 	var back time.Time
 	c.Within(20*time.Second, "write after the leader's disk was full", func() bool {
 		back = writers.SentAfter(filled)
@@ -118,7 +130,6 @@ func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 // or ends, and the others go on as if it were away.
 func TestFollowersDiskFull_CostsTheClusterNothing(t *testing.T) {
 	row := figures.Track(t, "disk full on a follower")
-	// The disk is memory: filling it holds up a busy machine for longer than the default.
 	c := nodes.New(t, binary, 3, "--election-timeout", "3s")
 	onSmallDisks(t, c)
 	for _, n := range c.Nodes() {
@@ -130,7 +141,7 @@ func TestFollowersDiskFull_CostsTheClusterNothing(t *testing.T) {
 	writers := c.Write(4, 20*time.Millisecond, func() []*nodes.Node { return rest })
 	pass(time.Second)
 	before := full.Log()
-	fill(t, full, 1<<30)
+	fill(t, full)
 	pass(5 * time.Second)
 	gap := writers.LongestGap()
 	if gap > c.Limit(2*time.Second) { // less than any election takes

@@ -23,7 +23,7 @@ import (
 
 // Credentials are revoked at the first node while their streams are open at the last.
 func TestRevocation_ReachesEveryNodeAndEndsStreams(t *testing.T) {
-	nodes := cluster.Start(t, 3, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
+	nodes := cluster.StartCalm(t, 3, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
 	c, last := newClient(t, nodes.Members()[0]), nodes.Members()[2]
 	accounts := c.node.Node.State().Accounts
 	nodes.Until("the first account", func() bool { return accounts().Key != "" })

@@ -40,7 +40,11 @@ func TestWrongLoginsFromOneAddress_LockNobodyOut(t *testing.T) {
 	for i := range 10 {
 		guessers.Go(func() {
 			for j := range 5 {
-				if status, text, _ := login(m, from, fmt.Sprint("made-up-", 10*i+j), "guess"); status != http.StatusForbidden {
+				status, text := http.StatusServiceUnavailable, "" // the answer when its turn does not come
+				for end := time.Now().Add(2 * wait.Patience); status == http.StatusServiceUnavailable && time.Now().Before(end); {
+					status, text, _ = login(m, from, fmt.Sprint("made-up-", 10*i+j), "guess")
+				}
+				if status != http.StatusForbidden {
 					t.Errorf("a wrong password: %d %s", status, text)
 				}
 			}

@@ -68,7 +68,7 @@ func follow(t *testing.T, heartbeats time.Duration) (tr *Transport, r *raft.Raft
 	send(&raft.AppendEntriesRequest{
 		Term: 7, PrevLogEntry: 1, PrevLogTerm: 1, LeaderCommitIndex: 1, Entries: []*raft.Log{{Index: 2, Term: 7, Type: raft.LogNoop}},
 	})
-	wait.Until(t, "entry", func() bool { return r.LastIndex() == 2 && r.CommitIndex() == 1 })
+	wait.Until(t, "entry", func() bool { return r.LastIndex() == 2 && r.CommitIndex() == 1 && !r.LastContact().IsZero() })
 	return tr, r, log, send
 }
 

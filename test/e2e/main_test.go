@@ -75,9 +75,9 @@ var unhurried = []string{"--election-timeout", "2s"}
 // pass lets time go by in which something must not happen.
 func pass(d time.Duration) { <-time.After(d) }
 
-// checkAcked fails the test when a node does not list what was acknowledged, or the nodes
+// checkListed fails the test when a node does not list what was acknowledged, or the nodes
 // differ in timeline or overrides. It returns the number of acknowledged writes.
-func checkAcked(t *testing.T, c *nodes.Cluster, acked map[string][]string) int {
+func checkListed(t *testing.T, c *nodes.Cluster, acked map[string][]string) int {
 	t.Helper()
 	total := 0
 	for service, want := range acked {
@@ -92,7 +92,6 @@ func checkAcked(t *testing.T, c *nodes.Cluster, acked map[string][]string) int {
 			}
 		}
 	}
-	c.SameHistory()
 	return total
 }
 
@@ -108,4 +107,13 @@ func notListed(n *nodes.Node, service string, want []string) string {
 		}
 	}
 	return ""
+}
+
+// checkAcked is checkListed, and then compares the histories of the nodes. All writers must have
+// stopped: nodes that are asked one after the other agree only at rest.
+func checkAcked(t *testing.T, c *nodes.Cluster, acked map[string][]string) int {
+	t.Helper()
+	total := checkListed(t, c, acked)
+	c.SameHistory()
+	return total
 }

@@ -45,7 +45,7 @@ func TestFollowerCutOff_ClientsThatMoveStayAndTheOthersDie(t *testing.T) {
 	gap := steady.LongestGap()
 	s.row.Rounds, s.row.Immortals = 1, 0
 	s.row.Outage(gap)
-	s.row.Wrote(steady.Sent(), checkAcked(t, s.Cluster, steady.Stop()), 0)
+	s.row.Wrote(steady.Sent(), checkListed(t, s.Cluster, steady.Stop()), 0)
 	if gap > s.Limit(2*time.Second) { // less than an election takes
 		t.Errorf("no write for %s while a follower is cut off, want 2 s at most", gap)
 	}

@@ -137,7 +137,7 @@ func TestLeaderCutOff_TheOthersGoOnAndItRefusesAndEvictsNobody(t *testing.T) {
 		o.wg.Wait()
 		s.net.Heal()
 		s.follows(old)
-		s.row.Wrote(steady.Sent(), checkAcked(t, s.Cluster, steady.Stop()), 0)
+		s.row.Wrote(steady.Sent(), checkListed(t, s.Cluster, steady.Stop()), 0)
 	}
 	for _, n := range s.Nodes() {
 		if keys := n.Keys("refused"); len(keys) != 0 {

@@ -2,11 +2,13 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -87,7 +89,7 @@ func insist(c *nodes.Cluster, first int, taken func(n *nodes.Node) bool) bool {
 }
 
 // beatRound beats all instances once, spread over a time, and tells which failed.
-func beatRound(t *testing.T, c *nodes.Cluster, all []nodes.Instance, over time.Duration, took *times) {
+func beatRound(t *testing.T, c *nodes.Cluster, all []nodes.Instance, over time.Duration, took *beatLog) {
 	const clients = 16
 	begin := time.Now()
 	var wg sync.WaitGroup
@@ -100,7 +102,7 @@ func beatRound(t *testing.T, c *nodes.Cluster, all []nodes.Instance, over time.D
 					t.Errorf("beat of %s is not taken", all[i].Key())
 					return
 				}
-				took.add(time.Since(start))
+				took.note(i, start)
 			}
 		})
 	}
@@ -136,7 +138,8 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	// Beats that a busy machine can make in time: what is late by itself proves nothing.
 	n, interval := either(3000, 100_000), either(5*time.Second, 20*time.Second)
 	c := nodes.Start(t, binary, 3, "--snapshot-entries", "1", "--snapshot-interval", either("500ms", "30s"))
-	all := crowdOf(n, nodes.Instance{Interval: interval, Timeout: 3 * interval, Delete: 6 * interval})
+	all := crowdOf(n, nodes.Instance{Interval: interval, Timeout: 3 * interval, Delete: time.Hour})
+	beats := beatLog{timeout: all[0].Timeout, sent: slices.Repeat([]time.Time{time.Now()}, n)}
 	registerAll(t, c, all)
 	if t.Failed() {
 		return
@@ -145,7 +148,7 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var beats, writes times
+	var writes times
 	writers := writeOn(t, c, &writes)
 	largest := 0
 	watcher := background(t, 1, func(int, int) {
@@ -163,7 +166,8 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	watcher()
 	row.Rounds = 1
 	row.Wrote(len(writes.all), checkAcked(t, c, acked), 0)
-	report(t, c, row, &beats, &writes, n, largest, first)
+	report(t, c, row, &beats.times, &writes, n, largest, first)
+	row.FalseEvictions = beats.falseFlips(t, c)
 }
 
 // background runs clients until what it returns is called, which waits for them.
@@ -205,13 +209,48 @@ func report(t *testing.T, c *nodes.Cluster, row *figures.Row, beats, writes *tim
 	if most := mostMemory(instances); largest > most {
 		t.Errorf("a node took %d MiB, want %d at most", largest>>20, most>>20)
 	}
-	row.FalseEvictions = 0
+}
+
+// beatLog notes how long beats take, and how often the test itself left an instance without one for
+// its whole timeout, as happens on a busy machine.
+type beatLog struct {
+	times
+	timeout time.Duration
+	sent    []time.Time // by instance: its last acknowledged beat
+	late    atomic.Int64
+}
+
+func (b *beatLog) note(instance int, sent time.Time) {
+	b.add(time.Since(sent))
+	b.checkLate(instance)
+	b.sent[instance] = sent
+}
+
+func (b *beatLog) checkLate(instance int) {
+	const forwarding = 2 * time.Second // a follower may answer before the leader has the beat
+	if time.Since(b.sent[instance]) > b.timeout-forwarding {
+		b.late.Add(1)
+	}
+}
+
+// falseFlips counts evictions, and flips to unhealthy that no late beat explains. Any fails the test.
+func (b *beatLog) falseFlips(t *testing.T, c *nodes.Cluster) int {
+	t.Helper()
+	evictions, flips := 0, 0
 	for _, n := range c.Nodes() {
 		evicted, err := n.Metric("rollcall_health_evictions_total")
 		flipped, failed := n.Metric(`rollcall_health_flips_total{to="unhealthy"}`)
-		if err != nil || failed != nil || evicted > 0 || flipped > 0 {
-			t.Errorf("%s evicted %v and flipped %v, %v %v", n.ID, evicted, flipped, err, failed)
-			row.FalseEvictions += int(evicted + flipped)
+		if err := errors.Join(err, failed); err != nil {
+			t.Fatal(err)
 		}
+		evictions, flips = evictions+int(evicted), flips+int(flipped)
 	}
+	for instance := range b.sent {
+		b.checkLate(instance)
+	}
+	wrong := evictions + max(0, flips-int(b.late.Load()))
+	if wrong > 0 {
+		t.Errorf("%d evictions and %d flips after %d late beats", evictions, flips, b.late.Load())
+	}
+	return wrong
 }

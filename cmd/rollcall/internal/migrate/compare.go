@@ -29,7 +29,7 @@ subscribers, all services are compared.`,
 	all := cmd.Flags().Bool("all", false, "also compare services without subscribers")
 	follow := cmd.Flags().Bool("follow", false, "keep comparing; print each difference when it appears and ends")
 	return withSource(cmd, 5*time.Second, func(ctx context.Context, m *migration) error {
-		if err := m.source.Connect(ctx); err != nil {
+		if err := m.connect(ctx); err != nil {
 			return err
 		}
 		if *follow {
@@ -37,6 +37,9 @@ subscribers, all services are compared.`,
 		}
 		r, err := comparer{m, *all, false}.compare(ctx, nil)
 		if err != nil {
+			return err
+		}
+		if err := m.requireNamespaces(r.namespaces); err != nil {
 			return err
 		}
 		if err := m.Print(r, r.render); err != nil || len(r.Differences) == 0 {
@@ -51,6 +54,7 @@ type comparison struct {
 	Services    int               `json:"services"`
 	Compared    int               `json:"compared"`
 	Differences []plan.Difference `json:"differences"`
+	namespaces  []string          // that have a service on either side
 }
 
 func (r comparison) summary() string {

@@ -26,7 +26,7 @@ type comparer struct {
 // differences, so that these do not seem to end with their last subscriber.
 func (c comparer) compare(ctx context.Context, earlier []plan.Difference) (comparison, error) {
 	services, err := c.services(ctx)
-	r := comparison{Services: len(services), Differences: []plan.Difference{}}
+	r := comparison{Services: len(services), Differences: []plan.Difference{}, namespaces: namespacesOf(services)}
 	if err == nil && !c.all {
 		services, err = c.inUse(ctx, services)
 	}
@@ -51,11 +51,7 @@ func (c comparer) services(ctx context.Context) (keys []apiv1.ServiceKey, err er
 	if keys, err = api.ListIn[apiv1.ServiceKey](ctx, c.API, api.Path("services"), c.namespaces); err != nil {
 		return nil, err
 	}
-	var namespaces []string
-	for _, key := range keys {
-		namespaces = append(namespaces, key.Namespace)
-	}
-	theirs, err := c.source.Services(ctx, c.namespaces, namespaces...)
+	theirs, err := c.source.Services(ctx, c.namespaces, namespacesOf(keys)...)
 	return distinct(append(keys, theirs...)), err
 }
 
@@ -129,6 +125,13 @@ func servicesOf(differences []plan.Difference) (keys []apiv1.ServiceKey) {
 		keys = append(keys, d.ServiceKey)
 	}
 	return distinct(keys)
+}
+
+func namespacesOf(keys []apiv1.ServiceKey) (ids []string) {
+	for _, key := range keys {
+		ids = append(ids, key.Namespace)
+	}
+	return slices.Compact(ids)
 }
 
 func distinct(keys []apiv1.ServiceKey) []apiv1.ServiceKey {

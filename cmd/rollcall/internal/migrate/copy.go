@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,10 +125,15 @@ func (m *migration) inventory(ctx context.Context, r *copied) (all manifest.Inve
 		return all, err
 	}
 	services, err := m.readServices(ctx)
+	var found []string
+	for _, n := range all.Namespaces {
+		found = append(found, n.ID)
+	}
 	for _, s := range services {
 		s.addTo(&all, r)
+		found = append(found, s.Namespace)
 	}
-	return all, err
+	return all, cmp.Or(err, m.requireNamespaces(found))
 }
 
 // reading is what the source answered for one service.

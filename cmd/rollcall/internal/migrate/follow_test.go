@@ -154,10 +154,11 @@ func TestCompare_FollowsTheServicesInUse(t *testing.T) {
 }
 
 func TestCompare_IgnoresWhatDiffersOnlyOnce(t *testing.T) {
-	ours, _ := startNode(t)
+	theirs, ours := startPair(t)
 	ours.instance("POST", "web", "a", lasting)
+	theirs.instance("POST", "web", "a", lasting)
 	var asked atomic.Int32
-	source := sourceURL(ours.front(func(w http.ResponseWriter, r *http.Request) bool {
+	source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
 		first := strings.HasSuffix(r.URL.Path, "/instance/list") && asked.Add(1) == 1
 		if first {
 			fmt.Fprint(w, `{"hosts":[]}`)

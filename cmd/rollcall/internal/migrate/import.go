@@ -85,7 +85,7 @@ func (f *importFlags) validate(following *pflag.FlagSet) (err error) {
 
 func (m *migration) runImport(ctx context.Context, f importFlags) error {
 	// A bridge that restarts during an outage must still renew the mirrors that it can reach.
-	if err := m.source.Connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
+	if err := m.connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
 		return err
 	}
 	if f.skipCopy {

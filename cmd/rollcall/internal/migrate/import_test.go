@@ -140,6 +140,18 @@ func TestImport_RefusesBadInput(t *testing.T) {
 	other := httptest.NewServer(http.NotFoundHandler())
 	defer other.Close()
 	sh.Fails("import "+sourceURL(other.URL), cli.ExitFailure, "neither Nacos nor r-nacos")
+	t.Setenv(nacos.EnvPassword, "right")
+	sh.Fails("import nacos://ann@"+other.Listener.Addr().String(), cli.ExitFailure, "neither Nacos nor r-nacos")
+}
+
+func TestMigration_SameClusterOrMistypedNamespaceIsNoSuccess(t *testing.T) {
+	theirs, ours := startPair(t)
+	theirs.instance("POST", "web", "a", lasting)
+	sh, alias := ours.shell(t), sourceURL(ours.front(asNacos1))
+	for _, command := range []string{"import ", "compare "} {
+		sh.Fails(command+alias, cli.ExitUsage, "the same rollcall cluster")
+		sh.Fails(command+sourceURL(theirs.base)+" -n public,typo"+fast, cli.ExitNotFound, "--namespace typo:")
+	}
 }
 
 func TestProgress_RedrawsOnlyOnATerminal(t *testing.T) {

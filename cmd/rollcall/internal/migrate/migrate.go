@@ -69,6 +69,30 @@ func withSource(cmd *cobra.Command, interval time.Duration, action func(context.
 	})
 }
 
+// connect connects to the source, and refuses it if it is the target cluster: the two would never
+// differ. A target that does not answer is left to the requests that follow.
+func (m *migration) connect(ctx context.Context) error {
+	if err := m.source.Connect(ctx); err != nil {
+		return err
+	}
+	var target apiv1.Status
+	id, status := m.source.ClusterID(ctx), api.Request{Path: api.Path("status"), Local: true}
+	if id != "" && m.API.Do(ctx, status, &target) == nil && target.ClusterID == id {
+		return cli.Usagef("the source and --addr are the same rollcall cluster: name the Nacos nodes as the source")
+	}
+	return nil
+}
+
+// requireNamespaces fails for a --namespace that is not among found, so that a typing mistake does
+// not look like success.
+func (m *migration) requireNamespaces(found []string) error {
+	if missing := without(m.namespaces, found); len(missing) > 0 {
+		return cli.Exitf(cli.ExitNotFound, "--namespace %s: found no service there; give the id, not the display name",
+			strings.Join(missing, ","))
+	}
+	return nil
+}
+
 // withExitCode classifies the errors of the source.
 func withExitCode(err error) error {
 	switch {

@@ -51,6 +51,7 @@ func startNode(t *testing.T) (side, *cluster.Member) {
 	c := cluster.Start(t, 1, func(o *server.Options) { o.EmptyServiceTTL = 0 })
 	m := c.Members()[0]
 	c.Until("all features", func() bool { return m.Node.State().FeatureLevel() == codec.Level })
+	c.Until("a cluster id", func() bool { return m.Node.Raft().Status().ClusterID != "" })
 	return side{t: t, base: m.HTTP, grpc: m.Node.GRPC().Addr().String(), client: c.Client(wait.Patience)}, m
 }
 

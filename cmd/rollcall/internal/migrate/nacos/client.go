@@ -5,6 +5,7 @@ package nacos
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -17,6 +18,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // EnvPassword is the environment variable with the password of the account in a source URL.
@@ -34,12 +36,10 @@ type Config struct {
 }
 
 // ParseURL reads nacos[+https]://[USER@]HOST[:PORT][,HOST[:PORT]...][/CONTEXT]. The port defaults
-// to 8848 and the context path to /nacos. Its errors never repeat a password.
+// to 8848 and the context path to /nacos. Its errors never repeat the text, which may hold a password.
 func ParseURL(text string) (cfg Config, err error) {
 	scheme, rest, _ := strings.Cut(text, "://")
-	if at := strings.LastIndex(text, "@"); at >= 0 && rest == "" {
-		text = text[at+1:]
-	} else if at := strings.LastIndex(rest, "@"); at >= 0 {
+	if at := strings.LastIndex(rest, "@"); at >= 0 {
 		if strings.Contains(rest[:at], ":") {
 			return cfg, errors.New("the source holds a password, which other users can see: put it in " + EnvPassword)
 		}
@@ -52,7 +52,7 @@ func ParseURL(text string) (cfg Config, err error) {
 	for host := range strings.SplitSeq(hosts, ",") {
 		base, err := api.BaseURL(host+"/"+contextPath, scheme == "nacos+https")
 		if err != nil || scheme != "nacos" && scheme != "nacos+https" {
-			return cfg, fmt.Errorf("source %q: must be nacos://[USER@]HOST[:PORT], or nacos+https:// for TLS", text)
+			return cfg, errors.New("the source must be nacos://[USER@]HOST[:PORT][/CONTEXT], or nacos+https:// for TLS")
 		}
 		cfg.Bases = append(cfg.Bases, base)
 	}
@@ -78,6 +78,8 @@ type Client struct {
 	login   login
 	edition edition
 	product string
+	// rollcall is set once an answer has the headers of a rollcall node.
+	rollcall atomic.Bool
 }
 
 // New returns a client that has not connected yet. The caller must close it.
@@ -126,8 +128,27 @@ func (c *Client) Connect(ctx context.Context) error {
 	if err != nil && !IsRefusal(err) {
 		return err
 	}
-	return cmp.Or(denied, fmt.Errorf("%s is neither Nacos nor r-nacos: name the port and context path that clients use",
-		c.cfg.Bases[c.first.Load()]))
+	return cmp.Or(denied, unknownServer(c.cfg.Bases[c.first.Load()]))
+}
+
+func unknownServer(base string) error {
+	return fmt.Errorf("%s is neither Nacos nor r-nacos: name the port and context path that clients use", base)
+}
+
+// ClusterID returns the id of a source that is a rollcall cluster. It is "" for any other server,
+// and when the source does not tell it.
+func (c *Client) ClusterID(ctx context.Context) string {
+	if !c.rollcall.Load() {
+		return ""
+	}
+	token, _ := c.login.token.Load().(string)
+	root := strings.TrimSuffix(c.cfg.Bases[c.first.Load()], "/nacos")
+	_, body, err := c.attempt(ctx, http.MethodGet, root+api.Path("status"), nil, token)
+	var status apiv1.Status
+	if err != nil || json.Unmarshal(body, &status) != nil {
+		return ""
+	}
+	return status.ClusterID
 }
 
 // route selects the path of a call.

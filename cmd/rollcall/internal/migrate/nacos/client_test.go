@@ -45,6 +45,7 @@ func TestParseURL(t *testing.T) {
 	}
 	for _, text := range []string{
 		"n1", "http://n1", "nacos://", "nacos://n1,", "nacos://n1:x", "nacos://u:secret@n1", "u:secret@n1",
+		"nacos://n1?username=u&password=secret", "nacos://u:secret",
 	} {
 		if _, err := ParseURL(text); err == nil || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: %v", text, err)

@@ -71,6 +71,9 @@ func (c *Client) logIn(ctx context.Context) (string, error) {
 		if err != nil && !IsRefusal(err) {
 			return "", err
 		}
+		if hasStatus(err, http.StatusNotFound) {
+			return "", unknownServer(c.cfg.Bases[c.first.Load()])
+		}
 		var answer struct{ AccessToken string }
 		if json.Unmarshal(body, &answer) != nil || answer.AccessToken == "" { // Nacos 3 refuses with a 500
 			return "", &Error{"the login", http.StatusForbidden, "user " + c.cfg.User + " was not accepted"}
@@ -169,6 +172,9 @@ func (c *Client) attempt(ctx context.Context, method, target string, params url.
 		return 0, nil, errors.Unwrap(err) // without the URL
 	}
 	defer resp.Body.Close()
+	if resp.Header.Get("X-Rollcall-Node") != "" {
+		c.rollcall.Store(true)
+	}
 	body, err = io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if resp.StatusCode >= http.StatusBadGateway || resp.StatusCode == http.StatusTooManyRequests {
 		err = fmt.Errorf("%s: %.120s", resp.Status, strings.TrimSpace(string(body)))

@@ -156,8 +156,9 @@ func (a *authorizer) prove(r *request.Context, c auth.Credentials) (auth.Identit
 	}
 	var slowed *auth.SlowedError
 	if errors.As(err, &slowed) && a.once.First(slowed.Place, r.Start) {
-		// Quoted: the name is the caller's choice.
-		a.log.Warn("logins are slowed after too many wrong passwords", "user", strconv.QuoteToASCII(request.Shorten(c.User)),
+		// Only a known name: an unknown one may be a secret in the wrong field.
+		name := strconv.QuoteToASCII(a.authority.Claimed(c))
+		a.log.Warn("logins are slowed after too many wrong passwords", "user", name,
 			"address", slowed.Place, "wait", slowed.Wait)
 	}
 	return id, err

@@ -315,13 +315,13 @@ func TestAuth_Login(t *testing.T) {
 		t.Errorf("another user: %d %s", w.Code, w.Body)
 	}
 	for range 6 {
-		login("eve\n2026-12-01T00:00:00.000Z [ERROR] http: forged\x1b[2J", "guessed-word", "192.0.2.9")
+		login("secret-as-name\n2026-12-01T00:00:00.000Z [ERROR] http: forged\x1b[2J", "guessed-word", "192.0.2.9")
 	}
 	for range 5 { // slowed as well, and no more lines for one address
 		login("mallory", "guessed-word", "192.0.2.9")
 	}
 	for line := range strings.Lines(log.String()) {
-		if !strings.HasPrefix(line, "20") || strings.Contains(line, "\x1b") || strings.Contains(line, "forged") && !strings.Contains(line, "logins are slowed") {
+		if !strings.HasPrefix(line, "20") || strings.Contains(line, "\x1b") || strings.Contains(line, "forged") {
 			t.Errorf("the log has the line %q", line)
 		}
 	}

@@ -65,6 +65,9 @@ func (w *Recorder) Propose(ctx context.Context, c command.Command) (command.Resu
 	if _, registers := inner.(command.Register); registers && err == nil && !result.Changed {
 		return result, nil // some clients repeat their registration every few seconds
 	}
+	if _, revokes := inner.(command.TokenRevoke); revokes && record.Old == nil && !result.Changed {
+		record.Target = "" // an unknown name may be the secret of a token that is still valid
+	}
 	if err == nil {
 		record.New, record.Index = s.value(), result.Index
 	}

@@ -57,6 +57,9 @@ func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
 		return apiv1.Token{}, err
 	}
 	expires := a.Now().Add(a.Auth.TokenTTL()).UTC().Truncate(time.Second)
+	if t := a.Accounts().Token(id.APIToken()); t != nil && t.Expires < expires.UnixMilli() {
+		expires = time.UnixMilli(t.Expires).UTC()
+	}
 	token, _, err := a.Auth.Issue(id)
 	return apiv1.Token{Token: token, ExpiresAt: expires, Identity: a.identity(c, id)}, err
 }

@@ -52,14 +52,19 @@ type tokenRef struct {
 func revokeToken(c *rest.Call, in *tokenRef) (apiv1.Result, error) {
 	result, err := c.Commit(command.TokenRevoke{Name: in.Name})
 	if err == nil && !result.Changed {
-		err = rest.Errorf(apiv1.CodeNotFound, "API token %q does not exist", in.Name)
+		err = rest.Errorf(apiv1.CodeNotFound, "no API token has this name: give the name, not the secret")
 	}
 	return result, err
 }
 
-// logout changes nothing for a caller without a user's login token.
+// logout changes nothing for a caller who sends a password. It refuses the holder of an API token,
+// who would otherwise take a valid credential for revoked.
 func logout(c *rest.Call, _ *struct{}) (apiv1.Result, error) {
 	caller := c.Request.Caller
+	if name := caller.APIToken(); name != "" {
+		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict,
+			"an API token cannot log out: an administrator ends its logins with rollcall tokens revoke %s", name)
+	}
 	login, ok := caller.Login()
 	if !ok {
 		return apiv1.Result{}, nil

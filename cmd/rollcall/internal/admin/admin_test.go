@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -9,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -94,6 +96,7 @@ func TestAccounts(t *testing.T) {
 		s.Show("accounts delete ann --yes")
 		s.Golden("accounts")
 		useToken(s)
+		loginWithAPIToken(s)
 		logoutRevokes(s, *password.Load())
 
 		s.LoseQuorum(c)
@@ -118,6 +121,34 @@ func useToken(s *clitest.Shell) {
 	s.T.Setenv(cli.EnvToken, "")
 	s.Run("tokens revoke ci --yes", "tokens revoke ci --yes")
 	s.Golden("tokens")
+}
+
+// loginWithAPIToken checks that such a login can be repeated, ends with its API token, and does not
+// pretend to log out.
+func loginWithAPIToken(s *clitest.Shell) {
+	var made apiv1.NewAPIToken
+	if err := json.Unmarshal([]byte(s.Must("tokens create short prod r --ttl 1h -o json")), &made); err != nil {
+		s.T.Fatal(err)
+	}
+	before, err := contexts.Load()
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	defer s.T.Setenv(cli.EnvPassword, os.Getenv(cli.EnvPassword))
+	s.T.Setenv(cli.EnvPassword, made.Secret)
+	s.Until("login --user short", clitest.Succeeds)
+	s.Must("login")
+	s.Fails("logout", cli.ExitFailure, "tokens revoke short")
+	err = contexts.Update(func(f *contexts.File) error {
+		if ends := f.Contexts[f.Current].Expires; ends.After(made.ExpiresAt) {
+			s.T.Errorf("the login lasts until %s, its API token until %s", ends, made.ExpiresAt)
+		}
+		f.Contexts = before.Contexts
+		return nil
+	})
+	if err != nil {
+		s.T.Fatal(err)
+	}
 }
 
 func logoutRevokes(s *clitest.Shell, password string) {

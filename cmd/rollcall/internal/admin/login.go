@@ -107,6 +107,7 @@ func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.
 	if api.Status(err) == http.StatusUnauthorized {
 		err = cli.Exitf(cli.ExitDenied, "log in as %q: %w", who.User, err)
 	}
+	t.User = who.User // the next login needs NAME, not token:NAME
 	return t, err
 }
 

@@ -127,7 +127,7 @@ func (c *core) stop(ctx context.Context) error {
 		bounded, cancel := context.WithTimeout(ctx, shutdownWait)
 		defer cancel()
 		errs = append(errs, await(bounded, "raft", func() {
-			if err := r.Shutdown().Error(); err != nil {
+			if err := c.transport.Shutdown(r); err != nil {
 				c.log.Warn("raft shutdown", "err", err)
 			}
 		}))

@@ -194,3 +194,10 @@ func (t *Transport) Watch(r *raft.Raft) {
 		return false
 	}))
 }
+
+// Shutdown stops a watched Raft and waits for it. Raft's own Shutdown changes the state outside of
+// the main loop, where a retraction would race with the loop's read; so the offers end first.
+func (t *Transport) Shutdown(r *raft.Raft) error {
+	t.notifier.close()
+	return r.Shutdown().Error()
+}

@@ -56,7 +56,7 @@ func follow(t *testing.T, heartbeats time.Duration) (tr *Transport, r *raft.Raft
 	}
 	tr.Watch(r)
 	tr.opts.Local.Run(r)
-	t.Cleanup(func() { r.Shutdown().Error() })
+	t.Cleanup(func() { tr.Shutdown(r) })
 	send = func(req *raft.AppendEntriesRequest) {
 		req.RPCHeader = raft.RPCHeader{ProtocolVersion: 3, ID: []byte("a/1"), Addr: []byte("127.0.0.1:1")}
 		rpc := raft.RPC{Command: req, RespChan: make(chan raft.RPCResponse, 1)}
@@ -130,5 +130,31 @@ func TestLateNews_InTimeAreTaken(t *testing.T) {
 	wait.Until(t, "commit", func() bool { return r.CommitIndex() == 2 })
 	if r.State() != raft.Follower {
 		t.Errorf("state %s", r.State())
+	}
+}
+
+// Stopping Raft wrote to an offered request, which its main loop could be reading: a data race.
+func TestShutdown_DoesNotWriteToAnOfferedRequest(t *testing.T) {
+	tr, r, log, send := follow(t, time.Hour)
+	stuck := make(chan struct{})
+	log.mu.Lock()
+	log.stuck = stuck
+	log.mu.Unlock()
+	send(&raft.AppendEntriesRequest{Term: 7, PrevLogEntry: 2, PrevLogTerm: 7, Entries: []*raft.Log{{Index: 3, Term: 7}}})
+	<-log.hangs
+	tr.Committed(EntryID{2, 7})
+	var offered *raft.AppendEntriesRequest
+	wait.Until(t, "offer", func() bool {
+		tr.notifier.mu.Lock()
+		defer tr.notifier.mu.Unlock()
+		offered = tr.notifier.offered
+		return offered != nil
+	})
+	stopped := make(chan error, 1)
+	go func() { stopped <- tr.Shutdown(r) }()
+	wait.Until(t, "shutdown", func() bool { return r.State() == raft.Shutdown })
+	close(stuck)
+	if err := <-stopped; err != nil || offered.Term != 7 {
+		t.Errorf("the request has term %d, want 7; %v", offered.Term, err)
 	}
 }

@@ -128,11 +128,11 @@ func TestCluster_PushesAreAcknowledged(t *testing.T) {
 
 // A list far larger than a packet of the network is pushed all the same.
 func TestCluster_FourHundredInstancesByPush(t *testing.T) {
-	_, servers := startNodes(t, nil)
+	_, servers := startNodesBy(t, cluster.StartCalm, nil)
 	provider, consumer := newClient(t, nil, servers...), newClient(t, byPush, servers...)
-	var all []client.Registration
-	for i := range 400 {
-		all = append(all, client.Registration{Service: "orders", IP: "10.0.0.1", Port: 1000 + i, Metadata: map[string]string{"rack": fmt.Sprint(i)}})
+	all := instances("orders", 400)
+	for i, r := range all {
+		r.Metadata["rack"], r.Metadata[client.MetaBeatInterval] = fmt.Sprint(i), "600000" // beats are not the subject
 	}
 	must(t, provider.RegisterAll(t.Context(), all))
 	service := follow(t, consumer)

@@ -46,7 +46,8 @@ type Forwarder struct {
 // NewForwarder makes a forwarder.
 func NewForwarder(opts ForwarderOptions) *Forwarder {
 	return &Forwarder{opts: opts, m: opts.Metrics, queue: NewQueue(Limits{
-		Commands: queueCommands, Bytes: queueBytes, BatchCommands: entryCommands, BatchBytes: entryBytes, Deepen: callAt,
+		Commands: queueCommands, Bytes: queueBytes, BatchCommands: entryCommands, BatchBytes: entryBytes,
+		Deepen: callAt, Gather: true,
 	}, forwardCalls)}
 }
 

@@ -32,7 +32,7 @@ const (
 	// and bring each command home no sooner. A call to the leader costs two nodes a little,
 	// and what it brings meanwhile makes the next entry fuller: callAt is less.
 	deepenAt = 32
-	callAt   = 12
+	callAt   = 20
 )
 
 // EnqueueTimeout bounds the wait for room in Raft's own queue. It holds more entries

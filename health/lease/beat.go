@@ -11,7 +11,7 @@ import (
 // instance is unhealthy.
 func (t *Table) Beat(ref registry.LeaseRef, now time.Duration) liveness.Verdict {
 	s := t.slots.at(ref.Number)
-	if s == nil || !s.holds(ref.Grant) {
+	if !s.holds(ref.Grant) {
 		return liveness.BeatStale
 	}
 	s.seen.Store(int64(now))
@@ -34,7 +34,7 @@ func (t *Table) Beat(ref registry.LeaseRef, now time.Duration) liveness.Verdict 
 // what a re-registration needs in order to do without a log entry.
 func (t *Table) Renew(ref registry.LeaseRef, now time.Duration) bool {
 	s := t.slots.at(ref.Number)
-	if s == nil || !s.holds(ref.Grant) {
+	if !s.holds(ref.Grant) {
 		return false
 	}
 	s.seen.Store(int64(now))

@@ -34,7 +34,7 @@ func (t *Table) ClaimEvicts(numbers []uint32, at time.Duration) []Claim {
 // claim sets the flag of each lease that is due before it reads the last renewal again: a
 // beat stores that and then reads the flags, so one of the two sees the other.
 func (t *Table) claim(
-	numbers []uint32, at time.Duration, flag uint32, due func(s *slot, number, state uint32, age, now time.Duration) bool,
+	numbers []uint32, at time.Duration, flag uint32, due func(s slot, number, state uint32, age, now time.Duration) bool,
 ) (claims []Claim) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -49,7 +49,7 @@ func Ages(t *Table, refs []registry.LeaseRef, now time.Duration) []time.Duration
 	ages := make([]time.Duration, 0, len(refs))
 	for _, ref := range refs {
 		s := t.slots.at(ref.Number)
-		if s == nil || !s.holds(ref.Grant) || s.state.Load()&flagUsed == 0 {
+		if !s.holds(ref.Grant) || s.state.Load()&flagUsed == 0 {
 			ages = append(ages, -1)
 			continue
 		}

@@ -6,7 +6,12 @@ import "sync/atomic"
 // moves a slot and readers need no lock.
 const pageSize = 1 << 16
 
-type page [pageSize]slot
+type page struct {
+	scanned [pageSize]scanned
+	granted [pageSize]granted
+}
+
+func (p *page) slot(i uint32) slot { return slot{&p.scanned[i], &p.granted[i]} }
 
 // pages are the slots of a table, by lease number. Reading takes no lock; whoever grows
 // them holds the table's.
@@ -16,13 +21,13 @@ type pages struct {
 	top atomic.Uint32
 }
 
-// at is the slot of a number, nil when no lease ever had it.
-func (p *pages) at(number uint32) *slot {
+// at is the slot of a number, zero when no lease ever had it.
+func (p *pages) at(number uint32) slot {
 	list := p.all()
 	if i := int(number / pageSize); i < len(list) {
-		return &list[i][number%pageSize]
+		return list[i].slot(number % pageSize)
 	}
-	return nil
+	return slot{}
 }
 
 func (p *pages) all() []*page {
@@ -33,7 +38,7 @@ func (p *pages) all() []*page {
 }
 
 // ensure is the slot of a number, with its page made when missing.
-func (p *pages) ensure(number uint32) *slot {
+func (p *pages) ensure(number uint32) slot {
 	list := p.all()
 	need := int(number/pageSize) + 1
 	if need > len(list) {
@@ -48,14 +53,14 @@ func (p *pages) ensure(number uint32) *slot {
 	if number >= p.top.Load() {
 		p.top.Store(number + 1)
 	}
-	return &list[number/pageSize][number%pageSize]
+	return list[number/pageSize].slot(number % pageSize)
 }
 
 // each calls do for every slot, used or not.
-func (p *pages) each(do func(*slot)) {
+func (p *pages) each(do func(slot)) {
 	for _, page := range p.all() {
-		for i := range page {
-			do(&page[i])
+		for i := range uint32(pageSize) {
+			do(page.slot(i))
 		}
 	}
 }

@@ -20,7 +20,7 @@ type rules struct {
 
 // evictable tells whether a lease of that age is to be evicted at lease time now. A
 // lease that the storm guard holds has one more delete timeout.
-func (r *rules) evictable(s *slot, number, state uint32, age, now time.Duration) bool {
+func (r *rules) evictable(s slot, number, state uint32, age, now time.Duration) bool {
 	timeout := s.deleteTimeout()
 	if state&flagHeld != 0 {
 		timeout *= 2
@@ -29,14 +29,14 @@ func (r *rules) evictable(s *slot, number, state uint32, age, now time.Duration)
 }
 
 // flippable tells whether a lease of that age is to become unhealthy at lease time now.
-func (r *rules) flippable(s *slot, number, state uint32, age, now time.Duration) bool {
+func (r *rules) flippable(s slot, number, state uint32, age, now time.Duration) bool {
 	return state&(flagHealthy|flagFlipping) == flagHealthy && age > s.beatTimeout() && r.graceOver(s, number, state, age, now)
 }
 
 // graceOver tells whether a lease has had its grace: it was renewed in this term, or leaders
 // that took it over silent, this one included, have given it that time together. So each of
 // its two timers starts at the smaller of its age and its timeout less what is owed still.
-func (r *rules) graceOver(s *slot, number, state uint32, age, now time.Duration) bool {
+func (r *rules) graceOver(s slot, number, state uint32, age, now time.Duration) bool {
 	if now-age > r.start {
 		return true
 	}
@@ -44,7 +44,7 @@ func (r *rules) graceOver(s *slot, number, state uint32, age, now time.Duration)
 }
 
 // graceUsed is how much grace leaders before this one gave a lease.
-func (r *rules) graceUsed(s *slot, number uint32) time.Duration {
+func (r *rules) graceUsed(s slot, number uint32) time.Duration {
 	ref := s.ref(number)
 	was, _ := r.restored.Of(ref)
 	return was.GraceUsed

@@ -72,8 +72,8 @@ func (t *Table) Scan(now time.Duration, f *Findings) {
 		n := min(left, pageSize)
 		left -= n
 		first := uint32(i) * pageSize
-		for j := range p[:n] {
-			s := &p[j]
+		for j := range n {
+			s := &p.scanned[j]
 			state := s.state.Load()
 			if state&flagUsed == 0 {
 				continue
@@ -81,7 +81,7 @@ func (t *Table) Scan(now time.Duration, f *Findings) {
 			seen := s.seen.Load()
 			age := now - time.Duration(seen)
 			if age > intervalOf(state)-IntervalUnit || seen <= int64(t.rules.start) {
-				t.judge(f, first+uint32(j), s, state, age)
+				t.judge(f, first+j, p.slot(j), state, age)
 			} else if age < -maxFuture {
 				s.seen.CompareAndSwap(seen, int64(now))
 			}
@@ -89,7 +89,7 @@ func (t *Table) Scan(now time.Duration, f *Findings) {
 	}
 }
 
-func (t *Table) judge(f *Findings, number uint32, s *slot, state uint32, age time.Duration) {
+func (t *Table) judge(f *Findings, number uint32, s slot, state uint32, age time.Duration) {
 	switch unseen := f.At - age; {
 	case age > intervalOf(state) || unseen < t.rules.start:
 		if len(f.Candidates) < maxCandidates {

@@ -7,23 +7,32 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// slot is the leader's knowledge of one lease: 32 bytes, two to a cache line, so that a
-// beat touches one line and a scan streams.
+// slot is the leader's knowledge of one lease. Its halves lie in different arrays, because the
+// speed of memory bounds a scan, which reads only the first of them. The zero value is no slot.
 //
 // Any goroutine may store seen; all other fields are written under the table's lock
 // and read without it. Nobody who reads a slot while it is being granted anew acts on
 // what he read: a beat then refreshes a lease that is fresh anyway, and whoever means to
 // propose something claims the lease under the lock first.
 type slot struct {
+	*scanned
+	*granted
+}
+
+type scanned struct {
 	// seen is the lease time of the last beat, or of the grant.
-	seen  atomic.Int64
+	seen atomic.Int64
+	// state holds the flags and, above them, the interval in units.
+	state atomic.Uint32
+	// seq belongs to the grant; here it takes the place of padding.
+	seq atomic.Uint32
+}
+
+type granted struct {
 	index atomic.Uint64
-	seq   atomic.Uint32
 	// beat and expire are the timeouts in milliseconds.
 	beat   atomic.Uint32
 	expire atomic.Uint32
-	// state holds the flags and, above them, the interval in units.
-	state atomic.Uint32
 }
 
 // Flags of a slot's state.
@@ -74,17 +83,17 @@ const MaxSilenceSlack = 500 * time.Millisecond
 // age, once in a silence: enough for two beats of a living instance.
 func graceOf(state uint32) time.Duration { return intervalOf(state) + 2*time.Second }
 
-func (s *slot) ref(number uint32) registry.LeaseRef {
+func (s slot) ref(number uint32) registry.LeaseRef {
 	return registry.LeaseRef{Number: number, Grant: registry.Position{Index: s.index.Load(), Seq: s.seq.Load()}}
 }
 
-func (s *slot) holds(grant registry.Position) bool {
-	return s.index.Load() == grant.Index && s.seq.Load() == grant.Seq
+func (s slot) holds(grant registry.Position) bool {
+	return s != slot{} && s.index.Load() == grant.Index && s.seq.Load() == grant.Seq
 }
 
-func (s *slot) beatTimeout() time.Duration { return time.Duration(s.beat.Load()) * time.Millisecond }
-func (s *slot) deleteTimeout() time.Duration {
+func (s slot) beatTimeout() time.Duration { return time.Duration(s.beat.Load()) * time.Millisecond }
+func (s slot) deleteTimeout() time.Duration {
 	return time.Duration(s.expire.Load()) * time.Millisecond
 }
 
-func (s *slot) age(now time.Duration) time.Duration { return now - time.Duration(s.seen.Load()) }
+func (s slot) age(now time.Duration) time.Duration { return now - time.Duration(s.seen.Load()) }

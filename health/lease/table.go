@@ -96,7 +96,7 @@ func (t *Table) LeaseFlipped(ref registry.LeaseRef, healthy bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.slots.at(ref.Number)
-	if s == nil || !s.holds(ref.Grant) || s.state.Load()&flagUsed == 0 {
+	if !s.holds(ref.Grant) || s.state.Load()&flagUsed == 0 {
 		return
 	}
 	state := s.state.Load()
@@ -114,7 +114,7 @@ func (t *Table) LeaseReleased(ref registry.LeaseRef) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.slots.at(ref.Number)
-	if s == nil || !s.holds(ref.Grant) {
+	if !s.holds(ref.Grant) {
 		return
 	}
 	t.counts.add(s.state.Load(), -1)
@@ -126,7 +126,7 @@ func (t *Table) LeasesReset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.making = false
-	t.slots.each(func(s *slot) { s.state.Store(0) })
+	t.slots.each(func(s slot) { s.state.Store(0) })
 	t.counts.leases.Store(0)
 	t.counts.unhealthy.Store(0)
 }
@@ -143,7 +143,7 @@ func (t *Table) Restart() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := int64(t.clock.Now())
-	t.slots.each(func(s *slot) { s.seen.Store(now) })
+	t.slots.each(func(s slot) { s.seen.Store(now) })
 }
 
 // counts are the numbers of leases and of unhealthy ones among them.

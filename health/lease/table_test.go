@@ -239,7 +239,7 @@ func TestTable_ActsLikeTheRules(t *testing.T) {
 }
 
 func TestSlot_Size(t *testing.T) {
-	if got := unsafe.Sizeof(slot{}); got != 32 {
+	if got := unsafe.Sizeof(page{}) / pageSize; got != 32 {
 		t.Errorf("%d bytes, want 32", got)
 	}
 }

@@ -13,8 +13,22 @@ const MaxLeases = 1 << 24
 // Leases is the table of leases: by number, the instance that the lease keeps. Grant,
 // timeouts and health are those of the instance, so there is one copy of them.
 type Leases struct {
-	slots []LeaseSlot // number-1
-	free  numbers     // of released slots
+	// pages hold the slots from number 1 on. One slice would be copied as it grows, under Apply's lock.
+	pages   []*[leasePage]LeaseSlot
+	highest uint32  // the highest number that has a slot
+	free    numbers // of released slots
+}
+
+const leasePage = 1024
+
+func (l *Leases) slot(number uint32) *LeaseSlot {
+	return &l.pages[(number-1)/leasePage][(number-1)%leasePage]
+}
+
+func (l *Leases) growTo(highest uint32) {
+	for l.highest = highest; len(l.pages)*leasePage < int(highest); {
+		l.pages = append(l.pages, new([leasePage]LeaseSlot))
+	}
 }
 
 // LeaseSlot is an instance that a lease keeps, and its service.
@@ -46,9 +60,10 @@ func LeasesOf(slots []LeaseSlot) (Leases, error) {
 	if highest > MaxLeases {
 		return Leases{}, fmt.Errorf("lease %d is above the limit of %d", highest, MaxLeases)
 	}
-	l := Leases{slots: make([]LeaseSlot, highest)}
+	var l Leases
+	l.growTo(highest)
 	for _, slot := range slots {
-		at := &l.slots[slot.In.Lease-1]
+		at := l.slot(slot.In.Lease)
 		if at.In != nil {
 			return Leases{}, fmt.Errorf("lease %d keeps both %s and %s", slot.In.Lease,
 				at.In.Address.In(at.Key), slot.In.Address.In(slot.Key))
@@ -56,9 +71,9 @@ func LeasesOf(slots []LeaseSlot) (Leases, error) {
 		*at = slot
 	}
 	// Ascending numbers are a heap.
-	for i := range l.slots {
-		if l.slots[i].In == nil {
-			l.free = append(l.free, uint32(i+1))
+	for i := range highest {
+		if l.slot(i+1).In == nil {
+			l.free = append(l.free, i+1)
 		}
 	}
 	return l, nil
@@ -70,33 +85,33 @@ func (l *Leases) Lowest() uint32 {
 	if len(l.free) > 0 {
 		return heap.Pop(&l.free).(uint32)
 	}
-	if len(l.slots) >= MaxLeases {
+	if l.highest >= MaxLeases {
 		return 0
 	}
-	l.slots = append(l.slots, LeaseSlot{})
-	return uint32(len(l.slots))
+	l.growTo(l.highest + 1)
+	return l.highest
 }
 
 // Set makes an instance the one that its lease keeps.
 func (l *Leases) Set(key registry.ServiceKey, in *registry.Instance) {
-	l.slots[in.Lease-1] = LeaseSlot{key, in}
+	*l.slot(in.Lease) = LeaseSlot{key, in}
 }
 
 // Release frees a number that is in use.
 func (l *Leases) Release(number uint32) {
-	l.slots[number-1] = LeaseSlot{}
+	*l.slot(number) = LeaseSlot{}
 	heap.Push(&l.free, number)
 }
 
 // InUse is the number of leases.
-func (l *Leases) InUse() int { return len(l.slots) - len(l.free) }
+func (l *Leases) InUse() int { return int(l.highest) - len(l.free) }
 
 // Get is the slot of a number, without an instance when the number is not in use.
 func (l *Leases) Get(number uint32) LeaseSlot {
-	if number == 0 || uint64(number) > uint64(len(l.slots)) {
+	if number == 0 || number > l.highest {
 		return LeaseSlot{}
 	}
-	return l.slots[number-1]
+	return *l.slot(number)
 }
 
 // At is the instance of one grant of a lease, nil when that is over.
@@ -110,9 +125,9 @@ func (l *Leases) At(number uint32, grant registry.Position) (registry.ServiceKey
 
 // Each calls do for every lease in the order of numbers.
 func (l *Leases) Each(do func(LeaseSlot)) {
-	for _, slot := range l.slots {
-		if slot.In != nil {
-			do(slot)
+	for i := range l.highest {
+		if slot := l.slot(i + 1); slot.In != nil {
+			do(*slot)
 		}
 	}
 }

@@ -2,7 +2,9 @@ package registry
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 )
 
 // Metadata keys that Nacos clients use to set the life of an ephemeral instance,
@@ -48,7 +50,7 @@ func DefaultTimeouts() Timeouts {
 // a timeout lies below the interval (refused by Nacos since 2.0).
 func ParseTimeouts(m Metadata) (t Timeouts, bad []string, err error) {
 	t = DefaultTimeouts()
-	if len(m) == 0 {
+	if !slices.ContainsFunc(m, func(p Pair) bool { return strings.HasPrefix(p.Key, "preserved.") }) {
 		return t, nil, nil
 	}
 	for _, f := range []struct {

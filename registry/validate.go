@@ -37,13 +37,14 @@ func ValidateServiceKey(k ServiceKey) error {
 	if !Plain(k.Namespace) {
 		return Invalid("namespaceId", k.Namespace, "holds control characters or is not UTF-8")
 	}
-	if len(k.Group()) > MaxGroup {
-		return TooLong("groupName", k.Group(), MaxGroup)
+	group, rest, _ := strings.Cut(k.Grouped, groupSeparator)
+	if len(group) > MaxGroup {
+		return TooLong("groupName", group, MaxGroup)
 	}
-	if len(k.Grouped)-len(k.Group())-len(groupSeparator) > MaxName {
+	if len(rest) > MaxName {
 		return TooLong("serviceName", k.Name(), MaxName)
 	}
-	if !strings.Contains(k.Grouped, groupSeparator) || k.Group() == "" || k.Name() == "" {
+	if group == "" || rest == "" || strings.HasPrefix(rest, groupSeparator) {
 		return Invalid("serviceName", k.Grouped, "must be group@@name, both not empty")
 	}
 	if !onlyRunes(k.Grouped, namePunctuation) {
@@ -198,17 +199,17 @@ func ValidateIP(ip string) error {
 
 // malformed is why a text is neither an IP address nor a host name, "" when it is one.
 func malformed(ip string) string {
+	a, err := netip.ParseAddr(ip)
 	switch {
+	case a.Is4():
 	case strings.ContainsAny(ip, "[]"):
 		return "must be without brackets"
 	case strings.Contains(ip, ":"):
-		if a, err := netip.ParseAddr(ip); err != nil || !a.Is6() || !onlyRunes(a.Zone(), "._-") {
+		if err != nil || !a.Is6() || !onlyRunes(a.Zone(), "._-") {
 			return "is neither an IPv6 address nor a host name; a port does not belong here"
 		}
 	case numeric(ip):
-		if a, err := netip.ParseAddr(ip); err != nil || !a.Is4() {
-			return "is not an IPv4 address"
-		}
+		return "is not an IPv4 address"
 	case !hostName(ip):
 		return "must be an IP address or a host name"
 	}
@@ -247,12 +248,13 @@ func validateLoggedIP(ip string) error {
 	}
 	a, err := netip.ParseAddr(ip)
 	switch {
+	case a.Is4():
 	case !utf8.ValidString(ip):
 		return Invalid("ip", ip, "is not UTF-8")
 	case strings.ContainsAny(ip, "[]"),
 		strings.Contains(ip, ":") && (err != nil || !a.Is6()),
 		!strings.Contains(ip, ":") && strings.Contains(ip, "%"),
-		numeric(ip) && (err != nil || !a.Is4()):
+		numeric(ip):
 		return ValidateIP(ip)
 	}
 	return nil

@@ -67,6 +67,11 @@ func (s *server) Propose(ctx context.Context, req *peerpb.ProposeRequest) (*peer
 	return resp, nil
 }
 
+// ProposeStream is Propose for one batch after the other.
+func (s *server) ProposeStream(stream peerpb.Peer_ProposeStreamServer) error {
+	return transport.ServeCalls(stream, s.Propose)
+}
+
 // decodeBatch takes a request apart. The commands are decoded here, before they are
 // proposed: one that cannot be read would stop every node once it is in the log.
 func decodeBatch(req *peerpb.ProposeRequest, now time.Time) ([]proposer.Pending, error) {
@@ -209,6 +214,11 @@ func (s *server) Ask(ctx context.Context, req *peerpb.AskRequest) (*peerpb.AskRe
 // Term tells this node's term.
 func (s *server) Term(context.Context, *peerpb.TermRequest) (*peerpb.TermResponse, error) {
 	return readindex.Term(s.node.local), nil
+}
+
+// TermStream is Term for one check after the other.
+func (s *server) TermStream(stream peerpb.Peer_TermStreamServer) error {
+	return transport.ServeCalls(stream, s.Term)
 }
 
 // Commits hears of commits from the leader, and answers how far this node has applied.

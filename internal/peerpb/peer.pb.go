@@ -2080,7 +2080,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x03(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x03 \x03(\x04R\x05epoch\x12\x15\n" +
 	"\x06age_ms\x18\x04 \x03(\rR\x05ageMs\x12\"\n" +
-	"\rgrace_used_ms\x18\x05 \x03(\rR\vgraceUsedMs2\xb4\x05\n" +
+	"\rgrace_used_ms\x18\x05 \x03(\rR\vgraceUsedMs2\xdf\x06\n" +
 	"\x04Peer\x12N\n" +
 	"\aPropose\x12 .rollcall.peer.v1.ProposeRequest\x1a!.rollcall.peer.v1.ProposeResponse\x12T\n" +
 	"\tReadIndex\x12\".rollcall.peer.v1.ReadIndexRequest\x1a#.rollcall.peer.v1.ReadIndexResponse\x12H\n" +
@@ -2089,7 +2089,10 @@ const file_peer_proto_rawDesc = "" +
 	"\x05Hello\x12\x1e.rollcall.peer.v1.HelloRequest\x1a\x1f.rollcall.peer.v1.HelloResponse\x12E\n" +
 	"\x04Join\x12\x1d.rollcall.peer.v1.JoinRequest\x1a\x1e.rollcall.peer.v1.JoinResponse\x12M\n" +
 	"\aCommits\x12\x1e.rollcall.peer.v1.CommitNotice\x1a\x1e.rollcall.peer.v1.CommitAnswer(\x010\x01\x12E\n" +
-	"\x04Term\x12\x1d.rollcall.peer.v1.TermRequest\x1a\x1e.rollcall.peer.v1.TermResponse\x12B\n" +
+	"\x04Term\x12\x1d.rollcall.peer.v1.TermRequest\x1a\x1e.rollcall.peer.v1.TermResponse\x12X\n" +
+	"\rProposeStream\x12 .rollcall.peer.v1.ProposeRequest\x1a!.rollcall.peer.v1.ProposeResponse(\x010\x01\x12O\n" +
+	"\n" +
+	"TermStream\x12\x1d.rollcall.peer.v1.TermRequest\x1a\x1e.rollcall.peer.v1.TermResponse(\x010\x01\x12B\n" +
 	"\x03Ask\x12\x1c.rollcall.peer.v1.AskRequest\x1a\x1d.rollcall.peer.v1.AskResponseB1Z/github.com/rollcall-io/rollcall/internal/peerpbb\x06proto3"
 
 var (
@@ -2164,18 +2167,22 @@ var file_peer_proto_depIdxs = []int32{
 	18, // 24: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
 	20, // 25: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
 	22, // 26: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
-	24, // 27: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
-	3,  // 28: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
-	8,  // 29: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
-	11, // 30: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
-	14, // 31: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
-	17, // 32: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
-	19, // 33: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
-	21, // 34: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
-	23, // 35: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
-	25, // 36: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
-	28, // [28:37] is the sub-list for method output_type
-	19, // [19:28] is the sub-list for method input_type
+	2,  // 27: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
+	22, // 28: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
+	24, // 29: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
+	3,  // 30: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
+	8,  // 31: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
+	11, // 32: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
+	14, // 33: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
+	17, // 34: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
+	19, // 35: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
+	21, // 36: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
+	23, // 37: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
+	3,  // 38: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
+	23, // 39: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
+	25, // 40: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
+	30, // [30:41] is the sub-list for method output_type
+	19, // [19:30] is the sub-list for method input_type
 	19, // [19:19] is the sub-list for extension type_name
 	19, // [19:19] is the sub-list for extension extendee
 	0,  // [0:19] is the sub-list for field type_name

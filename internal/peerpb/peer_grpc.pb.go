@@ -11,6 +11,7 @@ package peerpb
 
 import (
 	context "context"
+
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -22,15 +23,17 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Peer_Propose_FullMethodName   = "/rollcall.peer.v1.Peer/Propose"
-	Peer_ReadIndex_FullMethodName = "/rollcall.peer.v1.Peer/ReadIndex"
-	Peer_Beats_FullMethodName     = "/rollcall.peer.v1.Peer/Beats"
-	Peer_Progress_FullMethodName  = "/rollcall.peer.v1.Peer/Progress"
-	Peer_Hello_FullMethodName     = "/rollcall.peer.v1.Peer/Hello"
-	Peer_Join_FullMethodName      = "/rollcall.peer.v1.Peer/Join"
-	Peer_Commits_FullMethodName   = "/rollcall.peer.v1.Peer/Commits"
-	Peer_Term_FullMethodName      = "/rollcall.peer.v1.Peer/Term"
-	Peer_Ask_FullMethodName       = "/rollcall.peer.v1.Peer/Ask"
+	Peer_Propose_FullMethodName       = "/rollcall.peer.v1.Peer/Propose"
+	Peer_ReadIndex_FullMethodName     = "/rollcall.peer.v1.Peer/ReadIndex"
+	Peer_Beats_FullMethodName         = "/rollcall.peer.v1.Peer/Beats"
+	Peer_Progress_FullMethodName      = "/rollcall.peer.v1.Peer/Progress"
+	Peer_Hello_FullMethodName         = "/rollcall.peer.v1.Peer/Hello"
+	Peer_Join_FullMethodName          = "/rollcall.peer.v1.Peer/Join"
+	Peer_Commits_FullMethodName       = "/rollcall.peer.v1.Peer/Commits"
+	Peer_Term_FullMethodName          = "/rollcall.peer.v1.Peer/Term"
+	Peer_ProposeStream_FullMethodName = "/rollcall.peer.v1.Peer/ProposeStream"
+	Peer_TermStream_FullMethodName    = "/rollcall.peer.v1.Peer/TermStream"
+	Peer_Ask_FullMethodName           = "/rollcall.peer.v1.Peer/Ask"
 )
 
 // PeerClient is the client API for Peer service.
@@ -54,6 +57,10 @@ type PeerClient interface {
 	Commits(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[CommitNotice, CommitAnswer], error)
 	// Term tells a node's Raft term, to prove that nobody else was elected.
 	Term(ctx context.Context, in *TermRequest, opts ...grpc.CallOption) (*TermResponse, error)
+	// ProposeStream and TermStream carry one call of Propose or Term after the other. A member that
+	// does not know them gets the unary calls.
+	ProposeStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[ProposeRequest, ProposeResponse], error)
+	TermStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[TermRequest, TermResponse], error)
 	// Ask puts a question about what a node knows alone, such as its subscribers.
 	Ask(ctx context.Context, in *AskRequest, opts ...grpc.CallOption) (*AskResponse, error)
 }
@@ -149,6 +156,32 @@ func (c *peerClient) Term(ctx context.Context, in *TermRequest, opts ...grpc.Cal
 	return out, nil
 }
 
+func (c *peerClient) ProposeStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[ProposeRequest, ProposeResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[1], Peer_ProposeStream_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ProposeRequest, ProposeResponse]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Peer_ProposeStreamClient = grpc.BidiStreamingClient[ProposeRequest, ProposeResponse]
+
+func (c *peerClient) TermStream(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[TermRequest, TermResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[2], Peer_TermStream_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[TermRequest, TermResponse]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Peer_TermStreamClient = grpc.BidiStreamingClient[TermRequest, TermResponse]
+
 func (c *peerClient) Ask(ctx context.Context, in *AskRequest, opts ...grpc.CallOption) (*AskResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(AskResponse)
@@ -180,6 +213,10 @@ type PeerServer interface {
 	Commits(grpc.BidiStreamingServer[CommitNotice, CommitAnswer]) error
 	// Term tells a node's Raft term, to prove that nobody else was elected.
 	Term(context.Context, *TermRequest) (*TermResponse, error)
+	// ProposeStream and TermStream carry one call of Propose or Term after the other. A member that
+	// does not know them gets the unary calls.
+	ProposeStream(grpc.BidiStreamingServer[ProposeRequest, ProposeResponse]) error
+	TermStream(grpc.BidiStreamingServer[TermRequest, TermResponse]) error
 	// Ask puts a question about what a node knows alone, such as its subscribers.
 	Ask(context.Context, *AskRequest) (*AskResponse, error)
 	mustEmbedUnimplementedPeerServer()
@@ -215,6 +252,12 @@ func (UnimplementedPeerServer) Commits(grpc.BidiStreamingServer[CommitNotice, Co
 }
 func (UnimplementedPeerServer) Term(context.Context, *TermRequest) (*TermResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Term not implemented")
+}
+func (UnimplementedPeerServer) ProposeStream(grpc.BidiStreamingServer[ProposeRequest, ProposeResponse]) error {
+	return status.Error(codes.Unimplemented, "method ProposeStream not implemented")
+}
+func (UnimplementedPeerServer) TermStream(grpc.BidiStreamingServer[TermRequest, TermResponse]) error {
+	return status.Error(codes.Unimplemented, "method TermStream not implemented")
 }
 func (UnimplementedPeerServer) Ask(context.Context, *AskRequest) (*AskResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Ask not implemented")
@@ -373,6 +416,20 @@ func _Peer_Term_Handler(srv interface{}, ctx context.Context, dec func(interface
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Peer_ProposeStream_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(PeerServer).ProposeStream(&grpc.GenericServerStream[ProposeRequest, ProposeResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Peer_ProposeStreamServer = grpc.BidiStreamingServer[ProposeRequest, ProposeResponse]
+
+func _Peer_TermStream_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(PeerServer).TermStream(&grpc.GenericServerStream[TermRequest, TermResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Peer_TermStreamServer = grpc.BidiStreamingServer[TermRequest, TermResponse]
+
 func _Peer_Ask_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(AskRequest)
 	if err := dec(in); err != nil {
@@ -435,6 +492,18 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "Commits",
 			Handler:       _Peer_Commits_Handler,
+			ServerStreams: true,
+			ClientStreams: true,
+		},
+		{
+			StreamName:    "ProposeStream",
+			Handler:       _Peer_ProposeStream_Handler,
+			ServerStreams: true,
+			ClientStreams: true,
+		},
+		{
+			StreamName:    "TermStream",
+			Handler:       _Peer_TermStream_Handler,
 			ServerStreams: true,
 			ClientStreams: true,
 		},

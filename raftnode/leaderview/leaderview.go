@@ -23,11 +23,17 @@ type View struct {
 	// Self tells that this node leads and takes commands.
 	Self bool
 
-	replaced chan struct{}
+	valid   context.Context // ends when a newer view is there
+	replace context.CancelFunc
 }
 
 // Replaced is closed when a newer view is there.
-func (v *View) Replaced() <-chan struct{} { return v.replaced }
+func (v *View) Replaced() <-chan struct{} { return v.valid.Done() }
+
+func newView(v View) *View {
+	v.valid, v.replace = context.WithCancel(context.Background())
+	return &v
+}
 
 func (v *View) same(o *View) bool {
 	return v.ID == o.ID && v.Address == o.Address && v.Term == o.Term && v.Self == o.Self
@@ -63,7 +69,7 @@ type Observer struct {
 // without one. At most maxWaiting callers wait in Await, none after stopped is closed.
 func New(local *member.Local, leads func() uint64, maxWaiting int, stopped <-chan struct{}) *Observer {
 	o := &Observer{local: local, leads: leads, stopped: stopped, maxWaiting: maxWaiting}
-	o.current.Store(&View{replaced: make(chan struct{})})
+	o.current.Store(newView(View{}))
 	return o
 }
 
@@ -82,9 +88,8 @@ func (o *Observer) Refresh() {
 	if old.same(&next) {
 		return
 	}
-	next.replaced = make(chan struct{})
-	o.current.Store(&next)
-	close(old.replaced)
+	o.current.Store(newView(next))
+	old.replace()
 }
 
 // look builds the view from what Raft says. While this node leads for Raft but takes no

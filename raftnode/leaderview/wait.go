@@ -30,7 +30,7 @@ func (o *Observer) Await(ctx context.Context, v *View) *registry.Error {
 	}
 	defer o.waiting.Add(-1)
 	select {
-	case <-v.replaced:
+	case <-v.Replaced():
 		return nil
 	case <-o.stopped:
 		return registry.ErrShuttingDown
@@ -44,7 +44,7 @@ func (o *Observer) Pause(ctx context.Context, v *View) bool {
 	timer := time.NewTimer(RetryPause)
 	defer timer.Stop()
 	select {
-	case <-v.replaced:
+	case <-v.Replaced():
 		return true
 	case <-timer.C:
 		return true
@@ -57,25 +57,40 @@ func (o *Observer) Pause(ctx context.Context, v *View) bool {
 // returns ends the watch and waits for its end.
 func (o *Observer) CancelWhenReplaced(v *View, cancel func()) (stop func()) {
 	quit, ended := make(chan struct{}), make(chan struct{})
-	go func() {
+	watch := func() {
 		defer close(ended)
-		for now := v; ; now = o.Load() {
-			if now != v && now.Succeeds(v) {
-				break
-			}
-			select {
-			case <-quit:
-				return
-			case <-now.replaced:
-			}
-		}
-		timer := time.NewTimer(replacedGrace)
-		defer timer.Stop()
-		select {
-		case <-quit:
-		case <-timer.C:
+		if o.awaitSuccessor(v, quit) {
 			cancel()
 		}
-	}()
-	return func() { close(quit); <-ended }
+	}
+	// Nearly every call ends under the view that it began with, and so needs no goroutine.
+	unstarted := func() bool { return false }
+	if v == o.Load() {
+		unstarted = context.AfterFunc(v.valid, watch)
+	} else {
+		go watch()
+	}
+	return func() {
+		if close(quit); !unstarted() {
+			<-ended
+		}
+	}
+}
+
+// awaitSuccessor waits until another leader than v's has been known for replacedGrace. It returns
+// false when quit is closed first.
+func (o *Observer) awaitSuccessor(v *View, quit <-chan struct{}) bool {
+	for now := o.Load(); !now.Succeeds(v); now = o.Load() {
+		select {
+		case <-quit:
+			return false
+		case <-now.Replaced():
+		}
+	}
+	select {
+	case <-quit:
+		return false
+	case <-time.After(replacedGrace):
+		return true
+	}
 }

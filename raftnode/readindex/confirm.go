@@ -19,31 +19,22 @@ import (
 // append that was sent before for one to the check. After a pause of the process such
 // answers lie ready, from the time before others were elected.
 func (r *Reader) confirmLeadership(ctx context.Context, now *raft.Raft, term uint64) error {
-	ctx, cancel := context.WithTimeout(ctx, r.opts.CheckTimeout)
-	defer cancel()
-	voters, others := 0, 0
-	terms := make(chan uint64)
+	var others []raft.Server
+	voters := 0
 	for _, s := range r.opts.Local.Servers() {
 		if s.Suffrage != raft.Voter {
 			continue
 		}
-		if voters++; s.ID == r.opts.Local.ID() {
-			continue
-		}
-		others++
-		go func() { terms <- r.termOf(ctx, s) }()
-	}
-	agreed := 1 // this node, looked at last
-	for range others {
-		if <-terms == term {
-			agreed++
-		}
-		if 2*agreed > voters {
-			cancel() // the rest is not waited for by its answers, only for its end
+		if voters++; s.ID != r.opts.Local.ID() {
+			others = append(others, s)
 		}
 	}
-	if 2*agreed <= voters {
-		return registry.ErrNotLeader.Because(fmt.Sprintf("leadership check: %d of %d voters confirm it", agreed, voters))
+	need := voters/2 + 1 - (voters - len(others)) // this node, if it votes, is looked at last
+	agreed := r.quorum.ask(ctx, others, need, func(ctx context.Context, s raft.Server) bool {
+		return r.termOf(ctx, s) == term
+	})
+	if agreed < need {
+		return registry.ErrNotLeader.Because(fmt.Sprintf("leadership check: %d other voters confirm it, %d must", agreed, need))
 	}
 	if now.State() != raft.Leader || now.CurrentTerm() != term {
 		return registry.ErrNotLeader.Because("leadership check: another term")

@@ -39,6 +39,7 @@ type Reader struct {
 	verifies prometheus.Counter
 	verifier *singleRound
 	remote   *singleRound
+	quorum   quorum // used by the verifier
 }
 
 // New makes a reader. Nothing is answered before Run.
@@ -46,6 +47,7 @@ func New(opts Options) *Reader {
 	r := &Reader{opts: opts, verifies: promauto.With(opts.Metrics).NewCounter(prometheus.CounterOpts{
 		Name: "rollcall_raft_verify_total", Help: "Leadership checks.",
 	})}
+	r.quorum.timeout = opts.CheckTimeout
 	r.verifier, r.remote = newSingleRound(r.verify), newSingleRound(r.askLeader)
 	return r
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -29,16 +30,29 @@ type Peers struct {
 	mux *mux.Mux
 
 	mu     sync.Mutex
-	conns  map[string]*grpc.ClientConn
+	conns  map[string]*peerConn
 	closed bool
 }
 
+// peerConn is the way to one address. gRPC connects it again when its TCP connection breaks.
+type peerConn struct {
+	*grpc.ClientConn
+	current atomic.Pointer[streamingClient] // of the last TCP connection
+}
+
+// reconnected gives up the streams of the connection before.
+func (c *peerConn) reconnected() {
+	if old := c.current.Swap(newStreamingClient(peerpb.NewPeerClient(c))); old != nil {
+		old.close()
+	}
+}
+
 // NewPeers makes the connections of a node; none is dialled before it is used.
-func NewPeers(m *mux.Mux) *Peers { return &Peers{mux: m, conns: make(map[string]*grpc.ClientConn)} }
+func NewPeers(m *mux.Mux) *Peers { return &Peers{mux: m, conns: make(map[string]*peerConn)} }
 
 var errPeersClosed = errors.New("calls to peers are closed")
 
-func (p *Peers) conn(address string) (*grpc.ClientConn, error) {
+func (p *Peers) conn(address string) (*peerConn, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
@@ -47,6 +61,7 @@ func (p *Peers) conn(address string) (*grpc.ClientConn, error) {
 	if c := p.conns[address]; c != nil {
 		return c, nil
 	}
+	peer := new(peerConn)
 	c, err := grpc.NewClient("passthrough:///"+address,
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // the mux secures the connection
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
@@ -54,6 +69,7 @@ func (p *Peers) conn(address string) (*grpc.ClientConn, error) {
 			if err != nil {
 				return nil, err
 			}
+			peer.reconnected()
 			return c, nil
 		}),
 		grpc.WithConnectParams(grpc.ConnectParams{
@@ -72,8 +88,9 @@ func (p *Peers) conn(address string) (*grpc.ClientConn, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.conns[address] = c
-	return c, nil
+	peer.ClientConn = c
+	p.conns[address] = peer
+	return peer, nil
 }
 
 // Client is for calls that may be repeated: it fails at once when there is no connection.
@@ -96,7 +113,7 @@ func (p *Peers) Connected(ctx context.Context, address string) (peerpb.PeerClien
 	for {
 		state := c.GetState()
 		if state == connectivity.Ready {
-			return peerpb.NewPeerClient(c), nil
+			return c.current.Load(), nil
 		}
 		if state == connectivity.Idle {
 			c.Connect()

@@ -23,11 +23,11 @@ func TestQueue_FewCommandsWaitForTheBatchUnderWay(t *testing.T) {
 	if got := len(q.take(time.Now())); got != 2 {
 		t.Fatalf("%d items of the clients went when enough waited, want 2", got)
 	}
-	q.ended(ending{items: 1})
+	q.ended(1, 0)
 	if got := q.take(time.Now()); got != nil {
 		t.Fatalf("%d items went while one batch is still under way", len(got))
 	}
-	q.ended(ending{items: 2})
+	q.ended(2, 0)
 	if got := len(q.take(time.Now())); got != 1 {
 		t.Fatalf("%d items went once nothing was under way, want 1", got)
 	}
@@ -48,8 +48,8 @@ func TestQueue_ManyWaitForAsManyAsAreUnderWay(t *testing.T) {
 			t.Fatalf("%d more: a batch of %d, want %d", step.come, got, step.sent)
 		}
 	}
-	q.ended(ending{items: 10})
-	q.ended(ending{items: 8})
+	q.ended(10, 0)
+	q.ended(8, 0)
 	for range 7 {
 		put(q, Client, 1)
 	}

@@ -2,8 +2,7 @@
 // batches that travel together, log entries on the leader and calls to the leader on the
 // others, and finds out which of the two a command needs.
 //
-// A Queue holds what waits, bounded; Run sends it. There is no timer: while fewer than
-// the allowed number of batches are on their way, what waits is sent at once, so an
-// idle node adds no delay; under load batches grow by themselves. Its goroutines are those
-// of Queue.Run, which the caller starts and ends.
+// A Queue holds what waits, bounded; Run sends it. A quiet queue sends at once, so an idle node
+// adds no delay; a busy one gathers commands for a few milliseconds. Its goroutines are those of
+// Queue.Run, which the caller starts and ends.
 package proposer

@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
-	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
@@ -47,7 +46,7 @@ type Forwarder struct {
 func NewForwarder(opts ForwarderOptions) *Forwarder {
 	return &Forwarder{opts: opts, m: opts.Metrics, queue: NewQueue(Limits{
 		Commands: queueCommands, Bytes: queueBytes, BatchCommands: entryCommands, BatchBytes: entryBytes,
-		Deepen: callAt, Gather: true,
+		Deepen: deepenAt, Gather: gatherMax,
 	}, forwardCalls)}
 }
 
@@ -61,11 +60,10 @@ func (f *Forwarder) Waiting() int { return f.queue.Len(Client) }
 func (f *Forwarder) End() { f.queue.Close(registry.ErrShuttingDown) }
 
 // Forward hands one command to the leader and waits for its outcome.
-func (f *Forwarder) Forward(ctx context.Context, encoded []byte) peermsg.Outcome {
+func (f *Forwarder) Forward(ctx context.Context, p *Pending) peermsg.Outcome {
 	g := NewGroup(1)
-	g.Items[0].Encoded = encoded
-	g.Items[0].Deadline, _ = ctx.Deadline()
-	g.Items[0].Trace = tracing.Parent(ctx)
+	it := &g.Items[0]
+	it.Encoded, it.Deadline, it.Trace = p.Encoded, p.Deadline, p.Trace
 	f.queue.Put(g, Client)
 	outcomes, err := g.Wait(ctx)
 	if err != nil {

@@ -5,52 +5,48 @@ import (
 )
 
 const (
-	// gatherFrom is how many items the last batch must have had for the next to wait.
+	// gatherFrom is the smallest batch that is worth a wait.
 	gatherFrom = 8
-	// gatherShare times the wait is at most what the last batch took.
-	gatherShare = 2
-	// gatherMax bounds the wait on slow disks and long ways.
-	gatherMax = time.Millisecond
-	// gatherLooks is how often a wait looks whether they came.
-	gatherLooks = 4
+	// gatherFactor bounds the wait by a multiple of what the last batch took.
+	gatherFactor = 4
 )
 
-// ending is the end of a batch.
-type ending struct {
-	items int
-	took  time.Duration
-	at    time.Time
+// gathering is group commit: after a busy batch, the next one waits until as many commands have
+// arrived as were answered. A batch costs a sync and several messages on every node however little
+// it holds, and callers that once split into several batches would stay split. A quiet queue never
+// waits. The queue's lock guards it.
+type gathering struct {
+	expected int         // answers that no arrival has made up for
+	timer    *time.Timer // ends the wait; nil before the first
 }
 
-// gather waits, when a batch of many items has just ended, for those whom it answered to
-// come again: sent at once, the next batch would hold only what came while the last was
-// under way, and a batch costs its work on every node however little it holds. The wait
-// ends when they are there, or enough for a batch to go beside others. Where few items
-// come, and after a pause, there is none.
-func (q *Queue) gather() {
-	q.mu.Lock()
-	n, busy, last := q.waitingLocked(), q.underway > 0, q.last
-	q.mu.Unlock()
-	wait := min(last.took/gatherShare, gatherMax)
-	if busy || n == 0 || last.items < gatherFrom || time.Since(last.at) > wait {
-		return
-	}
-	enough := min(n+last.items, q.limits.Deepen)
-	for range gatherLooks {
-		if n >= enough {
-			return
-		}
-		time.Sleep(wait / gatherLooks)
-		n = q.waiting()
+func (g *gathering) answered(n int) { g.expected += n }
+func (g *gathering) arrived(n int)  { g.expected = max(0, g.expected-n) }
+func (g *gathering) over() bool     { return g.expected == 0 }
+
+func (g *gathering) stop() {
+	g.expected = 0
+	if g.timer != nil {
+		g.timer.Stop()
 	}
 }
 
-func (q *Queue) waiting() int {
+// gather begins the wait after a batch that took so long. The lock is held.
+func (q *Queue) gather(took time.Duration) {
+	g, wait := &q.gathering, min(gatherFactor*took, q.limits.Gather)
+	switch {
+	case g.over() || wait <= 0 || q.waitingLocked()+g.expected < gatherFrom:
+		g.stop()
+	case g.timer == nil:
+		g.timer = time.AfterFunc(wait, q.stopGathering)
+	default:
+		g.timer.Reset(wait)
+	}
+}
+
+func (q *Queue) stopGathering() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.waitingLocked()
-}
-
-func (q *Queue) waitingLocked() int {
-	return len(q.lines[Client].items) + len(q.lines[Background].items)
+	q.gathering.stop()
+	q.signal()
 }

@@ -25,7 +25,7 @@ func callers(q *Queue, n int, pause func(i int) time.Duration, stop *atomic.Bool
 
 // serve runs a queue for a second of the bubble's time, with callers, each batch taking so
 // long, and returns the sizes of its batches.
-func serve(t *testing.T, n int, took time.Duration, pause func(i int) time.Duration, gather bool) (sizes []int) {
+func serve(t *testing.T, n int, took time.Duration, pause func(i int) time.Duration, gather time.Duration) (sizes []int) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		q := NewQueue(Limits{Commands: 1000, Bytes: 10000, BatchCommands: 256, BatchBytes: 10000, Deepen: 64, Gather: gather}, 4)
@@ -61,71 +61,50 @@ func mean(sizes []int) float64 {
 }
 
 // Those whom a batch answers come again one after the other, within a millisecond.
-func TestGather_WaitsForThoseWhoComeAgain(t *testing.T) {
+func TestGather_CallersThatComeAgainShareOneBatch(t *testing.T) {
 	pause := func(i int) time.Duration { return time.Duration(100+15*i) * time.Microsecond }
-	plain, gathered := mean(serve(t, 48, 3*time.Millisecond, pause, false)), mean(serve(t, 48, 3*time.Millisecond, pause, true))
-	if gathered < 1.3*plain {
-		t.Errorf("batches of %.1f commands with gathering, %.1f without", gathered, plain)
+	plain, gathered := mean(serve(t, 48, 3*time.Millisecond, pause, 0)), mean(serve(t, 48, 3*time.Millisecond, pause, gatherMax))
+	if plain > 30 || gathered < 47 {
+		t.Errorf("48 callers: batches of %.1f commands with gathering, %.1f without", gathered, plain)
 	}
 }
 
-func TestGather_FewCallersWaitForNothing(t *testing.T) {
-	none := func(int) time.Duration { return 100 * time.Microsecond }
-	for _, n := range []int{1, 4} {
-		plain, gathered := serve(t, n, 3*time.Millisecond, none, false), serve(t, n, 3*time.Millisecond, none, true)
-		if len(gathered) != len(plain) {
-			t.Errorf("%d callers: %d batches in a second with gathering, %d without", n, len(gathered), len(plain))
-		}
-	}
-}
-
-// A command that comes a while after the last batch goes at once, however many were in it.
-func TestGather_NotAfterAPause(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		q := NewQueue(Limits{Commands: 1000, Bytes: 10000, BatchCommands: 256, BatchBytes: 10000, Deepen: 64, Gather: true}, 4)
-		q.ended(ending{items: 50, took: 3 * time.Millisecond, at: time.Now()})
-		time.Sleep(10 * time.Millisecond)
-		put(q, Client, 1)
-		began := time.Now()
-		q.gather()
-		if waited := time.Since(began); waited != 0 {
-			t.Errorf("waited %v", waited)
-		}
-	})
-}
-
-// The wait ends when those who were answered are there, or enough for a batch to go beside
-// others, and never lasts over its bound.
-func TestGather_Bounded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		q := NewQueue(Limits{Commands: 1000, Bytes: 10000, BatchCommands: 256, BatchBytes: 10000, Deepen: 64, Gather: true}, 4)
-		put(q, Client, 1)
-		wait := func(last int) time.Duration {
-			q.last = ending{items: last, took: time.Minute, at: time.Now()}
-			began := time.Now()
-			q.gather()
-			return time.Since(began)
-		}
-		if waited := wait(50); waited != gatherMax {
-			t.Errorf("waited %v though nobody came, want %v", waited, gatherMax)
-		}
-		ended := make(chan struct{})
-		go func() {
-			defer close(ended)
-			for range 10 {
-				time.Sleep(10 * time.Microsecond)
-				put(q, Client, 1)
+func TestGather_Delay(t *testing.T) {
+	const ms = time.Millisecond
+	for name, row := range map[string]struct {
+		answered    int
+		took, pause time.Duration
+		arriving    int
+		want        time.Duration
+	}{
+		"few callers":              {gatherFrom - 1, time.Second, 0, 1, 0},
+		"all came again":           {50, time.Second, 0, 50, 0},
+		"enough for a batch":       {200, time.Second, 0, deepenAt, 0},
+		"some stay away":           {50, time.Second, 0, 49, gatherMax},
+		"after a quick batch":      {50, ms / 4, 0, 1, gatherFactor * ms / 4},
+		"counted from the answers": {50, time.Second, ms, 1, gatherMax - ms},
+		"after a pause":            {50, time.Second, 2 * gatherMax, 1, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			q := NewQueue(Limits{Commands: 1000, Bytes: 10000, BatchCommands: 256, BatchBytes: 10000, Deepen: deepenAt, Gather: gatherMax}, 4)
+			go q.Run(t.Context(), func(items []*Item) func() {
+				return func() {
+					time.Sleep(row.took)
+					q.Finish(items, func(int) peermsg.Outcome { return peermsg.Outcome{} })
+				}
+			})
+			write := func(n int) time.Duration {
+				began, g := time.Now(), NewGroup(n)
+				q.Put(g, Client)
+				<-g.done
+				synctest.Wait()
+				return time.Since(began) - row.took
 			}
-		}()
-		if waited := wait(10); waited != gatherMax/gatherLooks {
-			t.Errorf("waited %v though all came at once", waited)
-		}
-		<-ended
-		for range 60 {
-			put(q, Client, 1)
-		}
-		if waited := wait(50); waited != 0 {
-			t.Errorf("waited %v though enough waited", waited)
-		}
-	})
+			write(row.answered)
+			time.Sleep(row.pause)
+			if got := write(row.arriving); got != row.want {
+				t.Errorf("%s: delayed by %v, want %v", name, got, row.want)
+			}
+		})
+	}
 }

@@ -2,6 +2,7 @@ package proposer
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
@@ -101,7 +102,7 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcom
 			break
 		}
 	}
-	if !candidates || r.opts.Verify(ctx) != nil {
+	if !candidates || r.verify(ctx, commands) != nil {
 		return 0
 	}
 	count := 0
@@ -113,6 +114,14 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcom
 	}
 	r.m.unchanged.Add(float64(count))
 	return count
+}
+
+// verify checks leadership in the time that the commands have.
+func (r *Router) verify(ctx context.Context, commands []Pending) error {
+	last := slices.MaxFunc(commands, func(a, b Pending) int { return a.Deadline.Compare(b.Deadline) })
+	ctx, cancel := context.WithDeadline(ctx, last.Deadline)
+	defer cancel()
+	return r.opts.Verify(ctx)
 }
 
 func (r *Router) unchanged(cmd command.Command) (command.Result, bool) {

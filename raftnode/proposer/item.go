@@ -62,14 +62,35 @@ func (it *Item) Complete(o peermsg.Outcome) {
 	}
 }
 
-// Wait waits for all items and returns their outcomes in order. When ctx ends before,
-// items that were not sent yet never will be, and the error tells what is known:
-// registry.ErrTimeout if nothing was sent, else registry.ErrUncertain.
-func (g *Group) Wait(ctx context.Context) ([]peermsg.Outcome, error) {
+// await reports whether all items were completed before the end of ctx and their last deadline.
+func (g *Group) await(ctx context.Context) bool {
+	var last time.Time
+	for i := range g.Items {
+		if g.Items[i].Deadline.After(last) {
+			last = g.Items[i].Deadline
+		}
+	}
+	var expired <-chan time.Time
+	if !last.IsZero() {
+		timer := time.NewTimer(time.Until(last))
+		defer timer.Stop()
+		expired = timer.C
+	}
 	select {
 	case <-g.done:
-		return g.outcomes, nil
+		return true
+	case <-expired:
 	case <-ctx.Done():
+	}
+	return false
+}
+
+// Wait waits for all items and returns their outcomes in order. When ctx or the last of their
+// deadlines ends before, items that were not sent yet never will be, and the error tells what is
+// known: registry.ErrTimeout if nothing was sent, else registry.ErrUncertain.
+func (g *Group) Wait(ctx context.Context) ([]peermsg.Outcome, error) {
+	if g.await(ctx) {
+		return g.outcomes, nil
 	}
 	unsent := true
 	for i := range g.Items {

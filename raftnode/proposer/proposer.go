@@ -29,10 +29,10 @@ const (
 	// deepenAt is how many commands must wait, at the least, for an entry to go out beside
 	// others. The first goes at once, so a quiet cluster waits for nothing; but four small
 	// entries cost four times the work of one that carries their commands, on every node,
-	// and bring each command home no sooner. A call to the leader costs two nodes a little,
-	// and what it brings meanwhile makes the next entry fuller: callAt is less.
-	deepenAt = 32
-	callAt   = 20
+	// and bring each command home no sooner.
+	deepenAt = 64
+	// gatherMax bounds the delay that group commit adds on each of the two hops.
+	gatherMax = 4 * time.Millisecond
 )
 
 // EnqueueTimeout bounds the wait for room in Raft's own queue. It holds more entries
@@ -66,7 +66,8 @@ type Proposer struct {
 func New(opts Options) *Proposer {
 	p := &Proposer{opts: opts, m: opts.Metrics}
 	p.queue = NewQueue(Limits{
-		Commands: queueCommands, Bytes: queueBytes, BatchCommands: entryCommands, BatchBytes: entryBytes, Deepen: deepenAt, Gather: true,
+		Commands: queueCommands, Bytes: queueBytes, BatchCommands: entryCommands, BatchBytes: entryBytes,
+		Deepen: deepenAt, Gather: gatherMax,
 	}, inFlight)
 	p.queue.Close(registry.ErrNotLeader)
 	return p

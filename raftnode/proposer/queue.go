@@ -28,8 +28,8 @@ type Limits struct {
 	// Deepen is how many commands must wait, at the least, for a batch to go out beside
 	// others; see room. At 0 every batch goes at once.
 	Deepen int
-	// Gather makes a batch that follows another of many commands wait for more; see gather.
-	Gather bool
+	// Gather bounds how long a batch waits for more commands; see gathering.
+	Gather time.Duration
 }
 
 // Queue holds items until they are taken. It is safe for concurrent use.
@@ -37,14 +37,14 @@ type Queue struct {
 	limits Limits
 	wake   chan struct{}
 
-	mu       sync.Mutex
-	lines    [classes]line
-	keys     map[registry.InstanceKey]int // items queued or on their way, by key
-	batches  int                          // of clients since the last one of background work
-	underway int                          // batches taken whose end was not seen yet
-	flying   int                          // items of those
-	last     ending                       // of the batch that ended last
-	closed   *registry.Error
+	mu        sync.Mutex
+	lines     [classes]line
+	keys      map[registry.InstanceKey]int // items queued or on their way, by key
+	batches   int                          // of clients since the last one of background work
+	underway  int                          // batches taken whose end was not seen yet
+	flying    int                          // items of those
+	gathering gathering
+	closed    *registry.Error
 }
 
 type line struct {
@@ -70,8 +70,10 @@ func (q *Queue) Put(g *Group, class Class) {
 			break
 		}
 	}
+	q.gathering.arrived(n)
+	ready := n > 0 && q.room()
 	q.mu.Unlock()
-	if n > 0 {
+	if ready {
 		q.signal()
 	}
 	for ; n < len(g.Items); n++ {
@@ -107,7 +109,7 @@ func (q *Queue) take(now time.Time) []*Item {
 	defer q.mu.Unlock()
 	for {
 		if !q.room() {
-			return nil // it goes when one that is on its way has ended
+			return nil // it goes when one that is on its way has ended, or gathering is over
 		}
 		class := q.next()
 		if class < 0 {
@@ -117,6 +119,7 @@ func (q *Queue) take(now time.Time) []*Item {
 			if q.waitingLocked() > 0 {
 				q.signal() // the rest is for the next sender
 			}
+			q.gathering.stop()
 			q.underway++
 			q.flying += len(batch)
 			return batch
@@ -128,19 +131,24 @@ func (q *Queue) take(now time.Time) []*Item {
 // items as they do together, or is full. A small one would cost its work on every node,
 // stand in line behind them, and leave fewer to the next; a large one need not wait.
 func (q *Queue) room() bool {
-	if q.underway == 0 || q.limits.Deepen == 0 {
+	if q.underway == 0 && q.gathering.over() || q.limits.Deepen == 0 {
 		return true
 	}
 	return q.waitingLocked() >= min(max(q.limits.Deepen, q.flying), q.limits.BatchCommands)
 }
 
 // ended notes the end of a batch that take gave.
-func (q *Queue) ended(e ending) {
+func (q *Queue) ended(items int, took time.Duration) {
 	q.mu.Lock()
-	q.underway--
-	q.flying -= e.items
-	q.last = e
-	q.mu.Unlock()
+	defer q.mu.Unlock()
+	q.flying -= items
+	if q.underway--; q.underway == 0 {
+		q.gather(took)
+	}
+}
+
+func (q *Queue) waitingLocked() int {
+	return len(q.lines[Client].items) + len(q.lines[Background].items)
 }
 
 // next chooses the class of the next batch; -1 when nothing waits.
@@ -192,6 +200,7 @@ func (q *Queue) cut(class Class, now time.Time) []*Item {
 // command of their keys is then under way because of them.
 func (q *Queue) Finish(items []*Item, outcome func(i int) peermsg.Outcome) {
 	q.mu.Lock()
+	q.gathering.answered(len(items))
 	for _, it := range items {
 		q.untrack(it)
 	}

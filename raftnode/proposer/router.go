@@ -67,15 +67,15 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	if err != nil {
 		return command.Result{}, err
 	}
-	// The HTTP face sets a deadline already, and a second context per write is costly.
-	if deadline, set := ctx.Deadline(); !set || time.Until(deadline) > r.opts.WriteTimeout {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, r.opts.WriteTimeout)
-		defer cancel()
+	// The deadline travels with the command. A context for it is made only where a write has to wait
+	// for something other than its batch.
+	p := Pending{Cmd: cmd, Encoded: encoded, Deadline: time.Now().Add(r.opts.WriteTimeout), Trace: tracing.Parent(ctx)}
+	if deadline, set := ctx.Deadline(); set && deadline.Before(p.Deadline) {
+		p.Deadline = deadline
 	}
-	outcome := r.route(ctx, cmd, encoded)
+	outcome := r.route(ctx, &p)
 	if outcome.Err == nil {
-		outcome.Err = r.awaitApplied(ctx, outcome.Result.Index)
+		outcome.Err = r.awaitApplied(ctx, outcome.Result.Index, p.Deadline)
 	}
 	if outcome.Err != nil {
 		if outcome.Err.Code == registry.CodeUncertain {
@@ -91,48 +91,52 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 
 // route brings the command to the leader, wherever it is. A definite refusal by a node
 // that does not lead is tried again while there is time: nothing was proposed then.
-func (r *Router) route(ctx context.Context, cmd command.Command, encoded []byte) peermsg.Outcome {
-	v := r.opts.Observer.Load()
+func (r *Router) route(ctx context.Context, p *Pending) peermsg.Outcome {
 	for {
-		if v.ID == "" {
-			if fault := r.opts.Observer.Await(ctx, v); fault != nil {
-				return peermsg.Outcome{Err: fault}
+		v := r.opts.Observer.Load()
+		if v.ID != "" {
+			if o := r.try(ctx, v, p); o.Err == nil || o.Err.Code != registry.CodeNotLeader {
+				return o
 			}
-			v = r.opts.Observer.Load()
-			continue
 		}
-		var o peermsg.Outcome
-		if v.Self {
-			o = r.proposeOne(ctx, cmd, encoded)
-		} else {
-			o = r.forwarder.Forward(ctx, encoded)
+		if fault := r.awaitLeader(ctx, v, p.Deadline); fault != nil {
+			return peermsg.Outcome{Err: fault}
 		}
-		if o.Err == nil || o.Err.Code != registry.CodeNotLeader {
-			return o
-		}
-		if !r.opts.Observer.Pause(ctx, v) {
-			return peermsg.Outcome{Err: registry.ErrNoLeader}
-		}
-		v = r.opts.Observer.Load()
 	}
 }
 
-// proposeOne proposes on this node.
-func (r *Router) proposeOne(ctx context.Context, cmd command.Command, encoded []byte) peermsg.Outcome {
-	deadline, _ := ctx.Deadline()
-	one := [1]Pending{{Cmd: cmd, Encoded: encoded, Deadline: deadline, Trace: tracing.Parent(ctx)}}
-	outcomes, err := r.ProposeHere(ctx, one[:])
+// try hands the command to the leader of a view.
+func (r *Router) try(ctx context.Context, v *leaderview.View, p *Pending) peermsg.Outcome {
+	if !v.Self {
+		return r.forwarder.Forward(ctx, p)
+	}
+	outcomes, err := r.ProposeHere(ctx, []Pending{*p})
 	if err != nil {
 		return peermsg.Outcome{Err: AsError(err)}
 	}
 	return outcomes[0]
 }
 
+// awaitLeader waits until it is worth trying again after v named no leader, or one that refused.
+func (r *Router) awaitLeader(ctx context.Context, v *leaderview.View, deadline time.Time) *registry.Error {
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	if v.ID == "" {
+		return r.opts.Observer.Await(ctx, v)
+	}
+	if !r.opts.Observer.Pause(ctx, v) {
+		return registry.ErrNoLeader
+	}
+	return nil
+}
+
 // awaitApplied waits until this node has applied an index.
-func (r *Router) awaitApplied(ctx context.Context, index uint64) *registry.Error {
+func (r *Router) awaitApplied(ctx context.Context, index uint64, deadline time.Time) *registry.Error {
 	if r.opts.State.Applied() >= index {
 		return nil
 	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
 	if err := r.opts.State.WaitApplied(ctx, index); err != nil {
 		return registry.ErrUncertain.Because("committed, but not applied on this node before the deadline")
 	}

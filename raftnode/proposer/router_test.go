@@ -1,7 +1,11 @@
 package proposer
 
 import (
+	"context"
+	"errors"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -32,5 +36,26 @@ func instance(i int) command.Register {
 	return command.Register{
 		Service: registry.NewServiceKey("public", "", "svc"),
 		Spec:    registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "10.0.0.1", Port: uint16(i)}, Weight: 1},
+	}
+}
+
+func TestProposeHere_EndsAtTheDeadlineOfItsCommands(t *testing.T) {
+	for name, unchanged := range map[string]bool{"in the queue": false, "in the leadership check": true} {
+		synctest.Test(t, func(t *testing.T) {
+			r := NewRouter(New(Options{Metrics: NewMetrics(nil)}), nil, RouterOptions{
+				Leads: func() uint64 { return 1 }, Full: func() bool { return false }, Visible: func(context.Context, uint64) {},
+				Verify:    func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
+				Unchanged: func(command.Register) (command.Result, bool) { return command.Result{Index: 1}, unchanged },
+			})
+			r.proposer.Open(1)
+			deadline := time.Now().Add(time.Second)
+			_, err := r.ProposeHere(t.Context(), []Pending{{Cmd: instance(1), Deadline: deadline}})
+			if !errors.Is(err, registry.ErrTimeout) || !time.Now().Equal(deadline) {
+				t.Errorf("%s: %v, %v after the deadline", name, err, time.Since(deadline))
+			}
+			if r.proposer.queue.take(time.Now()) != nil {
+				t.Errorf("%s: proposed after its caller was refused", name)
+			}
+		})
 	}
 }

@@ -33,14 +33,12 @@ func (q *Queue) Run(ctx context.Context, send Send) {
 		})
 	}
 	group.Wait()
+	q.stopGathering()
 }
 
 // step sends one batch and waits for it; false when nothing waits.
 func (q *Queue) step(order chan struct{}, send Send) bool {
 	order <- struct{}{}
-	if q.limits.Gather {
-		q.gather()
-	}
 	began := time.Now()
 	items := q.take(began)
 	if len(items) == 0 {
@@ -50,7 +48,6 @@ func (q *Queue) step(order chan struct{}, send Send) bool {
 	wait := send(items)
 	<-order
 	wait()
-	end := time.Now()
-	q.ended(ending{len(items), end.Sub(began), end})
+	q.ended(len(items), time.Since(began))
 	return true
 }

@@ -19,7 +19,7 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 
 // nativeRoutes are the routes of /api/v1, watch apart.
 func (s *Server) nativeRoutes() []request.Route {
-	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.writer,
+	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.opts.Writer,
 		Audit: s.opts.Audit}
 	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status))
 }
@@ -66,7 +66,7 @@ func audited(rt request.Route) func(*request.Context) error {
 	}
 	return func(r *request.Context) error {
 		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: rt.Path, Reason: r.Optional("reason", "")}
-		r.Gin.Request = r.Gin.Request.WithContext(audit.WithRequest(r.Gin.Request.Context(), who))
+		r.Base = audit.WithRequest(r.Base, who)
 		return rt.Handler(r)
 	}
 }

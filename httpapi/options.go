@@ -46,7 +46,8 @@ type Reader interface {
 }
 
 // Writer commits commands. Propose returns once the command is applied on this node;
-// a refusal comes back as the error, a *registry.Error. It blocks until ctx ends at most.
+// a refusal comes back as the error, a *registry.Error. It bounds its own waiting, and returns
+// early when ctx ends.
 type Writer interface {
 	Propose(ctx context.Context, c command.Command) (command.Result, error)
 }
@@ -139,8 +140,6 @@ type Options struct {
 	// Metrics is where the Server registers its metrics and what /metrics shows.
 	Metrics *prometheus.Registry
 
-	// WriteTimeout bounds a write, from its request to its answer.
-	WriteTimeout time.Duration
 	// ReadTimeout bounds how long a read waits that asks for an index or for
 	// linearizability.
 	ReadTimeout time.Duration
@@ -173,7 +172,6 @@ type Options struct {
 func DefaultOptions() Options {
 	return Options{
 		Logger:         hclog.NewNullLogger(),
-		WriteTimeout:   3 * time.Second,
 		ReadTimeout:    3 * time.Second,
 		MaxBody:        1 << 20,
 		MaxBodies:      256 << 20,
@@ -203,7 +201,7 @@ func (o Options) validate() error {
 	need(o.Beater != nil, "no Beater")
 	need(o.Cluster != nil, "no Cluster")
 	need(o.Logger != nil, "no Logger")
-	need(o.WriteTimeout > 0 && o.ReadTimeout > 0, "WriteTimeout and ReadTimeout must be positive")
+	need(o.ReadTimeout > 0, "ReadTimeout must be positive")
 	need(o.MaxBody > 0 && o.MaxBodies > 0 && o.MaxAnswers > 0 && o.MaxHeader > 0 && o.MaxStreams > 0,
 		"MaxBody, MaxBodies, MaxAnswers, MaxHeader and MaxStreams must be positive")
 	need(o.HeaderTimeout > 0 && o.RequestTimeout > 0 && o.AnswerTimeout > 0 && o.IdleTimeout > 0,

@@ -23,19 +23,30 @@ func (s *Server) allRoutes() []request.Route {
 	return slices.Concat(s.v1Routes(), s.v2Routes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
 }
 
+// FastPaths are the paths that an SDK calls while it runs. Their handlers keep the rules of
+// fastpath.New. The rare ones are here because they share a connection with the frequent ones.
+func FastPaths() []string {
+	paths := []string{request.AuthPrefix + "/login", request.AuthPrefix + "/users/login",
+		request.V3Prefix + "client/ns/instance", request.V3Prefix + "client/ns/instance/list"}
+	for _, path := range []string{"/instance", "/instance/beat", "/instance/list", "/service/list", "/operator/metrics"} {
+		paths = append(paths, request.NamingPrefix+path, request.V2NamingPrefix+path)
+	}
+	return paths
+}
+
 // v1Routes are the routes of Nacos 1.
 func (s *Server) v1Routes() []request.Route {
 	o := s.opts
-	instances := &naming.Instances{Reader: o.Reader, Writer: s.writer, Beater: o.Beater, Pusher: o.Pusher,
+	instances := &naming.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher,
 		Timeouts: s.timeouts, Lists: s.lists, Answers: &s.answers}
-	services := &naming.Services{Reader: o.Reader, Writer: s.writer, Pusher: o.Pusher, Lists: s.lists,
+	services := &naming.Services{Reader: o.Reader, Writer: o.Writer, Pusher: o.Pusher, Lists: s.lists,
 		CatchUp: s.reads.catchUp, ReadTimeout: o.ReadTimeout}
-	clusters := &naming.Clusters{Reader: o.Reader, Writer: s.writer, CatchUp: s.reads.catchUp}
+	clusters := &naming.Clusters{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
 	catalog := &console.Catalog{Reader: o.Reader, LastBeats: o.LastBeats, ProbeTimes: o.ProbeTimes, ReadTimeout: o.ReadTimeout}
-	operators := &operator.Operator{Reader: o.Reader, Writer: s.writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log}
+	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
-	namespaces := &console.Namespaces{Reader: o.Reader, Writer: s.writer}
-	users := &accounts.Accounts{Reader: o.Reader, Writer: s.writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login}
+	namespaces := &console.Namespaces{Reader: o.Reader, Writer: o.Writer}
+	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login}
 	return slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())
 }
@@ -43,12 +54,12 @@ func (s *Server) v1Routes() []request.Route {
 // v2Routes are the routes of the open API of Nacos 2, and those of Nacos 3 that build on them.
 func (s *Server) v2Routes() []request.Route {
 	o := s.opts
-	instances := &v2.Instances{Reader: o.Reader, Writer: s.writer, Beater: o.Beater, Pusher: o.Pusher, Timeouts: s.timeouts}
-	services := &v2.Services{Reader: o.Reader, Writer: s.writer, CatchUp: s.reads.catchUp}
+	instances := &v2.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher, Timeouts: s.timeouts}
+	services := &v2.Services{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
 	directory := clients.Directory{Reader: o.Reader, Pusher: o.Pusher, Connections: o.Connections}
 	clients := &v2.Clients{Directory: directory}
-	consoles := &v2.Console{Reader: o.Reader, Writer: s.writer, Cluster: o.Cluster, Logger: s.log}
-	operators := &v2.Operator{Reader: o.Reader, Writer: s.writer, Clients: directory, CPU: s.cpu.Used}
+	consoles := &v2.Console{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
+	operators := &v2.Operator{Reader: o.Reader, Writer: o.Writer, Clients: directory, CPU: s.cpu.Used}
 	return slices.Concat(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes(),
 		(&v3.Instances{V2: instances, CatchUp: s.reads.catchUp}).Routes(),
 		(&v3.Services{V2: services, ReadTimeout: o.ReadTimeout}).Routes(),

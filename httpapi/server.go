@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/gin-gonic/gin"
 	"github.com/hashicorp/go-hclog"
@@ -21,7 +20,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 
@@ -52,7 +50,6 @@ type Server struct {
 	pool    sync.Pool
 	origins http.CrossOriginProtection
 
-	writer   boundWriter
 	timeouts *form.Warnings
 	reads    *consistency
 	auth     *authorizer
@@ -87,8 +84,7 @@ func New(opts Options) (*Server, error) {
 		opts.Auth = auth.New(auth.Options{Accounts: opts.Reader.Accounts})
 	}
 	s := &Server{opts: opts, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
-		writer: boundWriter{opts.Writer, opts.WriteTimeout},
-		reads:  &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
+		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
 	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
 	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
@@ -122,17 +118,4 @@ func (s *Server) HTTPServer(base context.Context) *http.Server {
 // errorLog takes what net/http says of connections: clients' faults, so debug.
 func (s *Server) errorLog() *log.Logger {
 	return s.log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug})
-}
-
-// boundWriter is a Writer that gives each write a deadline of its own.
-type boundWriter struct {
-	writer  Writer
-	timeout time.Duration
-}
-
-// Propose commits a command within the deadline.
-func (w boundWriter) Propose(ctx context.Context, c command.Command) (command.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, w.timeout)
-	defer cancel()
-	return w.writer.Propose(ctx, c)
 }

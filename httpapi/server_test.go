@@ -131,11 +131,10 @@ func TestServer_Readiness(t *testing.T) {
 	wantAnswer(t, do(s, http.MethodGet, "/readyz"), 503, "node is not ready")
 }
 
-func TestServer_WriteDeadline(t *testing.T) {
+func TestServer_UnknownOutcome(t *testing.T) {
 	t.Parallel()
-	s, f := newTestServer(t, func(o *Options) { o.WriteTimeout = 20 * time.Millisecond })
-	f.propose = func(ctx context.Context, _ command.Command) (command.Result, error) {
-		<-ctx.Done()
+	s, f := newTestServer(t, nil)
+	f.propose = func(context.Context, command.Command) (command.Result, error) {
 		return command.Result{}, registry.ErrUncertain
 	}
 	wantAnswer(t, do(s, http.MethodPost, registerPath), 503, "caused: "+uncertainText+";")
@@ -259,7 +258,7 @@ func TestServer_ExpectContinueOfABodyThatIsTooLarge(t *testing.T) {
 // A request waits no longer than the server lives.
 func TestServer_BaseContext(t *testing.T) {
 	t.Parallel()
-	s, f := newTestServer(t, func(o *Options) { o.WriteTimeout = time.Hour })
+	s, f := newTestServer(t, nil)
 	waiting := make(chan struct{})
 	var once sync.Once
 	f.propose = func(ctx context.Context, _ command.Command) (command.Result, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -31,6 +32,8 @@ type Options struct {
 	PeerAddr string
 	// HTTPS adds TLS to HTTPAddr.
 	HTTPS https.Settings
+	// HTTPFastPath serves registrations, beats and lists without net/http; see package fastpath.
+	HTTPFastPath bool
 	// PushAddr is the UDP address that pushes leave from and their acknowledgements come
 	// to; an empty host is all addresses, port 0 any port. Empty means ":0".
 	PushAddr string
@@ -129,7 +132,7 @@ const MinSecret = peerauth.MinSecret
 // DefaultOptions is one node, alone, with its data in ./rollcall-data.
 func DefaultOptions() Options {
 	return Options{
-		Audit: audit.Options{MaxMiB: 16, Keep: 7},
+		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true,
 
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
@@ -163,6 +166,13 @@ func (o Options) clientAddress() string {
 		}
 	}
 	return o.HTTPAddr
+}
+
+func (o Options) fastPaths() []string {
+	if !o.HTTPFastPath {
+		return nil
+	}
+	return httpapi.FastPaths()
 }
 
 func (o Options) wallClock() time.Time {

@@ -28,6 +28,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
@@ -66,7 +67,7 @@ type Node struct {
 	epoch    uint64
 	listener net.Listener
 	share    connlimit.Share
-	server   *http.Server
+	server   *fastpath.Server
 	debug    *http.Server // nil unless DebugAddr is set
 	// endSessions ends what the gRPC face hears of sessions, nil without it.
 	endSessions func()
@@ -214,9 +215,10 @@ func (n *Node) Start(ctx context.Context) error {
 		ProbePaths: probePaths, Metrics: n.metrics})
 	n.base, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	n.group, n.failed = errgroup.WithContext(n.base)
-	n.server = n.api.HTTPServer(n.base)
-	n.server.Handler = console.Mount(n.server.Handler)
-	if n.listener, err = n.opts.HTTPS.Secure(n.listener, n.server, probePaths, n.log); err != nil {
+	general := n.api.HTTPServer(n.base)
+	general.Handler = console.Mount(general.Handler)
+	n.server = fastpath.New(general, n.opts.fastPaths(), n.metrics)
+	if n.listener, err = n.opts.HTTPS.Secure(n.listener, general, probePaths, n.log); err != nil {
 		return err
 	}
 	n.log.Info("starting", n.opts.effective()...)

@@ -81,6 +81,8 @@ type Context struct {
 	Params
 	// gin is the exchange with the client.
 	Gin *gin.Context
+	// Base is the parent of Context: that of the request, with the values that middleware has added.
+	Base context.Context
 	// start is when the header of the request had been read.
 	Start time.Time
 	// Origin is who sends a request that writes or needs an administrator, zero for any other.
@@ -117,13 +119,14 @@ func New(e *Env) *Context { return &Context{env: e} }
 // Begin makes the request that of an exchange which starts now.
 func (r *Context) Begin(c *gin.Context, v2 bool) {
 	r.Gin, r.Start, r.V2, r.Origin = c, time.Now(), v2, registry.Origin{}
+	r.Base = c.Request.Context()
 }
 
 // Release forgets all of the exchange, so that the request can be pooled.
 func (r *Context) Release() {
 	r.Params.reset()
 	r.letGo()
-	r.Caller, r.Rights = auth.Identity{}, nil
+	r.Base, r.Caller, r.Rights = nil, auth.Identity{}, nil
 	r.Gin, r.Index, r.HangUp, r.Native = nil, 0, false, false
 	if cap(r.Out) > maxPooled {
 		r.Out = nil
@@ -133,9 +136,9 @@ func (r *Context) Release() {
 // Context ends when the client leaves or the server stops. It carries Origin to the timeline.
 func (r *Context) Context() context.Context {
 	if r.Origin.Addr == "" {
-		return r.Gin.Request.Context()
+		return r.Base
 	}
-	return note.With(r.Gin.Request.Context(), command.Note{Origin: r.Origin})
+	return note.With(r.Base, command.Note{Origin: r.Origin})
 }
 
 // Proposer commits commands. Propose returns once the command is applied on this node, or

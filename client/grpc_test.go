@@ -3,6 +3,7 @@ package client_test
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -173,12 +174,15 @@ func (g grpcCluster) deregisterDisconnected(t *testing.T) {
 	node, id := g.connection(t, "leaving", 2, "")
 	blocked.Store(true)
 	node.Node.GRPC().Kick(id)
+	wait.Until(t, "the end of the connection", func() bool { return !node.Node.GRPC().Kick(id) })
 	if err := c.Deregister(shortly(t), all[0].Key()); !errors.Is(err, client.ErrPending) {
-		must(t, err)
+		t.Fatalf("without a connection: %v", err)
 	}
 	blocked.Store(false)
-	g.connection(t, "leaving", 1, id)
-	wait.Until(t, "nothing left of the old session", func() bool { return len(g.owners("leaving")) == 1 })
+	wait.Until(t, "one instance, and nothing left of the old session", func() bool {
+		owners := g.owners("leaving")
+		return owners[id] == 0 && slices.Equal(slices.Collect(maps.Values(owners)), []int{1})
+	}, func() string { return fmt.Sprint(g.owners("leaving")) })
 }
 
 func (g grpcCluster) fallback(t *testing.T) {

@@ -104,16 +104,13 @@ func (s *Session) Deregister(ctx context.Context, r naming.Registration, once bo
 	name := naming.ServiceOf(r.Key())
 	before := s.edit(name, func(p *publication) { p.set = p.without(r.Key()) })
 	return s.write(ctx, "deregister", once, name, func(ctx context.Context, conn *rpc.Conn) error {
-		rest := s.publication(name).set
-		if conn.Rollcall && (before.conn != conn || !before.has(r.Key())) {
-			// The session of a dead node may still own the instance, and only the owner can remove it.
-			// Take it over, disabled so that it gets no traffic.
-			r.Disabled = true
-			if err := conn.Publish(ctx, append(slices.Clone(rest), r)); err != nil && !nacosapi.Refused(err) {
-				return err
-			}
+		err := conn.Withdraw(ctx, r, s.publication(name).set)
+		if err != nil || !conn.Rollcall || before.conn == conn && before.has(r.Key()) {
+			return err
 		}
-		return conn.Withdraw(ctx, r, rest)
+		// The session of an earlier connection may still own the instance. Over gRPC a client ends
+		// only its own claim; HTTP ends them all.
+		return s.opts.API.Deregister(ctx, r, true)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -48,6 +49,7 @@ func BenchmarkScale(b *testing.B) {
 	for size := 1000; int(s.size.Load()) < *instances; size *= 10 {
 		s.grow(min(size, *instances))
 	}
+	s.compareWithSmall()
 	s.printMemory()
 	canaries := s.canaries()
 	s.fault("snapshot on the leader", 0, s.awaitSnapshot)
@@ -104,6 +106,32 @@ func (s *scenario) grow(size int) {
 		load(s.b, []*nodes.Node{n}, conns, list, func(i int) (int, bool) { return i * perService, i < services })
 	}
 	measure("list", list, during(sample, size))
+}
+
+// compareWithSmall prints the rates of beats and lists relative to a second cluster of 1,000
+// instances. The two take short turns, because a machine's speed drifts over the minutes of growth.
+func (s *scenario) compareWithSmall() {
+	const smallSize, turns, turn = 1000, 21, 300 * time.Millisecond
+	small := nodes.Start(s.b, s.binary, *members).Nodes()
+	load(s.b, small, conns, register, between(0, smallSize))
+	for _, r := range []request{beat, list} {
+		var sent atomic.Int64 // goes on from turn to turn, so that no turn finds its services in the CPU's cache
+		count := func(to []*nodes.Node, size int) float64 {
+			before, next := sent.Load(), during(turn, size)
+			load(s.b, to, conns, r, func(int) (int, bool) { return next(int(sent.Add(1))) })
+			return float64(sent.Load() - before)
+		}
+		ratios := make([]float64, turns)
+		for i := range ratios {
+			ratios[i] = count(s.Nodes(), *instances) / count(small, smallSize)
+		}
+		slices.Sort(ratios)
+		fmt.Printf("%s: %.2f of the rate at %d instances, quartiles %.2f and %.2f\n",
+			r.route, ratios[turns/2], smallSize, ratios[turns/4], ratios[3*turns/4])
+	}
+	for _, n := range small {
+		n.Kill()
+	}
 }
 
 func (s *scenario) printMemory() {

@@ -162,7 +162,7 @@ func (f *Forwarder) request(items []*Item, now time.Time) *peerpb.ProposeRequest
 	for i, it := range items {
 		req.Commands = append(req.Commands, it.Encoded...)
 		req.Lengths[i] = uint32(len(it.Encoded))
-		req.RemainingMs[i] = uint32(max(1, it.Deadline.Sub(now).Milliseconds()))
+		req.RemainingMs[i] = uint32(max(0, it.Deadline.Sub(now).Milliseconds())) // at 0 the leader drops it
 		if it.Trace != "" {
 			if req.Traceparents == nil {
 				req.Traceparents = make(map[uint32]string)

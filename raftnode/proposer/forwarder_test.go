@@ -69,3 +69,13 @@ func TestForwarder_TriesTheNamedLeaderOnce(t *testing.T) {
 		}
 	}
 }
+
+// A batch may wait for its connection beyond the deadlines of its older commands. Their callers have
+// been refused, and a millisecond is enough for the leader to propose them.
+func TestForwarder_GivesASpentCommandNoTime(t *testing.T) {
+	f, now := NewForwarder(ForwarderOptions{Local: &member.Local{}}), time.Now()
+	req := f.request([]*Item{{Deadline: now.Add(-time.Second)}, {Deadline: now.Add(time.Second)}}, now)
+	if got := req.RemainingMs; got[0] != 0 || got[1] != 1000 {
+		t.Errorf("remaining %v ms, want 0 and 1000", got)
+	}
+}

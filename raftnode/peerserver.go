@@ -49,7 +49,7 @@ func (s *server) Propose(ctx context.Context, req *peerpb.ProposeRequest) (*peer
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
-	if !s.awaitOpen(ctx) {
+	if !s.awaitOpen(ctx, proposer.LastDeadline(commands)) {
 		return &peerpb.ProposeResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
 	outcomes, err := n.router.ProposeHere(ctx, commands)
@@ -152,14 +152,14 @@ func (s *server) progress() *peerpb.ProgressResponse {
 }
 
 // awaitOpen waits until this node has applied the first command of its term, if it
-// leads at all; false when it does not, or not soon.
-func (s *server) awaitOpen(ctx context.Context) bool {
+// leads at all; false when it does not, or not by the deadline.
+func (s *server) awaitOpen(ctx context.Context, deadline time.Time) bool {
 	for {
 		v := s.node.observer.Load()
 		if v.Self {
 			return true
 		}
-		if !s.node.local.IsRaftLeader() || s.node.leadership.stalled() {
+		if !s.node.local.IsRaftLeader() || s.node.leadership.stalled() || time.Now().After(deadline) {
 			return false
 		}
 		timer := time.NewTimer(leaderview.RetryPause)

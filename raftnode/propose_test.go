@@ -219,3 +219,22 @@ func TestForward_AnswersAtOnceWhenTheLeaderWasReplaced(t *testing.T) {
 		t.Fatalf("view was %+v and is %+v", old, f.observer.Load())
 	}
 }
+
+// A stream has no deadline, and a caller that is paused or cut off does not end it.
+func TestForward_WaitsForTheTermNoLongerThanItsCommands(t *testing.T) {
+	n := startCluster(t, 1, nil).nodes[0]
+	n.proposer.Close() // as before the first command of the term is applied
+	n.observer.Refresh()
+	encoded, err := codec.EncodeCommand(instance(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+	resp, err := (&server{node: n.Node}).Propose(ctx, &peerpb.ProposeRequest{
+		Commands: encoded, Lengths: []uint32{uint32(len(encoded))}, RemainingMs: []uint32{1},
+	})
+	if !resp.GetNotLeader() || ctx.Err() != nil {
+		t.Errorf("answer %v, %v; the caller's context: %v", resp, err, ctx.Err())
+	}
+}

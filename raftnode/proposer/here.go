@@ -19,6 +19,11 @@ type Pending struct {
 	Trace    string // the traceparent of a sampled command
 }
 
+// LastDeadline is when the time of all commands is spent. There must be at least one.
+func LastDeadline(commands []Pending) time.Time {
+	return slices.MaxFunc(commands, func(a, b Pending) int { return a.Deadline.Compare(b.Deadline) }).Deadline
+}
+
 // ProposeHere proposes commands on this node and waits for all of them. Registrations
 // that change nothing are answered without the log, if no command for their key is on
 // its way. What has a result is visible on all members in contact then. An error leaves the
@@ -118,8 +123,7 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcom
 
 // verify checks leadership in the time that the commands have.
 func (r *Router) verify(ctx context.Context, commands []Pending) error {
-	last := slices.MaxFunc(commands, func(a, b Pending) int { return a.Deadline.Compare(b.Deadline) })
-	ctx, cancel := context.WithDeadline(ctx, last.Deadline)
+	ctx, cancel := context.WithDeadline(ctx, LastDeadline(commands))
 	defer cancel()
 	return r.opts.Verify(ctx)
 }

@@ -15,6 +15,8 @@ import (
 const (
 	// maxRequest bounds a request on the fast path, body included, in bytes.
 	maxRequest = 4 << 10
+	// maxStray is how many CR and LF bytes net/http skips after a POST.
+	maxStray = 4
 	// restWithin is how long the rest of a request may take. A slower client is net/http's, whose
 	// timeouts then begin.
 	restWithin = 100 * time.Millisecond
@@ -68,7 +70,7 @@ func (s *Server) serve(base context.Context, raw net.Conn) net.Conn {
 func (c *conn) run() (declined bool) {
 	c.raw.SetReadDeadline(time.Now().Add(c.server.http.ReadHeaderTimeout))
 	for c.server.draining.Err() == nil {
-		if _, err := c.in.Peek(1); err != nil || c.claimed.Swap(true) {
+		if !c.awaitRequest() || c.claimed.Swap(true) {
 			return false
 		}
 		if !c.readRequest() {
@@ -80,6 +82,21 @@ func (c *conn) run() (declined bool) {
 		c.claimed.Store(false)
 	}
 	return false
+}
+
+// awaitRequest blocks until the next request begins. It skips the empty line that some clients send
+// after a POST (RFC 9112, section 2.2): net/http would refuse it, since it has not seen that POST.
+func (c *conn) awaitRequest() bool {
+	for skipped := 0; ; skipped++ {
+		b, err := c.in.Peek(1)
+		if err != nil {
+			return false
+		}
+		if b[0] != '\r' && b[0] != '\n' || c.parser.request.Method != http.MethodPost || skipped == maxStray {
+			return true
+		}
+		c.in.Discard(1)
+	}
 }
 
 // readRequest consumes the next request if it is for the fast path, and nothing otherwise.

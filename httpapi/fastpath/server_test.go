@@ -114,6 +114,19 @@ func TestServer_ReadsLikeNetHTTP(t *testing.T) {
 	}
 }
 
+func TestServer_SkipsEmptyLinesAfterAPost(t *testing.T) {
+	for _, first := range []string{plainRequests["body"], get} {
+		for _, extra := range []string{"\n", "\r\n", "\r\n\r\n", "\r\n\r\n\r\n"} {
+			for _, next := range []string{get, otherRequests["other path"]} {
+				name := fmt.Sprintf("%q", first+extra+next)
+				likeNetHTTP(t, name+", pipelined", echo, 0, first+extra+next)
+				likeNetHTTP(t, name+", apart", echo, time.Second, first, extra, next)
+			}
+		}
+	}
+	likeNetHTTP(t, "the connection is idle", echo, 2*headerTimeout, plainRequests["body"]+"\r\n", get)
+}
+
 func TestServer_AnswersLikeNetHTTP(t *testing.T) {
 	for name, h := range map[string]http.HandlerFunc{
 		"nothing":   func(http.ResponseWriter, *http.Request) {},

@@ -160,6 +160,10 @@ func replyTo(err error) (e *request.Error, known bool) {
 	return &request.Error{Status: http.StatusInternalServerError, Text: internalText}, false
 }
 
+// maxErrorText bounds the text of an error, which may repeat the request. Errors are sent whatever
+// the budget of answers says, so even escaped they have to stay below budget.Free.
+const maxErrorText = 4 << 10
+
 // fail answers an error by the error table.
 func (s *Server) fail(r *request.Context, err error) {
 	if r.Native {
@@ -169,6 +173,10 @@ func (s *Server) fail(r *request.Context, err error) {
 	e, known := replyTo(err)
 	if !known {
 		s.log.Error("request failed", "method", r.Gin.Request.Method, "path", r.Gin.Request.URL.Path, "err", err)
+	}
+	if len(e.Text) > maxErrorText {
+		e = new(*e) // it may be shared
+		e.Text = strings.ToValidUTF8(e.Text[:maxErrorText], "") + "..."
 	}
 	if e.Retry {
 		r.Gin.Writer.Header()["Retry-After"] = request.RetryAfter

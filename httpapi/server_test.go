@@ -131,6 +131,15 @@ func TestServer_Readiness(t *testing.T) {
 	wantAnswer(t, do(s, http.MethodGet, "/readyz"), 503, "node is not ready")
 }
 
+func TestServer_ErrorDoesNotRepeatALongRequest(t *testing.T) {
+	t.Parallel()
+	s, _ := newTestServer(t, nil)
+	w := do(s, http.MethodGet, "/nacos/v1/ns/instance?ip=10.0.0.1&port=1&serviceName="+strings.Repeat("a", 50_000))
+	if w.Code != http.StatusInternalServerError || w.Body.Len() > 5000 {
+		t.Errorf("status %d with %d bytes", w.Code, w.Body.Len())
+	}
+}
+
 func TestServer_UnknownOutcome(t *testing.T) {
 	t.Parallel()
 	s, f := newTestServer(t, nil)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"runtime/debug"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -39,6 +40,7 @@ type conn struct {
 	// deadlinesAt is when the idle and write deadlines were set; zero while another one holds.
 	deadlinesAt time.Time
 
+	ended   func() bool   // see endCheck; may be nil
 	watch   *time.Timer   // starts watchClient
 	watched chan struct{} // watchClient has ended
 
@@ -53,6 +55,7 @@ func (s *Server) serve(base context.Context, raw net.Conn) net.Conn {
 	defer cancel()
 	c := &conn{
 		server: s, raw: raw, in: bufio.NewReaderSize(raw, maxRequest), cancel: cancel, watched: make(chan struct{}),
+		ended:    endCheck(raw),
 		parser:   newParser(ctx, s.paths, raw.RemoteAddr().String()),
 		response: response{conn: raw, header: make(http.Header), draining: s.draining},
 	}
@@ -129,7 +132,7 @@ func (c *conn) handle() (keepAlive bool) {
 	if h := c.server.http; now.Sub(c.deadlinesAt) > min(h.IdleTimeout, h.WriteTimeout)/deadlineSlack {
 		c.setDeadlines(now)
 	}
-	c.startWatch()
+	c.startWatch(req)
 	defer c.stopWatch()
 	defer func() {
 		if p := recover(); p != nil && p != http.ErrAbortHandler {
@@ -147,12 +150,27 @@ func (c *conn) setDeadlines(now time.Time) {
 	c.raw.SetWriteDeadline(now.Add(c.server.http.WriteTimeout))
 }
 
-func (c *conn) startWatch() {
+// startWatch sees to it that req is cancelled if its client leaves. A write cannot wait for watchAfter:
+// a node that stood still finds writes that were given up long ago, and commits them sooner than that.
+func (c *conn) startWatch(req *http.Request) {
+	after := watchAfter
+	switch {
+	case !isWrite(req):
+	case c.ended == nil:
+		after = 0
+	case c.ended():
+		c.cancel()
+	}
 	if c.watch == nil {
-		c.watch = time.AfterFunc(watchAfter, c.watchClient)
+		c.watch = time.AfterFunc(after, c.watchClient)
 		return
 	}
-	c.watch.Reset(watchAfter)
+	c.watch.Reset(after)
+}
+
+// isWrite tells whether req could undo what its client has done since. Lists and beats are spared the cost.
+func isWrite(req *http.Request) bool {
+	return req.Method != http.MethodGet && !strings.HasSuffix(req.URL.Path, "/beat")
 }
 
 // watchClient cancels the request when its client leaves. A write that waits for a leader must not

@@ -208,6 +208,19 @@ func TestServer_CancelsTheRequestOfAClientThatLeft(t *testing.T) {
 	})
 }
 
+func TestServer_WatchesAWriteAtOnceWithoutASocket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cancelled := make(chan time.Time)
+		c := connect(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done(); cancelled <- time.Now() }, "/fast")
+		c.send(plainRequests["body"])
+		left := time.Now()
+		c.Close()
+		if at := <-cancelled; !at.Equal(left) {
+			t.Errorf("cancelled %v after the client left", at.Sub(left))
+		}
+	})
+}
+
 func TestServer_Shutdown(t *testing.T) {
 	for name, row := range map[string]struct {
 		sent       string

@@ -4,10 +4,12 @@
 package connlimit
 
 import (
+	"errors"
 	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -100,6 +102,14 @@ type counted struct {
 	net.Conn
 	once sync.Once
 	open *atomic.Int64
+}
+
+// SyscallConn gives access to the socket, where the HTTP fast path looks whether a client has left.
+func (c *counted) SyscallConn() (syscall.RawConn, error) {
+	if socket, ok := c.Conn.(syscall.Conn); ok {
+		return socket.SyscallConn()
+	}
+	return nil, errors.ErrUnsupported
 }
 
 // Close closes the connection and frees its place, once.

@@ -93,7 +93,7 @@ func (l *Log) commit(segments []span, appendable bool) error {
 	l.segments, l.appendable = segments, appendable
 	l.mu.Unlock()
 	for _, s := range slices.DeleteFunc(old, l.lists) {
-		s.file.Close()
+		l.dropped = append(l.dropped, s.file)
 	}
 	for _, s := range l.unlisted() {
 		_ = os.Remove(filepath.Join(l.opts.Dir, s.name())) // the next commit tries again
@@ -101,10 +101,21 @@ func (l *Log) commit(segments []span, appendable bool) error {
 	return nil
 }
 
+// unlock ends a change and then closes the files that it dropped. Closing a removed file frees its
+// blocks, which takes milliseconds for each segment; appends must not wait for that.
+func (l *Log) unlock() {
+	dropped := l.dropped
+	l.dropped = nil
+	l.write.Unlock()
+	for _, f := range dropped {
+		f.Close()
+	}
+}
+
 // Trim durably removes the files that hold no entry of the log.
 func (l *Log) Trim() error {
 	l.write.Lock()
-	defer l.write.Unlock()
+	defer l.unlock()
 	first, last, err := l.bounds()
 	if err != nil {
 		return err

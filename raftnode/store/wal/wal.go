@@ -10,6 +10,7 @@ package wal
 import (
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"sort"
 	"sync"
@@ -45,6 +46,7 @@ type Log struct {
 	// appendable says that the last segment takes appends. After a restart or a failed write
 	// it does not, so new frames never mix with the remains of a torn write.
 	appendable bool
+	dropped    []io.Closer // see unlock
 
 	mu       sync.RWMutex // changes hold both locks
 	segments []span       // ascending and without gaps; only the last may be empty
@@ -101,7 +103,7 @@ func (l *Log) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{e
 // leave a gap replace the log: Raft leaves one only after a snapshot that covers it.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
 	l.write.Lock()
-	defer l.write.Unlock()
+	defer l.unlock()
 	if len(entries) == 0 {
 		return nil
 	}
@@ -155,7 +157,7 @@ func (l *Log) prepareTail(next uint64) error {
 // segment: a later one can then free it.
 func (l *Log) DeleteRange(lo, hi uint64) error {
 	l.write.Lock()
-	defer l.write.Unlock()
+	defer l.unlock()
 	first, last, err := l.bounds()
 	switch {
 	case err != nil || lo > hi || hi < first || lo > last:
@@ -180,7 +182,7 @@ func (l *Log) between(first, last uint64) []span {
 // Close syncs the last high-water mark and closes the files. Closing again does nothing.
 func (l *Log) Close() error {
 	l.write.Lock()
-	defer l.write.Unlock()
+	defer l.unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var errs []error

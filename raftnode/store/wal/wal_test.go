@@ -222,3 +222,24 @@ func TestLog_RefusesOverwritesAndHoles(t *testing.T) {
 	}
 	f.must(f.verify())
 }
+
+type closerFunc func() error
+
+func (f closerFunc) Close() error { return f() }
+
+func TestDeleteRange_FreesFilesWithoutHoldingUpAppends(t *testing.T) {
+	f := newFixture(t, 1)
+	f.must(errors.Join(f.StoreLog(&raft.Log{Index: 1}), f.StoreLog(&raft.Log{Index: 2})))
+	old, checked := f.segments[0].file, false
+	f.dropped = append(f.dropped, closerFunc(func() error {
+		if checked = f.write.TryLock(); checked {
+			f.write.Unlock()
+		}
+		f.must(old.Sync()) // still open
+		return nil
+	}))
+	f.must(f.DeleteRange(1, 1))
+	if err := old.Close(); !checked || !errors.Is(err, os.ErrClosed) {
+		t.Errorf("appends were possible: %v; closing the dropped file again: %v", checked, err)
+	}
+}

@@ -67,6 +67,9 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	if err != nil {
 		return command.Result{}, err
 	}
+	if ctx.Err() != nil { // once it is queued, a sender may be quicker than the withdrawal
+		return command.Result{}, registry.ErrTimeout.Because("the caller left before the command was proposed")
+	}
 	// The deadline travels with the command. A context for it is made only where a write has to wait
 	// for something other than its batch.
 	p := Pending{Cmd: cmd, Encoded: encoded, Deadline: time.Now().Add(r.opts.WriteTimeout), Trace: tracing.Parent(ctx)}

@@ -59,3 +59,12 @@ func TestProposeHere_EndsAtTheDeadlineOfItsCommands(t *testing.T) {
 		})
 	}
 }
+
+func TestPropose_NothingIsQueuedForACallerThatLeft(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	withoutQueues := new(Router)
+	if _, err := withoutQueues.Propose(ctx, instance(1)); !errors.Is(err, registry.ErrTimeout) {
+		t.Errorf("error %v", err)
+	}
+}

@@ -30,9 +30,9 @@ type budget struct {
 // Raise a limit only together with the change that needs it, and say why in the commit.
 var budgets = []budget{
 	{"register alone", register, 1, 200, map[string]float64{syncs: 3, logBytes: 270}},
-	{"register, 64 at once", register, 64, 5000, map[string]float64{allocations: 150, heapBytes: 20_000, syncs: 0.6}},
-	{"beat", beat, 8, 10_000, map[string]float64{allocations: 28, heapBytes: 3300, syncs: 0, beatBatches: 0.05}},
-	{"list", list, 8, 10_000, map[string]float64{allocations: 26, heapBytes: 3100, syncs: 0}},
+	{"register, 64 at once", register, 64, 5000, map[string]float64{allocations: 110, heapBytes: 15_000, syncs: 0.3}},
+	{"beat", beat, 8, 10_000, map[string]float64{allocations: 12, heapBytes: 1000, syncs: 0, beatBatches: 0.05}},
+	{"list", list, 8, 10_000, map[string]float64{allocations: 10, heapBytes: 800, syncs: 0}},
 }
 
 // guardRounds is how often a budget is tried. A busy machine only adds to the counts, by

@@ -138,7 +138,7 @@ func (s *scenario) printMemory() {
 	const scan = "rollcall_health_scan_seconds"
 	leader := s.Leader()
 	sum, count := total(s.b, scan+"_sum", leader), total(s.b, scan+"_count", leader)
-	time.Sleep(2 * time.Second)
+	time.Sleep(10 * time.Second)
 	sum, count = total(s.b, scan+"_sum", leader)-sum, total(s.b, scan+"_count", leader)-count
 	fmt.Printf("lease scan %.2f ms\n", 1000*sum/count)
 	for _, n := range s.Nodes() {

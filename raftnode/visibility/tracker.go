@@ -9,6 +9,7 @@ package visibility
 
 import (
 	"math"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -95,14 +96,21 @@ func (t *Tracker) OutOfContact() int {
 // Committed notes that an entry is committed, and lets the other members know. It does not
 // block, and does nothing while this node does not lead.
 func (t *Tracker) Committed(index, term uint64) {
-	if !t.leading.Load() {
-		return
+	if t.leading.Load() && t.announce(index, term) {
+		// The caller applies the entry next, and the goroutines just woken would wait behind it. With
+		// one turn for them and one for gRPC's writer, the members apply while the leader does.
+		runtime.Gosched()
+		runtime.Gosched()
 	}
+}
+
+// announce wakes the lines for a new commit and reports whether it woke any.
+func (t *Tracker) announce(index, term uint64) bool {
 	now := time.Now()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if index <= t.newest.Index {
-		return
+		return false
 	}
 	t.newest = transport.EntryID{Index: index, Term: term}
 	t.pend(index, now)
@@ -116,6 +124,7 @@ func (t *Tracker) Committed(index, term uint64) {
 		default:
 		}
 	}
+	return len(t.lines) > 0
 }
 
 // pend notes an entry that members have to apply in time. The lock is held.

@@ -89,10 +89,12 @@ func showBench(t *output.Text, whole loadgen.Report) {
 			latency(r.P50Ms), latency(r.P99Ms), latency(r.MaxMs), r.IndexGrowth, r.Unhealthy)
 		failure = cmp.Or(failure, r.FirstFailure)
 	}
-	if whole.Writes != nil {
-		for line := range strings.SplitSeq("\n"+whole.Writes.String(), "\n") {
-			t.Line("%s", line)
-		}
+	if w := whole.Writes; w != nil {
+		f := fmt.Sprintf
+		t.Line("")
+		t.Row("FORWARD MS", "COMMIT MS", "APPEND MS", "WRITES/ENTRY", "WRITES/APPEND", "LOG B/WRITE", "CPU US/WRITE")
+		t.Row(f("%.2f", w.ForwardMs), f("%.2f", w.CommitMs), f("%.2f", w.AppendMs), f("%.1f", w.WritesPerEntry),
+			f("%.1f", w.WritesPerAppend), f("%.0f", w.LogBytesPerWrite), f("%.0f", w.CPUMicrosPerWrite))
 	}
 	if c := whole.Cost; c != nil {
 		t.Line("memory of all nodes per connection: %.1f KiB live, %.1f KiB resident", c.LiveKiB, c.ResidentKiB)

@@ -3,7 +3,6 @@ package loadgen
 import (
 	"bufio"
 	"context"
-	"fmt"
 	"io"
 	"net/http"
 	"strconv"
@@ -24,13 +23,6 @@ type Breakdown struct {
 	LogBytesPerWrite float64 `json:"logBytesPerWrite"`
 	// CPUMicrosPerWrite is the sum over the nodes.
 	CPUMicrosPerWrite float64 `json:"cpuMicrosPerWrite"`
-}
-
-// String returns a table of tab-separated cells.
-func (b Breakdown) String() string {
-	return fmt.Sprintf("FORWARD MS\tCOMMIT MS\tAPPEND MS\tWRITES/ENTRY\tWRITES/APPEND\tLOG B/WRITE\tCPU US/WRITE\n"+
-		"%.2f\t%.2f\t%.2f\t%.1f\t%.1f\t%.0f\t%.0f",
-		b.ForwardMs, b.CommitMs, b.AppendMs, b.WritesPerEntry, b.WritesPerAppend, b.LogBytesPerWrite, b.CPUMicrosPerWrite)
 }
 
 // samples maps a series, as /metrics prints it, to its sum over the nodes.

@@ -61,15 +61,7 @@ func (f *Forwarder) End() { f.queue.Close(registry.ErrShuttingDown) }
 
 // Forward hands one command to the leader and waits for its outcome.
 func (f *Forwarder) Forward(ctx context.Context, p *Pending) peermsg.Outcome {
-	g := NewGroup(1)
-	it := &g.Items[0]
-	it.Encoded, it.Deadline, it.Trace = p.Encoded, p.Deadline, p.Trace
-	f.queue.Put(g, Client)
-	outcomes, err := g.Wait(ctx)
-	if err != nil {
-		return peermsg.Outcome{Err: AsError(err)}
-	}
-	return outcomes[0]
+	return f.queue.submitOne(ctx, Client, Pending{Encoded: p.Encoded, Deadline: p.Deadline, Trace: p.Trace})
 }
 
 // send prepares one call; it is Send.

@@ -60,7 +60,7 @@ func TestForwarder_TriesTheNamedLeaderOnce(t *testing.T) {
 		g := NewGroup(1)
 		g.Items[0].Deadline = time.Now().Add(time.Minute)
 		f.call([]*Item{&g.Items[0]}, &leaderview.View{ID: "n2", Address: "old", Term: 1})
-		outcomes, err := g.Wait(t.Context())
+		outcomes, err := g.Wait(t.Context(), time.Time{})
 		if err != nil || len(p.called) != row.calls || outcomes[0].Result.Index != row.index {
 			t.Errorf("%s: called %v, outcome %+v, %v", name, p.called, outcomes, err)
 		}

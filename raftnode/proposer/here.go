@@ -60,37 +60,30 @@ func (r *Router) propose(ctx context.Context, commands []Pending) ([]peermsg.Out
 		return nil, registry.ErrDiskFull
 	}
 	outcomes := make([]peermsg.Outcome, len(commands))
-	same := r.answerUnchanged(ctx, commands, outcomes)
-	if same == len(commands) {
+	switch r.answerUnchanged(ctx, commands, outcomes) {
+	case len(commands):
 		return outcomes, nil
+	case 0:
+		return outcomes, r.proposer.queue.submit(ctx, Client, commands, outcomes)
 	}
-	g := NewGroup(len(commands) - same)
-	next := 0
+	return outcomes, r.proposeRest(ctx, commands, outcomes)
+}
+
+// proposeRest proposes the commands that have no outcome yet.
+func (r *Router) proposeRest(ctx context.Context, commands []Pending, outcomes []peermsg.Outcome) error {
+	var rest []Pending
+	var places []int
 	for i := range commands {
-		if outcomes[i].Result.Index != 0 {
-			continue
-		}
-		it := &g.Items[next]
-		next++
-		it.Encoded, it.Deadline = commands[i].Encoded, commands[i].Deadline
-		it.Key, it.HasKey = command.KeyOf(commands[i].Cmd)
-	}
-	r.proposer.queue.Put(g, Client)
-	proposed, err := g.Wait(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if same == 0 {
-		return proposed, nil
-	}
-	next = 0
-	for i := range outcomes {
 		if outcomes[i].Result.Index == 0 {
-			outcomes[i] = proposed[next]
-			next++
+			rest, places = append(rest, commands[i]), append(places, i)
 		}
 	}
-	return outcomes, nil
+	proposed := make([]peermsg.Outcome, len(rest))
+	err := r.proposer.queue.submit(ctx, Client, rest, proposed)
+	for i, place := range places {
+		outcomes[place] = proposed[i]
+	}
+	return err
 }
 
 // answerUnchanged fills in the outcomes of registrations that change nothing, and

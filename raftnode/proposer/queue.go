@@ -36,6 +36,7 @@ type Limits struct {
 type Queue struct {
 	limits Limits
 	wake   chan struct{}
+	groups sync.Pool // of completed groups, which saves each write a timer and a channel
 
 	mu        sync.Mutex
 	lines     [classes]line

@@ -29,7 +29,7 @@ func outcome(t *testing.T, g *Group) peermsg.Outcome {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	o, err := g.Wait(ctx)
+	o, err := g.Wait(ctx, time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func TestGroup_LeavesBeforeAndAfterItWasSent(t *testing.T) {
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	before := put(q, Client, 1)
-	if _, err := before.Wait(ended); !errors.Is(err, registry.ErrTimeout) {
+	if _, err := before.Wait(ended, time.Time{}); !errors.Is(err, registry.ErrTimeout) {
 		t.Errorf("before it was sent: %v", err)
 	}
 	if batch := q.take(time.Now()); len(batch) != 0 {
@@ -107,7 +107,7 @@ func TestGroup_LeavesBeforeAndAfterItWasSent(t *testing.T) {
 	}
 	after := put(q, Client, 1)
 	q.take(time.Now())
-	if _, err := after.Wait(ended); !errors.Is(err, registry.ErrUncertain) {
+	if _, err := after.Wait(ended, time.Time{}); !errors.Is(err, registry.ErrUncertain) {
 		t.Errorf("after it was sent: %v", err)
 	}
 }

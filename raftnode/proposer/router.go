@@ -70,26 +70,35 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	if ctx.Err() != nil { // once it is queued, a sender may be quicker than the withdrawal
 		return command.Result{}, registry.ErrTimeout.Because("the caller left before the command was proposed")
 	}
-	// The deadline travels with the command. A context for it is made only where a write has to wait
-	// for something other than its batch.
-	p := Pending{Cmd: cmd, Encoded: encoded, Deadline: time.Now().Add(r.opts.WriteTimeout), Trace: tracing.Parent(ctx)}
-	if deadline, set := ctx.Deadline(); set && deadline.Before(p.Deadline) {
-		p.Deadline = deadline
-	}
+	p := Pending{Cmd: cmd, Encoded: encoded, Deadline: r.deadline(ctx), Trace: tracing.Parent(ctx)}
 	outcome := r.route(ctx, &p)
 	if outcome.Err == nil {
 		outcome.Err = r.awaitApplied(ctx, outcome.Result.Index, p.Deadline)
 	}
-	if outcome.Err != nil {
-		if outcome.Err.Code == registry.CodeUncertain {
-			r.m.unknown.Inc()
-		}
-		return command.Result{}, outcome.Err
+	if outcome.Err != nil && outcome.Err.Code == registry.CodeUncertain {
+		r.m.unknown.Inc()
 	}
-	if outcome.Result.Err != nil {
-		return outcome.Result, outcome.Result.Err
+	return resultOf(outcome)
+}
+
+// deadline is that of a write which begins now. It travels with the command: a context for it is made
+// only where a write has to wait for something other than its batch.
+func (r *Router) deadline(ctx context.Context) time.Time {
+	latest := time.Now().Add(r.opts.WriteTimeout)
+	if deadline, set := ctx.Deadline(); set && deadline.Before(latest) {
+		return deadline
 	}
-	return outcome.Result, nil
+	return latest
+}
+
+func resultOf(o peermsg.Outcome) (command.Result, error) {
+	switch {
+	case o.Err != nil:
+		return command.Result{}, o.Err
+	case o.Result.Err != nil:
+		return o.Result, o.Result.Err
+	}
+	return o.Result, nil
 }
 
 // route brings the command to the leader, wherever it is. A definite refusal by a node
@@ -157,21 +166,5 @@ func (r *Router) ProposeAsLeader(ctx context.Context, term uint64, cmd command.C
 	if r.proposer.Term() != term {
 		return command.Result{}, registry.ErrNotLeader
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.opts.WriteTimeout)
-	defer cancel()
-	g := NewGroup(1)
-	g.Items[0].Encoded = encoded
-	g.Items[0].Deadline, _ = ctx.Deadline()
-	r.proposer.queue.Put(g, Background)
-	outcomes, err := g.Wait(ctx)
-	if err != nil {
-		return command.Result{}, err
-	}
-	if fault := outcomes[0].Err; fault != nil {
-		return command.Result{}, fault
-	}
-	if fault := outcomes[0].Result.Err; fault != nil {
-		return outcomes[0].Result, fault
-	}
-	return outcomes[0].Result, nil
+	return resultOf(r.proposer.queue.submitOne(ctx, Background, Pending{Encoded: encoded, Deadline: r.deadline(ctx)}))
 }

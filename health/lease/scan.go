@@ -38,13 +38,14 @@ type Findings struct {
 	Sample     []uint32
 	// Held counts the leases that the storm guard holds.
 	Held int
-	// unseen counts what Sample is drawn from; draw is the state of its random numbers.
-	unseen uint32
-	draw   uint32
+	// unseen counts what Sample is drawn from, and next is the count at which one is taken, in
+	// parts of liveness.MaxSilentLeases. seed is the state of the random numbers.
+	unseen, next uint64
+	seed         uint32
 }
 
 func (f *Findings) reset(at time.Duration) {
-	f.At, f.Doomed, f.Silent, f.Held, f.unseen = at, 0, 0, 0, 0
+	f.At, f.Doomed, f.Silent, f.Held, f.unseen, f.next = at, 0, 0, 0, 0, 0
 	f.DoomedLeases = f.DoomedLeases[:0]
 	f.Flips, f.Evicts, f.Candidates, f.Sample = f.Flips[:0], f.Evicts[:0], f.Candidates[:0], f.Sample[:0]
 }
@@ -53,15 +54,27 @@ func (f *Findings) reset(at time.Duration) {
 // drawn by lot when there are more. Were the first ones taken, a dead instance with a
 // high number would never be noted by leaders that don't live for an interval.
 func (f *Findings) sample(number uint32) {
-	f.unseen++
+	if f.unseen++; f.unseen*liveness.MaxSilentLeases >= f.next {
+		f.take(number)
+	}
+}
+
+// take is reservoir sampling with skips: of k places, the nth lease must get one with a chance of k/n,
+// so the next is taken n/k leases later on average.
+func (f *Findings) take(number uint32) {
 	if len(f.Sample) < liveness.MaxSilentLeases {
 		f.Sample = append(f.Sample, number)
+		f.next += liveness.MaxSilentLeases
 		return
 	}
-	f.draw = f.draw*1664525 + 1013904223
-	if i := uint64(f.draw) * uint64(f.unseen) >> 32; i < liveness.MaxSilentLeases {
-		f.Sample[i] = number
-	}
+	f.Sample[f.below(liveness.MaxSilentLeases)] = number
+	f.next += f.below(2 * f.unseen)
+}
+
+// below is a pseudo-random number under n, which has at most 32 bits.
+func (f *Findings) below(n uint64) uint64 {
+	f.seed = f.seed*1664525 + 1013904223
+	return uint64(f.seed) * n >> 32
 }
 
 // Scan judges every lease at lease time now. It changes nothing.
@@ -71,31 +84,35 @@ func (t *Table) Scan(now time.Duration, f *Findings) {
 	for i, p := range t.slots.all() {
 		n := min(left, pageSize)
 		left -= n
-		first := uint32(i) * pageSize
-		for j := range n {
-			s := &p.scanned[j]
-			state := s.state.Load()
-			if state&flagUsed == 0 {
-				continue
-			}
-			seen := s.seen.Load()
-			age := now - time.Duration(seen)
-			if age > intervalOf(state)-IntervalUnit || seen <= int64(t.rules.start) {
-				t.judge(f, first+j, p.slot(j), state, age)
-			} else if age < -maxFuture {
-				s.seen.CompareAndSwap(seen, int64(now))
-			}
+		t.scanPage(f, uint32(i)*pageSize, p.scanned[:n])
+	}
+}
+
+// scanPage judges the slots from number first on.
+func (t *Table) scanPage(f *Findings, first uint32, slots []scanned) {
+	now, start := f.At, int64(t.rules.start)
+	for i := range slots {
+		s, number := &slots[i], first+uint32(i)
+		state, seen := s.state.Load(), s.seen.Load()
+		switch age := now - time.Duration(seen); {
+		case state&flagUsed == 0:
+		case age > intervalOf(state)-IntervalUnit || seen < start:
+			t.rules.judge(f, number, t.slots.at(number), state, age)
+		case seen == start: // all of them after an election
+			f.sample(number)
+		case age < -maxFuture:
+			s.seen.CompareAndSwap(seen, int64(now))
 		}
 	}
 }
 
-func (t *Table) judge(f *Findings, number uint32, s slot, state uint32, age time.Duration) {
+func (r *rules) judge(f *Findings, number uint32, s slot, state uint32, age time.Duration) {
 	switch unseen := f.At - age; {
-	case age > intervalOf(state) || unseen < t.rules.start:
+	case age > intervalOf(state) || unseen < r.start:
 		if len(f.Candidates) < maxCandidates {
 			f.Candidates = append(f.Candidates, number)
 		}
-	case unseen == t.rules.start:
+	case unseen == r.start:
 		f.sample(number)
 	}
 	if age > silenceOf(state) {
@@ -112,11 +129,11 @@ func (t *Table) judge(f *Findings, number uint32, s slot, state uint32, age time
 	}
 	switch {
 	case state&flagEvicting != 0:
-	case !f.NoEvict && t.rules.evictable(s, number, state, age, f.At):
+	case !f.NoEvict && r.evictable(s, number, state, age, f.At):
 		if len(f.Evicts) < maxDue {
 			f.Evicts = append(f.Evicts, number)
 		}
-	case t.rules.flippable(s, number, state, age, f.At):
+	case r.flippable(s, number, state, age, f.At):
 		if len(f.Flips) < maxDue {
 			f.Flips = append(f.Flips, number)
 		}

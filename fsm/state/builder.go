@@ -22,7 +22,7 @@ type builder struct {
 	last      codec.RecordKind
 	service   *registry.Service // whose instances are being read
 	instances []*registry.Instance
-	leases    []table.LeaseSlot // in no order
+	services  []*registry.Service // as they were read, without overrides
 	accounts  account.Accounts
 	session   *registry.Session      // whose publications are being read
 	owned     []registry.InstanceKey // by a session
@@ -167,11 +167,21 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 	applyOverrides(b.state)
 	b.state.Accounts = &b.accounts
 	b.state.Leases, err = table.LeasesOf(b.leases)
-	b.leases = nil
 	if err != nil {
 		return err
 	}
 	return b.checkOwners()
+}
+
+// leases yields the instances that have one.
+func (b *builder) leases(yield func(table.LeaseSlot) bool) {
+	for _, svc := range b.services {
+		for _, in := range svc.Instances() {
+			if in.Lease != 0 && !yield(table.LeaseSlot{Key: svc.Key, In: in}) {
+				return
+			}
+		}
+	}
 }
 
 // closeService publishes the service whose instances have all been read.
@@ -184,7 +194,7 @@ func (b *builder) closeService() error {
 		return fmt.Errorf("instances of %s are not in order", b.service.Key)
 	}
 	b.state.Publish(svc)
-	b.service = nil
+	b.service, b.services = nil, append(b.services, svc)
 	clear(b.instances)
 	b.instances = b.instances[:0]
 	return nil
@@ -226,9 +236,6 @@ func (b *builder) instance(k registry.ServiceKey, in *registry.Instance) error {
 	in.Spec = b.texts.Spec(&in.Spec)
 	if in.Session != "" {
 		b.owned = append(b.owned, in.Address.In(b.service.Key))
-	}
-	if in.Lease != 0 {
-		b.leases = append(b.leases, table.LeaseSlot{Key: b.service.Key, In: in})
 	}
 	b.instances = append(b.instances, in)
 	return nil

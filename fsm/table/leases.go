@@ -3,6 +3,7 @@ package table
 import (
 	"container/heap"
 	"fmt"
+	"iter"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -52,17 +53,13 @@ func (n *numbers) Pop() any {
 
 // LeasesOf is the table that holds the given slots, in whatever order they are. Its error
 // names a number that is above MaxLeases or there twice.
-func LeasesOf(slots []LeaseSlot) (Leases, error) {
-	var highest uint32
-	for _, slot := range slots {
-		highest = max(highest, slot.In.Lease)
-	}
-	if highest > MaxLeases {
-		return Leases{}, fmt.Errorf("lease %d is above the limit of %d", highest, MaxLeases)
-	}
+func LeasesOf(slots iter.Seq[LeaseSlot]) (Leases, error) {
 	var l Leases
-	l.growTo(highest)
-	for _, slot := range slots {
+	for slot := range slots {
+		if slot.In.Lease > MaxLeases {
+			return Leases{}, fmt.Errorf("lease %d is above the limit of %d", slot.In.Lease, MaxLeases)
+		}
+		l.growTo(max(l.highest, slot.In.Lease))
 		at := l.slot(slot.In.Lease)
 		if at.In != nil {
 			return Leases{}, fmt.Errorf("lease %d keeps both %s and %s", slot.In.Lease,
@@ -71,7 +68,7 @@ func LeasesOf(slots []LeaseSlot) (Leases, error) {
 		*at = slot
 	}
 	// Ascending numbers are a heap.
-	for i := range highest {
+	for i := range l.highest {
 		if l.slot(i+1).In == nil {
 			l.free = append(l.free, i+1)
 		}

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -16,7 +17,7 @@ func TestLeases_NumbersSurviveARestoreAcrossPages(t *testing.T) {
 	l.Release(leasePage)
 	var slots []LeaseSlot
 	l.Each(func(s LeaseSlot) { slots = append(slots, s) })
-	restored, err := LeasesOf(slots)
+	restored, err := LeasesOf(slices.Values(slots))
 	if err != nil {
 		t.Fatal(err)
 	}

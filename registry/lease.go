@@ -53,21 +53,19 @@ func ParseTimeouts(m Metadata) (t Timeouts, bad []string, err error) {
 	if !slices.ContainsFunc(m, func(p Pair) bool { return strings.HasPrefix(p.Key, "preserved.") }) {
 		return t, nil, nil
 	}
-	for _, f := range []struct {
-		key  string
-		into *uint32
-	}{{KeyBeatInterval, &t.Interval}, {KeyBeatTimeout, &t.Beat}, {KeyDeleteTimeout, &t.Delete}} {
-		text, found := m.Get(f.key)
+	read := func(key string, fallback uint32) uint32 {
+		text, found := m.Get(key)
 		if !found {
-			continue
+			return fallback
 		}
 		ms, ok := parseMillis(text)
-		if !ok || (ms == 0 && f.key == KeyBeatInterval) {
-			bad = append(bad, f.key)
-			continue
+		if !ok || (ms == 0 && key == KeyBeatInterval) {
+			bad = append(bad, key)
+			return fallback
 		}
-		*f.into = ms
+		return ms
 	}
+	t = Timeouts{Interval: read(KeyBeatInterval, t.Interval), Beat: read(KeyBeatTimeout, t.Beat), Delete: read(KeyDeleteTimeout, t.Delete)}
 	if t.Beat < t.Interval {
 		return t, bad, invalidTimeout(KeyBeatTimeout, t.Beat, t.Interval)
 	}

@@ -2,6 +2,7 @@
 package wire
 
 import (
+	"encoding/binary"
 	"math"
 	"unicode/utf8"
 
@@ -19,25 +20,20 @@ type Encoder struct {
 
 // Tag writes the number and type of a field; the caller appends its value.
 func (e *Encoder) Tag(num protowire.Number, typ protowire.Type) {
-	e.varint(protowire.EncodeTag(num, typ))
+	e.Buf = binary.AppendUvarint(e.Buf, protowire.EncodeTag(num, typ))
 }
 
-// varint appends in place what fits one byte, as nearly all tags and lengths do.
-func (e *Encoder) varint(v uint64) {
-	if v < 0x80 {
-		e.Buf = append(e.Buf, byte(v))
-		return
-	}
-	e.Buf = protowire.AppendVarint(e.Buf, v)
+// appendHead appends a tag and the number or length that follows it. Unlike protowire's, the varint
+// of encoding/binary is inlined.
+func appendHead(b []byte, num protowire.Number, typ protowire.Type, v uint64) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(num)<<3|uint64(typ)), v)
 }
 
 // Uint writes a number, and nothing for 0.
 func (e *Encoder) Uint(num protowire.Number, v uint64) {
-	if v == 0 {
-		return
+	if v != 0 {
+		e.Buf = appendHead(e.Buf, num, protowire.VarintType, v)
 	}
-	e.Tag(num, protowire.VarintType)
-	e.varint(v)
 }
 
 // Int writes an int64 as protobuf's int64 does, and nothing for 0.
@@ -67,9 +63,7 @@ func (e *Encoder) Str(num protowire.Number, s string) {
 	if !utf8.ValidString(s) && e.Err == nil {
 		e.Err = Unencodable("text", s, "is not UTF-8")
 	}
-	e.Tag(num, protowire.BytesType)
-	e.varint(uint64(len(s)))
-	e.Buf = append(e.Buf, s...)
+	e.Buf = append(appendHead(e.Buf, num, protowire.BytesType, uint64(len(s))), s...)
 }
 
 // Begin opens a message field and returns the mark that end needs. One byte is kept
@@ -88,7 +82,7 @@ func (e *Encoder) End(mark int) {
 		e.Buf = append(e.Buf, "\x00\x00\x00\x00\x00\x00\x00\x00\x00"[:more]...)
 		copy(e.Buf[mark+more:], e.Buf[mark:mark+size])
 	}
-	protowire.AppendVarint(e.Buf[:mark-1], uint64(size))
+	binary.AppendUvarint(e.Buf[:mark-1], uint64(size))
 }
 
 // Digest writes a digest as a bytes field of exactly 16, zeros included.

@@ -3,9 +3,11 @@ package tlsconf
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"io"
 	"net"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -37,6 +39,15 @@ func (p *prefixed) Read(b []byte) (int, error) {
 		return 1, nil
 	}
 	return p.Conn.Read(b)
+}
+
+// SyscallConn gives access to the socket, where the HTTP fast path looks whether a client has left.
+// Do not read from it: the first byte is no longer there.
+func (p *prefixed) SyscallConn() (syscall.RawConn, error) {
+	if socket, ok := p.Conn.(syscall.Conn); ok {
+		return socket.SyscallConn()
+	}
+	return nil, errors.ErrUnsupported
 }
 
 // NewListener serves TLS and plain text on one port: Accept returns a *tls.Conn, before its

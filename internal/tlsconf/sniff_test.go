@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"syscall"
 	"testing"
 	"time"
 
@@ -50,5 +51,31 @@ func TestListener_ClosesASilentClient(t *testing.T) {
 	c.SetDeadline(time.Now().Add(time.Minute))
 	if _, err := c.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("read: %v, want EOF", err)
+	}
+}
+
+// Without its socket, the fast path learns too late that the client of a write has left.
+func TestListener_PlainConnectionKeepsItsSocket(t *testing.T) {
+	inner, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := NewListener(inner, nil, time.Minute)
+	defer l.Close()
+	client, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	io.WriteString(client, "POST")
+	c, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if socket, ok := c.(syscall.Conn); !ok {
+		t.Errorf("%T hides the socket", c)
+	} else if _, err := socket.SyscallConn(); err != nil {
+		t.Error(err)
 	}
 }

@@ -59,14 +59,25 @@ func (s *Server) serve(base context.Context, raw net.Conn) net.Conn {
 		parser:   newParser(ctx, s.paths, raw.RemoteAddr().String()),
 		response: response{conn: raw, header: make(http.Header), draining: s.draining},
 	}
-	defer context.AfterFunc(s.draining, c.closeIfIdle)()
-	defer context.AfterFunc(s.closed, c.abort)()
+	defer whenDone(s.draining, c.closeIfIdle)()
+	defer whenDone(s.closed, c.abort)()
 	if !c.run() {
 		raw.Close()
 		return nil
 	}
 	raw.SetDeadline(time.Time{})
 	return &rewound{Conn: raw, unread: c.buffered()}
+}
+
+// whenDone is context.AfterFunc with a stop that waits for f if that has begun.
+func whenDone(ctx context.Context, f func()) (stop func()) {
+	ended := make(chan struct{})
+	prevent := context.AfterFunc(ctx, func() { f(); close(ended) })
+	return func() {
+		if !prevent() {
+			<-ended
+		}
+	}
 }
 
 // run returns true at a request that is not for the fast path, false at the end of the connection.

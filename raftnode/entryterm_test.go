@@ -48,7 +48,7 @@ func TestOutcome_NamesTheTermOfTheEntryItself(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	outcomes, err := n.router.ProposeHere(context.Background(), []proposer.Pending{{Cmd: instance(1), Encoded: encoded}})
+	outcomes, err := n.router.ProposeHere(context.Background(), []proposer.Pending{{Cmd: instance(1), Encoded: encoded}}, nil)
 	if err != nil || outcomes[0].Err != nil {
 		t.Fatalf("%+v, %v", outcomes, err)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc"
 
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/failover"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
@@ -195,13 +196,15 @@ func (n *Node) assembleWays() {
 	})
 	n.forwarder = proposer.NewForwarder(proposer.ForwarderOptions{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Committed: n.core.committed, Metrics: ways,
+		Term: func() *peerpb.TermResponse { return readindex.Term(n.local) },
 	})
 	n.reader = readindex.New(readindex.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Term: n.proposer.Term, Leads: n.leadership.leads, Applied: n.fsm.Applied,
 		Timeout: o.WriteTimeout, CheckTimeout: o.ElectionTimeout, Metrics: o.Metrics,
 	})
 	n.router = proposer.NewRouter(n.proposer, n.forwarder, proposer.RouterOptions{
-		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Full: n.disk.RefusesWrites, Visible: n.visible.Await,
+		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
+		Full: n.disk.RefusesWrites, Visible: n.visible.Await,
 		Unchanged: o.Unchanged, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
 	})
 }

@@ -52,7 +52,7 @@ func (s *server) Propose(ctx context.Context, req *peerpb.ProposeRequest) (*peer
 	if !s.awaitOpen(ctx, proposer.LastDeadline(commands)) {
 		return &peerpb.ProposeResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
-	outcomes, err := n.router.ProposeHere(ctx, commands)
+	outcomes, err := n.router.ProposeHere(ctx, commands, req.SenderTerm)
 	if err != nil {
 		fault := proposer.AsError(err)
 		outcomes = make([]peermsg.Outcome, len(commands))

@@ -3,9 +3,14 @@ package raftnode
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/raftnode/readindex"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // TestReadIndex_LeadershipOfALaterTermProvesNothing: a node that lost its leadership and
@@ -49,5 +54,35 @@ func TestVerifyLeader_OfALeaderThatOthersHaveLeft(t *testing.T) {
 	}
 	if err := n.VerifyLeader(context.Background()); !errors.Is(err, registry.ErrNotLeader) {
 		t.Errorf("with nobody there: %v", err)
+	}
+}
+
+// The leader reaches nobody, so only the term in the request can confirm it.
+func TestPropose_SendersTermConfirmsTheLeader(t *testing.T) {
+	c := startCluster(t, 3, func(i int, o *Options) {
+		moderate(i, o)
+		o.Unchanged = func(command.Register) (command.Result, bool) { return command.Result{Index: 1}, true }
+	})
+	leader, follower := c.nodes[c.leader()], c.nodes[c.follower()]
+	encoded, err := codec.EncodeCommand(instance(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	answered := func(sender *peerpb.TermResponse) bool {
+		resp, err := (&server{node: leader.Node}).Propose(t.Context(), &peerpb.ProposeRequest{
+			Commands: encoded, Lengths: []uint32{uint32(len(encoded))}, RemainingMs: []uint32{50}, SenderTerm: sender,
+		})
+		return err == nil && slices.Equal(resp.Index, []uint64{1})
+	}
+	sender := readindex.Term(follower.local)
+	c.cutOff(c.leader(), true)
+	if !answered(sender) {
+		t.Error("two of three voters in one term are no majority")
+	}
+	if sender.Term++; answered(sender) {
+		t.Error("confirmed by a node that has left the term")
+	}
+	if answered(nil) {
+		t.Error("confirmed by nobody")
 	}
 }

@@ -163,7 +163,10 @@ type ProposeRequest struct {
 	// What is left of each command's time, in milliseconds.
 	RemainingMs []uint32 `protobuf:"varint,4,rep,packed,name=remaining_ms,json=remainingMs,proto3" json:"remaining_ms,omitempty"`
 	// The W3C traceparent of each sampled command, by its number. Older nodes ignore it.
-	Traceparents  map[uint32]string `protobuf:"bytes,5,rep,name=traceparents,proto3" json:"traceparents,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Traceparents map[uint32]string `protobuf:"bytes,5,rep,name=traceparents,proto3" json:"traceparents,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// The sender's term, read after all commands had reached it. It counts towards a leadership
+	// check for them. Absent from older nodes.
+	SenderTerm    *TermResponse `protobuf:"bytes,6,opt,name=sender_term,json=senderTerm,proto3" json:"sender_term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -229,6 +232,13 @@ func (x *ProposeRequest) GetRemainingMs() []uint32 {
 func (x *ProposeRequest) GetTraceparents() map[uint32]string {
 	if x != nil {
 		return x.Traceparents
+	}
+	return nil
+}
+
+func (x *ProposeRequest) GetSenderTerm() *TermResponse {
+	if x != nil {
+		return x.SenderTerm
 	}
 	return nil
 }
@@ -1938,13 +1948,15 @@ const file_peer_proto_rawDesc = "" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x14\n" +
 	"\x05field\x18\x02 \x01(\tR\x05field\x12\x14\n" +
 	"\x05value\x18\x03 \x01(\tR\x05value\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"\x96\x02\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"\xd7\x02\n" +
 	"\x0eProposeRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x1a\n" +
 	"\bcommands\x18\x02 \x01(\fR\bcommands\x12\x18\n" +
 	"\alengths\x18\x03 \x03(\rR\alengths\x12!\n" +
 	"\fremaining_ms\x18\x04 \x03(\rR\vremainingMs\x12V\n" +
-	"\ftraceparents\x18\x05 \x03(\v22.rollcall.peer.v1.ProposeRequest.TraceparentsEntryR\ftraceparents\x1a?\n" +
+	"\ftraceparents\x18\x05 \x03(\v22.rollcall.peer.v1.ProposeRequest.TraceparentsEntryR\ftraceparents\x12?\n" +
+	"\vsender_term\x18\x06 \x01(\v2\x1e.rollcall.peer.v1.TermResponseR\n" +
+	"senderTerm\x1a?\n" +
 	"\x11TraceparentsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xf1\x01\n" +
@@ -2141,51 +2153,52 @@ var file_peer_proto_goTypes = []any{
 }
 var file_peer_proto_depIdxs = []int32{
 	28, // 0: rollcall.peer.v1.ProposeRequest.traceparents:type_name -> rollcall.peer.v1.ProposeRequest.TraceparentsEntry
-	0,  // 1: rollcall.peer.v1.ProposeResponse.leader:type_name -> rollcall.peer.v1.Hint
-	5,  // 2: rollcall.peer.v1.ProposeResponse.details:type_name -> rollcall.peer.v1.Detail
-	4,  // 3: rollcall.peer.v1.ProposeResponse.last:type_name -> rollcall.peer.v1.Entry
-	1,  // 4: rollcall.peer.v1.Detail.fault:type_name -> rollcall.peer.v1.Fault
-	6,  // 5: rollcall.peer.v1.Detail.touched:type_name -> rollcall.peer.v1.Touched
-	0,  // 6: rollcall.peer.v1.ReadIndexResponse.leader:type_name -> rollcall.peer.v1.Hint
-	10, // 7: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
-	0,  // 8: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
-	1,  // 9: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
-	0,  // 10: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 11: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
-	15, // 12: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
-	15, // 13: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
-	15, // 14: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
-	0,  // 15: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 16: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
-	0,  // 17: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
-	4,  // 18: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
-	2,  // 19: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
-	7,  // 20: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
-	9,  // 21: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
-	13, // 22: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
-	16, // 23: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
-	18, // 24: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
-	20, // 25: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
-	22, // 26: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
-	2,  // 27: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
-	22, // 28: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
-	24, // 29: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
-	3,  // 30: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
-	8,  // 31: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
-	11, // 32: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
-	14, // 33: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
-	17, // 34: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
-	19, // 35: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
-	21, // 36: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
-	23, // 37: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
-	3,  // 38: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
-	23, // 39: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
-	25, // 40: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
-	30, // [30:41] is the sub-list for method output_type
-	19, // [19:30] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	23, // 1: rollcall.peer.v1.ProposeRequest.sender_term:type_name -> rollcall.peer.v1.TermResponse
+	0,  // 2: rollcall.peer.v1.ProposeResponse.leader:type_name -> rollcall.peer.v1.Hint
+	5,  // 3: rollcall.peer.v1.ProposeResponse.details:type_name -> rollcall.peer.v1.Detail
+	4,  // 4: rollcall.peer.v1.ProposeResponse.last:type_name -> rollcall.peer.v1.Entry
+	1,  // 5: rollcall.peer.v1.Detail.fault:type_name -> rollcall.peer.v1.Fault
+	6,  // 6: rollcall.peer.v1.Detail.touched:type_name -> rollcall.peer.v1.Touched
+	0,  // 7: rollcall.peer.v1.ReadIndexResponse.leader:type_name -> rollcall.peer.v1.Hint
+	10, // 8: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
+	0,  // 9: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
+	1,  // 10: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
+	0,  // 11: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 12: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
+	15, // 13: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
+	15, // 14: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
+	15, // 15: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
+	0,  // 16: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 17: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
+	0,  // 18: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
+	4,  // 19: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
+	2,  // 20: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
+	7,  // 21: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
+	9,  // 22: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
+	13, // 23: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
+	16, // 24: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
+	18, // 25: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
+	20, // 26: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
+	22, // 27: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
+	2,  // 28: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
+	22, // 29: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
+	24, // 30: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
+	3,  // 31: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
+	8,  // 32: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
+	11, // 33: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
+	14, // 34: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
+	17, // 35: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
+	19, // 36: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
+	21, // 37: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
+	23, // 38: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
+	3,  // 39: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
+	23, // 40: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
+	25, // 41: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
+	31, // [31:42] is the sub-list for method output_type
+	20, // [20:31] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }

@@ -25,7 +25,7 @@ type Compaction struct {
 
 // Run bounds the log by bytes, where Raft counts entries only: a snapshot when
 // enough bytes were appended since the last one, and fewer entries kept behind a
-// snapshot when they are large. It returns when ctx ends. It returns when ctx ends.
+// snapshot when they are large. It returns when ctx ends.
 func (c *Compaction) Run(ctx context.Context, r *raft.Raft) {
 	tick := time.NewTicker(min(max(c.Interval/4, 50*time.Millisecond), 5*time.Second))
 	defer tick.Stop()

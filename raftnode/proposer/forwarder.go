@@ -31,7 +31,9 @@ type ForwarderOptions struct {
 	Peers    Dialer
 	// Committed is told of the last entry that an answer of the leader names.
 	Committed func(transport.EntryID)
-	Metrics   *Metrics
+	// Term is this node's answer to a leadership check.
+	Term    func() *peerpb.TermResponse
+	Metrics *Metrics
 }
 
 // Forwarder carries commands to the leader, packed like entries. Its methods are safe for
@@ -148,7 +150,7 @@ func (f *Forwarder) request(items []*Item, now time.Time) *peerpb.ProposeRequest
 		size += len(it.Encoded)
 	}
 	req := &peerpb.ProposeRequest{
-		Node: f.opts.Local.Node, Commands: make([]byte, 0, size),
+		Node: f.opts.Local.Node, SenderTerm: f.opts.Term(), Commands: make([]byte, 0, size),
 		Lengths: make([]uint32, len(items)), RemainingMs: make([]uint32, len(items)),
 	}
 	for i, it := range items {

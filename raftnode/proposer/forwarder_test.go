@@ -53,6 +53,7 @@ func TestForwarder_TriesTheNamedLeaderOnce(t *testing.T) {
 		p := &peers{answers: row.answers}
 		var told transport.EntryID
 		f := NewForwarder(ForwarderOptions{
+			Term:  noTerm,
 			Local: &member.Local{Node: "n1", Address: "self"}, Peers: p, Metrics: NewMetrics(nil),
 			Observer:  leaderview.New(&member.Local{}, func() uint64 { return 0 }, 1, nil),
 			Committed: func(e transport.EntryID) { told = e },
@@ -73,9 +74,11 @@ func TestForwarder_TriesTheNamedLeaderOnce(t *testing.T) {
 // A batch may wait for its connection beyond the deadlines of its older commands. Their callers have
 // been refused, and a millisecond is enough for the leader to propose them.
 func TestForwarder_GivesASpentCommandNoTime(t *testing.T) {
-	f, now := NewForwarder(ForwarderOptions{Local: &member.Local{}}), time.Now()
+	f, now := NewForwarder(ForwarderOptions{Local: &member.Local{}, Term: noTerm}), time.Now()
 	req := f.request([]*Item{{Deadline: now.Add(-time.Second)}, {Deadline: now.Add(time.Second)}}, now)
 	if got := req.RemainingMs; got[0] != 0 || got[1] != 1000 {
 		t.Errorf("remaining %v ms, want 0 and 1000", got)
 	}
 }
+
+func noTerm() *peerpb.TermResponse { return nil }

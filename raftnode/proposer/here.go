@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -27,10 +28,11 @@ func LastDeadline(commands []Pending) time.Time {
 // ProposeHere proposes commands on this node and waits for all of them. Registrations
 // that change nothing are answered without the log, if no command for their key is on
 // its way. What has a result is visible on all members in contact then. An error leaves the
-// outcomes of all unknown, or says that none was proposed.
-func (r *Router) ProposeHere(ctx context.Context, commands []Pending) ([]peermsg.Outcome, error) {
+// outcomes of all unknown, or says that none was proposed. sender is the term of the node that
+// forwarded the commands, nil when there is none.
+func (r *Router) ProposeHere(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) ([]peermsg.Outcome, error) {
 	began := r.opts.Tracer.Now()
-	outcomes, err := r.propose(ctx, commands)
+	outcomes, err := r.propose(ctx, commands, sender)
 	applied := r.opts.Tracer.Now()
 	last := uint64(0)
 	for i := range outcomes {
@@ -55,12 +57,12 @@ func (r *Router) trace(c tracing.Commit, commands []Pending, outcomes []peermsg.
 	}
 }
 
-func (r *Router) propose(ctx context.Context, commands []Pending) ([]peermsg.Outcome, error) {
+func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) ([]peermsg.Outcome, error) {
 	if r.opts.Full() {
 		return nil, registry.ErrDiskFull
 	}
 	outcomes := make([]peermsg.Outcome, len(commands))
-	switch r.answerUnchanged(ctx, commands, outcomes) {
+	switch r.answerUnchanged(ctx, commands, sender, outcomes) {
 	case len(commands):
 		return outcomes, nil
 	case 0:
@@ -89,7 +91,7 @@ func (r *Router) proposeRest(ctx context.Context, commands []Pending, outcomes [
 // answerUnchanged fills in the outcomes of registrations that change nothing, and
 // counts them. It asks twice: at first to see whether a leadership check is worth it,
 // then for good once leadership is checked.
-func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcomes []peermsg.Outcome) int {
+func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender *peerpb.TermResponse, outcomes []peermsg.Outcome) int {
 	if r.opts.Unchanged == nil || r.opts.Leads() == 0 {
 		return 0
 	}
@@ -100,7 +102,7 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, outcom
 			break
 		}
 	}
-	if !candidates || r.verify(ctx, commands) != nil {
+	if !candidates || !r.opts.Confirmed(sender) && r.verify(ctx, commands) != nil {
 		return 0
 	}
 	count := 0

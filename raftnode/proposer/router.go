@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/registry"
@@ -25,9 +26,10 @@ type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
 	// Leads is the term that this node leads and may prove to lead, 0 without one; Verify
-	// proves it.
-	Leads  func() uint64
-	Verify func(ctx context.Context) error
+	// proves it. Confirmed tells whether the term of the node that forwarded, if any, already does.
+	Leads     func() uint64
+	Verify    func(ctx context.Context) error
+	Confirmed func(sender *peerpb.TermResponse) bool
 	// Full tells whether clients' writes are refused for want of disk space.
 	Full func() bool
 	// Visible waits until all members in contact have applied an index, or for a moment.
@@ -122,7 +124,7 @@ func (r *Router) try(ctx context.Context, v *leaderview.View, p *Pending) peerms
 	if !v.Self {
 		return r.forwarder.Forward(ctx, p)
 	}
-	outcomes, err := r.ProposeHere(ctx, []Pending{*p})
+	outcomes, err := r.ProposeHere(ctx, []Pending{*p}, nil)
 	if err != nil {
 		return peermsg.Outcome{Err: AsError(err)}
 	}

@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -44,12 +46,13 @@ func TestProposeHere_EndsAtTheDeadlineOfItsCommands(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := NewRouter(New(Options{Metrics: NewMetrics(nil)}), nil, RouterOptions{
 				Leads: func() uint64 { return 1 }, Full: func() bool { return false }, Visible: func(context.Context, uint64) {},
+				Confirmed: func(*peerpb.TermResponse) bool { return false },
 				Verify:    func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
 				Unchanged: func(command.Register) (command.Result, bool) { return command.Result{Index: 1}, unchanged },
 			})
 			r.proposer.Open(1)
 			deadline := time.Now().Add(time.Second)
-			_, err := r.ProposeHere(t.Context(), []Pending{{Cmd: instance(1), Deadline: deadline}})
+			_, err := r.ProposeHere(t.Context(), []Pending{{Cmd: instance(1), Deadline: deadline}}, nil)
 			if !errors.Is(err, registry.ErrTimeout) || !time.Now().Equal(deadline) {
 				t.Errorf("%s: %v, %v after the deadline", name, err, time.Since(deadline))
 			}
@@ -67,4 +70,30 @@ func TestPropose_NothingIsQueuedForACallerThatLeft(t *testing.T) {
 	if _, err := withoutQueues.Propose(ctx, instance(1)); !errors.Is(err, registry.ErrTimeout) {
 		t.Errorf("error %v", err)
 	}
+}
+
+func TestProposeHere_MixedBatchKeepsItsOrder(t *testing.T) {
+	const applied = 100
+	synctest.Test(t, func(t *testing.T) {
+		r := NewRouter(New(Options{Metrics: NewMetrics(nil)}), nil, RouterOptions{
+			Leads: func() uint64 { return 1 }, Full: func() bool { return false }, Visible: func(context.Context, uint64) {},
+			Confirmed: func(*peerpb.TermResponse) bool { return true }, Metrics: NewMetrics(nil),
+			Unchanged: func(c command.Register) (command.Result, bool) {
+				return command.Result{Index: applied}, c.Spec.Port%2 == 1
+			},
+		})
+		r.proposer.Open(1)
+		go r.proposer.queue.Run(t.Context(), func(items []*Item) func() {
+			port := func(i int) peermsg.Outcome {
+				return peermsg.Outcome{Result: command.Result{Index: uint64(items[i].Key.Port)}}
+			}
+			return func() { r.proposer.queue.Finish(items, port) }
+		})
+		outcomes, err := r.ProposeHere(t.Context(), []Pending{{Cmd: instance(1)}, {Cmd: instance(2)}, {Cmd: instance(3)}, {Cmd: instance(4)}}, nil)
+		for i, want := range []uint64{applied, 2, applied, 4} {
+			if err != nil || outcomes[i].Result.Index != want {
+				t.Fatalf("outcomes %+v, error %v", outcomes, err)
+			}
+		}
+	})
 }

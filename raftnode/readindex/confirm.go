@@ -19,27 +19,59 @@ import (
 // append that was sent before for one to the check. After a pause of the process such
 // answers lie ready, from the time before others were elected.
 func (r *Reader) confirmLeadership(ctx context.Context, now *raft.Raft, term uint64) error {
-	var others []raft.Server
-	voters := 0
-	for _, s := range r.opts.Local.Servers() {
-		if s.Suffrage != raft.Voter {
-			continue
-		}
-		if voters++; s.ID != r.opts.Local.ID() {
-			others = append(others, s)
-		}
-	}
-	need := voters/2 + 1 - (voters - len(others)) // this node, if it votes, is looked at last
+	others, need := otherVoters(r.opts.Local.Servers(), r.opts.Local.ID())
 	agreed := r.quorum.ask(ctx, others, need, func(ctx context.Context, s raft.Server) bool {
 		return r.termOf(ctx, s) == term
 	})
 	if agreed < need {
 		return registry.ErrNotLeader.Because(fmt.Sprintf("leadership check: %d other voters confirm it, %d must", agreed, need))
 	}
-	if now.State() != raft.Leader || now.CurrentTerm() != term {
+	if !leadsIn(now, term) {
 		return registry.ErrNotLeader.Because("leadership check: another term")
 	}
 	return nil
+}
+
+// Confirmed is a leadership check without a message, for requests that had reached another node
+// before that read its term as sender. It reports whether the two nodes are a majority in the term
+// that this one leads. sender may be nil, which is enough for a lone voter. It does not block.
+func (r *Reader) Confirmed(sender *peerpb.TermResponse) bool {
+	now, term := r.opts.Local.Raft(), r.opts.Term()
+	if now == nil || term == 0 {
+		return false
+	}
+	return majorityWith(r.opts.Local.Servers(), r.opts.Local.ID(), term, sender) && leadsIn(now, term)
+}
+
+// majorityWith tells whether self, and sender if it is in the term, are a majority of the voters.
+func majorityWith(servers []raft.Server, self raft.ServerID, term uint64, sender *peerpb.TermResponse) bool {
+	others, need := otherVoters(servers, self)
+	if sender.GetTerm() == term {
+		if _, votes := member.Find(others, member.ServerID(sender.Node, sender.Incarnation)); votes {
+			need--
+		}
+	}
+	return need <= 0
+}
+
+// otherVoters are the voters without self, and how many of them a majority needs beside it.
+func otherVoters(servers []raft.Server, self raft.ServerID) (others []raft.Server, need int) {
+	others = make([]raft.Server, 0, len(servers))
+	voters := 0
+	for _, s := range servers {
+		if s.Suffrage != raft.Voter {
+			continue
+		}
+		if voters++; s.ID != self {
+			others = append(others, s)
+		}
+	}
+	return others, voters/2 + 1 - (voters - len(others))
+}
+
+// leadsIn is this node's own part in a check, which comes last.
+func leadsIn(r *raft.Raft, term uint64) bool {
+	return r.State() == raft.Leader && r.CurrentTerm() == term
 }
 
 // termOf asks another voter for its term, 0 when it does not answer or is another one.

@@ -16,6 +16,7 @@ const (
 	heapBytes   = "go_memstats_alloc_bytes_total"
 	syncs       = `rollcall_store_seconds_count{op="append"}`
 	logBytes    = "rollcall_proposer_entry_bytes_sum"
+	checks      = "rollcall_raft_verify_total"
 	beatBatches = "rollcall_health_batches_total"
 )
 
@@ -30,7 +31,8 @@ type budget struct {
 // Raise a limit only together with the change that needs it, and say why in the commit.
 var budgets = []budget{
 	{"register alone", register, 1, 200, map[string]float64{syncs: 3, logBytes: 270}},
-	{"register, 64 at once", register, 64, 5000, map[string]float64{allocations: 110, heapBytes: 15_000, syncs: 0.3}},
+	{"register, 64 at once", register, 64, 5000, map[string]float64{allocations: 100, heapBytes: 14_000, syncs: 0.3}},
+	{"register again", register, 8, 5000, map[string]float64{allocations: 50, syncs: 0, checks: 0}},
 	{"beat", beat, 8, 10_000, map[string]float64{allocations: 12, heapBytes: 1000, syncs: 0, beatBatches: 0.05}},
 	{"list", list, 8, 10_000, map[string]float64{allocations: 10, heapBytes: 800, syncs: 0}},
 }
@@ -46,7 +48,7 @@ func BenchmarkGuard(b *testing.B) {
 	for _, budget := range budgets {
 		lowest := budget.measure(b, c, func() {
 			next := scattered(budget.count, 200)
-			if budget.request == register {
+			if budget.limits[syncs] > 0 { // only new instances reach the log
 				next = between(registered, registered+budget.count)
 				registered += budget.count
 			}

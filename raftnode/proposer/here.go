@@ -90,23 +90,21 @@ func (r *Router) proposeRest(ctx context.Context, commands []Pending, outcomes [
 
 // answerUnchanged fills in the outcomes of registrations that change nothing, and
 // counts them. It asks twice: at first to see whether a leadership check is worth it,
-// then for good once leadership is checked.
+// then for good once leadership is checked. A refusal is final: asking renews the lease, so one
+// that other nodes note as silent is refused only once.
 func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender *peerpb.TermResponse, outcomes []peermsg.Outcome) int {
 	if r.opts.Unchanged == nil || r.opts.Leads() == 0 {
 		return 0
 	}
-	candidates := false
-	for i := range commands {
-		if _, same := r.unchanged(commands[i].Cmd); same {
-			candidates = true
-			break
-		}
-	}
-	if !candidates || !r.opts.Confirmed(sender) && r.verify(ctx, commands) != nil {
+	first := slices.IndexFunc(commands, func(p Pending) bool {
+		_, same := r.unchanged(p.Cmd)
+		return same
+	})
+	if first < 0 || !r.opts.Confirmed(sender) && r.verify(ctx, commands) != nil {
 		return 0
 	}
 	count := 0
-	for i := range commands {
+	for i := first; i < len(commands); i++ {
 		if result, same := r.unchanged(commands[i].Cmd); same && result.Index != 0 {
 			outcomes[i].Result = result
 			count++

@@ -3,6 +3,7 @@ package proposer
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -96,4 +97,35 @@ func TestProposeHere_MixedBatchKeepsItsOrder(t *testing.T) {
 			}
 		}
 	})
+}
+
+// withoutLog tells which commands of one batch a confirmed leader answers without the log.
+func withoutLog(t *testing.T, unchanged func(command.Register) bool, batch ...command.Command) (answered []bool) {
+	r := NewRouter(New(Options{Metrics: NewMetrics(nil)}), nil, RouterOptions{
+		Leads: func() uint64 { return 1 }, Confirmed: func(*peerpb.TermResponse) bool { return true }, Metrics: NewMetrics(nil),
+		Unchanged: func(c command.Register) (command.Result, bool) { return command.Result{Index: 1}, unchanged(c) },
+	})
+	commands, outcomes := make([]Pending, len(batch)), make([]peermsg.Outcome, len(batch))
+	for i, cmd := range batch {
+		commands[i].Cmd = cmd
+	}
+	r.answerUnchanged(t.Context(), commands, nil, outcomes)
+	for _, o := range outcomes {
+		answered = append(answered, o.Result.Index != 0)
+	}
+	return answered
+}
+
+// The first question takes the mark off a lease that other nodes note as silent. Without an entry,
+// the next leader might not learn that it was renewed.
+func TestProposeHere_ListedLeaseGoesThroughTheLog(t *testing.T) {
+	listed := map[uint16]bool{1: true, 3: true}
+	renew := func(c command.Register) bool {
+		defer delete(listed, c.Spec.Port)
+		return !listed[c.Spec.Port]
+	}
+	got := withoutLog(t, renew, instance(1), instance(2), instance(3))
+	if want := []bool{false, true, false}; !slices.Equal(got, want) {
+		t.Errorf("answered without the log: %v, want %v", got, want)
+	}
 }

@@ -104,11 +104,17 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender
 		return 0
 	}
 	count := 0
-	for i := first; i < len(commands); i++ {
-		if result, same := r.unchanged(commands[i].Cmd); same && result.Index != 0 {
-			outcomes[i].Result = result
-			count++
+	logged := make(map[registry.InstanceKey]bool) // by earlier commands of the batch, which are not Busy yet
+	for i := range commands {
+		key, _ := command.KeyOf(commands[i].Cmd)
+		if i >= first && !logged[key] {
+			if result, same := r.unchanged(commands[i].Cmd); same && result.Index != 0 {
+				outcomes[i].Result = result
+				count++
+				continue
+			}
 		}
+		logged[key] = true
 	}
 	r.m.unchanged.Add(float64(count))
 	return count

@@ -129,3 +129,11 @@ func TestProposeHere_ListedLeaseGoesThroughTheLog(t *testing.T) {
 		t.Errorf("answered without the log: %v, want %v", got, want)
 	}
 }
+
+func TestProposeHere_RegistrationDoesNotOvertakeItsKeyInABatch(t *testing.T) {
+	key, _ := command.KeyOf(instance(1))
+	got := withoutLog(t, func(command.Register) bool { return true }, instance(1), command.Deregister{Key: key}, instance(1), instance(2))
+	if want := []bool{true, false, false, true}; !slices.Equal(got, want) {
+		t.Errorf("answered without the log: %v, want %v", got, want)
+	}
+}

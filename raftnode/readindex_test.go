@@ -27,6 +27,9 @@ func TestReadIndex_LeadershipOfALaterTermProvesNothing(t *testing.T) {
 	if err := n.VerifyLeader(context.Background()); !errors.Is(err, registry.ErrNotLeader) {
 		t.Errorf("in a later one: %v", err)
 	}
+	if n.reader.Confirmed(nil) {
+		t.Error("confirmed without a round")
+	}
 	if _, err := n.reader.Here(context.Background()); !errors.Is(err, registry.ErrNotLeader) {
 		t.Errorf("read index: %v", err)
 	}

@@ -32,3 +32,14 @@ func TestSubmit_LateOutcomeReachesNoOtherCaller(t *testing.T) {
 		}
 	})
 }
+
+func TestSubmit_KeyIsBusyMeanwhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := NewQueue(limits, 1)
+		go q.submitOne(t.Context(), Client, Pending{Cmd: instance(1)})
+		synctest.Wait()
+		if key, _ := command.KeyOf(instance(1)); !q.Busy(key) {
+			t.Error("the key of a queued command is not busy")
+		}
+	})
+}

@@ -253,3 +253,15 @@ func TestServer_Shutdown(t *testing.T) {
 		})
 	}
 }
+
+func TestWhenDone_StopWaitsForTheCallback(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		ended := false
+		stop := whenDone(ctx, func() { time.Sleep(time.Second); ended = true })
+		cancel()
+		if stop(); !ended {
+			t.Error("the callback still runs")
+		}
+	})
+}

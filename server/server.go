@@ -34,6 +34,7 @@ import (
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/raftnode/store"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/connlimit"
@@ -193,12 +194,22 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 // refreshing its lease. raftnode asks it on a verified leader with nothing in flight for
 // the key.
 func (n *Node) unchanged(r command.Register) (command.Result, bool) {
-	index := n.state.Applied()
-	ref, same := n.state.Unchanged(r)
-	if !same || ref.Number != 0 && !n.monitor.Renew(ref) {
+	return renewUnchanged(n.state, n.monitor.Renew, r)
+}
+
+// registrations is the applied state as far as renewUnchanged reads it.
+type registrations interface {
+	Unchanged(command.Register) (registry.LeaseRef, bool)
+	Applied() uint64
+}
+
+func renewUnchanged(state registrations, renew func(registry.LeaseRef) bool, r command.Register) (command.Result, bool) {
+	ref, same := state.Unchanged(r)
+	if !same || ref.Number != 0 && !renew(ref) {
 		return command.Result{}, false
 	}
-	return command.Result{Index: index}, true
+	// Read last: a follower answers once it has applied this index, which must hold the instance.
+	return command.Result{Index: state.Applied()}, true
 }
 
 // probePaths are answered also when all connections are taken, and without TLS.

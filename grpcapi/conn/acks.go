@@ -65,8 +65,10 @@ func (c *Conn) tick(now time.Time) (more bool) {
 		}
 		delete(c.later, v)
 		v.again = true
-		c.table.metrics.retries.Inc()
-		c.queue(v, now)
+		if v.misses > 0 {
+			c.table.metrics.retries.Inc()
+		}
+		c.queue(v)
 	}
 	more = len(c.acks) > 0 || len(c.later) > 0 || c.doomed != ""
 	doomed := c.doomed

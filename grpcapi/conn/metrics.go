@@ -55,7 +55,7 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 		ended: f.NewCounterVec(prometheus.CounterOpts{Name: "rollcall_grpc_connections_ended_total", Help: "Connections that ended, by reason."},
 			[]string{"reason"}),
 		pushes: pushes.WithLabelValues("sent"), acks: pushes.WithLabelValues("acked"), unacked: pushes.WithLabelValues("unacked"),
-		retries: f.NewCounter(prometheus.CounterOpts{Name: "rollcall_grpc_push_retries_total", Help: "Lists sent again: not acknowledged, or overtaken by an answer."}),
+		retries: f.NewCounter(prometheus.CounterOpts{Name: "rollcall_grpc_push_retries_total", Help: "Lists sent again because they were not acknowledged."}),
 		commitToSent: f.NewHistogram(prometheus.HistogramOpts{
 			Name: "rollcall_grpc_commit_to_sent_seconds", Buckets: delayBuckets,
 			Help: "Time from applying the oldest change in a push on this node to handing it to the network.",

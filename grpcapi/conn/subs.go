@@ -9,8 +9,9 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// settle is how long after a subscription's answer a push may overtake it on its way into
-// the client: what was pushed in that time is pushed once more.
+// settle is the delay of the push that follows every subscription. The Java SDK needs that push:
+// after a reconnect it discards the response and does not poll. An earlier push does not replace
+// it, since it may overtake the response and be overwritten by it in the client's cache.
 const settle = 500 * time.Millisecond
 
 // subscription is a service that the client hears of. The connection's lock guards it.
@@ -38,8 +39,8 @@ type view struct {
 
 // Subscribe adds a service in a list of clusters to what the client hears of. told is the
 // service as the client is about to be answered, nil for an unknown one: what changed since
-// is pushed. The error, an ErrInvalid, says that the connection has too many. The strings
-// are copied.
+// is pushed at once, and the present list after half a second in any case. The error, an
+// ErrInvalid, says that the connection has too many. The strings are copied.
 func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registry.Service) error {
 	stamp := c.table.stamp(told)
 	c.mu.Lock()
@@ -57,6 +58,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 	}
 	v.answered = time.Now()
 	v.told = max(v.told, stamp)
+	c.repeat(v, v.answered.Add(settle))
 	fresh := sub.cancel == nil
 	c.mu.Unlock()
 	if fresh {
@@ -159,15 +161,15 @@ func (c *Conn) due(sub *subscription, since time.Time) {
 		return
 	}
 	for _, v := range sub.views {
-		c.queue(v, since)
+		if v.since.IsZero() || since.Before(v.since) {
+			v.since = since
+		}
+		c.queue(v)
 	}
 }
 
 // queue needs mu.
-func (c *Conn) queue(v *view, since time.Time) {
-	if v.since.IsZero() || since.Before(v.since) {
-		v.since = since
-	}
+func (c *Conn) queue(v *view) {
 	if !v.queued {
 		v.queued = true
 		c.dirty = append(c.dirty, v)
@@ -192,7 +194,7 @@ func (c *Conn) list(v *view) (*payload.Payload, *awaited) {
 	v.id, v.again, v.told = id, false, max(v.told, s.Stamp)
 	c.await(id, wait)
 	if now.Sub(v.answered) < settle {
-		c.repeat(v, v.answered.Add(2*settle))
+		c.repeat(v, v.answered.Add(settle))
 	}
 	c.since = now
 	c.mu.Unlock()

@@ -215,7 +215,7 @@ func resource(r *request.Context, needed request.Right) (resource auth.Resource,
 	case request.RightStatusKey:
 		text, _ := r.Params.Get("key")
 		if r.V2 {
-			text = r.Gin.Param("key")
+			text = form.PathKey(r)
 		}
 		return auth.Service(form.StatusKey(text)), true
 	case request.RightEverywhere:

@@ -105,6 +105,10 @@ func (s *Server) newEngine() *gin.Engine {
 // handle adds a route with and without a slash at its end, since some clients send one and
 // none may be redirected. Nacos 3 knows its paths without the slash only.
 func handle(e *gin.Engine, rt request.Route, h gin.HandlerFunc) {
+	if prefix, found := strings.CutSuffix(rt.Path, "/:key"); found { // see form.PathKey
+		e.Handle(rt.Method, prefix+"/*key", h)
+		return
+	}
 	e.Handle(rt.Method, rt.Path, h)
 	if !strings.HasPrefix(rt.Path, request.V3Prefix) {
 		e.Handle(rt.Method, rt.Path+"/", h)

@@ -25,7 +25,8 @@ import (
 
 // PushList is the list of a service as a push carries it, in shared bytes.
 func (s *Server) PushList(service *registry.Service, clusters string, grouped bool) []byte {
-	view := encode.View{Clusters: clusters, Grouped: grouped, CacheMillis: s.opts.Reader.Switches().DefaultPushCacheMillis}
+	view := encode.View{Clusters: clusters, Grouped: grouped, CacheMillis: s.opts.Reader.Switches().DefaultPushCacheMillis,
+		V1Compat2: s.opts.V1Compat2}
 	// What is not published, as the stand-in for a service that is gone, is not kept.
 	if s.opts.Reader.Service(service.Key) != service || !view.Cacheable(service) {
 		return encode.AppendList(nil, service, view, encode.Checksum(service))
@@ -90,7 +91,11 @@ func New(opts Options) (*Server, error) {
 	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit}
 	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
-	s.pool.New = func() any { return request.New(s.env) }
+	s.pool.New = func() any {
+		r := request.New(s.env)
+		r.V1Compat2, r.Catalog, r.CatchUp = opts.V1Compat2, opts.Reader, s.reads.catchUp
+		return r
+	}
 	s.routes = s.allRoutes()
 	s.engine = s.newEngine()
 	return s, nil

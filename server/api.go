@@ -32,6 +32,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	apiOpts.LastBeats, apiOpts.ProbeTimes = lastBeats(n).Of, probes(n).Times
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status, apiOpts.Tracer = n.status, n.tracer
+	apiOpts.V1Compat2 = n.opts.v1Compat2()
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
@@ -61,7 +62,7 @@ func nativeEndpoints(n *Node) []rest.Endpoint {
 func registryEndpoints(n *Node) []rest.Endpoint {
 	resources := &native.API{
 		State: n.state, Inspector: n.state.Inspector(), Roster: clientRoster(n), Beat: n.monitor.Beat,
-		LastBeats: lastBeats(n).Of, Now: n.opts.wallClock,
+		LastBeats: lastBeats(n).Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(),
 		Statuses: func(ctx context.Context) []apiv1.Status { return statusTopic(n).All(ctx, struct{}{}) },
 	}
 	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now}

@@ -34,6 +34,9 @@ type Options struct {
 	HTTPS https.Settings
 	// HTTPFastPath serves registrations, beats and lists without net/http; see package fastpath.
 	HTTPFastPath bool
+	// V1Compat is the Nacos release whose v1 API the node follows where releases differ: "1.4"
+	// or "2". Empty means "1.4".
+	V1Compat string
 	// PushAddr is the UDP address that pushes leave from and their acknowledgements come
 	// to; an empty host is all addresses, port 0 any port. Empty means ":0".
 	PushAddr string
@@ -132,7 +135,7 @@ const MinSecret = peerauth.MinSecret
 // DefaultOptions is one node, alone, with its data in ./rollcall-data.
 func DefaultOptions() Options {
 	return Options{
-		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true,
+		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, V1Compat: "1.4",
 
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
@@ -167,6 +170,8 @@ func (o Options) clientAddress() string {
 	}
 	return o.HTTPAddr
 }
+
+func (o Options) v1Compat2() bool { return o.V1Compat == "2" }
 
 func (o Options) fastPaths() []string {
 	if !o.HTTPFastPath {

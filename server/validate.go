@@ -44,6 +44,9 @@ func (o Options) Validate() error {
 	if _, err := auth.ParseProxies(o.TrustedProxies); err != nil {
 		add("--trusted-proxies: %w", err)
 	}
+	if o.V1Compat != "" && o.V1Compat != "1.4" && !o.v1Compat2() {
+		add("--v1-compat %q: must be 1.4 or 2", o.V1Compat)
+	}
 	if o.LogFormat != "text" && o.LogFormat != "json" {
 		add("--log-format %q: must be text or json", o.LogFormat)
 	}

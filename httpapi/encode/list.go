@@ -16,6 +16,7 @@ type View struct {
 	CacheMillis uint32 // how long the client may do without asking again
 	HealthyOnly bool   // leaves out the unhealthy ones
 	Grouped     bool   // names the service with its group
+	V1Compat2   bool   // selects hosts by the rules of Nacos 2
 }
 
 // Cacheable tells whether the view may be kept. What a client can vary freely is not:
@@ -36,6 +37,14 @@ func (v View) Query() registry.Query {
 	return registry.Query{Clusters: registry.SplitClusters(v.Clusters), HealthyOnly: v.HealthyOnly}
 }
 
+// Select picks the hosts of a v1 list.
+func (v View) Select(s *registry.Service) registry.Selection {
+	if v.V1Compat2 {
+		return registry.SelectV2(s, v.Query())
+	}
+	return registry.Select(s, v.Query())
+}
+
 // AppendUnknownList is the list of a service that does not exist: four keys only.
 func AppendUnknownList(b []byte, key registry.ServiceKey, v View) []byte {
 	b = AppendString(append(b, `{"name":`...), key.Grouped)
@@ -47,7 +56,7 @@ func AppendUnknownList(b []byte, key registry.ServiceKey, v View) []byte {
 // AppendList is the list of a service that exists, its keys in the order in which Nacos
 // 1.4.7 emits them: with nothing in the clusters, `hosts` stands near the end.
 func AppendList(b []byte, s *registry.Service, v View, checksum string) []byte {
-	selection := registry.Select(s, v.Query())
+	selection := v.Select(s)
 	b = append(b, '{')
 	if selection.Found > 0 {
 		b = appendHosts(b, s, v, selection.Hosts)

@@ -31,7 +31,7 @@ func ReadBeat(r *request.Context, key registry.ServiceKey, w *Warnings) (beat li
 	if spec.Cluster == "" {
 		spec.Cluster = cluster
 	}
-	if err := checkBeat(key, spec, w); err != nil {
+	if err := checkBeat(r, key, spec, w); err != nil {
 		return beat, false, err
 	}
 	full := spec

@@ -34,20 +34,20 @@ func Instance(r *request.Context, ephemeral bool, w *Warnings) (registry.Service
 	if spec.Metadata, err = ParseMetadata(text); err != nil {
 		return key, spec, err
 	}
-	return key, spec, checkInstance(key, spec, w)
+	return key, spec, checkInstance(r, key, spec, w)
 }
 
 // checkInstance validates what a registration says, Nacos' own refusals first.
-func checkInstance(key registry.ServiceKey, spec registry.Spec, w *Warnings) error {
+func checkInstance(r *request.Context, key registry.ServiceKey, spec registry.Spec, w *Warnings) error {
 	if err := request.CheckWeight(spec.Weight); err != nil {
 		return err
 	}
-	return checkBeat(key, spec, w)
+	return checkBeat(r, key, spec, w)
 }
 
 // checkBeat is checkInstance for a full beat, whose weight is put into its bounds instead.
-func checkBeat(key registry.ServiceKey, spec registry.Spec, w *Warnings) error {
-	if err := CheckServiceKey(key); err != nil {
+func checkBeat(r *request.Context, key registry.ServiceKey, spec registry.Spec, w *Warnings) error {
+	if err := CheckNewService(r, key); err != nil {
 		return err
 	}
 	if err := CheckCluster(spec.Cluster); err != nil {
@@ -105,7 +105,7 @@ func PatchFields(r *request.Context, p *command.Patch) error {
 
 // CheckTarget validates the key of a command that makes nothing.
 func CheckTarget(key registry.ServiceKey, a registry.Address) error {
-	if err := CheckServiceKey(key); err != nil {
+	if err := registry.ValidateServiceKey(key); err != nil {
 		return err
 	}
 	if err := CheckCluster(a.Cluster); err != nil {

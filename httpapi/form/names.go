@@ -72,8 +72,8 @@ func CheckGrouped(grouped string) error {
 	return nil
 }
 
-// CheckServiceKey is the check of a service that a request may create: Nacos' text for
-// the characters of the name, ours for the limits.
+// CheckServiceKey is the rule of Nacos 1.4 for the name of a new service: its text for
+// the characters of the name, ours for the limits. Handlers call CheckNewService.
 func CheckServiceKey(key registry.ServiceKey) error {
 	if !AllBytes(key.Grouped, "@.:_-") && len(key.Grouped) <= registry.MaxGroup+registry.MaxName {
 		return request.Illegal("dom name can only have these characters: 0-9a-zA-Z-._:, current: " + key.Grouped)
@@ -193,6 +193,16 @@ func StatusKey(text string) registry.ServiceKey {
 	return registry.ServiceKey{Namespace: registry.DefaultNamespace, Grouped: text}
 }
 
+// PathKey is the last parameter of a route's path. It may hold slashes; one at its end counts
+// only if it is escaped.
+func PathKey(r *request.Context) string {
+	key := strings.TrimPrefix(r.Gin.Param("key"), "/")
+	if strings.HasSuffix(r.Gin.Request.URL.EscapedPath(), "/") {
+		return strings.TrimSuffix(key, "/")
+	}
+	return key
+}
+
 // ServiceSpec reads metadata and selector and validates the whole.
 func ServiceSpec(r *request.Context, key registry.ServiceKey, spec *registry.ServiceSpec) (err error) {
 	text, _ := r.Params.Get("metadata")
@@ -205,5 +215,5 @@ func ServiceSpec(r *request.Context, key registry.ServiceKey, spec *registry.Ser
 	if spec.Selector, err = ParseSelector(r.Optional("selector", "")); err != nil {
 		return err
 	}
-	return CheckServiceKey(key)
+	return registry.ValidateServiceKey(key)
 }

@@ -79,7 +79,7 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 		return apiv1.Explanation{}, err
 	}
 	answer := h.Inspector.Explain(explain.Question{
-		Service: key, Cluster: q.Cluster, IP: q.IP, Port: q.Port, V2: q.Protocol == "v2", MayRead: mayRead,
+		Service: key, Cluster: q.Cluster, IP: q.IP, Port: q.Port, V2: q.Protocol == "v2" || h.V1Compat2, MayRead: mayRead,
 		Query: registry.Query{Clusters: q.Clusters, HealthyOnly: q.HealthyOnly}, Now: h.Now().UnixMilli(),
 	})
 	out := apiv1.Explanation{

@@ -62,6 +62,8 @@ type API struct {
 	Statuses func(context.Context) []apiv1.Status
 	// Now is the wall clock.
 	Now func() time.Time
+	// V1Compat2 tells that v1 lists follow the rules of Nacos 2.
+	V1Compat2 bool
 }
 
 // Endpoints returns all endpoints of the package.

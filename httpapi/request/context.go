@@ -34,6 +34,16 @@ type Env struct {
 	headers answerHeaders
 }
 
+// Catalog tells what exists. It is safe for concurrent use and does not block.
+type Catalog interface {
+	// Service is the service of a key, nil when there is none.
+	Service(registry.ServiceKey) *registry.Service
+	// Services are the services of a namespace.
+	Services(namespace string) []*registry.Service
+	// NamespaceIDs are all known namespaces.
+	NamespaceIDs() []string
+}
+
 // Rights checks permissions. It is safe for concurrent use.
 type Rights interface {
 	// Authorize is nil when the caller may act on the resource.
@@ -91,6 +101,12 @@ type Context struct {
 	V2 bool
 	// V3 tells that the route is one of Nacos 3.
 	V3 bool
+	// V1Compat2 tells that the v1 routes behave as those of Nacos 2, not 1.4.
+	V1Compat2 bool
+	// Catalog is the state of this node, for checks that depend on what exists.
+	Catalog Catalog
+	// CatchUp waits until Catalog holds what was acknowledged anywhere before.
+	CatchUp func(context.Context) error
 	// index is the index of the state that a read saw; 0 means the answer shows the
 	// index applied when it is written.
 	Index uint64

@@ -16,23 +16,28 @@ import (
 // CheckParams is the check that Nacos 2 runs before its handlers. Its refusals are texts
 // with a line break, not envelopes.
 func CheckParams(r *request.Context) error {
-	for _, c := range [...]struct {
-		param, name, also string
-		limit             int
-	}{
-		{"namespaceId", "namespaceId/tenant", "_-", registry.MaxNamespace},
-		{"groupName", "group", "-_:.", registry.MaxGroup},
-		{"clusterName", "cluster", "-_,", registry.MaxCluster},
-	} {
-		v, _ := r.Params.Get(c.param)
-		if len(v) > c.limit && !strings.Contains(v, ",") {
-			return envelope.BadParam(fmt.Sprintf("Param '%s' is illegal, the param length should not exceed %d.", c.name, c.limit))
-		}
-		if !form.AllBytes(v, c.also) {
-			return envelope.BadParam("Param '" + c.name + "' is illegal, illegal characters should not appear in the param.")
-		}
+	if err := form.UnlessNamespaceExists(r, checkName(r, "namespaceId", "namespaceId/tenant", "_-", registry.MaxNamespace)); err != nil {
+		return err
+	}
+	if err := form.UnlessGroupExists(r, checkName(r, "groupName", "group", "-_:.", registry.MaxGroup)); err != nil {
+		return err
+	}
+	if err := checkName(r, "clusterName", "cluster", "-_,", registry.MaxCluster); err != nil {
+		return err
 	}
 	return CheckPort(r, "port")
+}
+
+// checkName checks length and characters of a parameter, which errors call by another name.
+func checkName(r *request.Context, param, name, also string, limit int) error {
+	v, _ := r.Params.Get(param)
+	if len(v) > limit && !strings.Contains(v, ",") {
+		return envelope.BadParam(fmt.Sprintf("Param '%s' is illegal, the param length should not exceed %d.", name, limit))
+	}
+	if !form.AllBytes(v, also) {
+		return envelope.BadParam("Param '" + name + "' is illegal, illegal characters should not appear in the param.")
+	}
+	return nil
 }
 
 // CheckPort refuses a parameter that is given and is no port.

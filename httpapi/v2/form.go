@@ -17,11 +17,16 @@ func serviceOf(r *request.Context, absent error) (registry.ServiceKey, error) {
 	if name == "" {
 		return registry.ServiceKey{}, absent
 	}
-	if strings.Contains(name, "@@") {
-		return registry.ServiceKey{}, registry.Invalid("serviceName", name, "must be without its group, which groupName names")
-	}
 	key := registry.NewServiceKey(form.Namespace(r), r.Optional("groupName", ""), name)
-	return key, registry.ValidateClassicKey(key)
+	if n := strings.Count(name, "@@"); n > 0 {
+		refusal := registry.Invalid("serviceName", name, "must be without its group, which groupName names")
+		if n == 1 {
+			return key, refusal
+		}
+		// A name with @@ of its own can only be spelled with its group in front, as in v1.
+		return key, form.UnlessServiceExists(r, key, refusal)
+	}
+	return key, registry.ValidateServiceKey(key)
 }
 
 // instanceForm reads the service and the instance that a form describes.
@@ -137,5 +142,5 @@ func groupedService(r *request.Context) (registry.ServiceKey, error) {
 	if err := form.CheckGrouped(name); err != nil {
 		return key, envelope.Failure(http.StatusBadRequest, envelope.CodeInvalid, err.Error())
 	}
-	return key, registry.ValidateClassicKey(key)
+	return key, registry.ValidateServiceKey(key)
 }

@@ -88,7 +88,7 @@ func (h *Instances) subscribe(r *request.Context, key registry.ServiceKey, clust
 // statuses is GET /instance/statuses/{key}: no envelope, and no error for an unknown
 // service.
 func (h *Instances) statuses(r *request.Context) error {
-	key := form.StatusKey(r.Gin.Param("key"))
+	key := form.StatusKey(form.PathKey(r))
 	if err := form.CheckGrouped(key.Grouped); err != nil {
 		return err
 	}

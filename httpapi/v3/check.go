@@ -20,14 +20,27 @@ const maxMetadata = 1024
 type check func(*request.Context) error
 
 var (
-	checkNamespace = text("namespaceId", "namespaceId/tenant", 64, only("_-"))
-	checkGroup     = text("groupName", "group", registry.MaxGroup, only("-_:."))
-	checkCluster   = text("clusterName", "cluster", registry.MaxCluster, only("-_"))
-	checkIP        = text("ip", "ip", 128, word)
-	checkName      = text("serviceName", "serviceName", registry.MaxName, func(v string) bool {
+	namespaceFormat = text("namespaceId", "namespaceId/tenant", 64, only("_-"))
+	groupFormat     = text("groupName", "group", registry.MaxGroup, only("-_:."))
+	checkCluster    = text("clusterName", "cluster", registry.MaxCluster, only("-_"))
+	checkIP         = text("ip", "ip", 128, word)
+	nameFormat      = text("serviceName", "serviceName", registry.MaxName, func(v string) bool {
 		return word(v) && v[0] != '@' && strings.Count(v, "@@") <= 1
 	})
 )
+
+func checkNamespace(r *request.Context) error {
+	return form.UnlessNamespaceExists(r, namespaceFormat(r))
+}
+
+func checkGroup(r *request.Context) error { return form.UnlessGroupExists(r, groupFormat(r)) }
+
+func checkName(r *request.Context) error {
+	if refusal := nameFormat(r); refusal != nil {
+		return form.UnlessServiceExists(r, form.Service(r), refusal)
+	}
+	return nil
+}
 
 // text checks length and characters of a parameter, which errors call by another name.
 func text(param, name string, limit int, valid func(string) bool) check {

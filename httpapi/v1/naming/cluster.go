@@ -65,7 +65,7 @@ func (h *Clusters) updateCluster(r *request.Context) error {
 }
 
 func (h *Clusters) commit(r *request.Context, key registry.ServiceKey, c registry.Cluster) error {
-	if err := form.CheckServiceKey(key); err != nil {
+	if err := registry.ValidateServiceKey(key); err != nil {
 		return err
 	}
 	if err := form.CheckCluster(c.Name); err != nil {

@@ -1,6 +1,7 @@
 package naming
 
 import (
+	"net/http"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -21,17 +22,20 @@ func (h *Instances) detail(r *request.Context) error {
 		return err
 	}
 	service := h.Reader.Service(key)
-	if service == nil {
-		return request.Failed("no service " + key.Grouped + " found!")
+	missing := "no ips found for cluster " + request.Shorten(cluster) + " in service " + key.Grouped
+	switch {
+	case service == nil && !r.V1Compat2:
+		missing = "no service " + key.Grouped + " found!"
+	case service == nil:
+	case service.Instance(address) != nil:
+		return r.JSON(appendDetail(r.Buffer(), key, service.Instance(address)))
+	case encode.HasCluster(service, cluster):
+		missing = "no matched ip found!"
 	}
-	in := service.Instance(address)
-	if in == nil {
-		if encode.HasCluster(service, cluster) {
-			return request.Failed("no matched ip found!")
-		}
-		return request.Failed("no ips found for cluster " + request.Shorten(cluster) + " in service " + key.Grouped)
+	if r.V1Compat2 {
+		return &request.Error{Status: http.StatusNotFound, Text: missing, Bare: true}
 	}
-	return r.JSON(appendDetail(r.Buffer(), key, in))
+	return request.Failed(missing)
 }
 
 func appendDetail(b []byte, key registry.ServiceKey, in *registry.Instance) []byte {

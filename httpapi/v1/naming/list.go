@@ -31,6 +31,7 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 		HealthyOnly: strings.EqualFold(r.Optional("healthyOnly", ""), "true"),
 		Grouped:     r.Agent().Grouped(),
 		CacheMillis: h.Reader.Switches().DefaultCacheMillis,
+		V1Compat2:   r.V1Compat2,
 	}
 	service := h.Reader.Service(key)
 	sub, wanted, err := form.Subscriber(r, key, view.Clusters, form.PushNamesV1)
@@ -43,7 +44,7 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 	if service == nil {
 		return r.JSON(encode.AppendUnknownList(r.Buffer(), key, view))
 	}
-	if isCheck(r) && registry.Select(service, view.Query()).Found > 0 {
+	if isCheck(r) && view.Select(service).Found > 0 {
 		return r.JSON(append(r.Buffer(), "{}"...))
 	}
 	if !view.Cacheable(service) {

@@ -67,6 +67,9 @@ func (h *Services) createService(r *request.Context) error {
 			return err
 		}
 	}
+	if err := form.CheckNewService(r, key); err != nil {
+		return err
+	}
 	if err := form.ServiceSpec(r, key, &spec); err != nil {
 		return err
 	}
@@ -115,7 +118,7 @@ func (h *Services) deleteService(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := form.CheckServiceKey(key); err != nil {
+	if err := registry.ValidateServiceKey(key); err != nil {
 		return err
 	}
 	err = r.Commit(h.Writer, command.ServiceDelete{Key: key})

@@ -23,6 +23,9 @@ func (s *Server) noRoute(r *request.Context) error {
 	if r.Native {
 		return s.noNativeRoute(r)
 	}
+	if isConfigPath(path) {
+		return noConfig(r, path)
+	}
 	if path == request.NamingPrefix || strings.HasPrefix(path, request.NamingPrefix+"/") {
 		return errorPage(r, http.StatusNotImplemented, "no such api:"+r.Gin.Request.Method+":"+path)
 	}

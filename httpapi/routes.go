@@ -43,7 +43,8 @@ func (s *Server) v1Routes() []request.Route {
 		CatchUp: s.reads.catchUp, ReadTimeout: o.ReadTimeout}
 	clusters := &naming.Clusters{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
 	catalog := &console.Catalog{Reader: o.Reader, LastBeats: o.LastBeats, ProbeTimes: o.ProbeTimes, ReadTimeout: o.ReadTimeout}
-	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log}
+	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log,
+		CountClients: s.directory().Count}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
 	namespaces := &console.Namespaces{Reader: o.Reader, Writer: o.Writer}
 	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login}
@@ -56,7 +57,7 @@ func (s *Server) v2Routes() []request.Route {
 	o := s.opts
 	instances := &v2.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher, Timeouts: s.timeouts}
 	services := &v2.Services{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
-	directory := clients.Directory{Reader: o.Reader, Pusher: o.Pusher, Connections: o.Connections}
+	directory := s.directory()
 	clients := &v2.Clients{Directory: directory}
 	consoles := &v2.Console{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
 	operators := &v2.Operator{Reader: o.Reader, Writer: o.Writer, Clients: directory, CPU: s.cpu.Used}
@@ -66,6 +67,10 @@ func (s *Server) v2Routes() []request.Route {
 		(&v3.Clients{V2: clients}).Routes(),
 		(&v3.Namespaces{V2: consoles}).Routes(),
 		(&v3.Node{Console: consoles, Operator: operators, Auth: o.Enforce}).Routes())
+}
+
+func (s *Server) directory() clients.Directory {
+	return clients.Directory{Reader: s.opts.Reader, Pusher: s.opts.Pusher, Connections: s.opts.Connections}
 }
 
 // watches answer the routes of watches.

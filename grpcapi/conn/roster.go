@@ -69,6 +69,7 @@ func appendSubscribers(list []notify.Subscriber, c *Conn, q notify.SubscriberQue
 		for _, v := range sub.views {
 			list = append(list, notify.Subscriber{
 				Service: key, Clusters: v.clusters, Addr: c.addr, Agent: info.Version, App: info.App, Connection: c.id,
+				ClientIP: info.ClientIP,
 			})
 		}
 	}

@@ -64,13 +64,3 @@ func DeleteNamespace(id string) (command.NamespaceDelete, error) {
 	}
 	return command.NamespaceDelete{ID: id}, nil
 }
-
-// SwitchCommand is the command that sets an entry of sw. An entry that there is not and a
-// value out of range are refused by name.
-func SwitchCommand(sw registry.Switches, entry, value string) (command.SwitchSet, error) {
-	if entry == "pushCacheMillis" { // Nacos' name for it
-		entry = "defaultPushCacheMillis"
-	}
-	_, err := sw.With(entry, value)
-	return command.SwitchSet{Entry: entry, Value: value}, err
-}

@@ -51,11 +51,10 @@ func (h *Operator) SetSwitch(r *request.Context) error {
 	if _, err := r.Flag("debug", false); err != nil {
 		return err
 	}
-	c, err := form.SwitchCommand(h.Reader.Switches(), entry, value)
-	if err != nil {
+	if err := form.SetSwitch(r, h.Writer, h.Reader.Switches(), entry, value); err != nil {
 		return err
 	}
-	return envelope.Commit(r, h.Writer, c)
+	return envelope.OK(r)
 }
 
 // metrics is the data of GET /ops/metrics. Parts that are nil are left out.

@@ -135,7 +135,7 @@ func (h *Clients) subscriberPage(r *request.Context, key registry.ServiceKey) er
 	if err := cmp.Or(badFlag, badPage); err != nil {
 		return err
 	}
-	found := h.V2.SubscribersOf(r.Context(), key, everywhere)
+	found := clients.Rows(h.V2.SubscribersOf(r.Context(), key, everywhere))
 	return envelope.Data(r, fill(page, found, func(s notify.Subscriber) subscriberRow {
 		return subscriberRow{refOf(key), s.Addr.Addr().String(), s.Addr.Port(), s.Agent, s.App, s.Addr.String()}
 	}))

@@ -29,6 +29,8 @@ type Subscriber struct {
 	// Connection is the id of a gRPC subscriber's connection, whose remote address is Addr.
 	// It is empty for UDP.
 	Connection string `json:",omitempty"`
+	// ClientIP is the address that a gRPC client reports as its own. It is empty for UDP.
+	ClientIP string `json:",omitempty"`
 }
 
 // Compare orders subscribers by service, address, agent, connection and clusters.

@@ -3,6 +3,7 @@ package naming
 import (
 	"strings"
 
+	"github.com/rollcall-io/rollcall/httpapi/clients"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry/notify"
@@ -20,7 +21,7 @@ func (h *Services) subscribers(r *request.Context) error {
 	var list []notify.Subscriber
 	if h.Pusher != nil {
 		query := notify.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
-		list = oneRowEach(h.Pusher.Subscribers(r.Context(), query, everywhere))
+		list = clients.Rows(h.Pusher.Subscribers(r.Context(), query, everywhere))
 	}
 	from, to, err := form.PageOf(len(list), pageNo, pageSize)
 	if err != nil {
@@ -47,17 +48,4 @@ type subscriberRow struct {
 	IP        string `json:"ip"`
 	Namespace string `json:"namespaceId"`
 	Service   string `json:"serviceName"`
-}
-
-// oneRowEach keeps one row for each service, address and agent of an ordered list: two
-// lists of clusters are one row.
-func oneRowEach(list []notify.Subscriber) []notify.Subscriber {
-	kept := list[:0]
-	for _, sub := range list {
-		if n := len(kept); n > 0 && kept[n-1].Service == sub.Service && kept[n-1].Addr == sub.Addr && kept[n-1].Agent == sub.Agent {
-			continue
-		}
-		kept = append(kept, sub)
-	}
-	return kept
 }

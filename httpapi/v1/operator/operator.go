@@ -5,9 +5,11 @@ package operator
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/httpapi/clients"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -26,6 +28,8 @@ type Operator struct {
 	Cluster Cluster
 	// Pusher is nil on a node that pushes to nobody.
 	Pusher PushCounter
+	// CountClients counts who registers and subscribes; nil leaves these counts out of the metrics.
+	CountClients func(context.Context) clients.Counts
 	// CPU is the share of the machine's processors in use, -1 where it cannot be told.
 	CPU func() float64
 	// Logger is the log of this node.
@@ -75,17 +79,31 @@ func (h *Operator) routesUnder(prefix string) []request.Route {
 }
 
 // operatorMetrics is GET /operator/metrics. Clients look at status alone: UP on every
-// node that can serve reads, leader or not.
+// node that can serve reads, leader or not. The client counts of Nacos 2 need a scan of all
+// instances, so they come only with onlyStatus=false.
 func (h *Operator) operatorMetrics(r *request.Context) error {
 	services, instances := h.Reader.Counts()
 	b := encode.AppendInt(append(r.Buffer(), `{"status":"UP","serviceCount":`...), int64(services))
 	b = encode.AppendInt(append(b, `,"instanceCount":`...), int64(instances))
 	b = encode.AppendInt(append(b, `,"raftNotifyTaskCount":0,"responsibleServiceCount":`...), int64(services))
 	b = encode.AppendInt(append(b, `,"responsibleInstanceCount":`...), int64(instances))
+	// Nacos 2 takes every value but "true" for false; 1.4 ignores the parameter.
+	if !strings.EqualFold(r.Optional("onlyStatus", "true"), "true") && h.CountClients != nil {
+		b = appendClientCounts(b, h.CountClients(r.Context()))
+	}
 	b = encode.AppendDouble(append(b, `,"cpu":`...), h.CPU())
 	b = encode.AppendDouble(append(b, `,"load":`...), node.LoadAverage())
 	b = encode.AppendDouble(append(b, `,"mem":`...), node.MemoryUsed())
 	return r.JSON(append(b, '}'))
+}
+
+func appendClientCounts(b []byte, n clients.Counts) []byte {
+	b = encode.AppendInt(append(b, `,"subscribeCount":`...), int64(n.Subscriptions))
+	b = encode.AppendInt(append(b, `,"clientCount":`...), int64(n.Clients))
+	b = encode.AppendInt(append(b, `,"connectionBasedClientCount":`...), int64(n.Connections))
+	b = encode.AppendInt(append(b, `,"ephemeralIpPortClientCount":`...), int64(n.Ephemeral))
+	b = encode.AppendInt(append(b, `,"persistentIpPortClientCount":`...), int64(n.Persistent))
+	return encode.AppendInt(append(b, `,"responsibleClientCount":`...), int64(n.Responsible))
 }
 
 // operatorServers is GET /operator/servers: the members of the cluster in Nacos' shape;

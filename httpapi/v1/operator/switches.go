@@ -26,9 +26,8 @@ func (h *Operator) setSwitch(r *request.Context) error {
 	if _, err := r.BoundFlag("debug"); err != nil {
 		return err
 	}
-	c, err := form.SwitchCommand(h.Reader.Switches(), entry, value)
-	if err != nil {
+	if err := form.SetSwitch(r, h.Writer, h.Reader.Switches(), entry, value); err != nil {
 		return err
 	}
-	return r.Commit(h.Writer, c)
+	return r.OK()
 }

@@ -27,8 +27,8 @@ func contents(tb testing.TB, f *FSM) string {
 	for _, ns := range f.state.Reg.Namespaces() {
 		for _, s := range f.state.Reg.Services(ns) {
 			settings := *s
-			fmt.Fprintf(&b, "service %s %+v manual %t clusters %+v revision %d stamp %d empty since %d\n", s.Key,
-				settings.ServiceSpec, s.Manual, s.Clusters, s.Revision, s.Stamp, s.EmptySince)
+			fmt.Fprintf(&b, "service %s %+v manual %t ephemeral %t clusters %+v revision %d stamp %d empty since %d\n", s.Key,
+				settings.ServiceSpec, s.Manual, s.Ephemeral, s.Clusters, s.Revision, s.Stamp, s.EmptySince)
 			for _, in := range s.Instances() {
 				fmt.Fprintf(&b, "  %s registered as %s\n", asJSON(tb, in), asJSON(tb, in.Registered().Spec))
 			}
@@ -48,6 +48,8 @@ func contents(tb testing.TB, f *FSM) string {
 		fmt.Fprintf(&b, "mark %+v until %d value %d\n", m.Key, m.Until, m.Value)
 	}
 	fmt.Fprintf(&b, "overrides %s\n", asJSON(tb, table.SortOverrides(f.state.Overrides.List())))
+	fmt.Fprintf(&b, "edits %s\n", asJSON(tb, table.SortEdits(f.state.Edits.List())))
+	fmt.Fprintf(&b, "challenges %+v\n", table.SortChallenges(f.state.Challenges.List()))
 	line := &f.state.Timeline
 	fmt.Fprintf(&b, "events %s of %d bytes, %v\n", asJSON(tb, line.Find(timeline.Query{})), line.Bytes(), line.Minutes)
 	return b.String()

@@ -93,6 +93,9 @@ func (i Inspector) EachServiceDigest(visit func(*registry.Service, registry.Dige
 			sum := state.HashOf(record)
 			for _, in := range svc.Instances() {
 				record = codec.AppendInstance(record[:0], svc.Key, in)
+				if e := in.Edit(); e != nil {
+					record = codec.AppendEdit(record, e)
+				}
 				if o := in.Override(); o != nil {
 					record = codec.AppendOverride(record, o)
 				}

@@ -129,9 +129,9 @@ func TestOverrides_AgreeWithTheModel(t *testing.T) {
 		f, s, watched := New(Options{}), newScript(t), mirror{}
 		defer f.Close()
 		f.ListenEvents(watched)
-		f.Apply(s.entry(command.FeatureLevel{Level: Level}))
+		f.Apply(s.entry(command.FeatureLevel{Level: command.LevelTokens}))
 		m := overrideModel{newModel(), map[registry.InstanceKey]registry.Override{}}
-		m.level = Level
+		m.level = command.LevelTokens
 		for range 60 {
 			var c command.Command
 			switch rapid.IntRange(0, 4).Draw(rt, "family") {

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -136,9 +137,10 @@ func (r *Reader) LastTime() int64 {
 // Unchanged tells whether a registration would change nothing that a client can see, so
 // that its lease need only be renewed; ref is that lease, zero for a persistent instance.
 // Of an instance that a session owns a registration is a takeover, even an equal one.
+// A PUT may change the instance's edit.
 func (r *Reader) Unchanged(c command.Register) (ref registry.LeaseRef, same bool) {
 	in := r.Instance(c.Spec.Address.In(c.Service)).Registered()
-	if in == nil || in.Session != "" {
+	if in == nil || in.Session != "" || c.Named != 0 {
 		return registry.LeaseRef{}, false
 	}
 	if c.Spec.Weight > 0 {
@@ -203,6 +205,14 @@ func (r *Reader) Session(id string) (s *registry.Session, found bool) {
 	defer r.mu.RUnlock()
 	s = r.state.Sessions.Get(id)
 	return s, s != nil
+}
+
+// Challenges are the claims that wait for the leader's verdict, in their order.
+func (r *Reader) Challenges() []registry.Challenge {
+	r.mu.RLock()
+	all := r.state.Challenges.List()
+	r.mu.RUnlock()
+	return table.SortChallenges(all)
 }
 
 // SessionCount is the number of sessions.

@@ -81,7 +81,7 @@ func richSessions(t testing.TB) *node {
 func TestRestore_Golden(t *testing.T) {
 	for name, n := range map[string]*node{
 		"snapshot-v1.bin": rich(t), "snapshot-v2.bin": richSessions(t), "snapshot-v3.bin": richTimeline(t),
-		"snapshot-v4.bin": richTokens(t),
+		"snapshot-v4.bin": richTokens(t), "snapshot-v5.bin": richClaims(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {

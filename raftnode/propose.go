@@ -35,7 +35,7 @@ func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result
 	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.opts.Tracer.Propose(ctx, command.Annotate(cmd, note.From(ctx), level), n.router.Propose)
+	return n.opts.Tracer.Propose(ctx, loggedAs(ctx, cmd, level), n.router.Propose)
 }
 
 // ProposeAsLeader takes a command of a leader's own work into the log: only while this
@@ -46,7 +46,12 @@ func (n *Node) ProposeAsLeader(ctx context.Context, term uint64, cmd command.Com
 	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}
-	return n.router.ProposeAsLeader(ctx, term, command.Annotate(cmd, note.From(ctx), level))
+	return n.router.ProposeAsLeader(ctx, term, loggedAs(ctx, cmd, level))
+}
+
+// loggedAs is a command in the form that the cluster's feature level has for it.
+func loggedAs(ctx context.Context, cmd command.Command, level uint32) command.Command {
+	return command.Annotate(command.AtLevel(cmd, level), note.From(ctx), level)
 }
 
 // allowed refuses a command that needs a feature level which the state has not reached. Levels never fall, so what is reached here is reached everywhere.

@@ -11,7 +11,8 @@ func TestValidateIP_Spellings(t *testing.T) {
 	for ip, good := range map[string]bool{
 		"10.1.0.1": true, "host-a.internal": true, "localhost": true, "0x": false, "0xcafe.example": true,
 		"2001:db8::1": true, "fe80::1%eth0": true, "::ffff:10.1.0.1": true, "::": true, "unknown_host": true,
-		"999.1.1.1": false, "1.2.3": false, "10.1.0.1:8080": false, "host:80": false, "[2001:db8::1]": false,
+		"999.1.1.1": false, "1.2.3": false, "10.1.0.1:8080": false, "host:80": false, "[2001:db8::1]": true,
+		"[fe80::1%eth0]": true, "[fe80::1%<x>]": false, "[10.1.0.1]": false, "[host]": false, "[::1]:80": false, "[[::1]]": false, "[]": false,
 		"0x0a010001": false, "12345": false, "%ZZ": false, "": false, "a b": false, "10.01.0.1": false,
 	} {
 		if err := ValidateIP(ip); (err == nil) != good || (err != nil && !errors.Is(err, ErrInvalid)) {
@@ -43,7 +44,7 @@ func TestValidateLoggedSpec_KeepsItsRule(t *testing.T) {
 	for ip, good := range map[string]bool{
 		"10.1.0.1": true, "host-a.internal": true, "0x": false, "2001:db8::1": true, "fe80::1%eth0": true, "unknown_host": true, "<script>": true,
 		"\U0001F600": true, "a..b": true, "fe80::1%<x>": true, "999.1.1.1": false, "1.2.3": false, "10.1.0.1:8080": false, "host:80": false,
-		"[2001:db8::1]": false, "0x0a010001": false, "12345": false, "%ZZ": false, "": false, "a b": false, "10.01.0.1": false, "a#b": false, "\xff": false,
+		"[2001:db8::1]": true, "[host]": false, "0x0a010001": false, "12345": false, "%ZZ": false, "": false, "a b": false, "10.01.0.1": false, "a#b": false, "\xff": false,
 	} {
 		_, err := ValidateLoggedSpec(Spec{Address: Address{IP: ip, Port: 80, Cluster: "DEFAULT"}, Weight: 1})
 		if (err == nil) != good || err != nil && !errors.Is(err, ErrInvalid) {

@@ -16,10 +16,12 @@ type Spec struct {
 	Weight    float64
 	App       string
 	Metadata  Metadata
+	// InstanceID is the id that a gRPC client chose, empty for a generated one.
+	InstanceID string
 }
 
 // Instance is a registered instance. It is immutable once published. An instance read from a
-// Service has the operator's override applied; Registered gives the client's own values.
+// Service has the operator's edit and override applied; Registered gives the client's own values.
 type Instance struct {
 	Spec
 
@@ -45,16 +47,19 @@ type Instance struct {
 	Modified uint64
 	Origin   *Origin
 
-	overlay *overlay // nil without an override
+	overlay *overlay // nil without an edit or an override
 }
 
 // Revision is the index of the instance's last registration or change: what a conditional write
 // compares. An override has a revision of its own.
 func (i *Instance) Revision() uint64 { return max(i.Generation.Index, i.Modified) }
 
-// ID is the instanceId on the wire: `ip#port#cluster#group@@name`, or the decimal
-// number of a snowflake id (Nacos 1.4.7, "simple" and "snowflake" generators).
+// ID is the instanceId on the wire: the client's own, else `ip#port#cluster#group@@name` or the
+// decimal number of a snowflake id (Nacos 1.4.7, "simple" and "snowflake" generators).
 func (i *Instance) ID(service ServiceKey) string {
+	if i.InstanceID != "" {
+		return i.InstanceID
+	}
 	if i.SnowflakeID > 0 {
 		return strconv.FormatUint(uint64(i.SnowflakeID-1), 10)
 	}
@@ -74,7 +79,8 @@ func wantsSnowflake(m Metadata) bool {
 // Equal tells whether two specs say the same.
 func (s Spec) Equal(o Spec) bool {
 	return s.Address == o.Address && s.Ephemeral == o.Ephemeral && s.Enabled == o.Enabled &&
-		s.Healthy == o.Healthy && s.Weight == o.Weight && s.App == o.App && s.Metadata.Equal(o.Metadata)
+		s.Healthy == o.Healthy && s.Weight == o.Weight && s.App == o.App && s.InstanceID == o.InstanceID &&
+		s.Metadata.Equal(o.Metadata)
 }
 
 // Limits of weights, on the wire and in the state.

@@ -32,8 +32,9 @@ type Override struct {
 	Revision uint64
 }
 
-// overlay is what an overridden instance was made of.
+// overlay is what an edited or overridden instance was made of.
 type overlay struct {
+	edit       *InstanceEdit
 	override   *Override
 	registered *Instance
 }
@@ -46,7 +47,7 @@ func (i *Instance) Override() *Override {
 	return i.overlay.override
 }
 
-// Registered is the instance with its client's own values: i itself unless it is overridden.
+// Registered is the instance with its client's own values: i itself unless it is edited or overridden.
 // Of nil it is nil.
 func (i *Instance) Registered() *Instance {
 	if i == nil || i.overlay == nil {
@@ -57,21 +58,34 @@ func (i *Instance) Registered() *Instance {
 
 // With is the instance as clients see it under o, which replaces any override that it had.
 // With(nil) is Registered.
-func (i *Instance) With(o *Override) *Instance {
+func (i *Instance) With(o *Override) *Instance { return i.Under(nil, o) }
+
+// Under is the registered instance as clients see it under an edit and then an override. Either
+// may be nil.
+func (i *Instance) Under(e *InstanceEdit, o *Override) *Instance {
 	registered := i.Registered()
-	if o == nil {
+	if e == nil && o == nil {
 		return registered
 	}
 	shown := *registered
-	shown.overlay = &overlay{override: o, registered: registered}
-	shown.Metadata = shown.Metadata.Merge(o.Metadata)
-	if o.Weight != nil {
-		shown.Weight = ClampWeight(*o.Weight)
+	shown.overlay = &overlay{edit: e, override: o, registered: registered}
+	if e != nil {
+		e.applyTo(&shown)
 	}
-	if o.Enabled != nil {
-		shown.Enabled = *o.Enabled
+	if o != nil {
+		o.applyTo(&shown)
 	}
 	return &shown
+}
+
+func (o *Override) applyTo(in *Instance) {
+	in.Metadata = in.Metadata.Merge(o.Metadata)
+	if o.Weight != nil {
+		in.Weight = ClampWeight(*o.Weight)
+	}
+	if o.Enabled != nil {
+		in.Enabled = *o.Enabled
+	}
 }
 
 // Equal tells whether two overrides say the same; Since and Revision do not count.

@@ -70,6 +70,8 @@ type Service struct {
 	ServiceSpec
 	// Manual is true for a service made by a creation request: it stays when empty.
 	Manual bool
+	// Ephemeral is the kind of instances that the creation request announced. It restricts nothing.
+	Ephemeral bool
 	// Clusters are sorted by name.
 	Clusters []Cluster
 	// Revision is the Raft index of the last change that a client can see.

@@ -15,6 +15,8 @@ type Session struct {
 	// Published is the index of its last publish: a close that names an older one is late
 	// and harms nobody.
 	Published uint64
+	// Sequence is the highest sequence number of its publishes.
+	Sequence uint64
 	// Services are the sets that it publishes, sorted by service, none of them empty. A key
 	// stays in its set while another owner covers it.
 	Services []Publication
@@ -29,7 +31,8 @@ type SessionInfo struct {
 	// never the same twice.
 	Node  string
 	Epoch uint64
-	// ClientIP, App and Agent are what the client says of itself; nothing is decided by them.
+	// ClientIP, App and Agent are what the client says of itself. They grant no permission, but
+	// they tell which sessions may be of one client (see Challenge) and how long it takes to reconnect.
 	ClientIP string
 	App      string
 	Agent    string
@@ -88,7 +91,7 @@ const (
 // must not block and must not call back.
 type SessionObserver interface {
 	// SessionClosed reports that a session was closed by the leader, or because its node
-	// runs under another epoch.
+	// runs under another epoch, or that the leader ended one of its claims as abandoned.
 	SessionClosed(id string)
 	// SessionLost reports that a session no longer publishes an instance although it did not
 	// withdraw it: it was deregistered, or MaxCovered newer owners came.

@@ -18,6 +18,8 @@ const (
 	MaxIP        = 255
 	MaxMetadata  = 16 << 10
 	MaxApp       = 256
+	// MaxInstanceID bounds an id that a client chose; every generated id would fit.
+	MaxInstanceID = 1_024
 	// MaxInstances bounds the instances of one service.
 	MaxInstances = 20_000
 	// MaxClusters bounds the clusters of one service.
@@ -141,6 +143,9 @@ func ValidateLoggedSpec(s Spec) (bad []string, err error) {
 	if err := ValidateApp(s.App); err != nil {
 		return nil, err
 	}
+	if len(s.InstanceID) > MaxInstanceID {
+		return nil, TooLong("instanceId", s.InstanceID, MaxInstanceID)
+	}
 	if err := ValidateCluster(s.Cluster); err != nil {
 		return nil, err
 	}
@@ -182,8 +187,8 @@ func Plain(s string) bool {
 }
 
 // ValidateIP checks an IP address or a host name: what is neither reaches every consumer
-// and is shown in every console, so nothing else passes. Nacos accepts host names and bare
-// IPv6 here, and so do we.
+// and is shown in every console, so nothing else passes. Nacos accepts host names, and IPv6
+// with or without brackets, and so do we.
 func ValidateIP(ip string) error {
 	if ip == "" {
 		return Invalid("ip", ip, "must not be empty")
@@ -202,8 +207,10 @@ func malformed(ip string) string {
 	a, err := netip.ParseAddr(ip)
 	switch {
 	case a.Is4():
+	case BareIP(ip) != ip:
+		return malformed(BareIP(ip))
 	case strings.ContainsAny(ip, "[]"):
-		return "must be without brackets"
+		return "may have brackets only around an IPv6 address, without a port"
 	case strings.Contains(ip, ":"):
 		if err != nil || !a.Is6() || !onlyRunes(a.Zone(), "._-") {
 			return "is neither an IPv6 address nor a host name; a port does not belong here"
@@ -214,6 +221,19 @@ func malformed(ip string) string {
 		return "must be an IP address or a host name"
 	}
 	return ""
+}
+
+// BareIP is an IPv6 address without the brackets around it, as a dialer or parser needs it. Any
+// other text is returned as it is.
+func BareIP(ip string) string {
+	if len(ip) < 2 || ip[0] != '[' || ip[len(ip)-1] != ']' {
+		return ip
+	}
+	bare := ip[1 : len(ip)-1]
+	if a, err := netip.ParseAddr(bare); err != nil || !a.Is6() {
+		return ip
+	}
+	return bare
 }
 
 // maxLabel bounds a part of a host name between dots (RFC 1035, 2.3.4).

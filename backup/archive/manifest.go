@@ -84,7 +84,7 @@ func (s *survey) add(r record) error {
 	case codec.RecordAuthKey:
 		s.authKey = true
 	}
-	if portable(r.kind) {
+	if r.kind.Info().InBackup {
 		s.sum.Add(state.HashOf(r.bytes))
 	}
 	return nil
@@ -93,10 +93,4 @@ func (s *survey) add(r record) error {
 func (s *survey) finish(h codec.SnapshotHeader) {
 	s.ClusterID, s.Index, s.Term, s.Level = h.ClusterID, h.Index, h.Term, h.Level
 	s.Digest = fmt.Sprintf("%x", s.sum.Digest())
-}
-
-// portable tells whether records of a kind belong in a backup. Members belong to the cluster,
-// and the marks guard against requests that were in flight at the time.
-func portable(k codec.RecordKind) bool {
-	return k != codec.RecordMember && k != codec.RecordTombstone && k != codec.RecordSessionMark
 }

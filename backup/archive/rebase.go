@@ -84,9 +84,7 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 	return p, nil
 }
 
-func isAccount(k codec.RecordKind) bool {
-	return k >= codec.RecordUser && k <= codec.RecordAuthKey || k == codec.RecordAPIToken || k == codec.RecordLogouts
-}
+func isAccount(k codec.RecordKind) bool { return k.Info().Domain == codec.DomainAccounts }
 
 // Write writes the snapshot that the cluster installs at Index.
 func (p *Plan) Write(to io.Writer) error {
@@ -116,7 +114,7 @@ func (p *Plan) Write(to io.Writer) error {
 // rebase writes one record of the backup as the cluster will hold it.
 func (p *Plan) rebase(w *recordWriter, r record) error {
 	switch {
-	case !portable(r.kind), p.KeepsAccounts && isAccount(r.kind):
+	case !r.kind.Info().InBackup, p.KeepsAccounts && isAccount(r.kind):
 	case r.kind == codec.RecordGlobals:
 		w.add(codec.AppendGlobals(nil, p.globals))
 	case r.kind == codec.RecordService:

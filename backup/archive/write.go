@@ -54,7 +54,7 @@ func (b *Backup) Write(to io.Writer) error {
 	return err
 }
 
-// writeState writes the portable records of a state as a snapshot.
+// writeState writes the records of a state that belong in a backup as a snapshot.
 func writeState(to io.Writer, c *state.Capture) (Contents, error) {
 	w, err := newRecordWriter(to, c.Header)
 	if err != nil {
@@ -62,7 +62,7 @@ func writeState(to io.Writer, c *state.Capture) (Contents, error) {
 	}
 	var found survey
 	err = eachCaptured(c, func(r record) error {
-		if portable(r.kind) {
+		if r.kind.Info().InBackup {
 			w.add(r.bytes)
 		}
 		if err := w.file.Err(); err != nil {

@@ -5,6 +5,7 @@
 package apply
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/fsm/apply/instances"
@@ -59,6 +60,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),
 	command.KindSessionCloseEpochs: on(instances.SessionCloseEpochs),
+	command.KindChallengeBatch:     on(instances.ChallengeBatch),
 }
 
 // on makes a row of a function for commands of type C.
@@ -84,7 +86,7 @@ func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Coun
 
 // apply carries out one command, which the log holds as the kind logged.
 func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
-	c, do := e.Command, commands[t.Kind]
+	c, do := command.AtLevel(e.Command, t.State.Globals.Level), commands[t.Kind]
 	if do == nil {
 		// The decoder makes no other types: going on would let replicas drift apart.
 		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
@@ -93,7 +95,7 @@ func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
 			codec.KindName(logged), need, t.State.Globals.Level)))
 	}
-	if err := checkNameLevel(t, c); err != nil {
+	if err := cmp.Or(checkNameLevel(t, c), checkAddressLevel(t, c)); err != nil {
 		return t.Refuse(err)
 	}
 	if e.IfRevision != nil {

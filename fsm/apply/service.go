@@ -24,6 +24,7 @@ func serviceCreate(t *txn.Tx, c command.ServiceCreate) command.Result {
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetSpec(spec)
 	e.Draft.SetManual()
+	e.Draft.Service().Ephemeral = c.Ephemeral
 	t.Services.SettingsChanged(e)
 	t.Timeline.Service(e.Key, timeline.ServiceCreated, "")
 	return t.Done(true)
@@ -135,4 +136,32 @@ func checkNameLevel(t *txn.Tx, c command.Command) error {
 		return registry.ValidateClassicKey(c.Key)
 	}
 	return nil
+}
+
+// checkAddressLevel does the same for IPv6 addresses in brackets.
+func checkAddressLevel(t *txn.Tx, c command.Command) error {
+	if t.State.Globals.Level >= command.LevelClaims {
+		return nil
+	}
+	switch c := c.(type) {
+	case command.Register:
+		return withoutBrackets(c.Spec.IP)
+	case command.OverrideSet:
+		return withoutBrackets(c.Override.Key.IP)
+	case command.SessionPublish:
+		for i := range c.Specs {
+			if err := withoutBrackets(c.Specs[i].IP); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func withoutBrackets(ip string) error {
+	if registry.BareIP(ip) == ip {
+		return nil
+	}
+	return registry.Invalid("ip", ip, "must be without brackets until the cluster has feature level "+
+		strconv.Itoa(command.LevelClaims))
 }

@@ -51,6 +51,7 @@ func (i Table) Spec(s *registry.Spec) registry.Spec {
 	kept := *s
 	kept.Cluster = i.Get(s.Cluster)
 	kept.App = i.Get(s.App)
+	kept.InstanceID = strings.Clone(s.InstanceID)
 	size := len(s.IP)
 	for _, p := range s.Metadata {
 		size += len(p.Value)
@@ -128,7 +129,31 @@ func (i Table) Origin(o *registry.Origin) *registry.Origin {
 
 // Override is a copy of o with texts of its own.
 func (i Table) Override(o registry.Override) *registry.Override {
-	o.Key = i.Address(o.Key.Address()).In(i.ServiceKey(o.Key.Service))
+	o.Key = i.InstanceKey(o.Key)
 	o.Metadata, o.Reason, o.Author = i.Metadata(o.Metadata), i.Get(o.Reason), i.Get(o.Author)
 	return &o
+}
+
+// InstanceKey is a copy of k with texts of its own.
+func (i Table) InstanceKey(k registry.InstanceKey) registry.InstanceKey {
+	return i.Address(k.Address()).In(i.ServiceKey(k.Service))
+}
+
+// Edit is a copy of e with texts and values of its own.
+func (i Table) Edit(e registry.InstanceEdit) *registry.InstanceEdit {
+	e.Key, e.Origin = i.InstanceKey(e.Key), i.Origin(e.Origin)
+	e.Weight, e.Enabled, e.Healthy = copyOf(e.Weight), copyOf(e.Enabled), copyOf(e.Healthy)
+	if e.App != nil {
+		e.App = new(i.Get(*e.App))
+	}
+	e.Metadata, e.Removed = i.Metadata(e.Metadata), i.Metadata(e.Removed)
+	return &e
+}
+
+// copyOf copies a value that may be a field of a larger one, which a pointer would keep alive.
+func copyOf[T any](v *T) *T {
+	if v == nil {
+		return nil
+	}
+	return new(*v)
 }

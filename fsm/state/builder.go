@@ -63,6 +63,13 @@ func (b *builder) record(text string) error {
 	if err := b.inOrder(r.Kind); err != nil {
 		return err
 	}
+	info := r.Kind.Info()
+	if info.Level > max(b.header.Level, 1) {
+		return fmt.Errorf("record of kind %d (%s) at feature level %d", r.Kind, info.Name, b.header.Level)
+	}
+	if info.Domain == codec.DomainAccounts {
+		return b.account(r)
+	}
 	switch r.Kind {
 	case codec.RecordGlobals:
 		return b.globals(r.Globals, text)
@@ -86,10 +93,20 @@ func (b *builder) record(text string) error {
 		return b.tombstone(r.Tombstone, r.Until)
 	case codec.RecordSession, codec.RecordPublication, codec.RecordCovered, codec.RecordSessionMark:
 		return b.sessionRecord(&r)
+	case codec.RecordEdit:
+		return b.edit(r.Edit)
+	case codec.RecordChallenge:
+		return b.challenge(r.Challenge)
 	default:
-		return b.account(r)
+		return noPlaceFor(r.Kind)
 	}
 	return nil
+}
+
+// noPlaceFor refuses a record that decodes but that nothing here stores. The digest would not
+// reveal its loss, since that sums the bytes read.
+func noPlaceFor(k codec.RecordKind) error {
+	return fmt.Errorf("record of kind %d (%s) has no place in the state", k, k.Info().Name)
 }
 
 // inOrder checks that a kind of record may follow the one before. Globals and switches
@@ -164,7 +181,7 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 	if d := b.state.Sum.Digest(); d != t.Digest {
 		return fmt.Errorf("digest is %x instead of %x", d, t.Digest)
 	}
-	applyOverrides(b.state)
+	applyOverlays(b.state)
 	b.state.Accounts = &b.accounts
 	b.state.Leases, err = table.LeasesOf(b.leases)
 	if err != nil {

@@ -40,7 +40,8 @@ func (b *builder) sessionRecord(r *codec.Record) error {
 	}
 	m := r.Mark
 	key := SessionMark{ID: strings.Clone(m.ID), Node: strings.Clone(m.Node)}
-	if (key.ID == "") == (key.Node == "") || b.state.Closed.Get(key) != nil {
+	sequence := key.ID != "" && key.Node != ""
+	if key == (SessionMark{}) || sequence && b.header.Level < command.LevelClaims || b.state.Closed.Get(key) != nil {
 		return fmt.Errorf("mark of session %q or node %q is there twice or of neither", m.ID, m.Node)
 	}
 	b.state.Closed.Add(key, m.Until, m.Epoch)
@@ -142,9 +143,6 @@ func (b *builder) checkOwners() error {
 	}
 	if owned != published {
 		return errors.New("a session publishes what it neither owns nor waits for")
-	}
-	if b.header.Level < command.LevelSessions && published+len(b.state.Covered)+b.state.Closed.Len() > 0 {
-		return fmt.Errorf("sessions at feature level %d", b.header.Level)
 	}
 	return nil
 }

@@ -26,6 +26,7 @@ func TestAccounts_BadRecords(t *testing.T) {
 		"permission":      {{Kind: codec.RecordPermission, Permission: account.Permission{Role: "r", Resource: "x", Action: "all"}}},
 		"bad token":       {{Kind: codec.RecordAPIToken, APIToken: &account.APIToken{Name: "ci"}}},
 		"stray log-outs":  {alice, {Kind: codec.RecordLogouts, Logouts: &account.Logouts{User: "bob"}}},
+		"no account":      {{Kind: codec.RecordMinute}},
 		"short key":       {{Kind: codec.RecordAuthKey, AuthKey: "k"}},
 		"a key and a key": {{Kind: codec.RecordAuthKey, AuthKey: testAuthKey}, {Kind: codec.RecordAuthKey, AuthKey: testAuthKey}},
 	} {

@@ -6,18 +6,15 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // timelineRecord takes an override, an event or a minute from a snapshot; text is its encoding.
 func (b *builder) timelineRecord(r *codec.Record, text string) error {
-	switch {
-	case b.header.Level < command.LevelOperations:
-		return fmt.Errorf("record of kind %d at feature level %d", r.Kind, b.header.Level)
-	case r.Kind == codec.RecordOverride:
+	switch r.Kind {
+	case codec.RecordOverride:
 		return addOverride(b.state, b.texts.Override(*r.Override))
-	case r.Kind == codec.RecordMinute:
+	case codec.RecordMinute:
 		return addMinute(&b.state.Timeline, r.Minute)
 	}
 	e, t := r.Event, &b.state.Timeline
@@ -53,22 +50,4 @@ func addMinute(t *Timeline, m *timeline.Minute) error {
 	}
 	t.Minutes = append(t.Minutes, *m)
 	return nil
-}
-
-// applyOverrides gives the instances that were read their overrides, with one copy of each service.
-func applyOverrides(s *State) {
-	drafts := make(map[registry.ServiceKey]*registry.Draft)
-	for _, o := range s.Overrides.List() {
-		in, k := s.Reg.Instance(o.Key), o.Key.Service
-		if in == nil {
-			continue
-		}
-		if drafts[k] == nil {
-			drafts[k] = registry.Edit(s.Reg.Service(k))
-		}
-		drafts[k].Put(in.With(o))
-	}
-	for _, d := range drafts { // order-free: each replaces its own service
-		s.Publish(d.Service())
-	}
 }

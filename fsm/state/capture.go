@@ -23,6 +23,8 @@ type Capture struct {
 	namespaces []registry.Namespace
 	tombs      []table.Mark[registry.InstanceKey]
 	overrides  []*registry.Override
+	edits      []*registry.InstanceEdit
+	challenges []registry.Challenge
 	events     []*timeline.Event // the newest first
 	minutes    []timeline.Minute
 	accounts   *account.Accounts
@@ -49,6 +51,8 @@ func (s *State) Capture() *Capture {
 		members:    s.Members,
 		sessions:   s.Sessions.List(),
 		overrides:  s.Overrides.List(),
+		edits:      s.Edits.List(),
+		challenges: s.Challenges.List(),
 		events:     s.Timeline.Find(timeline.Query{}),
 		minutes:    slices.Clone(s.Timeline.Minutes),
 		covered:    s.Covered.Copy(),
@@ -94,7 +98,18 @@ func (s *Capture) Write(to io.Writer) error {
 		w.Record(codec.AppendMember(w.Scratch(), m))
 	}
 	writeTokens(w, s.accounts)
+	s.writeClaims(w)
 	return w.Finish(s.digest)
+}
+
+// writeClaims writes the edits by key, then the challenges by claim.
+func (s *Capture) writeClaims(w *snapshot.Writer) {
+	for _, e := range table.SortEdits(s.edits) {
+		w.Record(codec.AppendEdit(w.Scratch(), e))
+	}
+	for _, c := range table.SortChallenges(s.challenges) {
+		w.Record(codec.AppendChallenge(w.Scratch(), c))
+	}
 }
 
 // writeSessions writes sessions by id, each with what it publishes, then the owners that

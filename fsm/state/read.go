@@ -9,7 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Read reads and checks a whole snapshot file. texts are those that the state shares. The
@@ -56,9 +55,6 @@ func readSnapshot(from io.Reader) (*builder, error) {
 
 // account takes one record of the accounts from a snapshot.
 func (b *builder) account(r codec.Record) (err error) {
-	if r.Kind >= codec.RecordAPIToken && b.header.Level < command.LevelTokens {
-		return fmt.Errorf("record of kind %d at feature level %d", r.Kind, b.header.Level)
-	}
 	a := &b.accounts
 	switch r.Kind {
 	case codec.RecordUser:
@@ -80,6 +76,8 @@ func (b *builder) account(r codec.Record) (err error) {
 	case codec.RecordLogouts:
 		r.Logouts.User = strings.Clone(r.Logouts.User)
 		a.Logouts, err = ascending(a.Logouts, r.Logouts, a.ValidateLogouts(r.Logouts))
+	default:
+		err = noPlaceFor(r.Kind)
 	}
 	return err
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // SessionMark is the key of a mark of sessions: of one that was closed, by id, or of the
-// former starts of a node, whose newest epoch is the mark's value.
+// former starts of a node, whose newest epoch is the mark's value. With both ID and Node the
+// value is the sequence number of a session that publishes nothing.
 type SessionMark struct{ ID, Node string }
 
 // Compare orders marks by session, then by node.

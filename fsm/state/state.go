@@ -21,6 +21,8 @@ type State struct {
 	Leases     table.Leases
 	Tombs      table.Marks[registry.InstanceKey]
 	Overrides  table.Overrides
+	Edits      table.Edits
+	Challenges table.Challenges
 	Timeline   Timeline
 	Namespaces map[string]registry.Namespace
 	Switches   registry.Switches
@@ -47,6 +49,8 @@ func New() *State {
 		Reg:        registry.NewState(),
 		Tombs:      table.NewMarks(registry.InstanceKey.Compare),
 		Overrides:  table.NewOverrides(),
+		Edits:      table.NewEdits(),
+		Challenges: make(table.Challenges),
 		Namespaces: make(map[string]registry.Namespace),
 		Switches:   registry.DefaultSwitches(),
 		Accounts:   new(account.Accounts),
@@ -70,6 +74,11 @@ func (s *State) Publish(svc *registry.Service) {
 	} else {
 		delete(s.Empty, svc.Key)
 	}
+}
+
+// Shown is the instance of a key as clients see it: under the key's edit and override.
+func (s *State) Shown(k registry.InstanceKey, in *registry.Instance) *registry.Instance {
+	return in.Under(s.Edits.Get(k), s.Overrides.Get(k))
 }
 
 // Remove drops a service from the double map.

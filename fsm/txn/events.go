@@ -43,7 +43,8 @@ func reasonOf(kind command.Kind, lost bool, before, after *registry.Instance) no
 		return notify.ReasonRecovered
 	case onlyHealth(before, after):
 		return notify.ReasonUnhealthy
-	case kind == command.KindPatch || kind == command.KindMetadataBatch || before.Override() != after.Override():
+	case kind == command.KindPatch || kind == command.KindMetadataBatch ||
+		before.Override() != after.Override() || before.Edit() != after.Edit():
 		return notify.ReasonEdited
 	}
 	return notify.ReasonUpdated

@@ -8,8 +8,8 @@ import (
 )
 
 // Instances adds, replaces and removes instances. Every change of an instance passes here.
-// Its methods take and return instances as their clients registered them; it applies overrides to
-// what it puts into a service.
+// Its methods take and return instances as their clients registered them; it applies edits and
+// overrides to what it puts into a service.
 type Instances struct{ tx *Tx }
 
 // Get is an instance as it stands after the commands so far, nil when it is not there.
@@ -26,6 +26,7 @@ func (i Instances) Add(k registry.ServiceKey, in *registry.Instance) {
 	t := i.tx
 	e := t.Services.Edit(k)
 	t.Tombstones.drop(in.Address.In(k))
+	t.Edits.resume(in.Address.In(k), in)
 	if in.WantsSnowflake() {
 		in.SnowflakeID = e.Draft.FreeSnowflake()
 	}
@@ -53,13 +54,14 @@ func (i Instances) Replace(k registry.ServiceKey, old, in *registry.Instance, vi
 	i.put(e, in, visible)
 }
 
-// put publishes an instance under its key's override.
+// put publishes an instance under its key's edit and override.
 func (i Instances) put(e *Edit, in *registry.Instance, visible bool) {
-	shown := in.With(i.tx.State.Overrides.Get(in.Address.In(e.Key)))
+	shown := i.tx.State.Shown(in.Address.In(e.Key), in)
 	before := e.Draft.Put(shown)
-	if visible {
+	// An edit's health counts only under a session, so a new owner alone can change what is shown.
+	if visible || shown.Edit() != nil && before.Healthy != shown.Healthy {
 		i.tx.Services.instanceChanged(e, before, shown)
-		i.tx.Timeline.instanceChanged(e.Key, before.Registered(), in)
+		i.tx.Timeline.instanceChanged(e.Key, before.Edited(), shown.Edited())
 	}
 }
 
@@ -85,6 +87,7 @@ func (i Instances) Remove(k registry.ServiceKey, old *registry.Instance) *Edit {
 	i.moveLease(e.Key, old, nil)
 	t.Services.instanceChanged(e, e.Draft.Remove(old.Address, t.Now), nil)
 	t.Timeline.instanceChanged(e.Key, old, nil)
+	t.Edits.retain(old.Address.In(k))
 	return e
 }
 

@@ -26,6 +26,7 @@ type Tx struct {
 	Instances  Instances
 	Tombstones Tombstones
 	Overrides  Overrides
+	Edits      InstanceEdits
 	Timeline   Timeline
 
 	// Index, Term and Now (milliseconds, never going back) belong to the current entry.
@@ -47,6 +48,7 @@ func New(s *state.State, o Observer) *Tx {
 	t.Instances = Instances{t}
 	t.Tombstones = Tombstones{t}
 	t.Overrides = Overrides{t}
+	t.Edits = InstanceEdits{t}
 	t.Timeline = Timeline{tx: t}
 	return t
 }
@@ -61,6 +63,7 @@ func (t *Tx) BeginEntry(index, term uint64, timeMs int64) {
 	t.State.Globals.LastTime = t.Now
 	t.Services.wantEvents = t.Observer.WantsEvents()
 	t.Tombstones.dropPast()
+	t.Edits.dropPast()
 }
 
 // BeginCommand starts the command with number seq in its entry.

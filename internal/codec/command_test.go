@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"flag"
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -33,7 +34,7 @@ func encode(t testing.TB, c command.Command) []byte {
 // The files are the format as it was released: a change that breaks one breaks logs.
 func TestCommand_Golden(t *testing.T) {
 	for name, c := range samples {
-		path := filepath.Join("testdata", "command-v1", name+".hex")
+		path := filepath.Join("testdata", fmt.Sprint("command-v", command.Version(c)), name+".hex")
 		got := hex.EncodeToString(encode(t, c)) + "\n"
 		if *update {
 			if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
@@ -122,6 +123,8 @@ func TestDecodeCommand_Refusals(t *testing.T) {
 		"no kind":            {"0801", "cut off"},
 		"no version":         {"c20100", "version 0"},
 		"new version":        {"0802c20100", "version 2"},
+		"field of version 2": {"08012a023801", "fields of version 2"},
+		"needless version 2": {"08022a00", "fields of version 1"},
 		"new kind":           {"0801a20600", "field 100"},
 		"session":            {"0801120161c20100", "field 2"},
 		"trailing":           {"0801c201001801", "more than one kind"},

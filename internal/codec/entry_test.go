@@ -18,7 +18,9 @@ import (
 
 // entryFiles are the golden files of entries, each of all samples that a feature level
 // added. A file that was released is never rewritten.
-var entryFiles = map[uint32]string{1: "entry-v1.hex", command.LevelSessions: "entry-v1-level2.hex"}
+var entryFiles = map[uint32]string{
+	1: "entry-v1.hex", command.LevelSessions: "entry-v1-level2.hex", command.LevelClaims: "entry-v1-level5.hex",
+}
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
 func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
@@ -27,7 +29,11 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 	var encoded [][]byte
 	names := make([]string, 0, len(samples))
 	for name := range samples {
-		if level == 0 || samples[name].CommandKind().Level() == level {
+		needs := samples[name].CommandKind().Level()
+		if command.Version(samples[name]) == 2 {
+			needs = command.LevelClaims
+		}
+		if level == 0 || needs == level {
 			names = append(names, name)
 		}
 	}

@@ -147,6 +147,7 @@ type Command struct {
 	//	*Command_TokenCreate
 	//	*Command_TokenRevoke
 	//	*Command_Logout
+	//	*Command_ChallengeBatch
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -570,6 +571,15 @@ func (x *Command) GetLogout() *Logout {
 	return nil
 }
 
+func (x *Command) GetChallengeBatch() *ChallengeBatch {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ChallengeBatch); ok {
+			return x.ChallengeBatch
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -734,6 +744,10 @@ type Command_Logout struct {
 	Logout *Logout `protobuf:"bytes,45,opt,name=logout,proto3,oneof"`
 }
 
+type Command_ChallengeBatch struct {
+	ChallengeBatch *ChallengeBatch `protobuf:"bytes,46,opt,name=challenge_batch,json=challengeBatch,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -813,6 +827,8 @@ func (*Command_TokenCreate) isCommand_Kind() {}
 func (*Command_TokenRevoke) isCommand_Kind() {}
 
 func (*Command_Logout) isCommand_Kind() {}
+
+func (*Command_ChallengeBatch) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1024,6 +1040,7 @@ type Spec struct {
 	Weight        float64                `protobuf:"fixed64,7,opt,name=weight,proto3" json:"weight,omitempty"`
 	App           string                 `protobuf:"bytes,8,opt,name=app,proto3" json:"app,omitempty"`
 	Metadata      []*Pair                `protobuf:"bytes,9,rep,name=metadata,proto3" json:"metadata,omitempty"`
+	InstanceId    string                 `protobuf:"bytes,10,opt,name=instance_id,json=instanceId,proto3" json:"instance_id,omitempty"` // version 2
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1121,12 +1138,20 @@ func (x *Spec) GetMetadata() []*Pair {
 	return nil
 }
 
+func (x *Spec) GetInstanceId() string {
+	if x != nil {
+		return x.InstanceId
+	}
+	return ""
+}
+
 type Register struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"` // group@@name
 	Spec          *Spec                  `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`       // always there
 	FromBeat      bool                   `protobuf:"varint,4,opt,name=from_beat,json=fromBeat,proto3" json:"from_beat,omitempty"`
+	Named         uint32                 `protobuf:"varint,5,opt,name=named,proto3" json:"named,omitempty"` // version 2; bits from 0: address, weight, enabled, healthy, app, metadata
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1187,6 +1212,13 @@ func (x *Register) GetFromBeat() bool {
 		return x.FromBeat
 	}
 	return false
+}
+
+func (x *Register) GetNamed() uint32 {
+	if x != nil {
+		return x.Named
+	}
+	return 0
 }
 
 // Envelope is a command with a note for the timeline or a condition.
@@ -1593,7 +1625,9 @@ type Deregister struct {
 	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
 	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
-	Kind          uint32                 `protobuf:"varint,6,opt,name=kind,proto3" json:"kind,omitempty"` // 0 any, 1 ephemeral, 2 persistent
+	Kind          uint32                 `protobuf:"varint,6,opt,name=kind,proto3" json:"kind,omitempty"`                         // 0 any, 1 ephemeral, 2 persistent
+	ByClient      bool                   `protobuf:"varint,7,opt,name=by_client,json=byClient,proto3" json:"by_client,omitempty"` // version 2
+	ClientIp      string                 `protobuf:"bytes,8,opt,name=client_ip,json=clientIp,proto3" json:"client_ip,omitempty"`  // version 2
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1668,6 +1702,20 @@ func (x *Deregister) GetKind() uint32 {
 		return x.Kind
 	}
 	return 0
+}
+
+func (x *Deregister) GetByClient() bool {
+	if x != nil {
+		return x.ByClient
+	}
+	return false
+}
+
+func (x *Deregister) GetClientIp() string {
+	if x != nil {
+		return x.ClientIp
+	}
+	return ""
 }
 
 type Text struct {
@@ -1771,6 +1819,7 @@ type Patch struct {
 	App           *Text                  `protobuf:"bytes,9,opt,name=app,proto3" json:"app,omitempty"`
 	Metadata      *MetadataSet           `protobuf:"bytes,10,opt,name=metadata,proto3" json:"metadata,omitempty"`
 	Merge         bool                   `protobuf:"varint,11,opt,name=merge,proto3" json:"merge,omitempty"`
+	Named         uint32                 `protobuf:"varint,12,opt,name=named,proto3" json:"named,omitempty"` // version 2; as in Register
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1880,6 +1929,13 @@ func (x *Patch) GetMerge() bool {
 		return x.Merge
 	}
 	return false
+}
+
+func (x *Patch) GetNamed() uint32 {
+	if x != nil {
+		return x.Named
+	}
+	return 0
 }
 
 type Target struct {
@@ -2426,6 +2482,7 @@ type ServiceSettings struct {
 	Metadata           []*Pair                `protobuf:"bytes,4,rep,name=metadata,proto3" json:"metadata,omitempty"`
 	SelectorType       string                 `protobuf:"bytes,5,opt,name=selector_type,json=selectorType,proto3" json:"selector_type,omitempty"`
 	SelectorExpression string                 `protobuf:"bytes,6,opt,name=selector_expression,json=selectorExpression,proto3" json:"selector_expression,omitempty"`
+	Ephemeral          bool                   `protobuf:"varint,7,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"` // version 2 of service_create
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -2500,6 +2557,13 @@ func (x *ServiceSettings) GetSelectorExpression() string {
 		return x.SelectorExpression
 	}
 	return ""
+}
+
+func (x *ServiceSettings) GetEphemeral() bool {
+	if x != nil {
+		return x.Ephemeral
+	}
+	return false
 }
 
 type ServiceDelete struct {
@@ -3497,6 +3561,9 @@ type SessionPublish struct {
 	Namespace     string                 `protobuf:"bytes,2,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	Service       string                 `protobuf:"bytes,3,opt,name=service,proto3" json:"service,omitempty"`
 	Specs         []*Spec                `protobuf:"bytes,4,rep,name=specs,proto3" json:"specs,omitempty"`
+	Sequence      uint64                 `protobuf:"varint,5,opt,name=sequence,proto3" json:"sequence,omitempty"` // this and the following: version 2
+	Withdrawn     []*Address             `protobuf:"bytes,6,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	Batch         bool                   `protobuf:"varint,7,opt,name=batch,proto3" json:"batch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3559,6 +3626,239 @@ func (x *SessionPublish) GetSpecs() []*Spec {
 	return nil
 }
 
+func (x *SessionPublish) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *SessionPublish) GetWithdrawn() []*Address {
+	if x != nil {
+		return x.Withdrawn
+	}
+	return nil
+}
+
+func (x *SessionPublish) GetBatch() bool {
+	if x != nil {
+		return x.Batch
+	}
+	return false
+}
+
+type Address struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cluster       string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,2,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,3,opt,name=port,proto3" json:"port,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Address) Reset() {
+	*x = Address{}
+	mi := &file_log_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Address) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Address) ProtoMessage() {}
+
+func (x *Address) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Address.ProtoReflect.Descriptor instead.
+func (*Address) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *Address) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Address) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *Address) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+type ChallengeBatch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Items         []*ChallengeVerdict    `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChallengeBatch) Reset() {
+	*x = ChallengeBatch{}
+	mi := &file_log_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChallengeBatch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChallengeBatch) ProtoMessage() {}
+
+func (x *ChallengeBatch) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChallengeBatch.ProtoReflect.Descriptor instead.
+func (*ChallengeBatch) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *ChallengeBatch) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *ChallengeBatch) GetItems() []*ChallengeVerdict {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+type ChallengeVerdict struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	Session       string                 `protobuf:"bytes,6,opt,name=session,proto3" json:"session,omitempty"`
+	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`
+	Abandoned     bool                   `protobuf:"varint,8,opt,name=abandoned,proto3" json:"abandoned,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChallengeVerdict) Reset() {
+	*x = ChallengeVerdict{}
+	mi := &file_log_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChallengeVerdict) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChallengeVerdict) ProtoMessage() {}
+
+func (x *ChallengeVerdict) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChallengeVerdict.ProtoReflect.Descriptor instead.
+func (*ChallengeVerdict) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *ChallengeVerdict) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ChallengeVerdict) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *ChallengeVerdict) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *ChallengeVerdict) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *ChallengeVerdict) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *ChallengeVerdict) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *ChallengeVerdict) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *ChallengeVerdict) GetAbandoned() bool {
+	if x != nil {
+		return x.Abandoned
+	}
+	return false
+}
+
 type SessionRef struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3569,7 +3869,7 @@ type SessionRef struct {
 
 func (x *SessionRef) Reset() {
 	*x = SessionRef{}
-	mi := &file_log_proto_msgTypes[43]
+	mi := &file_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3581,7 +3881,7 @@ func (x *SessionRef) String() string {
 func (*SessionRef) ProtoMessage() {}
 
 func (x *SessionRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[43]
+	mi := &file_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3594,7 +3894,7 @@ func (x *SessionRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRef.ProtoReflect.Descriptor instead.
 func (*SessionRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{43}
+	return file_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *SessionRef) GetId() string {
@@ -3622,7 +3922,7 @@ type SessionClose struct {
 
 func (x *SessionClose) Reset() {
 	*x = SessionClose{}
-	mi := &file_log_proto_msgTypes[44]
+	mi := &file_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3634,7 +3934,7 @@ func (x *SessionClose) String() string {
 func (*SessionClose) ProtoMessage() {}
 
 func (x *SessionClose) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[44]
+	mi := &file_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3647,7 +3947,7 @@ func (x *SessionClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClose.ProtoReflect.Descriptor instead.
 func (*SessionClose) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{44}
+	return file_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *SessionClose) GetTerm() uint64 {
@@ -3681,7 +3981,7 @@ type SessionCloseEpochs struct {
 
 func (x *SessionCloseEpochs) Reset() {
 	*x = SessionCloseEpochs{}
-	mi := &file_log_proto_msgTypes[45]
+	mi := &file_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3693,7 +3993,7 @@ func (x *SessionCloseEpochs) String() string {
 func (*SessionCloseEpochs) ProtoMessage() {}
 
 func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[45]
+	mi := &file_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3706,7 +4006,7 @@ func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCloseEpochs.ProtoReflect.Descriptor instead.
 func (*SessionCloseEpochs) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{45}
+	return file_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *SessionCloseEpochs) GetNode() string {
@@ -3738,7 +4038,7 @@ type APIToken struct {
 
 func (x *APIToken) Reset() {
 	*x = APIToken{}
-	mi := &file_log_proto_msgTypes[46]
+	mi := &file_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3750,7 +4050,7 @@ func (x *APIToken) String() string {
 func (*APIToken) ProtoMessage() {}
 
 func (x *APIToken) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[46]
+	mi := &file_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3763,7 +4063,7 @@ func (x *APIToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
 func (*APIToken) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{46}
+	return file_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *APIToken) GetName() string {
@@ -3826,7 +4126,7 @@ type Logout struct {
 
 func (x *Logout) Reset() {
 	*x = Logout{}
-	mi := &file_log_proto_msgTypes[47]
+	mi := &file_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3838,7 +4138,7 @@ func (x *Logout) String() string {
 func (*Logout) ProtoMessage() {}
 
 func (x *Logout) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[47]
+	mi := &file_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3851,7 +4151,7 @@ func (x *Logout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Logout.ProtoReflect.Descriptor instead.
 func (*Logout) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{47}
+	return file_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Logout) GetExpiresS() int64 {
@@ -3885,7 +4185,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xab\x15\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xf7\x15\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -3941,7 +4241,8 @@ const file_log_proto_rawDesc = "" +
 	"membersSet\x12>\n" +
 	"\ftoken_create\x18+ \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\vtokenCreate\x12:\n" +
 	"\ftoken_revoke\x18, \x01(\v2\x15.rollcall.log.v1.TextH\x00R\vtokenRevoke\x121\n" +
-	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logoutB\x06\n" +
+	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logout\x12J\n" +
+	"\x0fchallenge_batch\x18. \x01(\v2\x1f.rollcall.log.v1.ChallengeBatchH\x00R\x0echallengeBatchB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -3957,7 +4258,7 @@ const file_log_proto_rawDesc = "" +
 	"\brevision\x18\b \x01(\x04R\brevision\".\n" +
 	"\x04Pair\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"\xf3\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"\x94\x02\n" +
 	"\x04Spec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +
@@ -3967,12 +4268,16 @@ const file_log_proto_rawDesc = "" +
 	"\ahealthy\x18\x06 \x01(\bR\ahealthy\x12\x16\n" +
 	"\x06weight\x18\a \x01(\x01R\x06weight\x12\x10\n" +
 	"\x03app\x18\b \x01(\tR\x03app\x121\n" +
-	"\bmetadata\x18\t \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\"\x8a\x01\n" +
+	"\bmetadata\x18\t \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\x12\x1f\n" +
+	"\vinstance_id\x18\n" +
+	" \x01(\tR\n" +
+	"instanceId\"\xa0\x01\n" +
 	"\bRegister\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
 	"\x04spec\x18\x03 \x01(\v2\x15.rollcall.log.v1.SpecR\x04spec\x12\x1b\n" +
-	"\tfrom_beat\x18\x04 \x01(\bR\bfromBeat\"\x93\x02\n" +
+	"\tfrom_beat\x18\x04 \x01(\bR\bfromBeat\x12\x14\n" +
+	"\x05named\x18\x05 \x01(\rR\x05named\"\x93\x02\n" +
 	"\bEnvelope\x122\n" +
 	"\acommand\x18\x01 \x01(\v2\x18.rollcall.log.v1.CommandR\acommand\x12\x1f\n" +
 	"\vorigin_user\x18\x02 \x01(\tR\n" +
@@ -4011,7 +4316,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04port\x18\x05 \x01(\rR\x04port\";\n" +
 	"\x0eOverrideExpire\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x15\n" +
-	"\x06now_ms\x18\x02 \x01(\x03R\x05nowMs\"\x96\x01\n" +
+	"\x06now_ms\x18\x02 \x01(\x03R\x05nowMs\"\xd0\x01\n" +
 	"\n" +
 	"Deregister\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
@@ -4019,11 +4324,13 @@ const file_log_proto_rawDesc = "" +
 	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
 	"\x04port\x18\x05 \x01(\rR\x04port\x12\x12\n" +
-	"\x04kind\x18\x06 \x01(\rR\x04kind\"\x1a\n" +
+	"\x04kind\x18\x06 \x01(\rR\x04kind\x12\x1b\n" +
+	"\tby_client\x18\a \x01(\bR\bbyClient\x12\x1b\n" +
+	"\tclient_ip\x18\b \x01(\tR\bclientIp\"\x1a\n" +
 	"\x04Text\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\":\n" +
 	"\vMetadataSet\x12+\n" +
-	"\x05pairs\x18\x01 \x03(\v2\x15.rollcall.log.v1.PairR\x05pairs\"\xf4\x02\n" +
+	"\x05pairs\x18\x01 \x03(\v2\x15.rollcall.log.v1.PairR\x05pairs\"\x8a\x03\n" +
 	"\x05Patch\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -4036,7 +4343,8 @@ const file_log_proto_rawDesc = "" +
 	"\x03app\x18\t \x01(\v2\x15.rollcall.log.v1.TextR\x03app\x128\n" +
 	"\bmetadata\x18\n" +
 	" \x01(\v2\x1c.rollcall.log.v1.MetadataSetR\bmetadata\x12\x14\n" +
-	"\x05merge\x18\v \x01(\bR\x05mergeB\t\n" +
+	"\x05merge\x18\v \x01(\bR\x05merge\x12\x14\n" +
+	"\x05named\x18\f \x01(\rR\x05namedB\t\n" +
 	"\a_weightB\n" +
 	"\n" +
 	"\b_enabledB\n" +
@@ -4085,14 +4393,15 @@ const file_log_proto_rawDesc = "" +
 	"\n" +
 	"EvictBatch\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12/\n" +
-	"\x05items\x18\x02 \x03(\v2\x19.rollcall.log.v1.LeaseRefR\x05items\"\xff\x01\n" +
+	"\x05items\x18\x02 \x03(\v2\x19.rollcall.log.v1.LeaseRefR\x05items\"\x9d\x02\n" +
 	"\x0fServiceSettings\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
 	"\x11protect_threshold\x18\x03 \x01(\x01R\x10protectThreshold\x121\n" +
 	"\bmetadata\x18\x04 \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\x12#\n" +
 	"\rselector_type\x18\x05 \x01(\tR\fselectorType\x12/\n" +
-	"\x13selector_expression\x18\x06 \x01(\tR\x12selectorExpression\"h\n" +
+	"\x13selector_expression\x18\x06 \x01(\tR\x12selectorExpression\x12\x1c\n" +
+	"\tephemeral\x18\a \x01(\bR\tephemeral\"h\n" +
 	"\rServiceDelete\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x1f\n" +
@@ -4164,12 +4473,31 @@ const file_log_proto_rawDesc = "" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12\x1b\n" +
 	"\tclient_ip\x18\x04 \x01(\tR\bclientIp\x12\x10\n" +
 	"\x03app\x18\x05 \x01(\tR\x03app\x12\x14\n" +
-	"\x05agent\x18\x06 \x01(\tR\x05agent\"\xad\x01\n" +
+	"\x05agent\x18\x06 \x01(\tR\x05agent\"\x97\x02\n" +
 	"\x0eSessionPublish\x126\n" +
 	"\asession\x18\x01 \x01(\v2\x1c.rollcall.log.v1.SessionInfoR\asession\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x03 \x01(\tR\aservice\x12+\n" +
-	"\x05specs\x18\x04 \x03(\v2\x15.rollcall.log.v1.SpecR\x05specs\":\n" +
+	"\x05specs\x18\x04 \x03(\v2\x15.rollcall.log.v1.SpecR\x05specs\x12\x1a\n" +
+	"\bsequence\x18\x05 \x01(\x04R\bsequence\x126\n" +
+	"\twithdrawn\x18\x06 \x03(\v2\x18.rollcall.log.v1.AddressR\twithdrawn\x12\x14\n" +
+	"\x05batch\x18\a \x01(\bR\x05batch\"G\n" +
+	"\aAddress\x12\x18\n" +
+	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x03 \x01(\rR\x04port\"]\n" +
+	"\x0eChallengeBatch\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x127\n" +
+	"\x05items\x18\x02 \x03(\v2!.rollcall.log.v1.ChallengeVerdictR\x05items\"\xd6\x01\n" +
+	"\x10ChallengeVerdict\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\x12\x18\n" +
+	"\asession\x18\x06 \x01(\tR\asession\x12\x14\n" +
+	"\x05index\x18\a \x01(\x04R\x05index\x12\x1c\n" +
+	"\tabandoned\x18\b \x01(\bR\tabandoned\":\n" +
 	"\n" +
 	"SessionRef\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
@@ -4210,7 +4538,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -4255,11 +4583,14 @@ var file_log_proto_goTypes = []any{
 	(*Permission)(nil),         // 40: rollcall.log.v1.Permission
 	(*SessionInfo)(nil),        // 41: rollcall.log.v1.SessionInfo
 	(*SessionPublish)(nil),     // 42: rollcall.log.v1.SessionPublish
-	(*SessionRef)(nil),         // 43: rollcall.log.v1.SessionRef
-	(*SessionClose)(nil),       // 44: rollcall.log.v1.SessionClose
-	(*SessionCloseEpochs)(nil), // 45: rollcall.log.v1.SessionCloseEpochs
-	(*APIToken)(nil),           // 46: rollcall.log.v1.APIToken
-	(*Logout)(nil),             // 47: rollcall.log.v1.Logout
+	(*Address)(nil),            // 43: rollcall.log.v1.Address
+	(*ChallengeBatch)(nil),     // 44: rollcall.log.v1.ChallengeBatch
+	(*ChallengeVerdict)(nil),   // 45: rollcall.log.v1.ChallengeVerdict
+	(*SessionRef)(nil),         // 46: rollcall.log.v1.SessionRef
+	(*SessionClose)(nil),       // 47: rollcall.log.v1.SessionClose
+	(*SessionCloseEpochs)(nil), // 48: rollcall.log.v1.SessionCloseEpochs
+	(*APIToken)(nil),           // 49: rollcall.log.v1.APIToken
+	(*Logout)(nil),             // 50: rollcall.log.v1.Logout
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -4293,43 +4624,46 @@ var file_log_proto_depIdxs = []int32{
 	40, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
 	40, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
 	42, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
-	44, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
-	45, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
+	47, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
+	48, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
 	7,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
 	9,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
 	10, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
 	11, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
 	2,  // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
-	46, // 38: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
+	49, // 38: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
 	13, // 39: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
-	47, // 40: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
-	3,  // 41: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 42: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 43: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 44: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 45: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 46: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 47: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 48: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 49: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 50: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 51: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 52: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 53: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 54: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 55: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 56: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 57: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 58: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 59: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 60: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 61: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 62: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	63, // [63:63] is the sub-list for method output_type
-	63, // [63:63] is the sub-list for method input_type
-	63, // [63:63] is the sub-list for extension type_name
-	63, // [63:63] is the sub-list for extension extendee
-	0,  // [0:63] is the sub-list for field type_name
+	50, // 40: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
+	44, // 41: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
+	3,  // 42: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 43: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 44: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 45: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 46: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 47: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 48: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 49: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 50: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 51: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 52: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 53: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 54: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 55: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 56: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 57: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 58: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 59: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 60: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 61: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 62: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	45, // 63: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	46, // 64: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 65: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	66, // [66:66] is the sub-list for method output_type
+	66, // [66:66] is the sub-list for method input_type
+	66, // [66:66] is the sub-list for extension type_name
+	66, // [66:66] is the sub-list for extension extendee
+	0,  // [0:66] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -4378,6 +4712,7 @@ func file_log_proto_init() {
 		(*Command_TokenCreate)(nil),
 		(*Command_TokenRevoke)(nil),
 		(*Command_Logout)(nil),
+		(*Command_ChallengeBatch)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -4387,7 +4722,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   48,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

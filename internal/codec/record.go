@@ -18,7 +18,7 @@ import (
 type RecordKind uint8
 
 // The kinds of records, in the order in which a snapshot holds them, save that an
-// instance follows its service.
+// instance follows its service. Each has a row in recordKinds.
 const (
 	RecordGlobals   RecordKind = 1
 	RecordSwitches  RecordKind = 2
@@ -46,6 +46,9 @@ const (
 	// The parts of the accounts that need command.LevelTokens.
 	RecordAPIToken RecordKind = 22
 	RecordLogouts  RecordKind = 23
+	// What lies over the claims on instances.
+	RecordEdit      RecordKind = 24
+	RecordChallenge RecordKind = 25
 )
 
 // Globals are the single values of the replicated state.
@@ -93,9 +96,11 @@ type Record struct {
 	Publication registry.Publication
 	Publisher   string
 	// Covered is the key of an instance, Claims are the owners that wait behind its own.
-	Covered registry.InstanceKey
-	Claims  []Claim
-	Mark    SessionMark
+	Covered   registry.InstanceKey
+	Claims    []Claim
+	Mark      SessionMark
+	Edit      *registry.InstanceEdit
+	Challenge registry.Challenge
 }
 
 // AppendGlobals appends a globals record to b.
@@ -151,12 +156,13 @@ func AppendService(b []byte, s *registry.Service) []byte {
 	for i := range s.Clusters {
 		value.WriteCluster(e, 11, &s.Clusters[i])
 	}
+	e.Bool(12, s.Ephemeral)
 	e.End(mark)
 	return e.Buf
 }
 
 // AppendInstance appends the record of an instance with its lease. Timeouts are left
-// out: they follow from the metadata. So is its override, which has a record of its own.
+// out: they follow from the metadata. So are its edit and override, which have records of their own.
 func AppendInstance(b []byte, k registry.ServiceKey, in *registry.Instance) []byte {
 	in = in.Registered()
 	e := &wire.Encoder{Buf: b}
@@ -206,7 +212,7 @@ func DecodeRecord(s string) (Record, error) {
 	d := wire.NewDecoder(s)
 	kind := d.Peek()
 	r := Record{Kind: RecordKind(kind)}
-	if kind < uint64(RecordGlobals) || kind > math.MaxUint8 {
+	if kind > math.MaxUint8 || !r.Kind.Known() {
 		d.Fail("Record", kind, "unknown kind of record")
 		return Record{}, d.Err
 	}
@@ -263,6 +269,10 @@ func readRecord(d *wire.Decoder, r *Record) {
 		coveredOf(d, r)
 	case RecordSessionMark:
 		r.Mark = SessionMark{ID: d.Str(1), Node: d.Str(2), Epoch: d.Uint64(3), Until: d.Int(4)}
+	case RecordEdit:
+		r.Edit = readEdit(d)
+	case RecordChallenge:
+		r.Challenge = readChallenge(d)
 	default:
 		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
 	}
@@ -285,6 +295,7 @@ func readService(d *wire.Decoder) *registry.Service {
 			s.Clusters = append(s.Clusters, c)
 		}
 	}
+	s.Ephemeral = d.Bool(12)
 	return s
 }
 

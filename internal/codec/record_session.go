@@ -10,7 +10,8 @@ import (
 
 // SessionMark is the mark of a closed session, by ID, or of the starts of a node that it
 // has left behind, by Node: all before Epoch. It stands while the entry time is below
-// Until, in milliseconds.
+// Until, in milliseconds. A mark with both ID and Node holds in Epoch the sequence number of
+// a session that publishes nothing.
 type SessionMark struct {
 	ID    string
 	Node  string
@@ -32,6 +33,7 @@ func AppendSession(b []byte, s *registry.Session) []byte {
 	value.WriteSessionInfo(e, &s.SessionInfo)
 	value.WritePosition(e, 7, s.Created)
 	e.Uint(9, s.Published)
+	e.Uint(10, s.Sequence)
 	e.End(mark)
 	return e.Buf
 }
@@ -42,13 +44,7 @@ func AppendPublication(b []byte, session string, p *registry.Publication) []byte
 	mark := e.Begin(protowire.Number(RecordPublication))
 	value.WriteServiceKey(e, p.Service)
 	e.Str(3, session)
-	for _, a := range p.Addresses {
-		mark := e.Begin(4)
-		e.Str(1, a.Cluster)
-		e.Str(2, a.IP)
-		e.Uint(3, uint64(a.Port))
-		e.End(mark)
-	}
+	value.WriteAddresses(e, 4, p.Addresses)
 	e.End(mark)
 	return e.Buf
 }
@@ -86,20 +82,14 @@ func AppendSessionMark(b []byte, m SessionMark) []byte {
 }
 
 func sessionOf(d *wire.Decoder) *registry.Session {
-	return &registry.Session{SessionInfo: value.ReadSessionInfo(d), Created: value.ReadPosition(d, 7), Published: d.Uint64(9)}
+	return &registry.Session{
+		SessionInfo: value.ReadSessionInfo(d), Created: value.ReadPosition(d, 7), Published: d.Uint64(9), Sequence: d.Uint64(10),
+	}
 }
 
 func publicationOf(d *wire.Decoder, r *Record) {
 	r.Publication.Service, r.Publisher = value.ReadServiceKey(d), d.Str(3)
-	if n := d.Count(4); n > 0 {
-		r.Publication.Addresses = make([]registry.Address, 0, n)
-		for range n {
-			outer, _ := d.Begin(4)
-			r.Publication.Addresses = append(r.Publication.Addresses,
-				registry.Address{Cluster: d.Str(1), IP: d.Str(2), Port: d.Uint16(3)})
-			d.Finish("Address", outer)
-		}
-	}
+	r.Publication.Addresses = value.ReadAddresses(d, 4)
 }
 
 func coveredOf(d *wire.Decoder, r *Record) {

@@ -38,13 +38,13 @@ var sampleServiceRecord = registry.Service{
 		ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata,
 		Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"},
 	},
-	Manual: true, Revision: 9, Stamp: 1_800_000_000_000, EmptySince: 1_800_000_000_001,
+	Manual: true, Ephemeral: true, Revision: 9, Stamp: 1_800_000_000_000, EmptySince: 1_800_000_000_001,
 	Clusters: []registry.Cluster{registry.NewCluster("DEFAULT"), registry.NewCluster("c1")},
 }
 
 var (
 	sampleSessionRecord = registry.Session{
-		SessionInfo: sampleSession, Created: registry.Position{Index: 300, Seq: 2}, Published: 301,
+		SessionInfo: sampleSession, Created: registry.Position{Index: 300, Seq: 2}, Published: 301, Sequence: 4,
 	}
 	samplePublication = registry.Publication{
 		Service: sampleService, Addresses: []registry.Address{sampleSpec.Address, {Cluster: "DEFAULT", IP: "10.0.0.2"}},
@@ -137,6 +137,11 @@ var records = map[string]struct {
 	},
 	"logouts": {
 		codec.AppendLogouts(nil, &sampleLogouts), codec.Record{Kind: codec.RecordLogouts, Logouts: &sampleLogouts},
+	},
+	"edit": {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
+	"challenge": {
+		codec.AppendChallenge(nil, registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}),
+		codec.Record{Kind: codec.RecordChallenge, Challenge: registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}},
 	},
 	"auth key": {codec.AppendAuthKey(nil, "k"), codec.Record{Kind: codec.RecordAuthKey, AuthKey: "k"}},
 	"tombstone": {
@@ -271,6 +276,10 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendEvent(nil, r.Event)
 		case codec.RecordMinute:
 			again = codec.AppendMinute(nil, r.Minute)
+		case codec.RecordEdit:
+			again = codec.AppendEdit(nil, r.Edit)
+		case codec.RecordChallenge:
+			again = codec.AppendChallenge(nil, r.Challenge)
 		case codec.RecordTombstone:
 			again = codec.AppendTombstone(nil, r.Tombstone, r.Until)
 		default:

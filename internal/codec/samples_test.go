@@ -31,7 +31,12 @@ var (
 		Reason: "disk swap", Author: "alice", Until: 1_800_000_600_000, Since: 1_800_000_000_000, Revision: 9,
 	}
 
-	sampleKey = sampleSpec.Address.In(sampleService)
+	sampleKey   = sampleSpec.Address.In(sampleService)
+	sampleClaim = registry.Claim{Key: sampleKey, Session: sampleSession.ID}
+	sampleEdit  = registry.InstanceEdit{
+		Key: sampleKey, Weight: ptr(0.0), Enabled: ptr(false), Healthy: ptr(true), App: ptr(""), Metadata: sampleSpec.Metadata,
+		Removed: registry.Metadata{{Key: "old"}}, Since: 1_800_000_000_000, Until: 1_800_000_060_000, Origin: &sampleOrigin,
+	}
 )
 
 // samples holds a full and where it differs an empty command of every kind, by the
@@ -87,6 +92,15 @@ var samples = map[string]command.Command{
 	"session-publish-none": command.SessionPublish{Session: registry.SessionInfo{ID: "c"}, Service: sampleService},
 	"session-close":        command.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
 	"session-close-epochs": command.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
+	"challenge-batch":      command.ChallengeBatch{Term: 7, Items: []command.ChallengeVerdict{{Claim: sampleClaim, Index: 300, Abandoned: true}, {}}},
+
+	"register-named":           command.Register{Service: sampleService, Spec: sampleSpec, Named: command.AllFields},
+	"register-id":              command.Register{Service: sampleService, Spec: registry.Spec{InstanceID: "mine-1"}},
+	"update-named":             command.Update{Service: sampleService, Spec: sampleSpec, Named: command.FieldAddress},
+	"patch-named":              command.Patch{Key: sampleKey, Weight: ptr(1.0), Named: command.FieldAddress | command.FieldEnabled},
+	"deregister-by-client":     command.Deregister{Key: sampleKey, ByClient: true, ClientIP: "10.0.0.9"},
+	"service-create-ephemeral": command.ServiceCreate{Key: sampleService, Ephemeral: true},
+	"session-publish-numbered": command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{{InstanceID: "mine-1"}}, Sequence: 9, Withdrawn: []registry.Address{sampleSpec.Address, {}}, Batch: true},
 }
 
 var (

@@ -177,6 +177,8 @@ type Record struct {
 	//	*Record_Member
 	//	*Record_ApiToken
 	//	*Record_Logouts
+	//	*Record_Edit
+	//	*Record_Challenge
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -408,6 +410,24 @@ func (x *Record) GetLogouts() *Logouts {
 	return nil
 }
 
+func (x *Record) GetEdit() *Edit {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Edit); ok {
+			return x.Edit
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetChallenge() *Challenge {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Challenge); ok {
+			return x.Challenge
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -496,6 +516,14 @@ type Record_Logouts struct {
 	Logouts *Logouts `protobuf:"bytes,23,opt,name=logouts,proto3,oneof"`
 }
 
+type Record_Edit struct {
+	Edit *Edit `protobuf:"bytes,24,opt,name=edit,proto3,oneof"`
+}
+
+type Record_Challenge struct {
+	Challenge *Challenge `protobuf:"bytes,25,opt,name=challenge,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -537,6 +565,10 @@ func (*Record_Member) isRecord_Kind() {}
 func (*Record_ApiToken) isRecord_Kind() {}
 
 func (*Record_Logouts) isRecord_Kind() {}
+
+func (*Record_Edit) isRecord_Kind() {}
+
+func (*Record_Challenge) isRecord_Kind() {}
 
 type Globals struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -626,7 +658,8 @@ type Service struct {
 	Revision           uint64                 `protobuf:"varint,8,opt,name=revision,proto3" json:"revision,omitempty"`
 	Stamp              int64                  `protobuf:"varint,9,opt,name=stamp,proto3" json:"stamp,omitempty"`
 	EmptySinceMs       int64                  `protobuf:"varint,10,opt,name=empty_since_ms,json=emptySinceMs,proto3" json:"empty_since_ms,omitempty"`
-	Clusters           []*Cluster             `protobuf:"bytes,11,rep,name=clusters,proto3" json:"clusters,omitempty"` // sorted by name
+	Clusters           []*Cluster             `protobuf:"bytes,11,rep,name=clusters,proto3" json:"clusters,omitempty"`    // sorted by name
+	Ephemeral          bool                   `protobuf:"varint,12,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"` // from feature level 5 on
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -736,6 +769,13 @@ func (x *Service) GetClusters() []*Cluster {
 		return x.Clusters
 	}
 	return nil
+}
+
+func (x *Service) GetEphemeral() bool {
+	if x != nil {
+		return x.Ephemeral
+	}
+	return false
 }
 
 // Instance follows the record of its service, sorted by cluster, ip and port.
@@ -1289,6 +1329,7 @@ type Session struct {
 	CreatedIndex  uint64                 `protobuf:"varint,7,opt,name=created_index,json=createdIndex,proto3" json:"created_index,omitempty"`
 	CreatedSeq    uint32                 `protobuf:"varint,8,opt,name=created_seq,json=createdSeq,proto3" json:"created_seq,omitempty"`
 	Published     uint64                 `protobuf:"varint,9,opt,name=published,proto3" json:"published,omitempty"`
+	Sequence      uint64                 `protobuf:"varint,10,opt,name=sequence,proto3" json:"sequence,omitempty"` // from feature level 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1386,6 +1427,13 @@ func (x *Session) GetPublished() uint64 {
 	return 0
 }
 
+func (x *Session) GetSequence() uint64 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
 // Publication is what a session publishes in one service, sorted by cluster, ip and port.
 type Publication struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1455,66 +1503,6 @@ func (x *Publication) GetAddresses() []*Address {
 	return nil
 }
 
-type Address struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Cluster       string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
-	Ip            string                 `protobuf:"bytes,2,opt,name=ip,proto3" json:"ip,omitempty"`
-	Port          uint32                 `protobuf:"varint,3,opt,name=port,proto3" json:"port,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Address) Reset() {
-	*x = Address{}
-	mi := &file_snapshot_proto_msgTypes[11]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Address) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Address) ProtoMessage() {}
-
-func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[11]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Address.ProtoReflect.Descriptor instead.
-func (*Address) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{11}
-}
-
-func (x *Address) GetCluster() string {
-	if x != nil {
-		return x.Cluster
-	}
-	return ""
-}
-
-func (x *Address) GetIp() string {
-	if x != nil {
-		return x.Ip
-	}
-	return ""
-}
-
-func (x *Address) GetPort() uint32 {
-	if x != nil {
-		return x.Port
-	}
-	return 0
-}
-
 // Covered are the owners that wait behind the one of an instance, the newest first.
 type Covered struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1530,7 +1518,7 @@ type Covered struct {
 
 func (x *Covered) Reset() {
 	*x = Covered{}
-	mi := &file_snapshot_proto_msgTypes[12]
+	mi := &file_snapshot_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1542,7 +1530,7 @@ func (x *Covered) String() string {
 func (*Covered) ProtoMessage() {}
 
 func (x *Covered) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[12]
+	mi := &file_snapshot_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1555,7 +1543,7 @@ func (x *Covered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Covered.ProtoReflect.Descriptor instead.
 func (*Covered) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{12}
+	return file_snapshot_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Covered) GetNamespace() string {
@@ -1610,7 +1598,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_snapshot_proto_msgTypes[13]
+	mi := &file_snapshot_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1622,7 +1610,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[13]
+	mi := &file_snapshot_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1635,7 +1623,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{13}
+	return file_snapshot_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Claim) GetSession() string {
@@ -1652,7 +1640,8 @@ func (x *Claim) GetSpec() *Spec {
 	return nil
 }
 
-// SessionMark is the mark of a closed session, or of a node's starts before epoch.
+// SessionMark is the mark of a closed session, or of a node's starts before epoch. With both
+// id and node, epoch is the sequence number of a session that publishes nothing.
 type SessionMark struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1665,7 +1654,7 @@ type SessionMark struct {
 
 func (x *SessionMark) Reset() {
 	*x = SessionMark{}
-	mi := &file_snapshot_proto_msgTypes[14]
+	mi := &file_snapshot_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1677,7 +1666,7 @@ func (x *SessionMark) String() string {
 func (*SessionMark) ProtoMessage() {}
 
 func (x *SessionMark) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[14]
+	mi := &file_snapshot_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1690,7 +1679,7 @@ func (x *SessionMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionMark.ProtoReflect.Descriptor instead.
 func (*SessionMark) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{14}
+	return file_snapshot_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SessionMark) GetId() string {
@@ -1732,7 +1721,7 @@ type Logouts struct {
 
 func (x *Logouts) Reset() {
 	*x = Logouts{}
-	mi := &file_snapshot_proto_msgTypes[15]
+	mi := &file_snapshot_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1744,7 +1733,7 @@ func (x *Logouts) String() string {
 func (*Logouts) ProtoMessage() {}
 
 func (x *Logouts) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[15]
+	mi := &file_snapshot_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1757,7 +1746,7 @@ func (x *Logouts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Logouts.ProtoReflect.Descriptor instead.
 func (*Logouts) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{15}
+	return file_snapshot_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Logouts) GetUser() string {
@@ -1791,7 +1780,7 @@ type Login struct {
 
 func (x *Login) Reset() {
 	*x = Login{}
-	mi := &file_snapshot_proto_msgTypes[16]
+	mi := &file_snapshot_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1803,7 +1792,7 @@ func (x *Login) String() string {
 func (*Login) ProtoMessage() {}
 
 func (x *Login) ProtoReflect() protoreflect.Message {
-	mi := &file_snapshot_proto_msgTypes[16]
+	mi := &file_snapshot_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1816,7 +1805,7 @@ func (x *Login) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Login.ProtoReflect.Descriptor instead.
 func (*Login) Descriptor() ([]byte, []int) {
-	return file_snapshot_proto_rawDescGZIP(), []int{16}
+	return file_snapshot_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Login) GetExpiresS() int64 {
@@ -1833,6 +1822,272 @@ func (x *Login) GetId() uint64 {
 	return 0
 }
 
+// Edit holds what v1 and v2 requests changed on an instance that a session claims.
+type Edit struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	Weight        *float64               `protobuf:"fixed64,6,opt,name=weight,proto3,oneof" json:"weight,omitempty"`
+	Enabled       *bool                  `protobuf:"varint,7,opt,name=enabled,proto3,oneof" json:"enabled,omitempty"`
+	Healthy       *bool                  `protobuf:"varint,8,opt,name=healthy,proto3,oneof" json:"healthy,omitempty"`
+	App           *Text                  `protobuf:"bytes,9,opt,name=app,proto3" json:"app,omitempty"`
+	Metadata      []*Pair                `protobuf:"bytes,10,rep,name=metadata,proto3" json:"metadata,omitempty"`
+	Removed       []*Pair                `protobuf:"bytes,11,rep,name=removed,proto3" json:"removed,omitempty"` // keys without values
+	SinceMs       int64                  `protobuf:"varint,12,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
+	UntilMs       int64                  `protobuf:"varint,13,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // only while there is no instance
+	OriginUser    string                 `protobuf:"bytes,14,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
+	OriginAddr    string                 `protobuf:"bytes,15,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
+	OriginAgent   string                 `protobuf:"bytes,16,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Edit) Reset() {
+	*x = Edit{}
+	mi := &file_snapshot_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Edit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Edit) ProtoMessage() {}
+
+func (x *Edit) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Edit.ProtoReflect.Descriptor instead.
+func (*Edit) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Edit) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Edit) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *Edit) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Edit) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *Edit) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *Edit) GetWeight() float64 {
+	if x != nil && x.Weight != nil {
+		return *x.Weight
+	}
+	return 0
+}
+
+func (x *Edit) GetEnabled() bool {
+	if x != nil && x.Enabled != nil {
+		return *x.Enabled
+	}
+	return false
+}
+
+func (x *Edit) GetHealthy() bool {
+	if x != nil && x.Healthy != nil {
+		return *x.Healthy
+	}
+	return false
+}
+
+func (x *Edit) GetApp() *Text {
+	if x != nil {
+		return x.App
+	}
+	return nil
+}
+
+func (x *Edit) GetMetadata() []*Pair {
+	if x != nil {
+		return x.Metadata
+	}
+	return nil
+}
+
+func (x *Edit) GetRemoved() []*Pair {
+	if x != nil {
+		return x.Removed
+	}
+	return nil
+}
+
+func (x *Edit) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
+func (x *Edit) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *Edit) GetOriginUser() string {
+	if x != nil {
+		return x.OriginUser
+	}
+	return ""
+}
+
+func (x *Edit) GetOriginAddr() string {
+	if x != nil {
+		return x.OriginAddr
+	}
+	return ""
+}
+
+func (x *Edit) GetOriginAgent() string {
+	if x != nil {
+		return x.OriginAgent
+	}
+	return ""
+}
+
+// Challenge is a session's claim that waits for the leader's verdict.
+type Challenge struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	Session       string                 `protobuf:"bytes,6,opt,name=session,proto3" json:"session,omitempty"`
+	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`
+	Withdrawn     bool                   `protobuf:"varint,8,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Challenge) Reset() {
+	*x = Challenge{}
+	mi := &file_snapshot_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Challenge) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Challenge) ProtoMessage() {}
+
+func (x *Challenge) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Challenge.ProtoReflect.Descriptor instead.
+func (*Challenge) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Challenge) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Challenge) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *Challenge) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Challenge) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *Challenge) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *Challenge) GetSession() string {
+	if x != nil {
+		return x.Session
+	}
+	return ""
+}
+
+func (x *Challenge) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *Challenge) GetWithdrawn() bool {
+	if x != nil {
+		return x.Withdrawn
+	}
+	return false
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -1847,7 +2102,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xfb\t\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xee\n" +
+	"\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -1872,7 +2128,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x06minute\x18\x12 \x01(\v2\x1c.rollcall.snapshot.v1.MinuteH\x00R\x06minute\x127\n" +
 	"\x06member\x18\x14 \x01(\v2\x1d.rollcall.log.v1.MemberRecordH\x00R\x06member\x128\n" +
 	"\tapi_token\x18\x16 \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\bapiToken\x129\n" +
-	"\alogouts\x18\x17 \x01(\v2\x1d.rollcall.snapshot.v1.LogoutsH\x00R\alogoutsB\x06\n" +
+	"\alogouts\x18\x17 \x01(\v2\x1d.rollcall.snapshot.v1.LogoutsH\x00R\alogouts\x120\n" +
+	"\x04edit\x18\x18 \x01(\v2\x1a.rollcall.snapshot.v1.EditH\x00R\x04edit\x12?\n" +
+	"\tchallenge\x18\x19 \x01(\v2\x1f.rollcall.snapshot.v1.ChallengeH\x00R\tchallengeB\x06\n" +
 	"\x04kind\"\xa4\x01\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -1882,7 +2140,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"term_start\x18\x03 \x01(\x04R\ttermStart\x12 \n" +
 	"\flast_time_ms\x18\x04 \x01(\x03R\n" +
 	"lastTimeMs\x12#\n" +
-	"\rdeleted_stamp\x18\x05 \x01(\x03R\fdeletedStamp\"\x9d\x03\n" +
+	"\rdeleted_stamp\x18\x05 \x01(\x03R\fdeletedStamp\"\xbb\x03\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
@@ -1895,7 +2153,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x05stamp\x18\t \x01(\x03R\x05stamp\x12$\n" +
 	"\x0eempty_since_ms\x18\n" +
 	" \x01(\x03R\femptySinceMs\x124\n" +
-	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\"\xc4\x03\n" +
+	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\x12\x1c\n" +
+	"\tephemeral\x18\f \x01(\bR\tephemeral\"\xc4\x03\n" +
 	"\bInstance\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
@@ -1958,7 +2217,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
 	"\x04port\x18\x05 \x01(\rR\x04port\x12\x19\n" +
-	"\buntil_ms\x18\x06 \x01(\x03R\auntilMs\"\xec\x01\n" +
+	"\buntil_ms\x18\x06 \x01(\x03R\auntilMs\"\x88\x02\n" +
 	"\aSession\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x14\n" +
@@ -1969,16 +2228,14 @@ const file_snapshot_proto_rawDesc = "" +
 	"\rcreated_index\x18\a \x01(\x04R\fcreatedIndex\x12\x1f\n" +
 	"\vcreated_seq\x18\b \x01(\rR\n" +
 	"createdSeq\x12\x1c\n" +
-	"\tpublished\x18\t \x01(\x04R\tpublished\"\x9c\x01\n" +
+	"\tpublished\x18\t \x01(\x04R\tpublished\x12\x1a\n" +
+	"\bsequence\x18\n" +
+	" \x01(\x04R\bsequence\"\x97\x01\n" +
 	"\vPublication\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
-	"\asession\x18\x03 \x01(\tR\asession\x12;\n" +
-	"\taddresses\x18\x04 \x03(\v2\x1d.rollcall.snapshot.v1.AddressR\taddresses\"G\n" +
-	"\aAddress\x12\x18\n" +
-	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
-	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +
-	"\x04port\x18\x03 \x01(\rR\x04port\"\xb4\x01\n" +
+	"\asession\x18\x03 \x01(\tR\asession\x126\n" +
+	"\taddresses\x18\x04 \x03(\v2\x18.rollcall.log.v1.AddressR\taddresses\"\xb4\x01\n" +
 	"\aCovered\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -2000,7 +2257,41 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x06logins\x18\x03 \x03(\v2\x1b.rollcall.snapshot.v1.LoginR\x06logins\"4\n" +
 	"\x05Login\x12\x1b\n" +
 	"\texpires_s\x18\x01 \x01(\x03R\bexpiresS\x12\x0e\n" +
-	"\x02id\x18\x02 \x01(\x04R\x02idb\x06proto3"
+	"\x02id\x18\x02 \x01(\x04R\x02id\"\xa2\x04\n" +
+	"\x04Edit\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\x12\x1b\n" +
+	"\x06weight\x18\x06 \x01(\x01H\x00R\x06weight\x88\x01\x01\x12\x1d\n" +
+	"\aenabled\x18\a \x01(\bH\x01R\aenabled\x88\x01\x01\x12\x1d\n" +
+	"\ahealthy\x18\b \x01(\bH\x02R\ahealthy\x88\x01\x01\x12'\n" +
+	"\x03app\x18\t \x01(\v2\x15.rollcall.log.v1.TextR\x03app\x121\n" +
+	"\bmetadata\x18\n" +
+	" \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\x12/\n" +
+	"\aremoved\x18\v \x03(\v2\x15.rollcall.log.v1.PairR\aremoved\x12\x19\n" +
+	"\bsince_ms\x18\f \x01(\x03R\asinceMs\x12\x19\n" +
+	"\buntil_ms\x18\r \x01(\x03R\auntilMs\x12\x1f\n" +
+	"\vorigin_user\x18\x0e \x01(\tR\n" +
+	"originUser\x12\x1f\n" +
+	"\vorigin_addr\x18\x0f \x01(\tR\n" +
+	"originAddr\x12!\n" +
+	"\forigin_agent\x18\x10 \x01(\tR\voriginAgentB\t\n" +
+	"\a_weightB\n" +
+	"\n" +
+	"\b_enabledB\n" +
+	"\n" +
+	"\b_healthy\"\xcf\x01\n" +
+	"\tChallenge\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\x12\x18\n" +
+	"\asession\x18\x06 \x01(\tR\asession\x12\x14\n" +
+	"\x05index\x18\a \x01(\x04R\x05index\x12\x1c\n" +
+	"\twithdrawn\x18\b \x01(\bR\twithdrawnb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -2014,7 +2305,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),       // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),      // 1: rollcall.snapshot.v1.Trailer
@@ -2027,61 +2318,68 @@ var file_snapshot_proto_goTypes = []any{
 	(*Tombstone)(nil),    // 8: rollcall.snapshot.v1.Tombstone
 	(*Session)(nil),      // 9: rollcall.snapshot.v1.Session
 	(*Publication)(nil),  // 10: rollcall.snapshot.v1.Publication
-	(*Address)(nil),      // 11: rollcall.snapshot.v1.Address
-	(*Covered)(nil),      // 12: rollcall.snapshot.v1.Covered
-	(*Claim)(nil),        // 13: rollcall.snapshot.v1.Claim
-	(*SessionMark)(nil),  // 14: rollcall.snapshot.v1.SessionMark
-	(*Logouts)(nil),      // 15: rollcall.snapshot.v1.Logouts
-	(*Login)(nil),        // 16: rollcall.snapshot.v1.Login
-	(*MetadataSet)(nil),  // 17: rollcall.log.v1.MetadataSet
-	(*Text)(nil),         // 18: rollcall.log.v1.Text
-	(*Namespace)(nil),    // 19: rollcall.log.v1.Namespace
-	(*User)(nil),         // 20: rollcall.log.v1.User
-	(*RoleBinding)(nil),  // 21: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),   // 22: rollcall.log.v1.Permission
-	(*Override)(nil),     // 23: rollcall.log.v1.Override
-	(*MemberRecord)(nil), // 24: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),     // 25: rollcall.log.v1.APIToken
-	(*Pair)(nil),         // 26: rollcall.log.v1.Pair
-	(*Cluster)(nil),      // 27: rollcall.log.v1.Cluster
-	(*Spec)(nil),         // 28: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),     // 29: rollcall.log.v1.LeaseRef
+	(*Covered)(nil),      // 11: rollcall.snapshot.v1.Covered
+	(*Claim)(nil),        // 12: rollcall.snapshot.v1.Claim
+	(*SessionMark)(nil),  // 13: rollcall.snapshot.v1.SessionMark
+	(*Logouts)(nil),      // 14: rollcall.snapshot.v1.Logouts
+	(*Login)(nil),        // 15: rollcall.snapshot.v1.Login
+	(*Edit)(nil),         // 16: rollcall.snapshot.v1.Edit
+	(*Challenge)(nil),    // 17: rollcall.snapshot.v1.Challenge
+	(*MetadataSet)(nil),  // 18: rollcall.log.v1.MetadataSet
+	(*Text)(nil),         // 19: rollcall.log.v1.Text
+	(*Namespace)(nil),    // 20: rollcall.log.v1.Namespace
+	(*User)(nil),         // 21: rollcall.log.v1.User
+	(*RoleBinding)(nil),  // 22: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),   // 23: rollcall.log.v1.Permission
+	(*Override)(nil),     // 24: rollcall.log.v1.Override
+	(*MemberRecord)(nil), // 25: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),     // 26: rollcall.log.v1.APIToken
+	(*Pair)(nil),         // 27: rollcall.log.v1.Pair
+	(*Cluster)(nil),      // 28: rollcall.log.v1.Cluster
+	(*Spec)(nil),         // 29: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),     // 30: rollcall.log.v1.LeaseRef
+	(*Address)(nil),      // 31: rollcall.log.v1.Address
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	17, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	18, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	19, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	18, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	19, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	20, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	20, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	21, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	22, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	18, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	21, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	22, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	23, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	19, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
-	12, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
-	14, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	23, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
+	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
+	24, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	24, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	25, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
-	15, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
-	26, // 21: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 22: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	28, // 23: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	29, // 24: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	11, // 25: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.snapshot.v1.Address
-	13, // 26: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	28, // 27: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	16, // 28: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	29, // [29:29] is the sub-list for method output_type
-	29, // [29:29] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	25, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	26, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
+	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
+	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
+	27, // 23: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	28, // 24: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	29, // 25: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	30, // 26: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	31, // 27: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 28: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	29, // 29: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 30: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	19, // 31: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	27, // 32: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 33: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	34, // [34:34] is the sub-list for method output_type
+	34, // [34:34] is the sub-list for method input_type
+	34, // [34:34] is the sub-list for extension type_name
+	34, // [34:34] is the sub-list for extension extendee
+	0,  // [0:34] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -2112,14 +2410,17 @@ func file_snapshot_proto_init() {
 		(*Record_Member)(nil),
 		(*Record_ApiToken)(nil),
 		(*Record_Logouts)(nil),
+		(*Record_Edit)(nil),
+		(*Record_Challenge)(nil),
 	}
+	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   17,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

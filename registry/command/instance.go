@@ -13,14 +13,21 @@ type Register struct {
 	Service  registry.ServiceKey
 	Spec     registry.Spec
 	FromBeat bool
+	// Named is set by a PUT. Where the key takes edits, these fields go into its edit and
+	// nothing is registered; see registry.InstanceEdit.
+	Named Fields
 }
 
 // Deregister removes an instance and leaves a tombstone for ephemeral ones. Nothing
 // there: success without change. Registered as another kind than Kind: ErrKindMismatch.
-// It clears the key's override, also that of an instance which was evicted before.
+// It clears the key's edit and override, also that of an instance which was evicted before.
 type Deregister struct {
 	Key  registry.InstanceKey
 	Kind registry.Kind
+	// ByClient marks the request of an SDK, which withdraws only the claim of its heartbeats: an
+	// instance that sessions claim stays, and the claims of those from ClientIP are challenged.
+	ByClient bool
+	ClientIP string
 }
 
 // Update replaces an instance that must be there (PUT by a Java client): the service,
@@ -29,12 +36,15 @@ type Deregister struct {
 type Update struct {
 	Service registry.ServiceKey
 	Spec    registry.Spec
+	// Named is as in Register.
+	Named Fields
 }
 
 // Patch changes the given fields of an instance that must be there, else
 // ErrServiceNotFound or ErrInstanceNotFound. Metadata is replaced whole, or with Merge
 // its pairs are added to those that are there. The generation stays; an ephemeral
-// instance's lease is granted anew.
+// instance's lease is granted anew. Where the key takes edits, the fields go into its edit
+// instead, and metadata is always merged.
 type Patch struct {
 	Key      registry.InstanceKey
 	Weight   *float64
@@ -43,12 +53,15 @@ type Patch struct {
 	App      *string
 	Metadata *registry.Metadata
 	Merge    bool
+	// Named, unless 0, limits an edit to these of the given fields.
+	Named Fields
 }
 
 // MetadataBatch merges metadata into instances of one service, or deletes its keys
 // from them. Targets lists them; with none, all of Kind are meant. What is not there, the
 // service too, is skipped. Result.Touched lists what was found. If one of the results is
-// invalid, nothing changes. A lease whose timeouts change is granted anew.
+// invalid, nothing changes. A lease whose timeouts change is granted anew. Where a key takes
+// edits, the change goes into its edit.
 type MetadataBatch struct {
 	Service  registry.ServiceKey
 	Delete   bool

@@ -53,8 +53,10 @@ const (
 	KindTokenRevoke Kind = 44
 	KindLogout      Kind = 45
 
+	KindChallengeBatch Kind = 46
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 46
+	KindEnd Kind = 47
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -72,10 +74,16 @@ const LevelTokens = 4
 // registry.KeyMirror.
 const LevelMirrors = 4
 
+// LevelClaims is the feature level of edits, challenges, sequence numbers of publishes, ids that
+// clients choose, IPv6 addresses in brackets and the announced kind of a service.
+const LevelClaims = 5
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindLogout:
+		return LevelClaims
 	case k > KindMembersSet:
 		return LevelTokens
 	case k > KindSessionCloseEpochs:

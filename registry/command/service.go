@@ -7,6 +7,8 @@ import "github.com/rollcall-io/rollcall/registry"
 type ServiceCreate struct {
 	Key  registry.ServiceKey
 	Spec registry.ServiceSpec
+	// Ephemeral becomes registry.Service.Ephemeral.
+	Ephemeral bool
 }
 
 // ServiceUpdate replaces a service's settings and makes it one that stays when empty, or

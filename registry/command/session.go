@@ -19,6 +19,14 @@ type SessionPublish struct {
 	Session registry.SessionInfo
 	Service registry.ServiceKey
 	Specs   []registry.Spec // all ephemeral
+	// Sequence numbers the session's publishes from 1. One whose number is not above the last
+	// applied one is skipped. A publish with 0 is never skipped.
+	Sequence uint64
+	// Withdrawn are the addresses that deregistrations named, whether or not this session
+	// publishes them: the client may have done so over an earlier connection.
+	Withdrawn []registry.Address
+	// Batch tells that the client sent Specs as its complete set.
+	Batch bool
 }
 
 // SessionClose ends sessions: what they own goes, or returns to who waits behind them. An
@@ -46,7 +54,7 @@ func (c SessionPublish) Validate() error {
 	if err := registry.ValidateSession(c.Session); err != nil {
 		return err
 	}
-	if n := len(c.Specs); n > registry.MaxPublish {
+	if n := max(len(c.Specs), len(c.Withdrawn)); n > registry.MaxPublish {
 		return registry.Invalid("instances", strconv.Itoa(n), "the limit is "+strconv.Itoa(registry.MaxPublish)+" in one publish")
 	}
 	return registry.ValidateServiceKey(c.Service)

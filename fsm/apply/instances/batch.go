@@ -22,7 +22,17 @@ func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
 	}
 	result := t.Done(false)
 	var work []merged
+	var edits []registry.InstanceEdit
 	for _, old := range found(svc, &c) {
+		result.Touched = append(result.Touched, registry.Target{Address: old.Address, Ephemeral: old.Ephemeral})
+		if takesEdits(t, old.In(c.Service)) {
+			e, err := batchEdit(t, &c, old)
+			if err != nil {
+				return t.Refuse(err)
+			}
+			edits = append(edits, e)
+			continue
+		}
 		next := *old
 		if c.Delete {
 			next.Metadata = old.Metadata.Without(c.Metadata)
@@ -33,7 +43,6 @@ func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
 		if err != nil {
 			return t.Refuse(err)
 		}
-		result.Touched = append(result.Touched, registry.Target{Address: old.Address, Ephemeral: old.Ephemeral})
 		if next.Metadata.Equal(old.Metadata) {
 			continue
 		}
@@ -49,6 +58,9 @@ func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
 		t.Instances.Replace(c.Service, m.old, m.next, true)
 	}
 	result.Changed = len(work) > 0
+	for _, e := range edits {
+		result.Changed = t.Edits.Set(e) || result.Changed
+	}
 	return result
 }
 

@@ -20,11 +20,23 @@ func Register(t *txn.Tx, c command.Register) command.Result {
 	if c.FromBeat {
 		t.Timeline.Cause = timeline.ByBeat
 	}
+	if c.Named != 0 {
+		if takesEdits(t, c.Spec.In(c.Service)) {
+			return edit(t, patchOf(c.Service, c.Spec, c.Named))
+		}
+		keepID(t, c.Service, &c.Spec)
+	}
 	return put(t, c.Service, &c.Spec, c.FromBeat)
 }
 
 // Update applies a command.Update.
 func Update(t *txn.Tx, c command.Update) command.Result {
+	if c.Named != 0 {
+		if takesEdits(t, c.Spec.In(c.Service)) {
+			return edit(t, patchOf(c.Service, c.Spec, c.Named))
+		}
+		keepID(t, c.Service, &c.Spec)
+	}
 	svc := t.Services.Get(c.Service)
 	if svc == nil {
 		return t.Refuse(registry.ErrServiceNotFound)
@@ -33,6 +45,13 @@ func Update(t *txn.Tx, c command.Update) command.Result {
 		return t.Refuse(registry.ErrInstanceNotFound)
 	}
 	return put(t, c.Service, &c.Spec, false)
+}
+
+// keepID gives the spec of a PUT, which cannot name one, the id that the instance's client chose.
+func keepID(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec) {
+	if old := t.Instances.Get(spec.In(k)); old != nil {
+		spec.InstanceID = old.InstanceID
+	}
 }
 
 // inAnyCluster tells whether one of the service's clusters has an instance with the
@@ -114,23 +133,38 @@ var errNoLease = registry.ErrTooManyInstances.Because("no lease is free: the lim
 func Deregister(t *txn.Tx, c command.Deregister) command.Result {
 	old := t.Instances.Get(c.Key)
 	if old == nil {
-		t.Overrides.Clear(c.Key, timeline.ByDeregistration)
+		clearOperatorValues(t, c.Key)
 		return t.Done(false)
 	}
 	if (c.Kind == registry.KindEphemeral && !old.Ephemeral) || (c.Kind == registry.KindPersistent && old.Ephemeral) {
 		return t.Refuse(mismatch(old))
 	}
+	if c.ByClient && claimedBySession(t, c.Key) {
+		return t.Done(withdrawHeartbeats(t, &c))
+	}
 	end(t, c.Key.Service, old)
 	e := t.Instances.Remove(c.Key.Service, old)
-	t.Overrides.Clear(c.Key, timeline.ByDeregistration)
+	clearOperatorValues(t, c.Key)
 	if old.Ephemeral {
 		t.Tombstones.Add(old.Address.In(e.Key), old.Timeouts.Interval)
 	}
 	return t.Done(true)
 }
 
+// withdrawHeartbeats is an SDK's deregistration of an instance that sessions claim.
+func withdrawHeartbeats(t *txn.Tx, c *command.Deregister) (visible bool) {
+	visible = letGo(t, c.Key.Service, c.Key.Address(), "")
+	if c.ClientIP != "" {
+		challenge(t, c.Key, &registry.SessionInfo{ClientIP: c.ClientIP}, true)
+	}
+	return visible
+}
+
 // Patch applies a command.Patch.
 func Patch(t *txn.Tx, c command.Patch) command.Result {
+	if takesEdits(t, c.Key) {
+		return edit(t, &c)
+	}
 	svc := t.Services.Get(c.Key.Service)
 	if svc == nil {
 		return t.Refuse(registry.ErrServiceNotFound)

@@ -45,6 +45,9 @@ func take(t *txn.Tx, k registry.ServiceKey, c claim) (visible bool) {
 // number that beats need, 0 for a session.
 func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim, lease uint32) (visible bool) {
 	key := ownKey(t, k, old)
+	if deregistered(t, key) {
+		defer clearOperatorValues(t, key)
+	}
 	if isMirror(t, old) {
 		setCovered(t, key, t.State.Covered.Without(key, c.owner))
 		return settleOwner(t, k, old, c, lease)

@@ -13,10 +13,10 @@ import (
 // nextSession is the record of a session as it publishes, new or the one of before, to be filled
 // in. It is put into the state by setPublication.
 func nextSession(t *txn.Tx, c *command.SessionPublish, before *registry.Session) *registry.Session {
-	s := &registry.Session{Published: t.Index}
+	s := &registry.Session{Published: t.Index, Sequence: c.Sequence}
 	if before != nil {
 		*s = *before
-		s.Published = t.Index
+		s.Published, s.Sequence = t.Index, max(s.Sequence, c.Sequence)
 		return s
 	}
 	i := c.Session
@@ -47,12 +47,17 @@ func setPublication(t *txn.Tx, s *registry.Session, k registry.ServiceKey, claim
 // lose takes an address out of what a session publishes, without its doing, and tells the
 // node that holds it.
 func lose(t *txn.Tx, id string, key registry.InstanceKey) {
+	unpublish(t, id, key)
+	t.Observer.SessionLost(id, key)
+}
+
+// unpublish takes an address out of what a session publishes.
+func unpublish(t *txn.Tx, id string, key registry.InstanceKey) {
 	s := *t.State.Sessions.Get(id)
 	had := s.Publication(key.Service)
 	i, _ := slices.BinarySearchFunc(had, key.Address(), registry.Address.Compare)
 	replacePublication(t, &s, key.Service,
 		registry.Publication{Service: key.Service, Addresses: slices.Concat(had[:i], had[i+1:])})
-	t.Observer.SessionLost(s.ID, key)
 }
 
 // replacePublication replaces one publication of s, the next value of a session, and puts
@@ -84,9 +89,12 @@ func replacePublication(t *txn.Tx, s *registry.Session, k registry.ServiceKey, p
 	if len(s.Services) > 0 {
 		t.AddRecord(codec.AppendSession(t.Scratch(), s))
 		t.State.Sessions.Put(s)
-	} else if before != nil {
+		return
+	}
+	if before != nil {
 		t.State.Sessions.Drop(before)
 	}
+	keepSequence(t, s)
 }
 
 // dropSession takes a session out of the state, with the records of what it publishes.

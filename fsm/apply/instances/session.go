@@ -21,6 +21,9 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	if err := mayPublish(t, &c); err != nil {
 		return t.Refuse(err)
 	}
+	if overtaken(t, &c) {
+		return t.Skipped(1, false)
+	}
 	claims, err := claimsOf(t, &c)
 	if err != nil {
 		return t.Refuse(err)
@@ -35,10 +38,9 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	}
 	t.Timeline.From(c.Session.Origin())
 	changed := false
-	for _, a := range had {
-		if !isAmong(claims, a) {
-			changed = withdraw(t, a.In(c.Service), c.Session.ID) || changed
-		}
+	dropped := droppedBy(&c, had, claims)
+	for _, a := range dropped {
+		changed = withdraw(t, a.In(c.Service), c.Session.ID) || changed
 	}
 	session := nextSession(t, &c, before)
 	for _, claim := range claims {
@@ -46,15 +48,33 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 		changed = take(t, c.Service, claim) || changed
 	}
 	setPublication(t, session, c.Service, claims)
+	if t.State.Globals.Level >= command.LevelClaims {
+		challengeRivals(t, &c, claims, dropped)
+	}
 	return t.Done(changed)
 }
 
-// withdraw is a session's own deregistration. Unlike the end of its connection it clears the
-// override, unless another owner keeps the instance.
+// droppedBy lists the addresses that a publish withdraws, in order: those of the session's
+// previous set that it leaves out, and those that it names as withdrawn.
+func droppedBy(c *command.SessionPublish, had []registry.Address, claims []claim) []registry.Address {
+	dropped := slices.Clone(c.Withdrawn)
+	for _, a := range had {
+		if !isAmong(claims, a) {
+			dropped = append(dropped, a)
+		}
+	}
+	slices.SortFunc(dropped, registry.Address.Compare)
+	return slices.Compact(dropped)
+}
+
+// withdraw is a session's own deregistration; the session need not claim the key. Unlike the end
+// of its connection it clears edit and override, unless another owner keeps the instance.
 func withdraw(t *txn.Tx, key registry.InstanceKey, session string) (visible bool) {
-	visible = letGo(t, key.Service, key.Address(), session)
+	if t.Instances.Get(key) != nil {
+		visible = letGo(t, key.Service, key.Address(), session)
+	}
 	if t.Instances.Get(key) == nil {
-		t.Overrides.Clear(key, timeline.ByDeregistration)
+		clearOperatorValues(t, key)
 	}
 	return visible
 }

@@ -26,15 +26,15 @@ func row[C command.Command](name string, newest uint64, encode func(*wire.Encode
 
 // bodies is the table of all commands, by kind.
 var bodies = [command.KindEnd]Body{
-	command.KindRegister:         row("register", 1, writeRegister, readRegister),
-	command.KindDeregister:       row("deregister", 1, writeDeregister, readDeregister),
-	command.KindUpdate:           row("update", 1, writeUpdate, readUpdate),
-	command.KindPatch:            row("patch", 1, writePatch, readPatch),
+	command.KindRegister:         row("register", 2, writeRegister, readRegister),
+	command.KindDeregister:       row("deregister", 2, writeDeregister, readDeregister),
+	command.KindUpdate:           row("update", 2, writeUpdate, readUpdate),
+	command.KindPatch:            row("patch", 2, writePatch, readPatch),
 	command.KindMetadataBatch:    row("metadata_batch", 1, writeMetadataBatch, readMetadataBatch),
 	command.KindHealthBatch:      row("health_batch", 1, writeHealthBatch, readHealthBatch),
 	command.KindProbeBatch:       row("probe_batch", 1, writeProbeBatch, readProbeBatch),
 	command.KindEvictBatch:       row("evict_batch", 1, writeEvictBatch, readEvictBatch),
-	command.KindServiceCreate:    row("service_create", 1, writeServiceCreate, readServiceCreate),
+	command.KindServiceCreate:    row("service_create", 2, writeServiceCreate, readServiceCreate),
 	command.KindServiceUpdate:    row("service_update", 1, writeServiceUpdate, readServiceUpdate),
 	command.KindServiceDelete:    row("service_delete", 1, writeServiceDelete, readServiceDelete),
 	command.KindClusterUpdate:    row("cluster_update", 1, writeClusterUpdate, readClusterUpdate),
@@ -64,9 +64,10 @@ var bodies = [command.KindEnd]Body{
 	command.KindOverrideClear:  row("override_clear", 1, writeOverrideClear, readOverrideClear),
 	command.KindOverrideExpire: row("override_expire", 1, writeOverrideExpire, readOverrideExpire),
 
-	command.KindSessionPublish:     row("session_publish", 1, writeSessionPublish, readSessionPublish),
+	command.KindSessionPublish:     row("session_publish", 2, writeSessionPublish, readSessionPublish),
 	command.KindSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
 	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
+	command.KindChallengeBatch:     row("challenge_batch", 1, writeChallengeBatch, readChallengeBatch),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -14,7 +14,7 @@ import (
 // Write writes the fields of a Command: version and body. The kind must be known; see Of.
 func Write(e *wire.Encoder, c command.Command) {
 	kind := c.CommandKind()
-	e.Uint(1, 1)
+	e.Uint(1, command.Version(c))
 	mark := e.Begin(protowire.Number(kind))
 	Of(kind).Encode(e, c)
 	e.End(mark)
@@ -49,6 +49,9 @@ func read(d *wire.Decoder, enveloped bool) command.Command {
 	}
 	c := k.Decode(d)
 	d.Finish(k.Name, outer)
+	if d.Err == nil && version != command.Version(c) {
+		d.Fail(k.Name, 1, fmt.Sprintf("version %d has the fields of version %d", version, command.Version(c)))
+	}
 	if d.Err == nil && d.More() {
 		d.Fail("Command", 0, "more than one kind, or an unknown field")
 	}

@@ -1,6 +1,8 @@
 package body
 
 import (
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry"
@@ -13,6 +15,7 @@ func writeRegister(e *wire.Encoder, c command.Register) {
 	value.WriteSpec(e, &c.Spec)
 	e.End(mark)
 	e.Bool(4, c.FromBeat)
+	writeFields(e, 5, c.Named)
 }
 
 func readRegister(d *wire.Decoder) command.Register {
@@ -20,6 +23,7 @@ func readRegister(d *wire.Decoder) command.Register {
 	c.Service = value.ReadServiceKey(d)
 	value.ReadNestedSpec(d, &c.Spec)
 	c.FromBeat = d.Bool(4)
+	c.Named = readFields(d, 5)
 	return c
 }
 
@@ -28,22 +32,37 @@ func writeUpdate(e *wire.Encoder, c command.Update) {
 	mark := e.Begin(3)
 	value.WriteSpec(e, &c.Spec)
 	e.End(mark)
+	writeFields(e, 5, c.Named)
 }
 
 func readUpdate(d *wire.Decoder) command.Update {
 	var c command.Update
 	c.Service = value.ReadServiceKey(d)
 	value.ReadNestedSpec(d, &c.Spec)
+	c.Named = readFields(d, 5)
 	return c
+}
+
+func writeFields(e *wire.Encoder, num protowire.Number, f command.Fields) {
+	if f > command.AllFields && e.Err == nil {
+		e.Err = wire.Unencodable("named", "", "is not a set of an instance's fields")
+	}
+	e.Uint(num, uint64(f))
+}
+
+func readFields(d *wire.Decoder, num protowire.Number) command.Fields {
+	return command.Fields(d.Uint(num, uint64(command.AllFields)))
 }
 
 func writeDeregister(e *wire.Encoder, c command.Deregister) {
 	value.WriteInstanceKey(e, c.Key)
 	value.WriteKind(e, 6, c.Kind)
+	e.Bool(7, c.ByClient)
+	e.Str(8, c.ClientIP)
 }
 
 func readDeregister(d *wire.Decoder) command.Deregister {
-	return command.Deregister{Key: value.ReadInstanceKey(d), Kind: value.ReadKind(d, 6)}
+	return command.Deregister{Key: value.ReadInstanceKey(d), Kind: value.ReadKind(d, 6), ByClient: d.Bool(7), ClientIP: d.Str(8)}
 }
 
 // patch writes the optional fields 6 to 10 only when they are given, defaults included.
@@ -54,34 +73,28 @@ func writePatch(e *wire.Encoder, c command.Patch) {
 	}
 	e.OptionalBool(7, c.Enabled)
 	e.OptionalBool(8, c.Healthy)
-	if c.App != nil {
-		mark := e.Begin(9)
-		e.Str(1, *c.App)
-		e.End(mark)
-	}
+	value.WriteOptionalText(e, 9, c.App)
 	if c.Metadata != nil {
 		mark := e.Begin(10)
 		value.WriteMetadata(e, 1, *c.Metadata)
 		e.End(mark)
 	}
 	e.Bool(11, c.Merge)
+	writeFields(e, 12, c.Named)
 }
 
 func readPatch(d *wire.Decoder) command.Patch {
 	c := command.Patch{Key: value.ReadInstanceKey(d), Weight: d.OptionalDouble(6)}
 	c.Enabled = d.OptionalBool(7)
 	c.Healthy = d.OptionalBool(8)
-	if outer, found := d.Begin(9); found {
-		app := d.Str(1)
-		c.App = &app
-		d.Finish("Text", outer)
-	}
+	c.App = value.ReadOptionalText(d, 9)
 	if outer, found := d.Begin(10); found {
 		m := value.ReadMetadata(d, 1)
 		c.Metadata = &m
 		d.Finish("MetadataSet", outer)
 	}
 	c.Merge = d.Bool(11)
+	c.Named = readFields(d, 12)
 	return c
 }
 

@@ -9,6 +9,7 @@ import (
 func writeServiceCreate(e *wire.Encoder, c command.ServiceCreate) {
 	value.WriteServiceKey(e, c.Key)
 	value.WriteServiceSpec(e, &c.Spec)
+	e.Bool(7, c.Ephemeral)
 }
 
 func writeServiceUpdate(e *wire.Encoder, c command.ServiceUpdate) {
@@ -22,7 +23,7 @@ func writeServiceDelete(e *wire.Encoder, c command.ServiceDelete) {
 }
 
 func readServiceCreate(d *wire.Decoder) command.ServiceCreate {
-	return command.ServiceCreate{Key: value.ReadServiceKey(d), Spec: value.ReadServiceSpec(d)}
+	return command.ServiceCreate{Key: value.ReadServiceKey(d), Spec: value.ReadServiceSpec(d), Ephemeral: d.Bool(7)}
 }
 
 func readServiceUpdate(d *wire.Decoder) command.ServiceUpdate {

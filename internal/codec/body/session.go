@@ -18,6 +18,9 @@ func writeSessionPublish(e *wire.Encoder, c command.SessionPublish) {
 		value.WriteSpec(e, &c.Specs[i])
 		e.End(mark)
 	}
+	e.Uint(5, c.Sequence)
+	value.WriteAddresses(e, 6, c.Withdrawn)
+	e.Bool(7, c.Batch)
 }
 
 func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
@@ -37,6 +40,7 @@ func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
 			d.Finish("Spec", outer)
 		}
 	}
+	c.Sequence, c.Withdrawn, c.Batch = d.Uint64(5), value.ReadAddresses(d, 6), d.Bool(7)
 	return c
 }
 
@@ -72,4 +76,25 @@ func writeSessionCloseEpochs(e *wire.Encoder, c command.SessionCloseEpochs) {
 
 func readSessionCloseEpochs(d *wire.Decoder) command.SessionCloseEpochs {
 	return command.SessionCloseEpochs{Node: d.Str(1), Epoch: d.Uint64(2)}
+}
+
+func writeChallengeBatch(e *wire.Encoder, c command.ChallengeBatch) {
+	e.Uint(1, c.Term)
+	for _, item := range c.Items {
+		mark := e.Begin(2)
+		value.WriteClaim(e, item.Claim)
+		e.Uint(7, item.Index)
+		e.Bool(8, item.Abandoned)
+		e.End(mark)
+	}
+}
+
+func readChallengeBatch(d *wire.Decoder) command.ChallengeBatch {
+	c := command.ChallengeBatch{Term: d.Uint64(1)}
+	for range d.Count(2) {
+		outer, _ := d.Begin(2)
+		c.Items = append(c.Items, command.ChallengeVerdict{Claim: value.ReadClaim(d), Index: d.Uint64(7), Abandoned: d.Bool(8)})
+		d.Finish("ChallengeVerdict", outer)
+	}
+	return c
 }

@@ -64,7 +64,7 @@ func ReadMetadata(d *wire.Decoder, num protowire.Number) registry.Metadata {
 	return m
 }
 
-// WriteSpec writes the fields 1 to 9 that describe an instance.
+// WriteSpec writes the fields 1 to 10 that describe an instance.
 func WriteSpec(e *wire.Encoder, s *registry.Spec) {
 	e.Str(1, s.Cluster)
 	e.Str(2, s.IP)
@@ -75,9 +75,10 @@ func WriteSpec(e *wire.Encoder, s *registry.Spec) {
 	e.Double(7, s.Weight)
 	e.Str(8, s.App)
 	WriteMetadata(e, 9, s.Metadata)
+	e.Str(10, s.InstanceID)
 }
 
-// ReadSpec reads an instance in fields 1 to 9.
+// ReadSpec reads an instance in fields 1 to 10.
 func ReadSpec(d *wire.Decoder, s *registry.Spec) {
 	s.Cluster = d.Str(1)
 	s.IP = d.Str(2)
@@ -88,6 +89,7 @@ func ReadSpec(d *wire.Decoder, s *registry.Spec) {
 	s.Weight = d.Double(7)
 	s.App = d.Str(8)
 	s.Metadata = ReadMetadata(d, 9)
+	s.InstanceID = d.Str(10)
 }
 
 // ReadNestedSpec reads the message field 3, which must be there.

@@ -1,0 +1,164 @@
+package instances
+
+import (
+	"slices"
+
+	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// A client that reconnects leaves its old session behind, and SDKs send nothing that links the
+// two. So whatever a client does to an instance challenges the claims that other sessions from
+// its address have on it, and the leader ends those whose connection is gone.
+
+// claimants are the owners of an instance, the shown one first. Heartbeats are the empty session.
+func claimants(t *txn.Tx, key registry.InstanceKey) []string {
+	in := t.Instances.Get(key)
+	if in == nil || !in.Ephemeral {
+		return nil
+	}
+	owners := []string{in.Session}
+	for _, c := range t.State.Covered[key] {
+		owners = append(owners, c.Session)
+	}
+	return owners
+}
+
+// challenge challenges the claims on a key of the sessions from the caller's address, other than
+// the caller itself, and returns these sessions.
+func challenge(t *txn.Tx, key registry.InstanceKey, caller *registry.SessionInfo, withdrawn bool) (rivals []string) {
+	for _, id := range claimants(t, key) {
+		if s := t.State.Sessions.Get(id); s != nil && s.ID != caller.ID && s.ClientIP == caller.ClientIP {
+			setChallenge(t, registry.Claim{Key: key, Session: s.ID}, withdrawn)
+			rivals = append(rivals, s.ID)
+		}
+	}
+	return rivals
+}
+
+// challengeRivals follows a publish that registered claims and withdrew the dropped addresses.
+func challengeRivals(t *txn.Tx, c *command.SessionPublish, claims []claim, dropped []registry.Address) {
+	var rivals []string
+	for _, a := range dropped {
+		rivals = append(rivals, challenge(t, a.In(c.Service), &c.Session, true)...)
+	}
+	for i := range claims {
+		if key := claims[i].spec.In(c.Service); len(t.State.Covered[key]) > 0 {
+			rivals = append(rivals, challenge(t, key, &c.Session, false)...)
+		}
+	}
+	if !c.Batch {
+		return
+	}
+	if len(claims)+len(dropped) == 0 {
+		rivals = onlyPredecessor(t, c)
+	}
+	// SDKs deregister from a batch by sending what remains of it.
+	slices.Sort(rivals)
+	for _, id := range slices.Compact(rivals) {
+		for _, a := range t.State.Sessions.Get(id).Publication(c.Service) {
+			if !isAmong(claims, a) {
+				setChallenge(t, registry.Claim{Key: a.In(c.Service), Session: id}, true)
+			}
+		}
+	}
+}
+
+// onlyPredecessor finds the session that an empty batch on a new connection is meant for. The
+// request names no instance, so it is the session in that service that describes itself as the
+// caller does. When several do, none is returned.
+func onlyPredecessor(t *txn.Tx, c *command.SessionPublish) (found []string) {
+	svc := t.Services.Get(c.Service)
+	if svc == nil {
+		return nil
+	}
+	for _, in := range svc.Instances() {
+		for _, id := range claimants(t, in.In(c.Service)) {
+			s := t.State.Sessions.Get(id)
+			if s == nil || s.ClientIP != c.Session.ClientIP || s.App != c.Session.App || s.Agent != c.Session.Agent {
+				continue
+			}
+			if len(found) > 0 && found[0] != id {
+				return nil
+			}
+			found = []string{id}
+		}
+	}
+	return found
+}
+
+// deregistered reports whether an instance is only kept by claims that a deregistration has
+// challenged. A claim that arrives then starts anew, without the operator's values.
+func deregistered(t *txn.Tx, key registry.InstanceKey) bool {
+	if len(t.State.Challenges) == 0 {
+		return false
+	}
+	owners := claimants(t, key)
+	return len(owners) > 0 && !slices.ContainsFunc(owners, func(id string) bool {
+		return !t.State.Challenges[registry.Claim{Key: key, Session: id}].Withdrawn
+	})
+}
+
+// clearOperatorValues ends the edit and the override of a deregistered key.
+func clearOperatorValues(t *txn.Tx, key registry.InstanceKey) {
+	t.Edits.Clear(key)
+	t.Overrides.Clear(key, timeline.ByDeregistration)
+}
+
+// ChallengeBatch applies a command.ChallengeBatch.
+func ChallengeBatch(t *txn.Tx, c command.ChallengeBatch) command.Result {
+	if c.Term != t.Term {
+		return t.Skipped(len(c.Items), false)
+	}
+	skipped, changed := 0, false
+	for _, item := range c.Items {
+		open, found := t.State.Challenges[item.Claim]
+		if !found || open.Index != item.Index {
+			skipped++
+			continue
+		}
+		dropChallenge(t, open.Claim)
+		if item.Abandoned {
+			changed = endAbandoned(t, open) || changed
+		}
+	}
+	return t.Skipped(skipped, changed)
+}
+
+// endAbandoned ends a challenged claim, if it is still there.
+func endAbandoned(t *txn.Tx, c registry.Challenge) (visible bool) {
+	t.Timeline.Cause = timeline.ByConnection
+	if c.Withdrawn {
+		t.Timeline.Cause = timeline.ByRequest
+	}
+	if slices.Contains(claimants(t, c.Key), c.Session) {
+		s := t.State.Sessions.Get(c.Session)
+		t.Timeline.From(s.Origin())
+		visible = letGo(t, c.Key.Service, c.Key.Address(), s.ID)
+		unpublish(t, s.ID, c.Key)
+		// Should the connection be alive after all, its node ends it and the client registers again.
+		t.Observer.SessionClosed(s.ID)
+	}
+	if c.Withdrawn && t.Instances.Get(c.Key) == nil {
+		clearOperatorValues(t, c.Key)
+	}
+	return visible
+}
+
+func setChallenge(t *txn.Tx, claim registry.Claim, withdrawn bool) {
+	dropChallenge(t, claim)
+	claim.Key = t.Texts.InstanceKey(claim.Key)
+	c := registry.Challenge{Claim: claim, Index: t.Index, Withdrawn: withdrawn}
+	t.State.Challenges[claim] = c
+	t.AddRecord(codec.AppendChallenge(t.Scratch(), c))
+}
+
+func dropChallenge(t *txn.Tx, claim registry.Claim) {
+	if c, found := t.State.Challenges[claim]; found {
+		t.DropRecord(codec.AppendChallenge(t.Scratch(), c))
+		delete(t.State.Challenges, claim)
+	}
+}

@@ -1,0 +1,93 @@
+package instances
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/fsm/table"
+	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// takesEdits reports whether a change of the key's values goes into its edit instead of a
+// claim. That is so where a session would overwrite the claim, or an edit would hide it.
+func takesEdits(t *txn.Tx, key registry.InstanceKey) bool {
+	return t.State.Globals.Level >= command.LevelClaims && (claimedBySession(t, key) || t.Edits.Get(key) != nil)
+}
+
+func claimedBySession(t *txn.Tx, key registry.InstanceKey) bool {
+	in := t.Instances.Get(key)
+	return in != nil && (in.Session != "" ||
+		slices.ContainsFunc(t.State.Covered[key], func(c table.Claim) bool { return c.Session != "" }))
+}
+
+// patchOf is an update of all of a spec's fields, of which the request named some.
+func patchOf(k registry.ServiceKey, s registry.Spec, named command.Fields) *command.Patch {
+	return &command.Patch{
+		Key: s.In(k), Weight: &s.Weight, Enabled: &s.Enabled, Healthy: &s.Healthy, App: &s.App, Metadata: &s.Metadata,
+		Named: named,
+	}
+}
+
+// edit adds the fields that a patch names to the key's edit.
+func edit(t *txn.Tx, p *command.Patch) command.Result {
+	e, named := currentEdit(t, p.Key), cmp.Or(p.Named, command.AllFields)
+	if named&command.FieldWeight != 0 && p.Weight != nil {
+		weight := *p.Weight
+		if weight > 0 {
+			weight = registry.ClampWeight(weight)
+		}
+		e.Weight = &weight
+	}
+	if named&command.FieldEnabled != 0 {
+		e.Enabled = cmp.Or(p.Enabled, e.Enabled)
+	}
+	if named&command.FieldHealthy != 0 {
+		e.Healthy = cmp.Or(p.Healthy, e.Healthy)
+	}
+	if named&command.FieldApp != 0 {
+		e.App = cmp.Or(p.App, e.App)
+	}
+	if named&command.FieldMetadata != 0 && p.Metadata != nil {
+		setKeys(&e, *p.Metadata)
+	}
+	if err := e.Validate(); err != nil {
+		return t.Refuse(err)
+	}
+	return t.Done(t.Edits.Set(e))
+}
+
+// currentEdit is a copy of the key's edit, empty when it has none.
+func currentEdit(t *txn.Tx, key registry.InstanceKey) registry.InstanceEdit {
+	if e := t.Edits.Get(key); e != nil {
+		return *e
+	}
+	return registry.InstanceEdit{Key: key}
+}
+
+// batchEdit is the edit of an instance after a metadata batch.
+func batchEdit(t *txn.Tx, c *command.MetadataBatch, in *registry.Instance) (registry.InstanceEdit, error) {
+	e := currentEdit(t, in.In(c.Service))
+	if c.Delete {
+		removeKeys(&e, c.Metadata, in.Metadata)
+	} else {
+		setKeys(&e, c.Metadata)
+	}
+	return e, e.Validate()
+}
+
+func setKeys(e *registry.InstanceEdit, pairs registry.Metadata) {
+	e.Metadata, e.Removed = e.Metadata.Merge(pairs), e.Removed.Without(pairs)
+}
+
+// removeKeys takes keys out of an edit, and hides those that the client registered itself.
+func removeKeys(e *registry.InstanceEdit, keys, registered registry.Metadata) {
+	var hidden registry.Metadata
+	for _, p := range keys {
+		if _, found := registered.Get(p.Key); found {
+			hidden = append(hidden, registry.Pair{Key: p.Key})
+		}
+	}
+	e.Metadata, e.Removed = e.Metadata.Without(keys), e.Removed.Merge(hidden)
+}

@@ -1,0 +1,69 @@
+package command
+
+import (
+	"slices"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Version is the version of c's body in the log: 2 when it uses a field of LevelClaims, else 1.
+func Version(c Command) uint64 {
+	newer := false
+	switch c := c.(type) {
+	case Register:
+		newer = c.Named != 0 || hasID(c.Spec)
+	case Update:
+		newer = c.Named != 0 || hasID(c.Spec)
+	case Patch:
+		newer = c.Named != 0
+	case Deregister:
+		newer = c.ByClient || c.ClientIP != ""
+	case ServiceCreate:
+		newer = c.Ephemeral
+	case SessionPublish:
+		newer = c.Sequence != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
+	}
+	if newer {
+		return 2
+	}
+	return 1
+}
+
+func hasID(s registry.Spec) bool { return s.InstanceID != "" }
+
+// AtLevel is c without the fields that a cluster at the feature level does not have. Callers
+// always build the newest form of a command; below its level it acts as its older form does.
+func AtLevel(c Command, level uint32) Command {
+	if level >= LevelClaims {
+		return c
+	}
+	if e, is := c.(Envelope); is {
+		e.Command = AtLevel(e.Command, level)
+		return e
+	}
+	if Version(c) == 1 {
+		return c
+	}
+	switch c := c.(type) {
+	case Register:
+		c.Named, c.Spec.InstanceID = 0, ""
+		return c
+	case Update:
+		c.Named, c.Spec.InstanceID = 0, ""
+		return c
+	case Patch:
+		c.Named = 0
+		return c
+	case Deregister:
+		return Deregister{Key: c.Key, Kind: c.Kind}
+	case ServiceCreate:
+		return ServiceCreate{Key: c.Key, Spec: c.Spec}
+	case SessionPublish:
+		specs := slices.Clone(c.Specs)
+		for i := range specs {
+			specs[i].InstanceID = ""
+		}
+		return SessionPublish{Session: c.Session, Service: c.Service, Specs: specs}
+	}
+	return c
+}

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // Nacos is before the path of most requests.
@@ -69,18 +67,14 @@ func (m *Member) Do(method, path, params string) (Answer, error) {
 	return m.Call(method, Nacos+path+"?"+params, "")
 }
 
-// Must sends a request until it is answered 200, for a while, and returns what was said.
-// The path is below /nacos/v1/ns unless it names its own from /nacos on. The request must
-// bear being made twice.
+// Must sends a request, under Retry, and returns the body. It fails the test unless the status
+// is 200. The path is below /nacos/v1/ns unless it names its own from /nacos on.
 func (m *Member) Must(t testing.TB, method, path, params string) string {
 	t.Helper()
 	if !strings.HasPrefix(path, "/nacos") {
 		path = Nacos + path
 	}
-	a, err := m.Call(method, path+"?"+params, "")
-	for end := time.Now().Add(wait.Patience); err == nil && a.Status == http.StatusServiceUnavailable && time.Now().Before(end); {
-		a, err = m.Call(method, path+"?"+params, "")
-	}
+	a, err := m.callRetrying(method, path+"?"+params)
 	if err != nil || a.Status != http.StatusOK {
 		t.Fatalf("%s %s?%s on %s: %d %s %v", method, path, params, m.ID, a.Status, a.Body, err)
 	}
@@ -117,15 +111,15 @@ func (m *Member) List(service string) ([]Host, error) {
 	return list.Hosts, nil
 }
 
-// MustRegister registers and fails the test when that is not answered ok. What was refused
-// with a 503 is sent again for a while: elections are short here, and on a busy machine one
-// can come at any time.
+// registerRetrying is Register under Retry.
+func (m *Member) registerRetrying(service, ip string, port int, more []string) (Answer, error) {
+	return m.callRetrying(http.MethodPost, Nacos+"/instance?"+params(service, ip, port, more))
+}
+
+// MustRegister registers, under Retry, and fails the test unless the response is ok.
 func (m *Member) MustRegister(service, ip string, port int, more ...string) {
 	m.c.t.Helper()
-	a, err := m.Register(service, ip, port, more...)
-	for end := time.Now().Add(wait.Patience); err == nil && a.Status == http.StatusServiceUnavailable && time.Now().Before(end); {
-		a, err = m.Register(service, ip, port, more...)
-	}
+	a, err := m.registerRetrying(service, ip, port, more)
 	if err != nil || a.Status != http.StatusOK || a.Body != "ok" {
 		m.c.t.Fatalf("register %s %s:%d on %s: %v %+v", service, ip, port, m.ID, err, a)
 	}

@@ -12,13 +12,16 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/internal/retry"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -32,6 +35,7 @@ type Cluster struct {
 	carry sync.WaitGroup
 	// indexes maps peer addresses to indexes of nodes, for the goroutines that dial.
 	indexes sync.Map
+	faults  atomic.Uint64 // starts, stops and link changes so far
 
 	election  time.Duration   // the election timeout of its nodes
 	transport *http.Transport // of the test's own requests
@@ -48,6 +52,9 @@ type Member struct {
 	HTTP  string // base URL while running
 	tweak func(*server.Options)
 	held  bool // its feature level is held
+
+	raft    atomic.Pointer[raftnode.Node] // of the last start, for other goroutines than the test's
+	retries *retry.Policy
 }
 
 func start(t testing.TB, n int, election time.Duration, tweak func(*server.Options)) *Cluster {
@@ -75,6 +82,9 @@ func start(t testing.TB, n int, election time.Duration, tweak func(*server.Optio
 			return m.Node.Raft().Status().ClusterID == "" || !m.held && len(m.Node.State().Members()) < n
 		})
 	})
+	for _, m := range c.nodes {
+		m.retries.Settle()
+	}
 	return c
 }
 
@@ -90,6 +100,7 @@ func (c *Cluster) Add() *Member {
 func (c *Cluster) newMember(tweak func(*server.Options)) *Member {
 	id := fmt.Sprintf("n%d", len(c.nodes)+1)
 	m := &Member{c: c, index: len(c.nodes), ID: id, Dir: filepath.Join(c.dir, id), tweak: tweak}
+	m.retries = retry.New(observed{m})
 	m.Move()
 	c.nodes = append(c.nodes, m)
 	return m
@@ -150,7 +161,10 @@ func (c *Cluster) dump() string {
 }
 
 // Link sets the fault of the direction from one node to another.
-func (c *Cluster) Link(from, to *Member, f Fault) { c.links[from.index][to.index].set(f) }
+func (c *Cluster) Link(from, to *Member, f Fault) {
+	c.faults.Add(1)
+	c.links[from.index][to.index].set(f)
+}
 
 // Isolate sets the same fault on every link to and from a node.
 func (c *Cluster) Isolate(m *Member, f Fault) {
@@ -205,9 +219,11 @@ func (m *Member) Start() {
 		m.c.t.Fatalf("%s: %v", m.ID, err)
 	}
 	m.Node = node
+	m.c.faults.Add(1)
 	if err := node.Start(context.Background()); err != nil {
 		m.c.t.Fatalf("%s: %v", m.ID, err)
 	}
+	m.raft.Store(node.Raft())
 	m.HTTP = "http://" + node.HTTPAddr()
 }
 
@@ -217,6 +233,7 @@ func (m *Member) Stop() {
 	if m.Node == nil {
 		return
 	}
+	m.c.faults.Add(1)
 	ctx, cancel := context.WithTimeout(context.Background(), wait.Patience)
 	defer cancel()
 	if err := m.Node.Stop(ctx); err != nil {

@@ -59,6 +59,12 @@ func (l *link) set(f Fault) {
 	}
 }
 
+func (l *link) faulty() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.fault != Fault{}
+}
+
 // passable waits until the link lets bytes through and returns its fault then; false when
 // done ends first.
 func (l *link) passable(done <-chan struct{}) (Fault, bool) {

@@ -6,8 +6,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // Sent is a write and what was said of it.
@@ -99,7 +97,7 @@ func (c *Cluster) CheckWrites(t *testing.T, service string, all []Sent) {
 }
 
 // Fill registers instances of 10.1.0.1, ports from..to-1, several at a time through all
-// running nodes. What an election refused is sent again. On return all of these nodes list them.
+// running nodes, under Retry. On return all of these nodes list them.
 func (c *Cluster) Fill(t *testing.T, service string, from, to int, more ...string) {
 	t.Helper()
 	const clients = 12
@@ -108,11 +106,7 @@ func (c *Cluster) Fill(t *testing.T, service string, from, to int, more ...strin
 	for k := range clients {
 		wg.Go(func() {
 			for port := from + k; port < to; port += clients {
-				end := time.Now().Add(wait.Patience)
-				a, err := nodes[port%len(nodes)].Register(service, "10.1.0.1", port, more...)
-				for err == nil && a.Status == http.StatusServiceUnavailable && time.Now().Before(end) {
-					a, err = nodes[port%len(nodes)].Register(service, "10.1.0.1", port, more...)
-				}
+				a, err := nodes[port%len(nodes)].registerRetrying(service, "10.1.0.1", port, more)
 				if err != nil || a.Status != http.StatusOK {
 					t.Errorf("register port %d: %v %+v", port, err, a)
 					return

@@ -147,6 +147,7 @@ func (r *relocation) move(i int) {
 	n, leader := r.Nodes()[i], r.Leader()
 	r.leave(n)
 	r.net.Move(i)
+	r.NoteFault()
 	moved := time.Now()
 	in := nodes.Instance{Service: "moved", IP: "10.8.0.1", Port: int(moved.UnixMilli() % 60000)}.Lasting()
 	n.MustRegister(in)

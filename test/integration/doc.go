@@ -13,8 +13,9 @@
 // a follower; see requests.TestScripts for its form. Faults that need real processes
 // (kills, full disks) are in test/e2e.
 //
-// Elections are short here and the machine may be busy: what is refused with a 503 is sent
-// again, bounds on how long something may take are generous, those on how long it must take
-// are not. A test looks for goroutines and descriptors that it leaves behind, so those of
-// one folder run one after the other; the folders run side by side.
+// Elections are short here and the machine may be busy: a request that gets a 503 is repeated
+// after an election or an injected fault, and only then (cluster.Member.Retry). Bounds on how
+// long something may take are generous, those on how long it must take are not. A test looks
+// for goroutines and descriptors that it leaves behind, so those of one folder run one after
+// the other; the folders run side by side.
 package integration

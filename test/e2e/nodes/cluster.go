@@ -9,10 +9,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/internal/retry"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -31,6 +33,7 @@ type Cluster struct {
 	root   string
 	nodes  []*Node
 	client *http.Client
+	faults atomic.Uint64 // see NoteFault
 }
 
 // New makes a cluster of n nodes that do not run yet; args are added to each command
@@ -48,6 +51,7 @@ func NewAt(t testing.TB, site Site, binary string, n int, args ...string) *Clust
 	for i := range n {
 		id := fmt.Sprintf("n%d", i+1)
 		node := &Node{c: c, number: i, ID: id, Dir: filepath.Join(c.root, id)}
+		node.retries = retry.New(observed{node})
 		node.HTTP, node.Peer = site.Addresses(i)
 		c.nodes = append(c.nodes, node)
 	}
@@ -69,6 +73,7 @@ func Start(t testing.TB, binary string, n int, args ...string) *Cluster {
 	c.WaitReady(c.nodes...)
 	for _, node := range c.nodes {
 		c.Until("the last entries of the formation on "+node.ID, func() bool { return formed(node) })
+		node.retries.Settle()
 	}
 	return c
 }

@@ -56,18 +56,22 @@ func (n *Node) Register(in Instance) (Answer, error) {
 	return n.Do(http.MethodPost, "/instance", in.Registration())
 }
 
-// MustRegister repeats a registration that a leader change gets in the way of.
+// MustRegister registers the instances and fails the test unless each response is ok. It repeats
+// a registration only if the term changed or the test injected a fault since the last one.
 func (n *Node) MustRegister(instances ...Instance) {
 	n.c.t.Helper()
 	for _, in := range instances {
 		var a Answer
 		var err error
-		n.c.Until("registration of "+in.Key()+" through "+n.ID, func() bool {
-			if a, err = n.Register(in); err == nil && a.Status/100 == 4 {
-				n.c.t.Fatalf("register %s: %d %s", in.Key(), a.Status, a.Body)
+		n.retries.Do(http.MethodPost, func() int {
+			if a, err = n.Register(in); err != nil {
+				return http.StatusGatewayTimeout // no response
 			}
-			return err == nil && a.OK()
+			return a.Status
 		})
+		if err != nil || !a.OK() {
+			n.c.t.Fatalf("register %s through %s: %d %s %v", in.Key(), n.ID, a.Status, a.Body, err)
+		}
 	}
 }
 

@@ -7,8 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/rollcall-io/rollcall/test/internal/retry"
 )
 
 // Node is one node of a Cluster, running or not. Start, Signal, Kill and Exit are for
@@ -28,6 +31,8 @@ type Node struct {
 	Command []string
 
 	process *process
+	retries *retry.Policy
+	term    atomic.Uint64 // the last that the node reported
 }
 
 // Start runs the node on its own directory.
@@ -43,6 +48,7 @@ func (n *Node) Start() {
 		n.c.t.Fatalf("start %s: %v", n.ID, err)
 	}
 	n.process = p
+	n.c.NoteFault()
 }
 
 func (n *Node) args() []string {
@@ -60,6 +66,7 @@ func (n *Node) Running() bool { return n.process != nil && n.process.running() }
 // Signal sends a signal and does not wait for what it does.
 func (n *Node) Signal(s syscall.Signal) {
 	n.c.t.Helper()
+	n.c.NoteFault()
 	if err := n.process.signal(s); err != nil {
 		n.c.t.Fatalf("signal %v to %s: %v", s, n.ID, err)
 	}
@@ -71,6 +78,7 @@ func (n *Node) Kill() {
 	if n.process == nil {
 		return
 	}
+	n.c.NoteFault()
 	if err := n.process.kill(); err != nil {
 		n.c.t.Fatalf("kill %s: %v", n.ID, err)
 	}

@@ -84,8 +84,7 @@ func (f fuzzer) call(op operation) call {
 	return r
 }
 
-// A 500 fails at once. A 503 or 504 fails when it persists: then the request causes it, not the
-// load on the machine.
+// A 500 fails at once, a 503 or 504 unless an election explains it.
 func TestFuzzedRequests_NeverGive5xx(t *testing.T) {
 	requests := 10_000
 	if cluster.LongForm() {

@@ -134,11 +134,13 @@ func transient(a cluster.Answer) bool {
 	return a.Status == http.StatusServiceUnavailable || a.Status == http.StatusGatewayTimeout
 }
 
-// insist repeats a call while the node says that it cannot serve now.
+// insist is send under the node's Retry. It fails the test on a 503 or 504 that remains.
 func (c *client) insist(r call) (a cluster.Answer) {
 	c.t.Helper()
-	wait.Until(c.t, "an answer other than 503 or 504", func() bool { a = c.send(r); return !transient(a) },
-		func() string { return fmt.Sprintf("%.300v: %v", r, a) })
+	c.node.Retry(r.method, func() int { a = c.send(r); return a.Status })
+	if transient(a) {
+		c.t.Fatalf("%.300v: %v", r, a)
+	}
 	return a
 }
 

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestAPI_StatusCodes(t *testing.T) {
@@ -26,13 +25,13 @@ func TestAPI_StatusCodes(t *testing.T) {
 		{"remove?id=n1&force=true", own, http.StatusConflict},
 	} {
 		var got cluster.Answer
-		wait.Until(t, "answer other than 503", func() bool {
-			var err error
+		var err error
+		n.Retry(http.MethodPost, func() int {
 			got, err = n.Call(http.MethodPost, "/api/v1/members/"+tc.target, "", "If-Match: "+tc.ifMatch)
-			return err == nil && got.Status != http.StatusServiceUnavailable
+			return got.Status
 		})
-		if got.Status != tc.want {
-			t.Errorf("%+v: %+v", tc, got)
+		if err != nil || got.Status != tc.want {
+			t.Errorf("%+v: %+v, %v", tc, got, err)
 		}
 	}
 }

@@ -54,14 +54,10 @@ func raw(t *testing.T, n *cluster.Member, s step) reply {
 	return reply{resp.StatusCode, string(body)}
 }
 
-// insist is raw, again and again for a while when the answer is a 503: on a busy machine
-// an election can come at any time. The request must bear being made twice.
-func insist(t *testing.T, n *cluster.Member, s step) reply {
+// insist is raw under the node's Retry. The request must be safe to repeat.
+func insist(t *testing.T, n *cluster.Member, s step) (a reply) {
 	t.Helper()
-	a := raw(t, n, s)
-	for end := time.Now().Add(30 * time.Second); a.status == http.StatusServiceUnavailable && time.Now().Before(end); {
-		a = raw(t, n, s)
-	}
+	n.Retry(s.method, func() int { a = raw(t, n, s); return a.status })
 	return a
 }
 

@@ -11,21 +11,17 @@ import (
 )
 
 func TestGRPC_LoadsRunAgainstANodeAndLeaveNothing(t *testing.T) {
-	c := cluster.Start(t, 1, nil)
+	c := cluster.StartCalm(t, 1, nil)
 	node := c.Leader().Node
 	for _, op := range []string{OpGRPC, OpGRPCIdle} {
 		o := Options{
 			Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()}, Op: op, Prefix: op,
 			Conns: 4, Instances: 20, Rate: 20, Duration: time.Second, Interval: time.Second,
 		}
-		var r Report
-		c.Until("a run of "+op+" without a failure", func() bool { // a commit may time out on a busy machine
-			var err error
-			r, err = Run(t.Context(), o, io.Discard)
-			t.Logf("%+v, %v", r, err)
-			return err == nil && r.Done > 0 &&
-				!slices.ContainsFunc(r.Phases, func(p Report) bool { return p.Failed+p.Unhealthy > 0 })
-		})
+		r, err := Run(t.Context(), o, io.Discard)
+		if err != nil || r.Done == 0 || slices.ContainsFunc(r.Phases, func(p Report) bool { return p.Failed+p.Unhealthy > 0 }) {
+			t.Fatalf("%s: %+v, %v", op, r, err)
+		}
 		if op == OpGRPC && r.Done != instancesPerService*r.Phases[2].Done {
 			t.Errorf("%d deliveries of %d changes", r.Done, r.Phases[2].Done)
 		}

@@ -24,10 +24,11 @@ func TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires(t *testing.T) {
 	followers := c.Followers() // after the first kill they are simply other nodes than the dead one
 	writers := c.Write(64, 20*time.Millisecond, func() []*nodes.Node { return followers })
 
-	rounds, slow := either(3, 20), 0
+	rounds, slow, detected := either(3, 20), 0, 0
 	for range rounds {
 		pass(2 * time.Second)
 		leader := c.Leader()
+		before := failovers(t, c.Others(leader))
 		killed := time.Now()
 		leader.Kill()
 		var back time.Time
@@ -45,8 +46,16 @@ func TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires(t *testing.T) {
 		if outage > c.Limit(3*time.Second) {
 			slow++
 		}
+		if failovers(t, c.Others(leader)) > before {
+			detected++
+		}
 		leader.Start()
 		c.WaitReady(leader)
+	}
+	// Raft's timers are the fallback, and win a round in which the followers were paused.
+	t.Logf("the failover detector started the election in %d of %d rounds", detected, rounds)
+	if detected == 0 {
+		t.Error("rollcall_raft_failovers_total rose in no round")
 	}
 	if allowed := int(math.Ceil(float64(rounds) / 20)); slow > allowed {
 		t.Errorf("writes were back within 3 s in %d of %d rounds", rounds-slow, rounds)
@@ -56,6 +65,19 @@ func TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires(t *testing.T) {
 	total := checkAcked(t, c, acked)
 	row.Wrote(writers.Sent(), total, 0)
 	t.Logf("%d acknowledged writes listed on all nodes", total)
+}
+
+// failovers sums the elections that the nodes' failover detectors have started.
+func failovers(t *testing.T, of []*nodes.Node) (sum float64) {
+	t.Helper()
+	for _, n := range of {
+		count, err := n.Metric("rollcall_raft_failovers_total")
+		if err != nil {
+			t.Fatal(err)
+		}
+		sum += count
+	}
+	return sum
 }
 
 // TestAllKilled_EverythingIsThereAndNothingExpiresBeforeAFullTimeout is about an outage of

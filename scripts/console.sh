@@ -3,9 +3,10 @@
 #
 #   scripts/console.sh build   format, check types against docs/openapi.json, write console/dist
 #   scripts/console.sh check   fail on a format or type error, or when console/dist is not up to date
+#   scripts/console.sh types   only check types
 #   scripts/console.sh dev     serve the sources with live reload, against $ROLLCALL_ADDR (127.0.0.1:8848)
 set -euo pipefail
-case "$#:${1:-}" in 1:build | 1:check | 1:dev) ;; *) sed -n '2,6p' "$0" | cut -c3- >&2; exit 2 ;; esac
+case "$#:${1:-}" in 1:build | 1:check | 1:types | 1:dev) ;; *) sed -n '2,7p' "$0" | cut -c3- >&2; exit 2 ;; esac
 cd "$(dirname "$0")/../console/web"
 [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci
 PATH=$PWD/node_modules/.bin:$PATH
@@ -16,6 +17,7 @@ build() { tsc && NODE_ENV=production vite build --logLevel warn --emptyOutDir --
 openapi-typescript ../../docs/openapi.json --default-non-nullable=false --output src/api/schema.d.ts
 case $1 in
   build) format --write; build ../dist ;;
+  types) tsc ;;
   dev) exec vite ;;
   check)
     fresh=$(mktemp -d)

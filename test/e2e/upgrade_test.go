@@ -4,12 +4,13 @@ package e2e
 
 import (
 	"bytes"
+	"encoding/json"
 	"flag"
-	"fmt"
+	"net/http"
 	"os/exec"
 	"regexp"
 	"slices"
-	"strings"
+	"strconv"
 	"syscall"
 	"testing"
 	"time"
@@ -22,10 +23,11 @@ import (
 // test/upgrade/run builds the earlier binary and sets these.
 var (
 	previous      = flag.String("previous", "", "the binary of an earlier version")
-	previousLevel = flag.String("previous-level", "1", "the highest feature level that it knows")
+	previousLevel = flag.Int("previous-level", 1, "the highest feature level that it knows")
 )
 
-// Under writes and beats: up with the feature level held, down again, then up for good.
+// Under writes and heartbeats: up with the feature level held, down again, then up without the
+// hold. The level rises only after the last node, and only a higher level rules out a downgrade.
 func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 	c, old := nodes.New(t, binary, 3), previousCommand(t)
 	for _, n := range c.Nodes() {
@@ -33,29 +35,33 @@ func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 		n.Start()
 	}
 	c.WaitReady(c.Nodes()...)
+	for _, n := range c.Nodes() {
+		c.Until("the earlier feature level on "+n.ID, func() bool { return atPreviousLevel(t, n) })
+	}
 	fleet := block("fleet", "10.0.0.1", 1000, 50, brief)
 	c.Nodes()[0].MustRegister(fleet...)
 	lives := c.KeepAlive(func(int) []*nodes.Node { return c.Nodes() }, fleet...)
 	writers := c.Write(8, 20*time.Millisecond, c.Nodes)
 
-	roll(t, c, []string{binary, "--grpc-addr=off", "--max-feature-level", *previousLevel})
+	roll(t, c, []string{binary, "--grpc-addr=off", "--max-feature-level", strconv.Itoa(*previousLevel)})
 	roll(t, c, old)
-	roll(t, c, nil)
-	c.Until("the new feature level", func() bool {
-		return slices.ContainsFunc(c.Nodes(), func(n *nodes.Node) bool {
-			return strings.Contains(n.Log(), fmt.Sprintf("feature level raised: level=%d", fsm.Level))
-		})
-	})
+	upgrade(t, c)
 	pass(brief.Delete)
 
 	sights, _ := lives.Stop()
 	gap := writers.LongestGap()
-	acked := checkAcked(t, c, writers.Stop())
+	written := writers.Stop()
+	acked := checkAcked(t, c, written)
 	t.Logf("%d writes, %d failed, longest gap %s, %d false evictions", acked, writers.Failed(), gap, len(sights))
 	if writers.Failed() > 0 || len(sights) > 0 {
 		t.Errorf("%d writes failed on every node; live instances were seen dead: %v", writers.Failed(), sights)
 	}
-	checkTooLate(t, c.Nodes()[0], old)
+	if fsm.Level > *previousLevel {
+		checkTooLate(t, c.Nodes()[0], old)
+		return
+	}
+	roll(t, c, old)
+	checkAcked(t, c, written)
 }
 
 // previousCommand runs the earlier binary, without a gRPC port if it knows one.
@@ -70,14 +76,68 @@ func previousCommand(t *testing.T) []string {
 	return []string{*previous}
 }
 
-// roll restarts one node after the other. The leader is second, so that each version may lead the other.
-func roll(t *testing.T, c *nodes.Cluster, command []string) {
+// rollOrder has the leader second, so that each version may lead the other.
+func rollOrder(c *nodes.Cluster) []*nodes.Node {
 	leader := c.Leader()
-	for _, n := range slices.Insert(c.Others(leader), 1, leader) {
-		restartAs(t, n, command)
-		c.WaitReady(n)
-		pass(time.Second)
+	return slices.Insert(c.Others(leader), 1, leader)
+}
+
+// roll restarts one node after the other with a command that must not raise the feature level.
+func roll(t *testing.T, c *nodes.Cluster, command []string) {
+	for _, n := range rollOrder(c) {
+		restartAtPreviousLevel(t, c, n, command)
 	}
+}
+
+// upgrade restarts one node after the other with this build, which may raise the feature level.
+func upgrade(t *testing.T, c *nodes.Cluster) {
+	order := rollOrder(c)
+	last := order[len(order)-1]
+	for _, n := range order[:len(order)-1] {
+		restartAtPreviousLevel(t, c, n, nil)
+	}
+	// Only an upgraded leader could raise the level too early, so one must lead before the last step.
+	if c.Leader() == last {
+		restartAtPreviousLevel(t, c, last, last.Command)
+	}
+	restartAs(t, last, nil)
+	c.WaitReady(last)
+	for _, n := range c.Nodes() {
+		c.Until("this build's feature level on "+n.ID, func() bool { return featureLevel(t, n) == fsm.Level })
+	}
+	t.Logf("feature level %d before the last node was upgraded, %d after", *previousLevel, fsm.Level)
+}
+
+// restartAtPreviousLevel restarts a node and then watches the feature level of all for a second.
+func restartAtPreviousLevel(t *testing.T, c *nodes.Cluster, n *nodes.Node, command []string) {
+	restartAs(t, n, command)
+	c.WaitReady(n)
+	for range 10 {
+		pass(100 * time.Millisecond)
+		for _, m := range c.Nodes() {
+			if !atPreviousLevel(t, m) {
+				t.Fatalf("%s is at feature level %d after the restart of %s, want %d", m.ID, featureLevel(t, m), n.ID, *previousLevel)
+			}
+		}
+	}
+}
+
+func atPreviousLevel(t *testing.T, n *nodes.Node) bool {
+	level := featureLevel(t, n)
+	return level == *previousLevel || level == 0 && slices.Contains(n.Command, *previous)
+}
+
+// featureLevel is the cluster's level as a node reports it, 0 if its version is too old to do so.
+func featureLevel(t *testing.T, n *nodes.Node) int {
+	a, err := n.Native(t.Context(), http.MethodGet, "/status", "")
+	if err == nil && a.Status == http.StatusNotFound {
+		return 0
+	}
+	var status struct{ FeatureLevel int }
+	if err != nil || a.Status != http.StatusOK || json.Unmarshal([]byte(a.Body), &status) != nil {
+		t.Fatalf("status of %s: %d %s %v", n.ID, a.Status, a.Body, err)
+	}
+	return status.FeatureLevel
 }
 
 func restartAs(t *testing.T, n *nodes.Node, command []string) {

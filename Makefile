@@ -55,9 +55,18 @@ deploy-test:
 generate:
 	go generate ./internal/...
 
-# A rolling upgrade and downgrade under load, from an earlier commit.
+# A rolling upgrade and downgrade under load, from the commit in .ci/baseline and from feature level 1.
 upgrade-test:
 	test/upgrade/run
+	test/upgrade/run oldest
+
+# The exported Go API against that commit, and linters on the scripts added since.
+.PHONY: apidiff lint
+apidiff:
+	test/apidiff/run
+
+lint:
+	test/lint/run
 
 # The proof under fault: a table of what was tried and what held; docs/faults.md explains it.
 faults:

@@ -181,6 +181,9 @@ func (a *Agent) feed(event, client, group, service string) *Feed {
 	return f
 }
 
+// Signal sends a signal to the process, such as SIGSTOP or SIGCONT.
+func (a *Agent) Signal(sig syscall.Signal) error { return a.cmd.Process.Signal(sig) }
+
 // Kill ends the process as kill -9 does and waits until it is gone. It may be called
 // again.
 func (a *Agent) Kill() {

@@ -76,6 +76,12 @@ func (c *Client) Query(ctx context.Context, group, service string) ([]Host, erro
 	return l.Hosts, err
 }
 
+// Cached is the list that the client holds for a service that it subscribed to. No server is asked.
+func (c *Client) Cached(ctx context.Context, group, service string) ([]Host, error) {
+	l, err := c.do(ctx, "cached", group, service)
+	return l.Hosts, err
+}
+
 // List is a page of the services of a group, and how many there are.
 func (c *Client) List(ctx context.Context, namespace, group string, page, size int) ([]string, int, error) {
 	l, err := c.agent.call(ctx, Request{Do: "list", Client: c.name, Namespace: namespace, Group: group, Page: page, Size: size})
@@ -91,12 +97,6 @@ func (a *Agent) OpenTLS(ctx context.Context, name, servers, dir string) (*Client
 // Once makes a request, "register" or "deregister", and never repeats it.
 func (c *Client) Once(ctx context.Context, what, group, service string, h Host) error {
 	_, err := c.agent.callOnce(ctx, Request{Do: what, Client: c.name, Group: group, Service: service, Hosts: []Host{h}})
-	return err
-}
-
-// Crowd registers each host over a connection of its own, until Close. Only the Go agent has it.
-func (c *Client) Crowd(ctx context.Context, group, service string, hosts ...Host) error {
-	_, err := c.do(ctx, "crowd", group, service, hosts...)
 	return err
 }
 

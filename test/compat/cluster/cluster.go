@@ -32,6 +32,7 @@ const grpcOffset = 1000
 // Node is one rollcall process. The cluster's lock guards cmd and ended.
 type Node struct {
 	ID, HTTP  string // HTTP is host:port; the gRPC port is 1000 above
+	DNS       string // host:port, or empty for none; see ServeDNS
 	peer, dir string
 	advertise string // peer, unless a Relay stands before it
 	cmd       *exec.Cmd
@@ -65,6 +66,14 @@ func New(binary, dir string) (*Cluster, error) {
 		c.Nodes = append(c.Nodes, n)
 	}
 	return c, os.WriteFile(filepath.Join(dir, "secret"), []byte("a secret for tests only"), 0o600)
+}
+
+// ServeDNS gives each node a DNS address. Call it before they start.
+func (c *Cluster) ServeDNS() {
+	for _, n := range c.Nodes {
+		_, port, _ := net.SplitHostPort(n.HTTP) // reserved for this cluster on 127.0.0.1, so unused on the next address
+		n.DNS = net.JoinHostPort("127.0.0.2", port)
+	}
 }
 
 // freeAddress picks a port below the range of outgoing connections, any of which could

@@ -33,6 +33,9 @@ func (c *Cluster) Start(n *Node) error {
 		"--bootstrap-expect", fmt.Sprint(nodeCount), "--join", strings.Join(peers, ","),
 		"--cluster-secret-file", filepath.Join(c.Dir, "secret"))
 	cmd.Args = append(cmd.Args, c.Flags...)
+	if n.DNS != "" {
+		cmd.Args = append(cmd.Args, "--dns-addr", n.DNS)
+	}
 	cmd.Stdout, cmd.Stderr = logFile, logFile
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
@@ -94,6 +97,16 @@ func (c *Cluster) Stop(n *Node, sig syscall.Signal) error {
 		<-ended
 		return fmt.Errorf("%s did not stop within %s", n.ID, stopWithin)
 	}
+}
+
+// Signal sends a signal that does not end the process, such as SIGSTOP or SIGCONT.
+func (c *Cluster) Signal(n *Node, sig syscall.Signal) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if n.cmd == nil {
+		return fmt.Errorf("%s does not run", n.ID)
+	}
+	return n.cmd.Process.Signal(sig)
 }
 
 // Running tells whether the process of a node runs.

@@ -27,11 +27,9 @@ var errRefused = errors.New("refused")
 
 // client is one SDK client and what it has subscribed to.
 type client struct {
-	naming  naming_client.INamingClient
-	params  vo.NacosClientParam
-	members sync.Map // the crowd, by ip
-	mu      sync.Mutex
-	subs    map[string]*vo.SubscribeParam
+	naming naming_client.INamingClient
+	mu     sync.Mutex
+	subs   map[string]*vo.SubscribeParam
 }
 
 // agent owns the SDK clients of this process by name. Its methods may be called at once.
@@ -54,7 +52,7 @@ func (a *agent) do(r request) (line, error) {
 	}
 	switch r.Do {
 	case "close":
-		c.close()
+		c.naming.CloseClient()
 		return line{}, nil
 	case "register":
 		return line{}, done(c.naming.RegisterInstance(instance(r, r.Hosts[0])))
@@ -64,13 +62,11 @@ func (a *agent) do(r request) (line, error) {
 		h := r.Hosts[0]
 		return line{}, done(c.naming.DeregisterInstance(vo.DeregisterInstanceParam{Ip: h.IP, Port: h.Port,
 			Cluster: h.Cluster, ServiceName: r.Service, GroupName: r.Group, Ephemeral: h.Ephemeral}))
-	case "crowd":
-		return line{}, c.crowd(r)
 	case "subscribe", "hang":
 		return line{}, a.subscribe(c, r)
 	case "unsubscribe":
 		return line{}, c.unsubscribe(r)
-	case "query":
+	case "query", "cached":
 		all, err := c.naming.SelectAllInstances(vo.SelectAllInstancesParam{ServiceName: r.Service, GroupName: r.Group})
 		return line{Hosts: hosts(all)}, err
 	case "list":
@@ -106,7 +102,7 @@ func (a *agent) open(r request) error {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.clients[r.Client] = &client{naming: naming, params: params, subs: make(map[string]*vo.SubscribeParam)}
+	a.clients[r.Client] = &client{naming: naming, subs: make(map[string]*vo.SubscribeParam)}
 	return nil
 }
 

@@ -148,6 +148,10 @@ class Agent:
         params = ListInstanceParam(subscribe=False, healthy_only=None, **names(request))
         return {"hosts": to_hosts(await naming.list_instances(params))}
 
+    async def cached(self, naming, request):
+        params = ListInstanceParam(subscribe=True, healthy_only=None, **names(request))
+        return {"hosts": to_hosts(await naming.list_instances(params))}
+
     async def list(self, naming, request):
         params = ListServiceParam(
             namespace_id=request.get("namespace") or "",
@@ -193,6 +197,7 @@ class Agent:
         "subscribe": subscribe,
         "unsubscribe": unsubscribe,
         "query": query,
+        "cached": cached,
         "list": list,
     }
 
@@ -201,7 +206,8 @@ async def answer(agent, request):
     began = micros()
     try:
         line = await agent.call(request)
-    except Exception as e:  # whatever the client raises is an answer to the runner
+    # Whatever the client raises is an answer to the runner. It cancels the calls on a connection that it closes.
+    except (Exception, asyncio.CancelledError) as e:
         line = {"error": f"{type(e).__name__}: {e}"}
     write({"id": request["id"], "began": began, "ended": micros(), **line})
 

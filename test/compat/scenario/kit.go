@@ -18,7 +18,9 @@ import (
 
 const (
 	group      = "DEFAULT_GROUP"
-	seenWithin = 45 * time.Second // for what takes milliseconds on an idle machine; below every session TTL
+	seenWithin = 45 * time.Second  // for what takes milliseconds on an idle machine; below the session TTL
+	lateWithin = 150 * time.Second // for what waits for a timer, such as Python's redo every 30 s
+	mostFaces  = 3                 // wrong instances in a report
 	holdFor    = 1500 * time.Millisecond
 	pollStep   = 10 * time.Millisecond
 	slowStep   = time.Second // between looks that cost a node much
@@ -29,7 +31,6 @@ const (
 type world struct {
 	settings
 	cluster *cluster.Cluster
-	relay   *cluster.Relay
 	started atomic.Int64 // agents
 	figures *figures
 
@@ -188,4 +189,15 @@ func compared(got, want []agent.Host) string {
 // isList says whether a callback brought exactly these addresses.
 func isList(want ...agent.Host) func(agent.Line) bool {
 	return func(l agent.Line) bool { return addresses(l.Hosts) == addresses(want) }
+}
+
+func pause(ctx context.Context, d time.Duration) error {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }

@@ -5,7 +5,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -23,19 +22,17 @@ const (
 	scenarioTimeout = 5 * time.Minute
 	logLines        = 12 // shown of each node after a failure
 
-	// Python needs up to 10 s to notice a broken connection and 30 s more to register again, counted from
-	// the last break. shortTTL covers one break and is waited out; longTTL covers a series on a slow machine.
-	shortTTL, longTTL = time.Minute, 3 * time.Minute
+	// sessionTTL is above seenWithin, so that no scenario passes because a session expired.
+	sessionTTL = time.Minute
 )
 
 // settings are the command line.
 type settings struct {
-	binary       string
-	only         string
-	skip         string
-	keep         bool
-	kills, crowd int
-	agents       []string // KIND=COMMAND, split at spaces
+	binary string
+	only   string
+	skip   string
+	keep   bool
+	agents []string // KIND=COMMAND, split at spaces
 }
 
 func main() {
@@ -44,8 +41,6 @@ func main() {
 	flag.StringVar(&s.only, "only", "", "run only scenarios whose name contains this `text`")
 	flag.StringVar(&s.skip, "skip", "", "leave scenarios out whose name contains this `text`")
 	flag.BoolVar(&s.keep, "keep", false, "leave data and logs after failures, and say where")
-	flag.IntVar(&s.kills, "kills", 3, "how many leaders are killed, ten seconds apart")
-	flag.IntVar(&s.crowd, "crowd", 1000, "Go `connections` that publish during the partition, restarts and kills")
 	flag.Parse()
 	s.agents = flag.Args()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -73,10 +68,7 @@ func run(ctx context.Context, s settings, t *table) error {
 		}
 		_ = os.RemoveAll(dir)
 	}()
-	// The faults mostly wait, so a second cluster takes half of them once the busy scenarios are over.
-	var second sync.WaitGroup
-	var errSecond error
-	err = withWorld(s, t, filepath.Join(dir, "short-ttl"), shortTTL, func(w *world) error {
+	return withWorld(s, t, filepath.Join(dir, "cluster"), func(w *world) error {
 		kits, err := startKits(ctx, w)
 		defer closeKits(kits)
 		if err != nil {
@@ -87,15 +79,8 @@ func run(ctx context.Context, s settings, t *table) error {
 			runLarge(ctx, t, kits)
 		}
 		closeKits(kits)
-		second.Go(func() {
-			errSecond = withWorld(s, t, filepath.Join(dir, "long-ttl"), longTTL, func(w *world) error {
-				return runUnrest(ctx, t, w, moves, s.crowd)
-			})
-		})
-		return runUnrest(ctx, t, w, expiries, 0)
+		return runRedos(ctx, t, w)
 	})
-	second.Wait()
-	return errors.Join(err, errSecond)
 }
 
 func (s settings) wanted(name string) bool {
@@ -103,7 +88,7 @@ func (s settings) wanted(name string) bool {
 }
 
 // withWorld runs a cluster for as long as use takes.
-func withWorld(s settings, t *table, dir string, ttl time.Duration, use func(*world) error) error {
+func withWorld(s settings, t *table, dir string, use func(*world) error) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
@@ -112,19 +97,15 @@ func withWorld(s settings, t *table, dir string, ttl time.Duration, use func(*wo
 		return err
 	}
 	w := &world{settings: s, cluster: c, figures: &figures{}}
-	if w.relay, err = cluster.NewRelay(c); err != nil {
-		return err
-	}
-	defer w.relay.Close()
 	defer c.Close()
 	if err := c.Command("tls", "init", w.certificates(), "--nodes", "localhost"); err != nil {
 		return err
 	}
-	c.Flags = []string{"--session-ttl", ttl.String(), "--log-level", "debug", // see fixture.abandoned
+	c.Flags = []string{"--session-ttl", sessionTTL.String(),
 		"--grpc-tls-cert-file", filepath.Join(w.certificates(), "localhost.pem"),
 		"--grpc-tls-key-file", filepath.Join(w.certificates(), "localhost-key.pem")}
 	if err = c.StartAll(); err == nil {
-		fmt.Printf("three nodes on %s, session TTL %s\n", c.Servers(), ttl)
+		fmt.Printf("three nodes on %s, session TTL %s\n", c.Servers(), sessionTTL)
 		err = use(w)
 	}
 	if err != nil || t.anyFailed() {

@@ -39,6 +39,8 @@ final class Clients {
         switch (r.doing) {
             case "query":
                 return Agent.line("hosts", Agent.hosts(naming.getAllInstances(r.service, r.group, false)));
+            case "cached":
+                return Agent.line("hosts", Agent.hosts(Cache.instances(naming, r.group, r.service)));
             case "list":
                 ListView<String> all = naming.getServicesOfServer(r.page, r.size, r.group);
                 return Agent.line("names", all.getData(), "count", all.getCount());

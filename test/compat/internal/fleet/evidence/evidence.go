@@ -1,0 +1,151 @@
+// Package evidence derives from a client's own connections when it could be served, and which wrong
+// lists no server could have prevented. It is pure.
+package evidence
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+)
+
+const (
+	// aftermath is how long after an outage a client may still be leaving the node because of it.
+	aftermath = 5 * time.Second
+	// commitTime is how long a registration may take from the wire to the registry.
+	commitTime = 3 * time.Second
+	// concurrent is the distance below which two requests on a connection have no order.
+	concurrent = 20 * time.Millisecond
+	// lateRedoLimit bounds the excuse for an outdated registration. The test repeats its call sooner.
+	lateRedoLimit = 30 * time.Second
+)
+
+// Outage is a span in which the test kept a node from serving. With gate.Any it is all nodes.
+type Outage struct {
+	judge.Span
+	Node int
+}
+
+// Outages are those of one run.
+type Outages []Outage
+
+// Of returns the outages of a node, or with gate.Any those of the whole cluster.
+func (all Outages) Of(node int) (spans []judge.Span) {
+	for _, o := range all {
+		if o.Node == node || o.Node == gate.Any {
+			spans = append(spans, o.Span)
+		}
+	}
+	return spans
+}
+
+// Served returns the spans in which a client had subscribed on an open connection to a working node.
+func (all Outages) Served(links []gate.Link) (served []judge.Span) {
+	for _, l := range links {
+		if l.Subscribed.IsZero() {
+			continue
+		}
+		span := judge.Span{From: l.Subscribed, To: judge.Never}
+		if l.EndedBy != "" {
+			span.To = l.Ended
+		}
+		served = append(served, judge.Without([]judge.Span{span}, all.Of(l.Node)...)...)
+	}
+	return served
+}
+
+// Gaps excuses the absence of an instance after the connection that carried it was cut, or was closed by
+// the client while its node was working. A gap lasts until the SDK sends the instance again, and
+// redoLimit at most. A connection that a server ended, or that ended in an outage, excuses nothing.
+func (all Outages) Gaps(ip string, links []gate.Link, redoLimit time.Duration) (gaps []judge.Excuse) {
+	for _, l := range links {
+		reason := judge.Cut
+		if l.EndedBy == gate.Client && !all.explain(l) {
+			reason = judge.SelfClosed
+		} else if l.EndedBy != gate.Test {
+			continue
+		}
+		if carried := sent(ip, l); len(carried) == 0 || !carried[len(carried)-1].Register {
+			continue
+		}
+		end := l.Ended.Add(redoLimit)
+		for _, s := range sent(ip, links...) {
+			if s.At.After(l.Ended) && all.delivered(s, links) {
+				end = judge.Earlier(end, s.At.Add(commitTime))
+			}
+		}
+		gaps = append(gaps, judge.Excuse{Span: judge.Span{From: l.Ended, To: end}, Reason: reason})
+	}
+	return gaps
+}
+
+// explain reports whether an outage of its node is the reason why a link ended.
+func (all Outages) explain(l gate.Link) bool {
+	return slices.ContainsFunc(all.Of(l.Node), func(s judge.Span) bool {
+		return l.Opened.Before(s.To) && judge.Span{From: s.From, To: s.To.Add(aftermath)}.Contains(l.Ended)
+	})
+}
+
+// delivered reports whether a request had the time to commit before its link ended or its node failed.
+func (all Outages) delivered(s request, links []gate.Link) bool {
+	l, done := links[s.link], s.At.Add(commitTime)
+	return (l.EndedBy == "" || l.Ended.After(done)) && !slices.ContainsFunc(all.Of(l.Node), func(o judge.Span) bool {
+		return o.From.Before(done) && o.To.After(s.At)
+	})
+}
+
+// LateRedos excuses the registrations that an SDK repeated although the application had already
+// replaced or withdrawn them. Each excuse lasts until the application's next acknowledged call.
+func LateRedos(in judge.Instance, links []gate.Link) (excuses []judge.Excuse) {
+	calls := slices.DeleteFunc(slices.Clone(in.Calls), func(c judge.Call) bool { return c.Op == judge.Edit || c.Op == judge.Die })
+	wire := sent(in.IP, links...)
+	for i, c := range calls {
+		own, found := lastRequest(wire, c)
+		if !c.Acked || !found {
+			continue
+		}
+		next := slices.IndexFunc(calls[i+1:], func(c judge.Call) bool { return c.Acked })
+		for _, s := range wire {
+			version := s.Metadata[judge.VersionKey]
+			outdated := s.Register && version != c.Metadata[judge.VersionKey] &&
+				slices.ContainsFunc(calls[:i], func(old judge.Call) bool { return old.Metadata[judge.VersionKey] == version })
+			span := judge.Span{From: s.At, To: s.At.Add(lateRedoLimit)}
+			if next >= 0 {
+				span.To = judge.Earlier(span.To, calls[i+1+next].To)
+			}
+			if outdated && s.At.After(own.Add(-concurrent)) && span.From.Before(span.To) {
+				excuses = append(excuses, judge.Excuse{Span: span, Reason: judge.LateRedo, Version: version})
+			}
+		}
+	}
+	return excuses
+}
+
+// lastRequest returns when a call's request was last on the wire.
+func lastRequest(wire []request, c judge.Call) (at time.Time, found bool) {
+	for _, s := range wire {
+		same := s.Register == (c.Op == judge.Register) && (!s.Register || s.Metadata[judge.VersionKey] == c.Metadata[judge.VersionKey])
+		if same && c.Contains(s.At) && s.At.After(at) {
+			at, found = s.At, true
+		}
+	}
+	return at, found
+}
+
+// request is what was sent, with the index of its link.
+type request struct {
+	gate.Sent
+	link int
+}
+
+func sent(ip string, links ...gate.Link) (all []request) {
+	for i, l := range links {
+		for _, s := range l.Sent {
+			if s.IP == ip {
+				all = append(all, request{s, i})
+			}
+		}
+	}
+	return all
+}

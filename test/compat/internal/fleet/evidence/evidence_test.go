@@ -1,0 +1,87 @@
+package evidence
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+)
+
+func at(s float64) time.Time { return time.Unix(1000, 0).Add(time.Duration(s * float64(time.Second))) }
+
+func span(from, to float64) judge.Span { return judge.Span{From: at(from), To: at(to)} }
+
+func register(s float64, version string) gate.Sent {
+	return gate.Sent{At: at(s), Register: true, IP: "a", Metadata: map[string]string{judge.VersionKey: version}}
+}
+
+func deregister(s float64) gate.Sent { return gate.Sent{At: at(s), IP: "a"} }
+
+func TestGaps(t *testing.T) {
+	ended := func(by gate.Side, sent ...gate.Sent) gate.Link {
+		return gate.Link{Opened: at(0), Ended: at(10), EndedBy: by, Sent: sent}
+	}
+	first, again := register(1, "1"), gate.Link{Node: 1, Opened: at(11), Sent: []gate.Sent{register(12, "1")}}
+	gap := func(r judge.Reason, to float64) []judge.Excuse {
+		return []judge.Excuse{{Span: span(10, to), Reason: r}}
+	}
+	for name, c := range map[string]struct {
+		links   []gate.Link
+		outages Outages
+		want    []judge.Excuse
+	}{
+		"cut, until it is sent again": {[]gate.Link{ended(gate.Test, first), again}, nil, gap(judge.Cut, 15)},
+		"closed and never sent again": {[]gate.Link{ended(gate.Client, first)}, nil, gap(judge.SelfClosed, 35)},
+		"sent again to a stuck node":  {[]gate.Link{ended(gate.Test, first), again}, Outages{{span(11, 20), 1}}, gap(judge.Cut, 35)},
+		"another node's outage":       {[]gate.Link{ended(gate.Client, first), again}, Outages{{span(5, 11), 2}}, gap(judge.SelfClosed, 15)},
+		"the server ended it":         {[]gate.Link{ended(gate.Server, first), again}, nil, nil},
+		"its node's outage":           {[]gate.Link{ended(gate.Client, first), again}, Outages{{span(5, 11), 0}}, nil},
+		"just after a general outage": {[]gate.Link{ended(gate.Client, first), again}, Outages{{span(2, 8), gate.Any}}, nil},
+		"the link did not carry it":   {[]gate.Link{ended(gate.Client), again}, nil, nil},
+		"it was deregistered":         {[]gate.Link{ended(gate.Client, first, deregister(2))}, nil, nil},
+	} {
+		if got := c.outages.Gaps("a", c.links, 25*time.Second); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestLateRedos(t *testing.T) {
+	call := func(s float64, op judge.Op, version string) judge.Call {
+		c := judge.Call{Change: judge.Change{Op: op}, Span: span(s, s+1), Acked: true}
+		if version != "" {
+			c.Metadata = map[string]string{judge.VersionKey: version}
+		}
+		return c
+	}
+	gone := []judge.Call{call(0, judge.Register, "1"), call(10, judge.Deregister, ""), call(12, judge.Deregister, "")}
+	updated := []judge.Call{gone[0], call(10, judge.Register, "2")}
+	late := func(from, to float64) []judge.Excuse {
+		return []judge.Excuse{{Span: span(from, to), Reason: judge.LateRedo, Version: "1"}}
+	}
+	for name, c := range map[string]struct {
+		calls []judge.Call
+		sent  []gate.Sent
+		want  []judge.Excuse
+	}{
+		"after a deregistration":  {gone, []gate.Sent{deregister(10.5), register(10.75, "1"), deregister(12.5)}, late(10.75, 13)},
+		"before a deregistration": {gone, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
+		"after new values":        {updated, []gate.Sent{register(10.5, "2"), register(11.5, "1")}, late(11.5, 41.5)},
+		"a repeat of the newest":  {updated, []gate.Sent{register(10.5, "2"), register(20, "2")}, nil},
+	} {
+		links := []gate.Link{{Sent: append([]gate.Sent{register(0.5, "1")}, c.sent...)}}
+		if got := LateRedos(judge.Instance{IP: "a", Calls: c.calls}, links); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestServed(t *testing.T) {
+	links := []gate.Link{{Subscribed: at(1), Ended: at(10), EndedBy: gate.Server}, {Node: 2, Opened: at(10)}, {Node: 1, Subscribed: at(13)}}
+	got := Outages{{span(8, 15), 0}, {span(20, 30), gate.Any}}.Served(links)
+	if want := []judge.Span{span(1, 8), span(13, 20), {From: at(30), To: judge.Never}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,164 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+)
+
+func at(s float64) time.Time { return time.Unix(1000, 0).Add(time.Duration(s * float64(time.Second))) }
+
+func span(from, to float64) Span { return Span{at(from), at(to)} }
+
+func version(v string) map[string]string { return map[string]string{VersionKey: v} }
+
+func acked(s float64, c Change) Call { return Call{Change: c, Span: span(s, s+0.1), Acked: true} }
+
+func failed(s float64, c Change) Call { return Call{Change: c, Span: span(s, s+0.1)} }
+
+var (
+	no, yes    = false, true
+	register1  = Change{Op: Register, Weight: 2, Metadata: version("1")}
+	register2  = Change{Op: Register, Weight: 3, Metadata: version("2")}
+	deregister = Change{Op: Deregister}
+	drain      = Change{Op: Edit, Enabled: &no}
+	undrain    = Change{Op: Edit, Enabled: &yes}
+	weight9    = Change{Op: Edit, Weight: 9}
+	v1, v2     = &Values{2, version("1")}, &Values{3, version("2")}
+)
+
+// saw is what the consumer held at a second; nil is a list without the instance.
+type saw struct {
+	second float64
+	held   *Values
+}
+
+type example struct {
+	calls      []Call
+	excuses    []Excuse
+	heartbeats bool
+	served     []Span // always, if nil
+	dns        bool
+	lists      []saw
+	want       []Fault
+	excused    Reason
+}
+
+func (e example) judge() Verdict {
+	c := Consumer{Name: "c", Served: e.served, Lag: 5 * time.Second, AddressesOnly: e.dns, Lists: map[string][]Sighting{}}
+	if e.served == nil {
+		c.Served = []Span{{To: Never}}
+	}
+	for _, l := range e.lists {
+		s := Sighting{Span: span(l.second, l.second), Hosts: map[string]Values{}}
+		if l.held != nil {
+			s.Hosts["a"] = *l.held
+		}
+		c.Lists["s"] = append(c.Lists["s"], s)
+	}
+	return Judge([]Instance{{Service: "s", IP: "a", Heartbeats: e.heartbeats, Calls: e.calls, Excuses: e.excuses}}, []Consumer{c})
+}
+
+func check(t *testing.T, examples map[string]example) {
+	for name, e := range examples {
+		t.Run(name, func(t *testing.T) {
+			v := e.judge()
+			var got []Fault
+			for _, f := range v.Findings {
+				got = append(got, f.Fault)
+			}
+			if !slices.Equal(got, e.want) {
+				t.Errorf("findings %v, want %v", got, e.want)
+			}
+			for reason, instances := range v.Excused {
+				if want := reason == e.excused; instances["a"] != want {
+					t.Errorf("excused as %q: %t, want %t", reason, instances["a"], want)
+				}
+			}
+		})
+	}
+}
+
+func TestJudge_Timing(t *testing.T) {
+	life := []Call{acked(0, register1), acked(20, deregister)}
+	check(t, map[string]example{
+		"changes may lag":            {calls: life, lists: []saw{{4, nil}, {5, v1}, {25, v1}, {26, nil}}},
+		"a late registration":        {calls: life, lists: []saw{{6, nil}, {7, v1}, {21, nil}}, want: []Fault{Stale}},
+		"a lingering instance":       {calls: life, lists: []saw{{1, v1}, {26, v1}, {27, v1}, {50, nil}}, want: []Fault{Stale}},
+		"listed before it is called": {calls: life[:1], lists: []saw{{-1, v1}, {1, v1}}, want: []Fault{Stale}},
+		"a gap within the lag":       {calls: life, lists: []saw{{1, v1}, {2, nil}, {3, v1}, {21, nil}}, want: []Fault{Missing}},
+		"a return within the lag":    {calls: life, lists: []saw{{1, v1}, {21, nil}, {22, v1}, {23, nil}}, want: []Fault{Returned}},
+		"the last list is exact":     {calls: life, lists: []saw{{1, v1}, {21, v1}}, want: []Fault{Stale}},
+		"the lag restarts after a break": {calls: life, served: []Span{span(0, 22), span(40, 99)},
+			lists: []saw{{1, v1}, {44, v1}, {46, nil}}},
+		"a change missed in a break is due after it": {calls: life, served: []Span{span(0, 19), span(40, 99)},
+			lists: []saw{{1, v1}, {46, v1}, {60, nil}}, want: []Fault{Stale}},
+		"a dead host stays for a while": {calls: []Call{life[0], acked(10, Change{Op: Die})}, lists: []saw{{1, v1}, {44, v1}, {45, nil}}},
+		"a dead host stays too long": {calls: []Call{life[0], acked(10, Change{Op: Die})},
+			lists: []saw{{1, v1}, {46, v1}, {47, nil}}, want: []Fault{Stale}},
+	})
+}
+
+func TestJudge_UnknownOutcomes(t *testing.T) {
+	open := []Call{acked(0, register1), failed(10, deregister)}
+	settled := append(slices.Clone(open), acked(40, deregister))
+	check(t, map[string]example{
+		"both states, in any order": {calls: open, lists: []saw{{1, v1}, {11, nil}, {20, v1}, {30, nil}, {99, v1}}},
+		"not before the call":       {calls: open, lists: []saw{{1, v1}, {9, nil}, {99, v1}}, want: []Fault{Missing}},
+		"a later call settles it":   {calls: settled, lists: []saw{{1, v1}, {46, v1}, {99, nil}}, want: []Fault{Stale}},
+		"an unknown edit survives a registration": {calls: []Call{acked(0, register1), failed(10, weight9), acked(20, register2)},
+			lists: []saw{{30, v2}, {31, &Values{9, version("2")}}}},
+	})
+}
+
+func TestJudge_Edits(t *testing.T) {
+	note := Change{Op: Edit, Metadata: map[string]string{"note": "x"}}
+	merged := &Values{9, map[string]string{VersionKey: "2", "note": "x"}}
+	edits := []Call{acked(0, register1), acked(10, weight9), acked(11, note), acked(20, register2)}
+	drained := []Call{acked(0, register1), acked(10, drain)}
+	check(t, map[string]example{
+		"an edit overlays later registrations": {calls: edits, lists: []saw{{30, merged}}},
+		"erased metadata":                      {calls: edits[:2], lists: []saw{{11, &Values{Weight: 9}}}, want: []Fault{Stale}},
+		"a lost edit":                          {calls: edits, lists: []saw{{30, v2}}, want: []Fault{Stale}},
+		"old values come back":                 {calls: edits[:2], lists: []saw{{11, &Values{9, version("1")}}, {12, v1}}, want: []Fault{Stale}},
+		"DNS shows no values":                  {calls: edits, dns: true, lists: []saw{{30, &Values{}}}},
+		"a drained instance returns":           {calls: drained, lists: []saw{{1, v1}, {11, nil}, {40, v1}}, want: []Fault{Returned}},
+		"a drain ends":                         {calls: append(drained[:2:2], acked(20, undrain)), lists: []saw{{11, nil}, {21, v1}}},
+		"a deregistration ends an edit": {calls: append(drained[:2:2], acked(20, deregister), acked(30, register2)),
+			lists: []saw{{11, nil}, {31, v2}}},
+		"over HTTP an edit replaces, and so does a registration": {heartbeats: true,
+			calls: []Call{acked(0, register1), acked(10, weight9), acked(20, drain), acked(30, register2)},
+			lists: []saw{{11, &Values{Weight: 9}}, {21, nil}, {31, v2}}},
+	})
+}
+
+func TestJudge_Excuses(t *testing.T) {
+	live, gap := []Call{acked(0, register1)}, []Excuse{{Span: span(10, 20), Reason: Cut}}
+	gone, redo := []Call{live[0], acked(10, deregister)}, []Excuse{{Span: span(11, 13), Reason: LateRedo, Version: "1"}}
+	check(t, map[string]example{
+		"a gap":                  {calls: live, excuses: gap, lists: []saw{{1, v1}, {11, nil}, {24, nil}, {25, v1}}, excused: Cut},
+		"not counted if unused":  {calls: live, excuses: gap, lists: []saw{{1, v1}, {11, v1}}},
+		"not before its time":    {calls: live, excuses: gap, lists: []saw{{1, v1}, {9, nil}, {25, v1}}, want: []Fault{Missing}},
+		"not after its time":     {calls: live, excuses: gap, lists: []saw{{1, v1}, {26, nil}, {27, v1}}, want: []Fault{Missing}},
+		"not in the last list":   {calls: live, excuses: gap, lists: []saw{{1, v1}, {11, nil}}, want: []Fault{Missing}},
+		"not for wrong values":   {calls: live, excuses: gap, lists: []saw{{11, v2}, {25, v1}}, want: []Fault{Stale}},
+		"a late redo":            {calls: gone, excuses: redo, lists: []saw{{1, v1}, {10.5, nil}, {12, v1}, {14, nil}}, excused: LateRedo},
+		"only with that version": {calls: gone, excuses: redo, lists: []saw{{1, v1}, {10.5, nil}, {12, v2}, {14, nil}}, want: []Fault{Returned}},
+	})
+}
+
+func TestJudge_AnAddressThatNobodyRegisteredIsStale(t *testing.T) {
+	lists := map[string][]Sighting{"s": {{Span: span(1, 1), Hosts: map[string]Values{"x": {}, "y": {}}}}}
+	v := Judge(nil, []Consumer{{Name: "c", Lists: lists}})
+	if got := fmt.Sprint(len(v.Findings), v.Count(Stale), v.Count(Missing), v.Lists); got != "2 1 0 1" {
+		t.Errorf("findings, stale lists, missing instances, lists = %s, want 2 1 0 1", got)
+	}
+}
+
+func TestWithout(t *testing.T) {
+	got := Without([]Span{span(0, 10), span(20, 30)}, span(2, 4), span(8, 22), span(40, 50))
+	if want := []Span{span(0, 2), span(4, 8), span(22, 30)}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,89 @@
+package judge
+
+// trail follows one instance through the lists of one consumer.
+type trail struct {
+	verdict  *Verdict
+	instance Instance
+	options  []option
+	consumer Consumer
+
+	// reached is the number of the newest call whose effect the consumer has seen. Lag does not allow
+	// it to go back behind that call.
+	reached int
+	// wasListed and wasGone tell how the instance appeared in the last list that was right.
+	wasListed, wasGone bool
+	wrong              bool // the previous sighting is in the verdict's last finding
+}
+
+func (t *trail) follow(s Sighting, final bool) {
+	var held *Values
+	if v, listed := s.Hosts[t.instance.IP]; listed {
+		held = &v
+	}
+	option, allowed := t.match(s, held, final)
+	reason, excused := t.excuse(s, held)
+	excused = excused && !final
+	switch {
+	case allowed:
+		if !excused { // otherwise the list does not prove that the consumer saw the call
+			t.reached = max(t.reached, option.madeBy)
+		}
+		t.wasListed, t.wasGone = held != nil, held == nil && option.madeBy > 0
+	case excused:
+		t.verdict.Excused[reason][t.instance.IP] = true
+	default:
+		t.report(s, held, final)
+	}
+	t.wrong = !allowed && !excused
+}
+
+// match returns the oldest state that explains what the consumer held.
+func (t *trail) match(s Sighting, held *Values, final bool) (option, bool) {
+	for _, o := range t.options {
+		ended := o.endedBy != 0 && (final || o.endedBy <= t.reached)
+		if !ended && t.shows(held, o.shown) && t.current(o.Span, s) {
+			return o, true
+		}
+	}
+	return option{}, false
+}
+
+func (t *trail) excuse(s Sighting, held *Values) (Reason, bool) {
+	for _, e := range t.instance.Excuses {
+		fits := held == nil && e.Version == "" ||
+			held != nil && e.Version != "" && (t.consumer.AddressesOnly || held.Metadata[VersionKey] == e.Version)
+		if fits && t.current(e.Span, s) {
+			return e.Reason, true
+		}
+	}
+	return "", false
+}
+
+func (t *trail) shows(held, want *Values) bool {
+	if held == nil || want == nil {
+		return held == want
+	}
+	return t.consumer.AddressesOnly || held.equal(*want)
+}
+
+// current reports whether the consumer may hold, at the time of s, what was true during valid.
+func (t *trail) current(valid Span, s Sighting) bool {
+	return !s.To.Before(valid.From) && !s.From.After(t.consumer.due(valid.To))
+}
+
+func (t *trail) report(s Sighting, held *Values, final bool) {
+	fault := Stale
+	switch {
+	case held == nil && t.wasListed:
+		fault = Missing
+	case held != nil && t.wasGone:
+		fault = Returned
+	}
+	findings := &t.verdict.Findings
+	if !t.wrong || (*findings)[len(*findings)-1].Fault != fault {
+		*findings = append(*findings, Finding{Span: s.Span, Fault: fault, Consumer: t.consumer.Name,
+			Service: t.instance.Service, IP: t.instance.IP, Held: held})
+	}
+	last := &(*findings)[len(*findings)-1]
+	last.To, last.Final = s.To, final
+}

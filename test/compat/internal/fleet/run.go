@@ -1,0 +1,140 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
+)
+
+const (
+	// quietFor is the least time from the last episode to the verdict. With the episode's rest it outlasts
+	// the session TTL, so that an instance which lives only on a lost session's grace shows.
+	quietFor = 28 * time.Second
+	// convergeWithin is how long the last lists may take to become exact. Python's redo timer sets it.
+	convergeWithin = 50 * time.Second
+)
+
+// history is all that a run observed.
+type history struct {
+	Start, End time.Time
+	Plan       plan.Plan
+	Nodes      []string // their ids, by the numbers used here
+	Faults     []faultEntry
+	Links      map[string][]gate.Link // by client
+	Instances  []judge.Instance
+	Consumers  []judge.Consumer
+}
+
+// fleet is one run.
+type fleet struct {
+	settings
+	start     time.Time
+	plan      plan.Plan
+	world     *world
+	log       *faultLog
+	providers *providers
+	consumers *consumers
+}
+
+// run carries out the plan of a seed. The history is nil if it failed before the first fault.
+func run(ctx context.Context, s settings, dir string) (*history, error) {
+	var sdks []plan.SDK
+	for _, k := range s.sdks {
+		sdks = append(sdks, plan.SDK{Name: k.name, Heartbeats: k.heartbeats})
+	}
+	f := &fleet{settings: s, start: time.Now(), plan: plan.New(s.seed, sdks), world: &world{}, log: &faultLog{}, consumers: &consumers{}}
+	defer f.world.close()
+	if err := f.world.start(ctx, s, dir); err != nil {
+		return nil, err
+	}
+	ctx, fail := context.WithCancelCause(ctx)
+	f.providers = newProviders(f.world, f.plan, f.log, fail)
+	defer f.consumers.wait()
+	defer f.providers.close()
+	defer fail(nil)
+	if err := f.setUp(ctx, fail); err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	err := f.episodes(ctx)
+	if err == nil {
+		err = f.lastSteps(ctx)
+	}
+	if err != nil {
+		return f.history(), cmp.Or(context.Cause(ctx), err)
+	}
+	return f.converge(ctx), context.Cause(ctx)
+}
+
+func (f *fleet) setUp(ctx context.Context, fail context.CancelCauseFunc) error {
+	if err := f.providers.open(ctx, f.sdks, plan.Steady, plan.Flaky, plan.Leaver); err != nil {
+		return err
+	}
+	f.providers.schedule(ctx, f.plan.Setup)
+	f.providers.wait()
+	err := f.consumers.start(ctx, f.world, f.plan, f.sdks, f.log, fail)
+	f.world.release()
+	sleep(ctx, sampleEvery) // the pushes that follow the subscriptions arrive before the first fault
+	return err
+}
+
+func (f *fleet) episodes(ctx context.Context) error {
+	j := &injector{world: f.world, log: f.log, pollers: f.consumers.pollers(),
+		cuts: slices.Concat(f.consumers.gates(), f.providers.gates(plan.Flaky))}
+	for _, e := range f.plan.Episodes {
+		node, err := j.target(e)
+		if err != nil {
+			return err
+		}
+		what := string(e.Fault)
+		if e.Fault.HasTarget() {
+			what += ", " + f.world.nodes[node].ID
+		}
+		fmt.Printf("      %5.1f s  %s (%.1f s), %d calls\n", time.Since(f.start).Seconds(), what, e.Hold.Seconds(), len(e.Steps))
+		f.providers.schedule(ctx, e.Steps)
+		if err := j.inject(ctx, e, node); err != nil {
+			return fmt.Errorf("%s: %w", what, err)
+		}
+	}
+	return nil
+}
+
+// lastSteps lets the doomed hosts die, finishes all calls and waits out the quiet time.
+func (f *fleet) lastSteps(ctx context.Context) error {
+	start := time.Now()
+	if err := f.providers.open(ctx, f.sdks, plan.Doomed); err != nil {
+		return err
+	}
+	f.providers.schedule(ctx, slices.Concat(f.plan.LastSetup, f.plan.Deaths))
+	f.providers.wait()
+	sleep(ctx, time.Until(start.Add(quietFor)))
+	return nil
+}
+
+// converge returns the history as soon as every consumer's last list is exact, or the time is up.
+func (f *fleet) converge(ctx context.Context) *history {
+	for end := time.Now().Add(convergeWithin - quietFor); ; {
+		h := f.history()
+		exact := !slices.ContainsFunc(judge.Judge(h.Instances, h.Consumers).Findings, func(f judge.Finding) bool { return f.Final })
+		if exact || time.Now().After(end) || !sleep(ctx, sampleEvery) {
+			return h
+		}
+	}
+}
+
+func (f *fleet) history() *history {
+	h := &history{Start: f.start, Plan: f.plan, Consumers: f.consumers.views(), Instances: f.providers.histories(),
+		Links: f.providers.links(), Faults: f.log.all(), End: time.Now()}
+	for _, s := range f.consumers.subscribers {
+		h.Links[s.sdk.name+"-consumer"] = s.gate.Links()
+	}
+	for _, n := range f.world.nodes {
+		h.Nodes = append(h.Nodes, n.ID)
+	}
+	return h
+}

@@ -225,7 +225,7 @@ func (f *fake) applyService(c command.Command) *registry.Error {
 		if f.state.Service(c.Key) != nil {
 			return registry.ErrServiceExists
 		}
-		f.edit(c.Key, func(d *registry.Draft) { d.SetSpec(c.Spec); d.SetManual() })
+		f.edit(c.Key, func(d *registry.Draft) { d.SetSpec(c.Spec); d.SetManual(); d.Service().Ephemeral = c.Ephemeral })
 	case command.ServiceUpdate:
 		if f.state.Service(c.Key) == nil {
 			return registry.ErrServiceNotFound

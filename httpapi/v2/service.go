@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
@@ -45,7 +46,7 @@ func serviceForm(r *request.Context) (spec registry.ServiceSpec, err error) {
 			return spec, err
 		}
 	}
-	if _, err = r.Flag("ephemeral", false); err != nil { // a service has no kind here
+	if _, err = r.BoundFlag("ephemeral"); err != nil { // only Create uses it
 		return spec, err
 	}
 	if spec.Metadata, err = ReadMetadata(r); err != nil {
@@ -63,7 +64,8 @@ func (h *Services) Create(r *request.Context, key registry.ServiceKey) error {
 	if err != nil {
 		return err
 	}
-	err = envelope.Commit(r, h.Writer, command.ServiceCreate{Key: key, Spec: spec})
+	ephemeral, _ := r.BoundFlag("ephemeral") // checked with the form
+	err = envelope.Commit(r, h.Writer, command.ServiceCreate{Key: key, Spec: spec, Ephemeral: ephemeral})
 	if errors.Is(err, registry.ErrServiceExists) {
 		return envelope.Failure(http.StatusBadRequest, envelope.CodeServiceExists,
 			"specified service "+key.Grouped+" already exists!")
@@ -99,8 +101,16 @@ func noService(key registry.ServiceKey, err error) error {
 	return err
 }
 
-// service is GET /service. Nacos 2 gives a service one kind; here it is ephemeral
-// unless it was made by hand and holds no ephemeral instance.
+// IsEphemeral derives the one kind that Nacos gives a service: that of its instances or, without
+// any, the kind that it was created with. A service that a registration created is ephemeral.
+func IsEphemeral(s *registry.Service) bool {
+	if s.Len() == 0 {
+		return !s.Manual || s.Ephemeral
+	}
+	return slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Ephemeral })
+}
+
+// service is GET /service.
 func (h *Services) service(r *request.Context) error {
 	key, err := serviceOf(r, envelope.Unbound("serviceName"))
 	if err != nil {
@@ -109,10 +119,6 @@ func (h *Services) service(r *request.Context) error {
 	service := h.Reader.Service(key)
 	if service == nil {
 		return NoService(key)
-	}
-	ephemeral := !service.Manual
-	for _, in := range service.Instances() {
-		ephemeral = ephemeral || in.Ephemeral
 	}
 	b := encode.AppendString(append(envelope.Begin(r), `{"namespace":`...), key.Namespace)
 	b = encode.AppendString(append(b, `,"serviceName":`...), key.Name())
@@ -131,7 +137,7 @@ func (h *Services) service(r *request.Context) error {
 	b = encode.AppendMetadata(append(b, `},"metadata":`...), service.Metadata)
 	b = encode.AppendFloat(append(b, `,"protectThreshold":`...), service.ProtectThreshold)
 	b = appendSelectorV2(append(b, `,"selector":`...), service.Selector)
-	b = encode.AppendBool(append(b, `,"ephemeral":`...), ephemeral)
+	b = encode.AppendBool(append(b, `,"ephemeral":`...), IsEphemeral(service))
 	return r.JSON(append(b, "}}"...))
 }
 

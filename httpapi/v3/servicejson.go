@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -120,20 +121,11 @@ func withSettings(s *registry.Service) serviceDetail {
 	d := detailOf(s, func(d *clusterDetail, c registry.Cluster) {
 		d.Name, d.Checker, d.Metadata = &c.Name, new(encode.Checker(c.Checker)), new(encode.Metadata(c.Metadata))
 	})
-	d.Namespace, d.Ephemeral = &s.Key.Namespace, new(isEphemeral(s))
+	d.Namespace, d.Ephemeral = &s.Key.Namespace, new(v2.IsEphemeral(s))
 	d.Selector = &selector{Type: registry.SelectorNone, Context: "NONE"}
 	if s.Selector.Type == registry.SelectorLabel {
 		labels, _ := encode.SelectorLabels(s.Selector.Expression) // parsed before it was stored
 		d.Selector = &selector{registry.SelectorLabel, s.Selector.Expression, labels, "CMDB"}
 	}
 	return d
-}
-
-// isEphemeral derives the kind that Nacos stores with a service: that of its instances or,
-// without any, persistent when it was created by hand.
-func isEphemeral(s *registry.Service) bool {
-	if s.Len() == 0 {
-		return !s.Manual
-	}
-	return slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Ephemeral })
 }

@@ -174,7 +174,7 @@ func ByMetadata(key string, values ...string) Selector {
 // ByNetwork selects instances whose IP address is in the network. A host name never matches.
 func ByNetwork(network netip.Prefix) Selector {
 	return func(i *Instance) bool {
-		ip, err := netip.ParseAddr(i.IP)
+		ip, err := netip.ParseAddr(naming.Host(i.IP))
 		return err == nil && network.Contains(ip.Unmap())
 	}
 }

@@ -133,7 +133,7 @@ func (z *zone) header(name string, kind uint16) dns.RR_Header {
 
 // ipOf is false for an instance that registered with a host name.
 func ipOf(in *registry.Instance) (netip.Addr, bool) {
-	ip, err := netip.ParseAddr(strings.Trim(in.IP, "[]"))
+	ip, err := netip.ParseAddr(registry.BareIP(in.IP))
 	return ip.Unmap().WithZone(""), err == nil
 }
 

@@ -48,7 +48,7 @@ var groupings = []func(registry.InstanceKey) group{
 
 // networkOf is the /24 or /64 network of an address; a host name is its own.
 func networkOf(address string) string {
-	ip, err := netip.ParseAddr(address)
+	ip, err := netip.ParseAddr(registry.BareIP(address))
 	if err != nil {
 		return address
 	}

@@ -113,7 +113,7 @@ func TestStorm_SpreadOverTheClusterHoldsEverything(t *testing.T) {
 func TestStorm_NetworksAndNames(t *testing.T) {
 	for address, want := range map[string]string{
 		"10.1.2.3": "10.1.2.0/24", "::ffff:10.1.2.3": "10.1.2.0/24", "2001:db8:1:2:3::4": "2001:db8:1:2::/64",
-		"fe80::1%eth0": "fe80::/64", "db-1.example": "db-1.example",
+		"fe80::1%eth0": "fe80::/64", "[2001:db8::1]": "2001:db8::/64", "db-1.example": "db-1.example",
 	} {
 		if got := networkOf(address); got != want {
 			t.Errorf("%s is in %s, want %s", address, got, want)

@@ -37,7 +37,7 @@ func newTarget(service *registry.Service, in *registry.Instance) *target {
 	}
 	return &target{
 		key: in.Address.In(service.Key), generation: in.Generation,
-		address:  net.JoinHostPort(in.IP, strconv.Itoa(int(port))),
+		address:  net.JoinHostPort(registry.BareIP(in.IP), strconv.Itoa(int(port))),
 		settings: cluster.Checker,
 	}
 }

@@ -88,7 +88,7 @@ func noValue() any { return nil }
 
 // addressText is "host:port cluster", with an IPv6 host in brackets.
 func addressText(a registry.Address) string {
-	return net.JoinHostPort(strings.Trim(a.IP, "[]"), strconv.Itoa(int(a.Port))) + " " + a.Cluster
+	return net.JoinHostPort(registry.BareIP(a.IP), strconv.Itoa(int(a.Port))) + " " + a.Cluster
 }
 
 func (w *Recorder) instance(action string, key registry.InstanceKey) subject {

@@ -55,7 +55,7 @@ func Subscriber(r *request.Context, key registry.ServiceKey, clusters string, na
 func pushTarget(r *request.Context, param string) (ip netip.Addr, named, found bool) {
 	peer, err := netip.ParseAddrPort(r.Gin.Request.RemoteAddr)
 	from := peer.Addr().Unmap()
-	if ip, err := netip.ParseAddr(r.Optional(param, "")); err == nil && single(ip) {
+	if ip, err := netip.ParseAddr(registry.BareIP(r.Optional(param, ""))); err == nil && single(ip) {
 		return ip.Unmap(), ip.Unmap() != from, true
 	}
 	return from, false, err == nil

@@ -71,9 +71,12 @@ type InstanceFilter struct {
 }
 
 func (f *InstanceFilter) matches(in *registry.Instance) bool {
-	return fits(f.Cluster, in.Cluster) && fits(f.IP, in.IP) && fits(f.Port, in.Port) && fits(f.Owner, view.Owner(in)) &&
+	return fits(f.Cluster, in.Cluster) && fitsIP(f.IP, in.IP) && fits(f.Port, in.Port) && fits(f.Owner, view.Owner(in)) &&
 		hasMetadata(in.Metadata, f.Metadata) && hasHealth(in, f.Health) && hasClient(in, f.Client)
 }
+
+// fitsIP is fits for addresses, with or without brackets on either side.
+func fitsIP(want, have string) bool { return fits(registry.BareIP(want), registry.BareIP(have)) }
 
 // placed is an instance with the key of its service.
 type placed struct {

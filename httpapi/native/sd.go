@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // labelPrefix marks labels that Prometheus drops after relabeling.
@@ -28,7 +29,7 @@ func (h instances) targets(c *rest.Call, f *InstanceFilter) iter.Seq[apiv1.Targe
 }
 
 func targetOf(p placed) apiv1.TargetGroup {
-	ip, port := strings.Trim(p.IP, "[]"), strconv.Itoa(int(p.Port))
+	ip, port := registry.BareIP(p.IP), strconv.Itoa(int(p.Port))
 	labels := map[string]string{
 		labelPrefix + "namespace": p.service.Namespace,
 		labelPrefix + "group":     p.service.Group(),

@@ -42,7 +42,7 @@ type serviceQuery struct {
 
 func (q *serviceQuery) matches(s *registry.Service) bool {
 	return (q.Health == "" || q.Health == healthOf(s)) && carries(s, q.Metadata) && (q.Q == "" || found(s, q.Q)) &&
-		(q.IP == "" || slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.IP == q.IP }))
+		(q.IP == "" || slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return fitsIP(q.IP, in.IP) }))
 }
 
 // found is the free-text search. It ignores the default group, whose name would match most services.

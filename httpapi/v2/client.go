@@ -122,7 +122,7 @@ func (h *Clients) publishers(r *request.Context, key registry.ServiceKey) error 
 	}
 	ip, port := r.Optional("ip", ""), r.Optional("port", "")
 	found := h.PublishersOf(key, func(in *registry.Instance) bool {
-		return in.IP == ip && strconv.Itoa(int(in.Port)) == port && in.Ephemeral == ephemeral
+		return registry.BareIP(in.IP) == registry.BareIP(ip) && strconv.Itoa(int(in.Port)) == port && in.Ephemeral == ephemeral
 	})
 	return envelope.Rows(r, found, func(in *registry.Instance) publisher {
 		return publisher{in.IP, in.Port, in.Cluster, clients.PublisherID(in)}

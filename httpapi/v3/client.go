@@ -109,7 +109,7 @@ func showSubscribed(c clients.Client) any {
 // matches applies the optional filters `ip` and `port`.
 func matches(r *request.Context, ip string, port uint16) bool {
 	wanted, _ := r.Number("port", int(port)) // checked before the handler
-	return r.Optional("ip", ip) == ip && wanted == int(port)
+	return registry.BareIP(r.Optional("ip", ip)) == registry.BareIP(ip) && wanted == int(port)
 }
 
 func (h *Clients) publishers(r *request.Context, key registry.ServiceKey) error {

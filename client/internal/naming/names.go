@@ -81,5 +81,11 @@ func (k Key) service() ServiceName { return ServiceName{k.Group, k.Service} }
 
 // String is "group@@service/cluster/ip:port", for messages.
 func (k Key) String() string {
-	return k.service().String() + "/" + cmp.Or(k.Cluster, DefaultCluster) + "/" + net.JoinHostPort(k.IP, strconv.Itoa(k.Port))
+	return k.service().String() + "/" + cmp.Or(k.Cluster, DefaultCluster) + "/" + HostPort(k.IP, k.Port)
 }
+
+// Host is an instance's IP without the brackets in which some clients register an IPv6 address.
+func Host(ip string) string { return strings.TrimSuffix(strings.TrimPrefix(ip, "["), "]") }
+
+// HostPort is "ip:port", with one pair of brackets round an IPv6 address.
+func HostPort(ip string, port int) string { return net.JoinHostPort(Host(ip), strconv.Itoa(port)) }

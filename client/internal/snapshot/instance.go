@@ -3,8 +3,6 @@ package snapshot
 import (
 	"cmp"
 	"maps"
-	"net"
-	"strconv"
 
 	"github.com/rollcall-io/rollcall/client/internal/naming"
 )
@@ -15,7 +13,7 @@ import (
 type Instance struct {
 	Service   naming.ServiceName // with its group
 	Cluster   string             // never empty
-	IP        string             // or a host name
+	IP        string             // or a host name, as registered: IPv6 may be in brackets; dial Addr
 	Port      int
 	Weight    float64           // its share of traffic; 0 for none
 	Healthy   bool              // as the server sees it, by beats or probes
@@ -30,7 +28,7 @@ type Instance struct {
 // Addr is "ip:port", with brackets round an IPv6 address.
 func (i *Instance) Addr() string {
 	if i.addr == "" { // not from a list
-		return net.JoinHostPort(i.IP, strconv.Itoa(i.Port))
+		return naming.HostPort(i.IP, i.Port)
 	}
 	return i.addr
 }

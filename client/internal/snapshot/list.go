@@ -3,9 +3,7 @@ package snapshot
 import (
 	"cmp"
 	"encoding/json"
-	"net"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/rollcall-io/rollcall/client/internal/naming"
@@ -61,7 +59,7 @@ func (l List) Instances(name naming.ServiceName) []*Instance {
 			Service: name, Cluster: cmp.Or(h.ClusterName, naming.DefaultCluster), IP: h.IP, Port: h.Port, Weight: h.Weight,
 			Healthy: h.Healthy, Enabled: h.Enabled, Ephemeral: h.Ephemeral, Metadata: orEmpty(h.Metadata),
 		}
-		i.addr = net.JoinHostPort(i.IP, strconv.Itoa(i.Port))
+		i.addr = naming.HostPort(i.IP, i.Port)
 		i.hash = Hash(i.Cluster + "/" + i.addr)
 		all = append(all, i)
 	}

@@ -123,7 +123,7 @@ func (h *Catalog) catalogMatches(r *request.Context) ([]*registry.Service, error
 // hasInstance tells whether the service has an instance with the ip, or `ip:port`.
 func hasInstance(service *registry.Service, address string) bool {
 	for _, in := range service.Instances() {
-		if in.IP == address || in.IP+":"+strconv.Itoa(int(in.Port)) == address {
+		if registry.BareIP(in.IP) == registry.BareIP(address) || in.IP+":"+strconv.Itoa(int(in.Port)) == address {
 			return true
 		}
 	}

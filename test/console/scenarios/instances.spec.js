@@ -25,6 +25,13 @@ test('log in, find a service, drain an instance, see a real client lose it, undo
   await client.close();
 });
 
+test('an IPv6 address has one pair of brackets, however it was registered', async ({ ui, cluster }) => {
+  await cluster.register({ service: 'six', ip: '[::1]', port: 80 });
+  await cluster.register({ service: 'six', ip: '::1', port: 81 });
+  await ui.open('/service?service=six');
+  for (const port of [80, 81]) await expect(ui.row(`[::1]:${port}`).first()).toBeVisible();
+});
+
 test('a bad weight and a missing reason are refused', async ({ ui, cluster }) => {
   const key = { service: 'weights', ip: '10.0.1.1', port: 8080 };
   await cluster.register(key);

@@ -125,6 +125,7 @@ func remaining(until time.Time) string {
 // matches it.
 func findInstance(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (apiv1.Instance, error) {
 	found, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.InstanceQuery(key))
+	found = preferSpelling(found, key.IP, func(in apiv1.Instance) string { return in.IP })
 	switch {
 	case err != nil:
 		return apiv1.Instance{}, err
@@ -134,6 +135,15 @@ func findInstance(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (a
 		return apiv1.Instance{}, ambiguous(key, len(found))
 	}
 	return found[0], nil
+}
+
+// preferSpelling keeps the items whose IP is spelled as ip, if there are any. A search finds an
+// IPv6 address with and without brackets, and the two spellings can be two instances.
+func preferSpelling[T any](found []T, ip string, ipOf func(T) string) []T {
+	if exact := slices.DeleteFunc(slices.Clone(found), func(item T) bool { return ipOf(item) != ip }); len(exact) > 0 {
+		return exact
+	}
+	return found
 }
 
 func ambiguous(key apiv1.InstanceKey, matches int) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 func newOverrides() *cobra.Command {
@@ -178,8 +179,10 @@ func undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, remove fun
 	}
 	found, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
 	found = slices.DeleteFunc(found, func(o apiv1.Override) bool {
-		return o.IP != key.IP || o.Port != cmp.Or(key.Port, o.Port) || o.Cluster != cmp.Or(key.Cluster, o.Cluster)
+		return registry.BareIP(o.IP) != registry.BareIP(key.IP) || o.Port != cmp.Or(key.Port, o.Port) ||
+			o.Cluster != cmp.Or(key.Cluster, o.Cluster)
 	})
+	found = preferSpelling(found, key.IP, func(o apiv1.Override) string { return o.IP })
 	switch {
 	case err != nil:
 		return err

@@ -88,7 +88,7 @@ func serviceOf(s *cli.Session, args []string) (key apiv1.ServiceKey) {
 
 // parseAddress reads IP or IP:PORT; an IPv6 address with a port needs brackets.
 func parseAddress(text string) (ip string, port uint16, err error) {
-	if _, err := netip.ParseAddr(text); err == nil || !strings.Contains(text, ":") {
+	if _, err := netip.ParseAddr(registry.BareIP(text)); err == nil || !strings.Contains(text, ":") {
 		return text, 0, nil
 	}
 	ip, digits, err := net.SplitHostPort(text)
@@ -103,7 +103,7 @@ func address(ip string, port uint16) string {
 	if port == 0 {
 		return ip
 	}
-	return net.JoinHostPort(ip, strconv.Itoa(int(port)))
+	return net.JoinHostPort(registry.BareIP(ip), strconv.Itoa(int(port)))
 }
 
 // serviceName spells a service as the SERVICE argument does.

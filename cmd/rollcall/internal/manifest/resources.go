@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // resource is the unit of comparison: something that one request writes.
@@ -79,7 +80,7 @@ func (m *manifest) resources(l *live) (all []resource) {
 func serviceName(k apiv1.ServiceKey) string { return k.Namespace + "/" + k.Group + "@@" + k.Service }
 
 func instanceName(k apiv1.InstanceKey) string {
-	return serviceName(k.ServiceKey) + " " + net.JoinHostPort(k.IP, strconv.Itoa(int(k.Port))) + " " + k.Cluster
+	return serviceName(k.ServiceKey) + " " + net.JoinHostPort(registry.BareIP(k.IP), strconv.Itoa(int(k.Port))) + " " + k.Cluster
 }
 
 func (s service) resources() []resource {

@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 const sourceHelp = `
@@ -122,4 +123,6 @@ func (p *problems) update(s *cli.Session, now map[string]error) {
 	*p = now
 }
 
-func address(k apiv1.InstanceKey) string { return net.JoinHostPort(k.IP, strconv.Itoa(int(k.Port))) }
+func address(k apiv1.InstanceKey) string {
+	return net.JoinHostPort(registry.BareIP(k.IP), strconv.Itoa(int(k.Port)))
+}

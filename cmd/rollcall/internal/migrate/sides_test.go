@@ -46,18 +46,24 @@ type side struct {
 }
 
 // startNode starts a cluster of one, which has no elections. Tests also use it as their Nacos.
-func startNode(t *testing.T) (side, *cluster.Member) {
+func startNode(t *testing.T, tweaks ...func(*server.Options)) (side, *cluster.Member) {
 	gin.SetMode(gin.ReleaseMode)
-	c := cluster.Start(t, 1, func(o *server.Options) { o.EmptyServiceTTL = 0 })
+	c := cluster.Start(t, 1, func(o *server.Options) {
+		o.EmptyServiceTTL = 0
+		for _, tweak := range tweaks {
+			tweak(o)
+		}
+	})
 	m := c.Members()[0]
 	c.Until("all features", func() bool { return m.Node.State().FeatureLevel() == codec.Level })
 	c.Until("a cluster id", func() bool { return m.Node.Raft().Status().ClusterID != "" })
 	return side{t: t, base: m.HTTP, grpc: m.Node.GRPC().Addr().String(), client: c.Client(wait.Patience)}, m
 }
 
-func startPair(t *testing.T) (theirs, ours side) {
+// startPair applies the tweaks to ours.
+func startPair(t *testing.T, tweaks ...func(*server.Options)) (theirs, ours side) {
 	theirs, first := startNode(t)
-	ours, _ = startNode(t)
+	ours, _ = startNode(t, tweaks...)
 	t.Cleanup(func() { // before the leak check of the second cluster
 		theirs.client.CloseIdleConnections()
 		first.Stop()

@@ -22,7 +22,7 @@ export function parseDuration(text = ''): number {
 }
 
 export const formatAddress = ({ ip, port }: { ip: string; port: number }) =>
-  ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+  ip.includes(':') && !ip.startsWith('[') ? `[${ip}]:${port}` : `${ip}:${port}`;
 
 /** Spells out direction controls, with which one name could pose as another. */
 export const revealControls = (text: string) =>

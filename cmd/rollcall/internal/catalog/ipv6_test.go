@@ -1,0 +1,40 @@
+package catalog
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func TestCommands_FindAnInstanceThatRegisteredInBrackets(t *testing.T) {
+	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		expect := func(line, want string) {
+			s.T.Helper()
+			if out := s.Must(line); !strings.Contains(out, want) || strings.Contains(out, "[[") {
+				s.T.Errorf("%s: want %q in\n%s", line, want, out)
+			}
+		}
+		c.Members()[0].Must(s.T, http.MethodPost, "/instance",
+			"serviceName=six&ip=%5B::1%5D&port=80&metadata=preserved.heart.beat.timeout%3D600000,preserved.ip.delete.timeout%3D900000")
+		c.Sync()
+		expect("instances six", "[::1]:80")
+		expect("instances six --ip ::1", "[::1]:80")
+		expect("events six", "[::1]:80")
+		for _, address := range []string{"[::1]:80", "[::1]", "::1"} {
+			expect("drain six --yes "+address, "[::1]:80")
+			expect("overrides", "[::1]:80")
+			s.Must("drain six --undo " + address)
+			expect("overrides -o json", "[]")
+		}
+
+		// The other spelling is another instance. The one that is spelled as the argument goes first.
+		s.Must("register six [::1]:80" + lasting)
+		s.Must("deregister six [::1]:80")
+		expect("instances six -o json", `"ip": "[::1]"`)
+		s.Must("deregister six [::1]:80")
+		expect("instances six -o json", "[]")
+	})
+}

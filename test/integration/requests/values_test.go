@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -66,10 +67,11 @@ func TestPorts_OneRuleInEveryCall(t *testing.T) {
 // #9234; nacos-group/nacos-examples #38).
 func TestAddresses_OneRuleInEveryCall(t *testing.T) {
 	c := cluster.StartCalm(t, 3, nil)
+	c.Until("the feature level of brackets", func() bool { return c.Leader().Node.State().FeatureLevel() >= command.LevelClaims })
 	for name, n := range throughBoth(c) {
 		for ip, want := range map[string]int{
 			"2001:db8::1": 200, "::ffff:10.1.0.1": 200, "::": 200, "fe80::1%eth0": 200, "host-a.internal": 200, "10.1.0.1": 200,
-			"[2001:db8::1]": 400, "2001:db8::1::2": 400, "999.1.1.1": 400, "1.2.3": 400, "10.1.0.1:8080": 400, "0x0a010001": 400,
+			"[2001:db8::1]": 200, "[10.1.0.1]": 400, "2001:db8::1::2": 400, "999.1.1.1": 400, "1.2.3": 400, "10.1.0.1:8080": 400, "0x0a010001": 400,
 			"a b": 400, strings.Repeat("h", 300): 400, "": 400,
 		} {
 			for call, a := range sendAll(t, n, "ip."+name, ip, "8080") {

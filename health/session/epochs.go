@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -19,17 +20,16 @@ const (
 )
 
 // closeOtherEpochs closes the sessions of this node's other starts once the node was ready
-// for the TTL, and is tried until none is left. Without any there is no log entry. Not
-// earlier: Nacos' Python clients publish again up to half a minute after their connection
-// broke. The leader mostly comes first; this is for starts whose time begins anew because
-// leaders change.
+// for the TTL and any extra grace of theirs, and is tried until none is left. Without any there
+// is no log entry. The leader mostly comes first; this is for starts whose time begins anew
+// because leaders change.
 func (m *Manager) closeOtherEpochs(ctx context.Context) {
 	for !m.opts.Ready() {
 		if !clock.Sleep(ctx, readyPoll) {
 			return
 		}
 	}
-	if !clock.Sleep(ctx, m.opts.TTL) {
+	if !clock.Sleep(ctx, m.opts.TTL) || !clock.Sleep(ctx, m.graceOfOtherEpochs()) {
 		return
 	}
 	failing := false
@@ -50,8 +50,20 @@ func (m *Manager) closeOtherEpochs(ctx context.Context) {
 	}
 }
 
-func (m *Manager) hasOtherEpochs() bool {
-	return slices.ContainsFunc(m.opts.State.SessionNodes(), func(n registry.SessionNode) bool {
-		return n.Node == m.opts.Node && n.Epoch != m.opts.Epoch
+func (m *Manager) hasOtherEpochs() bool { return len(m.otherEpochs()) > 0 }
+
+func (m *Manager) otherEpochs() []registry.SessionNode {
+	return slices.DeleteFunc(slices.Clone(m.opts.State.SessionNodes()), func(n registry.SessionNode) bool {
+		return n.Node != m.opts.Node || n.Epoch == m.opts.Epoch
 	})
+}
+
+// graceOfOtherEpochs is the longest extra grace among the sessions of this node's other starts.
+func (m *Manager) graceOfOtherEpochs() (longest time.Duration) {
+	for _, n := range m.otherEpochs() {
+		for _, ref := range m.opts.State.SessionsOf(n.Node, n.Epoch, math.MaxInt) {
+			longest = max(longest, extraGrace(m.opts.State, ref.ID))
+		}
+	}
+	return longest
 }

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -23,6 +24,7 @@ type term struct {
 	clock    *lease.Clock
 	table    *table
 	proposer *propose.Proposer
+	judge    *judge // the close loop's own
 	due      chan due
 }
 
@@ -36,6 +38,7 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 		table:    newTable(m.opts, clock, m.notes.restored(number, m.opts.Now())),
 		proposer: propose.New(m.opts.Cluster, number, m.log, m.metrics.unknown.Inc),
 	}
+	t.judge = &judge{state: m.opts.State, table: t.table}
 	t.table.scan(m.opts.State.SessionNodes())
 	m.term.Store(t)
 	var group errgroup.Group
@@ -59,7 +62,10 @@ func (t *term) scanLoop(ctx context.Context) {
 func (t *term) scan() {
 	d := t.table.scan(t.opts.State.SessionNodes())
 	t.metrics.setAges(t.table.ages())
-	if len(d.lost)+len(d.excepted)+len(d.silent)+len(d.disconnected) == 0 {
+	if open, supported := challenges(t.opts.State); supported {
+		d.challenges, d.silent, d.disconnected = open, nil, nil
+	}
+	if len(d.lost)+len(d.excepted)+len(d.silent)+len(d.disconnected)+len(d.challenges) == 0 {
 		return
 	}
 	select {
@@ -86,6 +92,9 @@ func (t *term) closeLoop(ctx context.Context) {
 }
 
 func (t *term) close(ctx context.Context, d due) error {
+	if err := t.resolve(ctx, d); err != nil {
+		return err
+	}
 	for _, key := range d.lost {
 		if err := t.closeLost(ctx, key, d.at); err != nil {
 			return err
@@ -101,7 +110,8 @@ func (t *term) close(ctx context.Context, d due) error {
 	return t.closeSuperseded(ctx, d)
 }
 
-// closeLost closes all sessions of a silent start, batch by batch. Leadership is proven after a
+// closeLost closes the sessions of a silent start that have no grace left, batch by batch.
+// Leadership is proven after a
 // batch was collected, and the silence read again.
 func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error {
 	closed := 0
@@ -110,11 +120,11 @@ func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error
 			t.log.Warn("node is lost: its sessions are closed", "node", key.node, "epoch", key.epoch, "sessions", closed)
 		}
 	}()
-	for {
-		items := t.opts.State.SessionsOf(key.node, key.epoch, registry.MaxSessionClose)
-		if len(items) == 0 {
-			return nil
-		}
+	late := t.table.pastTTL(key, at)
+	expired := slices.DeleteFunc(t.opts.State.SessionsOf(key.node, key.epoch, math.MaxInt), func(r registry.SessionRef) bool {
+		return extraGrace(t.opts.State, r.ID) > late
+	})
+	for items := range slices.Chunk(expired, registry.MaxSessionClose) {
 		if err := t.proposer.Verify(ctx); err != nil {
 			return err
 		}
@@ -123,16 +133,20 @@ func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error
 		}
 		n, err := t.propose(ctx, items, true)
 		t.metrics.lost.Add(float64(n))
-		if closed += n; err != nil || n == 0 {
-			return err // none closed: all published meanwhile; the next scan looks again
+		if closed += n; err != nil {
+			return err
 		}
 	}
+	return nil // for those that published meanwhile the next scan looks again
 }
 
 // closeExcepted closes sessions that their node has excepted for longer than the TTL.
 func (t *term) closeExcepted(ctx context.Context, key start, ids []string, at time.Duration) error {
 	items := make([]registry.SessionRef, 0, len(ids))
 	for _, id := range ids {
+		if extra := extraGrace(t.opts.State, id); extra > 0 && len(t.table.overdue(key, []string{id}, at-extra)) == 0 {
+			continue
+		}
 		if s, found := t.opts.State.Session(id); found && s.Node == key.node && s.Epoch == key.epoch {
 			items = append(items, registry.SessionRef{ID: id, Published: s.Published})
 		}

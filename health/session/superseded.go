@@ -9,7 +9,8 @@ import (
 
 // superseded returns sessions that have probably lost their connection and whose client has
 // published everything again over a new one. Left to its TTL, such a session would bring its
-// instances back when the client deregisters or dies. Closing it changes no list.
+// instances back when the client deregisters or dies. Closing it changes no list. From
+// command.LevelClaims on, challenges do this work.
 func (t *term) superseded(d due) (items []registry.SessionRef) {
 	ids := d.disconnected
 	for _, key := range d.silent {

@@ -28,6 +28,8 @@ type entry struct {
 	// renewed tells whether it was renewed in this term; until then graceUsed counts.
 	renewed   bool
 	graceUsed time.Duration
+	// renewals counts those of this term.
+	renewals uint64
 	// sessions is how many the state showed at the last scan.
 	sessions int
 	// excepted is since when each exception is listed.
@@ -73,6 +75,7 @@ func (t *table) renew(r liveness.SessionRenewal) error {
 		t.entries[key] = e
 	}
 	e.seen, e.renewed = now, true
+	e.renewals++
 	excepted := make(map[string]time.Duration, len(r.Exceptions))
 	for _, id := range r.Exceptions {
 		since, listed := e.excepted[id]
@@ -93,6 +96,7 @@ type due struct {
 	// silent starts and disconnected sessions have time left, unless they are superseded.
 	silent       []start
 	disconnected []string
+	challenges   []registry.Challenge
 }
 
 // scan takes up what the state shows and returns what is due.
@@ -174,6 +178,29 @@ func (t *table) lost(key start, at time.Duration) bool {
 	defer t.mu.Unlock()
 	e := t.entries[key]
 	return e != nil && t.lostLocked(e, at)
+}
+
+// connection tells how often a start has renewed in this term, and whether the connection of one
+// of its sessions is gone at lease time at: the node reports so, or has stopped renewing.
+func (t *table) connection(key start, id string, at time.Duration) (renewals uint64, gone bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	e := t.entries[key]
+	if e == nil {
+		return 0, false
+	}
+	_, excepted := e.excepted[id]
+	return e.renewals, excepted || at-max(e.seen, t.began) > abandonedAfter
+}
+
+// pastTTL is by how much a start's time without a renewal exceeds the TTL at lease time at.
+func (t *table) pastTTL(key start, at time.Duration) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if e := t.entries[key]; e != nil {
+		return at - e.seen - t.ttl
+	}
+	return 0
 }
 
 // overdue is which of ids are still excepted and due at lease time at.

@@ -32,6 +32,8 @@ type world struct {
 	leader   string
 	nodes    map[string]*node
 	log      []logged
+	// challenges are open until a test removes them.
+	challenges []registry.Challenge
 	// verifying runs without the lock while leadership is proven; proposeErr refuses commands.
 	verifying  func()
 	proposeErr error

@@ -1,0 +1,20 @@
+package session
+
+import (
+	"strings"
+	"time"
+)
+
+// SlowReconnectGrace is added to the TTL for clients that take long to register again after they
+// lost their node. The Python SDK does so from a loop that runs every 30 s, and it may miss a turn
+// when its next node restarts too.
+const SlowReconnectGrace = time.Minute
+
+// extraGrace is how much longer than the TTL a session outlives the loss of its node.
+func extraGrace(state State, id string) time.Duration {
+	const python = "Nacos-Python-Client"
+	if s, found := state.Session(id); found && strings.HasPrefix(s.Agent, python) {
+		return SlowReconnectGrace
+	}
+	return 0
+}

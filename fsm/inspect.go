@@ -72,13 +72,15 @@ func (i Inspector) Activity() []timeline.Minute {
 func (i Inspector) Explain(q explain.Question) explain.Answer {
 	i.r.mu.RLock()
 	s := i.r.state
-	v := explain.View{Service: s.Reg.Service(q.Service), Overrides: s.Overrides.List(), All: i.services}
+	v := explain.View{Service: s.Reg.Service(q.Service), Overrides: s.Overrides.List(), Edits: s.Edits.List(), All: i.services}
 	v.Events = s.Timeline.Find(timeline.Query{Namespace: q.Service.Namespace, Grouped: q.Service.Grouped})
 	i.r.mu.RUnlock()
 	// A query takes an empty part of a key for "any".
 	v.Events = slices.DeleteFunc(v.Events, func(e *timeline.Event) bool { return e.Service != q.Service })
 	v.Overrides = table.SortOverrides(
 		slices.DeleteFunc(v.Overrides, func(o *registry.Override) bool { return o.Key.Service != q.Service }))
+	v.Edits = table.SortEdits(
+		slices.DeleteFunc(v.Edits, func(e *registry.InstanceEdit) bool { return e.Key.Service != q.Service }))
 	return explain.Explain(v, q)
 }
 

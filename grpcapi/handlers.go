@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -53,25 +54,45 @@ func (c *call) instance() (*payload.Payload, error) {
 	if err != nil {
 		return nil, err
 	}
-	var specs []registry.Spec
+	change := publish.Change{Service: key}
 	switch r.Type {
 	case message.Register:
 		if r.Instance == nil {
 			return nil, registry.Invalid("instance", "", "must be given")
 		}
-		spec, err := r.Instance.Spec(true, c.app())
+		spec, err := c.spec(key, r.Instance, true)
 		if err != nil {
 			return nil, err
 		}
-		specs = []registry.Spec{spec}
+		change.Specs = []registry.Spec{spec}
 	case message.Deregister:
+		change.Withdrawn = r.Instance.Addresses()
 	default:
 		return nil, badType(r.Type)
 	}
-	if err := c.sessions.Publish(c.ctx, c.conn.ID(), key, specs); err != nil {
+	if err := c.publish(change); err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil
+}
+
+// spec reads an instance of a request. An id beyond the limit is replaced by a generated one.
+func (c *call) spec(key registry.ServiceKey, in *message.Instance, ephemeral bool) (registry.Spec, error) {
+	if n := len(in.InstanceID); n > registry.MaxInstanceID {
+		c.opts.Logger.Warn("instanceId is too long; a generated id is listed instead",
+			"service", key.String(), "bytes", n, "limit", registry.MaxInstanceID, "connection", c.conn.ID())
+	}
+	return in.Spec(ephemeral, c.app())
+}
+
+// publish changes what the connection publishes in a service.
+func (c *call) publish(change publish.Change) error {
+	if len(change.Specs) > 0 {
+		if err := c.awaitBacklog(c.ctx); err != nil {
+			return err
+		}
+	}
+	return c.sessions.Submit(c.ctx, c.conn.ID(), change)
 }
 
 // writes decodes a request and asks whether the caller may write its service.
@@ -107,13 +128,17 @@ func (c *call) batch() (*payload.Payload, error) {
 	}
 	specs := make([]registry.Spec, 0, len(r.Instances))
 	for i := range r.Instances {
-		spec, err := r.Instances[i].Spec(true, c.app())
+		spec, err := c.spec(key, &r.Instances[i], true)
 		if err != nil {
 			return nil, err
 		}
 		specs = append(specs, spec)
 	}
-	if err := c.sessions.Publish(c.ctx, c.conn.ID(), key, distinct(specs)); err != nil {
+	if specs = distinct(specs); len(specs) < len(r.Instances) {
+		c.opts.Logger.Warn("a batch names an address more than once; only its last record is listed",
+			"service", key.String(), "dropped", len(r.Instances)-len(specs), "connection", c.conn.ID())
+	}
+	if err := c.publish(publish.Change{Service: key, Specs: specs, Batch: true}); err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil
@@ -139,7 +164,7 @@ func (c *call) persistent() (*payload.Payload, error) {
 	if r.Type == message.Deregister {
 		r.Instance.Weight, r.Instance.Metadata = message.Number{}, nil // they do not count
 	}
-	spec, err := r.Instance.Spec(false, c.app())
+	spec, err := c.spec(key, r.Instance, false)
 	if err != nil {
 		return nil, err
 	}

@@ -63,6 +63,9 @@ type Options struct {
 	AcceptRate     float64
 	// SetupWait is how long a call waits for its connection's stream.
 	SetupWait time.Duration
+	// PingTimeout is how long a client has to respond to an HTTP/2 ping; 0 means the default. See
+	// TolerateClientPause.
+	PingTimeout time.Duration
 	// DrainRate is how many connections are closed a second when the node stops or is
 	// fenced, at least; FenceSpread the time over which a fenced node closes them all.
 	DrainRate   int
@@ -82,12 +85,14 @@ type Options struct {
 
 // DefaultOptions are the settings of a production node, without its collaborators.
 func DefaultOptions() Options {
-	return Options{
+	o := Options{
 		Addr: ":9848", Listen: net.Listen, MaxConnections: 20_000, AcceptRate: 2_000, SetupWait: time.Second,
 		DrainRate: 200, FenceSpread: 3 * time.Second, ListCacheBytes: 64 << 20,
 		Logger: hclog.NewNullLogger(),
 		Conn:   conn.DefaultOptions(), Publish: publish.DefaultOptions(), Fuzzy: fuzzy.DefaultOptions(),
 	}
+	o.TolerateClientPause(DefaultClientPause)
+	return o
 }
 
 // validate returns all that is wrong, joined.

@@ -56,7 +56,7 @@ func New(o Options) (*Server, error) {
 	}
 	s := &Server{opts: o, lists: render.New(o.ListCacheBytes), fenceCh: make(chan struct{}, 1)}
 	s.assemble()
-	s.grpc = transport.NewServer(certs, o.Strict, s.conns)
+	s.grpc = transport.NewServerWithPingTimeout(certs, o.Strict, s.conns, o.PingTimeout)
 	payload.Register(s.grpc, s)
 	return s, nil
 }
@@ -95,7 +95,7 @@ func (s *Server) assemble() {
 	}
 	c.Ended = func(c *conn.Conn, why conn.Reason) {
 		s.sessions.LogEnd(c.ID(), string(why))
-		s.sessions.Close(c.ID(), why.Keeps())
+		s.sessions.Close(c.ID(), s.keepsInstances(why))
 		s.watches.Leave(c)
 	}
 	s.conns = conn.New(c)

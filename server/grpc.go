@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -51,6 +52,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	o.Node, o.Epoch = n.raft.ID(), n.epoch
 	o.Addr, o.TLS, o.Strict = settings.Address(), settings.TLS, settings.Strict()
 	o.MaxConnections = n.share.Clients
+	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
 	o.Logger, o.Metrics = n.log.Named("grpc"), metrics
 	n.grpc, err = grpcapi.New(o)
 	return err

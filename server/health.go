@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -69,6 +70,9 @@ func newSessions(n *Node, metrics prometheus.Registerer) (*session.Manager, erro
 	o.TTL, o.ScanInterval = n.opts.SessionTTL, n.opts.HealthScanInterval
 	return session.New(o)
 }
+
+// The leader finds this part of the state by a type assertion.
+var _ session.ChallengeState = (*fsm.FSM)(nil)
 
 // sessionCluster is session.Cluster: the log by raftnode, the rest by questions to peers.
 type sessionCluster struct {

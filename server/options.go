@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/dnsapi"
+	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
@@ -78,6 +79,9 @@ type Options struct {
 	// SessionTTL is how long a node may not renew the sessions of its connections before they
 	// are closed: 10 s to 10 min.
 	SessionTTL time.Duration
+	// ClientPauseLimit is the longest pause of a gRPC client that keeps its connection and its
+	// instances: 1 s to 10 min, 0 for the default.
+	ClientPauseLimit time.Duration
 	// EmptyServiceTTL is how long a service made by a registration stays without
 	// instances; 0 keeps it for good.
 	EmptyServiceTTL time.Duration
@@ -141,11 +145,12 @@ func DefaultOptions() Options {
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
 		SnapshotEntries: 30_000, TrailingLogs: 60_000, LogStore: string(store.WAL),
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
-		AuthTokenTTL: auth.DefaultTokenTTL,
-		DNS:          dnsapi.DefaultSettings(),
-		Trace:        tracing.DefaultSettings(),
-		Backup:       schedule.DefaultSettings(),
-		LogLevel:     "info", LogFormat: "text",
+		ClientPauseLimit: grpcapi.DefaultClientPause,
+		AuthTokenTTL:     auth.DefaultTokenTTL,
+		DNS:              dnsapi.DefaultSettings(),
+		Trace:            tracing.DefaultSettings(),
+		Backup:           schedule.DefaultSettings(),
+		LogLevel:         "info", LogFormat: "text",
 	}
 }
 

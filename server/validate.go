@@ -131,6 +131,9 @@ func (o Options) validateNumbers(add complain) {
 	if o.SessionTTL < session.MinTTL || o.SessionTTL > session.MaxTTL {
 		add("--session-ttl %s: must be from %s to %s", o.SessionTTL, session.MinTTL, session.MaxTTL)
 	}
+	if p := o.ClientPauseLimit; p != 0 && (p < time.Second || p > 10*time.Minute) {
+		add("--client-pause-limit %s: must be from 1s to 10m", p)
+	}
 	if o.DeadMemberTimeout != 0 && o.DeadMemberTimeout < 5*time.Second {
 		add("--dead-member-timeout %s: must be 0 (never) or at least 5s", o.DeadMemberTimeout)
 	}

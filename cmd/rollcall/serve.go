@@ -85,6 +85,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.Uint64Var(&o.TrailingLogs, "trailing-logs", o.TrailingLogs, "log `entries` kept behind a snapshot for slow followers")
 	f.DurationVar(&o.HealthScanInterval, "health-scan-interval", o.HealthScanInterval, "how often the leader looks for instances that stopped beating")
 	f.DurationVar(&o.SessionTTL, "session-ttl", o.SessionTTL, "how long a node may fail to renew the sessions of its gRPC connections before they are closed: 10s to 10m")
+	f.DurationVar(&o.ClientPauseLimit, "client-pause-limit", o.ClientPauseLimit, "longest pause of a gRPC client, such as a garbage collection, that keeps its instances; those of a dead host leave up to 12s later: 1s to 10m")
 	f.DurationVar(&o.DeadMemberTimeout, "dead-member-timeout", o.DeadMemberTimeout,
 		"drop a member that is silent for this long, if three voters remain; 0 never does")
 	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,

@@ -74,7 +74,7 @@ func DefaultOptions() Options {
 		Opened:     func(*Conn) {},
 		Ended:      func(*Conn, Reason) {},
 		AckTimeout: 5 * time.Second, RetryFirst: time.Second, RetryMost: 30 * time.Second,
-		IdleAfter: 20 * time.Second, DetectTimeout: 3 * time.Second, Quiet: time.Second,
+		IdleAfter: 15 * time.Second, DetectTimeout: 12 * time.Second, Quiet: time.Second,
 		SetupTimeout: 30 * time.Second, BlockedAfter: 30 * time.Second, SweepInterval: 250 * time.Millisecond,
 		MaxSubscriptions: 10_000, MaxAnonymous: 5_000,
 	}

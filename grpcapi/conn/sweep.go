@@ -18,6 +18,7 @@ func (t *Table) Run(ctx context.Context) error {
 	ticker := time.NewTicker(t.opts.SweepInterval)
 	defer ticker.Stop()
 	last := time.Now()
+	t.pauses.swept(last, last.Add(t.opts.SweepInterval))
 	for round := 0; ; round++ {
 		select {
 		case <-ticker.C:
@@ -26,6 +27,7 @@ func (t *Table) Run(ctx context.Context) error {
 				t.excuse(now)
 			}
 			last = now
+			t.pauses.swept(now, now.Add(t.opts.SweepInterval))
 			t.tick(now)
 			if round%examineEvery == 0 {
 				t.examine(now)

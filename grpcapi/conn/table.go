@@ -20,6 +20,7 @@ type Table struct {
 	opts          Options
 	metrics       *metrics
 	subscriptions atomic.Int64
+	pauses        pauses
 
 	// mu guards the connections. No other lock is taken under it.
 	mu        sync.RWMutex

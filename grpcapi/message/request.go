@@ -72,6 +72,7 @@ type ConnectionSetup struct {
 // Instance is an instance as a request describes it. Ids, the name of the service and what
 // follows from the metadata are not read.
 type Instance struct {
+	InstanceID  Text            `json:"instanceId"`
 	IP          Text            `json:"ip"`
 	Port        Number          `json:"port"`
 	Weight      Number          `json:"weight"`
@@ -101,8 +102,23 @@ func (i *Instance) Spec(ephemeral bool, app string) (registry.Spec, error) {
 		Ephemeral: ephemeral, Enabled: i.Enabled.Or(true), Healthy: i.Healthy.Or(true),
 		Weight: i.Weight.Or(1), App: app, Metadata: registry.NewMetadata(pairs),
 	}
+	if len(i.InstanceID) <= registry.MaxInstanceID {
+		s.InstanceID = string(i.InstanceID)
+	}
 	_, err := registry.ValidateSpec(s)
 	return s, err
+}
+
+// Addresses is the instance's address, or none when i is nil or its address is not valid.
+func (i *Instance) Addresses() []registry.Address {
+	if i == nil {
+		return nil
+	}
+	s, err := (&Instance{IP: i.IP, Port: i.Port, ClusterName: i.ClusterName}).Spec(true, "")
+	if err != nil {
+		return nil
+	}
+	return []registry.Address{s.Address}
 }
 
 // InstanceRequest registers or deregisters one instance, ephemeral or persistent as its

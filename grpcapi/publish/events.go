@@ -99,6 +99,7 @@ func (m *Manager) heard(e event) {
 		m.compare()
 	case s == nil:
 	case e.kind == eventClosed:
+		s.expectedBack.Store(true)
 		m.opts.Closed(e.id)
 	case e.kind == eventLost:
 		s.forget(e.key)

@@ -70,7 +70,7 @@ func (m *Manager) Close(id string, keeps bool) {
 		return
 	}
 	delete(m.open, id)
-	m.gone[id] = &ended{session: s, keeps: keeps}
+	m.gone[id] = &ended{session: s, keeps: keeps || s.expectedBack.Load()}
 	m.mu.Unlock()
 	if s.end() {
 		m.settled(s)
@@ -120,13 +120,29 @@ func (m *Manager) settled(s *session) {
 // ErrSessionClosed says that the connection is to be ended. Any other, ErrTimeout among
 // them, says that the wish stands and is carried out as soon as it can be.
 func (m *Manager) Publish(ctx context.Context, id string, key registry.ServiceKey, specs []registry.Spec) error {
+	return m.Submit(ctx, id, Change{Service: key, Specs: specs})
+}
+
+// Change is what a client asks for in one service; see command.SessionPublish.
+type Change struct {
+	Service   registry.ServiceKey
+	Specs     []registry.Spec
+	Withdrawn []registry.Address
+	Batch     bool
+}
+
+// Submit is Publish with all that the client's request tells.
+func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
+	if !m.challenges() {
+		change.Withdrawn, change.Batch = nil, false
+	}
 	m.mu.Lock()
 	s := m.open[id]
 	m.mu.Unlock()
 	if s == nil {
 		return registry.ErrSessionClosed
 	}
-	outcome, err := s.wish(key, specs)
+	outcome, err := s.wish(change)
 	if err != nil || outcome == nil {
 		if err == nil {
 			m.metrics.unchanged.Inc()
@@ -145,6 +161,12 @@ func (m *Manager) Publish(ctx context.Context, id string, key registry.ServiceKe
 	}
 	m.metrics.late.Inc()
 	return registry.ErrTimeout.Because("not committed in time; this node goes on trying while the connection lives")
+}
+
+// challenges reports whether a publish can affect the claims of a client's earlier connections.
+func (m *Manager) challenges() bool {
+	state, ok := m.opts.State.(interface{ FeatureLevel() uint32 })
+	return ok && state.FeatureLevel() >= command.LevelClaims
 }
 
 // Persist commits a command that belongs to no connection, within Options.Hold.

@@ -11,7 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-// State is the applied state of this node.
+// State is the applied state of this node. One that also has FeatureLevel() uint32 lets a
+// deregistration reach the claims of the client's earlier connections.
 type State interface {
 	// Service is the service of a key, nil when there is none; it is immutable.
 	Service(registry.ServiceKey) *registry.Service

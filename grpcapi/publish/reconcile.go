@@ -15,12 +15,12 @@ func (s *session) reconcile() {
 	defer s.m.reconcilers.Done()
 	pause := s.m.opts.RetryFirst
 	for {
-		w, specs, version, more := s.next()
+		w, change, version, more := s.next()
 		if !more {
 			return
 		}
-		err := s.propose(w, specs, version)
-		if !s.settle(w, specs, version, err) {
+		err := s.propose(w, change, version)
+		if !s.settle(w, change, version, err) {
 			pause = s.m.opts.RetryFirst
 			continue
 		}
@@ -32,7 +32,7 @@ func (s *session) reconcile() {
 
 // next takes the first want that waits; more is false when none does, and the reconciler
 // has ended then.
-func (s *session) next() (w *want, specs []registry.Spec, version uint64, more bool) {
+func (s *session) next() (w *want, change Change, version uint64, more bool) {
 	s.mu.Lock()
 	if s.ended || len(s.queue) == 0 {
 		s.running = false
@@ -41,7 +41,7 @@ func (s *session) next() (w *want, specs []registry.Spec, version uint64, more b
 		if ended {
 			s.m.settled(s)
 		}
-		return nil, nil, 0, false
+		return nil, Change{}, 0, false
 	}
 	defer s.mu.Unlock()
 	w = s.queue[0]
@@ -50,11 +50,11 @@ func (s *session) next() (w *want, specs []registry.Spec, version uint64, more b
 		s.queue = nil
 	}
 	w.queued, w.flight = false, w.version
-	return w, w.specs, w.version, true
+	return w, Change{Service: w.key, Specs: w.specs, Withdrawn: w.withdrawn, Batch: w.batch}, w.version, true
 }
 
 // propose commits one set, in turn with the node's other connections.
-func (s *session) propose(w *want, specs []registry.Spec, version uint64) error {
+func (s *session) propose(w *want, change Change, version uint64) error {
 	select {
 	case s.m.gate <- struct{}{}:
 		defer func() { <-s.m.gate }()
@@ -72,8 +72,11 @@ func (s *session) propose(w *want, specs []registry.Spec, version uint64) error 
 		return registry.ErrTimeout
 	}
 	s.m.metrics.commands.Inc()
-	publish := command.SessionPublish{Session: s.info, Service: w.key, Specs: slices.Clone(specs)}
-	_, err := s.m.opts.Writer.Propose(ctx, publish)
+	s.sequence++
+	_, err := s.m.opts.Writer.Propose(ctx, command.SessionPublish{
+		Session: s.info, Sequence: s.sequence,
+		Service: w.key, Specs: slices.Clone(change.Specs), Withdrawn: change.Withdrawn, Batch: change.Batch,
+	})
 	return err
 }
 
@@ -92,7 +95,7 @@ func (m *Manager) catchUp(ctx context.Context) bool {
 
 // settle notes the outcome of a command and tells those who wait; again tells that it is
 // to be tried once more, after a pause.
-func (s *session) settle(w *want, specs []registry.Spec, version uint64, err error) (again bool) {
+func (s *session) settle(w *want, change Change, version uint64, err error) (again bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.flight = 0
@@ -104,7 +107,7 @@ func (s *session) settle(w *want, specs []registry.Spec, version uint64, err err
 	switch {
 	case s.ended:
 	case err == nil:
-		w.committed = specs
+		w.committed, w.withdrawn = change.Specs, w.withdrawn[len(change.Withdrawn):]
 		s.settled(w, version, nil)
 	case errors.Is(err, registry.ErrSessionClosed):
 		s.answer(w, w.version, err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -14,6 +15,11 @@ type session struct {
 	m    *Manager
 	info registry.SessionInfo
 	done chan struct{} // closed when the connection has ended
+	// expectedBack is set when the cluster has the connection ended. The session may have lost
+	// only one claim, and the others must stay while the client reconnects.
+	expectedBack atomic.Bool
+	// sequence is the number of the last command; only the reconciler uses it.
+	sequence uint64
 
 	// mu guards all below. No other lock is taken under it but the state's.
 	mu      sync.Mutex
@@ -31,7 +37,10 @@ type want struct {
 	key     registry.ServiceKey
 	specs   []registry.Spec
 	version uint64 // of specs
-	repeat  bool   // specs equal the settled version before them, so they may need no command
+	batch   bool   // specs came as a batch
+	// withdrawn are the addresses that deregistrations named and no commit has carried yet.
+	withdrawn []registry.Address
+	repeat    bool // specs equal the settled version before them, so they may need no command
 	// settled is the version up to which the outcome is known, committed what was published
 	// with the last success, nil when nothing was.
 	settled   uint64
@@ -41,15 +50,19 @@ type want struct {
 	waiters   []waiter
 }
 
+// maxWithdrawn bounds want.withdrawn, which grows only while nothing commits.
+const maxWithdrawn = 64
+
 // waiter is a call that waits for the outcome of a version or of a later one.
 type waiter struct {
 	version uint64
 	outcome chan<- error // holds one
 }
 
-// wish makes specs the set that the client wants. The channel tells the outcome; it is nil
+// wish makes a change's specs the set that the client wants. The channel tells the outcome; it is nil
 // for the withdrawal of nothing.
-func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan error, error) {
+func (s *session) wish(change Change) (<-chan error, error) {
+	key, specs := change.Service, change.Specs
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ended {
@@ -57,10 +70,10 @@ func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan e
 	}
 	w := s.wants[key]
 	if w == nil {
-		if len(specs) == 0 {
+		if len(specs)+len(change.Withdrawn) == 0 && !change.Batch {
 			return nil, nil
 		}
-		if len(s.wants) >= registry.MaxSessionServices {
+		if limit := registry.MaxSessionServices; len(specs) > 0 && len(s.wants) >= limit || len(s.wants) >= 2*limit {
 			return nil, registry.Invalid("serviceName", key.String(), "the connection publishes in too many services")
 		}
 		w = &want{key: key}
@@ -70,9 +83,14 @@ func (s *session) wish(key registry.ServiceKey, specs []registry.Spec) (<-chan e
 		s.wants[key] = w
 	}
 	same := w.version > 0 && equal(w.specs, specs)
+	for _, a := range change.Withdrawn {
+		if !slices.Contains(w.withdrawn, a) && len(w.withdrawn) < maxWithdrawn {
+			w.withdrawn, same = append(w.withdrawn, a), false
+		}
+	}
 	if !same || w.settled == w.version {
 		s.warnOfReplacement(w, specs)
-		w.specs, w.repeat = specs, same
+		w.specs, w.batch, w.repeat = specs, change.Batch, same
 		w.version++
 	}
 	outcome := make(chan error, 1)
@@ -117,6 +135,9 @@ func (s *session) shows(w *want) bool {
 			return false
 		}
 		spec.Weight = registry.ClampWeight(spec.Weight)
+		if !s.m.challenges() {
+			spec.InstanceID = "" // not stored below that level
+		}
 		if !in.Spec.Equal(spec) {
 			return false
 		}

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"time"
 
 	"google.golang.org/grpc"
@@ -28,7 +29,7 @@ const (
 	window = 64 << 10
 
 	// pingAfter and pingWait find clients that vanished without closing their connection.
-	pingAfter, pingWait = 10 * time.Second, 5 * time.Second
+	pingAfter, pingWait = 10 * time.Second, 12 * time.Second
 	// minPing is how often a client may ping. Clients of Nacos ping each minute or less.
 	minPing = 5 * time.Second
 )
@@ -37,6 +38,12 @@ const (
 // strict refuses plain text then. Connections have no age limit: each would end what
 // their clients publish.
 func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *grpc.Server {
+	return NewServerWithPingTimeout(certs, strict, watch, 0)
+}
+
+// NewServerWithPingTimeout is NewServer with the time that a client has to respond to a ping;
+// 0 means the default.
+func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch stats.Handler, timeout time.Duration) *grpc.Server {
 	return grpc.NewServer(
 		grpc.Creds(sniffing{certs, strict}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
@@ -50,7 +57,7 @@ func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *g
 		grpc.StaticStreamWindowSize(window),
 		grpc.StaticConnWindowSize(4*window),
 		grpc.ConnectionTimeout(handshakeTimeout),
-		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingAfter, Timeout: pingWait}),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingAfter, Timeout: cmp.Or(timeout, pingWait)}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: minPing, PermitWithoutStream: true}),
 		grpc.WaitForHandlers(true),
 	)

@@ -97,7 +97,7 @@ func (w *Recorder) instance(action string, key registry.InstanceKey) subject {
 		if in == nil {
 			return nil
 		}
-		s := in.Registered().Spec
+		s := in.Edited().Spec
 		return apiv1.InstanceSpec{Ephemeral: &s.Ephemeral, Weight: &s.Weight, Enabled: &s.Enabled, Healthy: &s.Healthy,
 			App: s.App, Metadata: redacted(s.Metadata)}
 	}}
@@ -119,7 +119,7 @@ func (w *Recorder) metadataBatch(c command.MetadataBatch) subject {
 		shown := map[string]map[string]string{}
 		for _, in := range instances[:min(len(instances), batchShown)] {
 			if in != nil {
-				shown[addressText(in.Address)] = redacted(in.Registered().Metadata)
+				shown[addressText(in.Address)] = redacted(in.Edited().Metadata)
 			}
 		}
 		return shown

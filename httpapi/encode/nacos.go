@@ -117,7 +117,11 @@ func HasCluster(s *registry.Service, cluster string) bool {
 
 // AppendHostV2 appends an instance as Nacos 2 shows it.
 func AppendHostV2(b []byte, key registry.ServiceKey, in *registry.Instance, healthy bool) []byte {
-	return AppendFieldsV2(append(b, '{'), key, in, healthy)
+	b = append(b, '{')
+	if in.InstanceID != "" {
+		b = append(AppendString(append(b, `"instanceId":`...), in.InstanceID), ',')
+	}
+	return AppendFieldsV2(b, key, in, healthy)
 }
 
 // AppendFieldsV2 is AppendHostV2 for an object that the caller has opened.

@@ -68,6 +68,15 @@ func (r *Context) AgentHeader() (header string, a Agent) {
 	return header, Agent{}
 }
 
+// FromSDK reports whether a client library sends the request: one of a known kind, rollcall's own,
+// or one that names itself Nacos-<language>-Client. Scripts that pose as Nacos-Server are none.
+func (r *Context) FromSDK() bool {
+	header, a := r.AgentHeader()
+	name, _, _ := strings.Cut(strings.ToLower(header), ":")
+	return a.Kind != AgentUnknown || strings.HasPrefix(name, "nacos-") && strings.HasSuffix(name, "-client") ||
+		strings.HasPrefix(r.Gin.GetHeader("Client-Version"), "rollcall-go:")
+}
+
 func parseAgent(header string) Agent {
 	for _, p := range agentPrefixes {
 		if !strings.HasPrefix(header, p.prefix) {

@@ -85,18 +85,13 @@ func (h *Instances) register(r *request.Context) error {
 	return envelope.Commit(r, h.Writer, command.Register{Service: key, Spec: spec})
 }
 
-// update is PUT: weight and enabled are set, to their defaults when they are left out;
-// metadata is merged into what is there. An instance that is not there is `ok`.
+// update is PUT; see form.Nacos2Update. An instance that is not there is `ok`.
 func (h *Instances) update(r *request.Context) error {
 	key, spec, err := h.instanceForm(r)
 	if err != nil {
 		return err
 	}
-	p := command.Patch{Key: spec.Address.In(key), Weight: &spec.Weight, Enabled: &spec.Enabled, Merge: true}
-	if r.Optional("metadata", "") != "" {
-		p.Metadata = &spec.Metadata
-	}
-	err = envelope.Commit(r, h.Writer, p)
+	err = envelope.Commit(r, h.Writer, form.Nacos2Update(r, key, spec))
 	switch {
 	case errors.Is(err, registry.ErrInstanceNotFound) && h.Reader.Service(key) != nil:
 		return envelope.OK(r)
@@ -127,7 +122,7 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	return envelope.Commit(r, h.Writer, command.Deregister{Key: address.In(key), Kind: kind})
+	return envelope.Commit(r, h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
 }
 
 // patch is PATCH, which answers a bare `ok` and wants all of its parameters; metadata is

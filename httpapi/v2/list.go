@@ -33,7 +33,12 @@ func (h *Instances) detail(r *request.Context) error {
 	b = encode.AppendString(append(b, `,"clusterName":`...), in.Cluster)
 	b = encode.AppendDouble(append(b, `,"weight":`...), in.Weight)
 	b = encode.AppendBool(append(b, `,"healthy":`...), in.Healthy)
-	b = encode.AppendMetadata(append(b, `,"instanceId":null,"metadata":`...), in.Metadata)
+	if b = append(b, `,"instanceId":`...); in.InstanceID == "" {
+		b = append(b, "null"...)
+	} else {
+		b = encode.AppendString(b, in.InstanceID)
+	}
+	b = encode.AppendMetadata(append(b, `,"metadata":`...), in.Metadata)
 	return r.JSON(append(b, "}}"...))
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
+	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/registry"
@@ -26,7 +27,7 @@ func (h *Instances) Routes() []request.Route {
 	const client, admin = clientPath + "/instance", adminPath + "/instance"
 	return []request.Route{
 		request.Post(client, request.Write, ofInstance(h.registerOrBeat)),
-		request.Delete(client, request.Write, ofInstance(h.deregister)),
+		request.Delete(client, request.Write, ofInstance(h.withdraw)),
 		request.Get(client+"/list", request.Reads, ofService(h.clientList)),
 		request.Post(admin, request.Write, ofInstance(h.register)),
 		request.Delete(admin, request.Write, ofInstance(h.deregister)),
@@ -141,8 +142,17 @@ func (h *Instances) beat(r *request.Context, key registry.ServiceKey) error {
 	return r.JSON(append(r.Buffer(), `{"code":21003,"message":"instance not found","data":null}`...))
 }
 
-// deregister answers ok for an unknown instance and refuses to remove the other kind.
+// withdraw is the client API's DELETE, deregister the admin API's.
+func (h *Instances) withdraw(r *request.Context, key registry.ServiceKey) error {
+	return h.remove(r, key, true)
+}
+
 func (h *Instances) deregister(r *request.Context, key registry.ServiceKey) error {
+	return h.remove(r, key, false)
+}
+
+// remove answers ok for an unknown instance and refuses to remove the other kind.
+func (h *Instances) remove(r *request.Context, key registry.ServiceKey, byClient bool) error {
 	target, err := h.locate(r, key)
 	if err != nil {
 		return err
@@ -151,5 +161,5 @@ func (h *Instances) deregister(r *request.Context, key registry.ServiceKey) erro
 	if err != nil {
 		return err
 	}
-	return envelope.Commit(r, h.V2.Writer, command.Deregister{Key: target, Kind: kind})
+	return envelope.Commit(r, h.V2.Writer, form.Deregistration(r, target, kind, byClient))
 }

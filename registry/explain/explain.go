@@ -37,6 +37,8 @@ type View struct {
 	// Overrides are those of that service; Events are its events, the newest first.
 	Overrides []*registry.Override
 	Events    []*timeline.Event
+	// Edits are those of that service, in the order of their keys.
+	Edits []*registry.InstanceEdit
 	// All returns all services. It is called only to look for near misses.
 	All func() *registry.State
 }
@@ -80,7 +82,7 @@ type Answer struct {
 
 // Fact is the outcome of one check.
 type Fact struct {
-	// Check is permission, service, instance, cluster, enabled, healthy, threshold, weight or override.
+	// Check is permission, service, instance, cluster, enabled, healthy, threshold, weight, edit or override.
 	Check  string
 	OK     bool
 	Detail string

@@ -28,6 +28,7 @@ func (n *inquiry) missing() {
 			n.Override = cmp.Or(n.Override, o)
 		}
 	}
+	n.editFact(n.retainedEdit())
 	n.overrideFact()
 	hint := n.suggest()
 	last := slices.IndexFunc(n.Events, func(e *timeline.Event) bool {

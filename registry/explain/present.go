@@ -39,13 +39,14 @@ func (n *inquiry) instance(in *registry.Instance, list registry.Selection) {
 	n.Instance, n.Override = in, in.Override()
 	n.Returned = slices.ContainsFunc(list.Hosts, func(h registry.Selected) bool { return h.Instance == in })
 	n.Events = slices.DeleteFunc(n.Events, func(e *timeline.Event) bool { return e.Address != in.Address })
-	own := in.Registered()
+	edited, own := in.Edited(), in.Registered()
 	n.fact("instance", true, "%s", n.registration())
 	n.fact("cluster", n.q.Query.Wants(in), "in %s; the caller asks for %s", in.Cluster, n.clusters())
-	n.fact("enabled", in.Enabled, "%s", beside(in.Enabled, own.Enabled))
+	n.fact("enabled", in.Enabled, "%s", beside(in.Enabled, edited.Enabled, own.Enabled))
 	n.fact("healthy", in.Healthy, "%s", n.health())
 	n.threshold(list)
-	n.fact("weight", in.Weight > 0, "%s", beside(in.Weight, own.Weight))
+	n.fact("weight", in.Weight > 0, "%s", beside(in.Weight, edited.Weight, own.Weight))
+	n.editFact(in.Edit())
 	n.overrideFact()
 	verdict, predicate := n.judge(list)
 	n.conclude(verdict, "%s %s.", hostPort(in.IP, in.Port), predicate)
@@ -53,17 +54,21 @@ func (n *inquiry) instance(in *registry.Instance, list registry.Selection) {
 
 // judge picks the deciding reason and words it.
 func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
-	switch in, o := n.Instance, n.Override; {
+	switch in, e, o := n.Instance, n.Instance.Edit(), n.Override; {
 	case !n.q.Query.Wants(in):
 		return OtherCluster, "is not returned: it is in cluster " + in.Cluster + ", the caller asks for " + n.clusters()
 	case !in.Enabled && o != nil && o.Enabled != nil:
 		return Overridden, "is not returned: an override sets " + n.override()
+	case !in.Enabled && e != nil && e.Enabled != nil:
+		return Disabled, "is not returned: an edit sets " + n.edit(e)
 	case !in.Enabled:
 		return Disabled, "is not returned: it is registered with enabled=false"
 	case !n.Returned:
 		return Unhealthy, "is not returned: it is " + n.health() + ", and the caller asks for healthy instances only"
 	case in.Weight == 0 && o != nil && o.Weight != nil:
 		return ZeroWeight, "is returned, but clients send it no traffic: an override sets " + n.override()
+	case in.Weight == 0 && e != nil && e.Weight != nil:
+		return ZeroWeight, "is returned, but clients send it no traffic: an edit sets " + n.edit(e)
 	case in.Weight == 0:
 		return ZeroWeight, "is returned, but clients send it no traffic: its weight is 0"
 	case !in.Healthy && list.Protected:
@@ -72,6 +77,8 @@ func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
 		return MarkedUnhealthy, "is returned, but most clients skip it: it is " + n.health()
 	case o != nil:
 		return Returned, "is returned, and an override sets " + n.override()
+	case e != nil:
+		return Returned, "is returned, and an edit sets " + n.edit(e)
 	default:
 		return Returned, fmt.Sprintf("is returned: it is healthy and enabled, with weight %g", in.Weight)
 	}
@@ -171,10 +178,13 @@ func (n *inquiry) override() string {
 	return fmt.Sprintf("%s, for another %s", text, span(o.Until-n.q.Now))
 }
 
-// beside words a value, and the client's own where an override hides it.
-func beside[T comparable](shown, own T) string {
-	if shown == own {
+// beside words a value, and the client's own where an edit or an override hides it.
+func beside[T comparable](shown, edited, own T) string {
+	switch shown {
+	case own:
 		return fmt.Sprint(shown)
+	case edited:
+		return fmt.Sprintf("%v by edit; the client registered %v", shown, own)
 	}
 	return fmt.Sprintf("%v by override; the client registered %v", shown, own)
 }

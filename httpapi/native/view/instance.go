@@ -35,7 +35,7 @@ func Instance(service registry.ServiceKey, in *registry.Instance, lastBeat, now 
 		out.Age = apiv1.Millis(max(1, now-in.Since)) // the leader's clock may be ahead
 	}
 	if o := in.Override(); o != nil {
-		out.Override, out.Registered = new(Override(o)), new(values(in.Registered()))
+		out.Override, out.Registered = new(Override(o)), new(values(in.Edited()))
 	}
 	if t := in.Timeouts; out.Owner == apiv1.OwnerLease {
 		out.Lease = &apiv1.Lease{Interval: apiv1.Millis(int64(t.Interval)), BeatTimeout: apiv1.Millis(int64(t.Beat)),

@@ -94,23 +94,47 @@ func (h *Instances) register(r *request.Context) error {
 }
 
 // update is PUT /instance: for the Java client since 1.0.0 the instance must be there,
-// all others register with it (the oldest know no other verb for that).
+// all others register with it (the oldest know no other verb for that). Of an instance that a
+// gRPC session claims it edits the fields that it names.
 func (h *Instances) update(r *request.Context) error {
 	key, spec, err := form.Instance(r, h.Reader.Switches().DefaultInstanceEphemeral, h.Timeouts)
 	if err != nil {
 		return err
 	}
-	if !r.Agent().Grouped() {
-		return r.Commit(h.Writer, command.Register{Service: key, Spec: spec})
+	named := form.Named(r)
+	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" {
+		named = 0 // about a persistent instance, which no session claims
 	}
-	err = r.Commit(h.Writer, command.Update{Service: key, Spec: spec})
+	switch {
+	case r.V1Compat2:
+		return h.updateAsNacos2(r, key, spec)
+	case !r.Agent().Grouped():
+		return r.Commit(h.Writer, command.Register{Service: key, Spec: spec, Named: named})
+	}
+	err = r.Commit(h.Writer, command.Update{Service: key, Spec: spec, Named: named})
 	switch {
 	case errors.Is(err, registry.ErrServiceNotFound):
-		return request.Failed("service not found, namespace: " + key.Namespace + ", service: " + key.Grouped)
+		return request.Failed(noService(key))
 	case errors.Is(err, registry.ErrInstanceNotFound):
 		return request.Failed("instance not exist: " + describe(spec))
 	}
 	return err
+}
+
+// updateAsNacos2 never registers: an instance that is not there is `ok`, a missing service is not.
+func (h *Instances) updateAsNacos2(r *request.Context, key registry.ServiceKey, spec registry.Spec) error {
+	err := r.Commit(h.Writer, form.Nacos2Update(r, key, spec))
+	switch {
+	case errors.Is(err, registry.ErrServiceNotFound):
+		return request.Illegal(noService(key))
+	case errors.Is(err, registry.ErrInstanceNotFound):
+		return r.OK()
+	}
+	return err
+}
+
+func noService(key registry.ServiceKey) string {
+	return "service not found, namespace: " + key.Namespace + ", service: " + key.Grouped
 }
 
 // describe is an instance as Nacos prints it: key_weight_healthy_marked_cluster.
@@ -168,7 +192,7 @@ func (h *Instances) deregister(r *request.Context) error {
 			kind = registry.KindEphemeral
 		}
 	}
-	err = r.Commit(h.Writer, command.Deregister{Key: address.In(key), Kind: kind})
+	err = r.Commit(h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
 	if errors.Is(err, registry.ErrKindMismatch) {
 		return registry.Invalid("ephemeral", r.Optional("ephemeral", ""), "the instance is registered as the other kind")
 	}

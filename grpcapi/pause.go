@@ -1,0 +1,43 @@
+package grpcapi
+
+import (
+	"context"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// DefaultClientPause is the pause of a client that its connection outlives by default.
+const DefaultClientPause = 10 * time.Second
+
+const (
+	// responseTime is what a client gets to respond to a ping once it runs again.
+	responseTime = 2 * time.Second
+	// reconnectWindow is for how long after a pause of this node a connection that ends is taken
+	// for a reconnect. Clients that gave up on the node close their old connections in that time.
+	reconnectWindow = 10 * time.Second
+	// backlogTime is what this node takes after a pause to read what arrived meanwhile.
+	backlogTime = 500 * time.Millisecond
+)
+
+// TolerateClientPause sets the timeouts so that a client that stops running for up to d keeps
+// its connection. The pause may begin just as a ping is sent, so each wait must outlast it.
+func (o *Options) TolerateClientPause(d time.Duration) {
+	o.PingTimeout, o.Conn.DetectTimeout = d+responseTime, d+responseTime
+	o.Conn.BlockedAfter = max(o.Conn.BlockedAfter, d+responseTime)
+}
+
+// keepsInstances reports whether the client of a connection that ended is expected back.
+func (s *Server) keepsInstances(why conn.Reason) bool {
+	return why.Keeps() || why == conn.ClientGone && time.Since(s.conns.Resumed()) < reconnectWindow
+}
+
+// awaitBacklog holds a registration back right after a pause of this node, and fails it if its
+// caller turns out to have given up. That client may since have deregistered, here or elsewhere.
+func (s *Server) awaitBacklog(ctx context.Context) error {
+	if read := s.conns.Resumed().Add(backlogTime); time.Now().Before(read) && !sleepUntil(ctx, read) {
+		return registry.ErrTimeout.Because("the caller gave up while this node was paused")
+	}
+	return nil
+}

@@ -20,6 +20,11 @@
       <artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId>
       <version>2023.0.1.0</version>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <version>4.1.2</version>
+    </dependency>
   </dependencies>
 
   <build>

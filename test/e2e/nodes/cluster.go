@@ -51,7 +51,7 @@ func NewAt(t testing.TB, site Site, binary string, n int, args ...string) *Clust
 	for i := range n {
 		id := fmt.Sprintf("n%d", i+1)
 		node := &Node{c: c, number: i, ID: id, Dir: filepath.Join(c.root, id)}
-		node.retries = retry.New(observed{node})
+		node.retries = retry.New(&observed{n: node})
 		node.HTTP, node.Peer = site.Addresses(i)
 		c.nodes = append(c.nodes, node)
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -32,7 +31,6 @@ type Node struct {
 
 	process *process
 	retries *retry.Policy
-	term    atomic.Uint64 // the last that the node reported
 }
 
 // Start runs the node on its own directory.

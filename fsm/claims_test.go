@@ -36,6 +36,9 @@ func richClaims(t testing.TB) *node {
 	n.ok(command.SessionPublish{
 		Session: session("e3"), Service: next.Service, Sequence: 2, Withdrawn: []registry.Address{next.Specs[0].Address},
 	})
+	n.ok(register("orders", "10.0.0.1", 7002))
+	n.ok(publish("e4", 7002))
+	n.ok(command.HeartbeatRenew{Key: spec("10.0.0.1", 7002).In(key("orders"))})
 	n.ok(register("late", "[::2]", 1))
 	n.ok(command.Deregister{Key: spec("[::2]", 1).In(key("late")), ByClient: true})
 	return n
@@ -115,6 +118,27 @@ func TestClaims_BelowTheirLevelTheOldRulesHold(t *testing.T) {
 		newer.ok(pair[1])
 		if got, want := contents(t, newer.FSM), contents(t, older.FSM); got != want {
 			t.Fatalf("after %+v:\n%s\nwant\n%s", pair[1], got, want)
+		}
+	}
+}
+
+func TestServiceSettings_ThatOnlyStartProtectionAreAChange(t *testing.T) {
+	for _, c := range []command.Command{
+		command.ServiceUpdate{Key: key("a")},
+		command.ClusterUpdate{Key: key("a"), Cluster: registry.NewCluster(registry.DefaultCluster)},
+	} {
+		n := atClaims(t)
+		unhealthy := register("a", "10.0.0.1", 80)
+		unhealthy.Spec.Healthy = false
+		n.ok(unhealthy)
+		before := n.Service(key("a"))
+		n.ok(c)
+		after := n.Service(key("a"))
+		if !registry.SelectV2(after, registry.Query{}).Protected || after.Stamp <= before.Stamp {
+			t.Errorf("%T: the protected list has stamp %d, the one before %d", c, after.Stamp, before.Stamp)
+		}
+		if n.ok(c).Changed {
+			t.Errorf("%T changes something when it is repeated", c)
 		}
 	}
 }

@@ -234,7 +234,9 @@ func genSessionCommand(t *rapid.T, f *FSM, s *script) command.Command {
 }
 
 func genCommand(t *rapid.T, f *FSM, s *script) command.Command {
-	switch n := rapid.IntRange(0, 15).Draw(t, "family"); {
+	switch n := rapid.IntRange(0, 20).Draw(t, "family"); {
+	case n > 15:
+		return genClaimsCommand(t, f, s)
 	case n > 12:
 		return genOverrideCommand(t, s)
 	case n > 9:

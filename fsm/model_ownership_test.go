@@ -21,6 +21,8 @@ type ownValues map[string]string
 type ownClaim struct {
 	owner, host string
 	values      ownValues
+	// heard is when a waiting claim of heartbeats began to wait or last had one.
+	heard int64
 }
 
 type ownInstance struct {
@@ -74,16 +76,27 @@ func (in *ownInstance) shown() ownValues {
 func (m *ownership) claim(port uint16, c ownClaim) {
 	in := m.at(port)
 	kept := slices.ContainsFunc(in.claims, func(c ownClaim) bool { return !in.challenged[c.owner] })
-	if len(in.claims) > 0 && !kept && in.claims[0].owner != c.owner {
+	first := c.owner
+	if len(in.claims) > 0 {
+		first = in.claims[0].owner
+	}
+	if !kept && first != c.owner {
 		in.edit = nil // the instance was deregistered, only the verdict is missing
 	}
-	m.end(port, c.owner)
+	in.claims = slices.DeleteFunc(in.claims, func(old ownClaim) bool { return old.owner == c.owner })
+	if first != c.owner && len(in.claims) > 0 {
+		in.claims[0].heard = m.now
+	}
 	in.claims = slices.Insert(in.claims, 0, c)
 }
 
 func (m *ownership) end(port uint16, owner string) {
 	if in := m.at(port); in.has(owner) {
+		wasShown := in.claims[0].owner == owner
 		in.claims = slices.DeleteFunc(in.claims, func(c ownClaim) bool { return c.owner == owner })
+		if wasShown && len(in.claims) > 0 && in.claims[0].owner == heartbeats && m.now >= in.claims[0].heard+registry.DefaultDeleteTimeout {
+			in.claims = in.claims[1:]
+		}
 		in.lastClaim = m.now
 	}
 }

@@ -176,6 +176,13 @@ func (r *ownershipRun) httpActions() map[string]func(*rapid.T) {
 			in := r.model.at(s.Port)
 			in.claims, in.edit = nil, nil
 		},
+		"heartbeat": func(t *rapid.T) {
+			s := drawSpec(t)
+			r.do(t, command.HeartbeatRenew{Key: s.In(key("orders"))})
+			for i := range r.model.at(s.Port).claims {
+				r.model.at(s.Port).claims[i].heard = r.model.now
+			}
+		},
 		"heartbeats time out": func(t *rapid.T) {
 			s := drawSpec(t)
 			if in := r.n.Instance(s.In(key("orders"))); in != nil && in.Lease != 0 {

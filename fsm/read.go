@@ -215,6 +215,19 @@ func (r *Reader) Challenges() []registry.Challenge {
 	return table.SortChallenges(all)
 }
 
+// HeartbeatRenewalDue reports whether a claim of heartbeats waits behind the owner of a key and has
+// used a third of its delete timeout at now, in milliseconds since 1970.
+func (r *Reader) HeartbeatRenewalDue(key registry.InstanceKey, now int64) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	i := r.state.Covered.Heartbeats(key)
+	if i < 0 || r.state.Globals.Level < command.LevelClaims {
+		return false
+	}
+	claim := &r.state.Covered[key][i]
+	return claim.Until-now <= int64(claim.Timeouts.Delete)*2/3
+}
+
 // SessionCount is the number of sessions.
 func (r *Reader) SessionCount() int {
 	r.mu.RLock()

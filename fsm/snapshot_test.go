@@ -107,8 +107,17 @@ func TestRestore_Golden(t *testing.T) {
 
 // The log was written by the version before sessions; applied by this one it makes the
 // state that it made there.
-func TestApply_LogOfBeforeSessions(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join("testdata", "log-v1.txt"))
+func TestApply_LogOfBeforeSessions(t *testing.T) { replay(t, "log-v1.txt") }
+
+// Each log was written by the first version with its feature level, and freezes that level's rules.
+func TestApply_LogsOfLaterLevels(t *testing.T) {
+	replay(t, "log-v4.txt")
+	replay(t, "log-v5.txt")
+}
+
+func replay(t *testing.T, name string) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +135,7 @@ func TestApply_LogOfBeforeSessions(t *testing.T) {
 			t.Fatalf("line %q: %v", line, err)
 		}
 		if _, d := f.Digest(); !bytes.Equal(d[:], want) {
-			t.Errorf("digest %x, that of the version that wrote the log is %x", d, want)
+			t.Errorf("%s: digest %x, that of the version that wrote the log is %x", name, d, want)
 		}
 		return
 	}

@@ -27,6 +27,7 @@ const pendingPoll = 20 * time.Millisecond
 func (m *Monitor) Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply, error) {
 	in := m.state.Instance(b.Key)
 	if in != nil && !beats(in) {
+		m.renewWaiting(ctx, b.Key)
 		m.metrics.beatKnown.Inc()
 		return m.reply(in, b.Full), nil // it needs no beats; it may send them
 	}

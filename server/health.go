@@ -71,8 +71,11 @@ func newSessions(n *Node, metrics prometheus.Registerer) (*session.Manager, erro
 	return session.New(o)
 }
 
-// The leader finds this part of the state by a type assertion.
-var _ session.ChallengeState = (*fsm.FSM)(nil)
+// These parts of the state are found by type assertions.
+var (
+	_ session.ChallengeState = (*fsm.FSM)(nil)
+	_ health.WaitingClaims   = (*fsm.FSM)(nil)
+)
 
 // sessionCluster is session.Cluster: the log by raftnode, the rest by questions to peers.
 type sessionCluster struct {

@@ -61,6 +61,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindSessionClose:       on(instances.SessionClose),
 	command.KindSessionCloseEpochs: on(instances.SessionCloseEpochs),
 	command.KindChallengeBatch:     on(instances.ChallengeBatch),
+	command.KindHeartbeatRenew:     on(instances.HeartbeatRenew),
 }
 
 // on makes a row of a function for commands of type C.

@@ -101,7 +101,7 @@ func (b *builder) coveredBy(k registry.InstanceKey, claims []codec.Claim) error 
 		if twice || c.Session == in.Session || !c.Spec.Ephemeral || !in.Ephemeral {
 			return fmt.Errorf("session %q cannot wait for %s", c.Session, k)
 		}
-		list[i] = table.Claim{Session: b.sessionID(c.Session), Spec: b.texts.Spec(&c.Spec), Timeouts: timeouts}
+		list[i] = table.Claim{Session: b.sessionID(c.Session), Spec: b.texts.Spec(&c.Spec), Timeouts: timeouts, Until: c.Until}
 		list[i].Spec.Address = in.Address
 	}
 	b.state.Covered[in.Address.In(b.state.Reg.Service(k.Service).Key)] = list

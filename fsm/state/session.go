@@ -23,7 +23,7 @@ func (a SessionMark) Compare(b SessionMark) int {
 func AppendCovered(b []byte, key registry.InstanceKey, list []table.Claim) []byte {
 	claims := make([]codec.Claim, len(list))
 	for i := range list {
-		claims[i] = codec.Claim{Session: list[i].Session, Spec: list[i].Spec}
+		claims[i] = codec.Claim{Session: list[i].Session, Spec: list[i].Spec, Until: list[i].Until}
 	}
 	return codec.AppendCovered(b, key, claims)
 }

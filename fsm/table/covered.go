@@ -14,6 +14,8 @@ type Claim struct {
 	Session  string
 	Spec     registry.Spec
 	Timeouts registry.Timeouts
+	// Until is the entry time from which the claim of the beats no longer returns, 0 for never.
+	Until int64
 }
 
 // Covered holds the owners that wait behind the one of an instance, by key, the newest
@@ -44,6 +46,11 @@ func (c Covered) Without(k registry.InstanceKey, session string) []Claim {
 		return c[k]
 	}
 	return slices.Concat(c[k][:i], c[k][i+1:])
+}
+
+// Heartbeats is the place of the beats' claim in a key's list, -1 when it has none.
+func (c Covered) Heartbeats(k registry.InstanceKey) int {
+	return slices.IndexFunc(c[k], func(claim Claim) bool { return claim.Session == "" })
 }
 
 // Set replaces the list of a key; an empty one is none.

@@ -85,9 +85,6 @@ func TestCommand_EveryKindHasASample(t *testing.T) {
 		seen[c.CommandKind()] = true
 	}
 	for k := command.KindRegister; k < command.KindEnd; k++ {
-		if k > command.KindMembersSet && k < command.KindTokenCreate {
-			continue // unassigned
-		}
 		if seen[k] != (codec.KindName(k) != "") {
 			t.Errorf("no sample of kind %d %q", k, codec.KindName(k))
 		}

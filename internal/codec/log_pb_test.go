@@ -144,10 +144,11 @@ type Command struct {
 	//	*Command_OverrideClear
 	//	*Command_OverrideExpire
 	//	*Command_MembersSet
+	//	*Command_ChallengeBatch
+	//	*Command_HeartbeatRenew
 	//	*Command_TokenCreate
 	//	*Command_TokenRevoke
 	//	*Command_Logout
-	//	*Command_ChallengeBatch
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -544,6 +545,24 @@ func (x *Command) GetMembersSet() *MembersSet {
 	return nil
 }
 
+func (x *Command) GetChallengeBatch() *ChallengeBatch {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ChallengeBatch); ok {
+			return x.ChallengeBatch
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetHeartbeatRenew() *HeartbeatRenew {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_HeartbeatRenew); ok {
+			return x.HeartbeatRenew
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetTokenCreate() *APIToken {
 	if x != nil {
 		if x, ok := x.Kind.(*Command_TokenCreate); ok {
@@ -566,15 +585,6 @@ func (x *Command) GetLogout() *Logout {
 	if x != nil {
 		if x, ok := x.Kind.(*Command_Logout); ok {
 			return x.Logout
-		}
-	}
-	return nil
-}
-
-func (x *Command) GetChallengeBatch() *ChallengeBatch {
-	if x != nil {
-		if x, ok := x.Kind.(*Command_ChallengeBatch); ok {
-			return x.ChallengeBatch
 		}
 	}
 	return nil
@@ -732,6 +742,14 @@ type Command_MembersSet struct {
 	MembersSet *MembersSet `protobuf:"bytes,40,opt,name=members_set,json=membersSet,proto3,oneof"`
 }
 
+type Command_ChallengeBatch struct {
+	ChallengeBatch *ChallengeBatch `protobuf:"bytes,41,opt,name=challenge_batch,json=challengeBatch,proto3,oneof"`
+}
+
+type Command_HeartbeatRenew struct {
+	HeartbeatRenew *HeartbeatRenew `protobuf:"bytes,42,opt,name=heartbeat_renew,json=heartbeatRenew,proto3,oneof"`
+}
+
 type Command_TokenCreate struct {
 	TokenCreate *APIToken `protobuf:"bytes,43,opt,name=token_create,json=tokenCreate,proto3,oneof"`
 }
@@ -742,10 +760,6 @@ type Command_TokenRevoke struct {
 
 type Command_Logout struct {
 	Logout *Logout `protobuf:"bytes,45,opt,name=logout,proto3,oneof"`
-}
-
-type Command_ChallengeBatch struct {
-	ChallengeBatch *ChallengeBatch `protobuf:"bytes,46,opt,name=challenge_batch,json=challengeBatch,proto3,oneof"`
 }
 
 func (*Command_Register) isCommand_Kind() {}
@@ -822,13 +836,15 @@ func (*Command_OverrideExpire) isCommand_Kind() {}
 
 func (*Command_MembersSet) isCommand_Kind() {}
 
+func (*Command_ChallengeBatch) isCommand_Kind() {}
+
+func (*Command_HeartbeatRenew) isCommand_Kind() {}
+
 func (*Command_TokenCreate) isCommand_Kind() {}
 
 func (*Command_TokenRevoke) isCommand_Kind() {}
 
 func (*Command_Logout) isCommand_Kind() {}
-
-func (*Command_ChallengeBatch) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3707,6 +3723,82 @@ func (x *Address) GetPort() uint32 {
 	return 0
 }
 
+type HeartbeatRenew struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HeartbeatRenew) Reset() {
+	*x = HeartbeatRenew{}
+	mi := &file_log_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HeartbeatRenew) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HeartbeatRenew) ProtoMessage() {}
+
+func (x *HeartbeatRenew) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HeartbeatRenew.ProtoReflect.Descriptor instead.
+func (*HeartbeatRenew) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *HeartbeatRenew) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *HeartbeatRenew) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *HeartbeatRenew) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *HeartbeatRenew) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *HeartbeatRenew) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
 type ChallengeBatch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -3717,7 +3809,7 @@ type ChallengeBatch struct {
 
 func (x *ChallengeBatch) Reset() {
 	*x = ChallengeBatch{}
-	mi := &file_log_proto_msgTypes[44]
+	mi := &file_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3729,7 +3821,7 @@ func (x *ChallengeBatch) String() string {
 func (*ChallengeBatch) ProtoMessage() {}
 
 func (x *ChallengeBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[44]
+	mi := &file_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3742,7 +3834,7 @@ func (x *ChallengeBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChallengeBatch.ProtoReflect.Descriptor instead.
 func (*ChallengeBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{44}
+	return file_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ChallengeBatch) GetTerm() uint64 {
@@ -3775,7 +3867,7 @@ type ChallengeVerdict struct {
 
 func (x *ChallengeVerdict) Reset() {
 	*x = ChallengeVerdict{}
-	mi := &file_log_proto_msgTypes[45]
+	mi := &file_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3787,7 +3879,7 @@ func (x *ChallengeVerdict) String() string {
 func (*ChallengeVerdict) ProtoMessage() {}
 
 func (x *ChallengeVerdict) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[45]
+	mi := &file_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3800,7 +3892,7 @@ func (x *ChallengeVerdict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChallengeVerdict.ProtoReflect.Descriptor instead.
 func (*ChallengeVerdict) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{45}
+	return file_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ChallengeVerdict) GetNamespace() string {
@@ -3869,7 +3961,7 @@ type SessionRef struct {
 
 func (x *SessionRef) Reset() {
 	*x = SessionRef{}
-	mi := &file_log_proto_msgTypes[46]
+	mi := &file_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3881,7 +3973,7 @@ func (x *SessionRef) String() string {
 func (*SessionRef) ProtoMessage() {}
 
 func (x *SessionRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[46]
+	mi := &file_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3894,7 +3986,7 @@ func (x *SessionRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRef.ProtoReflect.Descriptor instead.
 func (*SessionRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{46}
+	return file_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *SessionRef) GetId() string {
@@ -3922,7 +4014,7 @@ type SessionClose struct {
 
 func (x *SessionClose) Reset() {
 	*x = SessionClose{}
-	mi := &file_log_proto_msgTypes[47]
+	mi := &file_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3934,7 +4026,7 @@ func (x *SessionClose) String() string {
 func (*SessionClose) ProtoMessage() {}
 
 func (x *SessionClose) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[47]
+	mi := &file_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3947,7 +4039,7 @@ func (x *SessionClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClose.ProtoReflect.Descriptor instead.
 func (*SessionClose) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{47}
+	return file_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *SessionClose) GetTerm() uint64 {
@@ -3981,7 +4073,7 @@ type SessionCloseEpochs struct {
 
 func (x *SessionCloseEpochs) Reset() {
 	*x = SessionCloseEpochs{}
-	mi := &file_log_proto_msgTypes[48]
+	mi := &file_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3993,7 +4085,7 @@ func (x *SessionCloseEpochs) String() string {
 func (*SessionCloseEpochs) ProtoMessage() {}
 
 func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[48]
+	mi := &file_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4006,7 +4098,7 @@ func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCloseEpochs.ProtoReflect.Descriptor instead.
 func (*SessionCloseEpochs) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{48}
+	return file_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *SessionCloseEpochs) GetNode() string {
@@ -4038,7 +4130,7 @@ type APIToken struct {
 
 func (x *APIToken) Reset() {
 	*x = APIToken{}
-	mi := &file_log_proto_msgTypes[49]
+	mi := &file_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4050,7 +4142,7 @@ func (x *APIToken) String() string {
 func (*APIToken) ProtoMessage() {}
 
 func (x *APIToken) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[49]
+	mi := &file_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4063,7 +4155,7 @@ func (x *APIToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
 func (*APIToken) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{49}
+	return file_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *APIToken) GetName() string {
@@ -4126,7 +4218,7 @@ type Logout struct {
 
 func (x *Logout) Reset() {
 	*x = Logout{}
-	mi := &file_log_proto_msgTypes[50]
+	mi := &file_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4138,7 +4230,7 @@ func (x *Logout) String() string {
 func (*Logout) ProtoMessage() {}
 
 func (x *Logout) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[50]
+	mi := &file_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4151,7 +4243,7 @@ func (x *Logout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Logout.ProtoReflect.Descriptor instead.
 func (*Logout) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{50}
+	return file_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Logout) GetExpiresS() int64 {
@@ -4185,7 +4277,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xf7\x15\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xc3\x16\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -4238,11 +4330,12 @@ const file_log_proto_rawDesc = "" +
 	"\x0eoverride_clear\x18& \x01(\v2\x1e.rollcall.log.v1.OverrideClearH\x00R\roverrideClear\x12J\n" +
 	"\x0foverride_expire\x18' \x01(\v2\x1f.rollcall.log.v1.OverrideExpireH\x00R\x0eoverrideExpire\x12>\n" +
 	"\vmembers_set\x18( \x01(\v2\x1b.rollcall.log.v1.MembersSetH\x00R\n" +
-	"membersSet\x12>\n" +
+	"membersSet\x12J\n" +
+	"\x0fchallenge_batch\x18) \x01(\v2\x1f.rollcall.log.v1.ChallengeBatchH\x00R\x0echallengeBatch\x12J\n" +
+	"\x0fheartbeat_renew\x18* \x01(\v2\x1f.rollcall.log.v1.HeartbeatRenewH\x00R\x0eheartbeatRenew\x12>\n" +
 	"\ftoken_create\x18+ \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\vtokenCreate\x12:\n" +
 	"\ftoken_revoke\x18, \x01(\v2\x15.rollcall.log.v1.TextH\x00R\vtokenRevoke\x121\n" +
-	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logout\x12J\n" +
-	"\x0fchallenge_batch\x18. \x01(\v2\x1f.rollcall.log.v1.ChallengeBatchH\x00R\x0echallengeBatchB\x06\n" +
+	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logoutB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -4485,7 +4578,13 @@ const file_log_proto_rawDesc = "" +
 	"\aAddress\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +
-	"\x04port\x18\x03 \x01(\rR\x04port\"]\n" +
+	"\x04port\x18\x03 \x01(\rR\x04port\"\x86\x01\n" +
+	"\x0eHeartbeatRenew\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
+	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\rR\x04port\"]\n" +
 	"\x0eChallengeBatch\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x127\n" +
 	"\x05items\x18\x02 \x03(\v2!.rollcall.log.v1.ChallengeVerdictR\x05items\"\xd6\x01\n" +
@@ -4538,7 +4637,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -4584,13 +4683,14 @@ var file_log_proto_goTypes = []any{
 	(*SessionInfo)(nil),        // 41: rollcall.log.v1.SessionInfo
 	(*SessionPublish)(nil),     // 42: rollcall.log.v1.SessionPublish
 	(*Address)(nil),            // 43: rollcall.log.v1.Address
-	(*ChallengeBatch)(nil),     // 44: rollcall.log.v1.ChallengeBatch
-	(*ChallengeVerdict)(nil),   // 45: rollcall.log.v1.ChallengeVerdict
-	(*SessionRef)(nil),         // 46: rollcall.log.v1.SessionRef
-	(*SessionClose)(nil),       // 47: rollcall.log.v1.SessionClose
-	(*SessionCloseEpochs)(nil), // 48: rollcall.log.v1.SessionCloseEpochs
-	(*APIToken)(nil),           // 49: rollcall.log.v1.APIToken
-	(*Logout)(nil),             // 50: rollcall.log.v1.Logout
+	(*HeartbeatRenew)(nil),     // 44: rollcall.log.v1.HeartbeatRenew
+	(*ChallengeBatch)(nil),     // 45: rollcall.log.v1.ChallengeBatch
+	(*ChallengeVerdict)(nil),   // 46: rollcall.log.v1.ChallengeVerdict
+	(*SessionRef)(nil),         // 47: rollcall.log.v1.SessionRef
+	(*SessionClose)(nil),       // 48: rollcall.log.v1.SessionClose
+	(*SessionCloseEpochs)(nil), // 49: rollcall.log.v1.SessionCloseEpochs
+	(*APIToken)(nil),           // 50: rollcall.log.v1.APIToken
+	(*Logout)(nil),             // 51: rollcall.log.v1.Logout
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -4624,46 +4724,47 @@ var file_log_proto_depIdxs = []int32{
 	40, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
 	40, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
 	42, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
-	47, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
-	48, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
+	48, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
+	49, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
 	7,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
 	9,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
 	10, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
 	11, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
 	2,  // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
-	49, // 38: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
-	13, // 39: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
-	50, // 40: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
-	44, // 41: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
-	3,  // 42: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 43: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 44: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 45: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 46: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 47: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 48: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 49: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 50: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 51: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 52: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 53: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 54: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 55: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 56: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 57: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 58: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 59: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 60: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 61: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 62: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	45, // 63: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	46, // 64: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 65: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	66, // [66:66] is the sub-list for method output_type
-	66, // [66:66] is the sub-list for method input_type
-	66, // [66:66] is the sub-list for extension type_name
-	66, // [66:66] is the sub-list for extension extendee
-	0,  // [0:66] is the sub-list for field type_name
+	45, // 38: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
+	44, // 39: rollcall.log.v1.Command.heartbeat_renew:type_name -> rollcall.log.v1.HeartbeatRenew
+	50, // 40: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
+	13, // 41: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
+	51, // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
+	3,  // 43: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 44: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 45: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 46: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 47: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 48: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 49: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 50: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 51: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 52: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 53: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 54: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 55: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 56: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 57: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 58: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 59: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 60: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 61: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 62: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 63: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 64: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 65: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 66: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	67, // [67:67] is the sub-list for method output_type
+	67, // [67:67] is the sub-list for method input_type
+	67, // [67:67] is the sub-list for extension type_name
+	67, // [67:67] is the sub-list for extension extendee
+	0,  // [0:67] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -4709,10 +4810,11 @@ func file_log_proto_init() {
 		(*Command_OverrideClear)(nil),
 		(*Command_OverrideExpire)(nil),
 		(*Command_MembersSet)(nil),
+		(*Command_ChallengeBatch)(nil),
+		(*Command_HeartbeatRenew)(nil),
 		(*Command_TokenCreate)(nil),
 		(*Command_TokenRevoke)(nil),
 		(*Command_Logout)(nil),
-		(*Command_ChallengeBatch)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -4722,7 +4824,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   51,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

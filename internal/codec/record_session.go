@@ -24,6 +24,7 @@ type SessionMark struct {
 type Claim struct {
 	Session string
 	Spec    registry.Spec
+	Until   int64
 }
 
 // AppendSession appends the record of a session, without its publications.
@@ -63,6 +64,7 @@ func AppendCovered(b []byte, k registry.InstanceKey, claims []Claim) []byte {
 		spec.Address = registry.Address{}
 		value.WriteSpec(e, &spec)
 		e.End(inner)
+		e.Int(4, claims[i].Until)
 		e.End(mark)
 	}
 	e.End(mark)
@@ -104,7 +106,7 @@ func coveredOf(d *wire.Decoder, r *Record) {
 			if c.Spec.Address != (registry.Address{}) {
 				d.Fail("Claim", 3, "has an address of its own")
 			}
-			c.Spec.Address = r.Covered.Address()
+			c.Spec.Address, c.Until = r.Covered.Address(), d.Int(4)
 			d.Finish("Claim", outer)
 		}
 	}

@@ -112,8 +112,8 @@ var records = map[string]struct {
 		codec.Record{Kind: codec.RecordPublication, Publication: samplePublication, Publisher: "c1"},
 	},
 	"covered": {
-		codec.AppendCovered(nil, sampleKey, []codec.Claim{{Session: "c1", Spec: sampleSpec}, {Spec: sampleSpec}}),
-		codec.Record{Kind: codec.RecordCovered, Covered: sampleKey, Claims: []codec.Claim{{Session: "c1", Spec: sampleSpec}, {Spec: sampleSpec}}},
+		codec.AppendCovered(nil, sampleKey, []codec.Claim{{Session: "c1", Spec: sampleSpec}, {Spec: sampleSpec, Until: 7}}),
+		codec.Record{Kind: codec.RecordCovered, Covered: sampleKey, Claims: []codec.Claim{{Session: "c1", Spec: sampleSpec}, {Spec: sampleSpec, Until: 7}}},
 	},
 	"closed": {
 		codec.AppendSessionMark(nil, codec.SessionMark{ID: "c1", Until: 7}),

@@ -92,6 +92,7 @@ var samples = map[string]command.Command{
 	"session-publish-none": command.SessionPublish{Session: registry.SessionInfo{ID: "c"}, Service: sampleService},
 	"session-close":        command.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
 	"session-close-epochs": command.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
+	"heartbeat-renew":      command.HeartbeatRenew{Key: sampleKey},
 	"challenge-batch":      command.ChallengeBatch{Term: 7, Items: []command.ChallengeVerdict{{Claim: sampleClaim, Index: 300, Abandoned: true}, {}}},
 
 	"register-named":           command.Register{Service: sampleService, Spec: sampleSpec, Named: command.AllFields},

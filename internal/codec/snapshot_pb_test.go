@@ -1590,8 +1590,9 @@ func (x *Covered) GetClaims() []*Claim {
 
 type Claim struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Session       string                 `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"` // empty: the beats
-	Spec          *Spec                  `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`       // always there, without cluster, ip and port
+	Session       string                 `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"`                 // empty: the beats
+	Spec          *Spec                  `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`                       // always there, without cluster, ip and port
+	UntilMs       int64                  `protobuf:"varint,4,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"` // of the beats, from feature level 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1638,6 +1639,13 @@ func (x *Claim) GetSpec() *Spec {
 		return x.Spec
 	}
 	return nil
+}
+
+func (x *Claim) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
 }
 
 // SessionMark is the mark of a closed session, or of a node's starts before epoch. With both
@@ -2242,10 +2250,11 @@ const file_snapshot_proto_rawDesc = "" +
 	"\acluster\x18\x03 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x04 \x01(\tR\x02ip\x12\x12\n" +
 	"\x04port\x18\x05 \x01(\rR\x04port\x123\n" +
-	"\x06claims\x18\x06 \x03(\v2\x1b.rollcall.snapshot.v1.ClaimR\x06claims\"L\n" +
+	"\x06claims\x18\x06 \x03(\v2\x1b.rollcall.snapshot.v1.ClaimR\x06claims\"g\n" +
 	"\x05Claim\x12\x18\n" +
 	"\asession\x18\x01 \x01(\tR\asession\x12)\n" +
-	"\x04spec\x18\x03 \x01(\v2\x15.rollcall.log.v1.SpecR\x04spec\"b\n" +
+	"\x04spec\x18\x03 \x01(\v2\x15.rollcall.log.v1.SpecR\x04spec\x12\x19\n" +
+	"\buntil_ms\x18\x04 \x01(\x03R\auntilMs\"b\n" +
 	"\vSessionMark\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x14\n" +

@@ -37,3 +37,11 @@ const MaxVerdicts = 500
 
 // CommandKind is KindChallengeBatch.
 func (ChallengeBatch) CommandKind() Kind { return KindChallengeBatch }
+
+// HeartbeatRenew extends the claim of heartbeats that waits behind a session's by its delete
+// timeout. Past that time the claim does not return when the session's ends. No such claim:
+// success without change.
+type HeartbeatRenew struct{ Key registry.InstanceKey }
+
+// CommandKind is KindHeartbeatRenew.
+func (HeartbeatRenew) CommandKind() Kind { return KindHeartbeatRenew }

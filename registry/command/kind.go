@@ -47,16 +47,15 @@ const (
 
 	KindMembersSet Kind = 40
 
-	// 41 and 42 are unassigned.
+	KindChallengeBatch Kind = 41
+	KindHeartbeatRenew Kind = 42
 
 	KindTokenCreate Kind = 43
 	KindTokenRevoke Kind = 44
 	KindLogout      Kind = 45
 
-	KindChallengeBatch Kind = 46
-
 	// KindEnd is above all kinds.
-	KindEnd Kind = 47
+	KindEnd Kind = 46
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -82,7 +81,7 @@ const LevelClaims = 5
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
-	case k > KindLogout:
+	case k == KindChallengeBatch || k == KindHeartbeatRenew || k > KindLogout:
 		return LevelClaims
 	case k > KindMembersSet:
 		return LevelTokens

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -147,6 +148,29 @@ func TestDeregistration_LeavesTheClaimsOfOthers(t *testing.T) {
 	stays.Close()
 	for service := range sdks {
 		watcher.wantHistory(service, plain, "") // no claim of the heartbeats is left to return
+	}
+}
+
+// An HTTP client and its successor register one address. The first may have been killed.
+func TestWaitingHeartbeats_ReturnOnlyWhileTheyAreSent(t *testing.T) {
+	t.Parallel()
+	n := startWithGRPC(t, 1).Leader()
+	successor, watcher := grpcclient.Dial(t, n.GRPC), subscribe(t, n, "killed", "alive")
+	old := func(service string) nodes.Instance { return block(service, ownedIP, 8080, 1, brief)[0] }
+	for _, service := range []string{"killed", "alive"} {
+		n.MustRegister(old(service))
+		successor.Register(service, ownedIP)
+		watcher.await(service, plain)
+	}
+	for end := time.Now().Add(brief.Delete + time.Second); time.Now().Before(end); pass(brief.Interval) {
+		if !n.Beat(t.Context(), old("alive")) {
+			t.Fatal("a heartbeat was refused")
+		}
+	}
+	successor.Deregister("killed", ownedIP)
+	successor.Deregister("alive", ownedIP)
+	if killed, alive := n.Keys("killed"), n.Keys("alive"); len(killed) != 0 || len(alive) != 1 {
+		t.Errorf("listed: %v of the killed client, %v of the live one", killed, alive)
 	}
 }
 

@@ -1,6 +1,8 @@
 package instances
 
 import (
+	"slices"
+
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/fsm/txn"
@@ -52,8 +54,11 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 		setCovered(t, key, t.State.Covered.Without(key, c.owner))
 		return settleOwner(t, k, old, c, lease)
 	}
-	list, dropped, lost := t.State.Covered.With(key,
-		table.Claim{Session: old.Session, Spec: old.Spec, Timeouts: old.Timeouts}, c.owner, registry.MaxCovered)
+	waiting := table.Claim{Session: old.Session, Spec: old.Spec, Timeouts: old.Timeouts}
+	if old.Session == "" && t.State.Globals.Level >= command.LevelClaims {
+		waiting.Until = t.Now + int64(old.Timeouts.Delete)
+	}
+	list, dropped, lost := t.State.Covered.With(key, waiting, c.owner, registry.MaxCovered)
 	setCovered(t, key, list)
 	visible = settleOwner(t, k, old, c, lease)
 	if lost {
@@ -104,6 +109,9 @@ func succeed(t *txn.Tx, k registry.ServiceKey, old *registry.Instance) (visible 
 	for len(list) > 0 {
 		next := &list[0]
 		list = list[1:]
+		if next.Until != 0 && next.Until <= t.Now {
+			continue // its heartbeats stopped while it waited
+		}
 		lease := uint32(0)
 		if next.Session == "" {
 			if lease = t.State.Leases.Lowest(); lease == 0 {
@@ -116,6 +124,16 @@ func succeed(t *txn.Tx, k registry.ServiceKey, old *registry.Instance) (visible 
 	setCovered(t, key, nil)
 	t.Instances.Remove(k, old)
 	return true
+}
+
+// HeartbeatRenew applies a command.HeartbeatRenew.
+func HeartbeatRenew(t *txn.Tx, c command.HeartbeatRenew) command.Result {
+	if i := t.State.Covered.Heartbeats(c.Key); i >= 0 {
+		list := slices.Clone(t.State.Covered[c.Key])
+		list[i].Until = t.Now + int64(list[i].Timeouts.Delete)
+		setCovered(t, ownKey(t, c.Key.Service, t.Instances.Get(c.Key)), list)
+	}
+	return t.Done(false)
 }
 
 // end takes an instance, which is about to be removed, away from all its owners.

@@ -68,6 +68,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
 	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
 	command.KindChallengeBatch:     row("challenge_batch", 1, writeChallengeBatch, readChallengeBatch),
+	command.KindHeartbeatRenew:     row("heartbeat_renew", 1, writeHeartbeatRenew, readHeartbeatRenew),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

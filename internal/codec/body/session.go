@@ -98,3 +98,9 @@ func readChallengeBatch(d *wire.Decoder) command.ChallengeBatch {
 	}
 	return c
 }
+
+func writeHeartbeatRenew(e *wire.Encoder, c command.HeartbeatRenew) { value.WriteInstanceKey(e, c.Key) }
+
+func readHeartbeatRenew(d *wire.Decoder) command.HeartbeatRenew {
+	return command.HeartbeatRenew{Key: value.ReadInstanceKey(d)}
+}

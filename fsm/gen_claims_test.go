@@ -1,0 +1,46 @@
+package fsm
+
+import (
+	"pgregory.net/rapid"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// genClaimsCommand draws the commands and fields of command.LevelClaims.
+func genClaimsCommand(t *rapid.T, f *FSM, s *script) command.Command {
+	named := command.Fields(rapid.IntRange(1, int(command.AllFields)).Draw(t, "named"))
+	switch rapid.IntRange(0, 9).Draw(t, "claims command") {
+	case 0:
+		return command.Register{Service: genServiceKey(t), Spec: genSpec(t), Named: named}
+	case 1:
+		return command.Update{Service: genServiceKey(t), Spec: genSpec(t), Named: named}
+	case 2:
+		p := genPatch(t)
+		p.Named = named
+		return p
+	case 3:
+		return command.Deregister{Key: genAddress(t).In(genServiceKey(t)), ByClient: true, ClientIP: genSession(t).ClientIP}
+	case 4:
+		return command.HeartbeatRenew{Key: genAddress(t).In(genServiceKey(t))}
+	case 5:
+		c := command.ChallengeBatch{Term: genTerm(t, s)}
+		for _, open := range f.Challenges() {
+			c.Items = append(c.Items, command.ChallengeVerdict{Claim: open.Claim, Index: open.Index, Abandoned: rapid.Bool().Draw(t, "abandoned")})
+		}
+		return c
+	}
+	c := command.SessionPublish{
+		Session: genSession(t), Service: genServiceKey(t), Batch: rapid.Bool().Draw(t, "batch"),
+		Sequence: s.index - uint64(rapid.IntRange(0, 3).Draw(t, "delay")),
+	}
+	for range rapid.IntRange(0, 2).Draw(t, "instances") {
+		spec := genSpec(t)
+		spec.Ephemeral, spec.InstanceID = true, rapid.SampledFrom([]string{"", "mine"}).Draw(t, "id")
+		c.Specs = append(c.Specs, spec)
+	}
+	if rapid.Bool().Draw(t, "withdraws") {
+		c.Withdrawn = []registry.Address{genAddress(t)}
+	}
+	return c
+}

@@ -143,8 +143,11 @@ func (q *Question) list(s *registry.Service) registry.Selection {
 
 // names tells whether the question is about the instance at an address.
 func (q *Question) names(a registry.Address) bool {
-	return a.IP == q.IP && (q.Port == 0 || a.Port == q.Port) && (q.Cluster == "" || a.Cluster == q.Cluster)
+	return q.hasIP(a.IP) && (q.Port == 0 || a.Port == q.Port) && (q.Cluster == "" || a.Cluster == q.Cluster)
 }
+
+// hasIP ignores the brackets around an IPv6 address.
+func (q *Question) hasIP(ip string) bool { return registry.BareIP(ip) == registry.BareIP(q.IP) }
 
 func (q *Question) subject() string {
 	if q.IP == "" {
@@ -158,7 +161,7 @@ func hostPort(ip string, port uint16) string {
 	case port == 0:
 		return ip
 	case strings.Contains(ip, ":"):
-		return fmt.Sprintf("[%s]:%d", ip, port)
+		return fmt.Sprintf("[%s]:%d", registry.BareIP(ip), port)
 	}
 	return fmt.Sprintf("%s:%d", ip, port)
 }

@@ -72,7 +72,7 @@ func nearMisses(v View, q *Question) []NearMiss {
 			}
 			before := len(instances)
 			for _, in := range s.Instances() {
-				if in.IP == q.IP {
+				if q.hasIP(in.IP) {
 					instances = addMiss(instances, q, in.Address.In(s.Key))
 				}
 			}
@@ -92,7 +92,7 @@ func (m NearMiss) distance(q *Question) int {
 	if m.Key.Service.Name() != q.Service.Name() {
 		d++
 	}
-	if m.Key.IP != q.IP {
+	if !q.hasIP(m.Key.IP) {
 		d += 2
 	}
 	return d

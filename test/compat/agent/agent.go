@@ -114,7 +114,7 @@ func (a *Agent) read(out io.Reader, ready chan<- []string) {
 }
 
 // Has tells whether the client can do something beyond what all of them can: "batch",
-// "unbatch", "persistent" or "fuzzy".
+// "unbatch", "persistent", "fuzzy" or "supervise".
 func (a *Agent) Has(ability string) bool { return slices.Contains(a.abilities, ability) }
 
 // call is callOnce with Retries.

@@ -100,6 +100,14 @@ func (c *Client) Once(ctx context.Context, what, group, service string, h Host) 
 	return err
 }
 
+// Supervise restarts the SDK's background tasks when they die, and collects an event for each restart.
+// Only the Python agent has it.
+func (c *Client) Supervise(ctx context.Context) (*Feed, error) {
+	f := c.agent.feed("restart", c.name, "", "")
+	_, err := c.do(ctx, "supervise", "", "")
+	return f, err
+}
+
 // Hang subscribes with a callback that never returns from a list with instances. Only the Go agent has it.
 func (c *Client) Hang(ctx context.Context, group, service string) error {
 	_, err := c.do(ctx, "hang", group, service)

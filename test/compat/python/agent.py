@@ -24,7 +24,7 @@ from v2.nacos import (
 )
 
 MAX_LINE = 1 << 20
-ABILITIES = ["batch", "unbatch", "persistent"]
+ABILITIES = ["batch", "unbatch", "persistent", "supervise"]
 
 
 def micros():
@@ -114,6 +114,28 @@ class Agent:
         await naming.grpc_client_proxy.close_client()
         return {}
 
+    async def supervise(self, naming, request):
+        """Restarts the SDK's background tasks when they end, and reports each time.
+
+        The SDK cancels the calls on a connection that it closes. A task that waits for such a call takes
+        that for its own cancellation, and the client never reconnects or registers again.
+        """
+        rpc, redo = naming.grpc_client_proxy.rpc_client, naming.grpc_client_proxy.redo_service
+
+        def watch(owner, name, run):
+            def ended(_):
+                if not rpc.is_shutdown() and not redo._stop_event.is_set():
+                    write({"event": "restart", "client": request["client"], "change": name, "began": micros()})
+                    setattr(owner, name, asyncio.create_task(run()))
+                    watch(owner, name, run)
+
+            getattr(owner, name).add_done_callback(ended)
+
+        watch(rpc, "health_check_task", rpc.health_check_periodically)
+        watch(rpc, "reconnection_task", rpc.reconnection_handler)
+        watch(redo, "_listen_task", redo._execute_redo_task)
+        return {}
+
     async def register(self, naming, request):
         return self.done(await naming.register_instance(to_params(request)[0]))
 
@@ -190,6 +212,7 @@ class Agent:
 
     ACTIONS = {
         "close": close,
+        "supervise": supervise,
         "register": register,
         "batch": batch,
         "unbatch": unbatch,

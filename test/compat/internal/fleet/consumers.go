@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"path/filepath"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
@@ -29,7 +30,7 @@ func (c *consumers) start(ctx context.Context, w *world, p plan.Plan, sdks []sdk
 		if err != nil {
 			return err
 		}
-		c.subscribers[i] = &subscriber{client: client, log: log, services: p.Services}
+		c.subscribers[i] = &subscriber{client: client, log: log, sdkLog: filepath.Join(w.cluster.Dir, k.name+".err"), services: p.Services}
 		return c.subscribers[i].subscribe(ctx)
 	})
 	if err != nil {

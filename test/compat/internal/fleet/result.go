@@ -6,15 +6,13 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
-// excusedPercent is the share of instances that the SDKs' own faults may affect.
-const excusedPercent = 5
-
 // result is the outcome of one seed.
 type result struct {
 	seed     uint64
 	history  *history // nil if the run did not get as far as the first fault
 	verdict  judge.Verdict
 	coverage coverage
+	faults   sdkFaults
 	problems []string // what fails the seed besides wrong lists
 }
 
@@ -29,9 +27,8 @@ func (r *result) assess(h *history, err error) {
 	if !r.coverage.complete() {
 		r.problems = append(r.problems, "the run lacks a situation that it must have")
 	}
-	if n := len(r.verdict.Excused[judge.SelfClosed]) + len(r.verdict.Excused[judge.LateRedo]); n*100 > excusedPercent*len(h.Instances) {
-		r.problems = append(r.problems, fmt.Sprintf("faults of SDKs excuse %d of %d instances, more than %d%%", n, len(h.Instances), excusedPercent))
-	}
+	r.faults = sdkFaultsOf(h, r.verdict)
+	r.problems = append(r.problems, r.faults.excessive()...)
 	for _, c := range h.Consumers {
 		for _, service := range h.Plan.Services {
 			if seen := c.Lists[service]; len(seen) == 0 || h.End.Sub(seen[len(seen)-1].To) > pushLag {
@@ -46,9 +43,10 @@ func (r *result) passed() bool { return len(r.problems) == 0 && len(r.verdict.Fi
 
 // counts are the figures of one seed or of many.
 type counts struct {
-	stale, missing, returned  int
-	cut, selfClosed, lateRedo int
-	calls, instances, lists   int
+	stale, missing, returned int
+	calls, lists             int
+	cut, expired             int // instances
+	faults                   sdkFaults
 }
 
 func (c *counts) add(r result) {
@@ -56,20 +54,17 @@ func (c *counts) add(r result) {
 	c.stale += v.Count(judge.Stale)
 	c.missing += v.Count(judge.Missing)
 	c.returned += v.Count(judge.Returned)
-	c.cut += len(v.Excused[judge.Cut])
-	c.selfClosed += len(v.Excused[judge.SelfClosed])
-	c.lateRedo += len(v.Excused[judge.LateRedo])
 	c.calls += r.coverage.calls
 	c.lists += v.Lists
-	if r.history != nil {
-		c.instances += len(r.history.Instances)
-	}
+	c.cut += len(v.Excused[judge.Cut])
+	c.expired += len(v.Excused[judge.Expired])
+	c.faults.add(r.faults)
 }
 
 func (c counts) String() string {
-	return fmt.Sprintf("%d stale lists, %d live instances missing, %d returned (%d calls, %d lists checked); "+
-		"excused of %d instances: %d cut by the test, %d closed by their client, %d re-registered by their SDK",
-		c.stale, c.missing, c.returned, c.calls, c.lists, c.instances, c.cut, c.selfClosed, c.lateRedo)
+	return fmt.Sprintf("%d stale lists, %d live instances missing, %d returned (%d calls, %d lists checked)\n"+
+		"--- excused: %d instances absent after a cut by the test, %d edits expired in a gap of over 60 s\n--- faults of SDKs: %s",
+		c.stale, c.missing, c.returned, c.calls, c.lists, c.cut, c.expired, c.faults)
 }
 
 // totals sums the seeds of one invocation.

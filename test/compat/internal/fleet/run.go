@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
@@ -26,7 +27,8 @@ type history struct {
 	Plan       plan.Plan
 	Nodes      []string // their ids, by the numbers used here
 	Faults     []faultEntry
-	Links      map[string][]gate.Link // by client
+	Links      map[string][]gate.Link  // by client
+	Restarts   map[string][]agent.Line // of SDK tasks, by client
 	Instances  []judge.Instance
 	Consumers  []judge.Consumer
 }
@@ -129,7 +131,7 @@ func (f *fleet) converge(ctx context.Context) *history {
 
 func (f *fleet) history() *history {
 	h := &history{Start: f.start, Plan: f.plan, Consumers: f.consumers.views(), Instances: f.providers.histories(),
-		Links: f.providers.links(), Faults: f.log.all(), End: time.Now()}
+		Links: f.providers.links(), Restarts: f.world.restarts(), Faults: f.log.all(), End: time.Now()}
 	for _, s := range f.consumers.subscribers {
 		h.Links[s.sdk.name+"-consumer"] = s.gate.Links()
 	}

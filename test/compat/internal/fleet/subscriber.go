@@ -3,10 +3,12 @@ package main
 import (
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/evidence"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
@@ -22,6 +24,7 @@ var always = []judge.Span{{To: judge.Never}}
 type subscriber struct {
 	*client
 	log      *faultLog
+	sdkLog   string // the file
 	services []string
 	feeds    map[string]*agent.Feed
 	cache    notebook
@@ -62,11 +65,20 @@ func (s *subscriber) views() []judge.Consumer {
 			updates[service] = append(updates[service], judge.Sighting{Span: judge.Span{From: at, To: at}, Hosts: usable(l.Hosts)})
 		}
 	}
-	served := s.served()
+	served, rewinds := s.served(), s.rewinds()
 	return []judge.Consumer{
-		{Name: s.sdk.name + " callbacks", Served: served, Lag: s.sdk.lag, Lists: heldUntil(time.Now(), updates)},
-		{Name: s.sdk.name + " cache", Served: served, Lag: s.sdk.lag, Lists: s.cache.snapshot()},
+		{Name: s.sdk.name + " callbacks", Served: served, Rewinds: rewinds, Lag: s.sdk.lag, Lists: heldUntil(time.Now(), updates)},
+		{Name: s.sdk.name + " cache", Served: served, Rewinds: rewinds, Lag: s.sdk.lag, Lists: s.cache.snapshot()},
 	}
+}
+
+// rewinds is empty for gRPC clients: they hear from one node at a time, which must never send an older list.
+func (s *subscriber) rewinds() []time.Time {
+	if !s.sdk.heartbeats {
+		return nil
+	}
+	log, _ := os.ReadFile(s.sdkLog) // without it nothing is excused
+	return evidence.Rewinds(string(log))
 }
 
 func (s *subscriber) served() []judge.Span {

@@ -23,8 +23,9 @@ type world struct {
 	nodes     []*cluster.Node // the first leader first; plans and gates use these numbers
 	processes map[string]*process
 
-	mu    sync.Mutex
-	gates []*gate.Gate
+	mu         sync.Mutex
+	gates      []*gate.Gate
+	supervised []*agent.Feed
 }
 
 // process is the agent that runs all clients of one SDK.
@@ -105,7 +106,27 @@ func (w *world) open(ctx context.Context, sdkName, name string, node int) (*clie
 	g.Steer(node)
 	p := w.processes[sdkName]
 	c, err := p.agent.Open(ctx, name, g.Servers(), "")
+	if err == nil && p.agent.Has("supervise") {
+		var restarts *agent.Feed
+		restarts, err = c.Supervise(ctx)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.supervised = append(w.supervised, restarts)
+	}
 	return &client{c, p.sdk, g}, err
+}
+
+// restarts returns the background tasks of SDKs that died, by client.
+func (w *world) restarts() map[string][]agent.Line {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	all := map[string][]agent.Line{}
+	for _, f := range w.supervised {
+		for _, l := range f.Since(0) {
+			all[l.Client] = append(all[l.Client], l)
+		}
+	}
+	return all
 }
 
 // release lets all clients choose their nodes from now on.

@@ -66,9 +66,11 @@ func (all Outages) Gaps(ip string, links []gate.Link, redoLimit time.Duration) (
 		} else if l.EndedBy != gate.Test {
 			continue
 		}
-		if carried := sent(ip, l); len(carried) == 0 || !carried[len(carried)-1].Register {
+		carried := sent(ip, l)
+		if len(carried) == 0 || !carried[len(carried)-1].Register {
 			continue
 		}
+		gaps = append(gaps, oldClaims(carried[len(carried)-1], l, links, reason)...)
 		end := l.Ended.Add(redoLimit)
 		for _, s := range sent(ip, links...) {
 			if s.At.After(l.Ended) && all.delivered(s, links) {
@@ -78,6 +80,22 @@ func (all Outages) Gaps(ip string, links []gate.Link, redoLimit time.Duration) (
 		gaps = append(gaps, judge.Excuse{Span: judge.Span{From: l.Ended, To: end}, Reason: reason})
 	}
 	return gaps
+}
+
+// oldClaims excuses the older registrations that the end of a link uncovers: the claims which the client
+// left on other links, if it sent the newest so recently that they may not have ended yet.
+func oldClaims(newest request, ended gate.Link, links []gate.Link, reason judge.Reason) (excuses []judge.Excuse) {
+	span := judge.Span{From: ended.Ended, To: newest.At.Add(judge.OldClaimLimit)}
+	for _, l := range links {
+		old := slices.DeleteFunc(sent(newest.IP, l), func(s request) bool { return !s.Register })
+		if len(old) == 0 || !l.Opened.Before(ended.Opened) || span.To.Before(span.From) {
+			continue
+		}
+		if version := old[len(old)-1].Metadata[judge.VersionKey]; version != newest.Metadata[judge.VersionKey] {
+			excuses = append(excuses, judge.Excuse{Span: span, Reason: reason, Version: version})
+		}
+	}
+	return excuses
 }
 
 // explain reports whether an outage of its node is the reason why a link ended.

@@ -48,6 +48,17 @@ func TestGaps(t *testing.T) {
 	}
 }
 
+func TestGaps_AnOldClaimMayShowBriefly(t *testing.T) {
+	lost := gate.Link{Opened: at(0), Ended: at(5), EndedBy: gate.Server, Sent: []gate.Sent{register(1, "1")}}
+	gap := judge.Excuse{Span: span(10, 35), Reason: judge.SelfClosed}
+	for sentAt, want := range map[float64][]judge.Excuse{6: {gap}, 9: {{Span: span(10, 12), Reason: judge.SelfClosed, Version: "1"}, gap}} {
+		closed := gate.Link{Opened: at(5), Ended: at(10), EndedBy: gate.Client, Sent: []gate.Sent{register(sentAt, "2")}}
+		if got := Outages(nil).Gaps("a", []gate.Link{lost, closed}, 25*time.Second); !slices.Equal(got, want) {
+			t.Errorf("replaced at %g: got %v, want %v", sentAt, got, want)
+		}
+	}
+}
+
 func TestLateRedos(t *testing.T) {
 	call := func(s float64, op judge.Op, version string) judge.Call {
 		c := judge.Call{Change: judge.Change{Op: op}, Span: span(s, s+1), Acked: true}
@@ -83,5 +94,14 @@ func TestServed(t *testing.T) {
 	got := Outages{{span(8, 15), 0}, {span(20, 30), gate.Any}}.Served(links)
 	if want := []judge.Span{span(1, 8), span(13, 20), {From: at(30), To: judge.Never}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestRewinds(t *testing.T) {
+	got := Rewinds(`1970-01-01_00:16:41.000+0000 [main] WARN com.alibaba.nacos.client.naming - something else
+1970-01-01_01:16:42.500+0100 [receiver] WARN com.alibaba.nacos.client.naming - out of date data received, old-t: 2, new-t: 1
+`)
+	if len(got) != 1 || !got[0].Equal(at(2.5)) {
+		t.Errorf("got %v, want %v", got, at(2.5))
 	}
 }

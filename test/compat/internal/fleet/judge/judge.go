@@ -18,6 +18,8 @@ type Consumer struct {
 	// consumer has been served for Lag without a break.
 	Served []Span
 	Lag    time.Duration
+	// Rewinds are the times at which the SDK itself reported that it accepted an older list.
+	Rewinds []time.Time
 	// AddressesOnly is set when the lists carry no weights or metadata.
 	AddressesOnly bool
 	// Lists has the sightings of each service, in order. The last one must be exact: neither lag
@@ -81,8 +83,9 @@ func (v Verdict) Count(fault Fault) int {
 
 // Judge checks every list of every consumer.
 func Judge(instances []Instance, consumers []Consumer) Verdict {
-	v := Verdict{Excused: map[Reason]map[string]bool{Cut: {}, SelfClosed: {}, LateRedo: {}}}
+	v := Verdict{Excused: map[Reason]map[string]bool{Cut: {}, SelfClosed: {}, LateRedo: {}, Rewound: {}, Expired: {}}}
 	for _, in := range slices.Concat(instances, unknown(instances, consumers)) {
+		in = in.withExpiries()
 		options := in.options()
 		for _, c := range consumers {
 			t := trail{verdict: &v, instance: in, options: options, consumer: c}

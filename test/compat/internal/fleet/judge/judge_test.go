@@ -40,13 +40,14 @@ type example struct {
 	heartbeats bool
 	served     []Span // always, if nil
 	dns        bool
+	rewinds    []time.Time
 	lists      []saw
 	want       []Fault
 	excused    Reason
 }
 
 func (e example) judge() Verdict {
-	c := Consumer{Name: "c", Served: e.served, Lag: 5 * time.Second, AddressesOnly: e.dns, Lists: map[string][]Sighting{}}
+	c := Consumer{Name: "c", Served: e.served, Lag: 5 * time.Second, AddressesOnly: e.dns, Rewinds: e.rewinds, Lists: map[string][]Sighting{}}
 	if e.served == nil {
 		c.Served = []Span{{To: Never}}
 	}
@@ -145,6 +146,36 @@ func TestJudge_Excuses(t *testing.T) {
 		"not for wrong values":   {calls: live, excuses: gap, lists: []saw{{11, v2}, {25, v1}}, want: []Fault{Stale}},
 		"a late redo":            {calls: gone, excuses: redo, lists: []saw{{1, v1}, {10.5, nil}, {12, v1}, {14, nil}}, excused: LateRedo},
 		"only with that version": {calls: gone, excuses: redo, lists: []saw{{1, v1}, {10.5, nil}, {12, v2}, {14, nil}}, want: []Fault{Returned}},
+	})
+}
+
+func TestJudge_Rewinds(t *testing.T) {
+	gone := []Call{acked(0, register1), acked(10, deregister)}
+	brief, long := []saw{{1, v1}, {10.2, nil}, {10.3, v1}, {10.4, nil}}, []saw{{1, v1}, {10.2, nil}, {10.3, v1}, {13, v1}, {14, nil}}
+	check(t, map[string]example{
+		"reported by the SDK":      {calls: gone, rewinds: []time.Time{at(10.25)}, lists: brief, excused: Rewound},
+		"reported at another time": {calls: gone, rewinds: []time.Time{at(9), at(11)}, lists: brief, want: []Fault{Returned}},
+		"for too long":             {calls: gone, rewinds: []time.Time{at(10.25)}, lists: long, excused: Rewound, want: []Fault{Returned}},
+	})
+}
+
+func TestJudge_AnEditEndsInALongGap(t *testing.T) {
+	drained, back := []Call{acked(0, register1), acked(5, drain)}, []saw{{1, v1}, {6, nil}, {72, v1}}
+	check(t, map[string]example{
+		"over 60 s":  {calls: drained, excuses: []Excuse{{Span: span(10, 73), Reason: Cut}}, lists: back, excused: Expired},
+		"or not":     {calls: drained, excuses: []Excuse{{Span: span(10, 73), Reason: Cut}}, lists: []saw{{1, v1}, {6, nil}, {99, nil}}},
+		"under 60 s": {calls: drained, excuses: []Excuse{{Span: span(14, 73), Reason: Cut}}, lists: back, want: []Fault{Returned}},
+	})
+}
+
+func TestJudge_AnOldClaimShowsDuringADeregistration(t *testing.T) {
+	calls := func(gone float64) []Call {
+		return []Call{acked(0, register1), acked(10, register2), acked(gone, deregister)}
+	}
+	check(t, map[string]example{
+		"just replaced":        {calls: calls(11), lists: []saw{{10.2, v2}, {11.2, v1}, {12, nil}}},
+		"replaced long before": {calls: calls(14), lists: []saw{{10.2, v2}, {14.2, v1}, {15, nil}}, want: []Fault{Stale}},
+		"never after it left":  {calls: calls(11), lists: []saw{{10.2, v2}, {11.2, nil}, {11.3, v1}, {12, nil}}, want: []Fault{Returned}},
 	})
 }
 

@@ -1,5 +1,13 @@
 package judge
 
+import (
+	"slices"
+	"time"
+)
+
+// rewindLimit is how long after an acknowledgement a slower node's list may still reach an SDK that accepts it.
+const rewindLimit = 2 * time.Second
+
 // trail follows one instance through the lists of one consumer.
 type trail struct {
 	verdict  *Verdict
@@ -28,13 +36,31 @@ func (t *trail) follow(s Sighting, final bool) {
 		if !excused { // otherwise the list does not prove that the consumer saw the call
 			t.reached = max(t.reached, option.madeBy)
 		}
+		if option.expired && !excused {
+			t.verdict.Excused[Expired][t.instance.IP] = true
+		}
 		t.wasListed, t.wasGone = held != nil, held == nil && option.madeBy > 0
 	case excused:
 		t.verdict.Excused[reason][t.instance.IP] = true
+	case !final && t.rewound(s, held):
+		t.verdict.Excused[Rewound][t.instance.IP] = true
 	default:
 		t.report(s, held, final)
+		t.wrong = true
+		return
 	}
-	t.wrong = !allowed && !excused
+	t.wrong = false
+}
+
+// rewound reports whether the consumer holds a state that has only just ended, and its SDK has reported
+// since then that it accepted an older list.
+func (t *trail) rewound(s Sighting, held *Values) bool {
+	return slices.ContainsFunc(t.options, func(o option) bool {
+		if o.endedBy == 0 || !t.shows(held, o.shown) || s.From.After(o.To.Add(rewindLimit)) {
+			return false
+		}
+		return slices.ContainsFunc(t.consumer.Rewinds, Span{t.instance.Calls[o.endedBy-1].From, s.To}.Contains)
+	})
 }
 
 // match returns the oldest state that explains what the consumer held.

@@ -1,0 +1,120 @@
+package judge
+
+import (
+	"cmp"
+	"maps"
+	"reflect"
+	"slices"
+)
+
+// state is what the registry may know of an instance.
+type state struct {
+	claim    *Values // nil when not registered
+	edit     Values
+	disabled bool
+	expired  bool // an edit was lost by expire
+}
+
+func (s state) apply(c Change, heartbeats bool) state {
+	switch {
+	case c.Op == Register && heartbeats:
+		return state{claim: &Values{c.Weight, c.Metadata}}
+	case c.Op == Register:
+		s.claim = &Values{c.Weight, c.Metadata}
+	case c.Op == expire:
+		return state{claim: s.claim, expired: true}
+	case c.Op != Edit:
+		return state{}
+	case heartbeats:
+		return state{claim: &Values{cmp.Or(c.Weight, 1), c.Metadata}, disabled: c.Enabled != nil && !*c.Enabled}
+	default:
+		s.edit = overlay(s.edit, Values{c.Weight, c.Metadata})
+		if c.Enabled != nil {
+			s.disabled = !*c.Enabled
+		}
+	}
+	return s
+}
+
+// listed returns what consumers should see, or nil for an instance that should not be listed.
+func (s state) listed() *Values {
+	if s.claim == nil || s.disabled {
+		return nil
+	}
+	v := overlay(*s.claim, s.edit)
+	return &v
+}
+
+func overlay(base, top Values) Values {
+	merged := map[string]string{}
+	maps.Copy(merged, base.Metadata)
+	maps.Copy(merged, top.Metadata)
+	return Values{cmp.Or(top.Weight, base.Weight), merged}
+}
+
+// option is a state with the span in which it may have been the true one.
+type option struct {
+	state
+	Span
+	shown *Values
+	// madeBy and endedBy number the calls from 1. endedBy is 0 while no call has ended the option.
+	madeBy, endedBy int
+}
+
+// options lists the states of an instance in the order of the calls. A state is possible from the
+// start of its call until the next acknowledgement, so an unknown outcome leaves two states open.
+func (in Instance) options() []option {
+	all := []option{{Span: Span{To: Never}}}
+	for n, c := range in.Calls {
+		for i := range len(all) {
+			if all[i].endedBy != 0 {
+				continue
+			}
+			if c.Acked {
+				all[i].endedBy, all[i].To = n+1, c.To
+				if c.Op == Die {
+					all[i].To = c.To.Add(DeadHostLimit)
+				}
+			}
+			next := all[i].apply(c.Change, in.Heartbeats)
+			known := slices.ContainsFunc(all, func(o option) bool {
+				return o.endedBy == 0 && (!c.Acked || o.madeBy == n+1) && reflect.DeepEqual(o.state, next)
+			})
+			if !known {
+				all = append(all, option{state: next, Span: Span{c.From, Never}, shown: next.listed(), madeBy: n + 1})
+			}
+		}
+		if c.Acked && c.Op == Deregister && !in.Heartbeats {
+			all = append(all, uncovered(all, c, n+1)...)
+		}
+	}
+	return all
+}
+
+// uncovered returns what may show while a deregistration takes effect: values that the provider replaced
+// only just before, and that its claim on a lost node still holds.
+func uncovered(all []option, deregistration Call, number int) (options []option) {
+	for _, last := range all {
+		for _, old := range all {
+			recent := old.claim != nil && old.endedBy != 0 && old.To.Add(OldClaimLimit).After(deregistration.From)
+			if last.endedBy == number && last.claim != nil && recent && old.claim != last.claim {
+				s := last.state
+				s.claim = old.claim
+				options = append(options, option{state: s, Span: deregistration.Span, shown: s.listed(), madeBy: number - 1, endedBy: number})
+			}
+		}
+	}
+	return options
+}
+
+// withExpiries adds a call of unknown outcome to each excused gap that is long enough to end an edit.
+func (in Instance) withExpiries() Instance {
+	in.Calls = slices.Clone(in.Calls)
+	for _, e := range in.Excuses {
+		if at := e.From.Add(EditRetention); e.Version == "" && e.Contains(at) {
+			in.Calls = append(in.Calls, Call{Change: Change{Op: expire}, Span: Span{at, at}})
+		}
+	}
+	slices.SortStableFunc(in.Calls, func(a, b Call) int { return a.From.Compare(b.From) })
+	return in
+}

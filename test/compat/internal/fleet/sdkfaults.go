@@ -1,0 +1,78 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+)
+
+// sdkFault is a kind of fault on the client's side, with the share above which a seed fails. A server
+// could hide its own faults by provoking these.
+type sdkFault struct {
+	what    string
+	percent int
+}
+
+var sdkFaultKinds = [...]sdkFault{
+	{"provider connections closed by their client", 5},
+	{"instances registered again when outdated", 5},
+	{"instances in an older list that Java 1.4 accepted", 5},
+	{"clients with a dead Python task", 10},
+}
+
+// sdkFaults has a share for each of sdkFaultKinds.
+type sdkFaults [len(sdkFaultKinds)]struct{ n, of int }
+
+func sdkFaultsOf(h *history, v judge.Verdict) sdkFaults {
+	type connection struct {
+		provider string
+		ended    time.Time
+	}
+	closed, carriers := map[connection]bool{}, 0
+	for _, in := range h.Instances {
+		for _, e := range in.Excuses {
+			if e.Reason == judge.SelfClosed {
+				closed[connection{in.Provider, e.From}] = true
+			}
+		}
+	}
+	for _, links := range h.Links {
+		for _, l := range links {
+			if len(l.Sent) > 0 {
+				carriers++
+			}
+		}
+	}
+	return sdkFaults{{len(closed), carriers}, {len(v.Excused[judge.LateRedo]), len(h.Instances)},
+		{len(v.Excused[judge.Rewound]), len(h.Instances)}, {len(h.Restarts), len(h.Links)}}
+}
+
+func (f *sdkFaults) add(more sdkFaults) {
+	for i := range f {
+		f[i].n += more[i].n
+		f[i].of += more[i].of
+	}
+}
+
+func (f sdkFaults) excessive() (problems []string) {
+	for i, kind := range sdkFaultKinds {
+		if f[i].n*100 > f[i].of*kind.percent {
+			problems = append(problems, fmt.Sprintf("%s, more than %d%%", f.describe(i), kind.percent))
+		}
+	}
+	return problems
+}
+
+func (f sdkFaults) String() string {
+	var parts []string
+	for i := range f {
+		parts = append(parts, f.describe(i))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (f sdkFaults) describe(i int) string {
+	return fmt.Sprintf("%d of %d %s", f[i].n, f[i].of, sdkFaultKinds[i].what)
+}

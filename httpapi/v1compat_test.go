@@ -69,6 +69,9 @@ func TestV1Compat_AnUnknownInstanceIs404With2(t *testing.T) {
 
 func TestV1Compat_CreationTakesEveryValidNameWith2(t *testing.T) {
 	for _, c := range v1Creations {
+		if c == v1Creations[1] {
+			continue // PUT /instance only edits in Nacos 2
+		}
 		s, f := newTestServer(t, compat2)
 		if w := do(s, c[0], c[1]); w.Code != http.StatusOK || f.Service(registry.NewServiceKey("public", "", "a/b")) == nil {
 			t.Errorf("%s %s: %d %s", c[0], c[1], w.Code, w.Body)

@@ -205,5 +205,10 @@ func TestV1Update_OfAHeartbeatInstanceKeepsMetadataAsNacos2Does(t *testing.T) {
 		call(t, n, java14, http.MethodPost, instanceRoute("v1", "orders")+"&metadata="+url.QueryEscape(`{"v":"1"}`))
 		call(t, n, curl, http.MethodPut, instanceRoute("v1", "orders")+"&weight=2")
 		watcher.await("orders", want)
+		call(t, n, curl, http.MethodPut, instanceRoute("v1", "orders")+"&clusterName=other")
+		if registered := strings.Contains(call(t, n, curl, http.MethodGet,
+			"/nacos/v1/ns/instance/list?serviceName=orders"), "other"); registered != (compat == "1.4") {
+			t.Errorf("--v1-compat %s: a PUT registers a missing instance: %t", compat, registered)
+		}
 	}
 }

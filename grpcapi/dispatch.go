@@ -65,7 +65,7 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 	if p.Type == message.TypeServerCheck {
 		// Our Go client recognizes rollcall by this header. Setting it fails only when the call is over.
 		_ = grpc.SetHeader(ctx, metadata.Pairs("x-rollcall-node", s.opts.Node))
-		return s.serverCheck(c)
+		return s.serverCheck(c, negotiates(ctx))
 	}
 	if c == nil || !setUp(ctx, c, s.opts.SetupWait) {
 		return s.unregistered(p.Type, c)

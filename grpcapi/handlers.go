@@ -1,7 +1,11 @@
 package grpcapi
 
 import (
+	"context"
 	"slices"
+	"strings"
+
+	"google.golang.org/grpc/metadata"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
@@ -13,15 +17,24 @@ import (
 )
 
 // serverCheck tells a client its connection's id. It needs no stream and no account.
-// Negotiation is announced since the stream's first message is always acknowledged at once.
-func (s *Server) serverCheck(c *conn.Conn) *payload.Payload {
+// Negotiation can be announced since the stream's first message is always acknowledged at once.
+func (s *Server) serverCheck(c *conn.Conn, negotiate bool) *payload.Payload {
 	s.metrics.count(message.TypeServerCheck, outcomeOK)
-	answer := message.ServerCheckResponse{Result: message.Done(), SupportAbilityNegotiation: true}
+	answer := message.ServerCheckResponse{Result: message.Done(), SupportAbilityNegotiation: negotiate}
 	if c != nil {
 		c.Touch()
 		answer.ConnectionID = c.ID()
 	}
 	return message.Answer(message.Answers[message.TypeServerCheck], answer)
+}
+
+// negotiates reports whether a caller is offered the negotiation of abilities. The Python SDK is
+// not: it reconnects twice at once, and one attempt then waits 5 s for the acknowledgement that the
+// other took, and replaces the connection that holds its instances. Its naming needs no ability.
+func negotiates(ctx context.Context) bool {
+	return !slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, "user-agent"), func(agent string) bool {
+		return strings.Contains(agent, "grpc-python")
+	})
 }
 
 func (c *call) healthCheck() (*payload.Payload, error) {
@@ -171,6 +184,9 @@ func (c *call) persistent() (*payload.Payload, error) {
 	var change command.Command
 	switch r.Type {
 	case message.Register:
+		if err := c.awaitBacklog(c.ctx); err != nil {
+			return nil, err
+		}
 		change = command.Register{Service: key, Spec: spec}
 	case message.Deregister:
 		change = command.Deregister{Key: spec.Address.In(key), Kind: registry.KindPersistent}

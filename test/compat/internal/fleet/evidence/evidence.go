@@ -132,7 +132,8 @@ func LateRedos(in judge.Instance, links []gate.Link) (excuses []judge.Excuse) {
 			if next >= 0 {
 				span.To = judge.Earlier(span.To, calls[i+1+next].To)
 			}
-			if outdated && s.At.After(own.Add(-concurrent)) && span.From.Before(span.To) {
+			// What was sent before the previous call returned is that call, or older.
+			if outdated && s.At.After(calls[i-1].To) && s.At.After(own.Add(-concurrent)) && span.From.Before(span.To) {
 				excuses = append(excuses, judge.Excuse{Span: span, Reason: judge.LateRedo, Version: version})
 			}
 		}

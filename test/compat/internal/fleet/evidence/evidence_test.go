@@ -77,10 +77,11 @@ func TestLateRedos(t *testing.T) {
 		sent  []gate.Sent
 		want  []judge.Excuse
 	}{
-		"after a deregistration":  {gone, []gate.Sent{deregister(10.5), register(10.75, "1"), deregister(12.5)}, late(10.75, 13)},
-		"before a deregistration": {gone, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
-		"after new values":        {updated, []gate.Sent{register(10.5, "2"), register(11.5, "1")}, late(11.5, 41.5)},
-		"a repeat of the newest":  {updated, []gate.Sent{register(10.5, "2"), register(20, "2")}, nil},
+		"after a deregistration":         {gone, []gate.Sent{deregister(10.5), register(10.75, "1"), deregister(12.5)}, late(10.75, 13)},
+		"before a deregistration":        {gone, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
+		"after new values":               {updated, []gate.Sent{register(10.5, "2"), register(11.5, "1")}, late(11.5, 41.5)},
+		"the previous call, just before": {[]judge.Call{gone[0], call(1, judge.Register, "2")}, []gate.Sent{register(0.995, "1"), register(1.005, "2")}, nil},
+		"a repeat of the newest":         {updated, []gate.Sent{register(10.5, "2"), register(20, "2")}, nil},
 	} {
 		links := []gate.Link{{Sent: append([]gate.Sent{register(0.5, "1")}, c.sent...)}}
 		if got := LateRedos(judge.Instance{IP: "a", Calls: c.calls}, links); !slices.Equal(got, c.want) {

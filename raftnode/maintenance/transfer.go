@@ -39,6 +39,7 @@ func (t *Transfer) Hand(ctx context.Context, to *raft.Server) error {
 	if r == nil || !t.local.IsRaftLeader() {
 		return nil
 	}
+	defer t.local.BeginTransfer()()
 	// Raft bounds an attempt by the election timeout, but its goroutine may get stuck
 	// (hashicorp/raft #696), so its end is not waited for beyond ctx.
 	result := make(chan error, 1)

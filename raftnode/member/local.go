@@ -12,7 +12,8 @@ type Local struct {
 	// Node and Incarnation make the node's ServerID; Address is where others reach it.
 	Node, Incarnation, Address string
 
-	raft atomic.Pointer[raft.Raft]
+	raft      atomic.Pointer[raft.Raft]
+	transfers atomic.Int32
 }
 
 // ID is this node's name to Raft.
@@ -23,6 +24,15 @@ func (l *Local) Raft() *raft.Raft { return l.raft.Load() }
 
 // Run notes that this node runs Raft from now on.
 func (l *Local) Run(r *raft.Raft) { l.raft.Store(r) }
+
+// BeginTransfer notes that this node is handing its leadership over, until end is called.
+func (l *Local) BeginTransfer() (end func()) {
+	l.transfers.Add(1)
+	return func() { l.transfers.Add(-1) }
+}
+
+// Transferring reports whether a leadership transfer is under way.
+func (l *Local) Transferring() bool { return l.transfers.Load() > 0 }
 
 // Servers is the newest configuration that this node knows, perhaps not committed yet;
 // nil before Raft runs.

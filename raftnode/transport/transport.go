@@ -31,8 +31,8 @@ const (
 // ErrDiskStalled holds back Raft's calls while a store call hangs.
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
-// Transport is Raft's network transport with six changes; for the last three see pipeline,
-// commitNotifier and answerStaleSnapshot.
+// Transport is Raft's network transport with seven changes; for the last four see pipeline,
+// commitNotifier, answerStaleSnapshot and unreachable.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -51,6 +51,8 @@ type Transport struct {
 	opts      Options
 	notifier  *commitNotifier
 	snapshots *raft.NetworkTransport // sends them, with more patience
+
+	unreachable unreachable
 }
 
 // Options make a Transport. All are needed.
@@ -118,7 +120,14 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	if err := t.checkStall(); err != nil {
 		return err
 	}
-	return t.NetworkTransport.AppendEntries(id, target, args, resp)
+	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
+	switch {
+	case err == nil:
+		t.unreachable.responded(id)
+	case !isHeartbeat(args):
+		t.holdFailure(id, args.Term)
+	}
+	return err
 }
 
 // AppendEntriesPipeline opens a pipeline of appends.
@@ -154,5 +163,9 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	if err := t.checkStall(); err != nil {
 		return err
 	}
-	return t.snapshots.InstallSnapshot(id, target, args, resp, data)
+	err := t.snapshots.InstallSnapshot(id, target, args, resp, data)
+	if err != nil {
+		t.holdFailure(id, args.Term)
+	}
+	return err
 }

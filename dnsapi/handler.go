@@ -50,6 +50,9 @@ func (s *Server) reply(ctx context.Context, query *dns.Msg, network string) *dns
 	case ours && !s.ready(): // not NXDOMAIN, which would be cached
 		fail(reply, dns.ExtendedErrorCodeNotReady, "this node is not ready: ask another")
 	case ours:
+		if s.opts.AwaitCurrent != nil {
+			s.opts.AwaitCurrent(ctx)
+		}
 		s.zone.answer(reply, q, name)
 	case reply.RecursionAvailable && query.RecursionDesired:
 		if answer := s.forward(ctx, query, network); answer != nil {

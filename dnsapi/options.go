@@ -6,6 +6,7 @@
 package dnsapi
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -89,6 +90,9 @@ type Options struct {
 	Settings
 	State State
 	// Ready returns an error until the node has caught up with its cluster.
-	Ready   func() error
-	Metrics prometheus.Registerer
+	Ready func() error
+	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
+	// while this node catches up.
+	AwaitCurrent func(context.Context)
+	Metrics      prometheus.Registerer
 }

@@ -115,6 +115,9 @@ func (c *call) writes(into any, of *message.Service) (registry.ServiceKey, error
 
 // reads decodes a request and asks whether the caller may read its service.
 func (c *call) reads(into any, of *message.Service) (registry.ServiceKey, error) {
+	if c.opts.AwaitCurrent != nil {
+		c.opts.AwaitCurrent(c.ctx)
+	}
 	return c.about(into, of, false)
 }
 

@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"context"
 	"errors"
 	"net"
 	"time"
@@ -43,6 +44,9 @@ type Options struct {
 	// Ready is nil while the node has caught up with the cluster. Until it was once, every
 	// call is answered 300, so that clients take another node.
 	Ready func() error
+	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
+	// while this node catches up.
+	AwaitCurrent func(context.Context)
 	// Access is nil when everybody may do everything.
 	Access Access
 	// Node is the id of this node, Epoch the time of its start in milliseconds, never the

@@ -54,6 +54,9 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 		return cmp.Or(s.ready(), err)
 	}
 	if rt.Access.State == request.NeedConsistent {
+		if s.opts.AwaitCurrent != nil {
+			s.opts.AwaitCurrent(r.Context())
+		}
 		if err := s.reads.consistent(r); err != nil {
 			return err
 		}

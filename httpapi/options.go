@@ -114,6 +114,10 @@ type Options struct {
 	// Audit is Record of the audit.Recorder that is the Writer; nil without an audit log.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
 
+	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
+	// while this node catches up.
+	AwaitCurrent func(context.Context)
+
 	// V1Compat2 makes the v1 routes and UDP pushes behave as those of Nacos 2, not 1.4.
 	V1Compat2 bool
 

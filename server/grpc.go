@@ -49,7 +49,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 		refused := func(name, address string, err error) { n.audit.Refused(name, address, err) } // n.audit is set later
 		o.Access = auth.Calls{Authority: n.authority, Refused: refused}
 	}
-	o.Node, o.Epoch = n.raft.ID(), n.epoch
+	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.Addr, o.TLS, o.Strict = settings.Address(), settings.TLS, settings.Strict()
 	o.MaxConnections = n.share.Clients
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
@@ -101,7 +101,9 @@ func startDNS(n *Node) error {
 	if n.opts.DNS.Addr == "" {
 		return nil
 	}
-	face, err := dnsapi.Listen(dnsapi.Options{Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Metrics: n.metrics})
+	face, err := dnsapi.Listen(dnsapi.Options{
+		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, AwaitCurrent: n.catchUp.Await, Metrics: n.metrics,
+	})
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/internal/catchup"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
@@ -52,6 +53,7 @@ type Node struct {
 
 	state     *fsm.FSM
 	raft      *raftnode.Node
+	catchUp   *catchup.Gate
 	monitor   *health.Monitor
 	sessions  *session.Manager
 	pusher    *push.Pusher
@@ -134,6 +136,7 @@ func (n *Node) assemble() (err error) {
 	if n.raft, err = raftnode.Open(raftOpts, n.state); err != nil {
 		return err
 	}
+	n.catchUp = catchup.New(replica{n.raft, n.state})
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
 	n.authority = auth.New(n.authOptions())
 	if err = newBackups(n, metrics); err != nil {
@@ -247,6 +250,7 @@ func (n *Node) Start(ctx context.Context) error {
 	} else {
 		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
 	}
+	n.group.Go(func() error { return n.catchUp.Run(n.base) })
 	n.group.Go(func() error { return n.monitor.Run(n.base) })
 	n.group.Go(func() error { return n.sessions.Run(n.base) })
 	n.group.Go(func() error { return n.pusher.Run(n.base) })

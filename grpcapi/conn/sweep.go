@@ -10,7 +10,13 @@ const (
 	examineEvery = 4
 	// paused is by how much a sweep comes late when the process stood still.
 	paused = time.Second
+	// longPause is the shortest pause of this process after which clients may have given up on it.
+	// Their health checks and calls time out after 3 s.
+	longPause = 2 * time.Second
 )
+
+// Resumed is when this process last went on after a long pause, the zero time if it had none.
+func (t *Table) Resumed() time.Time { return t.pauses.Resumed(time.Now()) }
 
 // Run looks after acknowledgements, silent clients and those that do not read until ctx
 // ends, and returns its error.
@@ -18,7 +24,7 @@ func (t *Table) Run(ctx context.Context) error {
 	ticker := time.NewTicker(t.opts.SweepInterval)
 	defer ticker.Stop()
 	last := time.Now()
-	t.pauses.swept(last, last.Add(t.opts.SweepInterval))
+	t.pauses.Tick(last, t.opts.SweepInterval)
 	for round := 0; ; round++ {
 		select {
 		case <-ticker.C:
@@ -27,7 +33,7 @@ func (t *Table) Run(ctx context.Context) error {
 				t.excuse(now)
 			}
 			last = now
-			t.pauses.swept(now, now.Add(t.opts.SweepInterval))
+			t.pauses.Tick(now, t.opts.SweepInterval)
 			t.tick(now)
 			if round%examineEvery == 0 {
 				t.examine(now)

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/stats"
 
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/pause"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -20,7 +21,7 @@ type Table struct {
 	opts          Options
 	metrics       *metrics
 	subscriptions atomic.Int64
-	pauses        pauses
+	pauses        pause.Detector
 
 	// mu guards the connections. No other lock is taken under it.
 	mu        sync.RWMutex
@@ -39,6 +40,7 @@ var _ stats.Handler = (*Table)(nil)
 // New makes an empty Table.
 func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), watched: make(map[*Conn]struct{})}
+	t.pauses.Shortest = longPause
 	t.metrics = newMetrics(o.Metrics, t)
 	return t
 }

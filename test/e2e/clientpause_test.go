@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"net/http"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -122,4 +125,22 @@ func TestPauseOfAllNodes_ShortensNoListAndRevivesNothing(t *testing.T) {
 	watcher.wantHistory("abandoned", "")
 	moves.Deregister("moves", ownedIP)
 	watcher.await("moves", "")
+}
+
+// A poll that waited in the socket of a paused node must not get the list from before the pause.
+func TestPausedNode_RespondsWithTheCurrentList(t *testing.T) {
+	t.Parallel()
+	c := startWithGRPC(t, 3, unhurried...)
+	leader, paused := c.Leader(), c.Followers()[0]
+	instances := block("orders", ownedIP, 1, 50, nodes.Instance{})
+	leader.MustRegister(instances[0])
+	c.Until("the first instance", func() bool { return len(paused.Keys("orders")) == 1 })
+	paused.Signal(syscall.SIGSTOP)
+	leader.MustRegister(instances[1:]...)
+	pass(3 * time.Second)
+	defer time.AfterFunc(200*time.Millisecond, func() { paused.Signal(syscall.SIGCONT) }).Stop()
+	list := call(t, paused, java14, http.MethodGet, "/nacos/v1/ns/instance/list?serviceName=orders")
+	if got := strings.Count(list, `"instanceId"`); got != len(instances) {
+		t.Errorf("%d of %d instances are listed", got, len(instances))
+	}
 }

@@ -1,0 +1,111 @@
+// Package catchup keeps a node that was paused or cut off from handing out the lists that it
+// held meanwhile. Clients of Nacos 1.x apply whichever list arrives last, so an old one would
+// replace the newer one that they got from another node.
+package catchup
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/pause"
+)
+
+const (
+	// shortestPause and longestSilence, of the leader, are when a node may have missed writes.
+	shortestPause  = time.Second
+	longestSilence = 2 * time.Second
+	// MaxHold is for how long after a pause reads wait. Then stale reads are served, as without a
+	// majority. SDKs give up on a call after 3 s.
+	MaxHold = 2 * time.Second
+
+	tick = 100 * time.Millisecond
+	poll = 5 * time.Millisecond
+	// longestWait bounds one call to the node, giveUpAfter the wait for one index.
+	longestWait = time.Second
+	giveUpAfter = 10 * time.Second
+)
+
+// Node is the node whose state is read.
+type Node interface {
+	// Lag is how old its state may be.
+	Lag() time.Duration
+	// ReadIndex is an index that covers every acknowledged write.
+	ReadIndex(ctx context.Context) (uint64, error)
+	WaitApplied(ctx context.Context, index uint64) error
+}
+
+// Gate knows whether a node has caught up since it last missed writes. It is safe for concurrent use.
+type Gate struct {
+	node   Node
+	pauses pause.Detector
+	// silent is when the leader was last found silent, and caughtUp when the last successful
+	// catch-up began.
+	silent, caughtUp atomic.Pointer[time.Time]
+}
+
+// New makes an open gate.
+func New(node Node) *Gate {
+	g := &Gate{node: node, pauses: pause.Detector{Shortest: shortestPause}}
+	g.silent.Store(new(time.Time))
+	g.caughtUp.Store(new(time.Time))
+	return g
+}
+
+// Current reports whether the node has caught up since its last pause or loss of the leader.
+func (g *Gate) Current() bool {
+	caughtUp := *g.caughtUp.Load()
+	return !g.pauses.Resumed(time.Now()).After(caughtUp) && !g.silent.Load().After(caughtUp)
+}
+
+// Await holds a read back right after a pause until the node has caught up, for MaxHold at most.
+func (g *Gate) Await(ctx context.Context) {
+	for {
+		now := time.Now()
+		resumed := g.pauses.Resumed(now)
+		if !resumed.After(*g.caughtUp.Load()) || now.Sub(resumed) >= MaxHold || !clock.Sleep(ctx, poll) {
+			return
+		}
+	}
+}
+
+// Run watches the node and catches up until ctx ends, and returns its error.
+func (g *Gate) Run(ctx context.Context) error {
+	for {
+		g.pauses.Tick(time.Now(), tick)
+		if g.node.Lag() > longestSilence {
+			g.silent.Store(new(time.Now()))
+		}
+		if !g.Current() {
+			g.catchUp(ctx)
+		}
+		if !clock.Sleep(ctx, tick) {
+			return ctx.Err()
+		}
+	}
+}
+
+// catchUp blocks until the node has applied what was acknowledged before the call, or has found
+// no leader. Each wait is short and announced, so that it is not taken for a pause.
+func (g *Gate) catchUp(ctx context.Context) {
+	began := time.Now()
+	var index uint64
+	err := g.briefly(ctx, func(ctx context.Context) (err error) {
+		index, err = g.node.ReadIndex(ctx)
+		return err
+	})
+	for err == nil && ctx.Err() == nil && time.Since(began) < giveUpAfter {
+		if g.briefly(ctx, func(ctx context.Context) error { return g.node.WaitApplied(ctx, index) }) == nil {
+			g.caughtUp.Store(&began)
+			return
+		}
+	}
+}
+
+func (g *Gate) briefly(ctx context.Context, wait func(context.Context) error) error {
+	g.pauses.Tick(time.Now(), longestWait)
+	ctx, cancel := context.WithTimeout(ctx, longestWait)
+	defer cancel()
+	return wait(ctx)
+}

@@ -2,9 +2,11 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
@@ -19,7 +21,9 @@ var sdkFaultKinds = [...]sdkFault{
 	{"provider connections closed by their client", 5},
 	{"instances registered again when outdated", 5},
 	{"instances in an older list that Java 1.4 accepted", 5},
-	{"clients with a dead Python task", 10},
+	// The Python clients of a run share the phase of their timers, so one stuck node can hit all that it serves.
+	{"clients whose Python task died while a node was stuck", 25},
+	{"clients whose Python task died at another time", 10},
 }
 
 // sdkFaults has a share for each of sdkFaultKinds.
@@ -45,8 +49,28 @@ func sdkFaultsOf(h *history, v judge.Verdict) sdkFaults {
 			}
 		}
 	}
+	stuck, other := deadTasks(h)
 	return sdkFaults{{len(closed), carriers}, {len(v.Excused[judge.LateRedo]), len(h.Instances)},
-		{len(v.Excused[judge.Rewound]), len(h.Instances)}, {len(h.Restarts), len(h.Links)}}
+		{len(v.Excused[judge.Rewound]), len(h.Instances)}, {stuck, len(h.Links)}, {other, len(h.Links)}}
+}
+
+// deadTasks counts the clients that lost a background task during a pause or partition, and at other times.
+func deadTasks(h *history) (stuck, other int) {
+	whileStuck := func(l agent.Line) bool {
+		return slices.ContainsFunc(h.Faults, func(f faultEntry) bool {
+			return f.Effect == nodeStuck && judge.Span{From: f.From, To: f.To.Add(soonAfter)}.Contains(time.UnixMicro(l.Began))
+		})
+	}
+	for _, restarts := range h.Restarts {
+		rest := slices.DeleteFunc(slices.Clone(restarts), whileStuck)
+		if len(rest) < len(restarts) {
+			stuck++
+		}
+		if len(rest) > 0 {
+			other++
+		}
+	}
+	return stuck, other
 }
 
 func (f *sdkFaults) add(more sdkFaults) {

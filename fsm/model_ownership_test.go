@@ -82,6 +82,11 @@ func (m *ownership) claim(port uint16, c ownClaim) {
 	}
 	if !kept && first != c.owner {
 		in.edit = nil // the instance was deregistered, only the verdict is missing
+		for owner := range in.challenged {
+			if in.has(owner) || owner == c.owner {
+				in.challenged[owner] = false
+			}
+		}
 	}
 	in.claims = slices.DeleteFunc(in.claims, func(old ownClaim) bool { return old.owner == c.owner })
 	if first != c.owner && len(in.claims) > 0 {
@@ -101,9 +106,18 @@ func (m *ownership) end(port uint16, owner string) {
 	}
 }
 
-func (m *ownership) deregister(port uint16, owner string) {
-	m.end(port, owner)
-	if in := m.at(port); len(in.claims) == 0 {
+// deregister ends a caller's claim, if it has one, and challenges the others from its host.
+func (m *ownership) deregister(port uint16, caller, host string) {
+	claimed := m.at(port).has(caller)
+	m.end(port, caller)
+	m.challenge(port, caller, host, true)
+	if claimed || len(m.at(port).claims) == 0 {
+		m.at(port).completeDeregistration()
+	}
+}
+
+func (in *ownInstance) completeDeregistration() {
+	if !slices.ContainsFunc(in.claims, func(c ownClaim) bool { return in.challenged[c.owner] }) {
 		in.edit = nil
 	}
 }
@@ -123,16 +137,15 @@ func (m *ownership) challenge(port uint16, caller, host string, withdrawn bool) 
 func (m *ownership) publish(port uint16, c ownClaim) {
 	for other := range m.ports {
 		if other != port && m.at(other).has(c.owner) {
-			m.deregister(other, c.owner)
-			m.challenge(other, c.owner, c.host, true)
+			m.deregister(other, c.owner, c.host)
 		}
 	}
 	if c.values == nil {
-		m.deregister(port, c.owner)
-	} else {
-		m.claim(port, c)
+		m.deregister(port, c.owner, c.host)
+		return
 	}
-	m.challenge(port, c.owner, c.host, c.values == nil)
+	m.claim(port, c)
+	m.challenge(port, c.owner, c.host, false)
 }
 
 // put is a v1 PUT whose fields other than the named ones hold defaults.
@@ -144,6 +157,10 @@ func (m *ownership) put(port uint16, all ownValues, named []string) {
 	}
 	for _, field := range named {
 		in.setEdit(field, all[field])
+	}
+	disabled := slices.ContainsFunc(in.claims, func(c ownClaim) bool { return c.values["enabled"] == "false" })
+	if slices.Contains(named, "enabled") && all["enabled"] == "true" && !disabled {
+		delete(in.edit, "enabled")
 	}
 }
 
@@ -172,14 +189,15 @@ func (m *ownership) decide(lost map[string]bool) {
 	for port := range m.ports {
 		in := m.at(port)
 		for _, owner := range slices.Sorted(maps.Keys(in.challenged)) {
-			switch {
-			case lost[owner] && in.challenged[owner]:
-				m.deregister(port, owner)
-			case lost[owner]:
+			withdrawn := in.challenged[owner]
+			delete(in.challenged, owner)
+			if lost[owner] {
 				m.end(port, owner)
 			}
+			if withdrawn {
+				in.completeDeregistration()
+			}
 		}
-		clear(in.challenged)
 	}
 }
 

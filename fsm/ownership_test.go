@@ -167,8 +167,7 @@ func (r *ownershipRun) httpActions() map[string]func(*rapid.T) {
 		"DELETE by an SDK": func(t *rapid.T) {
 			s, host := drawSpec(t), r.connections[drawClient(t)].ClientIP
 			r.do(t, command.Deregister{Key: s.In(key("orders")), ByClient: true, ClientIP: host})
-			r.model.deregister(s.Port, heartbeats)
-			r.model.challenge(s.Port, heartbeats, host, true)
+			r.model.deregister(s.Port, heartbeats, host)
 		},
 		"DELETE by an operator": func(t *rapid.T) {
 			s := drawSpec(t)
@@ -181,6 +180,15 @@ func (r *ownershipRun) httpActions() map[string]func(*rapid.T) {
 			r.do(t, command.HeartbeatRenew{Key: s.In(key("orders"))})
 			for i := range r.model.at(s.Port).claims {
 				r.model.at(s.Port).claims[i].heard = r.model.now
+			}
+		},
+		"heartbeats overdue": func(t *rapid.T) {
+			s := drawSpec(t)
+			if in := r.n.Instance(s.In(key("orders"))); in != nil && in.Lease != 0 {
+				r.do(t, command.HealthBatch{Term: r.n.term, Items: []command.HealthItem{{Lease: in.Lease, Grant: in.Grant}}})
+				if r.model.at(s.Port).hasSession() {
+					r.model.end(s.Port, heartbeats)
+				}
 			}
 		},
 		"heartbeats time out": func(t *rapid.T) {
@@ -235,31 +243,21 @@ func TestOwnership_AgreesWithTheTable(t *testing.T) {
 	})
 }
 
-// SDKs deregister from a batch by sending what remains, so the request does not name what goes.
-func TestBatch_OnANewConnectionWithdrawsWhatItLeavesOut(t *testing.T) {
-	for name, tc := range map[string]struct {
-		remains    []uint16
-		neighbours []uint16
-		want       string
-	}{
-		"one remains":                     {[]uint16{80}, []uint16{90}, "80:new:new 90:neighbour:neighbour"},
-		"none remains":                    {nil, nil, ""},
-		"none remains, sender is unclear": {nil, []uint16{90}, "80:old:old 81:old:old 90:neighbour:neighbour"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			n := atClaims(t)
-			n.ok(publish("old", 80, 81))
-			n.ok(publish("neighbour", tc.neighbours...))
-			batch := publish("new", tc.remains...)
-			batch.Batch = true
-			n.ok(batch)
-			verdicts := command.ChallengeBatch{Term: n.term}
-			for _, c := range n.Challenges() {
-				verdicts.Items = append(verdicts.Items, command.ChallengeVerdict{Claim: c.Claim, Index: c.Index, Abandoned: true})
-			}
-			n.ok(verdicts)
-			n.wantShown(tc.want)
-		})
+// SDKs deregister from a batch by sending what remains, so the request does not name what goes. They
+// also repeat an empty batch after every reconnect, which must not touch a neighbour on the host.
+func TestBatch_OnANewConnectionWithdrawsWhatItLeavesOutOfASetThatItOverlaps(t *testing.T) {
+	for want, remains := range map[string][]uint16{"80:new:new": {80}, "80:old:old 81:old:old": nil} {
+		n := atClaims(t)
+		n.ok(publish("old", 80, 81))
+		batch := publish("new", remains...)
+		batch.Batch = true
+		n.ok(batch)
+		verdicts := command.ChallengeBatch{Term: n.term}
+		for _, c := range n.Challenges() {
+			verdicts.Items = append(verdicts.Items, command.ChallengeVerdict{Claim: c.Claim, Index: c.Index, Abandoned: true})
+		}
+		n.ok(verdicts)
+		n.wantShown(want)
 	}
 }
 

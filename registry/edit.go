@@ -35,6 +35,24 @@ func (e *InstanceEdit) Equal(o *InstanceEdit) bool {
 // Empty reports whether the edit changes nothing.
 func (e *InstanceEdit) Empty() bool { return e.Equal(&InstanceEdit{}) }
 
+// Fields names the fields that the edit changes. Of nil it is nil.
+func (e *InstanceEdit) Fields() (names []string) {
+	if e == nil {
+		return nil
+	}
+	add := func(name string, changed bool) {
+		if changed {
+			names = append(names, name)
+		}
+	}
+	add("weight", e.Weight != nil)
+	add("enabled", e.Enabled != nil)
+	add("healthy", e.Healthy != nil)
+	add("app", e.App != nil)
+	add("metadata", len(e.Metadata)+len(e.Removed) > 0)
+	return names
+}
+
 // Validate checks the edit's values. The error is an ErrInvalid that names field and value.
 func (e *InstanceEdit) Validate() error {
 	if e.Weight != nil {

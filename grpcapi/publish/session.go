@@ -70,7 +70,7 @@ func (s *session) wish(change Change) (<-chan error, error) {
 	}
 	w := s.wants[key]
 	if w == nil {
-		if len(specs)+len(change.Withdrawn) == 0 && !change.Batch {
+		if len(specs)+len(change.Withdrawn) == 0 {
 			return nil, nil
 		}
 		if limit := registry.MaxSessionServices; len(specs) > 0 && len(s.wants) >= limit || len(s.wants) >= 2*limit {

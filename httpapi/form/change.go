@@ -39,9 +39,8 @@ func Nacos2Update(r *request.Context, key registry.ServiceKey, spec registry.Spe
 // Deregistration is the command for a DELETE. A client withdraws only its own claim on the
 // instance; anybody else is an operator, who removes every owner.
 func Deregistration(r *request.Context, key registry.InstanceKey, kind registry.Kind, byClient bool) command.Deregister {
-	c := command.Deregister{Key: key, Kind: kind}
 	if byClient {
-		c.ByClient, c.ClientIP = true, r.Origin.Clean().Addr
+		return command.Deregister{Key: key, Kind: kind, ByClient: true, ClientIP: r.Origin.Clean().Addr}
 	}
-	return c
+	return command.Deregister{Key: AsRegistered(r, key.Service, key.Address()).In(key.Service), Kind: kind}
 }

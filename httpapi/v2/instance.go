@@ -91,6 +91,7 @@ func (h *Instances) update(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	spec.Address = form.AsRegistered(r, key, spec.Address)
 	err = envelope.Commit(r, h.Writer, form.Nacos2Update(r, key, spec))
 	switch {
 	case errors.Is(err, registry.ErrInstanceNotFound) && h.Reader.Service(key) != nil:
@@ -141,7 +142,7 @@ func (h *Instances) patch(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	p := command.Patch{Key: address.In(key), Merge: true}
+	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key), Merge: true}
 	if err := form.PatchFields(r, &p); err != nil {
 		var e *request.Error
 		if errors.As(err, &e) { // v1's own refusals are 500

@@ -90,7 +90,7 @@ func (h *Instances) overrideFields(
 	if err != nil {
 		return spec, err
 	}
-	return spec, h.override(r.Context(), spec.Address.In(key), func(o *registry.Override) {
+	return spec, h.override(r.Context(), form.AsRegistered(r, key, spec.Address).In(key), func(o *registry.Override) {
 		o.Author = author(r)
 		if chosen("weight") {
 			o.Weight = &spec.Weight

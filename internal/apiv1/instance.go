@@ -47,8 +47,9 @@ type Instance struct {
 	RegisteredAt time.Time `json:"registeredAt,omitzero"`
 	Age          Duration  `json:"age,omitempty"`
 	Lease        *Lease    `json:"lease,omitempty"`
+	Edited       []string  `json:"edited,omitempty" doc:"Fields that v1 or v2 requests changed on a gRPC client's instance."`
 	Override     *Override `json:"override,omitempty"`
-	Registered   *Values   `json:"registered,omitempty" doc:"The client's own values; present with an override."`
+	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override, v1 and v2 edits included; present with an override."`
 	Revision     uint64    `json:"revision" doc:"For If-Match."`
 }
 

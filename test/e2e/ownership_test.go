@@ -53,7 +53,8 @@ func TestEdit_KeepsTheOwnerAndWhatItDoesNotNameThroughAReconnect(t *testing.T) {
 	for service, e := range edits {
 		registerWith(provider, service, ownedIP, grpcclient.Object{"v": "1"})
 		if why := call(t, stays, curl, http.MethodGet, "/api/v1/explain?ip="+ownedIP+"&service="+service); !strings.Contains(why,
-			"is not returned: an edit sets weight 5, enabled false, metadata") || !strings.Contains(why, `"owner":"session"`) {
+			"is not returned: an edit sets weight 5, enabled false, metadata") || !strings.Contains(why, `"owner":"session"`) ||
+			!strings.Contains(why, `"edited":["weight","enabled","metadata"]`) {
 			t.Errorf("%s: %s", service, why)
 		}
 		call(t, stays, e.agent, e.method, instanceRoute(e.version, service)+"&enabled=true")
@@ -85,13 +86,14 @@ func TestDeregistration_EndsWhatTheClientLeftOnALostNode(t *testing.T) {
 				lost = c.Leader()
 			}
 			next := c.Others(lost)[0]
-			withdrawn := []string{"unrepeated", "repeated", "exited", "batch"}
+			withdrawn := []string{"unrepeated", "repeated", "exited"}
 			old := grpcclient.Dial(t, lost.GRPC)
 			for _, service := range append(withdrawn, "untouched") {
 				old.Register(service, ownedIP)
 			}
+			old.Batch("batch", ownedIP, "127.1.0.2")
 			grpcclient.Dial(t, lost.GRPC).Register("neighbour", ownedIP)
-			watcher := subscribe(t, next, append(withdrawn, "untouched", "neighbour")...)
+			watcher := subscribe(t, next, append(withdrawn, "batch", "untouched", "neighbour")...)
 			watcher.await("neighbour", plain)
 
 			lost.Signal(tc.signal)
@@ -102,10 +104,10 @@ func TestDeregistration_EndsWhatTheClientLeftOnALostNode(t *testing.T) {
 			client.Register("repeated", ownedIP)
 			client.Deregister("repeated", ownedIP)
 			client.Deregister("unrepeated", ownedIP)
-			client.Batch("batch")
-			client.Close()
+			client.Batch("batch", ownedIP)
+			client.Batch("neighbour") // repeated after an earlier deregistration
 
-			var took time.Duration
+			took := watcher.await("batch", plain)
 			for _, service := range withdrawn {
 				took += watcher.await(service, "")
 			}
@@ -149,6 +151,20 @@ func TestDeregistration_LeavesTheClaimsOfOthers(t *testing.T) {
 	for service := range sdks {
 		watcher.wantHistory(service, plain, "") // no claim of the heartbeats is left to return
 	}
+}
+
+// The hook of the old process drains the address that its successor has registered too.
+func TestEdit_EndsWithThePredecessorsDeregistration(t *testing.T) {
+	t.Parallel()
+	n := startWithGRPC(t, 1).Leader()
+	old, successor, watcher := grpcclient.Dial(t, n.GRPC), grpcclient.Dial(t, n.GRPC), subscribe(t, n, "orders")
+	old.Register("orders", "[::1]")
+	successor.Register("orders", "[::1]")
+	watcher.await("orders", "[::1] w1 map[]")
+	call(t, n, curl, http.MethodPut, "/nacos/v1/ns/instance?serviceName=orders&ip=::1&port=8080&enabled=false")
+	watcher.await("orders", "")
+	old.Deregister("orders", "[::1]")
+	watcher.await("orders", "[::1] w1 map[]")
 }
 
 // An HTTP client and its successor register one address. The first may have been killed.

@@ -53,9 +53,6 @@ func challengeRivals(t *txn.Tx, c *command.SessionPublish, claims []claim, dropp
 	if !c.Batch {
 		return
 	}
-	if len(claims)+len(dropped) == 0 {
-		rivals = onlyPredecessor(t, c)
-	}
 	// SDKs deregister from a batch by sending what remains of it.
 	slices.Sort(rivals)
 	for _, id := range slices.Compact(rivals) {
@@ -67,39 +64,46 @@ func challengeRivals(t *txn.Tx, c *command.SessionPublish, claims []claim, dropp
 	}
 }
 
-// onlyPredecessor finds the session that an empty batch on a new connection is meant for. The
-// request names no instance, so it is the session in that service that describes itself as the
-// caller does. When several do, none is returned.
-func onlyPredecessor(t *txn.Tx, c *command.SessionPublish) (found []string) {
-	svc := t.Services.Get(c.Service)
-	if svc == nil {
-		return nil
-	}
-	for _, in := range svc.Instances() {
-		for _, id := range claimants(t, in.In(c.Service)) {
-			s := t.State.Sessions.Get(id)
-			if s == nil || s.ClientIP != c.Session.ClientIP || s.App != c.Session.App || s.Agent != c.Session.Agent {
-				continue
-			}
-			if len(found) > 0 && found[0] != id {
-				return nil
-			}
-			found = []string{id}
+// withdrawals counts the claims on a key, and those among them that a deregistration has challenged.
+func withdrawals(t *txn.Tx, key registry.InstanceKey) (withdrawn, all int) {
+	owners := claimants(t, key)
+	for _, id := range owners {
+		if t.State.Challenges[registry.Claim{Key: key, Session: id}].Withdrawn {
+			withdrawn++
 		}
 	}
-	return found
+	return withdrawn, len(owners)
 }
 
-// deregistered reports whether an instance is only kept by claims that a deregistration has
-// challenged. A claim that arrives then starts anew, without the operator's values.
+// deregistered reports whether an instance is only kept by claims that a deregistration has challenged.
 func deregistered(t *txn.Tx, key registry.InstanceKey) bool {
 	if len(t.State.Challenges) == 0 {
 		return false
 	}
-	owners := claimants(t, key)
-	return len(owners) > 0 && !slices.ContainsFunc(owners, func(id string) bool {
-		return !t.State.Challenges[registry.Claim{Key: key, Session: id}].Withdrawn
-	})
+	withdrawn, all := withdrawals(t, key)
+	return all > 0 && withdrawn == all
+}
+
+// startAnew follows a claim on a deregistered instance. The deregistration is complete with it, so
+// that the verdicts do not end what an operator sets from now on.
+func startAnew(t *txn.Tx, key registry.InstanceKey) {
+	clearOperatorValues(t, key)
+	for _, id := range claimants(t, key) {
+		if claim := (registry.Claim{Key: key, Session: id}); t.State.Challenges[claim].Withdrawn {
+			setChallenge(t, claim, false)
+		}
+	}
+}
+
+// completeDeregistration ends the edit once no verdict on the deregistration is missing: until then an
+// abandoned claim would show through. A claim that stays is a successor's, and must not stay drained.
+// The override stays while any claim does.
+func completeDeregistration(t *txn.Tx, key registry.InstanceKey) {
+	if t.Instances.Get(key) == nil {
+		clearOperatorValues(t, key)
+	} else if withdrawn, _ := withdrawals(t, key); withdrawn == 0 {
+		t.Edits.Clear(key)
+	}
 }
 
 // clearOperatorValues ends the edit and the override of a deregistered key.
@@ -124,6 +128,9 @@ func ChallengeBatch(t *txn.Tx, c command.ChallengeBatch) command.Result {
 		if item.Abandoned {
 			changed = endAbandoned(t, open) || changed
 		}
+		if open.Withdrawn {
+			completeDeregistration(t, open.Key)
+		}
 	}
 	return t.Skipped(skipped, changed)
 }
@@ -141,9 +148,6 @@ func endAbandoned(t *txn.Tx, c registry.Challenge) (visible bool) {
 		unpublish(t, s.ID, c.Key)
 		// Should the connection be alive after all, its node ends it and the client registers again.
 		t.Observer.SessionClosed(s.ID)
-	}
-	if c.Withdrawn && t.Instances.Get(c.Key) == nil {
-		clearOperatorValues(t, c.Key)
 	}
 	return visible
 }

@@ -41,10 +41,10 @@ func edit(t *txn.Tx, p *command.Patch) command.Result {
 		e.Weight = &weight
 	}
 	if named&command.FieldEnabled != 0 {
-		e.Enabled = cmp.Or(p.Enabled, e.Enabled)
+		e.Enabled = switched(t, p.Key, e.Enabled, p.Enabled, func(s *registry.Spec) bool { return s.Enabled })
 	}
 	if named&command.FieldHealthy != 0 {
-		e.Healthy = cmp.Or(p.Healthy, e.Healthy)
+		e.Healthy = switched(t, p.Key, e.Healthy, p.Healthy, func(s *registry.Spec) bool { return s.Healthy })
 	}
 	if named&command.FieldApp != 0 {
 		e.App = cmp.Or(p.App, e.App)
@@ -56,6 +56,20 @@ func edit(t *txn.Tx, p *command.Patch) command.Result {
 		return t.Refuse(err)
 	}
 	return t.Done(t.Edits.Set(e))
+}
+
+// switched is the edit of a flag after a request gave it a value. Switching it on where every claim
+// has it on only lifts the edit, so that the client can still take itself out of traffic.
+func switched(t *txn.Tx, key registry.InstanceKey, edited, given *bool, claimed func(*registry.Spec) bool) *bool {
+	if given == nil || !*given {
+		return cmp.Or(given, edited)
+	}
+	in := t.Instances.Get(key)
+	if in != nil && !claimed(&in.Spec) ||
+		slices.ContainsFunc(t.State.Covered[key], func(c table.Claim) bool { return !claimed(&c.Spec) }) {
+		return given
+	}
+	return nil
 }
 
 // currentEdit is a copy of the key's edit, empty when it has none.

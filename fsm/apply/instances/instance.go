@@ -3,6 +3,7 @@
 package instances
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/fsm/table"
@@ -153,9 +154,13 @@ func Deregister(t *txn.Tx, c command.Deregister) command.Result {
 
 // withdrawHeartbeats is an SDK's deregistration of an instance that sessions claim.
 func withdrawHeartbeats(t *txn.Tx, c *command.Deregister) (visible bool) {
+	claimed := slices.Contains(claimants(t, c.Key), "")
 	visible = letGo(t, c.Key.Service, c.Key.Address(), "")
 	if c.ClientIP != "" {
 		challenge(t, c.Key, &registry.SessionInfo{ClientIP: c.ClientIP}, true)
+	}
+	if claimed {
+		completeDeregistration(t, c.Key)
 	}
 	return visible
 }

@@ -48,7 +48,7 @@ func take(t *txn.Tx, k registry.ServiceKey, c claim) (visible bool) {
 func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim, lease uint32) (visible bool) {
 	key := ownKey(t, k, old)
 	if deregistered(t, key) {
-		defer clearOperatorValues(t, key)
+		defer startAnew(t, key)
 	}
 	if isMirror(t, old) {
 		setCovered(t, key, t.State.Covered.Without(key, c.owner))

@@ -50,6 +50,11 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	setPublication(t, session, c.Service, claims)
 	if t.State.Globals.Level >= command.LevelClaims {
 		challengeRivals(t, &c, claims, dropped)
+		for _, a := range had {
+			if !isAmong(claims, a) {
+				completeDeregistration(t, a.In(c.Service))
+			}
+		}
 	}
 	return t.Done(changed)
 }

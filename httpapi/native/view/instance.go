@@ -29,7 +29,7 @@ func Instance(service registry.ServiceKey, in *registry.Instance, lastBeat, now 
 	out := apiv1.Instance{
 		InstanceKey: InstanceKey(in.In(service)), Values: values(in), Healthy: in.Healthy, Ephemeral: in.Ephemeral,
 		App: in.App, Owner: Owner(in), Client: in.Session, Origin: Origin(in.Origin),
-		RegisteredAt: apiv1.Time(in.Since), Revision: in.Revision(),
+		RegisteredAt: apiv1.Time(in.Since), Revision: in.Revision(), Edited: in.Edit().Fields(),
 	}
 	if in.Since != 0 {
 		out.Age = apiv1.Millis(max(1, now-in.Since)) // the leader's clock may be ahead

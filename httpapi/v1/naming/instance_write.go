@@ -101,6 +101,7 @@ func (h *Instances) update(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	spec.Address = form.AsRegistered(r, key, spec.Address)
 	named := form.Named(r)
 	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" {
 		named = 0 // about a persistent instance, which no session claims
@@ -155,7 +156,7 @@ func (h *Instances) patch(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	p := command.Patch{Key: address.In(key)}
+	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key)}
 	if err := form.PatchFields(r, &p); err != nil {
 		return err
 	}

@@ -73,6 +73,8 @@ func instanceRow(in apiv1.Instance) []any {
 	}
 	if in.Override != nil {
 		override = overridden(in.Override.OverrideValues, in.Registered) + remaining(in.Override.Until)
+	} else if len(in.Edited) > 0 {
+		override = "edit of " + strings.Join(in.Edited, ", ")
 	}
 	return []any{
 		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, age, beat, left, in.Owner,

@@ -42,7 +42,7 @@ type job struct {
 	done *sync.WaitGroup
 }
 
-// work runs until the queue is closed. It reports steps that were never acknowledged to fail.
+// work runs until the queue is closed or its provider has left. It reports steps that were never acknowledged to fail.
 func (in *instance) work(ctx context.Context, fail func(error)) {
 	tick := time.NewTicker(inspectEvery)
 	defer tick.Stop()
@@ -58,12 +58,22 @@ func (in *instance) work(ctx context.Context, fail func(error)) {
 				}
 			}
 			j.done.Done()
-		case <-tick.C:
-			if change, needed := in.overtaken(); needed && ctx.Err() == nil {
-				if err := in.settle(ctx, change); err != nil {
-					fail(err)
-				}
+			if in.provider.Role == plan.Leaver && j.Op == judge.Deregister { // its last step
+				in.repair(ctx, fail)
+				_ = in.client.Close(ctx) // Python's may outlast the run
+				return
 			}
+		case <-tick.C:
+			in.repair(ctx, fail)
+		}
+	}
+}
+
+// repair repeats a call that an outdated registration may have undone.
+func (in *instance) repair(ctx context.Context, fail func(error)) {
+	if change, needed := in.overtaken(); needed && ctx.Err() == nil {
+		if err := in.settle(ctx, change); err != nil {
+			fail(err)
 		}
 	}
 }

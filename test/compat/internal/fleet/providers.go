@@ -55,19 +55,11 @@ func (p *providers) open(ctx context.Context, sdks []sdk, roles ...plan.Role) er
 }
 
 // schedule queues steps, timed from now, and does not block.
-func (p *providers) schedule(ctx context.Context, steps []plan.Step) {
+func (p *providers) schedule(steps []plan.Step) {
 	start := time.Now()
 	for _, s := range steps {
-		in, done := p.instances[s.Instance], new(sync.WaitGroup)
-		done.Add(1)
-		in.queue <- job{s.Change, start.Add(s.At), done}
-		p.pending.Go(done.Wait)
-		if in.provider.Role == plan.Leaver && s.Op == judge.Deregister {
-			p.workers.Go(func() {
-				done.Wait()
-				_ = in.client.Close(ctx) // Python's takes up to 30 s and may outlast the run
-			})
-		}
+		p.pending.Add(1)
+		p.instances[s.Instance].queue <- job{s.Change, start.Add(s.At), &p.pending}
 	}
 }
 
@@ -82,7 +74,6 @@ func (p *providers) close() {
 		}
 	}
 	p.workers.Wait()
-	p.pending.Wait()
 }
 
 func (p *providers) gates(role plan.Role) (gates []*gate.Gate) {

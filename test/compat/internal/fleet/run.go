@@ -77,7 +77,7 @@ func (f *fleet) setUp(ctx context.Context, fail context.CancelCauseFunc) error {
 	if err := f.providers.open(ctx, f.sdks, plan.Steady, plan.Flaky, plan.Leaver); err != nil {
 		return err
 	}
-	f.providers.schedule(ctx, f.plan.Setup)
+	f.providers.schedule(f.plan.Setup)
 	f.providers.wait()
 	err := f.consumers.start(ctx, f.world, f.plan, f.sdks, f.log, fail)
 	f.world.release()
@@ -98,7 +98,7 @@ func (f *fleet) episodes(ctx context.Context) error {
 			what += ", " + f.world.nodes[node].ID
 		}
 		fmt.Printf("      %5.1f s  %s (%.1f s), %d calls\n", time.Since(f.start).Seconds(), what, e.Hold.Seconds(), len(e.Steps))
-		f.providers.schedule(ctx, e.Steps)
+		f.providers.schedule(e.Steps)
 		if err := j.inject(ctx, e, node); err != nil {
 			return fmt.Errorf("%s: %w", what, err)
 		}
@@ -112,7 +112,7 @@ func (f *fleet) lastSteps(ctx context.Context) error {
 	if err := f.providers.open(ctx, f.sdks, plan.Doomed); err != nil {
 		return err
 	}
-	f.providers.schedule(ctx, slices.Concat(f.plan.LastSetup, f.plan.Deaths))
+	f.providers.schedule(slices.Concat(f.plan.LastSetup, f.plan.Deaths))
 	f.providers.wait()
 	sleep(ctx, time.Until(start.Add(quietFor)))
 	return nil

@@ -142,3 +142,13 @@ func TestServiceSettings_ThatOnlyStartProtectionAreAChange(t *testing.T) {
 		}
 	}
 }
+
+func TestPublish_IsRefusedAfterItsDeadline(t *testing.T) {
+	n := atClaims(t)
+	c := publish("c1", 80)
+	c.Deadline = n.time
+	n.refused(c, registry.ErrTimeout)
+	c.Deadline = n.time + second
+	n.ok(c)
+	n.wantShown("80:c1:c1")
+}

@@ -33,6 +33,7 @@ func genClaimsCommand(t *rapid.T, f *FSM, s *script) command.Command {
 	c := command.SessionPublish{
 		Session: genSession(t), Service: genServiceKey(t), Batch: rapid.Bool().Draw(t, "batch"),
 		Sequence: s.index - uint64(rapid.IntRange(0, 3).Draw(t, "delay")),
+		Deadline: s.time + int64(rapid.IntRange(0, 9).Draw(t, "seconds left"))*second,
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "instances") {
 		spec := genSpec(t)

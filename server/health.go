@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -74,6 +75,7 @@ func newSessions(n *Node, metrics prometheus.Registerer) (*session.Manager, erro
 // These parts of the state are found by type assertions.
 var (
 	_ session.ChallengeState = (*fsm.FSM)(nil)
+	_ publish.ClaimState     = (*fsm.FSM)(nil)
 	_ health.WaitingClaims   = (*fsm.FSM)(nil)
 )
 

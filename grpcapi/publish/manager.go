@@ -51,7 +51,8 @@ func New(o Options) *Manager {
 
 // Open makes a connection known that may publish.
 func (m *Manager) Open(id, clientIP, app, agent string) {
-	s := &session{m: m, done: make(chan struct{}), info: registry.SessionInfo{
+	ctx, cancel := context.WithCancel(context.Background())
+	s := &session{m: m, ctx: ctx, cancel: cancel, info: registry.SessionInfo{
 		ID: id, Node: m.opts.Node, Epoch: m.opts.Epoch, ClientIP: clientIP, App: app, Agent: agent,
 	}}
 	m.mu.Lock()
@@ -165,8 +166,18 @@ func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
 
 // challenges reports whether a publish can affect the claims of a client's earlier connections.
 func (m *Manager) challenges() bool {
-	state, ok := m.opts.State.(interface{ FeatureLevel() uint32 })
+	state, ok := m.opts.State.(ClaimState)
 	return ok && state.FeatureLevel() >= command.LevelClaims
+}
+
+// deadline is the entry time at which a command that is proposed now times out. If this node's
+// clock is behind the leader's, the refusal brings the state's time forward for the next attempt.
+func (m *Manager) deadline() int64 {
+	state, ok := m.opts.State.(ClaimState)
+	if !ok {
+		return 0
+	}
+	return max(time.Now().UnixMilli(), state.LastTime()) + m.opts.CommandTimeout.Milliseconds()
 }
 
 // Persist commits a command that belongs to no connection, within Options.Hold.

@@ -11,8 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-// State is the applied state of this node. One that also has FeatureLevel() uint32 lets a
-// deregistration reach the claims of the client's earlier connections.
+// State is the applied state of this node.
 type State interface {
 	// Service is the service of a key, nil when there is none; it is immutable.
 	Service(registry.ServiceKey) *registry.Service
@@ -22,6 +21,14 @@ type State interface {
 	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
 	// WaitApplied blocks until this node has applied the index, or ctx ends.
 	WaitApplied(ctx context.Context, index uint64) error
+}
+
+// ClaimState is what a State may offer besides. With it, deregistrations reach the claims of a
+// client's earlier connections, and registrations have a deadline.
+type ClaimState interface {
+	FeatureLevel() uint32
+	// LastTime is the time of the last entry applied, in milliseconds since 1970.
+	LastTime() int64
 }
 
 // Writer commits commands. Propose returns once the command is applied on this node; a

@@ -58,10 +58,16 @@ func (s *session) propose(w *want, change Change, version uint64) error {
 	select {
 	case s.m.gate <- struct{}{}:
 		defer func() { <-s.m.gate }()
-	case <-s.done:
+	case <-s.ctx.Done():
 		return registry.ErrSessionClosed
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), s.m.opts.CommandTimeout)
+	// A registration must not outlive its connection: it would replace what the client does next,
+	// through another node. A withdrawal may.
+	lifetime, deadline := context.Background(), int64(0)
+	if len(change.Specs) > 0 {
+		lifetime, deadline = s.ctx, s.m.deadline()
+	}
+	ctx, cancel := context.WithTimeout(lifetime, s.m.opts.CommandTimeout)
 	defer cancel()
 	// This node may lag behind a deregistration, so only a linearizable read can spare the command.
 	if s.redundant(w, version) && s.m.catchUp(ctx) && s.redundant(w, version) {
@@ -74,7 +80,7 @@ func (s *session) propose(w *want, change Change, version uint64) error {
 	s.m.metrics.commands.Inc()
 	s.sequence++
 	_, err := s.m.opts.Writer.Propose(ctx, command.SessionPublish{
-		Session: s.info, Sequence: s.sequence,
+		Session: s.info, Sequence: s.sequence, Deadline: deadline,
 		Service: w.key, Specs: slices.Clone(change.Specs), Withdrawn: change.Withdrawn, Batch: change.Batch,
 	})
 	return err
@@ -143,6 +149,6 @@ func (s *session) wait(pause time.Duration) {
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-	case <-s.done:
+	case <-s.ctx.Done():
 	}
 }

@@ -14,7 +14,9 @@ import (
 type session struct {
 	m    *Manager
 	info registry.SessionInfo
-	done chan struct{} // closed when the connection has ended
+	// ctx ends with the connection.
+	ctx    context.Context
+	cancel context.CancelFunc
 	// expectedBack is set when the cluster has the connection ended. The session may have lost
 	// only one claim, and the others must stay while the client reconnects.
 	expectedBack atomic.Bool
@@ -165,7 +167,7 @@ func (s *session) end() (idle bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ended = true
-	close(s.done)
+	s.cancel()
 	for _, w := range s.wants {
 		s.answer(w, w.version, registry.ErrSessionClosed)
 	}

@@ -3580,6 +3580,7 @@ type SessionPublish struct {
 	Sequence      uint64                 `protobuf:"varint,5,opt,name=sequence,proto3" json:"sequence,omitempty"` // this and the following: version 2
 	Withdrawn     []*Address             `protobuf:"bytes,6,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"`
 	Batch         bool                   `protobuf:"varint,7,opt,name=batch,proto3" json:"batch,omitempty"`
+	DeadlineMs    int64                  `protobuf:"varint,8,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3661,6 +3662,13 @@ func (x *SessionPublish) GetBatch() bool {
 		return x.Batch
 	}
 	return false
+}
+
+func (x *SessionPublish) GetDeadlineMs() int64 {
+	if x != nil {
+		return x.DeadlineMs
+	}
+	return 0
 }
 
 type Address struct {
@@ -4566,7 +4574,7 @@ const file_log_proto_rawDesc = "" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12\x1b\n" +
 	"\tclient_ip\x18\x04 \x01(\tR\bclientIp\x12\x10\n" +
 	"\x03app\x18\x05 \x01(\tR\x03app\x12\x14\n" +
-	"\x05agent\x18\x06 \x01(\tR\x05agent\"\x97\x02\n" +
+	"\x05agent\x18\x06 \x01(\tR\x05agent\"\xb8\x02\n" +
 	"\x0eSessionPublish\x126\n" +
 	"\asession\x18\x01 \x01(\v2\x1c.rollcall.log.v1.SessionInfoR\asession\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x18\n" +
@@ -4574,7 +4582,9 @@ const file_log_proto_rawDesc = "" +
 	"\x05specs\x18\x04 \x03(\v2\x15.rollcall.log.v1.SpecR\x05specs\x12\x1a\n" +
 	"\bsequence\x18\x05 \x01(\x04R\bsequence\x126\n" +
 	"\twithdrawn\x18\x06 \x03(\v2\x18.rollcall.log.v1.AddressR\twithdrawn\x12\x14\n" +
-	"\x05batch\x18\a \x01(\bR\x05batch\"G\n" +
+	"\x05batch\x18\a \x01(\bR\x05batch\x12\x1f\n" +
+	"\vdeadline_ms\x18\b \x01(\x03R\n" +
+	"deadlineMs\"G\n" +
 	"\aAddress\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +

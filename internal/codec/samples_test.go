@@ -101,7 +101,7 @@ var samples = map[string]command.Command{
 	"patch-named":              command.Patch{Key: sampleKey, Weight: ptr(1.0), Named: command.FieldAddress | command.FieldEnabled},
 	"deregister-by-client":     command.Deregister{Key: sampleKey, ByClient: true, ClientIP: "10.0.0.9"},
 	"service-create-ephemeral": command.ServiceCreate{Key: sampleService, Ephemeral: true},
-	"session-publish-numbered": command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{{InstanceID: "mine-1"}}, Sequence: 9, Withdrawn: []registry.Address{sampleSpec.Address, {}}, Batch: true},
+	"session-publish-numbered": command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{{InstanceID: "mine-1"}}, Sequence: 9, Withdrawn: []registry.Address{sampleSpec.Address, {}}, Batch: true, Deadline: 1_800_000_003_000},
 }
 
 var (

@@ -27,6 +27,9 @@ type SessionPublish struct {
 	Withdrawn []registry.Address
 	// Batch tells that the client sent Specs as its complete set.
 	Batch bool
+	// Deadline, unless 0, is the entry time in milliseconds after which the publish is refused with
+	// ErrTimeout. By then the client may have changed the instance through another node.
+	Deadline int64
 }
 
 // SessionClose ends sessions: what they own goes, or returns to who waits behind them. An

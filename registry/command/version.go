@@ -21,7 +21,7 @@ func Version(c Command) uint64 {
 	case ServiceCreate:
 		newer = c.Ephemeral
 	case SessionPublish:
-		newer = c.Sequence != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
+		newer = c.Sequence != 0 || c.Deadline != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
 	}
 	if newer {
 		return 2

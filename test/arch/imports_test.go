@@ -64,7 +64,7 @@ var allowed = map[string][]string{
 	"push":                          {"registry", "push/..."},
 	"grpcapi":                       {"internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
 	"server/internal/catchup":       {"internal/clock", "internal/pause"},
-	"server":                        {"server/internal/catchup", "internal/tracing", "backup", "backup/schedule", "internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "console", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
+	"server":                        {"grpcapi/publish", "server/internal/catchup", "internal/tracing", "backup", "backup/schedule", "internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "console", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
 	"server/peers":                  {"registry", "internal/codec/peermsg", "internal/peerpb"},
 	"server/offline":                {"fsm", "raftnode/recovery"},
 	"server/diagnostics":            {"registry", "internal/apiv1"},

@@ -24,6 +24,9 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	if overtaken(t, &c) {
 		return t.Skipped(1, false)
 	}
+	if c.Deadline != 0 && t.Now > c.Deadline {
+		return t.Refuse(registry.ErrTimeout.Because("the registration reached the leader after its deadline"))
+	}
 	claims, err := claimsOf(t, &c)
 	if err != nil {
 		return t.Refuse(err)

@@ -21,6 +21,7 @@ func writeSessionPublish(e *wire.Encoder, c command.SessionPublish) {
 	e.Uint(5, c.Sequence)
 	value.WriteAddresses(e, 6, c.Withdrawn)
 	e.Bool(7, c.Batch)
+	e.Int(8, c.Deadline)
 }
 
 func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
@@ -40,7 +41,7 @@ func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
 			d.Finish("Spec", outer)
 		}
 	}
-	c.Sequence, c.Withdrawn, c.Batch = d.Uint64(5), value.ReadAddresses(d, 6), d.Bool(7)
+	c.Sequence, c.Withdrawn, c.Batch, c.Deadline = d.Uint64(5), value.ReadAddresses(d, 6), d.Bool(7), d.Int(8)
 	return c
 }
 

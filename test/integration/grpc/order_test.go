@@ -2,8 +2,9 @@ package grpc
 
 import (
 	"context"
-	"sync"
+	"errors"
 	"testing"
+	"time"
 
 	publishing "github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/registry"
@@ -11,43 +12,84 @@ import (
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
-// delayingWriter lets its first command time out and keeps it, as a stalled link to the leader does.
-type delayingWriter struct {
-	publishing.Writer
-	once    sync.Once
-	delayed chan command.Command
+// stuckCommand is a command on its way to the leader, and the context of its sender.
+type stuckCommand struct {
+	command.Command
+	ctx context.Context
 }
 
-func (w *delayingWriter) Propose(ctx context.Context, c command.Command) (result command.Result, err error) {
-	w.once.Do(func() { w.delayed <- c; err = registry.ErrUncertain })
-	if err != nil {
-		return result, err
+// stalledLink keeps its first command until the sender gives up, as a partition does.
+type stalledLink struct {
+	publishing.Writer
+	first chan struct{}
+	stuck chan stuckCommand
+}
+
+func (l *stalledLink) Propose(ctx context.Context, c command.Command) (command.Result, error) {
+	select {
+	case <-l.first:
+		l.stuck <- stuckCommand{c, ctx}
+		<-ctx.Done()
+		return command.Result{}, registry.ErrUncertain
+	default:
+		return l.Writer.Propose(ctx, c)
 	}
-	return w.Writer.Propose(ctx, c)
+}
+
+var stalledKey = registry.NewServiceKey("", "", "orders")
+
+// stalledRegistration has the connection c1 register an instance over a stalled link.
+func stalledRegistration(t *testing.T, timeout time.Duration) (*cluster.Member, *publishing.Manager, stuckCommand) {
+	c := cluster.StartCalm(t, 1, nil)
+	m := c.Members()[0]
+	c.Until("the newest feature level", func() bool { return m.Node.State().FeatureLevel() >= command.LevelClaims })
+	link := &stalledLink{Writer: m.Node.Raft(), first: make(chan struct{}, 1), stuck: make(chan stuckCommand, 1)}
+	link.first <- struct{}{}
+	o := publishing.DefaultOptions()
+	o.State, o.Writer, o.Node, o.Epoch = m.Node.State(), link, "elsewhere", 1
+	o.CommandTimeout, o.Hold = timeout, time.Minute
+	sessions := publishing.New(o)
+	done := make(chan error)
+	go func() { done <- sessions.Run(t.Context()) }()
+	t.Cleanup(func() { <-done })
+	sessions.Open("c1", "127.0.0.1", "", "")
+
+	gaveUp, cancel := context.WithCancel(t.Context())
+	cancel()
+	spec := registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "127.0.0.2", Port: 80}, Ephemeral: true}
+	if err := sessions.Publish(gaveUp, "c1", stalledKey, []registry.Spec{spec}); !errors.Is(err, registry.ErrTimeout) {
+		t.Fatal(err)
+	}
+	return m, sessions, <-link.stuck
 }
 
 func TestSessions_ARegistrationThatTimedOutCannotFollowItsDeregistration(t *testing.T) {
-	c := cluster.StartCalm(t, 1, nil)
-	node := c.Members()[0].Node
-	c.Until("the newest feature level", func() bool { return node.State().FeatureLevel() >= command.LevelClaims })
-	writer := &delayingWriter{Writer: node.Raft(), delayed: make(chan command.Command, 1)}
-	o := publishing.DefaultOptions()
-	o.State, o.Writer, o.Node, o.Epoch = node.State(), writer, "elsewhere", 1
-	sessions := publishing.New(o)
-	sessions.Open("c1", "127.0.0.1", "", "")
-	defer sessions.Close("c1", true)
-
-	key := registry.NewServiceKey("", "", "orders")
-	spec := registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "127.0.0.2", Port: 80}, Ephemeral: true}
-	for _, specs := range [][]registry.Spec{{spec}, nil} {
-		if err := sessions.Publish(t.Context(), "c1", key, specs); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if _, err := node.Raft().Propose(t.Context(), <-writer.delayed); err != nil {
+	m, sessions, stuck := stalledRegistration(t, time.Second)
+	if err := sessions.Publish(t.Context(), "c1", stalledKey, nil); err != nil {
 		t.Fatal(err)
 	}
-	if got := shown(c.Members()[0], "orders"); len(got) > 0 {
-		t.Errorf("%v is listed after its deregistration", got)
+	late := stuck.Command.(command.SessionPublish)
+	late.Deadline = 0 // as from a node whose clock is far ahead
+	if _, err := m.Node.Raft().Propose(t.Context(), late); err != nil || len(shown(m, "orders")) > 0 {
+		t.Errorf("%v is listed after its deregistration (%v)", shown(m, "orders"), err)
+	}
+}
+
+// The client of a node that is cut off moves on, and may deregister through another node.
+func TestSessions_ARegistrationIsNotSentOnceItsConnectionHasEnded(t *testing.T) {
+	_, sessions, stuck := stalledRegistration(t, 10*time.Second)
+	sessions.Close("c1", true)
+	if err := stuck.ctx.Err(); !errors.Is(err, context.Canceled) {
+		t.Errorf("the command still waits for a leader: %v", err)
+	}
+}
+
+func TestSessions_ARegistrationThatArrivesAfterItsTimeoutIsRefused(t *testing.T) {
+	const timeout = 200 * time.Millisecond
+	m, sessions, stuck := stalledRegistration(t, timeout)
+	sessions.Close("c1", true)
+	<-time.After(2 * timeout)
+	if _, err := m.Node.Raft().Propose(t.Context(), stuck.Command); !errors.Is(err, registry.ErrTimeout) || len(shown(m, "orders")) > 0 {
+		t.Errorf("%v is listed (%v)", shown(m, "orders"), err)
 	}
 }

@@ -77,3 +77,15 @@ faults-long:
 
 faults-planted:
 	scripts/faults.sh planted
+
+# Unmodified SDKs through faults: for half an hour, and against planted faults. See test/compat/README.md.
+.PHONY: fleet-long fleet-planted rollout-test
+fleet-long:
+	test/compat/run fleet -for 30m
+
+fleet-planted:
+	test/compat/planted/run
+
+# Spring Cloud calls through a rollout of the providers and a restart of every node.
+rollout-test:
+	test/deploy/spring-cloud-rollout

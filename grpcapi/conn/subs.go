@@ -14,6 +14,11 @@ import (
 // it, since it may overtake the response and be overwritten by it in the client's cache.
 const settle = 500 * time.Millisecond
 
+// headStart is how long the response to a subscription has before a push may follow it. The Go SDK
+// handles both at once, and may call the application back with the older list last. A repeat does
+// not repair that, since it drops a list that is not newer than its cache.
+const headStart = 100 * time.Millisecond
+
 // subscription is a service that the client hears of. The connection's lock guards it.
 type subscription struct {
 	key    registry.ServiceKey
@@ -31,6 +36,7 @@ type view struct {
 	answered time.Time // when the subscription was answered
 	again    bool      // to be sent whatever was told
 	queued   bool
+	held     bool      // queued once the response has had its head start
 	since    time.Time // the oldest change that waits
 	id       string    // of the newest push, while its acknowledgement is awaited
 	misses   int       // pushes in a row that were not acknowledged
@@ -39,7 +45,7 @@ type view struct {
 
 // Subscribe adds a service in a list of clusters to what the client hears of. told is the
 // service as the client is about to be answered, nil for an unknown one: what changed since
-// is pushed at once, and the present list after half a second in any case. The error, an
+// is pushed after headStart, and the present list after half a second in any case. The error, an
 // ErrInvalid, says that the connection has too many. The strings are copied.
 func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registry.Service) error {
 	stamp := c.table.stamp(told)
@@ -164,6 +170,19 @@ func (c *Conn) due(sub *subscription, since time.Time) {
 		if v.since.IsZero() || since.Before(v.since) {
 			v.since = since
 		}
+		if wait := headStart - time.Since(v.answered); wait <= 0 {
+			c.queue(v)
+		} else if !v.held {
+			v.held = true
+			time.AfterFunc(wait, func() { c.release(v) })
+		}
+	}
+}
+
+func (c *Conn) release(v *view) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if v.held = false; !c.ended {
 		c.queue(v)
 	}
 }

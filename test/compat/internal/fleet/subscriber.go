@@ -66,9 +66,10 @@ func (s *subscriber) views() []judge.Consumer {
 		}
 	}
 	served, rewinds := s.served(), s.rewinds()
+	timedOut := s.log.outages().TimedOut(s.gate.Links(), s.sdk.redoLimit)
 	return []judge.Consumer{
-		{Name: s.sdk.name + " callbacks", Served: served, Rewinds: rewinds, Lag: s.sdk.lag, Lists: heldUntil(time.Now(), updates)},
-		{Name: s.sdk.name + " cache", Served: served, Rewinds: rewinds, Lag: s.sdk.lag, Lists: s.cache.snapshot()},
+		{Name: s.sdk.name + " callbacks", Served: served, Unsubscribed: timedOut, Rewinds: rewinds, Lag: s.sdk.lag, Lists: heldUntil(time.Now(), updates)},
+		{Name: s.sdk.name + " cache", Served: served, Unsubscribed: timedOut, Rewinds: rewinds, Lag: s.sdk.lag, Lists: s.cache.snapshot()},
 	}
 }
 

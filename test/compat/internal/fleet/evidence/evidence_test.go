@@ -98,6 +98,19 @@ func TestServed(t *testing.T) {
 	}
 }
 
+func TestTimedOut_OnlyACallThatAnOutageOutlasted(t *testing.T) {
+	sent := func(second float64, service string) gate.Subscription {
+		return gate.Subscription{At: at(second), Service: service}
+	}
+	links := []gate.Link{{Subscriptions: []gate.Subscription{
+		sent(9, "before"), sent(10.5, "lost"), sent(11, "never again"), sent(14, "held"), sent(40, "lost"),
+	}}}
+	got := Outages{{span(10, 15), 0}}.TimedOut(links, time.Minute)
+	if len(got) != 2 || !slices.Equal(got["lost"], []judge.Span{span(10.5, 40)}) || !slices.Equal(got["never again"], []judge.Span{span(11, 71)}) {
+		t.Errorf("got %v", got)
+	}
+}
+
 func TestRewinds(t *testing.T) {
 	got := Rewinds(`1970-01-01_00:16:41.000+0000 [main] WARN com.alibaba.nacos.client.naming - something else
 1970-01-01_01:16:42.500+0100 [receiver] WARN com.alibaba.nacos.client.naming - out of date data received, old-t: 2, new-t: 1

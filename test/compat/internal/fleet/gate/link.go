@@ -20,9 +20,16 @@ type Link struct {
 	Subscribed time.Time
 	// Ended is the first sign of the end: the socket or the push stream closed, a GOAWAY, or a request
 	// to reconnect. EndedBy is empty while the link is open.
-	Ended   time.Time
-	EndedBy Side
-	Sent    []Sent
+	Ended         time.Time
+	EndedBy       Side
+	Sent          []Sent
+	Subscriptions []Subscription
+}
+
+// Subscription is a subscription on the wire.
+type Subscription struct {
+	At      time.Time
+	Service string
 }
 
 // Sent is a registration or deregistration on the wire, whether the application or the SDK made it.

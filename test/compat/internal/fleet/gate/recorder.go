@@ -24,8 +24,14 @@ func (r *recorder) note(from Side, e event, at time.Time) {
 		}
 	case e.kind == "ConnectionSetupRequest":
 		r.pushStream = e.stream
-	case e.kind == "SubscribeServiceRequest" && r.link.Subscribed.IsZero():
-		r.link.Subscribed = at
+	case e.kind == "SubscribeServiceRequest":
+		if r.link.Subscribed.IsZero() {
+			r.link.Subscribed = at
+		}
+		var body struct{ ServiceName string }
+		if json.Unmarshal(e.body, &body) == nil {
+			r.link.Subscriptions = append(r.link.Subscriptions, Subscription{at, body.ServiceName})
+		}
 	case e.kind == "InstanceRequest":
 		var body struct {
 			Type     string
@@ -44,6 +50,6 @@ func (r *recorder) snapshot() Link {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	l := r.link
-	l.Sent = slices.Clip(l.Sent) // only ever appended to
+	l.Sent, l.Subscriptions = slices.Clip(l.Sent), slices.Clip(l.Subscriptions) // only ever appended to
 	return l
 }

@@ -18,6 +18,8 @@ type Consumer struct {
 	// consumer has been served for Lag without a break.
 	Served []Span
 	Lag    time.Duration
+	// Unsubscribed are, by service, the spans in which the consumer was not served after all.
+	Unsubscribed map[string][]Span
 	// Rewinds are the times at which the SDK itself reported that it accepted an older list.
 	Rewinds []time.Time
 	// AddressesOnly is set when the lists carry no weights or metadata.
@@ -88,6 +90,7 @@ func Judge(instances []Instance, consumers []Consumer) Verdict {
 		in = in.withExpiries()
 		options := in.options()
 		for _, c := range consumers {
+			c.Served = Without(c.Served, c.Unsubscribed[in.Service]...)
 			t := trail{verdict: &v, instance: in, options: options, consumer: c}
 			for i, s := range c.Lists[in.Service] {
 				t.follow(s, i == len(c.Lists[in.Service])-1)

@@ -15,5 +15,5 @@ else
 fi
 at_once=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 [ "$at_once" -ge 4 ] || at_once=4
-if [ $# -eq 0 ]; then set -- ./test/e2e ./test/integration/... ./raftnode ./client ./...; fi
+if [ $# -eq 0 ]; then set -- ./test/e2e ./test/integration/... ./raftnode ./client ./httpapi ./...; fi
 exec go test -shuffle=on -timeout 20m -p "${ROLLCALL_TEST_PACKAGES:-$at_once}" "${flags[@]}" "$@"

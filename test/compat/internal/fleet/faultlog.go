@@ -55,7 +55,7 @@ func (l *faultLog) all() []faultEntry {
 func (l *faultLog) outages() (outages evidence.Outages) {
 	for _, e := range l.all() {
 		if e.Effect == nodeDown || e.Effect == nodeStuck {
-			outages = append(outages, evidence.Outage{Span: e.Span, Node: e.Node})
+			outages = append(outages, evidence.Outage{Span: e.Span, Node: e.Node, Restart: e.Effect == nodeDown})
 		}
 	}
 	return outages

@@ -25,6 +25,8 @@ const (
 type Outage struct {
 	judge.Span
 	Node int
+	// Restart is set when the node's process ended. A link that opens later is to the new process.
+	Restart bool
 }
 
 // Outages are those of one run.
@@ -100,8 +102,12 @@ func oldClaims(newest request, ended gate.Link, links []gate.Link, reason judge.
 
 // explain reports whether an outage of its node is the reason why a link ended.
 func (all Outages) explain(l gate.Link) bool {
-	return slices.ContainsFunc(all.Of(l.Node), func(s judge.Span) bool {
-		return l.Opened.Before(s.To) && judge.Span{From: s.From, To: s.To.Add(aftermath)}.Contains(l.Ended)
+	return slices.ContainsFunc(all, func(o Outage) bool {
+		affected := l.Opened.Before(o.To)
+		if o.Restart {
+			affected = l.Opened.Before(o.From)
+		}
+		return (o.Node == l.Node || o.Node == gate.Any) && affected && judge.Span{From: o.From, To: o.To.Add(aftermath)}.Contains(l.Ended)
 	})
 }
 

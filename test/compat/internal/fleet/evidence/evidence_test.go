@@ -32,15 +32,17 @@ func TestGaps(t *testing.T) {
 		outages Outages
 		want    []judge.Excuse
 	}{
-		"cut, until it is sent again": {[]gate.Link{ended(gate.Test, first), again}, nil, gap(judge.Cut, 15)},
-		"closed and never sent again": {[]gate.Link{ended(gate.Client, first)}, nil, gap(judge.SelfClosed, 35)},
-		"sent again to a stuck node":  {[]gate.Link{ended(gate.Test, first), again}, Outages{{span(11, 20), 1}}, gap(judge.Cut, 35)},
-		"another node's outage":       {[]gate.Link{ended(gate.Client, first), again}, Outages{{span(5, 11), 2}}, gap(judge.SelfClosed, 15)},
-		"the server ended it":         {[]gate.Link{ended(gate.Server, first), again}, nil, nil},
-		"its node's outage":           {[]gate.Link{ended(gate.Client, first), again}, Outages{{span(5, 11), 0}}, nil},
-		"just after a general outage": {[]gate.Link{ended(gate.Client, first), again}, Outages{{span(2, 8), gate.Any}}, nil},
-		"the link did not carry it":   {[]gate.Link{ended(gate.Client), again}, nil, nil},
-		"it was deregistered":         {[]gate.Link{ended(gate.Client, first, deregister(2))}, nil, nil},
+		"cut, until it is sent again":  {[]gate.Link{ended(gate.Test, first), again}, nil, gap(judge.Cut, 15)},
+		"closed and never sent again":  {[]gate.Link{ended(gate.Client, first)}, nil, gap(judge.SelfClosed, 35)},
+		"sent again to a stuck node":   {[]gate.Link{ended(gate.Test, first), again}, Outages{{Span: span(11, 20), Node: 1}}, gap(judge.Cut, 35)},
+		"another node's outage":        {[]gate.Link{ended(gate.Client, first), again}, Outages{{Span: span(5, 11), Node: 2}}, gap(judge.SelfClosed, 15)},
+		"the server ended it":          {[]gate.Link{ended(gate.Server, first), again}, nil, nil},
+		"its node's outage":            {[]gate.Link{ended(gate.Client, first), again}, Outages{{Span: span(5, 11), Node: 0}}, nil},
+		"just after a general outage":  {[]gate.Link{ended(gate.Client, first), again}, Outages{{Span: span(2, 8), Node: gate.Any}}, nil},
+		"opened during a pause":        {[]gate.Link{ended(gate.Client, first), again}, Outages{{Span: span(-1, 9)}}, nil},
+		"opened to the restarted node": {[]gate.Link{ended(gate.Client, first), again}, Outages{{Span: span(-1, 9), Restart: true}}, gap(judge.SelfClosed, 15)},
+		"the link did not carry it":    {[]gate.Link{ended(gate.Client), again}, nil, nil},
+		"it was deregistered":          {[]gate.Link{ended(gate.Client, first, deregister(2))}, nil, nil},
 	} {
 		if got := c.outages.Gaps("a", c.links, 25*time.Second); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
@@ -92,7 +94,7 @@ func TestLateRedos(t *testing.T) {
 
 func TestServed(t *testing.T) {
 	links := []gate.Link{{Subscribed: at(1), Ended: at(10), EndedBy: gate.Server}, {Node: 2, Opened: at(10)}, {Node: 1, Subscribed: at(13)}}
-	got := Outages{{span(8, 15), 0}, {span(20, 30), gate.Any}}.Served(links)
+	got := Outages{{Span: span(8, 15), Node: 0}, {Span: span(20, 30), Node: gate.Any}}.Served(links)
 	if want := []judge.Span{span(1, 8), span(13, 20), {From: at(30), To: judge.Never}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -105,7 +107,7 @@ func TestTimedOut_OnlyACallThatAnOutageOutlasted(t *testing.T) {
 	links := []gate.Link{{Subscriptions: []gate.Subscription{
 		sent(9, "before"), sent(10.5, "lost"), sent(11, "never again"), sent(14, "held"), sent(40, "lost"),
 	}}}
-	got := Outages{{span(10, 15), 0}}.TimedOut(links, time.Minute)
+	got := Outages{{Span: span(10, 15), Node: 0}}.TimedOut(links, time.Minute)
 	if len(got) != 2 || !slices.Equal(got["lost"], []judge.Span{span(10.5, 40)}) || !slices.Equal(got["never again"], []judge.Span{span(11, 71)}) {
 		t.Errorf("got %v", got)
 	}

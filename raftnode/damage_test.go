@@ -117,3 +117,25 @@ func TestDamage_ALoneNodeIsNotToldToRejoin(t *testing.T) {
 	_, err := Open(o, newTestFSM())
 	wantAdvice(t, err, o.DataDir, "put back a copy")
 }
+
+// TestDamage_AllSnapshotsUnreadable: Raft refuses to start then, although the log is whole.
+func TestDamage_AllSnapshotsUnreadable(t *testing.T) {
+	c := startCluster(t, 1, nil)
+	c.snapshots(0)
+	c.stop(0)
+	o := c.nodes[0].opts
+	files, _ := filepath.Glob(filepath.Join(o.DataDir, "snapshots", "*", "state.bin"))
+	for _, file := range files {
+		if err := os.Truncate(file, 10); err != nil {
+			t.Fatal(err)
+		}
+	}
+	n, err := Open(o, newTestFSM())
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAdvice(t, n.Start(t.Context()), o.DataDir, "put back a copy")
+	if err := n.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}

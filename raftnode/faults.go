@@ -41,7 +41,7 @@ func (f *faults) store(err error) {
 		f.fatal(ExitDamage, f.advise(err))
 		return
 	}
-	f.fatal(ExitStore, fmt.Errorf("term or vote could not be written: %w", err))
+	f.fatal(ExitStore, fmt.Errorf("term, vote or log could not be written: %w", err))
 }
 
 // warnOnce logs a line that repeats itself once in ten seconds.

@@ -112,7 +112,7 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 func (n *Node) openStore() error {
 	s, err := store.Open(store.Options{
 		Dir: n.opts.DataDir, Retain: 2, CacheEntries: 256, SizeStep: n.opts.TrailingBytes / 256, LockTimeout: 2 * time.Second,
-		Backend: n.opts.LogStore, Fatal: n.faults.store,
+		Backend: n.opts.LogStore, Fatal: n.faults.store, Stopping: n.done,
 		Wrap: n.opts.Disk, Observe: n.m.observeStore, Log: n.log.Named("snapshot"),
 	})
 	if err != nil {

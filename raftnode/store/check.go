@@ -8,44 +8,34 @@ import (
 	boltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
-// Check reads what Raft will need: every entry of the log, and snapshots where the log
-// does not reach back to the oldest. Raft itself would take an older snapshot when the
+// Check reads what Raft will need: every entry of the log, and the snapshot that it will
+// load. Raft itself would take an older snapshot when the
 // newest is damaged, and panic at the first entry that is missing behind it. It takes
 // about as long as Raft takes to read the log at its start. The error of anything that is
 // not what was written matches ErrDamaged.
 func (s *Store) Check() error {
+	newest, err := s.checkSnapshotMetadata()
+	if err != nil {
+		return err
+	}
 	list, err := s.Snapshots.List()
 	if err != nil {
 		return fmt.Errorf("list snapshots: %w", err)
 	}
-	need, err := s.checkEntries(list)
+	need, err := s.checkEntries(list, newest)
 	if err != nil {
 		return err
 	}
 	if err := s.checkVote(); err != nil {
 		return err
 	}
-	if need == 0 || len(list) > 0 && need <= list[len(list)-1].Index {
-		return nil
-	}
-	for _, meta := range list {
-		_, content, err := s.Snapshots.Open(meta.ID)
-		if err != nil {
-			continue
-		}
-		content.Close()
-		if need <= meta.Index {
-			return nil
-		}
-		return s.guard.damagef("the newest snapshot cannot be read, the one before is of index %d and the log is whole from %d on", meta.Index, need+1)
-	}
-	return s.guard.damagef("the log is whole from entry %d on, and there is no snapshot of what was before that can be read", need+1)
+	return s.checkSnapshots(list, need)
 }
 
 // checkEntries reads the entries and returns the index up to which a snapshot is needed,
 // since something is missing: the beginning, what lies before a snapshot that was sent by
 // the leader, or all of the newest snapshot.
-func (s *Store) checkEntries(list []*raft.SnapshotMeta) (need uint64, err error) {
+func (s *Store) checkEntries(list []*raft.SnapshotMeta, newest uint64) (need uint64, err error) {
 	first, err := s.log.FirstIndex()
 	if err != nil {
 		return 0, fmt.Errorf("read log: %w", err)
@@ -54,8 +44,8 @@ func (s *Store) checkEntries(list []*raft.SnapshotMeta) (need uint64, err error)
 	if err != nil {
 		return 0, fmt.Errorf("read log: %w", err)
 	}
-	if len(list) > 0 && last < list[0].Index {
-		need = list[0].Index
+	if last < newest {
+		need = newest
 	}
 	if first == 0 {
 		return need, nil

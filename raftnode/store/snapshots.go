@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -27,6 +28,9 @@ type Snapshots struct {
 func openSnapshots(opts Options) (*Snapshots, error) {
 	dir := filepath.Join(opts.Dir, "snapshots")
 	entries, err := os.ReadDir(dir)
+	if errors.Is(err, syscall.ENOTDIR) {
+		return nil, &damage{opts.Dir, "snapshots is not a directory"}
+	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("list snapshots: %w", err)
 	}

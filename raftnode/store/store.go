@@ -45,6 +45,9 @@ type Options struct {
 	// Fatal is told when a write to the stable store fails, and after Guard when something
 	// on disk is damaged, with an error that matches ErrDamaged; Raft cannot go on then.
 	Fatal func(error)
+	// Stopping is closed when the node stops. Until then, after Guard, a write that replaces
+	// a conflicting tail of the log is repeated when it fails. Nil means no retries.
+	Stopping <-chan struct{}
 	// Wrap replaces the log on disk by another around it, in tests of a faulty disk; may
 	// be nil.
 	Wrap func(raft.LogStore) raft.LogStore
@@ -112,7 +115,7 @@ func (s *Store) assemble(opts Options) (err error) {
 	if opts.Wrap != nil {
 		s.log.disk = opts.Wrap(s.log.disk)
 	}
-	if s.Log, err = raft.NewLogCache(opts.CacheEntries, s.log); err != nil {
+	if s.Log, err = raft.NewLogCache(opts.CacheEntries, &conflictLog{log: s.log, stopping: opts.Stopping}); err != nil {
 		return fmt.Errorf("open log cache: %w", err)
 	}
 	if s.Snapshots, err = openSnapshots(opts); err != nil {

@@ -23,17 +23,25 @@ func newTimer(observe func(string, time.Duration, error)) *timer {
 
 // start notes that a call begins; what it returns notes the end.
 func (t *timer) start(op string) func(error) {
+	began, release := time.Now(), t.hold()
+	return func(err error) {
+		release()
+		t.observe(op, time.Since(began), err)
+	}
+}
+
+// hold counts as a running call until release is called, and is not measured.
+func (t *timer) hold() (release func()) {
 	began := time.Now()
 	t.mu.Lock()
 	t.next++
 	call := t.next
 	t.running[call] = began
 	t.mu.Unlock()
-	return func(err error) {
+	return func() {
 		t.mu.Lock()
 		delete(t.running, call)
 		t.mu.Unlock()
-		t.observe(op, time.Since(began), err)
 	}
 }
 

@@ -36,6 +36,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.endSessions != nil {
 		n.endSessions()
 	}
+	n.schedule.Close()
 	errs = append(errs, n.audit.Close(), n.pusher.Close(), n.raft.Stop(ctx), n.tracer.Close())
 	n.state.Close()
 	n.log.Info("stopped")

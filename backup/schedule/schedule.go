@@ -26,6 +26,8 @@ const (
 	retryPause = time.Minute
 	// roundTimeout bounds the work for one backup.
 	roundTimeout = 15 * time.Minute
+	// closeWait bounds how long a node that stops waits for a cancelled round.
+	closeWait = time.Second
 )
 
 // Options make a Scheduler. All but Metrics are required.
@@ -42,6 +44,7 @@ type Options struct {
 type Scheduler struct {
 	opts     Options
 	targets  map[string]Target
+	workers  map[string]worker // by the labels of targets
 	newest   *prometheus.GaugeVec
 	size     *prometheus.GaugeVec
 	failures *prometheus.CounterVec
@@ -55,7 +58,7 @@ func New(o Options) (*Scheduler, error) {
 	}
 	metrics, labels := promauto.With(o.Metrics), []string{"target"}
 	s := &Scheduler{
-		opts: o, targets: targets,
+		opts: o, targets: targets, workers: make(map[string]worker),
 		newest: metrics.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "rollcall_backup_last_success_timestamp_seconds",
 			Help: "Time of the newest scheduled backup that this node saw as the leader, 0 for none.",
@@ -70,17 +73,19 @@ func New(o Options) (*Scheduler, error) {
 	for label := range targets { // alerts need the series before the first event
 		s.newest.WithLabelValues(label)
 		s.failures.WithLabelValues(label)
+		s.workers[label] = newWorker()
 	}
 	return s, nil
 }
 
-// Lead takes backups until ctx ends. A target that fails does not hold up the other.
+// Lead takes backups until ctx ends, and then returns at once, also if a target hangs.
+// A target that fails does not hold up the other.
 func (s *Scheduler) Lead(ctx context.Context) {
 	var group sync.WaitGroup
 	for label, t := range s.targets {
 		group.Go(func() {
 			for {
-				pause, err := s.round(ctx, label, t)
+				pause, err := s.boundedRound(ctx, label, t)
 				if err != nil && ctx.Err() == nil {
 					pause = min(retryPause, s.opts.Interval)
 					s.failures.WithLabelValues(label).Inc()
@@ -95,14 +100,30 @@ func (s *Scheduler) Lead(ctx context.Context) {
 	group.Wait()
 }
 
+// Close waits up to a second for the rounds that Lead has left behind. One that hangs in its
+// target ends with the process.
+func (s *Scheduler) Close() {
+	ctx, cancel := context.WithTimeout(context.Background(), closeWait)
+	defer cancel()
+	for label, w := range s.workers {
+		if !w.wait(ctx) {
+			s.opts.Log.Warn("stopping while a backup target does not respond", "target", label)
+		}
+	}
+}
+
+func (s *Scheduler) boundedRound(ctx context.Context, label string, t Target) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
+	defer cancel()
+	return s.workers[label].run(ctx, func(ctx context.Context) (time.Duration, error) { return s.round(ctx, label, t) })
+}
+
 // round takes a backup if one is due, and returns the time until the next.
 func (s *Scheduler) round(ctx context.Context, label string, t Target) (time.Duration, error) {
 	cluster := s.opts.ClusterID()
 	if cluster == "" {
 		return time.Second, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
-	defer cancel()
 	names, err := t.List(ctx)
 	if err != nil {
 		return 0, fmt.Errorf("list backups: %w", err)
@@ -114,6 +135,9 @@ func (s *Scheduler) round(ctx context.Context, label string, t Target) (time.Dur
 		if left := s.opts.Interval - now.Sub(have.newest); left > 0 {
 			return left, nil
 		}
+	}
+	if err := ctx.Err(); err != nil { // a directory's List may return long after the term
+		return 0, err
 	}
 	if err := s.save(ctx, label, t, prefix+now.UTC().Format(timeLayout)+archive.Extension); err != nil {
 		return 0, err

@@ -82,7 +82,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.SnapshotInterval, "snapshot-interval", o.SnapshotInterval, "how often to check whether a snapshot is due")
 	f.Uint64Var(&o.SnapshotEntries, "snapshot-entries", o.SnapshotEntries, "log `entries` after which a snapshot is due")
 	f.StringVar(&o.LogStore, "log-store", o.LogStore, "`store` of the Raft log in a new data directory: wal or bolt")
-	f.Uint64Var(&o.TrailingLogs, "trailing-logs", o.TrailingLogs, "log `entries` kept behind a snapshot for slow followers")
+	f.Uint64Var(&o.TrailingLogs, "trailing-logs", o.TrailingLogs, "log `entries` kept behind a snapshot for slow followers; at least 16 are kept")
 	f.DurationVar(&o.HealthScanInterval, "health-scan-interval", o.HealthScanInterval, "how often the leader looks for instances that stopped beating")
 	f.DurationVar(&o.SessionTTL, "session-ttl", o.SessionTTL, "how long a node may fail to renew the sessions of its gRPC connections before they are closed: 10s to 10m")
 	f.DurationVar(&o.ClientPauseLimit, "client-pause-limit", o.ClientPauseLimit, "longest pause of a gRPC client, such as a garbage collection, that keeps its instances; those of a dead host leave up to 12s later: 1s to 10m")

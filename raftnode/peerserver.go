@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
+	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/membership"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
 	"github.com/rollcall-io/rollcall/raftnode/readindex"
@@ -185,6 +186,7 @@ func (s *server) Join(ctx context.Context, req *peerpb.JoinRequest) (*peerpb.Joi
 	if n.leadership.leads() == 0 {
 		return &peerpb.JoinResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
+	n.core.transport.Returned(member.IDOf(req.Node))
 	refusal, err := n.membership.Join(ctx, req)
 	switch {
 	case err != nil:

@@ -73,7 +73,7 @@ func (t *Tracker) Run(ctx context.Context) {
 			t.poll(ctx, v.Address)
 		}
 		demoted := t.opts.Members().Get(t.opts.Local.Node).State == roster.Demoted
-		t.progress.look(t.opts.Applied(), t.opts.Local.Votes() || demoted)
+		t.progress.look(t.opts.Applied(), t.replicated() && (t.opts.Local.Votes() || demoted))
 		if now.Sub(others) >= pollPeer {
 			others = now
 			t.pollOthers(ctx, v)
@@ -115,6 +115,10 @@ func (t *Tracker) poll(ctx context.Context, address string) {
 		}
 	}
 }
+
+// replicated reports whether a leader's append has matched this node's log since the start. Raft
+// does not store its commit index, and heartbeats do not carry one.
+func (t *Tracker) replicated() bool { return t.opts.Local.Raft().CommitIndex() > 0 }
 
 func (t *Tracker) caught() bool {
 	t.progress.mu.Lock()
@@ -163,6 +167,8 @@ func (t *Tracker) missing() string {
 		return "node is not ready: no leader, is there a majority?"
 	case target == 0 || applied < target:
 		return fmt.Sprintf("node is not ready: catching up, %d of %d entries applied", applied, target)
+	case !t.replicated():
+		return "node is not ready: the leader does not replicate to it yet"
 	default:
 		return "node is not ready: it has no vote yet"
 	}

@@ -123,9 +123,9 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
 	switch {
 	case err == nil:
-		t.unreachable.responded(id)
+		t.unreachable.release(id, responded)
 	case !isHeartbeat(args):
-		t.holdFailure(id, args.Term)
+		return t.resend(id, args, resp, err)
 	}
 	return err
 }
@@ -165,7 +165,7 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	}
 	err := t.snapshots.InstallSnapshot(id, target, args, resp, data)
 	if err != nil {
-		t.holdFailure(id, args.Term)
+		t.awaitReturn(id, args.Term) // data is used up, so Raft has to repeat the call
 	}
 	return err
 }

@@ -78,6 +78,15 @@ faults-long:
 faults-planted:
 	scripts/faults.sh planted
 
+# Faults during operations, by seed: as many schedules as fit in DURATION, or the seeds of CI. Needs root.
+.PHONY: robustness robustness-ci
+DURATION ?= 45m
+robustness:
+	test/robustness/run -for $(DURATION)
+
+robustness-ci:
+	test/robustness/run
+
 # Unmodified SDKs through faults: for half an hour, and against planted faults. See test/compat/README.md.
 .PHONY: fleet-long fleet-planted rollout-test
 fleet-long:

@@ -113,6 +113,11 @@ var allowed = map[string][]string{
 	"cmd/rollcall":                  {"server", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd": {},
 
+	"test/internal/linear":           {},
+	"test/internal/robustness":       {"internal/apiv1", "internal/pki", "test/e2e/netns", "test/e2e/nodes", "test/internal/linear", "test/internal/robustness/...", "test/wait"},
+	"test/internal/robustness/judge": {"test/internal/linear"},
+	"test/internal/robustness/plan":  {},
+
 	cliTree + "admin":    commandsMay(cliTree + "contexts"),
 	cliTree + "catalog":  commandsMay("registry"),
 	cliTree + "diagnose": commandsMay(),

@@ -1,13 +1,8 @@
 package e2e
 
 import (
-	"fmt"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -15,54 +10,10 @@ import (
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
 
-// diskSize is the size of each node's disk: more than what must be free for writes, and
-// that is all in memory.
-const diskSize = "700m"
-
 // onSmallDisks gives each node of a cluster a file system of its own.
-func onSmallDisks(t *testing.T, c *nodes.Cluster) {
-	t.Helper()
+func onSmallDisks(c *nodes.Cluster) {
 	for _, n := range c.Nodes() {
-		if err := os.MkdirAll(n.Dir, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "size="+diskSize, "tmpfs", n.Dir).CombinedOutput(); err != nil {
-			t.Skipf("a small disk for each node needs the right to mount one: %v: %s", err, out)
-		}
-		t.Cleanup(func() {
-			n.Kill()
-			if out, err := exec.Command("umount", n.Dir).CombinedOutput(); err != nil {
-				t.Errorf("umount %s: %v: %s", n.Dir, err, out)
-			}
-		})
-	}
-}
-
-// leaveFree resizes the disk of a node so that it has this many free bytes. The disk is memory, and
-// writing hundreds of megabytes instead would hold up the machine, with all tests that run on it.
-func leaveFree(t *testing.T, n *nodes.Node, free uint64) {
-	t.Helper()
-	var fs syscall.Statfs_t
-	if err := syscall.Statfs(n.Dir, &fs); err != nil {
-		t.Fatal(err)
-	}
-	options := fmt.Sprint("remount,size=", (fs.Blocks-fs.Bfree)*uint64(fs.Bsize)+free)
-	if out, err := exec.Command("mount", "-o", options, n.Dir).CombinedOutput(); err != nil {
-		t.Fatalf("mount -o %s: %v: %s", options, err, out)
-	}
-}
-
-// fill leaves no free byte on the disk of a node.
-func fill(t *testing.T, n *nodes.Node) {
-	t.Helper()
-	leaveFree(t, n, 8<<20)
-	f, err := os.OpenFile(filepath.Join(n.Dir, "ballast"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	for zeros := make([]byte, 1<<20); err == nil; {
-		_, err = f.Write(zeros)
+		n.MountDisk()
 	}
 }
 
@@ -70,7 +21,7 @@ func fill(t *testing.T, n *nodes.Node) {
 // clear message; before is what it had printed until then.
 func makeRoom(t *testing.T, c *nodes.Cluster, n *nodes.Node, before string) {
 	t.Helper()
-	leaveFree(t, n, 700<<20)
+	n.FreeDisk()
 	if !n.Running() {
 		if said := strings.TrimPrefix(n.Log(), before); !strings.Contains(said, "space") {
 			t.Errorf("%s ended without a word about space: %s", n.ID, said)
@@ -86,7 +37,7 @@ func makeRoom(t *testing.T, c *nodes.Cluster, n *nodes.Node, before string) {
 func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 	row := figures.Track(t, "disk full on the leader")
 	c := nodes.New(t, binary, 3, unhurried...)
-	onSmallDisks(t, c)
+	onSmallDisks(c)
 	for _, n := range c.Nodes() {
 		n.Start()
 	}
@@ -95,14 +46,14 @@ func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 	full := c.Leader()
 	before := full.Log()
 
-	leaveFree(t, full, 400<<20) // under 512 MiB are free: refused clearly, while it leads
+	full.LeaveFree(400 << 20) // under 512 MiB are free: refused clearly, while it leads
 	c.Within(10*time.Second, "refusal for want of disk", func() bool {
 		a, err := full.Register(nodes.Instance{Service: "svc", IP: "10.0.0.1", Port: 80}.Lasting())
 		return err == nil && a.Status == http.StatusServiceUnavailable && strings.Contains(a.Body, "disk")
 	})
 
 	filled := time.Now()
-	fill(t, full)
+	full.FillDisk()
 	var back time.Time
 	c.Within(20*time.Second, "write after the leader's disk was full", func() bool {
 		back = writers.SentAfter(filled)
@@ -131,7 +82,7 @@ func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 func TestFollowersDiskFull_CostsTheClusterNothing(t *testing.T) {
 	row := figures.Track(t, "disk full on a follower")
 	c := nodes.New(t, binary, 3, "--election-timeout", "3s")
-	onSmallDisks(t, c)
+	onSmallDisks(c)
 	for _, n := range c.Nodes() {
 		n.Start()
 	}
@@ -141,7 +92,7 @@ func TestFollowersDiskFull_CostsTheClusterNothing(t *testing.T) {
 	writers := c.Write(4, 20*time.Millisecond, func() []*nodes.Node { return rest })
 	pass(time.Second)
 	before := full.Log()
-	fill(t, full)
+	full.FillDisk()
 	pass(5 * time.Second)
 	gap := writers.LongestGap()
 	if gap > c.Limit(2*time.Second) { // less than any election takes

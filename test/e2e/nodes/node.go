@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -28,7 +29,11 @@ type Node struct {
 	GRPC string
 	// Command, if set, is another binary and its own flags, for the next Start.
 	Command []string
+	// Expect and Join, if set, replace all nodes as --bootstrap-expect and --join.
+	Expect int
+	Join   string
 
+	mounted bool // see MountDisk
 	process *process
 	retries *retry.Policy
 }
@@ -52,8 +57,8 @@ func (n *Node) Start() {
 func (n *Node) args() []string {
 	args := []string{"serve", "--node-id", n.ID, "--data-dir", n.Dir, "--http-addr", n.HTTP, "--peer-addr", n.Peer}
 	if len(n.c.nodes) > 1 {
-		args = append(args, "--advertise", n.Peer, "--bootstrap-expect", strconv.Itoa(len(n.c.nodes)),
-			"--join", n.c.Peers(), "--cluster-secret-file", n.c.SecretFile())
+		args = append(args, "--advertise", n.Peer, "--bootstrap-expect", strconv.Itoa(cmp.Or(n.Expect, len(n.c.nodes))),
+			"--join", cmp.Or(n.Join, n.c.Peers()), "--cluster-secret-file", n.c.SecretFile())
 	}
 	return append(args, n.c.args...)
 }
@@ -66,6 +71,18 @@ func (n *Node) Signal(s syscall.Signal) {
 	n.c.t.Helper()
 	n.c.NoteFault()
 	if err := n.process.signal(s); err != nil {
+		n.c.t.Fatalf("signal %v to %s: %v", s, n.ID, err)
+	}
+}
+
+// SignalIfRunning is Signal for a node that may have ended.
+func (n *Node) SignalIfRunning(s syscall.Signal) {
+	n.c.t.Helper()
+	if !n.Running() {
+		return
+	}
+	n.c.NoteFault()
+	if err := n.process.signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		n.c.t.Fatalf("signal %v to %s: %v", s, n.ID, err)
 	}
 }
@@ -98,7 +115,8 @@ func (n *Node) RSS() (int, error) { return n.process.rss() }
 // Wipe removes the data of a node that does not run.
 func (n *Node) Wipe() {
 	n.c.t.Helper()
-	if err := os.RemoveAll(n.Dir); err != nil {
+	// A mount point is emptied, but cannot be removed.
+	if err := os.RemoveAll(n.Dir); err != nil && !(n.mounted && errors.Is(err, syscall.EBUSY)) {
 		n.c.t.Fatal(err)
 	}
 }

@@ -19,31 +19,8 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/test/internal/linear"
 )
-
-// The history of one instance: registered with a value, deregistered, read. The state is
-// its value, 0 while it is not there.
-type instanceInput struct {
-	op    byte // 'r'egister, 'd'eregister, 'g'et
-	value int
-}
-
-var instanceModel = porcupine.Model{
-	Init: func() any { return 0 },
-	Step: func(state, input, output any) (bool, any) {
-		switch in := input.(instanceInput); in.op {
-		case 'r':
-			return true, in.value
-		case 'd':
-			return true, 0
-		}
-		return output == state, state
-	},
-	DescribeOperation: func(input, output any) string {
-		in := input.(instanceInput)
-		return fmt.Sprintf("%c %d: %v", in.op, in.value, output)
-	},
-}
 
 // history collects the operations of several clients, by instance.
 type history struct {
@@ -89,7 +66,7 @@ func (d told) String() string {
 		said += ": " + d.answer.Body
 	}
 	return fmt.Sprintf("%10d-%10d us client %d on %s %s (%s)", d.op.Call/us, d.op.Return/us, d.op.ClientId, d.node,
-		instanceModel.DescribeOperation(d.op.Input, d.op.Output), said)
+		linear.Model.DescribeOperation(d.op.Input, d.op.Output), said)
 }
 
 func (h *history) now() int64 { return int64(time.Since(h.began)) }
@@ -115,9 +92,9 @@ func (h *history) client(ctx context.Context, m *cluster.Member, id int, phase f
 			h.value++
 			value := h.value
 			h.mu.Unlock()
-			h.write(m, id, key, instanceInput{'r', value})
+			h.write(m, id, key, linear.Input{Kind: linear.Register, Value: value})
 		case n < 6:
-			h.write(m, id, key, instanceInput{'d', 0})
+			h.write(m, id, key, linear.Input{Kind: linear.Deregister})
 		default:
 			h.read(m, id, key)
 		}
@@ -130,12 +107,12 @@ func (h *history) client(ctx context.Context, m *cluster.Member, id int, phase f
 
 // write keeps an operation whose outcome is unknown open to the end. One that was refused
 // must have had no effect, so it has no place in the history.
-func (h *history) write(m *cluster.Member, id int, key string, in instanceInput) {
+func (h *history) write(m *cluster.Member, id int, key string, in linear.Input) {
 	op := porcupine.Operation{ClientId: id, Input: in, Call: h.now()}
 	var a cluster.Answer
 	var err error
-	if in.op == 'r' {
-		metadata := fmt.Sprintf("metadata=%%7B%%22v%%22%%3A%%22%d%%22%%2C%s", in.value, strings.TrimPrefix(cluster.Lasting, "metadata=%7B"))
+	if in.Kind == linear.Register {
+		metadata := fmt.Sprintf("metadata=%%7B%%22v%%22%%3A%%22%d%%22%%2C%s", in.Value, strings.TrimPrefix(cluster.Lasting, "metadata=%7B"))
 		a, err = m.Register(key, "10.0.0.1", 80, metadata)
 	} else {
 		a, err = m.Deregister(key, "10.0.0.1", 80)
@@ -156,7 +133,7 @@ func (h *history) write(m *cluster.Member, id int, key string, in instanceInput)
 }
 
 func (h *history) read(m *cluster.Member, id int, key string) {
-	op := porcupine.Operation{ClientId: id, Input: instanceInput{'g', 0}, Call: h.now()}
+	op := porcupine.Operation{ClientId: id, Input: linear.Input{Kind: linear.Read}, Call: h.now()}
 	a, err := m.Do(http.MethodGet, "/instance/list", "serviceName="+key+"&consistency=linearizable")
 	op.Return = h.now()
 	if err != nil || a.Status == http.StatusServiceUnavailable || a.Status == http.StatusGatewayTimeout {
@@ -184,7 +161,7 @@ func (h *history) read(m *cluster.Member, id int, key string) {
 func (h *history) check() (ops int) {
 	for key, history := range h.ops {
 		ops += len(history)
-		if result := porcupine.CheckOperationsTimeout(instanceModel, history, 10*time.Second); result != porcupine.Ok {
+		if result := porcupine.CheckOperationsTimeout(linear.Model, history, 10*time.Second); result != porcupine.Ok {
 			h.t.Errorf("%s: %d operations are not linearizable: %v", key, len(history), result)
 			for _, d := range h.told[key] {
 				h.t.Logf("%s %s", key, d)

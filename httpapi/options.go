@@ -137,6 +137,9 @@ type Options struct {
 	// every caller for an account with the permission that the route declares.
 	Auth    *auth.Authority
 	Enforce bool
+	// StrictPasswordChange makes the Nacos routes ask for the present password when callers
+	// change their own.
+	StrictPasswordChange bool
 	// Proxies are the peers whose X-Forwarded-For tells where a caller is, for slowing those
 	// who guess passwords; the zero value trusts nobody.
 	Proxies auth.Proxies

@@ -34,6 +34,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	apiOpts.Status, apiOpts.Tracer = n.status, n.tracer
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
+	apiOpts.StrictPasswordChange = n.opts.AuthStrictPasswordChange
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 		o.Access = auth.Calls{Authority: n.authority, Refused: refused}
 	}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
-	o.Addr, o.TLS, o.Strict = settings.Address(), settings.TLS, settings.Strict()
+	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()
 	o.MaxConnections = n.share.Clients
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
 	o.Logger, o.Metrics = n.log.Named("grpc"), metrics

@@ -95,6 +95,9 @@ type Options struct {
 	// Auth asks every caller for an account; AuthTokenTTL is how long a login is good.
 	Auth         bool
 	AuthTokenTTL time.Duration
+	// AuthStrictPasswordChange makes the Nacos routes ask for the present password when callers
+	// change their own.
+	AuthStrictPasswordChange bool
 	// TrustedProxies are networks (10.0.0.0/8) and addresses of proxies whose
 	// X-Forwarded-For says where a login comes from; those who guess are slowed by address.
 	TrustedProxies []string

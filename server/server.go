@@ -29,7 +29,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -50,6 +49,7 @@ type Node struct {
 
 	metrics *prometheus.Registry
 	tracer  *tracing.Tracer // nil when off
+	certs   certificates
 
 	state     *fsm.FSM
 	raft      *raftnode.Node
@@ -124,6 +124,7 @@ func shareDescriptors(o Options, log hclog.Logger) connlimit.Share {
 func (n *Node) assemble() (err error) {
 	metrics := newMetrics(n.opts)
 	n.metrics = metrics
+	n.certs = newCertificates(n)
 	n.state = fsm.New(fsm.Options{Logger: n.log.Named("fsm"), Metrics: metrics, Fatal: func(err error) { n.fatal(raftnode.ExitState, err) }})
 	// Events are heard from the first entry on, those of the log at start included.
 	if n.watches, err = n.newWatches(metrics); err != nil {
@@ -184,8 +185,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.Log, o.Metrics, o.Tracer = n.log, metrics, n.tracer
 	o.Listen, o.Dial = n.opts.ListenPeer, n.opts.DialPeer
 	o.WallClock = n.opts.wallClock
-	certs := tlsconf.Files{Cert: n.opts.TLSCertFile, Key: n.opts.TLSKeyFile, ClientCA: n.opts.TLSCAFile}
-	own, err := peerauth.Load(n.opts.ClusterSecretFile, certs, func(err error) { n.log.Error("peer port", "err", err) })
+	own, err := peerauth.Load(n.opts.ClusterSecretFile, n.certs.peer, func(err error) { n.log.Error("peer port", "err", err) })
 	if err != nil {
 		return o, err
 	}
@@ -232,7 +232,9 @@ func (n *Node) Start(ctx context.Context) error {
 	general := n.api.HTTPServer(n.base)
 	general.Handler = console.Mount(general.Handler)
 	n.server = fastpath.New(general, n.opts.fastPaths(), n.metrics)
-	if n.listener, err = n.opts.HTTPS.Secure(n.listener, general, probePaths, n.log); err != nil {
+	secure := n.opts.HTTPS
+	secure.Files = n.certs.http
+	if n.listener, err = secure.Secure(n.listener, general, probePaths, n.log); err != nil {
 		return err
 	}
 	n.log.Info("starting", n.opts.effective()...)
@@ -245,6 +247,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.state.Listen(n.monitor)
 	n.state.Listen(n.pusher)
 	n.group.Go(n.serveHTTP)
+	n.group.Go(func() error { return n.certs.Run(n.base) })
 	if n.opts.Auth {
 		n.group.Go(func() error { return n.setUpAccounts(n.base) })
 	} else {

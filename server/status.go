@@ -64,6 +64,7 @@ func diagnoser(n *Node) diagnostics.Node {
 				ID: status.ID, Version: n.opts.Version, FreeDisk: status.FreeDisk,
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
+				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
 			}
 		},
 	}

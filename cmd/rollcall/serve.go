@@ -92,6 +92,8 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 		"hold the cluster at this feature level, so that an upgrade can be undone; 0 does not")
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
+	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,
+		"ask for the present password when users change their own through the Nacos routes")
 	f.DurationVar(&o.AuthTokenTTL, "auth-token-ttl", o.AuthTokenTTL, "how long a login is good")
 	f.StringSliceVar(&o.TrustedProxies, "trusted-proxies", o.TrustedProxies, "`networks` (CIDR) of proxies whose X-Forwarded-For says where a login comes from, comma separated; none unless set")
 	f.StringVar(&o.Audit.Path, "audit-log", o.Audit.Path, "`file` of the audit log, or off (default DATA-DIR/audit/audit.log)")

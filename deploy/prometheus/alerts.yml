@@ -79,3 +79,17 @@ groups:
         annotations:
           summary: "no backup to {{ $labels.target }} for three hours"
           runbook: deploy/prometheus/README.md#rollcallbackuptooold
+      - alert: RollcallCertificateExpiring
+        expr: rollcall_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the {{ $labels.certificate }} certificate of the {{ $labels.port }} port of {{ $labels.instance }} ends within 14 days"
+          runbook: deploy/prometheus/README.md#rollcallcertificateexpiring
+      - alert: RollcallCertificateProblem
+        expr: rollcall_tls_certificate_problem == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the {{ $labels.port }} port of {{ $labels.instance }} has certificate files that cannot work"
+          runbook: deploy/prometheus/README.md#rollcallcertificateproblem

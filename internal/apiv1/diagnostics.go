@@ -1,5 +1,7 @@
 package apiv1
 
+import "time"
+
 // Verification compares the replicated state of all members at one log index.
 type Verification struct {
 	Index    uint64       `json:"index"`
@@ -37,6 +39,19 @@ type NodeDiagnostics struct {
 	FitConnections int          `json:"fitConnections" doc:"What the limit on open files leaves of maxConnections."`
 	Peers          []PeerProbe  `json:"peers"`
 	Details        *NodeDetails `json:"details,omitempty"`
+
+	Certificates         []Certificate `json:"certificates,omitempty" doc:"One for each port with TLS."`
+	Auth                 bool          `json:"auth,omitempty" doc:"Accounts are on."`
+	StrictPasswordChange bool          `json:"strictPasswordChange,omitempty" doc:"The flag --auth-strict-password-change."`
+}
+
+// Certificate describes the certificate that one port uses.
+type Certificate struct {
+	Port        string    `json:"port" enum:"peer,http,grpc"`
+	ExpiresAt   time.Time `json:"expiresAt"`
+	CAExpiresAt time.Time `json:"caExpiresAt,omitzero" doc:"When an issuer, or the last certificate of the CA file, ends."`
+	Problem     string    `json:"problem,omitempty" doc:"Why the other side would refuse the certificate."`
+	Refused     string    `json:"refused,omitempty" doc:"Why the files on disk are not the ones in use."`
 }
 
 // PeerProbe is the result of a new connection to a member's advertised peer address. A node

@@ -11,6 +11,8 @@ import (
 // certificate.
 type Files struct {
 	Cert, Key, ClientCA string
+	// Inspector, if set, checks the files whenever they are read.
+	Inspector *Inspector
 }
 
 // Certificates are the TLS settings that Files hold at present.
@@ -27,7 +29,11 @@ var suites = []uint16{
 // Load reads the files of a server that offers the given ALPN protocols. Errors of later
 // reads go to report.
 func Load(f Files, report func(error), protocols ...string) (*Certificates, error) {
-	return NewReloader(func() (*tls.Config, error) { return f.Read(protocols...) }, report, f.Cert, f.Key, f.ClientCA)
+	certs, err := NewReloader(func() (*tls.Config, error) { return f.Read(protocols...) }, report, f.Cert, f.Key, f.ClientCA)
+	if err == nil {
+		f.Inspector.Follow(certs)
+	}
+	return certs, err
 }
 
 // Validate checks that the files go together. prefix begins their flags, as "--http-tls".
@@ -41,8 +47,19 @@ func (f Files) Validate(prefix string) error {
 	return nil
 }
 
-// Read reads the files once. The errors name the file.
+// Read reads the files once, for use from now on. The errors name the file.
 func (f Files) Read(protocols ...string) (*tls.Config, error) {
+	conf, err := f.parse(protocols)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.Inspector.admit(f, conf); err != nil {
+		return nil, err
+	}
+	return conf, nil
+}
+
+func (f Files) parse(protocols []string) (*tls.Config, error) {
 	cert, err := tls.LoadX509KeyPair(f.Cert, f.Key)
 	if err != nil {
 		return nil, fmt.Errorf("certificate %s and key %s: %w", f.Cert, f.Key, err)

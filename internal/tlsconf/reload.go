@@ -25,6 +25,8 @@ type Reloader[T any] struct {
 	looked time.Time
 	sum    [sha256.Size]byte
 	value  T
+	// refused is the error of the last read.
+	refused error
 }
 
 // NewReloader calls read and returns its error. A later error goes to report, once for each
@@ -43,20 +45,37 @@ func NewReloader[T any](read func() (T, error), report func(error), paths ...str
 func (r *Reloader[T]) Get() T {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.look()
+	return r.value
+}
+
+// Refresh reads changed files like Get, and returns why the present ones are not in use, if so.
+func (r *Reloader[T]) Refresh() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.look()
+	return r.refused
+}
+
+// look also tries refused files again: a certificate may have become valid since.
+func (r *Reloader[T]) look() {
 	now := r.now()
 	if now.Sub(r.looked) < recheck {
-		return r.value
+		return
 	}
 	r.looked = now
-	if sum := r.fingerprint(); sum != r.sum {
-		r.sum = sum
-		if fresh, err := r.read(); err != nil {
-			r.report(fmt.Errorf("read changed files, the ones before stay in use: %w", err))
-		} else {
-			r.value = fresh
-		}
+	sum := r.fingerprint()
+	changed := sum != r.sum
+	if !changed && r.refused == nil {
+		return
 	}
-	return r.value
+	fresh, err := r.read()
+	r.sum, r.refused = sum, err
+	if err == nil {
+		r.value = fresh
+	} else if changed {
+		r.report(fmt.Errorf("read changed files, the ones before stay in use: %w", err))
+	}
 }
 
 // fingerprint covers the contents: a new key has the size of the old one, and tools that

@@ -23,8 +23,12 @@ const (
 // Load reads the secret and the certificates, either of which may be unnamed. Its errors
 // name the flag and the file; those of later reads go to report.
 func Load(secretFile string, certs tlsconf.Files, report func(error)) (*tlsconf.Reloader[mux.Credentials], error) {
-	return tlsconf.NewReloader(func() (mux.Credentials, error) { return read(secretFile, certs) }, report,
+	own, err := tlsconf.NewReloader(func() (mux.Credentials, error) { return read(secretFile, certs) }, report,
 		secretFile, secretFile+altSuffix, certs.Cert, certs.Key, certs.ClientCA)
+	if err == nil {
+		certs.Inspector.Follow(own)
+	}
+	return own, err
 }
 
 func read(secretFile string, certs tlsconf.Files) (c mux.Credentials, err error) {

@@ -65,6 +65,7 @@ var allowed = map[string][]string{
 	"grpcapi":                       {"internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
 	"server/internal/catchup":       {"internal/clock", "internal/pause"},
 	"server":                        {"grpcapi/publish", "server/internal/catchup", "internal/tracing", "backup", "backup/schedule", "internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "console", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
+	"server/internal/certwatch":     {"internal/apiv1", "internal/tlsconf"},
 	"server/peers":                  {"registry", "internal/codec/peermsg", "internal/peerpb"},
 	"server/offline":                {"fsm", "raftnode/recovery"},
 	"server/diagnostics":            {"registry", "internal/apiv1"},

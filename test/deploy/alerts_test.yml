@@ -20,3 +20,16 @@ tests:
       - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="RollcallBackupFailed",target="s3"}', value: 1}]
+  - name: a certificate is reported 14 days before its end, and when it cannot work
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_tls_certificate_expiry_timestamp_seconds{port="peer"}', values: 1200000x30}
+      - {series: 'rollcall_tls_certificate_expiry_timestamp_seconds{port="http"}', values: 1300000x30}
+      - {series: 'rollcall_tls_certificate_problem{port="peer"}', values: 0x30}
+      - {series: 'rollcall_tls_certificate_problem{port="grpc"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname, port) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="RollcallCertificateExpiring",port="peer"}', value: 1}
+          - {labels: '{alertname="RollcallCertificateProblem",port="grpc"}', value: 1}

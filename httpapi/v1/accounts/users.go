@@ -27,6 +27,8 @@ type Accounts struct {
 	Auth Authority
 	// Enforce asks every caller for an account: without it every login succeeds.
 	Enforce bool
+	// StrictPasswordChange asks callers who change their own password for the present one.
+	StrictPasswordChange bool
 	// Prove proves a caller, as the request that shows the credentials. It counts refusals.
 	Prove func(r *request.Context, c auth.Credentials) (auth.Identity, error)
 }
@@ -165,6 +167,9 @@ func (h *Accounts) createUser(r *request.Context) error {
 func (h *Accounts) updateUser(r *request.Context) error {
 	u, err := h.userForm(r, "newPassword")
 	if err != nil {
+		return err
+	}
+	if err := h.provePresentPassword(r, u.Name); err != nil {
 		return err
 	}
 	_, err = h.Writer.Propose(r.Context(), command.UserUpdate{User: u})

@@ -1,0 +1,61 @@
+package diagnose
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// expiryWarning is how long before the end of a certificate doctor warns.
+const expiryWarning = 30 * 24 * time.Hour
+
+// checkCredentials judges certificates and account settings. It only warns.
+func checkCredentials(nodes []apiv1.NodeDiagnostics, now time.Time) (findings []finding) {
+	for _, n := range nodes {
+		findings = append(findings, checkCertificates(n, now)...)
+	}
+	for _, n := range nodes {
+		findings = append(findings, checkPasswordChange(n)...)
+	}
+	return findings
+}
+
+// checkCertificates gives one finding for each port with TLS.
+func checkCertificates(n apiv1.NodeDiagnostics, now time.Time) (findings []finding) {
+	for _, c := range n.Certificates {
+		what, end := "certificate", c.ExpiresAt
+		if !c.CAExpiresAt.IsZero() && c.CAExpiresAt.Before(end) {
+			what, end = "CA", c.CAExpiresAt
+		}
+		f := finding{Check: "certificate", Node: n.ID, Result: warned}
+		f.Detail = fmt.Sprintf("%s port: the %s expires at %s", c.Port, what, end.UTC().Format(time.RFC3339))
+		switch {
+		case c.Problem != "":
+			f.Detail = fmt.Sprintf("%s port: %s", c.Port, c.Problem)
+			f.Advice = "replace the files: new connections fail, although open ones go on"
+		case c.Refused != "":
+			f.Detail += "; changed files are not in use: " + c.Refused
+			f.Advice = "correct the changed files before the next restart, which would use them"
+		case end.Sub(now) < expiryWarning:
+			f.Advice = "renew it (rollcall tls renew); changed files are read without a restart"
+		default:
+			f.Result = passed
+		}
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// checkPasswordChange gives a finding if the node has accounts.
+func checkPasswordChange(n apiv1.NodeDiagnostics) []finding {
+	switch {
+	case !n.Auth:
+		return nil
+	case n.StrictPasswordChange:
+		return []finding{{"passwords", n.ID, passed, "--auth-strict-password-change is on", ""}}
+	}
+	return []finding{{"passwords", n.ID, warned,
+		"--auth-strict-password-change is off: a login token is enough to change its account's password",
+		"set --auth-strict-password-change on all nodes, unless a Nacos tool changes its own password without sending the present one"}}
+}

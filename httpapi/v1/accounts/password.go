@@ -1,0 +1,33 @@
+package accounts
+
+import (
+	"net/http"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+)
+
+// provePresentPassword refuses, under StrictPasswordChange, a change of the caller's own
+// password unless the request holds the present one: as oldPassword, or as its credentials.
+// A wrong one is slowed and audited like a login.
+func (h *Accounts) provePresentPassword(r *request.Context, user string) error {
+	if !h.StrictPasswordChange || !h.Enforce || user != r.Caller.Name {
+		return nil
+	}
+	password, _ := r.Params.Get("oldPassword")
+	if password == "" {
+		_, password, _ = r.Gin.Request.BasicAuth()
+	}
+	if password == "" {
+		password, _ = r.Params.Get("password")
+	}
+	if password == "" {
+		return &request.Error{Status: http.StatusForbidden, Bare: true,
+			Text: "changing your own password needs the present one: send it as oldPassword"}
+	}
+	id, err := h.Prove(r, auth.Credentials{User: user, Password: password})
+	if auth.Refused(err) || id.APIToken() != "" {
+		return &request.Error{Status: http.StatusForbidden, Bare: true, Text: "the old password is wrong"}
+	}
+	return err
+}

@@ -65,14 +65,18 @@ func (s *Server) reply(ctx context.Context, query *dns.Msg, network string) *dns
 	return reply
 }
 
-// ready stays true once it was: a node that lost its majority goes on answering, as over HTTP.
+// ready tells whether the zone is served.
 func (s *Server) ready() bool {
-	if !s.wasReady.Load() && s.opts.Ready() == nil {
+	if !s.opts.Condition().Serves() {
+		s.synced.Store(false)
+		return false
+	}
+	if !s.synced.Load() {
 		// The change feed may still be working through the log that the node caught up with.
 		s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskResync})
-		s.wasReady.Store(true)
+		s.synced.Store(true)
 	}
-	return s.wasReady.Load()
+	return true
 }
 
 // check returns the response code for a query that is not served whatever its name.

@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Settings are what an operator chooses.
@@ -91,6 +92,8 @@ type Options struct {
 	State State
 	// Ready returns an error until the node has caught up with its cluster.
 	Ready func() error
+	// Condition decides whether clients are served. If it is nil they are once Ready has passed.
+	Condition func() roster.Condition
 	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/rollcall-io/rollcall/internal/readyonce"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
@@ -31,7 +32,7 @@ const (
 type Server struct {
 	opts              Options
 	zone              zone
-	wasReady          atomic.Bool
+	synced            atomic.Bool // the zone was rebuilt since the node last began to serve
 	tcp               net.Listener
 	udp               net.PacketConn
 	queries, forwards *semaphore.Weighted
@@ -55,6 +56,9 @@ func Listen(o Options) (s *Server, err error) {
 }
 
 func newServer(o Options) *Server {
+	if o.Condition == nil {
+		o.Condition = readyonce.Condition(o.Ready)
+	}
 	return &Server{
 		opts: o,
 		zone: zone{origin: dns.CanonicalName(o.Domain), ttl: uint32(o.TTL / time.Second), state: o.State,

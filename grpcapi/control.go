@@ -10,19 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 )
 
-// ready tells whether calls are served: the node has caught up once since its start. That
-// it lags behind later, or that there is no leader, does not send clients away: reading
-// goes on, and nobody else may be better off.
-func (s *Server) ready() bool {
-	if s.wasReady.Load() {
-		return true
-	}
-	if s.opts.Ready() != nil {
-		return false
-	}
-	s.wasReady.Store(true)
-	return true
-}
+// ready tells whether calls are served.
+func (s *Server) ready() bool { return s.opts.Condition().Serves() }
 
 // welcome tells whether new connections are taken.
 func (s *Server) welcome() bool { return s.ready() && !s.draining.Load() && !s.fenced.Load() }
@@ -69,7 +58,7 @@ func (s *Server) runFence(ctx context.Context) error {
 			if !sleepUntil(ctx, at) {
 				return ctx.Err()
 			}
-			if !s.shedding.Load() {
+			if !s.shedding.Load() && s.ready() {
 				break
 			}
 			c.Close(conn.Fenced)

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // State is the applied state of this node. What it returns is immutable.
@@ -41,9 +42,11 @@ type Options struct {
 	State  State
 	Writer publish.Writer
 	Pushes conn.Pushes
-	// Ready is nil while the node has caught up with the cluster. Until it was once, every
-	// call is answered 300, so that clients take another node.
+	// Ready is nil while the node has caught up with the cluster.
 	Ready func() error
+	// Condition decides whether calls are served or answered 300, so that clients take another
+	// node. If it is nil they are served once Ready has passed.
+	Condition func() roster.Condition
 	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)

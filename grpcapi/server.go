@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/readyonce"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
@@ -33,7 +34,6 @@ type Server struct {
 	grpc     *grpc.Server
 	listener atomic.Pointer[transport.Listener] // nil before Listen
 
-	wasReady atomic.Bool
 	draining atomic.Bool
 	fenced   atomic.Bool
 	shedding atomic.Bool
@@ -45,6 +45,9 @@ type Server struct {
 func New(o Options) (*Server, error) {
 	if err := o.validate(); err != nil {
 		return nil, fmt.Errorf("gRPC options: %w", err)
+	}
+	if o.Condition == nil {
+		o.Condition = readyonce.Condition(o.Ready)
 	}
 	var certs *tlsconf.Certificates
 	if o.TLS.Cert != "" {

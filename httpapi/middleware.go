@@ -96,15 +96,11 @@ func (s *Server) finish(r *request.Context, m *routeMetrics) {
 	s.pool.Put(r)
 }
 
-// ready is nil once this node has been ready; before, it is what clients are told.
+// ready is nil while this node serves; else it is what clients are told.
 func (s *Server) ready() error {
-	if s.wasReady.Load() {
-		return nil
-	}
-	if err := s.opts.Cluster.Ready(); err != nil {
+	if !s.opts.Condition().Serves() {
 		return registry.ErrNotReady
 	}
-	s.wasReady.Store(true)
 	return nil
 }
 

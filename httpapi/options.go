@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Reader reads the state of this node. Services and instances that it returns are
@@ -114,6 +115,8 @@ type Options struct {
 	// Audit is Record of the audit.Recorder that is the Writer; nil without an audit log.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
 
+	// Condition decides whether clients are served. If it is nil they are once Cluster.Ready has passed.
+	Condition func() roster.Condition
 	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)

@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/readyonce"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -57,9 +58,6 @@ type Server struct {
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes; not changed after New
 
-	// wasReady is set at the first sight of a ready node: from then on it goes on
-	// serving reads, stale when it has lost its leader, and never says STARTING again.
-	wasReady atomic.Bool
 	requests atomic.Uint64 // counted for the access log's sampling
 }
 
@@ -73,6 +71,9 @@ func New(opts Options) (*Server, error) {
 		opts.Status = func() report.NodeStatus {
 			return report.NodeStatus{ID: opts.Cluster.NodeID(), Members: opts.Cluster.Members()}
 		}
+	}
+	if opts.Condition == nil {
+		opts.Condition = readyonce.Condition(opts.Cluster.Ready)
 	}
 	if opts.Connections == nil {
 		opts.Connections = func(context.Context, report.ConnectionQuery) []report.Connection { return nil }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/push/ring"
@@ -19,7 +20,8 @@ type Stream struct {
 	wakeCh chan struct{} // holds one
 	pace   schedule.Pace
 	closed sync.Once
-	first  []ring.Event // what the ring still had of the past
+	ended  atomic.Pointer[error] // by EndAll
+	first  []ring.Event          // what the ring still had of the past
 
 	// The rest is guarded by the Watches' lock.
 	waiting []*ring.Event
@@ -84,11 +86,14 @@ func (s *Stream) wake() {
 
 // Next waits for something to tell and returns it, merged: what the watcher missed before
 // it came, the full state, or new events. While changes go on it waits for the end of
-// the merge window. Errors: that of ctx, registry.ErrShuttingDown.
+// the merge window. Errors: that of ctx or of EndAll, registry.ErrShuttingDown.
 func (s *Stream) Next(ctx context.Context) (notify.WatchBatch, error) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
+		if err := s.ended.Load(); err != nil {
+			return notify.WatchBatch{}, *err
+		}
 		batch, wait, ok := s.take()
 		if ok {
 			return batch, nil

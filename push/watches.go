@@ -135,6 +135,16 @@ func (w *Watches) Run(ctx context.Context) error {
 // Close ends all streams and refuses new ones. It does not wait.
 func (w *Watches) Close() { w.closing.Do(func() { close(w.doneCh) }) }
 
+// EndAll ends the streams that are open now: their Next returns err. It does not wait.
+func (w *Watches) EndAll(err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.each(func(s *Stream) {
+		s.ended.Store(&err)
+		s.wake()
+	})
+}
+
 // give adds events of whole entries to the streams concerned, all at once.
 func (w *Watches) give(events []ring.Event, resets uint64, missed bool) {
 	w.mu.Lock()

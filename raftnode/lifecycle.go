@@ -76,6 +76,7 @@ func (n *Node) run() error {
 	n.group.Go(func() { doorOf(n).Run(n.ctx, n.mux) })
 	n.group.Go(func() { n.bootstrap.Advertise(n.ctx) })
 	n.group.Go(func() { n.bootstrap.LookAround(n.ctx) })
+	n.group.Go(func() { n.bootstrap.WarnIfAlone(n.ctx) })
 	return nil
 }
 

@@ -51,6 +51,7 @@ type Node struct {
 
 	store      *store.Store
 	identity   *identity.Keeper
+	callers    bootstrap.Callers
 	mux        *mux.Mux
 	peers      *transport.Peers
 	observer   *leaderview.Observer
@@ -146,6 +147,10 @@ func (n *Node) openPort() error {
 	n.mux = mux.New(mux.Options{
 		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload,
 		Self: guard.self, Admit: guard.admits, Dial: n.opts.Dial, Log: n.log.Named("peer"), Refused: n.m.refused,
+		Greeted: func(peer, target mux.Identity) {
+			n.callers.Greeted(peer)
+			n.identity.Meet(peer, target)
+		},
 	})
 	return nil
 }
@@ -164,6 +169,7 @@ func (n *Node) assemble() (err error) {
 	n.bootstrap, err = bootstrap.New(bootstrap.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Store: n.store, Identity: n.identity,
 		Expect: o.BootstrapExpect, Join: o.Join, Clustered: o.clustered(), Write: n.core.bootstrap, Log: n.log, Warn: n.faults.warnOnce,
+		Listens: o.open(), Callers: &n.callers,
 	})
 	if err != nil {
 		return err
@@ -172,8 +178,8 @@ func (n *Node) assemble() (err error) {
 	n.transfer = maintenance.NewTransfer(n.local, max(2*o.ElectionTimeout, 5*time.Second), n.faults.stuck)
 	n.readiness = readiness.New(readiness.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,
-		Members: n.fsm.Members, Removed: n.bootstrap.Removed,
-		Stopping: n.stopping.Load, Stalled: n.leadership.stalled, Reached: n.bootstrap.Reached, Expect: max(1, o.BootstrapExpect),
+		Members: n.fsm.Members, Removed: n.bootstrap.Removed, Second: n.identity.Second, Entry: n.bootstrap,
+		ElectionTimeout: o.ElectionTimeout, Stopping: n.stopping.Load, Stalled: n.leadership.stalled,
 	})
 	n.disk = maintenance.NewDiskSpace(maintenance.DiskOptions{
 		Dir: o.DataDir, MinWrites: o.MinFreeWrites, MinLead: o.MinFreeLead, FreeSpace: o.FreeSpace, Leads: n.leadership.leads,

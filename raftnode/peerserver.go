@@ -138,7 +138,8 @@ func (s *server) Beats(ctx context.Context, req *peerpb.BeatsRequest) (*peerpb.B
 }
 
 // Progress tells how far this node has applied.
-func (s *server) Progress(context.Context, *peerpb.ProgressRequest) (*peerpb.ProgressResponse, error) {
+func (s *server) Progress(_ context.Context, req *peerpb.ProgressRequest) (*peerpb.ProgressResponse, error) {
+	s.node.callers.Located(req.From)
 	return s.progress(), nil
 }
 
@@ -148,7 +149,7 @@ func (s *server) progress() *peerpb.ProgressResponse {
 	return &peerpb.ProgressResponse{
 		Leads: term != 0, Term: term, Applied: n.fsm.Applied(), Leader: n.observer.Load().Hint(),
 		Node: n.local.Node, Incarnation: n.local.Incarnation, Http: n.opts.HTTPAddr, Ready: n.Ready() == nil,
-		DiskLow: n.disk.Low(), Version: n.opts.Version, Level: n.opts.Level,
+		DiskLow: n.disk.Low(), Version: n.opts.Version, Level: n.opts.Level, Condition: uint32(n.Condition()),
 	}
 }
 
@@ -183,6 +184,9 @@ func (s *server) Hello(context.Context, *peerpb.HelloRequest) (*peerpb.HelloResp
 // Join hands a request to the membership work of the leader.
 func (s *server) Join(ctx context.Context, req *peerpb.JoinRequest) (*peerpb.JoinResponse, error) {
 	n := s.node
+	if err := n.identity.Second(); err != nil {
+		return &peerpb.JoinResponse{Refusal: "node " + n.local.Node + " is of a second cluster; its /readyz says more"}, nil
+	}
 	if n.leadership.leads() == 0 {
 		return &peerpb.JoinResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Status is what an operator wants to know of a node. It is a copy.
@@ -78,11 +79,17 @@ func (n *Node) Leader() (id string, term uint64, self bool) {
 	return v.ID, v.Term, v.Self
 }
 
-// Ready tells whether clients may use this node: it has restored its state, has
-// reached the index that a leader told it, has a vote, and is not far behind a leader
-// that it knows. A node that was ready stays so without a leader: it serves reads. The
-// error matches registry.ErrNotReady or registry.ErrShuttingDown.
+// Condition is what this node can do for clients. It is cheap and takes no lock.
+func (n *Node) Condition() roster.Condition { return n.readiness.Condition() }
+
+// Ready tells whether new clients should be sent to this node: its Condition serves, it is not
+// about to stop and its log store does not hang. The error says why not, and matches
+// registry.ErrNotReady or registry.ErrShuttingDown.
 func (n *Node) Ready() error { return n.readiness.Ready() }
+
+// WouldFoundAlone reports whether this node has fellow members, and flags with which it would ask
+// none of them after the loss of its disk.
+func (n *Node) WouldFoundAlone() bool { return n.bootstrap.WouldFoundAlone() }
 
 // Lag is how old this node's state may be: 0 on the leader; for a node that has all that
 // it was told of, how long ago the leader was last heard; else since when it knows of

@@ -31,7 +31,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	apiOpts.Connections = clientRoster(n).Connections
 	apiOpts.LastBeats, apiOpts.ProbeTimes = lastBeats(n).Of, probes(n).Times
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
-	apiOpts.Status, apiOpts.Tracer = n.status, n.tracer
+	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
 	apiOpts.StrictPasswordChange = n.opts.AuthStrictPasswordChange

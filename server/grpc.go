@@ -45,6 +45,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	n.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
 	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.raft, n.streams, n.raft.Ready
+	o.Condition = n.raft.Condition
 	if n.opts.Auth {
 		refused := func(name, address string, err error) { n.audit.Refused(name, address, err) } // n.audit is set later
 		o.Access = auth.Calls{Authority: n.authority, Refused: refused}
@@ -102,7 +103,8 @@ func startDNS(n *Node) error {
 		return nil
 	}
 	face, err := dnsapi.Listen(dnsapi.Options{
-		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, AwaitCurrent: n.catchUp.Await, Metrics: n.metrics,
+		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Condition: n.raft.Condition,
+		AwaitCurrent: n.catchUp.Await, Metrics: n.metrics,
 	})
 	if err != nil {
 		return err

@@ -254,6 +254,7 @@ func (n *Node) Start(ctx context.Context) error {
 		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
 	}
 	n.group.Go(func() error { return n.catchUp.Run(n.base) })
+	n.group.Go(func() error { return followCondition(n.base, n) })
 	n.group.Go(func() error { return n.monitor.Run(n.base) })
 	n.group.Go(func() error { return n.sessions.Run(n.base) })
 	n.group.Go(func() error { return n.pusher.Run(n.base) })

@@ -65,6 +65,7 @@ func diagnoser(n *Node) diagnostics.Node {
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
+				FoundsAlone: n.raft.WouldFoundAlone(),
 			}
 		},
 	}

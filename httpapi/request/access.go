@@ -19,7 +19,7 @@ type Need uint8
 // What a route may need of the node.
 const (
 	NeedNothing    Need = iota // answered in every state of the node
-	NeedReady                  // not before the node was ready
+	NeedReady                  // only while the node's condition serves
 	NeedConsistent             // likewise, and the request may ask for consistency
 )
 

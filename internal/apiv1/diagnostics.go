@@ -37,6 +37,7 @@ type NodeDiagnostics struct {
 	MaxOpenFiles   uint64       `json:"maxOpenFiles"`
 	MaxConnections int          `json:"maxConnections" doc:"As configured."`
 	FitConnections int          `json:"fitConnections" doc:"What the limit on open files leaves of maxConnections."`
+	FoundsAlone    bool         `json:"foundsAlone,omitempty" doc:"It has fellow members, but --join names none of them."`
 	Peers          []PeerProbe  `json:"peers"`
 	Details        *NodeDetails `json:"details,omitempty"`
 

@@ -10,12 +10,11 @@
 package peerpb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1009,7 +1008,9 @@ func (x *SilentNotes) GetGivenMs() []uint32 {
 }
 
 type ProgressRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Who asks: an emptied member learns from it where its cluster is. Absent from older nodes.
+	From          *Member `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1044,6 +1045,13 @@ func (*ProgressRequest) Descriptor() ([]byte, []int) {
 	return file_peer_proto_rawDescGZIP(), []int{13}
 }
 
+func (x *ProgressRequest) GetFrom() *Member {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
 type ProgressResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Whether the answering node leads and has applied its term's first command.
@@ -1059,8 +1067,10 @@ type ProgressResponse struct {
 	// Whether the node's disk is too full to lead.
 	DiskLow bool `protobuf:"varint,9,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
 	// The node's version, and the highest feature level that it agrees to.
-	Version       string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
-	Level         uint32 `protobuf:"varint,11,opt,name=level,proto3" json:"level,omitempty"`
+	Version string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
+	Level   uint32 `protobuf:"varint,11,opt,name=level,proto3" json:"level,omitempty"`
+	// The node's roster.Condition; 0 from older nodes.
+	Condition     uint32 `protobuf:"varint,12,opt,name=condition,proto3" json:"condition,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1168,6 +1178,13 @@ func (x *ProgressResponse) GetVersion() string {
 func (x *ProgressResponse) GetLevel() uint32 {
 	if x != nil {
 		return x.Level
+	}
+	return 0
+}
+
+func (x *ProgressResponse) GetCondition() uint32 {
+	if x != nil {
+		return x.Condition
 	}
 	return 0
 }
@@ -2026,8 +2043,9 @@ const file_peer_proto_rawDesc = "" +
 	"\tgrant_seq\x18\x05 \x03(\rR\bgrantSeq\x12 \n" +
 	"\flease_age_ms\x18\x06 \x03(\rR\n" +
 	"leaseAgeMs\x12\x19\n" +
-	"\bgiven_ms\x18\a \x03(\rR\agivenMs\"\x11\n" +
-	"\x0fProgressRequest\"\xb1\x02\n" +
+	"\bgiven_ms\x18\a \x03(\rR\agivenMs\"?\n" +
+	"\x0fProgressRequest\x12,\n" +
+	"\x04from\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04from\"\xcf\x02\n" +
 	"\x10ProgressResponse\x12\x14\n" +
 	"\x05leads\x18\x01 \x01(\bR\x05leads\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x18\n" +
@@ -2040,7 +2058,8 @@ const file_peer_proto_rawDesc = "" +
 	"\bdisk_low\x18\t \x01(\bR\adiskLow\x12\x18\n" +
 	"\aversion\x18\n" +
 	" \x01(\tR\aversion\x12\x14\n" +
-	"\x05level\x18\v \x01(\rR\x05level\"j\n" +
+	"\x05level\x18\v \x01(\rR\x05level\x12\x1c\n" +
+	"\tcondition\x18\f \x01(\rR\tcondition\"j\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +
@@ -2163,42 +2182,43 @@ var file_peer_proto_depIdxs = []int32{
 	10, // 8: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
 	0,  // 9: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
 	1,  // 10: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
-	0,  // 11: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 12: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
-	15, // 13: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
-	15, // 14: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
-	15, // 15: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
-	0,  // 16: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 17: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
-	0,  // 18: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
-	4,  // 19: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
-	2,  // 20: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
-	7,  // 21: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
-	9,  // 22: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
-	13, // 23: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
-	16, // 24: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
-	18, // 25: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
-	20, // 26: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
-	22, // 27: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
-	2,  // 28: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
-	22, // 29: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
-	24, // 30: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
-	3,  // 31: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
-	8,  // 32: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
-	11, // 33: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
-	14, // 34: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
-	17, // 35: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
-	19, // 36: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
-	21, // 37: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
-	23, // 38: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
-	3,  // 39: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
-	23, // 40: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
-	25, // 41: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
-	31, // [31:42] is the sub-list for method output_type
-	20, // [20:31] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	15, // 11: rollcall.peer.v1.ProgressRequest.from:type_name -> rollcall.peer.v1.Member
+	0,  // 12: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 13: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
+	15, // 14: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
+	15, // 15: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
+	15, // 16: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
+	0,  // 17: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 18: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
+	0,  // 19: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
+	4,  // 20: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
+	2,  // 21: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
+	7,  // 22: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
+	9,  // 23: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
+	13, // 24: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
+	16, // 25: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
+	18, // 26: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
+	20, // 27: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
+	22, // 28: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
+	2,  // 29: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
+	22, // 30: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
+	24, // 31: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
+	3,  // 32: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
+	8,  // 33: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
+	11, // 34: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
+	14, // 35: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
+	17, // 36: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
+	19, // 37: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
+	21, // 38: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
+	23, // 39: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
+	3,  // 40: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
+	23, // 41: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
+	25, // 42: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
+	32, // [32:43] is the sub-list for method output_type
+	21, // [21:32] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }

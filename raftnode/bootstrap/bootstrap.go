@@ -18,7 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 )
 
-// Options make a Bootstrap. All are needed.
+// Options make a Bootstrap. All but Listens and Callers are needed.
 type Options struct {
 	Local    *member.Local
 	Observer *leaderview.Observer
@@ -30,6 +30,9 @@ type Options struct {
 	Expect    int
 	Join      []string
 	Clustered bool
+	// Listens tells that the peer port is open; Callers are told who dials it.
+	Listens bool
+	Callers *Callers
 	// Write makes the first entry of a new cluster's log.
 	Write func(raft.Configuration) error
 	Log   hclog.Logger
@@ -44,10 +47,15 @@ type Bootstrap struct {
 	decided atomic.Bool // the node has state, or is about to make some
 	removed atomic.Bool // see Removed
 	reached discovered
+
+	obstacles obstacles
 }
 
 // New makes a Bootstrap. The error is one of the store.
 func New(opts Options) (*Bootstrap, error) {
+	if opts.Callers == nil {
+		opts.Callers = new(Callers)
+	}
 	b := &Bootstrap{opts: opts, process: identity.NewIncarnation()}
 	has, err := opts.Store.HasState()
 	if err != nil {
@@ -75,8 +83,9 @@ func (b *Bootstrap) Reached() int { return len(b.reached.get()) }
 // used; see resolvePristine. One without waits until it finds itself in the
 // configuration of a node that has state, having asked to be taken in; or until all
 // nodes that are to form the cluster have nothing and have reached the same nodes, and
-// then exactly one of them, the first by id, makes the configuration. So no flag can
-// form a second cluster beside one that exists, and no two nodes can form two.
+// then exactly one of them, the first by id, makes the configuration. So no two nodes
+// can form two. None is formed after a member of an existing cluster has dialed one of
+// them, and a node that would form one alone waits for that; see FoundingWait.
 func (b *Bootstrap) Form(ctx context.Context) error {
 	has, err := b.opts.Store.HasState()
 	if err != nil {
@@ -91,14 +100,14 @@ func (b *Bootstrap) Form(ctx context.Context) error {
 			return err
 		}
 	}
-	if !b.opts.Clustered {
+	if !b.opts.Clustered && !b.opts.Listens {
 		return b.bootstrap([]*peerpb.Member{b.self()})
 	}
 	b.opts.Log.Info("no state yet, looking for the cluster", "join", b.opts.Join, "expect", b.opts.Expect)
 	if named := 1 + len(b.joinList()); named < b.opts.Expect {
 		b.opts.Log.Warn("the join list names too few nodes to make a new cluster", "named", named, "expect", b.opts.Expect)
 	}
-	for {
+	for began := time.Now(); ; {
 		answers, complete := b.probePeers(ctx)
 		if err := ctx.Err(); err != nil {
 			return err
@@ -108,7 +117,9 @@ func (b *Bootstrap) Form(ctx context.Context) error {
 			return nil
 		case anyCluster(answers):
 			b.askToJoin(ctx, answers)
-		case complete && b.mayBootstrap(answers):
+		case len(b.opts.Callers.all()) > 0:
+			b.opts.Warn("not forming a cluster", "reason", b.Awaited())
+		case complete && b.mayBootstrap(answers) && (len(answers) > 0 || time.Since(began) >= FoundingWait):
 			return b.bootstrap(b.reached.get())
 		}
 		select {
@@ -140,8 +151,8 @@ func anyCluster(answers []*peerpb.HelloResponse) bool {
 // nodes of the view are empty, expect their number and have reached the same nodes.
 func (b *Bootstrap) mayBootstrap(answers []*peerpb.HelloResponse) bool {
 	view := b.reached.get()
-	if b.opts.Identity.Cluster() != "" || len(view) != b.opts.Expect || len(answers) != len(view)-1 {
-		if len(view) > b.opts.Expect {
+	if b.knownCluster() != "" || len(view) != b.expect() || len(answers) != len(view)-1 {
+		if len(view) > b.expect() {
 			b.opts.Warn("more nodes than expected, not forming a cluster", "reached", len(view), "expect", b.opts.Expect)
 		}
 		return false
@@ -152,6 +163,15 @@ func (b *Bootstrap) mayBootstrap(answers []*peerpb.HelloResponse) bool {
 		}
 	}
 	return view[0].Id == b.opts.Local.Node
+}
+
+// knownCluster is the id of this node's cluster or, without one, of a cluster that dials it.
+func (b *Bootstrap) knownCluster() string {
+	own, callers := b.opts.Identity.Cluster(), b.opts.Callers.all()
+	if own == "" && len(callers) > 0 {
+		return callers[0].Cluster
+	}
+	return own
 }
 
 func sameNodes(a, b []*peerpb.Member) bool {
@@ -176,7 +196,7 @@ func (b *Bootstrap) bootstrap(members []*peerpb.Member) error {
 // Hello answers a node that looks for its cluster.
 func (b *Bootstrap) Hello() *peerpb.HelloResponse {
 	resp := &peerpb.HelloResponse{
-		Node: b.self(), Cluster: b.opts.Identity.Cluster(), Empty: !b.decided.Load() || b.HasNoState(),
+		Node: b.self(), Cluster: b.knownCluster(), Empty: !b.decided.Load() || b.HasNoState(),
 		Expect: uint32(b.opts.Expect), View: b.reached.get(), Leader: b.opts.Observer.Load().Hint(),
 		Process: b.process,
 	}

@@ -38,7 +38,7 @@ func (b *Bootstrap) NameCluster(ctx context.Context, applied func() string, prop
 	for ctx.Err() == nil && applied() == "" {
 		id := b.opts.Identity.Cluster()
 		if id == "" {
-			id = identity.NewCluster()
+			id = identity.NewFoundedCluster(time.Now())
 		}
 		err := propose(id)
 		if err == nil {

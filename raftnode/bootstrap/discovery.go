@@ -21,30 +21,44 @@ const (
 // discovered is what a node knows before Raft runs: whom it has reached.
 type discovered struct {
 	mu   sync.Mutex
-	view []*peerpb.Member // sorted by id, this node included
+	last round
 }
 
-func (f *discovered) set(view []*peerpb.Member) {
+// round is the outcome of one call of probePeers.
+type round struct {
+	view    []*peerpb.Member // sorted by id, this node included
+	answers []*peerpb.HelloResponse
+	silent  []string // addresses
+}
+
+func (f *discovered) set(r round) {
 	f.mu.Lock()
-	f.view = view
+	f.last = r
 	f.mu.Unlock()
 }
 
-func (f *discovered) get() []*peerpb.Member {
+func (f *discovered) round() round {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.view
+	return f.last
 }
+
+func (f *discovered) get() []*peerpb.Member { return f.round().view }
 
 // self is this node as others see it.
 func (b *Bootstrap) self() *peerpb.Member {
 	return &peerpb.Member{Id: b.opts.Local.Node, Incarnation: b.opts.Local.Incarnation, Address: b.opts.Local.Address}
 }
 
-// probePeers asks every node of the join list what it knows, all at once, and notes who
-// was reached. complete tells whether all answered, and under different ids.
+// probePeers asks every node of the join list and every caller what it knows, all at once, and
+// notes who was reached. complete tells whether all answered, and under different ids.
 func (b *Bootstrap) probePeers(ctx context.Context) (answers []*peerpb.HelloResponse, complete bool) {
 	others := b.joinList()
+	for _, c := range b.opts.Callers.all() {
+		if c.address != "" && !slices.Contains(others, c.address) {
+			others = append(others, c.address)
+		}
+	}
 	all := make([]*peerpb.HelloResponse, len(others))
 	var group sync.WaitGroup
 	for i, address := range others {
@@ -53,15 +67,17 @@ func (b *Bootstrap) probePeers(ctx context.Context) (answers []*peerpb.HelloResp
 	group.Wait()
 	complete = true
 	view := []*peerpb.Member{b.self()}
-	for _, a := range all {
+	var silent []string
+	for i, a := range all {
 		switch {
 		case a == nil:
-			complete = false
+			complete, silent = false, append(silent, others[i])
 			continue
 		case a.Node.Id == b.opts.Local.Node && a.Node.Incarnation == b.opts.Local.Incarnation:
 			continue // this node under another spelling of its address
 		case slices.ContainsFunc(view, func(m *peerpb.Member) bool { return m.Id == a.Node.Id && m.Incarnation != a.Node.Incarnation }):
 			b.opts.Warn("two nodes have one id", "id", a.Node.Id, "address", a.Node.Address)
+			b.obstacles.set(others[i], "has the id "+a.Node.Id+", as another node has: check --node-id")
 			complete = false
 			continue
 		case slices.ContainsFunc(view, func(m *peerpb.Member) bool { return m.Id == a.Node.Id }):
@@ -71,7 +87,8 @@ func (b *Bootstrap) probePeers(ctx context.Context) (answers []*peerpb.HelloResp
 		answers = append(answers, a)
 	}
 	slices.SortFunc(view, func(a, b *peerpb.Member) int { return strings.Compare(a.Id, b.Id) })
-	b.reached.set(view)
+	b.reached.set(round{view, answers, silent})
+	b.opts.Callers.forgetEmptied(answers)
 	return answers, complete
 }
 
@@ -101,8 +118,12 @@ func (b *Bootstrap) probe(ctx context.Context, address string) *peerpb.HelloResp
 	resp, err := hello(ctx, b, address)
 	if err != nil {
 		b.noteRefusal(err.Error())
+		b.obstacles.set(address, explain(err))
 		b.opts.Warn("node of the join list does not answer", "address", address, "err", err)
 		return nil
+	}
+	if !anyCluster([]*peerpb.HelloResponse{resp}) { // else the request to join tells
+		b.obstacles.set(address, "")
 	}
 	if !member.ValidNodeID(resp.Node.GetId()) || resp.Node.Incarnation == "" || resp.Node.Address == "" {
 		return nil

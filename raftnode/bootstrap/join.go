@@ -45,13 +45,19 @@ func (b *Bootstrap) join(ctx context.Context, address string) bool {
 		switch {
 		case err != nil:
 			b.noteRefusal(err.Error())
+			b.obstacles.set(address, explain(err))
 			b.opts.Log.Debug("join call failed", "address", address, "err", err)
 			return false
 		case resp.Refusal != "":
 			b.noteRefusal(resp.Refusal)
+			b.obstacles.set(address, "does not take this node in: "+resp.Refusal)
 			b.opts.Warn("the leader does not take this node in", "reason", resp.Refusal)
 			return false
+		}
+		b.obstacles.set(address, "")
+		switch {
 		case !resp.NotLeader:
+			b.obstacles.clear()
 			b.removed.Store(false)
 			return true
 		case resp.Leader.GetAddress() == "" || resp.Leader.Address == address:

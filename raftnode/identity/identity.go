@@ -1,6 +1,6 @@
 // Package identity keeps who a node is in its data directory: its id, the id of its
 // cluster, the format of the directory and the incarnation, a random number that a
-// wiped disk loses. It reads and writes one small file and starts no goroutine.
+// wiped disk loses. It reads and writes two small files and starts no goroutine.
 package identity
 
 import (

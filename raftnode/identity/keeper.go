@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
 )
@@ -31,7 +32,8 @@ type Options struct {
 
 // Keeper holds the identity of a node that runs. Its methods are safe for concurrent use.
 type Keeper struct {
-	opts Options
+	opts   Options
+	second atomic.Pointer[error] // see Second
 
 	mu sync.Mutex
 	id Identity
@@ -59,7 +61,11 @@ func Open(opts Options) (*Keeper, error) {
 	if err := Save(opts.Dir, id); err != nil {
 		return nil, err
 	}
-	return &Keeper{opts: opts, id: id}, nil
+	k := &Keeper{opts: opts, id: id}
+	if err := k.loadSecond(); err != nil {
+		return nil, err
+	}
+	return k, nil
 }
 
 // choose is the identity kept in the directory, if it fits the options, the mark in the

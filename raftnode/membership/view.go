@@ -65,7 +65,7 @@ func recordOf(s raft.Server, records roster.Roster) roster.Record {
 
 // observe notes a member's answer, which may be nil or come from another node at its address.
 func observe(m *roster.Member, answer *peerpb.ProgressResponse, at time.Time, applied uint64) {
-	m.Reachable, m.Healthy = false, false
+	m.Reachable, m.Healthy, m.Condition = false, false, roster.UnknownCondition
 	if answer.GetNode() != m.ID || answer.GetIncarnation() != m.Incarnation {
 		return
 	}
@@ -73,7 +73,10 @@ func observe(m *roster.Member, answer *peerpb.ProgressResponse, at time.Time, ap
 	m.Applied, m.Lag = answer.Applied, applied-min(applied, answer.Applied)
 	if time.Since(at) < recentProgress {
 		m.Version, m.Level = answer.Version, answer.Level
-		m.Reachable, m.Healthy = true, answer.Leader != nil && m.Applied > 0 && m.Lag <= caughtUpLag
+		m.Reachable, m.Condition = true, roster.Condition(answer.Condition)
+		// A learner becomes ready only with its vote, which it gets for being healthy.
+		fit := answer.Ready || awaitsVote(*m) && m.Condition != roster.LeftBehind
+		m.Healthy = fit && answer.Leader != nil && m.Applied > 0 && m.Lag <= caughtUpLag
 	}
 }
 

@@ -199,6 +199,9 @@ func (m *Mux) prove(raw net.Conn) (greeting, net.Conn, error) {
 
 // judge answers a proven greeting.
 func (m *Mux) judge(theirs greeting) greeting {
+	if m.opts.Greeted != nil {
+		m.opts.Greeted(theirs.self, theirs.target)
+	}
 	mine := greeting{kind: theirs.kind, self: m.opts.Self()}
 	if err := foreign(mine.self, theirs.self); err != nil {
 		mine.refusal = err.Error()

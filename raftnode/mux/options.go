@@ -27,6 +27,8 @@ type Options struct {
 	// Admit judges a peer that proved itself; an error refuses it and tells it why.
 	// Nil admits all. It must not block.
 	Admit func(kind Kind, peer, target Identity) error
+	// Greeted, if set, is told of each peer that proved itself, also of one that is then refused.
+	Greeted func(peer, target Identity)
 	// Dial makes outgoing TCP connections; nil means a net.Dialer, which looks the name
 	// up each time. Tests put faulty links here.
 	Dial func(ctx context.Context, address string) (net.Conn, error)

@@ -2,6 +2,7 @@ package readiness
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
@@ -9,12 +10,17 @@ import (
 
 // progress is what this node knows of the leader's and the other nodes' progress.
 type progress struct {
+	// caught tells that this node has once reached target as a voter; behind is the verdict of judge.
+	caught, behind atomic.Bool
+
 	mu      sync.Mutex
 	target  uint64    // applied index of the leader at the first word from it
-	caught  bool      // this node has once reached target as a voter
 	index   uint64    // newest applied index that a leader told
 	told    time.Time // when it was asked for that
+	owed    uint64    // an earlier such index that is not applied here, else 0
+	owedAt  time.Time
 	current time.Time // newest such time whose index is applied here
+	doubted time.Time // since when the others seem to go on without this node
 	peers   map[string]peerState
 }
 
@@ -47,16 +53,33 @@ func (p *progress) look(applied uint64, voter bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.target != 0 && applied >= p.target && voter {
-		p.caught = true
+		p.caught.Store(true)
 	}
-	if p.index != 0 && applied >= p.index && p.told.After(p.current) {
-		p.current = p.told
+	// A busy follower may never have the newest index at the moment that it is told of it.
+	if p.owed != 0 && applied >= p.owed {
+		p.current, p.owed = later(p.current, p.owedAt), 0
 	}
+	switch {
+	case p.index != 0 && applied >= p.index:
+		p.current, p.owed = later(p.current, p.told), 0
+	case p.owed == 0:
+		p.owed, p.owedAt = p.index, p.told
+	}
+}
+
+// startOver makes a removed node catch up anew if it is allowed back.
+func (p *progress) startOver() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.caught.Store(false)
+	p.behind.Store(false)
+	p.target, p.doubted = 0, time.Time{}
 }
 
 // lead notes that this node leads: nothing is newer than what it has.
 func (p *progress) lead(now time.Time) {
 	p.mu.Lock()
-	p.caught, p.current = true, now
+	p.current = now
+	p.caught.Store(true)
 	p.mu.Unlock()
 }

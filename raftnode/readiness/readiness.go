@@ -1,10 +1,9 @@
-// Package readiness knows how far a node has come compared with the leader, and how the
-// other nodes are. Its goroutine is that of Tracker.Run.
+// Package readiness decides a node's roster.Condition from how far it has come compared with
+// the leader, and knows how the other nodes are. Its goroutine is that of Tracker.Run.
 package readiness
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -21,14 +19,23 @@ const (
 	pollFast = 50 * time.Millisecond  // until this node has caught up
 	pollSlow = 500 * time.Millisecond // afterwards
 	pollPeer = 1 * time.Second        // bound of one question, and pace for the others
-	// maxLag is how far behind a known leader a node may be and still be ready.
-	maxLag = 10 * time.Second
+	// maxLag is how far behind a known leader a node may be and still serve.
+	maxLag  = 10 * time.Second
+	lagUnit = time.Millisecond
 	// maxLead is how many entries a node may be ahead of its leader. Only the index jump of a
 	// restore that the majority never installed puts it further.
 	maxLead = 100_000_000
 )
 
-// Options make a Tracker. All are needed.
+// Entry says what keeps a node out of its cluster.
+type Entry interface {
+	// Awaited is what a node without a cluster waits for.
+	Awaited() string
+	// Obstacle is why another node turns this one away, or empty.
+	Obstacle() string
+}
+
+// Options make a Tracker. All are needed, except where they say otherwise.
 type Options struct {
 	Local    *member.Local
 	Observer *leaderview.Observer
@@ -40,7 +47,13 @@ type Options struct {
 	// Members are the member records; Removed tells that the others refuse this node as removed.
 	Members func() roster.Roster
 	Removed func() bool
-	// Reached is how many of the Expect nodes of a new cluster were reached.
+	// Second, if set, returns an error once this node is known to be of a second cluster.
+	Second func() error
+	// ElectionTimeout is Raft's; 0 stands for one of at most a second.
+	ElectionTimeout time.Duration
+	// Entry explains a node that is starting. Without it, Reached says how many of the Expect nodes
+	// of a new cluster were reached.
+	Entry   Entry
 	Reached func() int
 	Expect  int
 }
@@ -55,7 +68,15 @@ type Tracker struct {
 }
 
 // New makes a tracker.
-func New(opts Options) *Tracker { return &Tracker{opts: opts, started: time.Now()} }
+func New(opts Options) *Tracker {
+	if opts.Second == nil {
+		opts.Second = func() error { return nil }
+	}
+	if opts.Entry == nil {
+		opts.Entry = countedEntry{opts.Reached, opts.Expect}
+	}
+	return &Tracker{opts: opts, started: time.Now()}
+}
 
 // Started notes that the node starts now. It comes before all else.
 func (t *Tracker) Started() { t.started = time.Now() }
@@ -72,14 +93,13 @@ func (t *Tracker) Run(ctx context.Context) {
 		} else if v.ID != "" {
 			t.poll(ctx, v.Address)
 		}
-		demoted := t.opts.Members().Get(t.opts.Local.Node).State == roster.Demoted
-		t.progress.look(t.opts.Applied(), t.replicated() && (t.opts.Local.Votes() || demoted))
+		t.assess()
 		if now.Sub(others) >= pollPeer {
 			others = now
 			t.pollOthers(ctx, v)
 		}
 		pace := pollSlow
-		if !t.caught() {
+		if !t.progress.caught.Load() || t.progress.behind.Load() && v.ID != "" {
 			pace = pollFast
 		}
 		select {
@@ -88,6 +108,19 @@ func (t *Tracker) Run(ctx context.Context) {
 		case <-time.After(pace):
 		}
 	}
+}
+
+// assess compares this node with what the others have said.
+func (t *Tracker) assess() {
+	if t.opts.Removed() {
+		t.progress.startOver()
+		return
+	}
+	v, applied := t.opts.Observer.Load(), t.opts.Applied()
+	demoted := t.opts.Members().Get(t.opts.Local.Node).State == roster.Demoted
+	t.progress.look(applied, t.replicated() && (t.opts.Local.Votes() || demoted))
+	t.progress.judge(sight{now: time.Now(), applied: applied, follows: v.ID != "", lag: t.lag(v)},
+		max(minDoubt, 3*t.opts.ElectionTimeout))
 }
 
 func (t *Tracker) pollOthers(ctx context.Context, v *leaderview.View) {
@@ -108,7 +141,8 @@ func (t *Tracker) poll(ctx context.Context, address string) {
 		return
 	}
 	asked, applied := time.Now(), t.opts.Applied()
-	if resp, err := client.Progress(ctx, &peerpb.ProgressRequest{}); err == nil {
+	self := &peerpb.Member{Id: t.opts.Local.Node, Incarnation: t.opts.Local.Incarnation, Address: t.opts.Local.Address}
+	if resp, err := client.Progress(ctx, &peerpb.ProgressRequest{From: self}); err == nil {
 		t.progress.word(resp, asked)
 		if resp.Leads {
 			t.astray.Store(applied > resp.Applied+maxLead)
@@ -119,60 +153,6 @@ func (t *Tracker) poll(ctx context.Context, address string) {
 // replicated reports whether a leader's append has matched this node's log since the start. Raft
 // does not store its commit index, and heartbeats do not carry one.
 func (t *Tracker) replicated() bool { return t.opts.Local.Raft().CommitIndex() > 0 }
-
-func (t *Tracker) caught() bool {
-	t.progress.mu.Lock()
-	defer t.progress.mu.Unlock()
-	return t.progress.caught
-}
-
-// Ready tells whether clients may use this node: it has restored its state, has
-// reached the index that a leader told it, votes or was demoted, and is not far behind a leader
-// that it knows. A node that was ready stays so without a leader: it serves reads. The
-// error matches registry.ErrNotReady or registry.ErrShuttingDown.
-func (t *Tracker) Ready() error {
-	if t.opts.Stopping() {
-		return registry.ErrShuttingDown
-	}
-	if t.opts.Removed() {
-		return registry.ErrNotReady.Because(roster.Refusal(t.opts.Local.Node))
-	}
-	if !t.caught() {
-		return registry.ErrNotReady.Because(t.missing())
-	}
-	if t.astray.Load() {
-		return registry.ErrNotReady.Because("node holds a restore that the others lack: restore again, or wipe this node")
-	}
-	if t.opts.Stalled() {
-		return registry.ErrNotReady.Because("the log store hangs")
-	}
-	v := t.opts.Observer.Load()
-	if lag := t.lag(v); v.ID != "" && !v.Self && lag > maxLag {
-		return registry.ErrNotReady.Because(fmt.Sprintf("node is %v behind the leader", lag.Round(time.Millisecond)))
-	}
-	return nil
-}
-
-// missing says what a node that has not caught up yet waits for.
-func (t *Tracker) missing() string {
-	if t.opts.Local.Raft() == nil {
-		return fmt.Sprintf("node is not ready: no cluster yet, %d of %d nodes reached", max(1, t.opts.Reached()), max(1, t.opts.Expect))
-	}
-	t.progress.mu.Lock()
-	target := t.progress.target
-	t.progress.mu.Unlock()
-	applied := t.opts.Applied()
-	switch {
-	case t.opts.Observer.Load().ID == "":
-		return "node is not ready: no leader, is there a majority?"
-	case target == 0 || applied < target:
-		return fmt.Sprintf("node is not ready: catching up, %d of %d entries applied", applied, target)
-	case !t.replicated():
-		return "node is not ready: the leader does not replicate to it yet"
-	default:
-		return "node is not ready: it has no vote yet"
-	}
-}
 
 // Lag is how old this node's state may be: 0 on the leader; for a node that has all that it
 // was told of, how long ago the leader was last heard; else since when it knows of

@@ -14,8 +14,11 @@ type Member struct {
 	// They differ from State while a change is unfinished.
 	Configured, Votes bool
 	Leader            bool
-	// Reachable tells that the member answered, Healthy that it also keeps up with the log.
+	// Reachable tells that the member answered, Healthy that it also keeps up with the log and is
+	// ready, or lacks only its vote for that.
 	Reachable, Healthy bool
+	// Condition is what the member says of itself.
+	Condition Condition
 	// HTTPAddress is where the member serves clients, empty when unknown.
 	HTTPAddress string
 	// Applied is the last index that it reported, Lag its distance to the observer's.

@@ -111,6 +111,9 @@ func memberOf(m roster.Member) apiv1.Member {
 		Voter: m.Votes, Reachable: m.Reachable, Healthy: m.Healthy, Version: m.Version, FeatureLevel: m.Level,
 		Lag: m.Lag, LastContact: m.LastContact.UTC().Truncate(time.Millisecond), Revision: m.Revision,
 	}
+	if m.Condition != roster.UnknownCondition {
+		out.Condition = m.Condition.String()
+	}
 	if m.Since != 0 {
 		out.Since = time.UnixMilli(m.Since).UTC()
 	}

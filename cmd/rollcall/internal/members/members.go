@@ -71,6 +71,10 @@ func health(m apiv1.Member) string {
 	switch {
 	case m.Healthy:
 		return "healthy"
+	case m.Condition == "starting":
+		return "starting"
+	case m.Condition == "left_behind":
+		return "left behind"
 	case m.Reachable:
 		return "not in sync"
 	case m.State == "removed":

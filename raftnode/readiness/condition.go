@@ -1,0 +1,97 @@
+package readiness
+
+import (
+	"fmt"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+// Condition is what this node can do for clients. It costs a few atomic loads.
+func (t *Tracker) Condition() roster.Condition {
+	switch {
+	case t.opts.Removed():
+		return roster.Expelled
+	case t.opts.Second() != nil, t.astray.Load():
+		return roster.LeftBehind
+	case !t.progress.caught.Load():
+		return roster.Starting
+	case t.progress.behind.Load():
+		return roster.LeftBehind
+	case t.opts.Observer.Load().ID == "":
+		return roster.Stale
+	}
+	return roster.Serving
+}
+
+// Ready tells whether new clients should be sent to this node: its Condition serves, it is not
+// about to stop and its log store does not hang. The error says why not, and matches
+// registry.ErrNotReady or registry.ErrShuttingDown.
+func (t *Tracker) Ready() error {
+	if t.opts.Stopping() {
+		return registry.ErrShuttingDown
+	}
+	switch t.Condition() {
+	case roster.Expelled:
+		return registry.ErrNotReady.Because(roster.Refusal(t.opts.Local.Node))
+	case roster.Starting:
+		return registry.ErrNotReady.Because("node is not ready: " + t.missing())
+	case roster.LeftBehind:
+		return registry.ErrNotReady.Because(t.whyBehind())
+	}
+	if t.opts.Stalled() {
+		return registry.ErrNotReady.Because(storeHangs)
+	}
+	return nil
+}
+
+const storeHangs = "the log store hangs"
+
+// missing says what a starting node waits for.
+func (t *Tracker) missing() string {
+	entry := t.opts.Entry
+	if t.opts.Local.Raft() == nil {
+		return "no cluster yet, " + entry.Awaited()
+	}
+	t.progress.mu.Lock()
+	target := t.progress.target
+	t.progress.mu.Unlock()
+	applied, leaderless, obstacle := t.opts.Applied(), t.opts.Observer.Load().ID == "", entry.Obstacle()
+	switch {
+	case leaderless && obstacle != "":
+		return "no leader, and " + obstacle
+	case leaderless:
+		return "no leader, is there a majority?"
+	case target == 0 || applied < target:
+		return fmt.Sprintf("catching up, %d of %d entries applied", applied, target)
+	case !t.replicated():
+		return "the leader does not replicate to it yet"
+	}
+	return "it has no vote yet"
+}
+
+func (t *Tracker) whyBehind() string {
+	switch second := t.opts.Second(); {
+	case second != nil:
+		return second.Error()
+	case t.astray.Load():
+		return "node holds a restore that the others lack: restore again, or wipe this node"
+	case t.opts.Stalled():
+		return storeHangs
+	case t.opts.Observer.Load().ID == "":
+		return "node is left behind: the others have a leader that does not reach it; check the network to its peer port"
+	}
+	return fmt.Sprintf("node is %v behind the leader", t.Lag().Round(lagUnit))
+}
+
+// countedEntry is the Entry of Options that have only Reached and Expect.
+type countedEntry struct {
+	reached func() int
+	expect  int
+}
+
+func (e countedEntry) Awaited() string {
+	return fmt.Sprintf("%d of %d nodes reached", max(1, e.reached()), max(1, e.expect))
+}
+
+func (countedEntry) Obstacle() string { return "" }

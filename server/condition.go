@@ -1,0 +1,39 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// conditionPoll is how soon open streams end after the node has stopped serving.
+const conditionPoll = 100 * time.Millisecond
+
+// followCondition ends watches and gRPC connections while the node does not serve, so that their
+// clients turn to another node. Requests check the condition themselves. It returns when ctx ends.
+func followCondition(ctx context.Context, n *Node) error {
+	tick := time.NewTicker(conditionPoll)
+	defer tick.Stop()
+	for served, stopped := false, false; ; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+		condition := n.raft.Condition()
+		switch serves := condition.Serves(); {
+		case served && !serves:
+			n.log.Warn("this node stops serving clients", "condition", condition, "reason", n.raft.Ready())
+			if n.grpc != nil {
+				n.grpc.Shed()
+			}
+			stopped = true
+		case !served && serves && stopped:
+			n.log.Info("this node serves clients again")
+		}
+		if served = condition.Serves(); !served {
+			n.watches.EndAll(registry.ErrNotReady)
+		}
+	}
+}

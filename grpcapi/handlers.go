@@ -181,6 +181,9 @@ func (c *call) persistent() (*payload.Payload, error) {
 		r.Instance.Weight, r.Instance.Metadata = message.Number{}, nil // they do not count
 	}
 	spec, err := c.spec(key, r.Instance, false)
+	if err != nil && registry.LegacyIP(spec.IP) && c.opts.State.Service(key).Holds(spec.Address) {
+		_, err = registry.ValidateLoggedSpec(spec)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ func checkBeat(r *request.Context, key registry.ServiceKey, spec registry.Spec, 
 	if err := CheckCluster(spec.Cluster); err != nil {
 		return err
 	}
-	bad, err := registry.ValidateSpec(spec)
+	bad, err := CheckSpec(r, key, spec)
 	if err != nil {
 		return err
 	}

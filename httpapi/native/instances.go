@@ -2,7 +2,9 @@ package native
 
 import (
 	"context"
+	"slices"
 
+	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -82,14 +84,23 @@ func (h instances) register(c *rest.Call, in *putInstance) (apiv1.Result, error)
 		Healthy: valueOr(body.Healthy, true), Weight: valueOr(body.Weight, 1), App: body.App,
 		Metadata: metadataOf(body.Metadata),
 	}
-	unusable, err := registry.ValidateSpec(spec)
+	unusable, err := form.CheckSpec(c.Request, in.ServiceKey(), spec)
 	if err != nil {
 		return apiv1.Result{}, err
 	}
-	if len(unusable) > 0 { // the Nacos routes must fall back to defaults here
+	if unusable = h.newValues(in.Key(), spec.Metadata, unusable); len(unusable) > 0 { // the Nacos routes must fall back to defaults here
 		return apiv1.Result{}, registry.Invalid("metadata", unusable[0], "is not a usable number of milliseconds")
 	}
 	return in.Commit(c, command.Register{Service: in.ServiceKey(), Spec: spec})
+}
+
+// newValues drops the keys whose values the instance has already, as a Nacos route stored them.
+func (h instances) newValues(key registry.InstanceKey, m registry.Metadata, keys []string) []string {
+	old := h.State.Instance(key).Registered()
+	return slices.DeleteFunc(keys, func(name string) bool {
+		value, _ := m.Get(name)
+		return old != nil && slices.Contains(old.Metadata, registry.Pair{Key: name, Value: value})
+	})
 }
 
 func (h instances) deregister(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -56,6 +57,11 @@ type putOverride struct {
 }
 
 func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
+	if h.Inspector.Override(in.Key()) == nil {
+		if err := form.UnlessInstanceExists(c.Request, in.Key(), registry.ValidateIP(in.IP)); err != nil {
+			return apiv1.Result{}, err
+		}
+	}
 	until, err := endOf(in.Body, h.Now())
 	origin := c.Request.Origin.Clean()
 	o := registry.Override{

@@ -39,7 +39,7 @@ func (h *Instances) instanceForm(r *request.Context) (key registry.ServiceKey, s
 
 // ReadSpec reads and validates the instance that a form describes, in the order of Nacos' checks.
 func (h *Instances) ReadSpec(r *request.Context, key registry.ServiceKey) (spec registry.Spec, err error) {
-	if spec.Address, err = ReadAddress(r); err != nil {
+	if spec.Address, err = ReadAddressIn(r, key); err != nil {
 		return spec, err
 	}
 	if spec.Weight, err = ReadWeight(r); err != nil {
@@ -61,7 +61,7 @@ func (h *Instances) ReadSpec(r *request.Context, key registry.ServiceKey) (spec 
 	if spec.Metadata, err = ReadMetadata(r); err != nil {
 		return spec, err
 	}
-	bad, err := registry.ValidateSpec(spec)
+	bad, err := registry.ValidateLoggedSpec(spec)
 	h.Timeouts.Warn(key, spec, bad)
 	return spec, err
 }
@@ -120,6 +120,12 @@ func ReadAddress(r *request.Context) (a registry.Address, err error) {
 			"Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: "+a.Cluster+")")
 	}
 	return a, registry.ValidateIP(a.IP)
+}
+
+// ReadAddressIn is ReadAddress, except that an instance that the service has keeps its ip.
+func ReadAddressIn(r *request.Context, key registry.ServiceKey) (registry.Address, error) {
+	a, err := ReadAddress(r)
+	return a, form.UnlessInstanceExists(r, a.In(key), err)
 }
 
 // ReadMetadata reads the metadata of a form.

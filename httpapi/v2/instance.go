@@ -115,7 +115,7 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	address, err := ReadAddress(r)
+	address, err := ReadAddressIn(r, key)
 	if err != nil {
 		return err
 	}

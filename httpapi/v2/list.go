@@ -19,7 +19,7 @@ func (h *Instances) detail(r *request.Context) error {
 			return envelope.Unbound(name)
 		}
 	}
-	address, err := ReadAddress(r)
+	address, err := ReadAddressIn(r, key)
 	if err != nil {
 		return err
 	}

@@ -191,7 +191,7 @@ func (h *Services) list(r *request.Context) error {
 // SetHealth is PUT /health, for instances that nothing checks. As in Nacos a service that
 // does not exist is one whose checks still work.
 func (h *Services) SetHealth(r *request.Context, key registry.ServiceKey) error {
-	address, err := ReadAddress(r)
+	address, err := ReadAddressIn(r, key)
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ var (
 	namespaceFormat = text("namespaceId", "namespaceId/tenant", 64, only("_-"))
 	groupFormat     = text("groupName", "group", registry.MaxGroup, only("-_:."))
 	checkCluster    = text("clusterName", "cluster", registry.MaxCluster, only("-_"))
-	checkIP         = text("ip", "ip", 128, word)
+	ipFormat        = text("ip", "ip", 128, word)
 	nameFormat      = text("serviceName", "serviceName", registry.MaxName, func(v string) bool {
 		return word(v) && v[0] != '@' && strings.Count(v, "@@") <= 1
 	})
@@ -40,6 +40,16 @@ func checkName(r *request.Context) error {
 		return form.UnlessServiceExists(r, form.Service(r), refusal)
 	}
 	return nil
+}
+
+// checkIP waives Nacos 3's rule for an ip that the service has: the other APIs accept more.
+func checkIP(r *request.Context) error {
+	refusal := ipFormat(r)
+	if refusal == nil {
+		return nil
+	}
+	ip := r.Optional("ip", "")
+	return form.UnlessAddressExists(r, form.Service(r), ip, refusal)
 }
 
 // text checks length and characters of a parameter, which errors call by another name.

@@ -115,12 +115,12 @@ func (h *Instances) inOtherCluster(key registry.ServiceKey, a registry.Address) 
 // the cluster or name a wrong one.
 func (h *Instances) locate(r *request.Context, key registry.ServiceKey) (registry.InstanceKey, error) {
 	address, err := v2.ReadAddress(r)
-	if err == nil && h.V2.Reader.Instance(address.In(key)) == nil {
+	if h.V2.Reader.Instance(address.In(key)) == nil {
 		if in := h.inOtherCluster(key, address); in != nil {
 			address = in.Address
 		}
 	}
-	return address.In(key), err
+	return address.In(key), form.UnlessInstanceExists(r, address.In(key), err)
 }
 
 // beat renews a lease. Code 21003 with status 200 tells the client to register again.

@@ -81,7 +81,7 @@ func notFound(what string) error {
 }
 
 func (h *Instances) detail(r *request.Context, key registry.ServiceKey) error {
-	address, err := v2.ReadAddress(r)
+	address, err := v2.ReadAddressIn(r, key)
 	if err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ func (r InstanceRef) Key() registry.InstanceKey {
 }
 
 func (r InstanceRef) validate() error {
-	return cmp.Or(r.ServiceRef.validate(), registry.ValidateCluster(r.Cluster), registry.ValidateIP(r.IP))
+	return cmp.Or(r.ServiceRef.validate(), registry.ValidateCluster(r.Cluster), registry.ValidateStoredIP(r.IP))
 }
 
 // Conditional holds the condition of a change.

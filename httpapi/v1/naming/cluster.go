@@ -96,7 +96,7 @@ func (h *Clusters) setHealth(r *request.Context) error {
 	if text == "" {
 		return request.Missing("healthy")
 	}
-	if err := form.CheckTarget(key, address); err != nil {
+	if err := form.CheckStoredTarget(r, key, address); err != nil {
 		return err
 	}
 	if !form.Unprobed(h.Reader.Service(key), address.Cluster) {

@@ -183,7 +183,7 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := form.CheckTarget(key, address); err != nil {
+	if err := form.CheckStoredTarget(r, key, address); err != nil {
 		return err
 	}
 	kind := registry.AnyKind

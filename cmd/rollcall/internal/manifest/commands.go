@@ -97,6 +97,9 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if err != nil {
 			return err
 		}
+		if err := want.checkNewAddresses(l); err != nil {
+			return cli.Usagef("%s: %w", *file, err)
+		}
 		return run(ctx, s, plan(want, l, *prune))
 	})
 }

@@ -3,6 +3,7 @@ package manifest
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -30,6 +31,7 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	}
 	for _, n := range namespaces {
 		if n.Manual && n.ID != registry.DefaultNamespace && inScope(n.ID, scope) == nil {
+			n.Name = cmp.Or(n.Name, n.ID) // as normalize does; the Nacos routes can store an empty one
 			l.Namespaces = append(l.Namespaces, namespace{n.ID, n.NamespaceSpec})
 		}
 	}
@@ -46,11 +48,28 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 func (l *live) readServices(ctx context.Context, c *api.Client, scope string) (err error) {
 	l.services, err = api.List[apiv1.Service](ctx, c, api.Path("services"), api.Query("namespace", scope))
 	for _, s := range l.services {
+		for i := range s.Clusters {
+			s.Clusters[i].Checker = effective(s.Clusters[i].Checker)
+		}
 		if clusters := slices.DeleteFunc(s.Clusters, hasDefaults); s.Manual || len(clusters) > 0 {
 			l.Services = append(l.Services, service{s.ServiceKey, s.ServiceSpec, clusters})
 		}
 	}
 	return err
+}
+
+// effective is a stored checker as a manifest spells it. The Nacos routes also store fields that
+// do not belong to its type, and that no probe reads.
+func effective(k apiv1.Checker) apiv1.Checker {
+	if k.Type == registry.CheckHTTP {
+		k.ExpectedCode = cmp.Or(k.ExpectedCode, http.StatusOK)
+	} else {
+		k.Path, k.ExpectedCode = "", 0
+	}
+	if k.Type != registry.CheckMySQL {
+		k.User, k.Command = "", ""
+	}
+	return k
 }
 
 func defaultCluster() apiv1.ClusterSpec {

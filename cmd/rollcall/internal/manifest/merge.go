@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -80,9 +81,10 @@ func (m *merger) add(from Inventory) {
 	for _, in := range m.live.Instances {
 		apps[in.InstanceKey] = in.App
 	}
+	known := m.live.instanceAddresses()
 	for _, in := range from.Instances {
 		entry := instance{in.InstanceKey, &in.Weight, &in.Enabled, apps[in.InstanceKey], in.Metadata}
-		if m.valid("instance", instanceName(in.InstanceKey), entry.normalize("")) {
+		if m.valid("instance", instanceName(in.InstanceKey), cmp.Or(entry.normalize(""), known.check(in.InstanceKey))) {
 			m.want.Instances = append(m.want.Instances, entry)
 		}
 		if _, probed := m.live.unhealthy[entry.InstanceKey]; !probed {

@@ -16,6 +16,7 @@ import (
 
 // normalize fills in the defaults that the cluster would, so that an applied file equals its
 // export, and checks all entries with the registry's own rules before anything is changed.
+// Whether an ip is acceptable also depends on the cluster: see checkNewAddresses.
 // scope, unless empty, is the one namespace that the file may name, and its default.
 func (m *manifest) normalize(scope string) error {
 	if scope != "" && (m.Users != nil || m.Permissions != nil) {
@@ -112,7 +113,7 @@ func (in *instance) normalize(scope string) error {
 	key, badKey := instanceKey(&in.InstanceKey, scope)
 	weight := *cmp.Or(in.Weight, new(1.0))
 	in.Weight, in.Enabled = new(registry.ClampWeight(weight)), cmp.Or(in.Enabled, new(true))
-	_, err := registry.ValidateSpec(registry.Spec{
+	_, err := registry.ValidateLoggedSpec(registry.Spec{
 		Address: key.Address(), Weight: weight, App: in.App, Metadata: metadataOf(in.Metadata),
 	})
 	return cmp.Or(badKey, err)

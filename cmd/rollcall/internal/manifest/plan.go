@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // The actions of a change.
@@ -133,7 +134,7 @@ func stayingServices(want manifest, l *live) map[apiv1.ServiceKey]bool {
 }
 
 // orphanedOverrides sets the wanted overrides of pruned instances again, because a
-// deregistration clears them.
+// deregistration clears them. An instance with a legacy ip cannot return, so its override goes.
 func orphanedOverrides(want manifest, l *live) (changes []change) {
 	pruned := map[apiv1.InstanceKey]bool{}
 	for _, in := range l.Instances {
@@ -143,7 +144,7 @@ func orphanedOverrides(want manifest, l *live) (changes []change) {
 		delete(pruned, in.InstanceKey)
 	}
 	for _, o := range want.Overrides {
-		if pruned[o.InstanceKey] {
+		if pruned[o.InstanceKey] && !registry.LegacyIP(o.IP) {
 			r := o.resource()
 			changes = append(changes, change{create, r.kind, r.name, compare(nil, r.values), r.put})
 		}

@@ -27,8 +27,8 @@ type Cluster interface {
 	ReadIndex(ctx context.Context) (uint64, error)
 	Propose(ctx context.Context, cmd command.Command) (command.Result, error)
 	QueryLeader(ctx context.Context, topic string, payload []byte) ([]byte, error)
-	// Install replaces the state of all members by a snapshot of the given index. It returns
-	// registry.ErrNotLeader, and changes nothing, unless this node leads in term.
+	// Install replaces the state of all members by a snapshot of the given index, below
+	// command.LevelRestore. It returns registry.ErrNotLeader, and changes nothing, unless this node leads in term.
 	Install(ctx context.Context, term, index uint64, snapshot io.Reader, size int64) error
 }
 

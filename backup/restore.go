@@ -2,110 +2,71 @@ package backup
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"time"
 
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-const (
-	// chunkSize is how many bytes of a backup one call to the leader carries.
-	chunkSize = 512 << 10
-	// confirmTimeout bounds the wait for a majority to install the snapshot.
-	confirmTimeout = 2 * time.Minute
-	confirmPause   = 100 * time.Millisecond
-	discardTimeout = time.Second
+type (
+	// Result describes a restore.
+	Result = apiv1.RestoreResult
+	// RestoreOptions say what a restore may replace.
+	RestoreOptions = apiv1.RestoreOptions
 )
 
-// Result describes a restore.
-type Result = apiv1.RestoreResult
+var errTooLarge = registry.ErrInvalid.Because(fmt.Sprintf("the backup is larger than %d bytes", int64(archive.MaxSize)))
 
-// Restore replaces the state of the cluster by the backup in from. It blocks until a majority
-// and this node hold it. A cluster that has services takes the backup of another cluster only
-// with allowForeign.
-//
-// After registry.ErrUncertain the restore must be repeated. Any other error changed nothing:
-// registry.ErrInvalid refuses the file, ErrUnsupported its feature level, and ErrOverloaded
-// and ErrNoLeader say to try again.
+// Restore is RestoreWith for a restore that replaces the accounts too.
 func (s *Service) Restore(ctx context.Context, from io.Reader, allowForeign bool) (Result, error) {
-	id := rand.Text()
-	defer func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), discardTimeout)
-		defer cancel()
-		_, _ = s.ask(ctx, request{ID: id, Step: stepDiscard}) // else the next restore or start does it
-	}()
-	if err := s.upload(ctx, id, from); err != nil {
+	return s.RestoreWith(ctx, from, RestoreOptions{AllowForeign: allowForeign})
+}
+
+// RestoreWith replaces the state of the cluster by the backup in from. It blocks until a majority
+// and this node hold it.
+//
+// After registry.ErrUncertain the restore may or may not take effect; below command.LevelRestore it
+// must then be repeated. Any other error changed nothing: registry.ErrInvalid refuses the file,
+// ErrUnsupported its feature level, ErrGuardFailed means that another restore took its place, and
+// ErrOverloaded and ErrNoLeader say to try again.
+func (s *Service) RestoreWith(ctx context.Context, from io.Reader, o RestoreOptions) (Result, error) {
+	if err := s.opts.catchUp(ctx); err != nil {
 		return Result{}, err
 	}
-	result, err := s.ask(ctx, request{ID: id, Step: stepPrepare, AllowForeign: allowForeign})
+	if s.opts.level() < command.LevelRestore {
+		return s.restoreByInstall(ctx, from, o)
+	}
+	return s.restoreThroughLog(ctx, from, o)
+}
+
+func (o Options) level() uint32 { return o.State.Capture().Header.Level }
+
+// plan compares a backup with the present state, and describes the restore.
+func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptions) (*archive.Plan, Result, error) {
+	if err := o.catchUp(ctx); err != nil {
+		return nil, Result{}, err
+	}
+	plan, err := file.Plan(o.State.Capture(), o.Now())
 	if err != nil {
-		return Result{}, err
+		return nil, Result{}, err
 	}
-	// Installing a large state can cost the leader its term although the restore succeeds.
-	_, err = s.ask(ctx, request{ID: id, Step: stepInstall})
-	if err != nil && !errors.Is(err, registry.ErrUncertain) {
-		return Result{}, err
+	if err := archive.CheckOrigin(file.Manifest.BackupContents, plan.Replaces); err != nil && !want.AllowForeign {
+		return nil, Result{}, err
 	}
-	return result, s.confirm(ctx, result.Index)
-}
-
-func (s *Service) upload(ctx context.Context, id string, from io.Reader) error {
-	for offset := int64(0); ; offset += chunkSize {
-		chunk, err := io.ReadAll(io.LimitReader(from, chunkSize))
-		if err != nil {
-			return registry.ErrInvalid.Because("read the backup: " + err.Error())
-		}
-		_, err = s.ask(ctx, request{ID: id, Step: stepUpload, Offset: offset, Data: chunk})
-		if err != nil || len(chunk) < chunkSize {
-			return err
-		}
-	}
-}
-
-// confirm commits an entry. Its index shows which history the majority follows.
-func (s *Service) confirm(ctx context.Context, index uint64) error {
-	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
-	defer cancel()
-	for {
-		result, err := s.opts.Cluster.Propose(ctx, command.NoOp{})
-		if err == nil && result.Index > index {
-			return nil
-		}
-		if err == nil || !clock.Sleep(ctx, confirmPause) {
-			return registry.ErrUncertain.Because(
-				"the restore was interrupted and only some members may hold it: run it again")
-		}
-	}
-}
-
-// ask has the leader carry out one step.
-func (s *Service) ask(ctx context.Context, q request) (Result, error) {
-	payload, err := json.Marshal(q)
+	plan.KeepsAccounts = plan.KeepsAccounts || want.KeepAccounts
+	revived, err := plan.Revived(o.Now())
 	if err != nil {
-		return Result{}, err
+		return nil, Result{}, registry.ErrInvalid.Because("the backup holds no valid accounts: " + err.Error())
 	}
-	var a answer
-	if payload, err = s.opts.Cluster.QueryLeader(ctx, Topic, payload); err == nil {
-		err = json.Unmarshal(payload, &a)
-	}
-	switch {
-	case err != nil && q.Step == stepInstall:
-		return Result{}, registry.ErrUncertain
-	case errors.Is(err, registry.ErrInvalid):
-		return Result{}, registry.ErrUnsupported.Because("the leader cannot restore backups: upgrade all members first")
-	case err != nil:
-		return Result{}, registry.ErrNoLeader.Because("nothing was restored, try again: " + err.Error())
-	case a.Refusal != nil:
-		return Result{}, a.Refusal
-	case a.Failure != "":
-		return Result{}, fmt.Errorf("restore on the leader: %s", a.Failure)
-	}
-	return a.Result, nil
+	return plan, Result{Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts, Revived: revived}, nil
+}
+
+func logReplacement(log hclog.Logger, message string, r Result) {
+	log.Warn(message, "taken", r.Restored.Created, "of_cluster", r.Restored.ClusterID,
+		"instances", r.Restored.Instances, "replaced_instances", r.Replaced.Instances, "keeps_accounts", r.KeptAccounts)
 }

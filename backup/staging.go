@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Topic names the peer queries that Answer handles.
@@ -31,11 +32,11 @@ const (
 const abandonAfter = 15 * time.Second
 
 type request struct {
-	ID           string
-	Step         string
-	Offset       int64
-	Data         []byte
-	AllowForeign bool
+	ID     string
+	Step   string
+	Offset int64
+	Data   []byte
+	RestoreOptions
 }
 
 type answer struct {
@@ -58,7 +59,7 @@ func (s *Service) Answer(ctx context.Context, payload []byte) ([]byte, error) {
 	return json.Marshal(a)
 }
 
-// staging is the one restore that a leader has in progress.
+// staging owns Options.Dir. Below command.LevelRestore it is the one restore that a leader has in progress.
 type staging struct {
 	opts Options
 
@@ -73,6 +74,7 @@ type staging struct {
 var (
 	errBusy        = registry.ErrOverloaded.Because("another restore is in progress")
 	errInterrupted = registry.ErrNoLeader.Because("the leader changed and nothing was restored: try again")
+	errLevelRose   = registry.ErrNotReady.Because("the feature level rose and nothing was restored: try again")
 )
 
 func (s *staging) step(ctx context.Context, q request) (Result, error) {
@@ -88,7 +90,7 @@ func (s *staging) step(ctx context.Context, q request) (Result, error) {
 	case stepUpload:
 		err = s.receive(q.Offset, q.Data)
 	case stepPrepare:
-		err = s.prepare(ctx, q.AllowForeign)
+		err = s.prepare(ctx, q.RestoreOptions)
 	case stepInstall:
 		err = s.install(ctx)
 	case stepDiscard:
@@ -128,12 +130,31 @@ func (s *staging) open(name string) (*os.File, error) {
 	return os.OpenFile(filepath.Join(s.opts.Dir, name), os.O_RDWR|os.O_CREATE, 0o600)
 }
 
+// spool creates a file for an upload to this node; release removes it.
+func (s *staging) spool() (*os.File, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := os.MkdirAll(s.opts.Dir, 0o700); err != nil {
+		return nil, err
+	}
+	return os.CreateTemp(s.opts.Dir, "upload-")
+}
+
+func (s *staging) release(upload *os.File) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := errors.Join(upload.Close(), os.RemoveAll(upload.Name())); err != nil {
+		s.opts.Log.Warn("the files of a restore were not removed", "err", err)
+	}
+	_ = os.Remove(s.opts.Dir) // fails while another upload is in it
+}
+
 func (s *staging) receive(offset int64, data []byte) error {
 	if offset != s.size {
 		return errInterrupted
 	}
 	if s.size += int64(len(data)); s.size > archive.MaxSize {
-		return registry.ErrInvalid.Because(fmt.Sprintf("the backup is larger than %d bytes", int64(archive.MaxSize)))
+		return errTooLarge
 	}
 	upload, err := s.open("upload")
 	if err != nil {
@@ -144,7 +165,7 @@ func (s *staging) receive(offset int64, data []byte) error {
 }
 
 // prepare verifies the upload and makes the snapshot that install hands to Raft.
-func (s *staging) prepare(ctx context.Context, allowForeign bool) error {
+func (s *staging) prepare(ctx context.Context, o RestoreOptions) error {
 	upload, err := s.open("upload")
 	if err != nil {
 		return err
@@ -154,18 +175,16 @@ func (s *staging) prepare(ctx context.Context, allowForeign bool) error {
 	if err != nil {
 		return registry.ErrInvalid.Because(err.Error())
 	}
-	if err := s.opts.catchUp(ctx); err != nil {
-		return err
-	}
 	s.planned = time.Now()
-	plan, err := file.Plan(s.opts.State.Capture(), s.opts.Now())
+	plan, result, err := s.opts.plan(ctx, file, o)
 	if err != nil {
 		return err
 	}
-	if err := archive.CheckOrigin(file.Manifest.BackupContents, plan.Replaces); err != nil && !allowForeign {
-		return err
+	if plan.Replaces.Level >= command.LevelRestore {
+		return errLevelRose
 	}
-	s.result = Result{Index: plan.Index, Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts}
+	s.result = result
+	s.result.Index = plan.Index
 	return s.writeSnapshot(plan)
 }
 
@@ -192,8 +211,8 @@ func (s *staging) install(ctx context.Context) error {
 	if time.Since(s.planned) > archive.StampLead {
 		return registry.ErrTimeout.Because("nothing was restored: preparing took longer than " + archive.StampLead.String())
 	}
-	if s.opts.State.Capture().Header.Level != s.result.Replaced.Level { // a level must never fall
-		return registry.ErrNotReady.Because("the feature level rose and nothing was restored: try again")
+	if s.opts.level() != s.result.Replaced.Level { // a level must never fall
+		return errLevelRose
 	}
 	snapshot, err := s.open("snapshot")
 	if err != nil {
@@ -201,8 +220,7 @@ func (s *staging) install(ctx context.Context) error {
 	}
 	defer snapshot.Close()
 	r := s.result
-	s.opts.Log.Warn("replacing all state by a backup", "index", r.Index, "taken", r.Restored.Created,
-		"of_cluster", r.Restored.ClusterID, "instances", r.Restored.Instances, "replaced_instances", r.Replaced.Instances)
+	logReplacement(s.opts.Log.With("index", r.Index), "replacing all state by a backup", r)
 	err = s.opts.Cluster.Install(ctx, r.Replaced.Term, r.Index, snapshot, s.size)
 	if errors.Is(err, registry.ErrNotLeader) {
 		return errInterrupted

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -49,6 +50,9 @@ type FSM struct {
 	// applied follows state.Index and is stored under mu, so that who sees an index here
 	// and then takes mu sees the state of that index.
 	applied atomic.Uint64
+	// logApplied is the same entry by Raft's index, offset the difference.
+	logApplied, offset atomic.Uint64
+	logWaiters         feed.Waiters
 
 	// Reader holds the lock and the state: its mu guards all below too.
 	Reader
@@ -91,8 +95,8 @@ func (f *FSM) Close() { f.feed.Close() }
 // Apply applies one entry; see ApplyBatch.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies committed entries in order, under one lock, and returns one
-// response for each: of a command entry []command.Result, one for each command; of
+// ApplyBatch applies committed entries in order, under one lock unless a restore is among
+// them, and returns one response for each: of a command entry []command.Result, one for each command; of
 // others nil. All entries are decoded before any is applied: one that cannot be goes to
 // Options.Fatal, and the responses are that error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
@@ -105,22 +109,53 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 		}
 		return responses
 	}
-	f.mu.Lock()
-	for i, l := range logs {
-		if l.Type == raft.LogCommand {
-			responses[i] = apply.Entry(f.tx, l.Index, l.Term, &entries[i], &f.counts)
+	from := 0
+	for i := range logs {
+		switches := apply.Switches(&entries[i])
+		if !switches && i < len(logs)-1 {
+			continue
 		}
-		f.state.Index, f.state.Term = l.Index, l.Term
-		f.ring.add(l.Index, f.state.Sum)
+		f.applyEntries(logs[from:i+1], entries[from:], responses[from:], !switches)
+		if switches {
+			f.switchState(&entries[i], responses[i].([]command.Result))
+		}
+		f.wake()
+		from = i + 1
+	}
+	f.metrics.Applied(start, len(logs), &f.counts)
+	return responses
+}
+
+// applyEntries applies entries under one lock. Unless they are complete, the last does not count as
+// applied yet.
+func (f *FSM) applyEntries(logs []*raft.Log, entries []command.Entry, responses []any, complete bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i, l := range logs {
+		index := l.Index + f.state.Globals.IndexOffset
+		if l.Type == raft.LogCommand {
+			responses[i] = apply.Entry(f.tx, index, l.Term, &entries[i], &f.counts)
+		}
+		f.state.Index, f.state.Term = index, l.Term
+		f.ring.add(index, f.state.Sum)
 	}
 	f.tx.Flush()
 	f.feed.Kick()
-	applied := f.state.Index
-	f.applied.Store(applied)
-	f.mu.Unlock()
-	f.waiters.Wake(applied)
-	f.metrics.Applied(start, len(logs), &f.counts)
-	return responses
+	if complete {
+		f.storeApplied()
+	}
+}
+
+// storeApplied publishes the position of the state. Call it under mu, and wake afterwards.
+func (f *FSM) storeApplied() {
+	f.offset.Store(f.state.Globals.IndexOffset)
+	f.applied.Store(f.state.Index)
+	f.logApplied.Store(f.state.LogIndex())
+}
+
+func (f *FSM) wake() {
+	f.waiters.Wake(f.applied.Load())
+	f.logWaiters.Wake(f.logApplied.Load())
 }
 
 // decode reads every command entry of a batch, or reports the first that this build
@@ -168,16 +203,38 @@ func (f *FSM) Refound(clusterID string) {
 	f.state.Refound(clusterID)
 }
 
+// SkipAhead raises the index, revisions and change stamps as a restore does, and returns the index
+// at which Raft's log must go on. Like Refound, it bypasses the log.
+func (f *FSM) SkipAhead(now time.Time) (logIndex uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.state.SkipAhead(now.UnixMilli())
+	f.storeApplied()
+	return f.state.LogIndex()
+}
+
 // Listen adds a listener to the change feed; it is told of the changes that are handed out
 // from now on.
 func (f *FSM) Listen(l feed.Listener) { f.feed.Listen(l) }
 
 // Applied is the index of the last entry applied, command or configuration. A read that
-// follows sees the state of that index or a later one.
+// follows sees the state of that index or a later one. Like every index in the state and in
+// results, it is Raft's index plus IndexOffset.
 func (f *FSM) Applied() uint64 { return f.applied.Load() }
 
 // WaitApplied blocks until index is applied. When ctx ends before, the error is an
 // ErrTimeout.
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	return f.waiters.Wait(ctx, index, f.applied.Load)
+}
+
+// IndexOffset is what restores have added to Raft's indexes. It never decreases.
+func (f *FSM) IndexOffset() uint64 { return f.offset.Load() }
+
+// LogApplied is Applied without the offset.
+func (f *FSM) LogApplied() uint64 { return f.logApplied.Load() }
+
+// WaitLogApplied is WaitApplied for an index of Raft's log.
+func (f *FSM) WaitLogApplied(ctx context.Context, logIndex uint64) error {
+	return f.logWaiters.Wait(ctx, logIndex, f.logApplied.Load)
 }

@@ -35,6 +35,7 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 			for range rapid.IntRange(0, 5).Draw(t, "commands") {
 				commands = append(commands, genEnvelope(t, genCommand(t, f, s), s))
 			}
+			commands = withRestoreSteps(t, f, s, commands)
 			if index, d := f.Digest(); index > 0 && rapid.Bool().Draw(t, "check") {
 				commands = append(commands, command.DigestCheck{At: index, Digest: d})
 			}
@@ -183,6 +184,7 @@ func TestObserveLeases_FollowsTheTable(t *testing.T) {
 		}
 		stop()
 		kept := len(late.leases)
+		early.resets, late.resets = 0, 0 // those of restores in the log
 		file := save(t, f)
 		load(t, f, file)
 		if early.resets != 1 || late.resets != 0 || len(late.leases) != kept {

@@ -3,11 +3,15 @@ package fsm
 import (
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/fsm/apply"
+	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // taken is a snapshot as Raft persists it, while Apply goes on.
@@ -62,29 +66,46 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	if err != nil {
 		return fmt.Errorf("restore snapshot: %w", err)
 	}
+	f.replace(read, texts, start, "restored a snapshot")
+	f.wake()
+	return nil
+}
+
+// switchState completes an entry that holds a RestoreSwitch. It loads the backup outside the lock, so
+// reads go on.
+func (f *FSM) switchState(e *command.Entry, results []command.Result) {
+	start := measure.Now()
+	if next, texts := apply.Switch(f.tx, e, results); next != nil {
+		f.replace(next, texts, start, "restore: applied")
+		return
+	}
 	f.mu.Lock()
-	f.state = read
-	f.tx.Restart(read, texts)
+	defer f.mu.Unlock()
+	f.storeApplied()
+}
+
+// replace goes on with another state, whose loading began at start, and logs message.
+func (f *FSM) replace(next *state.State, texts intern.Table, start time.Time, message string) {
+	f.mu.Lock()
+	f.state = next
+	f.tx.Restart(next, texts)
 	f.ring = ring{}
-	f.ring.add(read.Index, read.Sum)
+	f.ring.add(next.Index, next.Sum)
 	for _, o := range f.observers {
 		o.LeasesReset()
-		read.EachLease(o.LeaseGranted)
+		next.EachLease(o.LeaseGranted)
 	}
 	for _, o := range f.sessionObservers {
 		o.SessionsReset()
 	}
-	applied := f.state.Index
 	for _, l := range f.events {
-		l.EventsReset(applied)
+		l.EventsReset(next.Index)
 	}
-	f.applied.Store(applied)
+	f.storeApplied()
 	f.mu.Unlock()
-	f.waiters.Wake(applied)
 	f.feed.Replaced()
 	services, instances := f.Counts()
 	elapsed := measure.Now().Sub(start)
 	f.metrics.Restore.Observe(elapsed.Seconds())
-	f.log.Info("restored a snapshot", "index", applied, "services", services, "instances", instances, "took", elapsed)
-	return nil
+	f.log.Info(message, "index", f.Applied(), "services", services, "instances", instances, "took", elapsed)
 }

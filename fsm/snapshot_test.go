@@ -81,7 +81,7 @@ func richSessions(t testing.TB) *node {
 func TestRestore_Golden(t *testing.T) {
 	for name, n := range map[string]*node{
 		"snapshot-v1.bin": rich(t), "snapshot-v2.bin": richSessions(t), "snapshot-v3.bin": richTimeline(t),
-		"snapshot-v4.bin": richTokens(t), "snapshot-v5.bin": richClaims(t),
+		"snapshot-v4.bin": richTokens(t), "snapshot-v5.bin": richClaims(t), "snapshot-v6.bin": richRestore(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
@@ -113,6 +113,7 @@ func TestApply_LogOfBeforeSessions(t *testing.T) { replay(t, "log-v1.txt") }
 func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v4.txt")
 	replay(t, "log-v5.txt")
+	replay(t, "log-v6.txt")
 }
 
 func replay(t *testing.T, name string) {
@@ -121,12 +122,13 @@ func replay(t *testing.T, name string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := newFSM(t, Options{})
+	f, checked := newFSM(t, Options{}), false
 	for line := range strings.Lines(string(text)) {
 		var l raft.Log
 		if _, err := fmt.Sscanf(line, "%d %d %x", &l.Index, &l.Term, &l.Data); err == nil {
 			l.Type = raft.LogCommand
 			f.Apply(&l)
+			checked = false
 			continue
 		}
 		var index uint64
@@ -137,9 +139,11 @@ func replay(t *testing.T, name string) {
 		if _, d := f.Digest(); !bytes.Equal(d[:], want) {
 			t.Errorf("%s: digest %x, that of the version that wrote the log is %x", name, d, want)
 		}
-		return
+		checked = true
 	}
-	t.Fatal("the log has no end")
+	if !checked {
+		t.Fatal("the log has no end")
+	}
 }
 
 // A bad file is an error that says what is wrong, and the old state stays.

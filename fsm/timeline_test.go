@@ -180,7 +180,7 @@ func TestInspector_EventsByQuery(t *testing.T) {
 
 func TestRestore_ContradictoryTimeline(t *testing.T) {
 	c := drain(80, 0)
-	override, minute := codec.AppendOverride(nil, &c.Override), codec.AppendMinute(nil, &timeline.Minute{})
+	override := codec.AppendOverride(nil, &c.Override)
 	var events [][]byte
 	for seq := range uint64(timeline.PerService + 1) {
 		events = append(events, codec.AppendEvent(nil, &timeline.Event{Seq: seq + 1, Kind: timeline.Edited}))
@@ -190,7 +190,6 @@ func TestRestore_ContradictoryTimeline(t *testing.T) {
 		"must set":      {codec.AppendOverride(nil, &registry.Override{})},
 		"cannot follow": {events[1], events[0]},
 		"exceeds":       events,
-		"out of order":  {minute, minute},
 	} {
 		start := [][]byte{
 			codec.AppendGlobals(nil, codec.Globals{Level: Level}), codec.AppendSwitches(nil, registry.DefaultSwitches()),

@@ -35,13 +35,32 @@ type core struct {
 func (c *core) start(notify chan<- bool) (*raft.Raft, error) {
 	config := c.config()
 	config.NotifyCh = notify
-	r, err := raft.NewRaft(config, proposer.WithTerms(c.fsm, c.visible), c.store.Log, c.store.Stable, c.store.Snapshots, c.transportOnce())
+	log, snapshot, err := c.ends()
+	if err != nil {
+		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
+	}
+	c.transportOnce().Opened(log, snapshot)
+	r, err := raft.NewRaft(config, proposer.WithTerms(c.fsm, c.visible), c.store.Log, c.store.Stable, c.store.Snapshots, c.transport)
 	if err != nil {
 		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
 	}
 	c.transport.Watch(r)
 	c.local.Run(r)
 	return r, nil
+}
+
+// ends returns the last entry of the log and that of the newest snapshot; zero for none.
+func (c *core) ends() (log, snapshot transport.EntryID, err error) {
+	snapshots, err := c.store.Snapshots.List()
+	if err != nil || len(snapshots) == 0 {
+		return log, snapshot, err
+	}
+	var entry raft.Log
+	last, err := c.store.Log.LastIndex()
+	if err == nil && last > 0 {
+		err = c.store.Log.GetLog(last, &entry)
+	}
+	return transport.EntryID{Index: entry.Index, Term: entry.Term}, transport.EntryID{Index: snapshots[0].Index, Term: snapshots[0].Term}, err
 }
 
 // config translates the options. What is set here and not there is no matter of taste.
@@ -105,7 +124,7 @@ const (
 // restarts more often than Raft looks would otherwise never make one.
 func (c *core) snapshot(ctx context.Context) {
 	r := c.local.Raft()
-	if r == nil || c.fsm.Applied() <= c.store.Snapshots.LastIndex() {
+	if r == nil || logPositionOf(c.fsm).Applied() <= c.store.Snapshots.LastIndex() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, snapshotWait)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -21,7 +22,8 @@ type testFSM struct {
 	changed chan struct{}
 	state   testState
 	terms   []uint64
-	writing func() // runs while a snapshot is written
+	writing func()                        // runs while a snapshot is written
+	held    atomic.Pointer[chan struct{}] // holds up registrations until it is closed
 	removed atomic.Pointer[roster.Record]
 }
 
@@ -38,6 +40,9 @@ func newTestFSM() *testFSM {
 func (f *testFSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 func (f *testFSM) ApplyBatch(logs []*raft.Log) []any {
+	if held := f.held.Load(); held != nil && slices.ContainsFunc(logs, registers) {
+		<-*held
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	answers := make([]any, len(logs))
@@ -73,6 +78,11 @@ func (f *testFSM) apply(l *raft.Log) []command.Result {
 		}
 	}
 	return results
+}
+
+func registers(l *raft.Log) bool {
+	entry, _ := codec.DecodeEntry(l.Data)
+	return slices.ContainsFunc(entry.Commands, func(c command.Command) bool { return c.CommandKind() == command.KindRegister })
 }
 
 func nameOf(c command.Register) string {

@@ -42,12 +42,13 @@ import (
 
 // Node is one member. Its methods are safe for concurrent use.
 type Node struct {
-	opts   Options
-	fsm    FSM
-	log    hclog.Logger
-	m      *metrics
-	faults *faults
-	local  *member.Local
+	opts     Options
+	fsm      FSM
+	position logPosition
+	log      hclog.Logger
+	m        *metrics
+	faults   *faults
+	local    *member.Local
 
 	store      *store.Store
 	identity   *identity.Keeper
@@ -89,7 +90,7 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 	}
 	opts.fillIn()
 	n := &Node{
-		opts: opts, fsm: fsm, log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
+		opts: opts, fsm: fsm, position: logPositionOf(fsm), log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
 		faults: &faults{log: opts.Log, end: opts.Fatal, clustered: opts.clustered()},
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
@@ -206,11 +207,11 @@ func (n *Node) assembleWays() {
 	})
 	n.reader = readindex.New(readindex.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Term: n.proposer.Term, Leads: n.leadership.leads, Applied: n.fsm.Applied,
-		Timeout: o.WriteTimeout, CheckTimeout: o.ElectionTimeout, Metrics: o.Metrics,
+		Log: appliedLog{n.store.Log, n.position}, Timeout: o.WriteTimeout, CheckTimeout: o.ElectionTimeout, Metrics: o.Metrics,
 	})
 	n.router = proposer.NewRouter(n.proposer, n.forwarder, proposer.RouterOptions{
 		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
-		Full: n.disk.RefusesWrites, Visible: n.visible.Await,
+		Full: n.disk.RefusesWrites, Visible: n.visible.Await, IndexOffset: n.position.Offset,
 		Unchanged: o.Unchanged, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
 	})
 }

@@ -229,5 +229,5 @@ func (s *server) TermStream(stream peerpb.Peer_TermStreamServer) error {
 
 // Commits hears of commits from the leader, and answers how far this node has applied.
 func (s *server) Commits(stream grpc.BidiStreamingServer[peerpb.CommitNotice, peerpb.CommitAnswer]) error {
-	return visibility.Serve(stream, s.node.core.committed, s.node.fsm)
+	return visibility.Serve(stream, s.node.core.committed, s.node.position)
 }

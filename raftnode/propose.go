@@ -173,7 +173,20 @@ func (n *Node) QueryPeers(ctx context.Context, topic string, payload []byte) map
 	return answers
 }
 
-// Install replaces the state of all members by a snapshot of size bytes, which the FSM must be
+// HoldsLoneRestore reports whether this node is known to hold a snapshot from Install that the
+// majority did not take. It then acknowledges no entry, until a later Install reaches it.
+func (n *Node) HoldsLoneRestore() bool {
+	return n.local.Raft() != nil && n.core.transport.HoldsLoneRestore()
+}
+
+// MayHoldLoneRestore is HoldsLoneRestore, but also true until a leader has shown otherwise.
+func (n *Node) MayHoldLoneRestore() bool {
+	return n.local.Raft() != nil && n.core.transport.MayHoldLoneRestore()
+}
+
+// Install is the restore below command.LevelRestore. It is not one committed decision.
+//
+// It replaces the state of all members by a snapshot of size bytes, which the FSM must be
 // known to accept: Raft panics otherwise. index must lie far beyond the log. It blocks until a
 // majority holds the snapshot. Errors: registry.ErrNotLeader unless this node leads in term,
 // and nothing changed; registry.ErrUncertain when some members may hold it.

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/readindex"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // TestReadIndex_LeadershipOfALaterTermProvesNothing: a node that lost its leadership and
@@ -87,5 +90,46 @@ func TestPropose_SendersTermConfirmsTheLeader(t *testing.T) {
 	}
 	if answered(nil) {
 		t.Error("confirmed by nobody")
+	}
+}
+
+// A follower may apply an entry before the leader does, and show it to a linearizable read.
+func TestReadIndex_CoversWhatIsCommittedButNotAppliedOnTheLeader(t *testing.T) {
+	c := startCluster(t, 3, nil)
+	leader, follower := c.nodes[c.leader()], c.nodes[c.follower()]
+	release := make(chan struct{})
+	leader.fsm.held.Store(&release)
+	var write sync.WaitGroup
+	write.Go(func() { _, _ = leader.Propose(t.Context(), instance(1)) })
+	defer write.Wait()
+	eventually(t, wait.Patience, "the follower shows the write", func() error {
+		follower.fsm.mu.Lock()
+		defer follower.fsm.mu.Unlock()
+		if len(follower.fsm.state.Instances) == 0 {
+			return errors.New("not yet")
+		}
+		return nil
+	})
+	shown := follower.fsm.Applied()
+
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if index, err := leader.ReadIndex(ctx); err == nil && index < shown {
+		t.Errorf("read index %d after a follower has shown %d", index, shown)
+	}
+	close(release)
+	if index, err := leader.ReadIndex(t.Context()); err != nil || index < shown {
+		t.Errorf("read index %d, %v, want at least %d", index, err, shown)
+	}
+}
+
+// The state machine is never given a barrier or a no-op, so a read must not wait for one.
+func TestReadIndex_DoesNotWaitForRaftsOwnEntries(t *testing.T) {
+	n := startCluster(t, 1, nil).nodes[0]
+	if err := n.local.Raft().Barrier(0).Error(); err != nil {
+		t.Fatal(err)
+	}
+	if index, err := n.ReadIndex(t.Context()); err != nil || index > n.fsm.Applied() {
+		t.Errorf("read index %d, %v; applied is %d", index, err, n.fsm.Applied())
 	}
 }

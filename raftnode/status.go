@@ -22,7 +22,7 @@ type Status struct {
 	Leader string
 	Voter  bool
 	// LastIndex and CommitIndex are Raft's, Applied is the state machine's,
-	// SnapshotIndex that of the newest snapshot.
+	// SnapshotIndex that of the newest snapshot. All include the offset that restores have added.
 	LastIndex, CommitIndex, Applied, SnapshotIndex uint64
 	// LastContact is the time since a leader was heard, 0 on the leader.
 	LastContact time.Duration
@@ -41,7 +41,11 @@ func (n *Node) Status() Status {
 	}
 	if r := n.local.Raft(); r != nil {
 		s.State, s.Term = r.State().String(), r.CurrentTerm()
-		s.LastIndex, s.CommitIndex = r.LastIndex(), r.CommitIndex()
+		offset := n.position.Offset()
+		s.LastIndex, s.CommitIndex = r.LastIndex()+offset, r.CommitIndex()+offset
+		if s.SnapshotIndex > 0 {
+			s.SnapshotIndex += offset
+		}
 		if contact := r.LastContact(); !v.Self && !contact.IsZero() {
 			s.LastContact = time.Since(contact)
 		}

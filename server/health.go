@@ -42,7 +42,7 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 		auditTopic(n).Name:  auditTopic(n).Answer,
 
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
-		levelTopic:         n.opts.answerLevel,
+		levelTopic:         n.offerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return diagnoser(n).Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),

@@ -95,6 +95,16 @@ func (o Options) answerLevel(context.Context, []byte) ([]byte, error) {
 	return binary.AppendUvarint(nil, uint64(o.featureLevel())), nil
 }
 
+// offerLevel is answerLevel, but stays below command.LevelRestore while this node may hold a restore
+// alone: only a restore below that level repairs it.
+func (n *Node) offerLevel(ctx context.Context, question []byte) ([]byte, error) {
+	o := n.opts
+	if n.raft.MayHoldLoneRestore() {
+		o.MaxFeatureLevel = min(o.featureLevel(), command.LevelRestore-1)
+	}
+	return o.answerLevel(ctx, question)
+}
+
 // leadUpgrade raises the feature level and then has the member records written at once, so
 // that a new cluster's log is complete as early as possible.
 func leadUpgrade(ctx context.Context, term uint64, n *Node) {

@@ -69,7 +69,7 @@ func (f *File) checkManifest(size int64) error {
 	if have := size - f.offset - sha256.Size; have != f.Manifest.StateBytes {
 		return fmt.Errorf("the state has %d bytes, the manifest says %d", have, f.Manifest.StateBytes)
 	}
-	header, err := eachRecord(f.snapshot(), f.found.add)
+	header, err := eachRecord(f.Snapshot(), f.found.add)
 	if err != nil {
 		return err
 	}
@@ -79,14 +79,15 @@ func (f *File) checkManifest(size int64) error {
 	return nil
 }
 
-func (f *File) snapshot() io.Reader {
+// Snapshot reads the state of the backup, in the format of a snapshot file.
+func (f *File) Snapshot() io.Reader {
 	return io.NewSectionReader(f.from, f.offset, f.Manifest.StateBytes)
 }
 
 // Load builds the state in memory with every check that a node makes, and returns its
 // services. The error matches ErrDamaged.
 func (f *File) Load() (*registry.State, error) {
-	s, _, err := state.Read(f.snapshot())
+	s, _, err := state.Read(f.Snapshot())
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}

@@ -30,17 +30,18 @@ const (
 
 // Plan says how a backup continues the history of one cluster.
 type Plan struct {
-	// Index is the Raft index of the restored state and the revision of all its services.
+	// Index is the Raft index of the snapshot that Write makes, and the revision of all its services.
 	Index uint64
 	// Replaces is what the cluster holds now.
 	Replaces Contents
 	// KeepsAccounts is set when the cluster has accounts and the backup has none: without
-	// them nobody could log in after the restore.
+	// them nobody could log in after the restore. A caller may set it too.
 	KeepsAccounts bool
 
 	file    *File
 	globals codec.Globals
-	kept    []record // of the cluster, in order
+	// members and accounts are those of the cluster, in order.
+	members, accounts []record
 }
 
 // Plan rebases the backup onto the live state of a cluster, which keeps its id, members and
@@ -60,13 +61,12 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 	}
 	p := &Plan{Index: (index/indexJump+2)*indexJump + live.Header.Term*termJump, file: f}
 	var found survey
-	var accounts []record
 	err := eachCaptured(live, func(r record) error {
 		switch {
 		case r.kind == codec.RecordMember:
-			p.kept = append(p.kept, record{r.kind, bytes.Clone(r.bytes)})
+			p.members = append(p.members, record{r.kind, bytes.Clone(r.bytes)})
 		case isAccount(r.kind):
-			accounts = append(accounts, record{r.kind, bytes.Clone(r.bytes)})
+			p.accounts = append(p.accounts, record{r.kind, bytes.Clone(r.bytes)})
 		}
 		return found.add(r)
 	})
@@ -74,11 +74,9 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 		return nil, fmt.Errorf("read the present state: %w", err)
 	}
 	found.finish(live.Header)
-	if p.KeepsAccounts = found.authKey && !f.found.authKey; p.KeepsAccounts {
-		p.kept = append(accounts, p.kept...)
-		slices.SortStableFunc(p.kept, func(a, b record) int { return cmp.Compare(a.kind, b.kind) })
-	}
+	p.KeepsAccounts = found.authKey && !f.found.authKey
 	p.Replaces, p.globals = found.Contents, found.globals
+	p.globals.IndexOffset = 0 // Raft's own index jumps
 	p.globals.LastTime = max(p.globals.LastTime, now.UnixMilli())
 	p.globals.DeletedStamp = max(p.globals.LastTime, found.stamp, f.found.stamp) + StampLead.Milliseconds()
 	return p, nil
@@ -95,8 +93,12 @@ func (p *Plan) Write(to io.Writer) error {
 	if err != nil {
 		return err
 	}
-	kept := p.kept
-	_, err = eachRecord(p.file.snapshot(), func(r record) error {
+	kept := p.members
+	if p.KeepsAccounts {
+		kept = slices.Concat(p.accounts, p.members)
+		slices.SortStableFunc(kept, func(a, b record) int { return cmp.Compare(a.kind, b.kind) })
+	}
+	_, err = eachRecord(p.file.Snapshot(), func(r record) error {
 		for ; len(kept) > 0 && kept[0].kind < r.kind; kept = kept[1:] {
 			w.add(kept[0].bytes)
 		}
@@ -117,6 +119,12 @@ func (p *Plan) rebase(w *recordWriter, r record) error {
 	case !r.kind.Info().InBackup, p.KeepsAccounts && isAccount(r.kind):
 	case r.kind == codec.RecordGlobals:
 		w.add(codec.AppendGlobals(nil, p.globals))
+	case r.kind == codec.RecordMinute: // older versions cannot read a snapshot with minutes out of order
+		decoded, err := r.decode()
+		if err != nil || decoded.Minute.Start > p.globals.LastTime {
+			return err
+		}
+		w.add(r.bytes)
 	case r.kind == codec.RecordService:
 		decoded, err := r.decode()
 		if err != nil {

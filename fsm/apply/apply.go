@@ -62,6 +62,9 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindSessionCloseEpochs: on(instances.SessionCloseEpochs),
 	command.KindChallengeBatch:     on(instances.ChallengeBatch),
 	command.KindHeartbeatRenew:     on(instances.HeartbeatRenew),
+
+	command.KindRestoreChunk:  on(restoreChunk),
+	command.KindRestoreSwitch: on(restoreSwitch),
 }
 
 // on makes a row of a function for commands of type C.
@@ -74,6 +77,7 @@ func on[C command.Command](do func(*txn.Tx, C) command.Result) func(*txn.Tx, com
 func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Counts) []command.Result {
 	t.BeginEntry(index, term, e.Time)
 	instances.DropPastMarks(t)
+	dropAbandonedRestore(t)
 	results := make([]command.Result, len(e.Commands))
 	for i, c := range e.Commands {
 		opened := command.Open(c)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/table"
@@ -97,6 +98,8 @@ func (b *builder) record(text string) error {
 		return b.edit(r.Edit)
 	case codec.RecordChallenge:
 		return b.challenge(r.Challenge)
+	case codec.RecordStagedChunk:
+		return b.stagedChunk(*r.Chunk)
 	default:
 		return noPlaceFor(r.Kind)
 	}
@@ -130,10 +133,10 @@ func (b *builder) inOrder(k codec.RecordKind) error {
 
 func (b *builder) globals(g codec.Globals, text string) error {
 	h := b.header
-	if g.ClusterID != h.ClusterID || g.Level != h.Level || g.LastTime != h.Time {
+	if g.ClusterID != h.ClusterID || g.Level != h.Level || g.LastTime != h.Time || g.IndexOffset > h.Index {
 		return fmt.Errorf("values %+v contradict the header %+v", g, h)
 	}
-	g.ClusterID = b.texts.Get(g.ClusterID)
+	g.ClusterID, g.LastRestore = b.texts.Get(g.ClusterID), strings.Clone(g.LastRestore)
 	b.state.Globals = g
 	b.state.GlobalsHash = HashOf([]byte(text))
 	return nil

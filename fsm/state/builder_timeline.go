@@ -6,7 +6,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // timelineRecord takes an override, an event or a minute from a snapshot; text is its encoding.
@@ -15,7 +14,10 @@ func (b *builder) timelineRecord(r *codec.Record, text string) error {
 	case codec.RecordOverride:
 		return addOverride(b.state, b.texts.Override(*r.Override))
 	case codec.RecordMinute:
-		return addMinute(&b.state.Timeline, r.Minute)
+		// In any order and number: below command.LevelRestore, Apply appends behind the minutes of a
+		// backup from a clock that was ahead, and then drops none.
+		b.state.Timeline.Minutes = append(b.state.Timeline.Minutes, *r.Minute)
+		return nil
 	}
 	e, t := r.Event, &b.state.Timeline
 	if e.Seq <= t.LastSeq() || e.Kind == 0 || e.Time < 0 {
@@ -41,13 +43,5 @@ func addOverride(s *State, o *registry.Override) error {
 		return fmt.Errorf("override of %s is there twice or beyond the limit", o.Key)
 	}
 	s.Overrides.Put(o)
-	return nil
-}
-
-func addMinute(t *Timeline, m *timeline.Minute) error {
-	if n := len(t.Minutes); n >= timeline.Minutes || n > 0 && t.Minutes[n-1].Start >= m.Start {
-		return fmt.Errorf("minute %d is out of order or beyond the limit", m.Start)
-	}
-	t.Minutes = append(t.Minutes, *m)
 	return nil
 }

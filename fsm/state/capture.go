@@ -32,6 +32,7 @@ type Capture struct {
 	sessions   []*registry.Session
 	covered    table.Covered
 	closed     []table.Mark[SessionMark]
+	staged     Staged
 	digest     registry.Digest
 }
 
@@ -57,6 +58,7 @@ func (s *State) Capture() *Capture {
 		minutes:    slices.Clone(s.Timeline.Minutes),
 		covered:    s.Covered.Copy(),
 		closed:     s.Closed.Copies(),
+		staged:     s.Staged,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -99,6 +101,9 @@ func (s *Capture) Write(to io.Writer) error {
 	}
 	writeTokens(w, s.accounts)
 	s.writeClaims(w)
+	for _, c := range s.staged {
+		w.Record(codec.AppendStagedChunk(w.Scratch(), c))
+	}
 	return w.Finish(s.digest)
 }
 
@@ -142,8 +147,14 @@ func (s *Capture) writeTimeline(w *snapshot.Writer) {
 	}
 }
 
+// recordSink takes records; *snapshot.Writer is one.
+type recordSink interface {
+	Scratch() []byte
+	Record([]byte)
+}
+
 // writeAccounts writes the records of the accounts, in their own order.
-func writeAccounts(w *snapshot.Writer, a *account.Accounts) {
+func writeAccounts(w recordSink, a *account.Accounts) {
 	for _, u := range a.Users {
 		w.Record(codec.AppendUser(w.Scratch(), u))
 	}
@@ -159,7 +170,7 @@ func writeAccounts(w *snapshot.Writer, a *account.Accounts) {
 }
 
 // writeTokens writes API tokens by name, then log-outs by user.
-func writeTokens(w *snapshot.Writer, a *account.Accounts) {
+func writeTokens(w recordSink, a *account.Accounts) {
 	for _, t := range a.Tokens {
 		w.Record(codec.AppendAPIToken(w.Scratch(), t))
 	}

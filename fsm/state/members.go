@@ -21,10 +21,9 @@ func (s *State) SetMembers(next roster.Roster) {
 // Refound makes the state that of a new cluster: it has another id and no members.
 func (s *State) Refound(clusterID string) {
 	s.SetMembers(nil)
-	s.Sum.Sub(s.GlobalsHash)
-	s.Globals.ClusterID = clusterID
-	s.GlobalsHash = HashOf(codec.AppendGlobals(nil, s.Globals))
-	s.Sum.Add(s.GlobalsHash)
+	globals := s.Globals
+	globals.ClusterID = clusterID
+	s.setGlobals(globals)
 }
 
 // member takes a member's record from a snapshot.

@@ -31,6 +31,7 @@ type State struct {
 	Sessions   table.Sessions
 	Covered    table.Covered
 	Closed     table.Marks[SessionMark]
+	Staged     Staged
 	Globals    codec.Globals
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.
@@ -38,7 +39,8 @@ type State struct {
 	// Sum is the sum of the hashes of all records, GlobalsHash the part of the globals.
 	Sum         Sum
 	GlobalsHash Sum
-	// Index and Term are those of the last entry applied, of whatever type.
+	// Index and Term are those of the last entry applied, of whatever type. Index includes
+	// Globals.IndexOffset.
 	Index uint64
 	Term  uint64
 }

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
@@ -101,6 +102,8 @@ func (l *Timeline) endEntry() {
 	if last := len(minutes) - 1; last >= 0 && minutes[last].Start == current.Start {
 		current, minutes = minutes[last], minutes[:last]
 		t.DropRecord(codec.AppendMinute(t.Scratch(), &current))
+	} else if t.State.Globals.Level >= command.LevelRestore {
+		minutes = l.dropFrom(minutes, current.Start)
 	}
 	for len(minutes) > 0 && minutes[0].Start <= current.Start-timeline.Minutes*timeline.MinuteMs {
 		t.DropRecord(codec.AppendMinute(t.Scratch(), &minutes[0]))
@@ -112,4 +115,14 @@ func (l *Timeline) endEntry() {
 	clear(l.counts[:])
 	t.AddRecord(codec.AppendMinute(t.Scratch(), &current))
 	t.State.Timeline.Minutes = append(minutes, current)
+}
+
+// dropFrom drops the minutes from start on. Only a backup from a clock that was ahead brings them.
+func (l *Timeline) dropFrom(minutes []timeline.Minute, start int64) []timeline.Minute {
+	return slices.DeleteFunc(minutes, func(m timeline.Minute) bool {
+		if m.Start >= start {
+			l.tx.DropRecord(codec.AppendMinute(l.tx.Scratch(), &m))
+		}
+		return m.Start >= start
+	})
 }

@@ -38,7 +38,16 @@ type Tx struct {
 	Kind command.Kind
 	seq  uint32
 
+	// Switch is the restore that the current entry has accepted, if any.
+	Switch *Switch
+
 	buf []byte
+}
+
+// Switch is a restore that takes effect at the end of its entry.
+type Switch struct {
+	command.RestoreSwitch
+	Backup state.Staged
 }
 
 // New makes a Tx that works on s.

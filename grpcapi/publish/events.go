@@ -22,6 +22,8 @@ const (
 	eventReset eventKind = iota
 	eventClosed
 	eventLost
+	// eventOvertaken: the state was replaced while a command of the session was on its way.
+	eventOvertaken
 )
 
 // maxEvents bounds the events that wait; what is over it becomes a reset.
@@ -37,7 +39,10 @@ func (m *Manager) SessionLost(id string, key registry.InstanceKey) {
 }
 
 // SessionsReset is told by the state that all of it was replaced. It does not block.
-func (m *Manager) SessionsReset() { m.tell(event{kind: eventReset}) }
+func (m *Manager) SessionsReset() {
+	m.resets.Add(1)
+	m.tell(event{kind: eventReset})
+}
 
 func (m *Manager) tell(e event) {
 	m.eventMu.Lock()
@@ -103,6 +108,8 @@ func (m *Manager) heard(e event) {
 		m.opts.Closed(e.id)
 	case e.kind == eventLost:
 		s.forget(e.key)
+	case e.kind == eventOvertaken && s.diverged():
+		m.opts.Closed(e.id)
 	}
 }
 

@@ -26,6 +26,8 @@ type Manager struct {
 	open map[string]*session
 	gone map[string]*ended
 
+	resets atomic.Uint64 // how often all state was replaced
+
 	eventMu sync.Mutex
 	events  []event
 	eventCh chan struct{} // holds one

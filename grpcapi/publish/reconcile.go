@@ -19,8 +19,12 @@ func (s *session) reconcile() {
 		if !more {
 			return
 		}
-		err := s.propose(w, change, version)
-		if !s.settle(w, change, version, err) {
+		resets := s.m.resets.Load()
+		again := s.settle(w, change, version, s.propose(w, change, version))
+		if s.m.resets.Load() != resets {
+			s.m.tell(event{kind: eventOvertaken, id: s.info.ID})
+		}
+		if !again {
 			pause = s.m.opts.RetryFirst
 			continue
 		}

@@ -109,3 +109,33 @@ func TestRepeat_OnALaggingNodeIsNotLost(t *testing.T) {
 	r.committed = nil
 	r.publish(1)
 }
+
+// restoring is a replica whose state is replaced between the entry of a command and its result.
+type restoring struct{ *replica }
+
+func (r restoring) Propose(ctx context.Context, c command.Command) (command.Result, error) {
+	result, err := r.replica.Propose(ctx, c)
+	r.committed, r.applied = nil, nil
+	r.manager.SessionsReset()
+	r.handleEvents()
+	return result, err
+}
+
+func (r *replica) handleEvents() {
+	for _, e := range r.manager.events {
+		r.manager.heard(e)
+	}
+	r.manager.events = nil
+}
+
+func TestReset_WhileACommandIsOnItsWayEndsTheConnection(t *testing.T) {
+	r := newReplica(t)
+	var closed []string
+	r.manager.opts.Writer, r.manager.opts.Closed = restoring{r}, func(id string) { closed = append(closed, id) }
+	err := r.manager.Publish(t.Context(), "c1", orders, specs(1))
+	r.manager.reconcilers.Wait()
+	r.handleEvents()
+	if err != nil || len(closed) != 1 {
+		t.Errorf("the client was told %v, its instance is gone, and the connections %v were ended", err, closed)
+	}
+}

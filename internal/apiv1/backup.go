@@ -26,8 +26,27 @@ type BackupContents struct {
 
 // RestoreResult describes a restore.
 type RestoreResult struct {
-	Index        uint64         `json:"index" doc:"Where the log of the cluster goes on."`
-	Restored     BackupManifest `json:"restored"`
-	Replaced     BackupContents `json:"replaced"`
-	KeptAccounts bool           `json:"keptAccounts" doc:"The backup had no accounts, so the cluster kept its own."`
+	Index        uint64           `json:"index" doc:"An index at which the cluster holds the backup."`
+	Restored     BackupManifest   `json:"restored"`
+	Replaced     BackupContents   `json:"replaced"`
+	KeptAccounts bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: on request, or because the backup had none."`
+	Revived      *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`
+}
+
+// RestoreOptions say what a restore may replace.
+type RestoreOptions struct {
+	// AllowForeign replaces the services of a cluster by those of another.
+	AllowForeign bool
+	// KeepAccounts keeps the cluster's users, permissions, tokens and revocations.
+	KeepAccounts bool
+}
+
+// RevivedAccounts lists the credentials and rights that work after a restore and did not before.
+type RevivedAccounts struct {
+	Users       []string `json:"users,omitempty" doc:"Users that the cluster did not have."`
+	Passwords   []string `json:"passwords,omitempty" doc:"Users whose former password and login tokens work again."`
+	Logins      []string `json:"logins,omitempty" doc:"Users whose logged-out tokens work again."`
+	Tokens      []string `json:"tokens,omitempty" doc:"API tokens and access keys, by name."`
+	Roles       []string `json:"roles,omitempty"`
+	Permissions []string `json:"permissions,omitempty"`
 }

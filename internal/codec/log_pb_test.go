@@ -149,6 +149,8 @@ type Command struct {
 	//	*Command_TokenCreate
 	//	*Command_TokenRevoke
 	//	*Command_Logout
+	//	*Command_RestoreChunk
+	//	*Command_RestoreSwitch
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -590,6 +592,24 @@ func (x *Command) GetLogout() *Logout {
 	return nil
 }
 
+func (x *Command) GetRestoreChunk() *RestoreChunk {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_RestoreChunk); ok {
+			return x.RestoreChunk
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRestoreSwitch() *RestoreSwitch {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_RestoreSwitch); ok {
+			return x.RestoreSwitch
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -762,6 +782,14 @@ type Command_Logout struct {
 	Logout *Logout `protobuf:"bytes,45,opt,name=logout,proto3,oneof"`
 }
 
+type Command_RestoreChunk struct {
+	RestoreChunk *RestoreChunk `protobuf:"bytes,46,opt,name=restore_chunk,json=restoreChunk,proto3,oneof"`
+}
+
+type Command_RestoreSwitch struct {
+	RestoreSwitch *RestoreSwitch `protobuf:"bytes,47,opt,name=restore_switch,json=restoreSwitch,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -845,6 +873,10 @@ func (*Command_TokenCreate) isCommand_Kind() {}
 func (*Command_TokenRevoke) isCommand_Kind() {}
 
 func (*Command_Logout) isCommand_Kind() {}
+
+func (*Command_RestoreChunk) isCommand_Kind() {}
+
+func (*Command_RestoreSwitch) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4275,6 +4307,126 @@ func (x *Logout) GetUser() string {
 	return ""
 }
 
+type RestoreChunk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	Data          []byte                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RestoreChunk) Reset() {
+	*x = RestoreChunk{}
+	mi := &file_log_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RestoreChunk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RestoreChunk) ProtoMessage() {}
+
+func (x *RestoreChunk) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RestoreChunk.ProtoReflect.Descriptor instead.
+func (*RestoreChunk) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *RestoreChunk) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *RestoreChunk) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *RestoreChunk) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+type RestoreSwitch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Size          uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
+	KeepAccounts  bool                   `protobuf:"varint,3,opt,name=keep_accounts,json=keepAccounts,proto3" json:"keep_accounts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RestoreSwitch) Reset() {
+	*x = RestoreSwitch{}
+	mi := &file_log_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RestoreSwitch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RestoreSwitch) ProtoMessage() {}
+
+func (x *RestoreSwitch) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RestoreSwitch.ProtoReflect.Descriptor instead.
+func (*RestoreSwitch) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *RestoreSwitch) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *RestoreSwitch) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *RestoreSwitch) GetKeepAccounts() bool {
+	if x != nil {
+		return x.KeepAccounts
+	}
+	return false
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -4285,7 +4437,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xc3\x16\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xd2\x17\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -4343,7 +4495,9 @@ const file_log_proto_rawDesc = "" +
 	"\x0fheartbeat_renew\x18* \x01(\v2\x1f.rollcall.log.v1.HeartbeatRenewH\x00R\x0eheartbeatRenew\x12>\n" +
 	"\ftoken_create\x18+ \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\vtokenCreate\x12:\n" +
 	"\ftoken_revoke\x18, \x01(\v2\x15.rollcall.log.v1.TextH\x00R\vtokenRevoke\x121\n" +
-	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logoutB\x06\n" +
+	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logout\x12D\n" +
+	"\rrestore_chunk\x18. \x01(\v2\x1d.rollcall.log.v1.RestoreChunkH\x00R\frestoreChunk\x12G\n" +
+	"\x0erestore_switch\x18/ \x01(\v2\x1e.rollcall.log.v1.RestoreSwitchH\x00R\rrestoreSwitchB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -4633,7 +4787,15 @@ const file_log_proto_rawDesc = "" +
 	"\x06Logout\x12\x1b\n" +
 	"\texpires_s\x18\x01 \x01(\x03R\bexpiresS\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04userb\x06proto3"
+	"\x04user\x18\x03 \x01(\tR\x04user\"J\n" +
+	"\fRestoreChunk\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\"X\n" +
+	"\rRestoreSwitch\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04size\x18\x02 \x01(\x04R\x04size\x12#\n" +
+	"\rkeep_accounts\x18\x03 \x01(\bR\fkeepAccountsb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -4647,7 +4809,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 54)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -4701,6 +4863,8 @@ var file_log_proto_goTypes = []any{
 	(*SessionCloseEpochs)(nil), // 49: rollcall.log.v1.SessionCloseEpochs
 	(*APIToken)(nil),           // 50: rollcall.log.v1.APIToken
 	(*Logout)(nil),             // 51: rollcall.log.v1.Logout
+	(*RestoreChunk)(nil),       // 52: rollcall.log.v1.RestoreChunk
+	(*RestoreSwitch)(nil),      // 53: rollcall.log.v1.RestoreSwitch
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -4746,35 +4910,37 @@ var file_log_proto_depIdxs = []int32{
 	50, // 40: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
 	13, // 41: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
 	51, // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
-	3,  // 43: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 44: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 45: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 46: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 47: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 48: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 49: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 50: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 51: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 52: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 53: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 54: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 55: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 56: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 57: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 58: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 59: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 60: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 61: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 62: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 63: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 64: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 65: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 66: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	67, // [67:67] is the sub-list for method output_type
-	67, // [67:67] is the sub-list for method input_type
-	67, // [67:67] is the sub-list for extension type_name
-	67, // [67:67] is the sub-list for extension extendee
-	0,  // [0:67] is the sub-list for field type_name
+	52, // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
+	53, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
+	3,  // 45: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 46: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 47: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 48: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 49: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 50: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 51: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 52: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 53: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 54: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 55: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 56: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 57: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 58: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 59: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 60: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 61: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 62: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 63: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 64: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 65: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 66: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 67: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 68: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	69, // [69:69] is the sub-list for method output_type
+	69, // [69:69] is the sub-list for method input_type
+	69, // [69:69] is the sub-list for extension type_name
+	69, // [69:69] is the sub-list for extension extendee
+	0,  // [0:69] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -4825,6 +4991,8 @@ func file_log_proto_init() {
 		(*Command_TokenCreate)(nil),
 		(*Command_TokenRevoke)(nil),
 		(*Command_Logout)(nil),
+		(*Command_RestoreChunk)(nil),
+		(*Command_RestoreSwitch)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -4834,7 +5002,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   52,
+			NumMessages:   54,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -49,6 +49,8 @@ const (
 	// What lies over the claims on instances.
 	RecordEdit      RecordKind = 24
 	RecordChallenge RecordKind = 25
+	// RecordStagedChunk is a part of a backup that is being restored.
+	RecordStagedChunk RecordKind = 26
 )
 
 // Globals are the single values of the replicated state.
@@ -61,6 +63,10 @@ type Globals struct {
 	LastTime int64
 	// DeletedStamp is the highest change stamp of a deleted service.
 	DeletedStamp int64
+	// IndexOffset is what restores have added to Raft's indexes: the state and its clients know an
+	// entry by the sum. LastRestore is the id of the restore that set it.
+	IndexOffset uint64
+	LastRestore string
 }
 
 // Record is one record of the state: the fields that belong to Kind are set.
@@ -101,6 +107,7 @@ type Record struct {
 	Mark      SessionMark
 	Edit      *registry.InstanceEdit
 	Challenge registry.Challenge
+	Chunk     *StagedChunk
 }
 
 // AppendGlobals appends a globals record to b.
@@ -112,6 +119,8 @@ func AppendGlobals(b []byte, g Globals) []byte {
 	e.Uint(3, g.TermStart)
 	e.Int(4, g.LastTime)
 	e.Int(5, g.DeletedStamp)
+	e.Uint(6, g.IndexOffset)
+	e.Str(7, g.LastRestore)
 	e.End(mark)
 	return e.Buf
 }
@@ -237,6 +246,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 	case RecordGlobals:
 		r.Globals = Globals{ClusterID: d.Str(1), Level: d.Uint32(2), TermStart: d.Uint64(3)}
 		r.Globals.LastTime, r.Globals.DeletedStamp = d.Int(4), d.Int(5)
+		r.Globals.IndexOffset, r.Globals.LastRestore = d.Uint64(6), d.Str(7)
 	case RecordSwitches:
 		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:
@@ -273,6 +283,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Edit = readEdit(d)
 	case RecordChallenge:
 		r.Challenge = readChallenge(d)
+	case RecordStagedChunk:
+		r.Chunk = readStagedChunk(d)
 	default:
 		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
 	}

@@ -52,6 +52,7 @@ var recordKinds = [...]RecordInfo{
 	RecordLogouts:     {"log-outs", command.LevelTokens, DomainAccounts, true},
 	RecordEdit:        {"edit", command.LevelClaims, DomainNaming, true},
 	RecordChallenge:   {"challenge", command.LevelClaims, DomainNaming, true},
+	RecordStagedChunk: {"staged chunk", command.LevelRestore, DomainCluster, false},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -143,12 +144,19 @@ var records = map[string]struct {
 		codec.AppendChallenge(nil, registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}),
 		codec.Record{Kind: codec.RecordChallenge, Challenge: registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}},
 	},
+	"staged chunk": {codec.AppendStagedChunk(nil, sampleChunk), codec.Record{Kind: codec.RecordStagedChunk, Chunk: &sampleChunk}},
+	"globals after a restore": {
+		codec.AppendGlobals(nil, codec.Globals{Level: 6, IndexOffset: 1 << 47, LastRestore: "r1"}),
+		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 6, IndexOffset: 1 << 47, LastRestore: "r1"}},
+	},
 	"auth key": {codec.AppendAuthKey(nil, "k"), codec.Record{Kind: codec.RecordAuthKey, AuthKey: "k"}},
 	"tombstone": {
 		codec.AppendTombstone(nil, sampleKey, 77),
 		codec.Record{Kind: codec.RecordTombstone, Tombstone: sampleKey, Until: 77},
 	},
 }
+
+var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1", Offset: 7, Data: "\xff\x00"}, Time: 9}
 
 func TestRecord_RoundTripAndGeneratedCode(t *testing.T) {
 	for name, tc := range records {

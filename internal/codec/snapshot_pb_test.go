@@ -179,6 +179,7 @@ type Record struct {
 	//	*Record_Logouts
 	//	*Record_Edit
 	//	*Record_Challenge
+	//	*Record_StagedChunk
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -428,6 +429,15 @@ func (x *Record) GetChallenge() *Challenge {
 	return nil
 }
 
+func (x *Record) GetStagedChunk() *StagedChunk {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_StagedChunk); ok {
+			return x.StagedChunk
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -524,6 +534,10 @@ type Record_Challenge struct {
 	Challenge *Challenge `protobuf:"bytes,25,opt,name=challenge,proto3,oneof"`
 }
 
+type Record_StagedChunk struct {
+	StagedChunk *StagedChunk `protobuf:"bytes,26,opt,name=staged_chunk,json=stagedChunk,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -570,13 +584,18 @@ func (*Record_Edit) isRecord_Kind() {}
 
 func (*Record_Challenge) isRecord_Kind() {}
 
+func (*Record_StagedChunk) isRecord_Kind() {}
+
 type Globals struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	ClusterId     string                 `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
-	Level         uint32                 `protobuf:"varint,2,opt,name=level,proto3" json:"level,omitempty"`
-	TermStart     uint64                 `protobuf:"varint,3,opt,name=term_start,json=termStart,proto3" json:"term_start,omitempty"`
-	LastTimeMs    int64                  `protobuf:"varint,4,opt,name=last_time_ms,json=lastTimeMs,proto3" json:"last_time_ms,omitempty"`
-	DeletedStamp  int64                  `protobuf:"varint,5,opt,name=deleted_stamp,json=deletedStamp,proto3" json:"deleted_stamp,omitempty"`
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	ClusterId    string                 `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
+	Level        uint32                 `protobuf:"varint,2,opt,name=level,proto3" json:"level,omitempty"`
+	TermStart    uint64                 `protobuf:"varint,3,opt,name=term_start,json=termStart,proto3" json:"term_start,omitempty"`
+	LastTimeMs   int64                  `protobuf:"varint,4,opt,name=last_time_ms,json=lastTimeMs,proto3" json:"last_time_ms,omitempty"`
+	DeletedStamp int64                  `protobuf:"varint,5,opt,name=deleted_stamp,json=deletedStamp,proto3" json:"deleted_stamp,omitempty"`
+	// From feature level 6 on.
+	IndexOffset   uint64 `protobuf:"varint,6,opt,name=index_offset,json=indexOffset,proto3" json:"index_offset,omitempty"`
+	LastRestore   string `protobuf:"bytes,7,opt,name=last_restore,json=lastRestore,proto3" json:"last_restore,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -644,6 +663,20 @@ func (x *Globals) GetDeletedStamp() int64 {
 		return x.DeletedStamp
 	}
 	return 0
+}
+
+func (x *Globals) GetIndexOffset() uint64 {
+	if x != nil {
+		return x.IndexOffset
+	}
+	return 0
+}
+
+func (x *Globals) GetLastRestore() string {
+	if x != nil {
+		return x.LastRestore
+	}
+	return ""
 }
 
 type Service struct {
@@ -2096,6 +2129,74 @@ func (x *Challenge) GetWithdrawn() bool {
 	return false
 }
 
+type StagedChunk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	Data          []byte                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	TimeMs        int64                  `protobuf:"varint,4,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StagedChunk) Reset() {
+	*x = StagedChunk{}
+	mi := &file_snapshot_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StagedChunk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StagedChunk) ProtoMessage() {}
+
+func (x *StagedChunk) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StagedChunk.ProtoReflect.Descriptor instead.
+func (*StagedChunk) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *StagedChunk) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *StagedChunk) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *StagedChunk) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *StagedChunk) GetTimeMs() int64 {
+	if x != nil {
+		return x.TimeMs
+	}
+	return 0
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -2110,8 +2211,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xee\n" +
-	"\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xb6\v\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -2138,8 +2238,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\tapi_token\x18\x16 \x01(\v2\x19.rollcall.log.v1.APITokenH\x00R\bapiToken\x129\n" +
 	"\alogouts\x18\x17 \x01(\v2\x1d.rollcall.snapshot.v1.LogoutsH\x00R\alogouts\x120\n" +
 	"\x04edit\x18\x18 \x01(\v2\x1a.rollcall.snapshot.v1.EditH\x00R\x04edit\x12?\n" +
-	"\tchallenge\x18\x19 \x01(\v2\x1f.rollcall.snapshot.v1.ChallengeH\x00R\tchallengeB\x06\n" +
-	"\x04kind\"\xa4\x01\n" +
+	"\tchallenge\x18\x19 \x01(\v2\x1f.rollcall.snapshot.v1.ChallengeH\x00R\tchallenge\x12F\n" +
+	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunkB\x06\n" +
+	"\x04kind\"\xea\x01\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -2148,7 +2249,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"term_start\x18\x03 \x01(\x04R\ttermStart\x12 \n" +
 	"\flast_time_ms\x18\x04 \x01(\x03R\n" +
 	"lastTimeMs\x12#\n" +
-	"\rdeleted_stamp\x18\x05 \x01(\x03R\fdeletedStamp\"\xbb\x03\n" +
+	"\rdeleted_stamp\x18\x05 \x01(\x03R\fdeletedStamp\x12!\n" +
+	"\findex_offset\x18\x06 \x01(\x04R\vindexOffset\x12!\n" +
+	"\flast_restore\x18\a \x01(\tR\vlastRestore\"\xbb\x03\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
@@ -2300,7 +2403,12 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x04port\x18\x05 \x01(\rR\x04port\x12\x18\n" +
 	"\asession\x18\x06 \x01(\tR\asession\x12\x14\n" +
 	"\x05index\x18\a \x01(\x04R\x05index\x12\x1c\n" +
-	"\twithdrawn\x18\b \x01(\bR\twithdrawnb\x06proto3"
+	"\twithdrawn\x18\b \x01(\bR\twithdrawn\"b\n" +
+	"\vStagedChunk\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\x12\x17\n" +
+	"\atime_ms\x18\x04 \x01(\x03R\x06timeMsb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -2314,7 +2422,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),       // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),      // 1: rollcall.snapshot.v1.Trailer
@@ -2334,61 +2442,63 @@ var file_snapshot_proto_goTypes = []any{
 	(*Login)(nil),        // 15: rollcall.snapshot.v1.Login
 	(*Edit)(nil),         // 16: rollcall.snapshot.v1.Edit
 	(*Challenge)(nil),    // 17: rollcall.snapshot.v1.Challenge
-	(*MetadataSet)(nil),  // 18: rollcall.log.v1.MetadataSet
-	(*Text)(nil),         // 19: rollcall.log.v1.Text
-	(*Namespace)(nil),    // 20: rollcall.log.v1.Namespace
-	(*User)(nil),         // 21: rollcall.log.v1.User
-	(*RoleBinding)(nil),  // 22: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),   // 23: rollcall.log.v1.Permission
-	(*Override)(nil),     // 24: rollcall.log.v1.Override
-	(*MemberRecord)(nil), // 25: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),     // 26: rollcall.log.v1.APIToken
-	(*Pair)(nil),         // 27: rollcall.log.v1.Pair
-	(*Cluster)(nil),      // 28: rollcall.log.v1.Cluster
-	(*Spec)(nil),         // 29: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),     // 30: rollcall.log.v1.LeaseRef
-	(*Address)(nil),      // 31: rollcall.log.v1.Address
+	(*StagedChunk)(nil),  // 18: rollcall.snapshot.v1.StagedChunk
+	(*MetadataSet)(nil),  // 19: rollcall.log.v1.MetadataSet
+	(*Text)(nil),         // 20: rollcall.log.v1.Text
+	(*Namespace)(nil),    // 21: rollcall.log.v1.Namespace
+	(*User)(nil),         // 22: rollcall.log.v1.User
+	(*RoleBinding)(nil),  // 23: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),   // 24: rollcall.log.v1.Permission
+	(*Override)(nil),     // 25: rollcall.log.v1.Override
+	(*MemberRecord)(nil), // 26: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),     // 27: rollcall.log.v1.APIToken
+	(*Pair)(nil),         // 28: rollcall.log.v1.Pair
+	(*Cluster)(nil),      // 29: rollcall.log.v1.Cluster
+	(*Spec)(nil),         // 30: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),     // 31: rollcall.log.v1.LeaseRef
+	(*Address)(nil),      // 32: rollcall.log.v1.Address
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	18, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	19, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	20, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	19, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	20, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	21, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	21, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	22, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	23, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	19, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	22, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	23, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	24, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	20, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	24, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	25, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	25, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	26, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	26, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	27, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
 	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
-	27, // 23: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	28, // 24: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	29, // 25: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	30, // 26: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	31, // 27: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 28: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	29, // 29: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 30: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	19, // 31: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	27, // 32: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 33: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	34, // [34:34] is the sub-list for method output_type
-	34, // [34:34] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
+	28, // 24: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	29, // 25: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	30, // 26: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	31, // 27: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	32, // 28: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 29: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	30, // 30: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 31: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	20, // 32: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	28, // 33: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	28, // 34: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	35, // [35:35] is the sub-list for method output_type
+	35, // [35:35] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -2421,6 +2531,7 @@ func file_snapshot_proto_init() {
 		(*Record_Logouts)(nil),
 		(*Record_Edit)(nil),
 		(*Record_Challenge)(nil),
+		(*Record_StagedChunk)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
@@ -2429,7 +2540,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   18,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

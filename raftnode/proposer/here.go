@@ -36,7 +36,7 @@ func (r *Router) ProposeHere(ctx context.Context, commands []Pending, sender *pe
 	applied := r.opts.Tracer.Now()
 	last := uint64(0)
 	for i := range outcomes {
-		last = max(last, outcomes[i].Result.Index)
+		last = max(last, outcomes[i].LogIndex())
 	}
 	r.opts.Visible(ctx, last)
 	if r.opts.Tracer != nil {
@@ -103,13 +103,16 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender
 	if first < 0 || !r.opts.Confirmed(sender) && r.verify(ctx, commands) != nil {
 		return 0
 	}
-	count := 0
+	count, offset := 0, uint64(0)
+	if r.opts.IndexOffset != nil {
+		offset = r.opts.IndexOffset()
+	}
 	logged := make(map[registry.InstanceKey]bool) // by earlier commands of the batch, which are not Busy yet
 	for i := range commands {
 		key, _ := command.KeyOf(commands[i].Cmd)
 		if i >= first && !logged[key] {
 			if result, same := r.unchanged(commands[i].Cmd); same && result.Index != 0 {
-				outcomes[i].Result = result
+				outcomes[i].Result, outcomes[i].Offset = result, offset
 				count++
 				continue
 			}

@@ -138,7 +138,11 @@ func (p *Proposer) settle(items []*Item, future raft.ApplyFuture, err error) {
 		p.finish(items, registry.ErrUncertain.Because("the state machine gave no result"))
 		return
 	}
-	p.queue.Finish(items, func(i int) peermsg.Outcome { return peermsg.Outcome{Result: applied.Results[i], Term: applied.Term} })
+	logIndex := future.Index()
+	p.queue.Finish(items, func(i int) peermsg.Outcome {
+		result := applied.Results[i]
+		return peermsg.Outcome{Result: result, Term: applied.Term, Offset: result.Index - min(result.Index, logIndex)}
+	})
 }
 
 func (p *Proposer) finish(items []*Item, fault *registry.Error) {

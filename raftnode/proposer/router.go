@@ -21,7 +21,7 @@ type State interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// RouterOptions make a Router. All but Unchanged and Tracer are needed.
+// RouterOptions make a Router. All but IndexOffset, Unchanged and Tracer are needed.
 type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
@@ -32,8 +32,10 @@ type RouterOptions struct {
 	Confirmed func(sender *peerpb.TermResponse) bool
 	// Full tells whether clients' writes are refused for want of disk space.
 	Full func() bool
-	// Visible waits until all members in contact have applied an index, or for a moment.
+	// Visible waits until all members in contact have applied an index of Raft's log, or for a moment.
 	Visible func(ctx context.Context, index uint64)
+	// IndexOffset is what restores have added to Raft's indexes in State.
+	IndexOffset func() uint64
 	// Unchanged answers a registration that would change nothing; see ProposeHere.
 	Unchanged func(command.Register) (command.Result, bool)
 	// WriteTimeout bounds a write whose context has no earlier deadline.

@@ -27,6 +27,8 @@ type Options struct {
 	Term, Leads func() uint64
 	// Applied is the index of the last entry that the state machine has applied.
 	Applied func() uint64
+	// Log tells which committed entries that is still short of.
+	Log Log
 	// Timeout bounds ReadIndex, CheckTimeout one leadership check.
 	Timeout, CheckTimeout time.Duration
 	Metrics               prometheus.Registerer
@@ -116,15 +118,14 @@ func (r *Reader) ReadIndex(ctx context.Context) (uint64, error) {
 	}
 }
 
-// Here is ReadIndex on the leader: its own applied index, once the first
-// command of its term is applied, and a leadership check after that. Raft's commit
-// index would not do: it may name an entry that the state machine is never shown.
+// Here is ReadIndex on the leader: its own applied index, once that covers all that was
+// committed at the call, and a leadership check.
 func (r *Reader) Here(ctx context.Context) (uint64, error) {
 	term := r.opts.Leads()
 	if term == 0 {
 		return 0, registry.ErrNotLeader
 	}
-	index := r.opts.Applied()
+	committed := r.lastCommitted()
 	verified, err := r.verifier.do(ctx)
 	if err != nil {
 		return 0, asWait(err)
@@ -132,7 +133,12 @@ func (r *Reader) Here(ctx context.Context) (uint64, error) {
 	if verified != term {
 		return 0, registry.ErrNotLeader
 	}
-	return index, nil
+	if committed > 0 {
+		if err := r.opts.Log.WaitApplied(ctx, committed); err != nil {
+			return 0, registry.ErrTimeout
+		}
+	}
+	return r.opts.Applied(), nil
 }
 
 // askLeader asks the leader, run by remote.

@@ -29,11 +29,17 @@ type FSM interface {
 	Refound(clusterID string)
 }
 
+// skipper is an FSM that can move its indexes and change stamps above those that clients of the lost
+// cluster have seen. It returns the index at which the log goes on.
+type skipper interface {
+	SkipAhead(now time.Time) (logIndex uint64)
+}
+
 // Report says what a recovery found and did.
 type Report struct {
 	Time time.Time `json:"time"`
 	Node string    `json:"node"`
-	// Term and Index are those of the node's last log entry. Among several survivors the one
+	// Term and Index are those of the node's last log entry, as clients know it. Among several survivors the one
 	// with the highest term, then the highest index, loses the least.
 	Term  uint64 `json:"term"`
 	Index uint64 `json:"index"`
@@ -67,14 +73,20 @@ func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
 		return report, err
 	}
 	report, self, err := inspect(s, id)
-	if err != nil || dryRun {
+	if err != nil {
+		return report, err
+	}
+	if dryRun {
+		err = replay(s, state, report.Index)
+		report.Index += offsetOf(state)
 		return report, err
 	}
 	id.Cluster = identity.NewCluster()
 	report.NewCluster = id.Cluster
-	if err := rewrite(s, refounded{state, id.Cluster}, self); err != nil {
+	if err := rewrite(s, &refounded{FSM: state, cluster: id.Cluster, now: report.Time}, self); err != nil {
 		return report, fmt.Errorf("recover %s: %w", dir, err)
 	}
+	report.Index += offsetOf(state)
 	if err := identity.Save(dir, id); err != nil {
 		return report, err
 	}
@@ -123,23 +135,41 @@ func endOfLog(s *store.Store) (end raft.SnapshotMeta, err error) {
 	return end, err
 }
 
-func rewrite(s *store.Store, state raft.FSM, self raft.Server) error {
+func rewrite(s *store.Store, state *refounded, self raft.Server) error {
 	config := raft.DefaultConfig()
 	config.LocalID, config.Logger = self.ID, hclog.NewNullLogger()
 	_, encoder := raft.NewInmemTransport(self.Address) // only encodes the address
 	alone := raft.Configuration{Servers: []raft.Server{self}}
-	return raft.RecoverCluster(config, state, s.Log, s.Stable, s.Snapshots, encoder, alone)
+	return raft.RecoverCluster(config, state, s.Log, s.Stable, skippedSnapshots{s.Snapshots, state}, encoder, alone)
 }
 
-// refounded changes the cluster id between the last entry and the snapshot.
+// refounded changes the cluster id and skips ahead between the last entry and the snapshot.
 type refounded struct {
 	FSM
-	cluster string
+	cluster  string
+	now      time.Time
+	logIndex uint64 // set by Snapshot
 }
 
-func (r refounded) Snapshot() (raft.FSMSnapshot, error) {
+func (r *refounded) Snapshot() (raft.FSMSnapshot, error) {
 	r.Refound(r.cluster)
+	if s, can := r.FSM.(skipper); can {
+		r.logIndex = s.SkipAhead(r.now)
+	}
 	return r.FSM.Snapshot()
+}
+
+// skippedSnapshots stores the snapshot at the index that the state has skipped to. No other member
+// shares the log, so Raft's own index can jump, which works at every feature level.
+type skippedSnapshots struct {
+	raft.SnapshotStore
+	state *refounded
+}
+
+func (s skippedSnapshots) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64,
+	trans raft.Transport,
+) (raft.SnapshotSink, error) {
+	return s.SnapshotStore.Create(version, max(index, s.state.logIndex), term, members, membersIndex, trans)
 }
 
 func appendLog(dir string, report Report) error {

@@ -31,8 +31,8 @@ const (
 // ErrDiskStalled holds back Raft's calls while a store call hangs.
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
-// Transport is Raft's network transport with seven changes; for the last four see pipeline,
-// commitNotifier, answerStaleSnapshot and unreachable.
+// Transport is Raft's network transport with eight changes; for the last five see pipeline,
+// commitNotifier, answerStaleSnapshot, unreachable and loneRestore.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -53,6 +53,7 @@ type Transport struct {
 	snapshots *raft.NetworkTransport // sends them, with more patience
 
 	unreachable unreachable
+	lone        loneRestore
 }
 
 // Options make a Transport. All are needed.
@@ -70,10 +71,15 @@ type Options struct {
 func New(c raft.NetworkTransportConfig, opts Options) *Transport {
 	c.MsgpackUseNewTimeFormat = true
 	t := &Transport{NetworkTransport: raft.NewNetworkTransportWithConfig(&c), opts: opts}
-	t.notifier = newCommitNotifier(t.NetworkTransport.Consumer(), t.answerStaleSnapshot, t.emptyAppend)
+	t.notifier = newCommitNotifier(t.NetworkTransport.Consumer(), t.intercept, t.emptyAppend)
 	c.Stream, c.Timeout = newDialOnly(c.Stream), SnapshotTimeout
 	t.snapshots = raft.NewNetworkTransportWithConfig(&c)
 	return t
+}
+
+// intercept reports whether it has responded to a call in place of Raft.
+func (t *Transport) intercept(rpc raft.RPC) bool {
+	return t.answerStaleSnapshot(rpc) || t.refuseForLoneRestore(rpc)
 }
 
 // Committed lets this node's Raft know that an entry is committed, as soon as the entry
@@ -144,7 +150,7 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 
 // RequestVote asks for a vote.
 func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	if err := t.checkStall(); err != nil {
+	if err := t.checkCandidate(args.LastLogTerm, args.LastLogIndex); err != nil {
 		return err
 	}
 	return t.NetworkTransport.RequestVote(id, target, args, resp)
@@ -152,7 +158,7 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 
 // RequestPreVote asks whether a vote would be given.
 func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if err := t.checkStall(); err != nil {
+	if err := t.checkCandidate(args.LastLogTerm, args.LastLogIndex); err != nil {
 		return err
 	}
 	return t.NetworkTransport.RequestPreVote(id, target, args, resp)

@@ -46,8 +46,8 @@ type NoOp struct{}
 
 // Result is what Apply made of one command. It is the same on every node.
 type Result struct {
-	// Index is the Raft index of the command's entry. Of a re-registration answered
-	// without an entry it is the applied index at which it was decided.
+	// Index is the Raft index of the command's entry plus the offset that restores have added. Of a
+	// re-registration answered without an entry it is the applied index at which it was decided.
 	Index uint64
 	// Err is the typed refusal, nil on success. A refused command left state unchanged.
 	Err *registry.Error

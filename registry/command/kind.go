@@ -54,8 +54,11 @@ const (
 	KindTokenRevoke Kind = 44
 	KindLogout      Kind = 45
 
+	KindRestoreChunk  Kind = 46
+	KindRestoreSwitch Kind = 47
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 46
+	KindEnd Kind = 48
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -77,11 +80,16 @@ const LevelMirrors = 4
 // clients choose, IPv6 addresses in brackets and the announced kind of a service.
 const LevelClaims = 5
 
+// LevelRestore is the feature level from which a restore passes through the log.
+const LevelRestore = 6
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
-	case k == KindChallengeBatch || k == KindHeartbeatRenew || k > KindLogout:
+	case k > KindLogout:
+		return LevelRestore
+	case k == KindChallengeBatch || k == KindHeartbeatRenew:
 		return LevelClaims
 	case k > KindMembersSet:
 		return LevelTokens

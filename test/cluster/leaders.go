@@ -1,5 +1,7 @@
 package cluster
 
+import "time"
+
 // Leader waits for a running node that says it leads.
 func (c *Cluster) Leader() *Member {
 	c.t.Helper()
@@ -62,3 +64,6 @@ func (c *Cluster) Others(but *Member) []*Member {
 	}
 	return rest
 }
+
+// ElectionTimeout is that of the members.
+func (c *Cluster) ElectionTimeout() time.Duration { return c.election }

@@ -32,6 +32,11 @@ type Service interface {
 	Restore(ctx context.Context, from io.Reader, allowForeign bool) (apiv1.RestoreResult, error)
 }
 
+// keeper is a Service that can keep the cluster's accounts.
+type keeper interface {
+	RestoreWith(ctx context.Context, from io.Reader, o apiv1.RestoreOptions) (apiv1.RestoreResult, error)
+}
+
 // Endpoints returns the routes.
 func Endpoints(s Service) []rest.Endpoint {
 	h := handlers{s, make(chan struct{}, maxTransfers)}
@@ -86,6 +91,7 @@ func (h handlers) manifest(c *rest.Call, _ *struct{}) (m apiv1.BackupManifest, e
 
 type restoreInput struct {
 	AllowForeign bool `query:"allowForeign" doc:"Replace the services of this cluster by those of another."`
+	KeepAccounts bool `query:"keepAccounts" doc:"Keep the users, permissions, tokens and revocations of this cluster."`
 }
 
 func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreResult, err error) {
@@ -93,12 +99,22 @@ func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreR
 		return result, rest.Errorf(apiv1.CodeMediaType, "send the backup with Content-Type: %s", mediaType)
 	}
 	err = h.transfer(c, func() error {
-		result, err = h.service.Restore(c.Context, c.Request.Gin.Request.Body, in.AllowForeign)
+		result, err = h.restoreWith(c.Context, c.Request.Gin.Request.Body, apiv1.RestoreOptions(*in))
 		return err
 	})
 	c.Audit("backup.restore", "cluster", result.Replaced, result.Restored, err)
-	if errors.Is(err, registry.ErrUnsupported) { // as a 503 it would be uploaded again and again
+	if errors.Is(err, registry.ErrUnsupported) || errors.Is(err, registry.ErrGuardFailed) { // as a 503 it would be uploaded again and again
 		err = rest.Errorf(apiv1.CodeConflict, "%v", err)
 	}
 	return result, err
+}
+
+func (h handlers) restoreWith(ctx context.Context, from io.Reader, o apiv1.RestoreOptions) (apiv1.RestoreResult, error) {
+	if k, can := h.service.(keeper); can {
+		return k.RestoreWith(ctx, from, o)
+	}
+	if o.KeepAccounts {
+		return apiv1.RestoreResult{}, registry.ErrUnsupported.Because("this node cannot keep the accounts")
+	}
+	return h.service.Restore(ctx, from, o.AllowForeign)
 }

@@ -69,6 +69,9 @@ var bodies = [command.KindEnd]Body{
 	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
 	command.KindChallengeBatch:     row("challenge_batch", 1, writeChallengeBatch, readChallengeBatch),
 	command.KindHeartbeatRenew:     row("heartbeat_renew", 1, writeHeartbeatRenew, readHeartbeatRenew),
+
+	command.KindRestoreChunk:  row("restore_chunk", 1, writeRestoreChunk, readRestoreChunk),
+	command.KindRestoreSwitch: row("restore_switch", 1, writeRestoreSwitch, readRestoreSwitch),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

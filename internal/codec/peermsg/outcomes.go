@@ -19,7 +19,12 @@ type Outcome struct {
 	// Term is that of the entry that held the command, 0 when there was none. An answer
 	// carries it for the last of its entries only.
 	Term uint64
+	// Offset is what restores have added to Raft's index in Result.Index. Answers do not carry it.
+	Offset uint64
 }
+
+// LogIndex is the index by which Raft knows the entry of the result.
+func (o *Outcome) LogIndex() uint64 { return o.Result.Index - o.Offset }
 
 // EncodeOutcomes writes outcomes into an answer. What is a plain success costs a few
 // bytes and no message of its own.
@@ -33,8 +38,8 @@ func EncodeOutcomes(outcomes []Outcome) *peerpb.ProposeResponse {
 			continue
 		}
 		m.Index[i] = o.Result.Index
-		if o.Term != 0 && o.Result.Index > m.Last.GetIndex() {
-			m.Last = &peerpb.Entry{Index: o.Result.Index, Term: o.Term}
+		if o.Term != 0 && o.LogIndex() > m.Last.GetIndex() {
+			m.Last = &peerpb.Entry{Index: o.LogIndex(), Term: o.Term}
 		}
 		if o.Result.Changed {
 			m.Changed = append(m.Changed, at)

@@ -167,6 +167,19 @@ func (d *Decoder) Str(num protowire.Number) string {
 	return s
 }
 
+// Bytes is Str for bytes that need not be UTF-8.
+func (d *Decoder) Bytes(num protowire.Number) string {
+	if !d.Has(num, protowire.BytesType) {
+		return ""
+	}
+	n := d.length(num)
+	if n == 0 {
+		d.Fail("bytes", uint64(num), "default value spelled out")
+	}
+	d.pos += n
+	return d.s[d.pos-n : d.pos]
+}
+
 // Begin enters a message field when it comes next. finish needs the returned end.
 func (d *Decoder) Begin(num protowire.Number) (outer int, found bool) {
 	if !d.Has(num, protowire.BytesType) {

@@ -66,6 +66,14 @@ func (e *Encoder) Str(num protowire.Number, s string) {
 	e.Buf = append(appendHead(e.Buf, num, protowire.BytesType, uint64(len(s))), s...)
 }
 
+// Bytes writes bytes that need not be UTF-8, unless there are none.
+func (e *Encoder) Bytes(num protowire.Number, s string) {
+	if s != "" {
+		e.Tag(num, protowire.BytesType)
+		e.Buf = protowire.AppendString(e.Buf, s)
+	}
+}
+
 // Begin opens a message field and returns the mark that end needs. One byte is kept
 // for the length: most messages here are shorter than 128 bytes.
 func (e *Encoder) Begin(num protowire.Number) int {

@@ -23,6 +23,7 @@ import (
 
 func TestRestore_ThroughAFollowerReachesEveryNodeAndLasts(t *testing.T) {
 	onEachLogStore(t, restoreAndUndo)
+	t.Run("through the log", func(t *testing.T) { restoreAndUndo(t, start(t, 3, nil)) })
 }
 
 func restoreAndUndo(t *testing.T, r *rig) {

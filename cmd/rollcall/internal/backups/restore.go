@@ -21,8 +21,8 @@ import (
 )
 
 type restorer struct {
-	allowForeign     bool
-	undoFile, reason string
+	allowForeign, keepAccounts bool
+	undoFile, reason           string
 }
 
 func restoreCommand() *cobra.Command {
@@ -30,7 +30,9 @@ func restoreCommand() *cobra.Command {
 	cmd := cli.Remote(&cobra.Command{
 		Use: "restore FILE", Short: "Replace everything in the cluster by a backup",
 		Long: `Replace all services, instances, overrides, settings and accounts by those of a backup.
-The cluster keeps its id and members, and every lease starts afresh.
+The cluster keeps its id and members, and every lease starts afresh. Accounts, passwords and tokens
+that were removed or changed since the backup work again, and are listed afterwards;
+--keep-accounts keeps the present ones instead.
 
 The command verifies the file, shows what it replaces, asks, and saves the present state to
 an undo file before it changes anything.`,
@@ -39,6 +41,7 @@ an undo file before it changes anything.`,
 	cli.AddYes(cmd)
 	f := cmd.Flags()
 	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services")
+	f.BoolVar(&r.keepAccounts, "keep-accounts", false, "keep the cluster's users, permissions, tokens and revocations")
 	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state (default: before-restore-TIME.rcbak)")
 	f.StringVar(&r.reason, "reason", "", "why, for the audit log")
 	return cmd
@@ -60,9 +63,13 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *os.F
 		apiv1.RestoreResult
 		UndoFile string `json:"undoFile"`
 	}{UndoFile: undo}
+	query := api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "reason", r.reason)
+	if r.keepAccounts { // only then: older nodes refuse the parameter
+		query.Set("keepAccounts", "true")
+	}
 	err := s.API.Do(ctx, api.Request{
 		Method: http.MethodPost, Path: api.Path("backup", "restore"), Timeout: transferTimeout,
-		Query: api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "reason", r.reason),
+		Query: query,
 		Upload: func() (io.ReadCloser, error) {
 			return io.NopCloser(withProgress(s, "restoring", io.NewSectionReader(file, 0, b.Bytes), b.Bytes)), nil
 		},
@@ -70,10 +77,16 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *os.F
 	if err != nil {
 		return err
 	}
-	if result.KeptAccounts {
+	switch {
+	case r.keepAccounts:
+		s.Note("the cluster kept its accounts, tokens and revocations")
+	case result.KeptAccounts:
 		s.Note("accounts were off where the backup was taken, so the cluster kept its own")
-	} else if b.Users > 0 {
+	case b.Users > 0:
 		s.Note("the accounts and passwords are now those of the backup: you may have to log in again")
+	}
+	if result.Revived != nil {
+		fmt.Fprintln(s.Cmd.ErrOrStderr(), revivals(result.Revived))
 	}
 	return s.Done(result, "restored %s: %s", b.File, b.summary())
 }
@@ -87,6 +100,9 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
 		return err
 	}
+	if now.Users > 0 && b.Users > 0 && !r.keepAccounts {
+		s.Note("accounts are replaced too, which undoes revocations since the backup; --keep-accounts avoids that")
+	}
 	return s.Confirm("Replace everything in the cluster by the backup?")
 }
 
@@ -99,5 +115,22 @@ func comparison(now, backup archive.Manifest) string {
 		t.Row("instances", now.Instances, backup.Instances)
 		t.Row("users", now.Users, backup.Users)
 		t.Row("digest", now.Digest, backup.Digest)
+	}))
+}
+
+func revivals(r *apiv1.RevivedAccounts) string {
+	return strings.TrimSpace(output.Render(func(t *output.Text) {
+		t.Line("The restore brought these back. Revoke what must not work:")
+		rows := func(what string, names []string) {
+			for _, name := range names {
+				t.Row(what, name)
+			}
+		}
+		rows("user", r.Users)
+		rows("old password and logins of", r.Passwords)
+		rows("logged-out logins of", r.Logins)
+		rows("token", r.Tokens)
+		rows("role", r.Roles)
+		rows("permission", r.Permissions)
 	}))
 }

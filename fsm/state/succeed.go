@@ -1,0 +1,99 @@
+package state
+
+import (
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// Clients remember the indexes and change stamps of a history that a restore or a recovery has cut
+// off, and ignore lower ones. These numbers say how far the new history starts ahead. They are
+// rules of Apply.
+const (
+	// indexJump is the least distance from any index that is known.
+	indexJump = 1_000_000_000
+	// indexesPerMs turns the time into an index, to get above histories that are not known, such as
+	// that of another cluster restored from the same file. No log grows as fast.
+	indexesPerMs = 100
+	// maxTimeIndex keeps indexes exact in JSON numbers, however wrong a clock is.
+	maxTimeIndex = 1 << 51
+	// stampLeadMs allows for clocks that were ahead.
+	stampLeadMs = 2 * 60 * 1000
+)
+
+// LogIndex is the position of the last applied entry in Raft's log.
+func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
+
+// Succeed turns the state of a backup into the successor of live, at the same entry of the log. It
+// takes over the cluster's id, members, feature level and time, and with keepAccounts its accounts.
+func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
+	s.Unstage()
+	s.SetMembers(live.Members)
+	if keepAccounts {
+		s.Sum.Sub(sumOfAccounts(s.Accounts))
+		s.Sum.Add(sumOfAccounts(live.Accounts))
+		s.Accounts = live.Accounts
+	}
+	globals := live.Globals
+	globals.DeletedStamp = max(live.highestStamp(), s.Globals.DeletedStamp)
+	s.Globals, s.Index, s.Term = globals, max(s.Index, live.Index), live.Term
+	s.SkipAhead(globals.LastTime)
+
+	globals = s.Globals
+	globals.IndexOffset, globals.LastRestore = s.Index-live.LogIndex(), restoreID
+	s.setGlobals(globals)
+}
+
+// SkipAhead raises the index, and the revision and change stamp of every service, above all that
+// clients can have seen by nowMs. The caller makes the log or the index offset follow.
+func (s *State) SkipAhead(nowMs int64) {
+	byTime := uint64(min(max(nowMs, 0), maxTimeIndex/indexesPerMs)) * indexesPerMs
+	s.Index = max(s.Index+indexJump, byTime)
+	globals := s.Globals
+	globals.DeletedStamp = max(nowMs, s.highestStamp()) + stampLeadMs
+	s.setGlobals(globals)
+
+	var record []byte
+	for _, namespace := range s.Reg.Namespaces() {
+		for _, svc := range s.Reg.Services(namespace) {
+			record = codec.AppendService(record[:0], svc)
+			s.Sum.Sub(HashOf(record))
+			raised := *svc
+			raised.Revision, raised.Stamp = s.Index, globals.DeletedStamp
+			record = codec.AppendService(record[:0], &raised)
+			s.Sum.Add(HashOf(record))
+			s.Publish(&raised)
+		}
+	}
+}
+
+func (s *State) highestStamp() int64 {
+	stamp := s.Globals.DeletedStamp
+	for _, namespace := range s.Reg.Namespaces() {
+		for _, svc := range s.Reg.Services(namespace) {
+			stamp = max(stamp, svc.Stamp)
+		}
+	}
+	return stamp
+}
+
+// setGlobals replaces the globals and updates the digest.
+func (s *State) setGlobals(g codec.Globals) {
+	s.Sum.Sub(s.GlobalsHash)
+	s.Globals, s.GlobalsHash = g, HashOf(codec.AppendGlobals(nil, g))
+	s.Sum.Add(s.GlobalsHash)
+}
+
+// sumOfAccounts is the part of the digest that comes from the accounts.
+func sumOfAccounts(a *account.Accounts) Sum {
+	var sum summer
+	writeAccounts(&sum, a)
+	writeTokens(&sum, a)
+	return sum.Sum
+}
+
+// summer is a recordSink that keeps only the digest.
+type summer struct{ Sum }
+
+func (*summer) Scratch() []byte { return nil }
+
+func (s *summer) Record(r []byte) { s.Add(HashOf(r)) }

@@ -30,7 +30,7 @@ var allowed = map[string][]string{
 	"internal/readyonce":            {"registry"},
 	"internal/clock":                {},
 	"fsm":                           {"registry", "internal/codec", "raft", "fsm/apply", "fsm/feed", "fsm/intern", "fsm/measure", "fsm/snapshot", "fsm/state", "fsm/table", "fsm/txn"},
-	"fsm/apply":                     {"registry", "internal/codec", "fsm/apply/instances", "fsm/measure", "fsm/state", "fsm/table", "fsm/txn"},
+	"fsm/apply":                     {"registry", "internal/codec", "fsm/apply/instances", "fsm/intern", "fsm/measure", "fsm/state", "fsm/table", "fsm/txn"},
 	"fsm/apply/instances":           {"registry", "internal/codec", "fsm/state", "fsm/table", "fsm/txn"},
 	"fsm/txn":                       {"registry", "internal/codec", "fsm/intern", "fsm/state", "fsm/table"},
 	"server/overrides":              {"registry"},

@@ -13,6 +13,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -79,4 +81,27 @@ func TestBar_DrawsEachPercentOnce(t *testing.T) {
 	if out.String() != want {
 		t.Errorf("drew %q", out.String())
 	}
+}
+
+func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
+	m := cluster.Start(t, 1, nil).Members()[0]
+	s := clitest.New(t, commands)
+	t.Setenv("ROLLCALL_ADDR", m.HTTP)
+	t.Setenv("ROLLCALL_TIMEOUT", "1m")
+	commit := func(c command.Command) {
+		if _, err := m.Node.Raft().Propose(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	hash := "$2a$04$" + strings.Repeat("a", 53)
+	commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: account.User{Name: "admin", Hash: hash}})
+	commit(command.UserCreate{User: account.User{Name: "mallory", Hash: hash}})
+	s.Must("backup save $DIR/a")
+	commit(command.UserDelete{Name: "mallory"})
+
+	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/1 --keep-accounts", 0, "the cluster kept its accounts")
+	if _, found := m.Node.State().Accounts().User("mallory"); found {
+		t.Error("a deleted user is back")
+	}
+	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/2", 0, "user  mallory")
 }

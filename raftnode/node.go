@@ -179,7 +179,7 @@ func (n *Node) assemble() (err error) {
 	n.transfer = maintenance.NewTransfer(n.local, max(2*o.ElectionTimeout, 5*time.Second), n.faults.stuck)
 	n.readiness = readiness.New(readiness.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,
-		Members: n.fsm.Members, Removed: n.bootstrap.Removed, Second: n.identity.Second, Entry: n.bootstrap,
+		Members: n.fsm.Members, Removed: n.bootstrap.Removed, LoneRestore: n.HoldsLoneRestore, Second: n.identity.Second, Entry: n.bootstrap,
 		ElectionTimeout: o.ElectionTimeout, Stopping: n.stopping.Load, Stalled: n.leadership.stalled,
 	})
 	n.disk = maintenance.NewDiskSpace(maintenance.DiskOptions{

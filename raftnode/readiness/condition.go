@@ -3,6 +3,7 @@ package readiness
 import (
 	"fmt"
 
+	"github.com/rollcall-io/rollcall/raftnode/transport"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
@@ -12,7 +13,7 @@ func (t *Tracker) Condition() roster.Condition {
 	switch {
 	case t.opts.Removed():
 		return roster.Expelled
-	case t.opts.Second() != nil, t.astray.Load():
+	case t.opts.Second() != nil, t.opts.LoneRestore():
 		return roster.LeftBehind
 	case !t.progress.caught.Load():
 		return roster.Starting
@@ -74,8 +75,8 @@ func (t *Tracker) whyBehind() string {
 	switch second := t.opts.Second(); {
 	case second != nil:
 		return second.Error()
-	case t.astray.Load():
-		return "node holds a restore that the others lack: restore again, or wipe this node"
+	case t.opts.LoneRestore():
+		return transport.ErrLoneRestore.Error()
 	case t.opts.Stalled():
 		return storeHangs
 	case t.opts.Observer.Load().ID == "":

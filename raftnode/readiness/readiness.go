@@ -5,7 +5,6 @@ package readiness
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/peerpb"
@@ -22,9 +21,6 @@ const (
 	// maxLag is how far behind a known leader a node may be and still serve.
 	maxLag  = 10 * time.Second
 	lagUnit = time.Millisecond
-	// maxLead is how many entries a node may be ahead of its leader. Only the index jump of a
-	// restore that the majority never installed puts it further.
-	maxLead = 100_000_000
 )
 
 // Entry says what keeps a node out of its cluster.
@@ -49,6 +45,8 @@ type Options struct {
 	Removed func() bool
 	// Second, if set, returns an error once this node is known to be of a second cluster.
 	Second func() error
+	// LoneRestore, if set, reports whether this node holds a restore that the cluster did not take.
+	LoneRestore func() bool
 	// ElectionTimeout is Raft's; 0 stands for one of at most a second.
 	ElectionTimeout time.Duration
 	// Entry explains a node that is starting. Without it, Reached says how many of the Expect nodes
@@ -63,14 +61,15 @@ type Tracker struct {
 	opts     Options
 	started  time.Time
 	progress progress
-	// astray is set while this node is more than maxLead ahead of the leader.
-	astray atomic.Bool
 }
 
 // New makes a tracker.
 func New(opts Options) *Tracker {
 	if opts.Second == nil {
 		opts.Second = func() error { return nil }
+	}
+	if opts.LoneRestore == nil {
+		opts.LoneRestore = func() bool { return false }
 	}
 	if opts.Entry == nil {
 		opts.Entry = countedEntry{opts.Reached, opts.Expect}
@@ -89,7 +88,6 @@ func (t *Tracker) Run(ctx context.Context) {
 		v := t.opts.Observer.Load()
 		if v.Self {
 			t.progress.lead(now)
-			t.astray.Store(false)
 		} else if v.ID != "" {
 			t.poll(ctx, v.Address)
 		}
@@ -140,13 +138,10 @@ func (t *Tracker) poll(ctx context.Context, address string) {
 	if err != nil {
 		return
 	}
-	asked, applied := time.Now(), t.opts.Applied()
+	asked := time.Now()
 	self := &peerpb.Member{Id: t.opts.Local.Node, Incarnation: t.opts.Local.Incarnation, Address: t.opts.Local.Address}
 	if resp, err := client.Progress(ctx, &peerpb.ProgressRequest{From: self}); err == nil {
 		t.progress.word(resp, asked)
-		if resp.Leads {
-			t.astray.Store(applied > resp.Applied+maxLead)
-		}
 	}
 }
 

@@ -10,6 +10,12 @@ test:
 ci:
 	.ci/run
 
+# Each fuzzer for longer than the two seconds of CI.
+.PHONY: fuzz
+FUZZ_TIME ?= 30s
+fuzz:
+	ROLLCALL_FUZZ_TIME=$(FUZZ_TIME) .ci/run fuzz
+
 up down status:
 	scripts/cluster.sh $@
 

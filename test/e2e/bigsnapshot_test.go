@@ -149,6 +149,7 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 		t.Fatal(err)
 	}
 	var writes times
+	began := time.Now()
 	writers := writeOn(t, c, &writes)
 	largest := 0
 	watcher := background(t, 1, func(int, int) {
@@ -166,7 +167,7 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	watcher()
 	row.Rounds = 1
 	row.Wrote(len(writes.all), checkAcked(t, c, acked), 0)
-	report(t, c, row, &beats.times, &writes, n, largest, first)
+	report(t, c, row, &beats.times, &writes, n, largest, first, began)
 	row.FalseEvictions = beats.falseFlips(t, c)
 }
 
@@ -191,7 +192,7 @@ func background(t *testing.T, clients int, once func(client, round int)) (stop f
 func mostMemory(instances int) int { return 256<<20 + instances*4<<10 }
 
 // report judges what was seen and notes it in the row.
-func report(t *testing.T, c *nodes.Cluster, row *figures.Row, beats, writes *times, instances, largest int, first float64) {
+func report(t *testing.T, c *nodes.Cluster, row *figures.Row, beats, writes *times, instances, largest int, first float64, began time.Time) {
 	t.Helper()
 	b99, bMost := beats.p99()
 	w99, wMost := writes.p99()
@@ -203,8 +204,8 @@ func report(t *testing.T, c *nodes.Cluster, row *figures.Row, beats, writes *tim
 	if err != nil || last <= first {
 		t.Errorf("newest snapshot %v, at the start %v, %v: none was taken meanwhile", last, first, err)
 	}
-	if b99 > c.Limit(time.Second) || w99 > c.Limit(time.Second) {
-		t.Errorf("99 of 100 beats within %s, of writes within %s, want a second", b99, w99)
+	if limit := c.LimitSince(began, time.Second); max(b99, w99) > limit {
+		t.Errorf("99 of 100 beats within %s, of writes within %s, want a second (limit %s)", b99, w99, limit)
 	}
 	if most := mostMemory(instances); largest > most {
 		t.Errorf("a node took %d MiB, want %d at most", largest>>20, most>>20)

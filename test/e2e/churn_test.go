@@ -40,7 +40,7 @@ func TestLeaderRestartedEveryFourSeconds_TheDeadLeaveAndTheLivingStay(t *testing
 		pass(50 * time.Millisecond)
 	}
 	nobodyDied(t, lives)
-	if limit := 30 * time.Second; gone == 0 || gone > c.Limit(limit) {
+	if limit := 30 * time.Second; gone == 0 || c.Exceeds(start, gone, limit) {
 		t.Errorf("the silent left after %s while the leader was restarted %d times, want %s at most", gone, restarts, limit)
 	}
 	t.Logf("the silent left after %s; %d restarts", gone, restarts)

@@ -59,7 +59,7 @@ func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 		back = writers.SentAfter(filled)
 		return !back.IsZero()
 	})
-	if outage := back.Sub(filled); outage > c.Limit(10*time.Second) {
+	if outage := back.Sub(filled); c.Exceeds(filled, outage, 10*time.Second) {
 		t.Errorf("writes were back after %s, want 10 s at most", outage)
 	} else {
 		t.Logf("outage %s", outage)
@@ -95,7 +95,7 @@ func TestFollowersDiskFull_CostsTheClusterNothing(t *testing.T) {
 	full.FillDisk()
 	pass(5 * time.Second)
 	gap := writers.LongestGap()
-	if gap > c.Limit(2*time.Second) { // less than any election takes
+	if c.Exceeds(writers.LongestGapBegan(), gap, 2*time.Second) { // less than any election takes
 		t.Errorf("no write for %s while a follower's disk is full, want 2 s at most", gap)
 	}
 	if now := c.Leader(); now != leader {

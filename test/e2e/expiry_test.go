@@ -142,7 +142,9 @@ func TestExpiry_StrictlyAfterTheTimeoutAndWithinASecondOnAllNodes(t *testing.T) 
 	wg.Wait()
 	late, pause := stopCanary(), compensated(t, c)
 	for _, e := range all {
-		e.judge(t, c, c.Limit(time.Second)+late+pause)
+		slack := c.LimitSince(e.done, time.Second) + late + pause
+		t.Logf("allowed to be %s late", slack)
+		e.judge(t, c, slack)
 	}
 	t.Logf("slowest commit meanwhile %s, compensated %s", late, pause)
 }

@@ -59,7 +59,7 @@ func TestGarbageForAWhile_MemoryIsFlatAndTheLeaderStays(t *testing.T) {
 	if grown := peak - before; grown > 3*32<<20 {
 		t.Errorf("the nodes' memory grew by %d MiB under noise, want 32 MiB each at most", grown>>20)
 	}
-	if gap > c.Limit(time.Second) {
+	if c.Exceeds(writers.LongestGapBegan(), gap, time.Second) {
 		t.Errorf("no write for %s under noise, want 1 s at most", gap)
 	}
 	total := checkAcked(t, c, writers.Stop())

@@ -40,10 +40,10 @@ func TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires(t *testing.T) {
 		t.Logf("outage %d ms", outage.Milliseconds())
 		row.Rounds++
 		row.Outage(outage)
-		if outage > c.Limit(5*time.Second) {
+		if c.Exceeds(killed, outage, 5*time.Second) {
 			t.Errorf("writes were back after %s, want 5 s at most", outage)
 		}
-		if outage > c.Limit(3*time.Second) {
+		if c.Exceeds(killed, outage, 3*time.Second) {
 			slow++
 		}
 		if failovers(t, c.Others(leader)) > before {
@@ -204,7 +204,7 @@ func TestLeaderKilledAgainAndAgain_TheDeadLeaveAndTheLivingStay(t *testing.T) {
 	killer.step()
 	c.Others(killer.fallen)[0].MustRegister(dead...)
 	start, gone := time.Now(), time.Duration(0)
-	for killer.kills < either(3, 6) || gone == 0 && time.Since(start) < c.Limit(limit) {
+	for killer.kills < either(3, 6) || gone == 0 && time.Since(start) < c.LimitSince(start, limit) {
 		killer.step()
 		for _, n := range c.Nodes() {
 			keys := n.Keys("svc")
@@ -218,7 +218,7 @@ func TestLeaderKilledAgainAndAgain_TheDeadLeaveAndTheLivingStay(t *testing.T) {
 		pass(50 * time.Millisecond)
 	}
 	row.FalseEvictions = nobodyDied(t, lives)
-	if gone == 0 || gone > c.Limit(limit) {
+	if gone == 0 || c.Exceeds(start, gone, limit) {
 		t.Errorf("the silent left after %s while leaders changed, want %s at most", gone, limit)
 	}
 	row.Rounds, row.Immortals = killer.kills, 0

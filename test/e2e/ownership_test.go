@@ -111,8 +111,8 @@ func TestDeregistration_EndsWhatTheClientLeftOnALostNode(t *testing.T) {
 			for _, service := range withdrawn {
 				took += watcher.await(service, "")
 			}
-			if limit := stalls.Limit(3 * time.Second); took > limit {
-				t.Errorf("listed for %s after the deregistration, want at most %s", took, limit)
+			if stalls.Exceeds(time.Now().Add(-took), took, 3*time.Second) {
+				t.Errorf("listed for %s after the deregistration, want at most 3 s", took)
 			}
 			watcher.wantHistory("untouched", plain)
 			if got := watcher.list("neighbour"); got != plain {

@@ -63,7 +63,7 @@ func (s *split) throughCut(name string, from, to *nodes.Node, cut func(from, to 
 	s.row.Outage(gap)
 	s.row.Wrote(writers.Sent(), checkListed(s.t, s.Cluster, writers.Stop()), 0)
 	s.t.Logf("%s: no write for %s at most, %v new terms", name, gap, s.highestTerm()-term)
-	if gap > s.Limit(3*time.Second) {
+	if s.Exceeds(writers.LongestGapBegan(), gap, 3*time.Second) {
 		s.t.Errorf("%s: no write for %s, want 3 s at most", name, gap)
 	}
 }

@@ -46,7 +46,7 @@ func TestFollowerCutOff_ClientsThatMoveStayAndTheOthersDie(t *testing.T) {
 	s.row.Rounds, s.row.Immortals = 1, 0
 	s.row.Outage(gap)
 	s.row.Wrote(steady.Sent(), checkListed(t, s.Cluster, steady.Stop()), 0)
-	if gap > s.Limit(2*time.Second) { // less than an election takes
+	if s.Exceeds(steady.LongestGapBegan(), gap, 2*time.Second) { // less than an election takes
 		t.Errorf("no write for %s while a follower is cut off, want 2 s at most", gap)
 	}
 	s.judge(1)
@@ -128,7 +128,7 @@ func TestAddressesMoved_UnderRunningNodes(t *testing.T) {
 	t.Logf("%d acknowledged writes listed on all nodes, no write for %s at most", total, gap)
 	// A leader that moves may lead on; the others' connections to it are then given up
 	// after five seconds, and its old address may be remembered for five more.
-	if gap > r.Limit(10*time.Second) {
+	if r.Exceeds(writers.LongestGapBegan(), gap, 10*time.Second) {
 		t.Errorf("no write for %s through nodes that stayed where they were, want 10 s at most", gap)
 	}
 }

@@ -28,6 +28,7 @@ type split struct {
 	lives   *nodes.Lives
 	writers *nodes.Writers
 	term    float64
+	began   time.Time // of the heartbeats
 }
 
 func newSplit(t *testing.T, fault string, args ...string) *split {
@@ -40,6 +41,7 @@ func newSplit(t *testing.T, fault string, args ...string) *split {
 	s.WaitReady(s.Nodes()...)
 	alive := block("alive", "10.9.0.1", 2000, 20, moving)
 	s.Nodes()[0].MustRegister(alive...)
+	s.began = time.Now()
 	s.lives = s.KeepAlive(func(i int) []*nodes.Node { return s.from(i) }, alive...)
 	s.writers = s.Write(8, 20*time.Millisecond, s.Nodes)
 	s.term = s.highestTerm()
@@ -92,8 +94,8 @@ func (s *split) judgeLives(l *nodes.Lives) {
 	if len(sights) > 0 {
 		s.t.Errorf("%d false sights, the first: %s", len(sights), sights[0])
 	}
-	if gap >= s.Limit(moving.Timeout) {
-		s.t.Errorf("no node took the beats of an instance for %s", gap)
+	if limit := s.LimitSince(s.began, moving.Timeout); gap >= limit {
+		s.t.Errorf("no node took the beats of an instance for %s (limit %s)", gap, limit)
 	}
 }
 
@@ -131,7 +133,7 @@ func TestLeaderCutOff_TheOthersGoOnAndItRefusesAndEvictsNobody(t *testing.T) {
 		t.Logf("outage %s", outage)
 		s.row.Rounds++
 		s.row.Outage(outage)
-		if outage > s.Limit(3*time.Second) {
+		if s.Exceeds(o.cut, outage, 3*time.Second) {
 			t.Errorf("writes at the majority were back after %s, want 3 s at most", outage)
 		}
 		o.wg.Wait()
@@ -161,7 +163,7 @@ func (s *split) follows(old *nodes.Node) {
 	})
 	took := time.Since(healed)
 	s.t.Logf("%s follows and takes writes %s after it was healed", old.ID, took)
-	if took > s.Limit(4*time.Second) {
+	if s.Exceeds(healed, took, 4*time.Second) {
 		s.t.Errorf("%s follows and takes writes %s after it was healed, want 4 s at most", old.ID, took)
 	}
 }
@@ -187,8 +189,8 @@ func (o *deposed) writes() {
 		}
 	})
 	o.t.Logf("%d writes were refused within %s each", port, longest)
-	if longest > o.Limit(4*time.Second) {
-		o.t.Errorf("a write was refused after %s, want 3 s", longest)
+	if limit := o.LimitSince(o.cut, 4*time.Second); longest > limit {
+		o.t.Errorf("a write was refused after %s, want 3 s (limit %s)", longest, limit)
 	}
 }
 
@@ -211,7 +213,7 @@ func (o *deposed) beats() {
 		}
 	})
 	o.t.Logf("beats were taken until %s and refused from %s after the cut", taken, refused)
-	if taken > o.Limit(limit) {
+	if o.Exceeds(o.cut, taken, limit) {
 		o.t.Errorf("a beat was taken %s after the cut, want 3 s", taken)
 	}
 }
@@ -239,7 +241,7 @@ func (o *deposed) staleReads() {
 		}
 		since := asked.Sub(o.cut)
 		lag, err := strconv.Atoi(a.Header.Get("X-Rollcall-Lag-Ms"))
-		if since > o.Limit(3*time.Second) && (err != nil || lag < 1000 || a.Header.Get("X-Rollcall-Leader") != "") {
+		if since > o.LimitSince(o.cut, 3*time.Second) && (err != nil || lag < 1000 || a.Header.Get("X-Rollcall-Leader") != "") {
 			o.t.Errorf("a read %s after the cut is not marked as old: %v", since, a.Header)
 		}
 	})

@@ -20,6 +20,7 @@ func TestLeaderPaused_NobodyWhoBeatsIsCalledUnhealthyThenOrAfterwards(t *testing
 	rest := c.Others(leader)
 
 	leader.Signal(syscall.SIGSTOP)
+	paused := time.Now()
 	outage := c.Within(10*time.Second, "write while the leader stands still", func() bool {
 		a, err := rest[0].Register(nodes.Instance{Service: "probe", IP: "10.8.0.1", Port: 1})
 		return err == nil && a.OK()
@@ -30,7 +31,7 @@ func TestLeaderPaused_NobodyWhoBeatsIsCalledUnhealthyThenOrAfterwards(t *testing
 
 	row.Rounds, row.FalseEvictions = 1, nobodyDied(t, lives)
 	row.Outage(outage)
-	if outage > c.Limit(5*time.Second) {
+	if c.Exceeds(paused, outage, 5*time.Second) {
 		t.Errorf("writes were back after %s, want 5 s at most", outage)
 	}
 	t.Logf("outage %s", outage)

@@ -32,7 +32,7 @@ func TestRollingRestart_LosesNoWriteAndRefusesNoneForLong(t *testing.T) {
 		pass(time.Second)
 	}
 	gap := writers.LongestGap()
-	if gap > c.Limit(time.Second) {
+	if c.Exceeds(writers.LongestGapBegan(), gap, time.Second) {
 		t.Errorf("no write for %s, want 1 s at most", gap)
 	}
 	total := checkAcked(t, c, writers.Stop())

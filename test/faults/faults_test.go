@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
 // exists tells whether a test of the form package.TestName is in the tree.
@@ -133,8 +134,11 @@ func TestGather_AnythingLostOrFailedOrNotRunIsBad(t *testing.T) {
 		}
 		tc.change(&r)
 		lines := gather(entries, map[string][]*figures.Row{"TestX": {&r}}, tc.outcomes)
-		if len(lines) != 1 || lines[0].bad() != tc.bad {
-			t.Errorf("%s: %+v", name, lines)
+		for noSkips, want := range map[string]bool{"": tc.bad, "1": tc.bad || r.Skipped} {
+			t.Setenv(need.NoSkipsVariable, noSkips)
+			if len(lines) != 1 || lines[0].bad() != want {
+				t.Errorf("%s, no skips %q: %+v", name, noSkips, lines)
+			}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
 // line is a row of the table: all tests of an entry together. -1 is "not looked at".
@@ -27,9 +28,9 @@ const (
 	skipped = "skipped"
 )
 
-// bad tells whether the row fails the run. Skipped is no proof, and said in the table.
+// bad tells whether the row fails the run. Skipped is no proof: the table says so, and it fails in CI.
 func (l line) bad() bool {
-	return l.Result != held && l.Result != skipped || l.Lost > 0 || l.FalseEvictions > 0 || l.Immortals > 0
+	return l.Result != held && (l.Result != skipped || need.NoSkips()) || l.Lost > 0 || l.FalseEvictions > 0 || l.Immortals > 0
 }
 
 // gather makes the table. Without outcomes, which only a run has, a row consists of what

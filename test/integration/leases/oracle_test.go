@@ -187,7 +187,7 @@ func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.
 			all.Go(func() { o.watch(ctx, m, service) })
 		}
 		cut, leaderless := 0, time.Duration(0) // what elections take longer than a round is not the leaders' time
-		for ; time.Since(died) < stalls.Limit(quick.gone+8*time.Second)+leaderless; cut++ {
+		for ; time.Since(died) < stalls.LimitSince(died, quick.gone+8*time.Second)+leaderless; cut++ {
 			asked := time.Now()
 			leader := c.Leader()
 			leaderless += time.Since(asked)

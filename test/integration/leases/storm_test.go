@@ -110,7 +110,7 @@ func TestCluster_ManyLeasesExpireAtOnceBesideWrites(t *testing.T) {
 	}
 	slices.Sort(took)
 	p99 := took[len(took)*99/100]
-	if limit := stalls.Limit(max(500*time.Millisecond, 2*usual)); p99 > limit {
+	if limit := stalls.LimitSince(registered, max(500*time.Millisecond, 2*usual)); p99 > limit {
 		t.Errorf("p99 of writes %s, want %s at most", p99, limit)
 	}
 	if limit := 20 + 2*silent/100; entries > limit {

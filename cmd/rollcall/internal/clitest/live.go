@@ -1,6 +1,8 @@
 package clitest
 
 import (
+	"errors"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -73,10 +75,28 @@ func (s *Shell) abandonOnElection(leader *cluster.Member) {
 	s.check = func(code int) {
 		if _, term, leads := raft.Leader(); !leads || term != first || code == cli.ExitUnknown {
 			s.T.Logf("starting again: term %d after %d, exit code %d", term, first, code)
+			s.noteRetry()
 			panic(disturbed{})
 		}
 	}
 	s.check(cli.ExitOK)
+}
+
+// noteRetry adds a line to the file from which .ci/run counts retries, if there is one: the log of
+// a test that passes is not shown.
+func (s *Shell) noteRetry() {
+	path := os.Getenv("ROLLCALL_REPEATS_FILE")
+	if path == "" {
+		return
+	}
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err == nil {
+		_, err = f.WriteString("--- again  " + s.T.Name() + "\n")
+		err = errors.Join(err, f.Close())
+	}
+	if err != nil {
+		s.T.Errorf("note the retry: %v", err)
+	}
 }
 
 // AllowElections tells Live that the script changes the leader on purpose from here on.

@@ -38,6 +38,17 @@ bench-hot:
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 
+# This tree beside the commit in .ci/baseline, or $ROLLCALL_BINARY beside $ROLLCALL_PREVIOUS.
+.PHONY: bench-restart bench-kill bench-restore
+bench-restart: BENCH = RollingRestart
+bench-kill: BENCH = LeaderKill
+bench-restore: BENCH = Restore
+bench-restart bench-kill bench-restore:
+	scripts/build.sh bin/rollcall
+	scripts/build-baseline.sh bin/rollcall-baseline
+	ROLLCALL_BINARY=$${ROLLCALL_BINARY:-$(CURDIR)/bin/rollcall} go test ./test/perf -bench '$(BENCH)$$' -benchtime 1x -timeout 30m \
+		-previous $(CURDIR)/bin/rollcall-baseline -instances $(INSTANCES) $(FLAGS)
+
 # Needs r-nacos.
 .PHONY: rnacos-test
 rnacos-test:

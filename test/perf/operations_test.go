@@ -1,0 +1,171 @@
+package perf
+
+import (
+	"flag"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+)
+
+var (
+	previous = flag.String("previous", "", "another binary that the benchmarks of operations compare with")
+	downtime = flag.Duration("downtime", 30*time.Second, "of each node in BenchmarkRollingRestart")
+	kills    = flag.Int("kills", 20, "leader kills in BenchmarkLeaderKill, at least 1")
+)
+
+// A busy cluster has this many writers, which pause between their writes.
+const (
+	writers    = 16
+	writePause = 20 * time.Millisecond
+)
+
+// eachBinary measures the previous binary, if there is one, and then this build.
+func eachBinary(b *testing.B, measure func(b *testing.B, path string)) {
+	if *previous != "" {
+		b.Run("previous", func(b *testing.B) { measure(b, *previous) })
+	}
+	b.Run("current", func(b *testing.B) { measure(b, binary(b)) })
+}
+
+// written counts the instances of all writes that are timed. Each has a new one, since a repeated
+// registration need not reach the log.
+var written atomic.Int64
+
+// whileWriting runs f among writers and returns the longest time that a write took, with its
+// repetitions on other nodes.
+func whileWriting(b *testing.B, c *nodes.Cluster, f func()) (longest time.Duration) {
+	var over atomic.Bool
+	var group sync.WaitGroup
+	defer group.Wait() // sets the result
+	defer over.Store(true)
+	group.Go(func() {
+		longest = load(b, c.Nodes(), writers, register, func(int) (int, bool) {
+			time.Sleep(writePause)
+			return int(written.Add(1)), !over.Load()
+		})
+	})
+	f()
+	return
+}
+
+func reportMillis(b *testing.B, d time.Duration, unit string) {
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(float64(d)/float64(time.Millisecond), unit)
+}
+
+// BenchmarkRollingRestart stops each node in turn for -downtime, goes on as soon as it is ready
+// again, and reports the longest hold of a write. The idle cluster gets a write through each
+// running node right after each stop and at the end, and no others.
+func BenchmarkRollingRestart(b *testing.B) {
+	b.Run("idle", func(b *testing.B) {
+		eachBinary(b, func(b *testing.B, path string) {
+			var longest time.Duration
+			roll(nodes.Start(b, path, 3), func(running []*nodes.Node) {
+				for _, n := range running {
+					i := int(written.Add(1))
+					longest = max(longest, load(b, []*nodes.Node{n}, 1, register, between(i, i+1)))
+				}
+			})
+			reportMillis(b, longest, "ms-longest-write")
+		})
+	})
+	b.Run("busy", func(b *testing.B) {
+		eachBinary(b, func(b *testing.B, path string) {
+			c := nodes.Start(b, path, 3)
+			reportMillis(b, whileWriting(b, c, func() { roll(c, func([]*nodes.Node) {}) }), "ms-longest-write")
+		})
+	})
+}
+
+// roll restarts the followers and then the leader. It calls write after each stop, and at the end.
+func roll(c *nodes.Cluster, write func(running []*nodes.Node)) {
+	for _, n := range append(c.Followers(), c.Leader()) {
+		n.Signal(syscall.SIGTERM)
+		n.Exit(patience)
+		back := time.Now().Add(*downtime)
+		write(c.Others(n))
+		time.Sleep(time.Until(back))
+		n.Start()
+		c.WaitReady(n)
+	}
+	write(c.Nodes())
+}
+
+// BenchmarkLeaderKill reports how long a kill of the leader holds writes up.
+func BenchmarkLeaderKill(b *testing.B) {
+	if *kills < 1 {
+		b.Fatalf("-kills %d: must be at least 1", *kills)
+	}
+	eachBinary(b, func(b *testing.B, path string) {
+		c := nodes.Start(b, path, 3)
+		holds := make([]time.Duration, *kills)
+		for i := range holds {
+			leader := c.Leader()
+			holds[i] = whileWriting(b, c, func() {
+				time.Sleep(2 * time.Second)
+				leader.Kill()
+				time.Sleep(100 * time.Millisecond) // the writes in flight are waited for
+			})
+			leader.Start()
+			c.WaitReady(leader)
+		}
+		reportMillis(b, median(holds), "ms-median")
+		reportMillis(b, slices.Max(holds), "ms-worst")
+	})
+}
+
+func median(all []time.Duration) time.Duration {
+	return slices.Sorted(slices.Values(all))[len(all)/2]
+}
+
+// BenchmarkRestore reports the time from sending a backup of -instances to a follower until all
+// nodes hold it. With -previous the two clusters take turns, because a machine's speed drifts.
+func BenchmarkRestore(b *testing.B) {
+	const turns = 5
+	paths := []string{binary(b)}
+	if *previous != "" {
+		paths = append(paths, *previous)
+	}
+	clusters, files, times := make([]*nodes.Cluster, len(paths)), make([]string, len(paths)), make([][]time.Duration, len(paths))
+	for i, path := range paths {
+		clusters[i] = nodes.Start(b, path, 3)
+		load(b, clusters[i].Nodes(), conns, register, between(0, *instances))
+		var err error
+		if files[i], err = clusters[i].Leader().Backup(b.Context()); err != nil {
+			b.Fatal(err)
+		}
+	}
+	for range turns {
+		for i, c := range clusters {
+			time.Sleep(2 * time.Second) // for the snapshots and the garbage of the last turn
+			times[i] = append(times[i], restore(b, c, files[i]))
+		}
+	}
+	reportMillis(b, median(times[0]), "ms-current")
+	if *previous != "" {
+		reportMillis(b, median(times[1]), "ms-previous")
+		b.ReportMetric(float64(median(times[0]))/float64(median(times[1])), "ratio")
+	}
+}
+
+func restore(b *testing.B, c *nodes.Cluster, file string) time.Duration {
+	load(b, c.Nodes(), 1, register, between(*instances, *instances+1)) // which the restore has to remove
+	via, began := c.Followers()[0], time.Now()
+	if a, err := via.Restore(b.Context(), file); err != nil || a.Status != http.StatusOK {
+		b.Fatalf("restore through %s: %d %s %v", via.ID, a.Status, a.Body, err)
+	}
+	for _, n := range c.Nodes() {
+		c.Within(patience, fmt.Sprint(*instances, " instances on ", n.ID), func() bool {
+			var status struct{ Instances int }
+			return n.Get(b.Context(), "/status", &status) == nil && status.Instances == *instances
+		})
+	}
+	return time.Since(began)
+}

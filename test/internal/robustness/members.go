@@ -14,7 +14,7 @@ import (
 )
 
 // foundingWait is how long an empty node listens for its old cluster; see docs/operations.md.
-const foundingWait = 5 * time.Second
+const foundingWait = 4 * time.Second
 
 // join starts the nodes that are no members yet.
 func (r *run) join() {

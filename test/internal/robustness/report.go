@@ -23,7 +23,7 @@ func (r *run) report(summary *Summary) {
 		r.problem("the harness failed; see the test's output")
 	}
 	verdict := judge.Judge(r.record)
-	summary.add(r.schedule, r.struck, r.record.Probes, verdict)
+	summary.add(r.schedule, r.struck, verdict)
 	result, seed := "ok  ", r.schedule.Seed
 	if verdict.Failed() {
 		result = "FAIL"
@@ -33,7 +33,8 @@ func (r *run) report(summary *Summary) {
 			r.t.Errorf("keep the logs: %v", err)
 		}
 	}
-	line := fmt.Sprintf("%s seed %d (%s), %d writes:", result, seed, r.now().Round(time.Second), verdict.Acknowledged)
+	line := fmt.Sprintf("%s seed %d (%s), %d writes, longest wait %s:", result, seed, r.now().Round(time.Second),
+		verdict.Acknowledged, verdict.LongestWait.Round(time.Millisecond))
 	for _, step := range r.schedule.Steps {
 		line += fmt.Sprintf(" %s/%s/%s", step.Operation, step.Fault, step.Point)
 	}
@@ -74,11 +75,10 @@ type Summary struct {
 	failed          []uint64
 	pairs           []string
 	strikes, missed int
-	slowestProbe    time.Duration
 	all             judge.Verdict
 }
 
-func (s *Summary) add(schedule plan.Schedule, strikes []Strike, probes []judge.Probe, v judge.Verdict) {
+func (s *Summary) add(schedule plan.Schedule, strikes []Strike, v judge.Verdict) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.schedules++
@@ -93,9 +93,7 @@ func (s *Summary) add(schedule plan.Schedule, strikes []Strike, probes []judge.P
 			s.pairs = append(s.pairs, pair)
 		}
 	}
-	for _, p := range probes {
-		s.slowestProbe = max(s.slowestProbe, p.Took)
-	}
+	s.all.LongestWait = max(s.all.LongestWait, v.LongestWait)
 	s.all.Acknowledged += v.Acknowledged
 	s.all.Lost += v.Lost
 	s.all.Findings = append(s.all.Findings, v.Findings...)
@@ -118,7 +116,7 @@ func (s *Summary) String() string {
 	row("remaining case", "%d", s.all.Count(judge.RemainingCase))
 	row("broken watches", "%d", s.all.Count(judge.BrokenWatch))
 	row("diverged members", "%d", s.all.Count(judge.Diverged))
-	row("ready but took no write", "%d; the longest wait was %s", s.all.Count(judge.Unavailable), s.slowestProbe.Round(time.Millisecond))
+	row("ready but took no write", "%d; the longest wait was %s", s.all.Count(judge.Unavailable), s.all.LongestWait.Round(time.Millisecond))
 	row("other problems", "%d", s.all.Count(judge.Problem))
 	return text.String()
 }

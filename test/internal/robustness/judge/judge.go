@@ -33,7 +33,8 @@ func (f Finding) String() string { return string(f.Class) + ": " + f.Text }
 
 // Verdict is the result of one run.
 type Verdict struct {
-	Acknowledged, Lost int // writes
+	Acknowledged, Lost int           // writes
+	LongestWait        time.Duration // of a probe
 	Findings           []Finding
 }
 
@@ -72,7 +73,7 @@ func Judge(r Record) Verdict {
 		}
 	}
 	for _, p := range r.Probes {
-		if p.Took > p.Limit {
+		if v.LongestWait = max(v.LongestWait, p.Took); p.Took > p.Limit {
 			v.add(Unavailable, "%s at %s, for %s; the limit is %s", p.Node, p.At, p.Took, p.Limit)
 		}
 	}

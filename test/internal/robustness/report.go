@@ -25,12 +25,14 @@ func (r *run) report(summary *Summary) {
 	verdict := judge.Judge(r.record)
 	summary.add(r.schedule, r.struck, verdict)
 	result, seed := "ok  ", r.schedule.Seed
-	if verdict.Failed() {
-		result = "FAIL"
+	if verdict.Failed() || r.opts.KeepAll {
 		dir, err := r.keep(verdict)
-		r.t.Errorf("%v\n%s\nlogs: %s\nreplay: test/robustness/run -seeds %d", r.schedule, findings(verdict), dir, seed)
 		if err != nil {
 			r.t.Errorf("keep the logs: %v", err)
+		}
+		if verdict.Failed() {
+			result = "FAIL"
+			r.t.Errorf("%v\n%s\nlogs: %s\nreplay: test/robustness/run -seeds %d", r.schedule, findings(verdict), dir, seed)
 		}
 	}
 	line := fmt.Sprintf("%s seed %d (%s), %d writes, longest wait %s:", result, seed, r.now().Round(time.Second),

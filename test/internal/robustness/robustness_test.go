@@ -29,6 +29,7 @@ var (
 	atOnce   = flag.Int("at-once", 6, "schedules side by side")
 	previous = flag.String("previous", "", "the binary that upgrades start from")
 	logs     = flag.String("logs", filepath.Join(os.TempDir(), "rollcall-robustness"), "directory for the logs of failed schedules")
+	keepAll  = flag.Bool("keep-all", false, "keep the logs of all schedules")
 )
 
 // lastStart is how long before the end of -for the last schedule starts. Most take less.
@@ -39,7 +40,7 @@ func TestSchedules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	opts := Options{Previous: *previous, Logs: *logs}
+	opts := Options{Previous: *previous, Logs: *logs, KeepAll: *keepAll}
 	if opts.Binary, err = nodes.Build(t.TempDir()); err != nil {
 		t.Fatal(err)
 	}

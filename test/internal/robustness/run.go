@@ -22,6 +22,8 @@ type Options struct {
 	Binary, Previous string
 	// Logs is the directory in which each failed schedule leaves one of its own.
 	Logs string
+	// KeepAll keeps the logs of the other schedules too.
+	KeepAll bool
 }
 
 // run is one schedule being carried out. Its methods are for the test's goroutine.

@@ -68,6 +68,7 @@ deploy-test:
 	ROLLCALL_E2E=long .ci/run deploy
 	test/deploy/pods
 	test/deploy/kubernetes
+	test/deploy/systemd-order
 
 generate:
 	go generate ./internal/...

@@ -71,6 +71,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
     spec:
+      terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # Service links would be ROLLCALL_* variables, which are read as settings.
       enableServiceLinks: false
@@ -107,6 +108,8 @@ spec:
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, failureThreshold: 150}
           livenessProbe: {httpGet: {path: /livez, port: http}, timeoutSeconds: 5, failureThreshold: 6}
           readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2}
+          # The Service sends clients here for a moment after the pod was told to stop.
+          lifecycle: {preStop: {sleep: {seconds: 5}}}
           resources: {"requests":{"cpu":"500m","memory":"512Mi"}}
           securityContext:
             allowPrivilegeEscalation: false

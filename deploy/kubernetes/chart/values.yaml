@@ -2,9 +2,14 @@
 image: rollcall:latest
 imagePullSecrets: []
 
+# The first start needs all of them. A change restarts the pods one at a time, because each names all in --join.
 replicas: 3
-# How many pods form the cluster at its first start; the others join them. Leave it as it is when you scale.
-founders: 3
+
+# `helm upgrade` refuses to run while a pod is not ready. Set this for an upgrade that is to repair that pod.
+skipUpgradeCheck: false
+
+# How long a pod goes on serving after it was told to stop, while the Service drops it. Needs Kubernetes 1.30.
+stopDelaySeconds: 5
 
 # An existing Secret whose key "secret" holds the cluster secret.
 clusterSecret: rollcall

@@ -1,6 +1,6 @@
-{{- if lt (int .Values.replicas) (int .Values.founders) }}
-{{- fail (printf "replicas %v: must be at least founders, %v" .Values.replicas .Values.founders) }}
-{{- end }}
+{{- include "rollcall.checkUpgrade" . }}
+{{- /* --reuse-values does not bring the default of a newer chart. */}}
+{{- $stopDelay := int (ternary .Values.stopDelaySeconds 5 (hasKey .Values "stopDelaySeconds")) }}
 {{- if and (hasPrefix "https:" .Values.backup.s3URL) (not .Values.backup.caConfigMap) }}
 {{- fail "backup.caConfigMap: required with an https backup.s3URL, because the image has no root certificates" }}
 {{- end }}
@@ -21,6 +21,7 @@ spec:
     metadata:
       labels: {{ include "rollcall.labels" . }}
     spec:
+      terminationGracePeriodSeconds: {{ add 25 $stopDelay }}
       automountServiceAccountToken: false
       # Service links would be ROLLCALL_* variables, which are read as settings.
       enableServiceLinks: false
@@ -51,7 +52,7 @@ spec:
             - serve
             - --node-id=$(POD)
             - --advertise=$(POD).{{ .Release.Name }}-peers:7848
-            - --bootstrap-expect={{ .Values.founders }}
+            - --bootstrap-expect={{ .Values.replicas }}
             - --join={{ include "rollcall.join" . }}
             - --cluster-secret-file=/secret/secret
             - --log-format=json
@@ -74,7 +75,16 @@ spec:
             - {name: peer, containerPort: 7848}
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, failureThreshold: 150}
           livenessProbe: {httpGet: {path: /livez, port: http}, timeoutSeconds: 5, failureThreshold: 6}
+          {{- if semverCompare ">=1.34.0-0" .Capabilities.KubeVersion.Version }}
           readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2}
+          {{- else }}
+          # Before 1.34 an update of parallel pods ignores minReadySeconds.
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2, initialDelaySeconds: 30}
+          {{- end }}
+          {{- if and $stopDelay (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
+          # The Service sends clients here for a moment after the pod was told to stop.
+          lifecycle: {preStop: {sleep: {seconds: {{ $stopDelay }}}}}
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false

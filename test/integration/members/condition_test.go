@@ -92,7 +92,6 @@ func (c *clients) awaitRefusal() {
 }
 
 func TestRemovedNode_ServesNobodyUntilItIsBack(t *testing.T) {
-	t.Parallel()
 	c, at := startWithClients(t)
 	other := c.Others(at.node)[0]
 	change(t, other, roster.Change{Action: roster.Remove, ID: at.node.ID})
@@ -111,7 +110,6 @@ func TestRemovedNode_ServesNobodyUntilItIsBack(t *testing.T) {
 }
 
 func TestNodeThatTheLeaderDoesNotReach_StopsServing(t *testing.T) {
-	t.Parallel()
 	c, at := startWithClients(t)
 	leader := c.Leader()
 	c.Link(leader, at.node, cluster.Fault{Reset: true})
@@ -126,7 +124,6 @@ func TestNodeThatTheLeaderDoesNotReach_StopsServing(t *testing.T) {
 }
 
 func TestNodeWithoutAnyLeader_GoesOnServing(t *testing.T) {
-	t.Parallel()
 	c, at := startWithClients(t)
 	for _, m := range c.Others(at.node) {
 		c.Isolate(m, cluster.Fault{Reset: true})
@@ -137,7 +134,6 @@ func TestNodeWithoutAnyLeader_GoesOnServing(t *testing.T) {
 }
 
 func TestVoterThatIsNotReady_IsNotHealthy(t *testing.T) {
-	t.Parallel()
 	c := cluster.StartCalm(t, 3, nil)
 	leader, stopping, other := c.Leader(), c.Followers()[0], c.Followers()[1]
 	if err := stopping.Node.Raft().PrepareStop(t.Context()); err != nil {
@@ -155,7 +151,6 @@ func TestVoterThatIsNotReady_IsNotHealthy(t *testing.T) {
 }
 
 func TestNodeThatCannotJoin_NamesTheCauseAndTheFlag(t *testing.T) {
-	t.Parallel()
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("not the secret of the others"), 0o600); err != nil {
 		t.Fatal(err)

@@ -77,7 +77,6 @@ func awaitRejoin(t *testing.T, c *cluster.Cluster, m *cluster.Member) {
 }
 
 func TestEmptiedFirstNode_Rejoins(t *testing.T) {
-	t.Parallel()
 	c, n1, n2, n3 := startGrown(t)
 	n1.Stop()
 	n1.Wipe()
@@ -92,7 +91,6 @@ func TestEmptiedFirstNode_Rejoins(t *testing.T) {
 }
 
 func TestEmptiedFirstNode_WaitsForMembersWithoutALeader(t *testing.T) {
-	t.Parallel()
 	c, n1, n2, _ := startGrown(t)
 	n1.Stop()
 	n2.Stop()
@@ -105,7 +103,6 @@ func TestEmptiedFirstNode_WaitsForMembersWithoutALeader(t *testing.T) {
 }
 
 func TestSecondCluster_StopsWhenItMeetsTheFirst(t *testing.T) {
-	t.Parallel()
 	c, n1, n2, n3 := startGrown(t)
 	n1.Stop()
 	n1.Wipe()
@@ -131,7 +128,6 @@ func TestSecondCluster_StopsWhenItMeetsTheFirst(t *testing.T) {
 }
 
 func TestRecoveredCluster_IsNotStoppedByAFormerMember(t *testing.T) {
-	t.Parallel()
 	c, n1, n2, n3 := startGrown(t)
 	c.Stop()
 	if _, err := offline.Recover(n1.Dir, false); err != nil {
@@ -147,7 +143,6 @@ func TestRecoveredCluster_IsNotStoppedByAFormerMember(t *testing.T) {
 }
 
 func TestAllNodesEmptiedInTurn_FoundANewCluster(t *testing.T) {
-	t.Parallel()
 	c, n1, n2, n3 := startThree(t, nil)
 	old := n1.Node.State().ClusterID()
 	n1.Stop()

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
 const (
@@ -55,14 +57,14 @@ type host struct {
 func New(t testing.TB, n int) *Network {
 	t.Helper()
 	if why := missing(); why != "" {
-		t.Skipf("a network for each node needs %s", why)
+		need.Skipf(t, "a network for each node needs %s", why)
 	}
 	sweep(abandoned)
 	w := &Network{t: t, prefix: fmt.Sprintf("%s%d-%d-", mark, os.Getpid(), made.Add(1))}
 	t.Cleanup(w.close)
 	hub := w.hub()
 	if err := allowed(hub); err != nil {
-		t.Skipf("a network for each node needs the right to make one, a bridge and iptables: %v", err)
+		need.Skipf(t, "a network for each node needs the right to make one, a bridge and iptables: %v", err)
 	}
 	w.must(ip("-n", hub, "addr", "add", hubAddress+"/24", "dev", "bridge"))
 	w.must(ip("-n", hub, "link", "set", "bridge", "up"))

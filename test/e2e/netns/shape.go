@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
 // Shape is what happens to each packet between nodes, in each direction.
@@ -53,7 +55,7 @@ type shaper struct {
 func (w *Network) Slow(s Shape) {
 	w.t.Helper()
 	if _, err := os.Stat("/dev/net/tun"); err != nil {
-		w.t.Skipf("slow links need TUN devices: %v", err)
+		need.Skipf(w.t, "slow links need TUN devices: %v", err)
 	}
 	slow := &shaper{shape: s, to: map[[4]byte]int{}, due: newSchedule(waiting)}
 	w.slow = slow // closed with the network, also when the next step fails

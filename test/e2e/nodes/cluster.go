@@ -122,7 +122,7 @@ func (c *Cluster) Within(d time.Duration, what string, cond func() bool) time.Du
 	began := time.Now()
 	return wait.Within(c.t, d+wait.Patience, what, func() bool {
 		asked, holds := time.Since(began), cond()
-		if limit := c.Limit(d); !holds && asked > limit {
+		if limit := c.LimitSince(began, d); !holds && asked > limit {
 			c.t.Fatalf("no %s within %s", what, limit)
 		}
 		return holds

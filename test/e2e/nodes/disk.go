@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"syscall"
+
+	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
 // diskRoom is the free space of a mounted disk: more than a leader needs to accept writes.
@@ -20,7 +22,7 @@ func (n *Node) MountDisk() {
 		t.Fatal(err)
 	}
 	if out, err := exec.Command("mount", "-t", "tmpfs", "-o", fmt.Sprint("size=", diskRoom), "tmpfs", n.Dir).CombinedOutput(); err != nil {
-		t.Skipf("a small disk for each node needs the right to mount one: %v: %s", err, out)
+		need.Skipf(t, "a small disk for each node needs the right to mount one: %v: %s", err, out)
 	}
 	n.mounted = true
 	t.Cleanup(func() {

@@ -5,13 +5,11 @@ package robustness
 import (
 	"context"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/judge"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 const (
@@ -56,9 +54,6 @@ func (r *run) listens(n *nodes.Node) bool {
 
 // probe repeats a write for as long as the node stays ready, and reports whether one was taken.
 func (r *run) probe(n *nodes.Node) bool {
-	during, end := context.WithCancel(r.ctx)
-	defer end()
-	stalls := wait.MeasureStalls(until{r.t, during})
 	began, taken := r.now(), false
 	for ready := true; ready; ready = n.Ready() && r.now()-began < 5*writeLimit {
 		ctx, cancel := context.WithTimeout(r.ctx, attemptTimeout)
@@ -68,21 +63,13 @@ func (r *run) probe(n *nodes.Node) bool {
 		}
 		time.Sleep(pollPause)
 	}
-	p := judge.Probe{Node: n.ID, At: began, Took: r.now() - began, Limit: stalls.Limit(writeLimit)}
+	p := judge.Probe{Node: n.ID, At: began, Took: r.now() - began, Limit: r.cluster.LimitSince(r.began.Add(began), writeLimit)}
 	r.note("probe of %s: taken %t after %s", n.ID, taken, p.Took.Round(time.Millisecond))
 	if !r.upgrading() { // the promise is this build's, and the previous release may be the leader
 		r.update(func(record *judge.Record) { record.Probes = append(record.Probes, p) })
 	}
 	return taken
 }
-
-// until is a test that ends with a context. Only the machine's stalls during a probe excuse it.
-type until struct {
-	testing.TB
-	ctx context.Context
-}
-
-func (u until) Context() context.Context { return u.ctx }
 
 func (r *run) upgrading() bool {
 	return slices.ContainsFunc(r.members, func(n *nodes.Node) bool { return n.Command[0] != r.opts.Binary })

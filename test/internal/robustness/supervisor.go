@@ -22,7 +22,7 @@ func (r *run) await(cond func() bool) bool {
 		if r.supervise(); r.fault != nil {
 			since = time.Now()
 		}
-		if time.Since(since) > r.cluster.Limit(wait.Patience) {
+		if time.Since(since) > r.cluster.LimitSince(since, wait.Patience) {
 			return false
 		}
 	}
@@ -120,7 +120,7 @@ func (r *run) whole() bool {
 				voters++
 			}
 		}
-		if err != nil || !s.Ready || s.Leader == "" || voters != len(r.members) || len(s.LevelWaitsFor) > 0 {
+		if err != nil || !s.Ready || s.Leader == "" || voters != len(r.members) || len(s.LevelWaitsFor) > 0 && !r.upgrading() {
 			return false
 		}
 	}

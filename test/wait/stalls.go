@@ -29,7 +29,7 @@ type Stalls struct {
 	t testing.TB
 
 	mu   sync.Mutex
-	past []stall
+	past *[]stall  // a pointer keeps the exported type comparable
 	due  time.Time // when the present probe should end
 }
 
@@ -40,7 +40,7 @@ func MeasureStalls(t testing.TB) *Stalls {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Stalls{t: t, due: time.Now().Add(probePause)}
+	s := &Stalls{t: t, past: new([]stall), due: time.Now().Add(probePause)}
 	var prober sync.WaitGroup
 	t.Cleanup(prober.Wait)
 	prober.Go(func() {
@@ -58,7 +58,7 @@ func MeasureStalls(t testing.TB) *Stalls {
 func (s *Stalls) probed(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.past, s.due = append(s.past, stall{s.due, now}), now.Add(probePause)
+	*s.past, s.due = append(*s.past, stall{s.due, now}), now.Add(probePause)
 }
 
 // Exceeds reports whether something that began at a time took longer than promised, after an
@@ -87,7 +87,7 @@ func (s *Stalls) limit(from, to time.Time, promised time.Duration) time.Duration
 	defer s.mu.Unlock()
 	inside := func(st stall) time.Duration { return min(st.to.Sub(from), to.Sub(from)) - max(st.from.Sub(from), 0) }
 	longest := max(0, inside(stall{s.due, time.Now()}))
-	for _, st := range slices.Backward(s.past) {
+	for _, st := range slices.Backward(*s.past) {
 		if st.to.Before(from) {
 			break
 		}

@@ -11,7 +11,7 @@ func TestStalls_CountOnlyInsideTheIntervalAndUpToACap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		at := func(d time.Duration) time.Time { return start.Add(d * ms) }
-		s := &Stalls{t: t, past: []stall{{at(1000), at(1100)}, {at(10_000), at(14_000)}}, due: at(59_900)}
+		s := &Stalls{t: t, past: &[]stall{{at(1000), at(1100)}, {at(10_000), at(14_000)}}, due: at(59_900)}
 		time.Sleep(time.Minute)
 		for name, test := range map[string]struct{ from, to, promised, want time.Duration }{
 			"before a stall":     {0, 900, 1000, 1000},

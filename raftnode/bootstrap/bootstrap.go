@@ -107,7 +107,8 @@ func (b *Bootstrap) Form(ctx context.Context) error {
 	if named := 1 + len(b.joinList()); named < b.opts.Expect {
 		b.opts.Log.Warn("the join list names too few nodes to make a new cluster", "named", named, "expect", b.opts.Expect)
 	}
-	for began := time.Now(); ; {
+	// The wait is the sum of the sleeps, not the clock: a process that is paused hears nobody.
+	for listened := time.Duration(0); ; {
 		answers, complete := b.probePeers(ctx)
 		if err := ctx.Err(); err != nil {
 			return err
@@ -119,13 +120,15 @@ func (b *Bootstrap) Form(ctx context.Context) error {
 			b.askToJoin(ctx, answers)
 		case len(b.opts.Callers.all()) > 0:
 			b.opts.Warn("not forming a cluster", "reason", b.Awaited())
-		case complete && b.mayBootstrap(answers) && (len(answers) > 0 || time.Since(began) >= FoundingWait):
+		case complete && b.mayBootstrap(answers) && (len(answers) > 0 || listened >= FoundingWait):
 			return b.bootstrap(b.reached.get())
 		}
+		sleep := helloPause + rand.N(helloPause)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(helloPause + rand.N(helloPause)):
+		case <-time.After(sleep):
+			listened += sleep
 		}
 	}
 }

@@ -31,8 +31,8 @@ const (
 // ErrDiskStalled holds back Raft's calls while a store call hangs.
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
-// Transport is Raft's network transport with eight changes; for the last five see pipeline,
-// commitNotifier, answerStaleSnapshot, unreachable and loneRestore.
+// Transport is Raft's network transport with nine changes; for the last six see pipeline,
+// commitNotifier, answerStaleSnapshot, unreachable, paceRejected and loneRestore.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -130,6 +130,7 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	switch {
 	case err == nil:
 		t.unreachable.release(id, responded)
+		paceRejected(args, resp)
 	case !isHeartbeat(args):
 		return t.resend(id, args, resp, err)
 	}

@@ -73,6 +73,7 @@ type pipeNode struct {
 	raft      *raft.Raft
 	local     *member.Local
 	transport *Transport
+	full      atomic.Bool // its disk
 }
 
 // startPair starts a leader and a follower without a vote.
@@ -93,7 +94,7 @@ func startPair(t *testing.T, electionTimeout time.Duration) (leader, follower *p
 		c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
 		n.transport = New(raft.NetworkTransportConfig{Stream: n.pipeEnd, MaxPool: MaxPool, Timeout: Timeout, Logger: c.Logger},
 			Options{Hanging: func() time.Duration { return 0 }, Local: n.local})
-		log, snapshots := raft.NewInmemStore(), raft.NewInmemSnapshotStore()
+		log, snapshots := fillableLog{raft.NewInmemStore(), &n.full}, raft.NewInmemSnapshotStore()
 		err := raft.BootstrapCluster(c, log, log, snapshots, n.transport, members)
 		if err == nil {
 			n.raft, err = raft.NewRaft(c, &raft.MockFSM{}, log, log, snapshots, n.transport)

@@ -1,0 +1,42 @@
+package transport
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// fillableLog refuses appends while full is set.
+type fillableLog struct {
+	*raft.InmemStore
+	full *atomic.Bool
+}
+
+func (l fillableLog) StoreLogs(entries []*raft.Log) error {
+	if l.full.Load() {
+		return errors.New("no space left on device")
+	}
+	return l.InmemStore.StoreLogs(entries)
+}
+
+func TestReplication_ResumesWithinASecondAfterAFullDisk(t *testing.T) {
+	for _, full := range []time.Duration{time.Second, 12 * time.Second, 23 * time.Second, 5 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			leader, follower := startPair(t, 700*time.Millisecond)
+			follower.full.Store(true)
+			if err := leader.raft.Apply([]byte("missed"), 0).Error(); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(full)
+			follower.full.Store(false)
+			time.Sleep(time.Second)
+			if got, want := follower.raft.AppliedIndex(), leader.raft.LastIndex(); got != want {
+				t.Errorf("1 s after a disk was full for %v the follower has applied %d of %d entries", full, got, want)
+			}
+		})
+	}
+}

@@ -206,13 +206,17 @@ func TestRestoreSwitch_CountsAsAppliedOnlyWithTheNewState(t *testing.T) {
 }
 
 // Nothing but the time tells the second cluster how far the first has come.
-func TestRestoreSwitch_SameFileInALaterClusterGetsHigherIndexes(t *testing.T) {
+func TestRestoreSwitch_SameFileInALaterClusterGetsHigherIndexesAndStamps(t *testing.T) {
 	first, later := atRestore(t), atRestore(t)
 	first.time = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 	later.time = first.time + 60*second
 	steps := restoreSteps("r", fixture(t, 4), false)
 	if a, b := first.all(steps...).Index, later.all(steps...).Index; b < a+1_000_000 || b >= 1<<52 {
 		t.Errorf("indexes %d and %d", a, b)
+	}
+	first.all(restoreSteps("again", fixture(t, 4), false)...)
+	if a, b := first.Service(key("orders")).Stamp, later.Service(key("orders")).Stamp; b <= a {
+		t.Errorf("stamp %d after %d: clients of the first cluster ignore the list", b, a)
 	}
 }
 

@@ -49,7 +49,11 @@ func (s *State) SkipAhead(nowMs int64) {
 	byTime := uint64(min(max(nowMs, 0), maxTimeIndex/indexesPerMs)) * indexesPerMs
 	s.Index = max(s.Index+indexJump, byTime)
 	globals := s.Globals
-	globals.DeletedStamp = max(nowMs, s.highestStamp()) + stampLeadMs
+	// Leads must not add up, or a later restore into another cluster would stay below this one.
+	globals.DeletedStamp = nowMs + stampLeadMs
+	if highest := s.highestStamp(); highest >= globals.DeletedStamp {
+		globals.DeletedStamp = highest + stampLeadMs
+	}
 	s.setGlobals(globals)
 
 	var record []byte

@@ -17,7 +17,8 @@ func (n *Node) status() report.NodeStatus {
 	r, k := n.raft.Status(), n.monitor.Status()
 	s := report.NodeStatus{
 		ID: r.ID, ClusterID: r.ClusterID, Version: n.opts.Version, State: r.State, Leader: r.Leader, Term: r.Term,
-		Applied: r.Applied, Snapshot: r.SnapshotIndex, LagMs: r.Lag.Milliseconds(), FreeDisk: r.FreeDisk, Members: r.Members,
+		Condition: n.raft.Condition().String(),
+		Applied:   r.Applied, Snapshot: r.SnapshotIndex, LagMs: r.Lag.Milliseconds(), FreeDisk: r.FreeDisk, Members: r.Members,
 		Leases: report.LeaseStatus{
 			Leading: k.Leading, Total: k.Leases, Unhealthy: k.Unhealthy, Silent: k.Silent,
 			Storm: k.Storm, Held: k.StormHeld, Groups: k.StormGroups, CompensatedMs: k.Compensated.Milliseconds(), Kept: k.BufferedBeats,

@@ -36,6 +36,7 @@ type Status struct {
 	Version   string         `json:"version"`
 	Ready     bool           `json:"ready"`
 	NotReady  string         `json:"notReady,omitempty"`
+	Condition string         `json:"condition,omitempty" doc:"starting, serving, stale, left_behind or removed."`
 	State     string         `json:"state"`
 	Leader    string         `json:"leader"`
 	Term      uint64         `json:"term"`

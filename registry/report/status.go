@@ -12,6 +12,8 @@ type NodeStatus struct {
 	Version   string
 	// NotReady is why clients should not use the node now, empty when they may.
 	NotReady string
+	// Condition is the name of the node's roster.Condition.
+	Condition string
 	// State is the node's role in Raft: Follower, Candidate, Leader, Shutdown, or Forming
 	// before Raft runs. Leader is the id of the leader, empty when none is known.
 	State  string

@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 type restorer struct {
@@ -99,6 +100,9 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(now, b.Manifest))
 	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
 		return err
+	}
+	if now.Level < command.LevelRestore {
+		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)
 	}
 	if now.Users > 0 && b.Users > 0 && !r.keepAccounts {
 		s.Note("accounts are replaced too, which undoes revocations since the backup; --keep-accounts avoids that")

@@ -35,9 +35,12 @@ func examine(st status, d apiv1.Diagnostics) []finding {
 }
 
 func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
+	advice := "start the members that are down and read their logs; rollcall members remove drops a lost one"
+	if st.outside() {
+		advice = "to check the cluster, " + askAnother
+	}
 	for _, problem := range st.Problems {
-		findings = append(findings, finding{"cluster", "", failed, problem,
-			"start the members that are down and read their logs; rollcall members remove drops a lost one"})
+		findings = append(findings, finding{"cluster", "", failed, problem, advice})
 	}
 	if len(findings) == 0 {
 		detail := fmt.Sprintf("%s up, %s leads", output.Count(len(st.Members), "member"), st.Leader)

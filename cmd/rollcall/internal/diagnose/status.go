@@ -109,11 +109,21 @@ func readStatus(ctx context.Context, c *api.Client) (status, error) {
 
 func (s *status) nodes() []apiv1.Status { return append([]apiv1.Status{s.Status}, s.Peers...) }
 
+const askAnother = "give --addr of another member"
+
+// outside reports whether the cluster goes on without the node that responded.
+func (s *status) outside() bool { return s.Condition == "removed" || s.Condition == "left_behind" }
+
 func (s *status) findProblems() {
 	add := func(wrong bool, format string, args ...any) {
 		if wrong {
 			s.Problems = append(s.Problems, fmt.Sprintf(format, args...))
 		}
+	}
+	if s.outside() {
+		add(true, "%s is not ready: %s", s.ID, s.NotReady)
+		add(true, "%s cannot tell how the cluster is: %s", s.ID, askAnother)
+		return
 	}
 	add(s.Leader == "", "no leader is known: writes are refused until a majority is up")
 	for _, n := range s.nodes() {

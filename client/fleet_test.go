@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
@@ -57,20 +58,29 @@ func cpu(t *testing.T) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// 10,000 instances beat from five goroutines, and none falls silent. The interval leaves
-// room for a busy machine and the race detector.
+// 10,000 instances send heartbeats from five goroutines, each at its interval. The clock is
+// virtual, so a heartbeat is late only if the scheduler or its workers make it late.
 func TestFleet_TenThousandInstancesFiveGoroutines(t *testing.T) {
-	const interval = 20 * time.Second
-	s := startFake(t)
-	s.BeatInterval(interval)
-	c := newClient(t, func(o *client.Options) { o.Timeout = 20 * time.Second }, s.URL())
-	must(t, c.RegisterAll(t.Context(), fleet(interval)))
-	wait.Throughout(t, *fleetFor, "beating in time", func() bool { return s.Silent(3*interval) == 0 })
-	if n := beatGoroutines(); n != 5 {
-		t.Errorf("%d goroutines for beats", n)
-	}
-	wait.Until(t, "a beat of each", func() bool { return s.Beats() >= fleetServices*fleetEach && s.Silent(3*interval) == 0 })
-	checkRegistered(t, c)
+	synctest.Test(t, func(t *testing.T) {
+		const (
+			interval = 10 * time.Second
+			queueing = 100 * time.Millisecond // for a free worker
+		)
+		// At this latency the fleet needs more than one worker.
+		s := newHeartbeatRecorder(interval, 1200*time.Microsecond)
+		c := newClient(t, func(o *client.Options) { o.Transport = s }, "127.0.0.1")
+		must(t, c.RegisterAll(t.Context(), fleet(interval)))
+		<-time.After(*fleetFor)
+		synctest.Wait()
+		instances, longest := s.longestSilence()
+		if instances != fleetServices*fleetEach || longest > interval+queueing {
+			t.Errorf("%d instances are registered; one had no heartbeat for %s at an interval of %s", instances, longest, interval)
+		}
+		if n := beatGoroutines(); n != 5 {
+			t.Errorf("%d goroutines for beats", n)
+		}
+		checkRegistered(t, c)
+	})
 }
 
 func checkRegistered(t *testing.T, c *client.Client) {

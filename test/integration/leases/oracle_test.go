@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -17,10 +18,11 @@ import (
 const (
 	// oracleLag is how long a flip back may be on its way.
 	oracleLag = 3 * time.Second
-	// cutOff is how long a leader is cut off, more than an election takes; together is how
+	// A leader is cut off for unnoticed before the election and for cutOff after it; together is how
 	// long the nodes hear each other then: more than the slow ones' time between beats.
-	cutOff   = 1300 * time.Millisecond
-	together = 3200 * time.Millisecond
+	unnoticed = 300 * time.Millisecond
+	cutOff    = time.Second
+	together  = 3200 * time.Millisecond
 )
 
 // pace is how an instance beats, and when it is unhealthy and gone. Both kinds are needed:
@@ -82,7 +84,9 @@ func (b *beater) run(ctx context.Context, c *cluster.Cluster, service string) {
 	for i := b.port; ctx.Err() == nil; i++ {
 		for k := range c.Members() {
 			sent := time.Now()
-			if a, err := c.Members()[(i+k)%len(c.Members())].Beat(service, "10.0.0.1", b.port); err == nil && a.Status == http.StatusOK {
+			a, err := c.Members()[(i+k)%len(c.Members())].Beat(service, "10.0.0.1", b.port)
+			// The heartbeat of an evicted instance has status 200 too, with another code.
+			if err == nil && a.Status == http.StatusOK && strings.Contains(a.Body, `"code":10200`) {
 				b.ack(sent, time.Now())
 				break
 			}
@@ -161,9 +165,10 @@ func (o *oracle) immortals() (most int) {
 // TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot cuts off one leader
 // after another. Who had an acknowledged beat inside his timeout must be shown healthy by
 // every node; who has none is gone within eight seconds more than his timeout.
+// The test starts each election itself: with a short election timeout, a busy machine keeps no leader.
 func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.T) {
 	row := figures.Track(t, "elections, beats as the oracle")
-	c := cluster.Start(t, 3, nil)
+	c := cluster.StartCalm(t, 3, nil)
 	stalls, waves := wait.MeasureStalls(t), 1
 	if cluster.LongForm() {
 		waves = 10
@@ -186,12 +191,14 @@ func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.
 		for _, m := range c.Members() {
 			all.Go(func() { o.watch(ctx, m, service) })
 		}
-		cut, leaderless := 0, time.Duration(0) // what elections take longer than a round is not the leaders' time
+		cut, leaderless := 0, time.Duration(0) // what elections take is not the leaders' time
 		for ; time.Since(died) < stalls.LimitSince(died, quick.gone+8*time.Second)+leaderless; cut++ {
-			asked := time.Now()
 			leader := c.Leader()
-			leaderless += time.Since(asked)
 			c.Isolate(leader, []cluster.Fault{{Drop: true}, {Reset: true}}[cut%2])
+			<-time.After(unnoticed)
+			began := time.Now()
+			c.Replace(leader)
+			leaderless += time.Since(began)
 			<-time.After(cutOff)
 			c.Heal()
 			<-time.After(together)

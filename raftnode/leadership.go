@@ -170,8 +170,10 @@ func (l *leadership) endTerm(t *leaderTerm) {
 	t.cancel()
 	l.proposer.Close()
 	l.observer.Refresh()
+	ticker := time.NewTicker(waitStep)
+	defer ticker.Stop()
 	// A leader without a majority gets the answer to an entry only when its lease has run out.
-	if limit := stopJobTimeout + l.opts.ElectionTimeout; !waitFor(t.done, limit) {
+	if limit := stopJobTimeout + l.opts.ElectionTimeout; !waitFor(t.done, ticker.C, limit) {
 		l.faults.stuck(fmt.Errorf("work of term %d did not end within %v", t.number, limit))
 		<-t.done
 	}

@@ -56,14 +56,18 @@ func (l *leadership) startTerm(r *raft.Raft, number uint64) error {
 	return nil
 }
 
-// waitFor waits for the end of a channel; false when it takes too long.
-func waitFor(done <-chan struct{}, timeout time.Duration) bool {
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
-	select {
-	case <-done:
-		return true
-	case <-timer.C:
-		return false
+// waitStep is the unit in which the time of a wait is counted.
+const waitStep = 100 * time.Millisecond
+
+// waitFor waits for the end of a channel; false when it takes more than timeout's worth of ticks,
+// which come every waitStep. A process that is paused misses ticks, so the pause does not count.
+func waitFor(done <-chan struct{}, ticks <-chan time.Time, timeout time.Duration) bool {
+	for waited := time.Duration(0); waited < timeout; waited += waitStep {
+		select {
+		case <-done:
+			return true
+		case <-ticks:
+		}
 	}
+	return false
 }

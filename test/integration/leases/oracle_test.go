@@ -169,6 +169,7 @@ func (o *oracle) immortals() (most int) {
 func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.T) {
 	row := figures.Track(t, "elections, beats as the oracle")
 	c := cluster.StartCalm(t, 3, nil)
+	defer c.Heal() // after a failure during a cut, or Stop waits for the bytes that the links hold back
 	stalls, waves := wait.MeasureStalls(t), 1
 	if cluster.LongForm() {
 		waves = 10
@@ -176,7 +177,7 @@ func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.
 	for wave := range waves {
 		service := fmt.Sprintf("wave-%d", wave)
 		o := &oracle{living: map[int]*beater{}, dead: map[string]int{}}
-		ctx, cancel := context.WithCancel(context.Background())
+		ctx, cancel := context.WithCancel(t.Context())
 		var all sync.WaitGroup
 		for i := range 40 {
 			b := &beater{pace: []pace{quick, slow}[i%2], port: 1000 + i, sent: time.Now()}

@@ -6,15 +6,38 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// rejectedPause is the time between appends to a follower that cannot store them.
-const rejectedPause = 250 * time.Millisecond
+const (
+	// rejectedPause is the time between appends to a follower that cannot store them.
+	rejectedPause = 250 * time.Millisecond
+	// rejectedHold is for how long one append is repeated before Raft may try something else.
+	rejectedHold = time.Minute
+)
 
-// paceRejected replaces Raft's back-off by a constant pause after an append that the follower could
-// not store, as with a full disk. The back-off would leave it without entries for up to 10 s after
-// the disk has room again.
-func paceRejected(req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) {
-	if !resp.Success && !resp.NoRetryBackoff && resp.Term <= req.Term && !isHeartbeat(req) {
+// notStored reports whether a follower rejected an append although its term and log matched.
+func notStored(req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) bool {
+	return !resp.Success && !resp.NoRetryBackoff && resp.Term <= req.Term && !isHeartbeat(req)
+}
+
+// repeatRejected repeats an append that the follower could not store, as with a full disk.
+//
+// Raft's own back-off would leave it without entries for up to 10 s after the disk has room again.
+// Raft also steps back one entry after each rejection, and does not recover once it is below the
+// beginning of the follower's log. So it hears of a rejection only once in rejectedHold.
+func (t *Transport) repeatRejected(id raft.ServerID, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	for held := time.Duration(0); notStored(req, resp); held += rejectedPause {
+		if held >= rejectedHold {
+			resp.NoRetryBackoff = true
+			break
+		}
+		address, wanted := t.replicatesTo(id, req.Term)
+		if !wanted || t.checkStall() != nil {
+			break
+		}
 		time.Sleep(rejectedPause)
-		resp.NoRetryBackoff = true
+		*resp = raft.AppendEntriesResponse{}
+		if err := t.NetworkTransport.AppendEntries(id, address, req, resp); err != nil {
+			return t.resend(id, req, resp, err)
+		}
 	}
+	return nil
 }

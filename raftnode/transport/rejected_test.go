@@ -40,3 +40,36 @@ func TestReplication_ResumesWithinASecondAfterAFullDisk(t *testing.T) {
 		})
 	}
 }
+
+func TestReplication_AFullDiskDoesNotTakeTheLeaderBelowTheFollowersLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader, follower := startPair(t, 700*time.Millisecond)
+		write := func(entries int) {
+			for range entries {
+				if err := leader.raft.Apply([]byte("entry"), 0).Error(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(time.Second)
+		}
+		compact := func(n *pipeNode) {
+			config := n.raft.ReloadableConfig()
+			config.TrailingLogs = 16
+			if err := errors.Join(n.raft.ReloadConfig(config), n.raft.Snapshot().Error()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write(40)
+		compact(leader)
+		write(40)
+		compact(follower)
+		follower.full.Store(true)
+		write(1)
+		time.Sleep(3 * time.Minute)
+		follower.full.Store(false)
+		time.Sleep(time.Second)
+		if got, want := follower.raft.AppliedIndex(), leader.raft.LastIndex(); got != want {
+			t.Errorf("the follower has applied %d of %d entries", got, want)
+		}
+	})
+}

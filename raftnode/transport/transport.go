@@ -32,7 +32,7 @@ const (
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
 // Transport is Raft's network transport with nine changes; for the last six see pipeline,
-// commitNotifier, answerStaleSnapshot, unreachable, paceRejected and loneRestore.
+// commitNotifier, answerStaleSnapshot, unreachable, repeatRejected and loneRestore.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -130,7 +130,7 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	switch {
 	case err == nil:
 		t.unreachable.release(id, responded)
-		paceRejected(args, resp)
+		return t.repeatRejected(id, args, resp)
 	case !isHeartbeat(args):
 		return t.resend(id, args, resp, err)
 	}

@@ -90,7 +90,9 @@ func (c *core) transportOnce() *transport.Transport {
 	layer := &transport.StreamLayer{Listener: c.mux.Raft(), Mux: c.mux, ServerAt: c.local.At, FallbackAddrs: c.fallback}
 	c.transport = transport.New(raft.NetworkTransportConfig{
 		Stream: layer, MaxPool: transport.MaxPool, Timeout: transport.Timeout, Logger: c.log.Named("transport"),
-	}, transport.Options{Hanging: c.store.Hanging, Local: c.local, FreshContact: c.opts.ElectionTimeout / 2})
+	}, transport.Options{
+		Hanging: c.store.Hanging, Local: c.local, FreshContact: c.opts.ElectionTimeout / 2, SnapshotIndex: c.store.Snapshots.LastIndex,
+	})
 	return c.transport
 }
 

@@ -21,8 +21,8 @@ func notStored(req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse)
 // repeatRejected repeats an append that the follower could not store, as with a full disk.
 //
 // Raft's own back-off would leave it without entries for up to 10 s after the disk has room again.
-// Raft also steps back one entry after each rejection, and does not recover once it is below the
-// beginning of the follower's log. So it hears of a rejection only once in rejectedHold.
+// Raft also steps back one entry after each rejection, which an older follower does not recover from
+// once that is below the beginning of its log. So it hears of a rejection only once in rejectedHold.
 func (t *Transport) repeatRejected(id raft.ServerID, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	for held := time.Duration(0); notStored(req, resp); held += rejectedPause {
 		if held >= rejectedHold {

@@ -31,8 +31,8 @@ const (
 // ErrDiskStalled holds back Raft's calls while a store call hangs.
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
-// Transport is Raft's network transport with nine changes; for the last six see pipeline,
-// commitNotifier, answerStaleSnapshot, unreachable, repeatRejected and loneRestore.
+// Transport is Raft's network transport with ten changes; for the last seven see pipeline,
+// commitNotifier, answerStaleSnapshot, trimCovered, unreachable, repeatRejected and loneRestore.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -56,7 +56,7 @@ type Transport struct {
 	lone        loneRestore
 }
 
-// Options make a Transport. All are needed.
+// Options make a Transport. All but SnapshotIndex are needed.
 type Options struct {
 	// Hanging tells for how long the present store call lasts.
 	Hanging func() time.Duration
@@ -64,6 +64,8 @@ type Options struct {
 	// FreshContact is for how long after its last word a leader is believed to lead, when
 	// others bring news of it; less than Raft's own timeout.
 	FreshContact time.Duration
+	// SnapshotIndex is that of the newest snapshot.
+	SnapshotIndex func() uint64
 }
 
 // New makes a transport on the stream layer of c; it starts to take connections. Close
@@ -79,7 +81,11 @@ func New(c raft.NetworkTransportConfig, opts Options) *Transport {
 
 // intercept reports whether it has responded to a call in place of Raft.
 func (t *Transport) intercept(rpc raft.RPC) bool {
-	return t.answerStaleSnapshot(rpc) || t.refuseForLoneRestore(rpc)
+	if t.answerStaleSnapshot(rpc) || t.refuseForLoneRestore(rpc) {
+		return true
+	}
+	t.trimCovered(rpc)
+	return false
 }
 
 // Committed lets this node's Raft know that an entry is committed, as soon as the entry

@@ -74,6 +74,7 @@ type pipeNode struct {
 	local     *member.Local
 	transport *Transport
 	full      atomic.Bool // its disk
+	snapshot  atomic.Uint64
 }
 
 // startPair starts a leader and a follower without a vote.
@@ -93,7 +94,7 @@ func startPair(t *testing.T, electionTimeout time.Duration) (leader, follower *p
 		c.LocalID, c.Logger = n.local.ID(), hclog.NewNullLogger()
 		c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
 		n.transport = New(raft.NetworkTransportConfig{Stream: n.pipeEnd, MaxPool: MaxPool, Timeout: Timeout, Logger: c.Logger},
-			Options{Hanging: func() time.Duration { return 0 }, Local: n.local})
+			Options{Hanging: func() time.Duration { return 0 }, Local: n.local, SnapshotIndex: n.snapshot.Load})
 		log, snapshots := fillableLog{raft.NewInmemStore(), &n.full}, raft.NewInmemSnapshotStore()
 		err := raft.BootstrapCluster(c, log, log, snapshots, n.transport, members)
 		if err == nil {

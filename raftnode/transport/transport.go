@@ -81,6 +81,9 @@ func New(c raft.NetworkTransportConfig, opts Options) *Transport {
 
 // intercept reports whether it has responded to a call in place of Raft.
 func (t *Transport) intercept(rpc raft.RPC) bool {
+	if t.opts.Local == nil {
+		return false
+	}
 	if t.answerStaleSnapshot(rpc) || t.refuseForLoneRestore(rpc) {
 		return true
 	}

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -67,8 +68,10 @@ func TestBitFlippedInTheLeadersLog_ItEndsAndSendsNothingWrong(t *testing.T) {
 	c := nodes.Start(t, binary, 3, unhurried...)
 	leader, away := c.Leader(), c.Followers()[0]
 	away.Kill()
-	// More than the leader keeps in memory.
-	all := append(block("svc", marked, 1000, 1, nodes.Instance{}.Lasting()), block("svc", "10.0.0.1", 1000, 600, nodes.Instance{}.Lasting())...)
+	// The marked entry is in memory neither among the newest nor in the first append, which waits for the follower.
+	lasting := nodes.Instance{}.Lasting()
+	all := slices.Concat(block("svc", "10.0.0.1", 1000, 300, lasting), block("svc", marked, 1000, 1, lasting),
+		block("svc", "10.0.0.1", 1300, 400, lasting))
 	leader.MustRegister(all...)
 	want := map[string]bool{}
 	for _, in := range all {

@@ -31,8 +31,8 @@ const (
 // ErrDiskStalled holds back Raft's calls while a store call hangs.
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
-// Transport is Raft's network transport with ten changes; for the last seven see pipeline,
-// commitNotifier, answerStaleSnapshot, trimCovered, unreachable, repeatRejected and loneRestore.
+// Transport is Raft's network transport with the changes below, and those of pipeline, commitNotifier,
+// answerStaleSnapshot, trimCovered, unreachable, repeatRejected, loneRestore and pastClosedConnections.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -163,7 +163,7 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 	if err := t.checkCandidate(args.LastLogTerm, args.LastLogIndex); err != nil {
 		return err
 	}
-	return t.NetworkTransport.RequestVote(id, target, args, resp)
+	return pastClosedConnections(func() error { return t.NetworkTransport.RequestVote(id, target, args, resp) })
 }
 
 // RequestPreVote asks whether a vote would be given.
@@ -171,7 +171,12 @@ func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 	if err := t.checkCandidate(args.LastLogTerm, args.LastLogIndex); err != nil {
 		return err
 	}
-	return t.NetworkTransport.RequestPreVote(id, target, args, resp)
+	return pastClosedConnections(func() error { return t.NetworkTransport.RequestPreVote(id, target, args, resp) })
+}
+
+// TimeoutNow asks a member to take the leadership over.
+func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
+	return pastClosedConnections(func() error { return t.NetworkTransport.TimeoutNow(id, target, args, resp) })
 }
 
 // InstallSnapshot sends a snapshot.

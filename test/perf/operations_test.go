@@ -1,9 +1,11 @@
 package perf
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"net/http"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -61,41 +63,78 @@ func reportMillis(b *testing.B, d time.Duration, unit string) {
 }
 
 // BenchmarkRollingRestart stops each node in turn for -downtime, goes on as soon as it is ready
-// again, and reports the longest hold of a write. The idle cluster gets a write through each
-// running node right after each stop and at the end, and no others.
+// again, and reports the longest hold of a write. Beside it stands the longest fsync of another file
+// on the same disk: a write cannot be faster than the disk.
 func BenchmarkRollingRestart(b *testing.B) {
-	b.Run("idle", func(b *testing.B) {
-		eachBinary(b, func(b *testing.B, path string) {
-			var longest time.Duration
-			roll(nodes.Start(b, path, 3), func(running []*nodes.Node) {
-				for _, n := range running {
-					i := int(written.Add(1))
-					longest = max(longest, load(b, []*nodes.Node{n}, 1, register, between(i, i+1)))
-				}
+	measure := func(restart func(*testing.B, *nodes.Cluster) time.Duration) func(*testing.B) {
+		return func(b *testing.B) {
+			eachBinary(b, func(b *testing.B, path string) {
+				c := nodes.Start(b, path, 3)
+				syscall.Sync() // the files of the build
+				reportMillis(b, whileSyncing(b, func() { reportMillis(b, restart(b, c), "ms-longest-write") }), "ms-longest-fsync")
 			})
-			reportMillis(b, longest, "ms-longest-write")
+		}
+	}
+	b.Run("idle", measure(restartIdle))
+	b.Run("busy", measure(func(b *testing.B, c *nodes.Cluster) time.Duration {
+		return whileWriting(b, c, func() {
+			for _, n := range append(c.Followers(), c.Leader()) {
+				stopFor(c, n, func() { time.Sleep(*downtime) })
+			}
 		})
-	})
-	b.Run("busy", func(b *testing.B) {
-		eachBinary(b, func(b *testing.B, path string) {
-			c := nodes.Start(b, path, 3)
-			reportMillis(b, whileWriting(b, c, func() { roll(c, func([]*nodes.Node) {}) }), "ms-longest-write")
-		})
-	})
+	}))
 }
 
-// roll restarts the followers and then the leader. It calls write after each stop, and at the end.
-func roll(c *nodes.Cluster, write func(running []*nodes.Node)) {
-	for _, n := range append(c.Followers(), c.Leader()) {
-		n.Signal(syscall.SIGTERM)
-		n.Exit(patience)
-		back := time.Now().Add(*downtime)
-		write(c.Others(n))
-		time.Sleep(time.Until(back))
-		n.Start()
-		c.WaitReady(n)
+// restartIdle writes nothing while a node has its downtime, so that it returns with a complete log.
+// The writes come when the next node has stopped and the one that returned is needed for a majority.
+func restartIdle(b *testing.B, c *nodes.Cluster) (longest time.Duration) {
+	order := append(c.Followers(), c.Leader())
+	for i, n := range order {
+		stopFor(c, n, func() { time.Sleep(*downtime) })
+		next := order[(i+1)%len(order)]
+		stopFor(c, next, func() {
+			for _, via := range c.Others(next) {
+				k := int(written.Add(1))
+				longest = max(longest, load(b, []*nodes.Node{via}, 1, register, between(k, k+1)))
+			}
+		})
 	}
-	write(c.Nodes())
+	return longest
+}
+
+// stopFor stops a node, runs meanwhile, and returns when the node is ready again.
+func stopFor(c *nodes.Cluster, n *nodes.Node, meanwhile func()) {
+	n.Signal(syscall.SIGTERM)
+	n.Exit(patience)
+	meanwhile()
+	n.Start()
+	c.WaitReady(n)
+}
+
+// whileSyncing runs f and returns the longest of the small writes with fsync that it made meanwhile.
+func whileSyncing(b *testing.B, f func()) (longest time.Duration) {
+	file, err := os.CreateTemp(b.TempDir(), "probe")
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer file.Close()
+	var over atomic.Bool
+	var group sync.WaitGroup
+	defer group.Wait() // sets the result
+	defer over.Store(true)
+	group.Go(func() {
+		for ; !over.Load(); time.Sleep(writePause) {
+			began := time.Now()
+			_, err := file.WriteAt([]byte{0}, 0)
+			if err = errors.Join(err, file.Sync()); err != nil {
+				b.Error(err)
+				return
+			}
+			longest = max(longest, time.Since(began))
+		}
+	})
+	f()
+	return
 }
 
 // BenchmarkLeaderKill reports how long a kill of the leader holds writes up.

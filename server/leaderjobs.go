@@ -13,41 +13,15 @@ import (
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/server/internal/cleanup"
 	"github.com/rollcall-io/rollcall/server/overrides"
 )
 
-const (
-	// cleanInterval is how often the leader looks for services to remove.
-	cleanInterval = 5 * time.Second
-	// cleanBatch bounds what one round removes, so that registrations keep their share.
-	cleanBatch = 512
-)
-
-// cleanEmptyServices is a leader's job: it removes services that a registration made and
-// that had no instances for the configured time. Each removal is guarded by the service's
-// revision, so a registration in between wins.
+// cleanEmptyServices is a leader's job: it removes services that had no instances for the configured time.
 func (n *Node) cleanEmptyServices(ctx context.Context, term uint64) {
-	if n.opts.EmptyServiceTTL == 0 {
-		return
-	}
-	ticker := time.NewTicker(cleanInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
-		before := n.opts.wallClock().Add(-n.opts.EmptyServiceTTL).UnixMilli()
-		for _, c := range n.state.EmptyServices(before, cleanBatch) {
-			if !n.cleanOne(ctx, term, c) {
-				break
-			}
-		}
-	}
+	cleanup.Cleaner{State: n.state, Leader: n.raft, TTL: n.opts.EmptyServiceTTL, Now: n.opts.wallClock, Log: n.log}.Lead(ctx, term)
 }
 
 // expireOverrides is a leader's job: it removes overrides at their time limit.
@@ -55,18 +29,6 @@ func expireOverrides(ctx context.Context, term uint64, n *Node) {
 	overrides.Expirer{
 		Due: n.state.Inspector().OverrideDue, Propose: n.raft.ProposeAsLeader, Now: n.opts.wallClock, Log: n.log,
 	}.Lead(ctx, term)
-}
-
-// cleanOne is false when the rest of the round had better wait.
-func (n *Node) cleanOne(ctx context.Context, term uint64, c command.ServiceDelete) bool {
-	_, err := n.raft.ProposeAsLeader(ctx, term, c)
-	if refused, ok := err.(*registry.Error); ok && refused.Code == registry.CodeGuardFailed {
-		return true
-	}
-	if err != nil && ctx.Err() == nil {
-		n.log.Warn("empty service stays for now", "service", c.Key.String(), "err", err)
-	}
-	return err == nil
 }
 
 const (

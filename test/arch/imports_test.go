@@ -64,6 +64,7 @@ var allowed = map[string][]string{
 	"httpapi":                       {"internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"push":                          {"registry", "push/..."},
 	"grpcapi":                       {"internal/readyonce", "internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
+	"server/internal/cleanup":       {"registry"},
 	"server/internal/catchup":       {"internal/clock", "internal/pause"},
 	"server":                        {"grpcapi/publish", "server/internal/catchup", "internal/tracing", "backup", "backup/schedule", "internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "console", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
 	"server/internal/certwatch":     {"internal/apiv1", "internal/tlsconf"},

@@ -35,6 +35,12 @@ bench-scale:
 bench-hot:
 	go test ./test/perf -bench HotService -benchtime 1x
 
+# Reads on another node after each write, between distant nodes.
+.PHONY: bench-distance
+ROUND_TRIP ?= 20ms
+bench-distance:
+	go test ./test/perf -run '^$$' -bench Distance -benchtime 1x -round-trip $(ROUND_TRIP)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

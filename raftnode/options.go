@@ -108,7 +108,8 @@ type Options struct {
 
 	// WriteTimeout bounds a write whose context has no earlier deadline.
 	WriteTimeout time.Duration
-	// VisibleWait is how long an answer is held for a member that has not applied the write; decision 006.
+	// VisibleWait is how long an answer is held for a member that has not applied the write. It grows with
+	// the round trip; decision 006.
 	VisibleWait time.Duration
 	// MaxHolders bounds the writes that wait for a leader.
 	MaxHolders int

@@ -2,10 +2,12 @@ package raftnode
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/registry/report"
@@ -52,6 +54,24 @@ func (n *Node) Status() Status {
 	}
 	s.Voter = n.local.Votes()
 	return s
+}
+
+// OutOfContact returns the sorted ids of the members that writes do not wait for; only a leader has any.
+func (n *Node) OutOfContact() (ids []string) {
+	for _, id := range n.visible.NotAwaited() {
+		ids = append(ids, member.NodeOf(id))
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+// PingPeer makes one call to a peer address, which the peer serves from memory.
+func (n *Node) PingPeer(ctx context.Context, address string) error {
+	client, err := n.peers.Client(address)
+	if err == nil {
+		_, err = client.Term(ctx, &peerpb.TermRequest{})
+	}
+	return err
 }
 
 // Members are the nodes of the configuration as this node sees them, in its order.

@@ -56,7 +56,7 @@ func lastBeats(n *Node) lastbeats.Source {
 func diagnoser(n *Node) diagnostics.Node {
 	return diagnostics.Node{
 		Cluster: n.raft, State: n.state, ServiceDigests: n.state.Inspector().EachServiceDigest, Metrics: n.metrics,
-		Now: n.opts.wallClock, Settings: n.opts.effective(), Join: n.opts.Join,
+		Now: n.opts.wallClock, Settings: n.opts.effective(), Join: n.opts.Join, Ping: n.raft.PingPeer,
 		Describe: func() apiv1.NodeDiagnostics {
 			status := n.raft.Status()
 			_, port, _ := net.SplitHostPort(n.opts.grpcSettings().Address())
@@ -66,7 +66,7 @@ func diagnoser(n *Node) diagnostics.Node {
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
-				FoundsAlone: n.raft.WouldFoundAlone(),
+				FoundsAlone: n.raft.WouldFoundAlone(), OutOfContact: n.raft.OutOfContact(),
 			}
 		},
 	}

@@ -44,6 +44,8 @@ type NodeDiagnostics struct {
 	Certificates         []Certificate `json:"certificates,omitempty" doc:"One for each port with TLS."`
 	Auth                 bool          `json:"auth,omitempty" doc:"Accounts are on."`
 	StrictPasswordChange bool          `json:"strictPasswordChange,omitempty" doc:"The flag --auth-strict-password-change."`
+
+	OutOfContact []string `json:"outOfContact,omitempty" doc:"On the leader: the members that writes do not wait for."`
 }
 
 // Certificate describes the certificate that one port uses.
@@ -63,6 +65,8 @@ type PeerProbe struct {
 	Error   string   `json:"error,omitempty"`
 	Reached bool     `json:"reached" doc:"The TCP connection was made; an error then comes from the handshake."`
 	Behind  Duration `json:"clockBehind,omitempty" doc:"The peer's clock is behind this node's by at least so much."`
+
+	RoundTrip Duration `json:"roundTrip,omitempty" doc:"The shortest of three calls on an open connection."`
 }
 
 // NodeDetails are the parts of a debug bundle that only a node has. They hold no secret.

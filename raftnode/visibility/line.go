@@ -37,6 +37,10 @@ type line struct {
 	inContact bool   // answers are held until this member has applied them
 	applied   uint64 // as far as it told
 	late      int    // answers about the newest commit that came too late
+
+	votes bool
+	trips roundTrips
+	asked time.Time // when the notice on its way was sent, else zero
 }
 
 func (l *line) wakeUp() {
@@ -79,24 +83,26 @@ func (t *Tracker) follow(ctx context.Context, group *sync.WaitGroup) {
 // lookAround gives each member a line and ends those of others. At first all are taken to
 // be in contact, which costs one wait for each that is not; who comes later must show it.
 func (t *Tracker) lookAround(ctx context.Context, group *sync.WaitGroup, first bool) {
-	others := make(map[raft.ServerID]raft.ServerAddress)
+	others := make(map[raft.ServerID]raft.Server)
 	for _, s := range t.opts.Others() {
-		others[s.ID] = s.Address
+		others[s.ID] = s
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for id, l := range t.lines {
-		if others[id] != l.address {
+		if others[id].Address != l.address {
 			l.cancel()
 			delete(t.lines, id)
 		}
 	}
-	for id, address := range others {
-		if t.lines[id] != nil {
+	for id, s := range others {
+		votes := s.Suffrage == raft.Voter
+		if l := t.lines[id]; l != nil {
+			l.votes = votes
 			continue
 		}
 		own, cancel := context.WithCancel(ctx)
-		l := &line{address: address, cancel: cancel, wake: make(chan struct{}, 1), inContact: first}
+		l := &line{address: s.Address, votes: votes, cancel: cancel, wake: make(chan struct{}, 1), inContact: first}
 		t.lines[id] = l
 		group.Go(func() { defer cancel(); t.run(own, l) })
 	}
@@ -132,6 +138,9 @@ func (t *Tracker) talk(ctx context.Context, client Opener, l *line) {
 			return
 		}
 		sent := time.Now()
+		t.mu.Lock()
+		l.asked = sent
+		t.mu.Unlock()
 		if err := stream.Send(&peerpb.CommitNotice{Last: &peerpb.Entry{Index: e.Index, Term: e.Term}}); err != nil {
 			return
 		}
@@ -166,12 +175,15 @@ func (t *Tracker) next(ctx context.Context, l *line) transport.EntryID {
 func (t *Tracker) answered(l *line, e transport.EntryID, applied uint64, took time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	l.asked = time.Time{}
+	l.trips.add(took)
+	t.adapt(time.Now())
 	if applied > l.applied {
 		l.applied, l.late = applied, 0
 	}
 	switch {
 	case l.inContact || applied < e.Index:
-	case took <= t.opts.Wait:
+	case t.inTime(took):
 		l.inContact, l.late = true, 0
 		t.pend(t.newest.Index, time.Now())
 	default:
@@ -184,6 +196,7 @@ func (t *Tracker) answered(l *line, e transport.EntryID, applied uint64, took ti
 func (t *Tracker) lost(l *line) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	l.asked, l.trips = time.Time{}, roundTrips{}
 	if l.inContact {
 		l.inContact = false
 		t.missed.Add(1)

@@ -28,7 +28,8 @@ type Options struct {
 	// Dial opens the way to a member that is told of commits. It fails at once when there is
 	// no connection.
 	Dial func(address string) (Opener, error)
-	// Wait bounds how long an answer is held for a member that does not follow.
+	// Wait is how long a response is held for a member that does not follow. Between distant nodes
+	// it grows with the round trip, up to MaxWait.
 	Wait    time.Duration
 	Metrics prometheus.Registerer
 }
@@ -42,6 +43,7 @@ type Tracker struct {
 	look    chan struct{} // the members may have changed
 
 	mu      sync.Mutex
+	wait    time.Duration     // Options.Wait, or more by the round trip
 	newest  transport.EntryID // the last entry that is committed
 	looked  time.Time         // when look was last sent to
 	lines   map[raft.ServerID]*line
@@ -65,13 +67,16 @@ type waiter struct {
 // New makes a tracker of a node that does not lead.
 func New(opts Options) *Tracker {
 	f := promauto.With(opts.Metrics)
-	t := &Tracker{opts: opts, look: make(chan struct{}, 1), lines: make(map[raft.ServerID]*line)}
+	t := &Tracker{opts: opts, wait: opts.Wait, look: make(chan struct{}, 1), lines: make(map[raft.ServerID]*line)}
 	f.NewCounterFunc(prometheus.CounterOpts{
 		Name: "rollcall_visible_missed_total", Help: "Times that a member fell out of contact because it had not applied an acknowledged write in time.",
 	}, func() float64 { return float64(t.Missed()) })
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rollcall_visible_out_of_contact", Help: "Members that no answer is held for; of the leader.",
 	}, func() float64 { return float64(t.OutOfContact()) })
+	f.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "rollcall_visible_wait_seconds", Help: "How long the leader holds a write for a member; it follows the round trip.",
+	}, func() float64 { return t.Wait().Seconds() })
 	t.timer = time.AfterFunc(time.Hour, t.expire)
 	t.timer.Stop()
 	return t
@@ -81,16 +86,18 @@ func New(opts Options) *Tracker {
 func (t *Tracker) Missed() int64 { return t.missed.Load() }
 
 // OutOfContact is how many members no answer is held for, 0 on a node that does not lead.
-func (t *Tracker) OutOfContact() int {
+func (t *Tracker) OutOfContact() int { return len(t.NotAwaited()) }
+
+// NotAwaited returns the members that are out of contact, in no order.
+func (t *Tracker) NotAwaited() (ids []raft.ServerID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	n := 0
-	for _, l := range t.lines {
+	for id, l := range t.lines {
 		if !l.inContact {
-			n++
+			ids = append(ids, id)
 		}
 	}
-	return n
+	return ids
 }
 
 // Committed notes that an entry is committed, and lets the other members know. It does not
@@ -133,7 +140,7 @@ func (t *Tracker) pend(index uint64, now time.Time) {
 		return
 	}
 	if t.pending = append(t.pending, commit{index, now}); len(t.pending) == 1 {
-		t.timer.Reset(t.opts.Wait)
+		t.timer.Reset(t.wait)
 	}
 }
 
@@ -155,7 +162,7 @@ func (t *Tracker) expire() {
 	if len(t.pending) == 0 {
 		return
 	}
-	if left := t.opts.Wait - time.Since(t.pending[0].at); left > 0 {
+	if left := t.wait - time.Since(t.pending[0].at); left > 0 {
 		t.timer.Reset(left)
 		return
 	}
@@ -178,7 +185,7 @@ func (t *Tracker) settle() {
 	if t.pending = append(t.pending[:0], t.pending[done:]...); len(t.pending) == 0 {
 		t.timer.Stop()
 	} else if done > 0 {
-		t.timer.Reset(t.opts.Wait - time.Since(t.pending[0].at))
+		t.timer.Reset(t.wait - time.Since(t.pending[0].at))
 	}
 	waiting := t.waiters[:0]
 	for _, w := range t.waiters {

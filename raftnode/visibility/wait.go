@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Await waits until all members in contact have applied an index, Options.Wait at most
+// Await waits until all members in contact have applied an index, Wait at most
 // since that was committed, or until ctx ends. It does not wait on a node that does not
 // lead, and for nothing that Committed was not told of.
 func (t *Tracker) Await(ctx context.Context, index uint64) {

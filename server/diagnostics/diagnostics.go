@@ -50,6 +50,8 @@ type Node struct {
 	ServiceDigests func(visit func(*registry.Service, registry.Digest))
 	Metrics        prometheus.Gatherer
 	Now            func() time.Time
+	// Ping makes one call to a peer address; nil measures no round trips.
+	Ping func(ctx context.Context, address string) error
 	// Describe returns the fields that need no measurement.
 	Describe func() apiv1.NodeDiagnostics
 	// Settings are names and values in turn, without secrets. Join is the flag --join.

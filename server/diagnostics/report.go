@@ -81,6 +81,7 @@ func (n Node) probePeers(ctx context.Context) []apiv1.PeerProbe {
 	var dials sync.WaitGroup
 	for i := range probes {
 		dials.Go(func() { n.dial(ctx, &probes[i]) })
+		dials.Go(func() { probes[i].RoundTrip = apiv1.Duration(n.roundTrip(ctx, probes[i].ID, probes[i].Address)) })
 	}
 	sent := n.Now()
 	clocks := askAll[time.Time](ctx, n, question{Kind: askClock})

@@ -26,6 +26,7 @@ func examine(st status, d apiv1.Diagnostics) []finding {
 	for _, n := range d.Nodes {
 		findings = append(findings, checkPeers(n)...)
 	}
+	findings = append(findings, checkRoundTrips(d.Nodes)...)
 	for _, check := range []func(apiv1.NodeDiagnostics) finding{checkFsync, checkDisk, checkOpenFiles} {
 		for _, n := range d.Nodes {
 			findings = append(findings, check(n))

@@ -51,6 +51,7 @@ func TestCommands(t *testing.T) {
 		s.AllowElections() // nothing below depends on who leads
 		skew.Store(int64(time.Hour))
 		s.Until("doctor", matches(`clocks +- +warn +n3 is \w+ ahead of n[12]`))
+		s.Until("doctor", matches(`round trips +n1 +ok +n2 [\d.]+ms, n3 [\d.]+ms`))
 
 		secretOfN3 = filepath.Join(s.Dir, "secret")
 		if err := os.WriteFile(secretOfN3, []byte("the secret of another cluster"), 0o600); err != nil {
@@ -85,9 +86,9 @@ func healthy(s *clitest.Shell) {
 	s.Mask(`yes +\d+ +\d+ +\d+ `, "yes  <n>  <n>  <n> ")
 	s.Mask(`("(lagMs|freeDiskBytes|compensatedMs|snapshot)": )\d+`, "${1}<n>")
 	s.Mask(` and \d+`, " and <port>")
-	s.Mask(`(?m)^((fsync|disk|open files) +n\d).*`, "${1}  <result>  <detail>")
+	s.Mask(`(?m)^((round trips|fsync|disk|open files) +n\d).*`, "${1}  <result>  <detail>")
 	s.Mask(`(?s)\nWhat to do:.*`, "")
-	s.Mask(`("check": "(fsync|disk|open files)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
+	s.Mask(`("check": "(round trips|fsync|disk|open files)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
 	s.Mask(`(?s)(\n *"members": \[).*?\]`, "${1}<members>]") // in the order of joining, and as last heard
 	// On a stalled machine a member can miss one round of questions.
 	stalled := matches(`not checked|timeout|advertise\b|[Cc]andidate|"leader": ""|` +

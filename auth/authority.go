@@ -39,6 +39,7 @@ type Authority struct {
 
 	turns  turns
 	proven proven
+	opened openedTokens
 }
 
 // New makes an Authority.

@@ -59,7 +59,7 @@ func (a *Authority) tokenOf(id Identity) string {
 // Verify is the caller whom a login token proves; the error is ErrTokenInvalid or ErrTokenExpired.
 func (a *Authority) Verify(token string) (Identity, error) {
 	accounts := a.accounts()
-	c, tokenID, ok := openToken(accounts.Key, token)
+	c, ok := a.opened.open(accounts.Key, token)
 	if !ok {
 		return Identity{}, ErrTokenInvalid
 	}
@@ -69,11 +69,11 @@ func (a *Authority) Verify(token string) (Identity, error) {
 	var id Identity
 	if c.APIToken == "" {
 		u, _ := accounts.User(c.Subject)
-		id = Identity{Name: u.Name, verifier: u.Hash, login: account.Login{Expires: c.Expires, ID: tokenID}}
+		id = Identity{Name: u.Name, verifier: u.Hash, login: account.Login{Expires: c.Expires, ID: c.id}}
 	} else if t := accounts.Token(c.APIToken); t != nil {
 		id = machine(t)
 	}
-	if id.Name == "" || version(id.verifier) != c.Version {
+	if id.Name == "" || !c.issuedFor(id.verifier) {
 		return Identity{}, ErrTokenInvalid
 	}
 	return a.confirmed(id)

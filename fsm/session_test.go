@@ -408,3 +408,23 @@ func TestSession_ClaimsLikeAList(t *testing.T) {
 		}
 	})
 }
+
+func TestSession_ARecordThatWasReadDoesNotChange(t *testing.T) {
+	n := sessionNode(t)
+	in := func(service string, ports ...uint16) command.SessionPublish {
+		c := publish("a", ports...)
+		c.Service = key(service)
+		return c
+	}
+	for _, service := range []string{"b", "d", "f"} {
+		n.ok(in(service, 1))
+	}
+	for _, change := range []command.SessionPublish{in("a", 1), in("d", 2), in("b")} {
+		held, _ := n.Session("a")
+		want := fmt.Sprint(held.Services)
+		n.ok(change)
+		if got := fmt.Sprint(held.Services); got != want {
+			t.Errorf("the record was %s and is %s", want, got)
+		}
+	}
+}

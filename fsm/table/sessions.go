@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -12,8 +13,19 @@ import (
 // Sessions holds the records of sessions, by id and by the start of the node that holds
 // them.
 type Sessions struct {
-	byID   map[string]*registry.Session
+	byID   map[string]*heldSession
 	byNode map[start][]string // ids, sorted, never empty
+}
+
+// heldSession is a session's present record. Once it is lent, nothing of it may change.
+type heldSession struct {
+	*registry.Session
+	lent atomic.Bool // readers set it side by side
+}
+
+func (h *heldSession) lend() *registry.Session {
+	h.lent.Store(true)
+	return h.Session
 }
 
 // start is one start of a node.
@@ -28,24 +40,54 @@ func (a start) compare(b start) int {
 
 // NewSessions is an empty table.
 func NewSessions() Sessions {
-	return Sessions{byID: make(map[string]*registry.Session), byNode: make(map[start][]string)}
+	return Sessions{byID: make(map[string]*heldSession), byNode: make(map[start][]string)}
 }
 
-// Get is a session, nil when it is not there.
-func (s *Sessions) Get(id string) *registry.Session { return s.byID[id] }
+// Get is a session, nil when it is not there. The record stays as it is.
+func (s *Sessions) Get(id string) *registry.Session {
+	if h := s.byID[id]; h != nil {
+		return h.lend()
+	}
+	return nil
+}
+
+// Peek is Get for Apply: the record's Services hold only until the next Publications of that id.
+func (s *Sessions) Peek(id string) *registry.Session {
+	if h := s.byID[id]; h != nil {
+		return h.Session
+	}
+	return nil
+}
+
+// Publications returns a session's Services for the caller to change in place and Put. They are
+// copied only if a reader has them, so a publish costs the same however much the session publishes.
+func (s *Sessions) Publications(id string) []registry.Publication {
+	h := s.byID[id]
+	if h == nil {
+		return nil
+	}
+	if h.lent.Swap(false) {
+		own := *h.Session
+		own.Services = slices.Clone(own.Services)
+		h.Session = &own
+	}
+	return h.Services
+}
 
 // Len is the number of sessions.
 func (s *Sessions) Len() int { return len(s.byID) }
 
 // Put adds a session or replaces the one of its id, which is of the same node and epoch.
 func (s *Sessions) Put(next *registry.Session) {
-	if s.byID[next.ID] == nil {
-		at := start{next.Node, next.Epoch}
-		ids := s.byNode[at]
-		i, _ := slices.BinarySearch(ids, next.ID)
-		s.byNode[at] = slices.Insert(ids, i, next.ID)
+	if h := s.byID[next.ID]; h != nil {
+		h.Session = next
+		return
 	}
-	s.byID[next.ID] = next
+	at := start{next.Node, next.Epoch}
+	ids := s.byNode[at]
+	i, _ := slices.BinarySearch(ids, next.ID)
+	s.byNode[at] = slices.Insert(ids, i, next.ID)
+	s.byID[next.ID] = &heldSession{Session: next}
 }
 
 // Drop takes a session out that is there.
@@ -88,7 +130,11 @@ func (s *Sessions) Of(node string, epoch uint64, limit int) []registry.SessionRe
 
 // List are all sessions in no order.
 func (s *Sessions) List() []*registry.Session {
-	return slices.AppendSeq(make([]*registry.Session, 0, len(s.byID)), maps.Values(s.byID))
+	list := make([]*registry.Session, 0, len(s.byID))
+	for _, h := range s.byID {
+		list = append(list, h.lend())
+	}
+	return list
 }
 
 // SortSessions puts sessions in the order of their ids.

@@ -69,7 +69,7 @@ func (i Instances) put(e *Edit, in *registry.Instance, visible bool) {
 // the command when an owner that waited returns.
 func (i Instances) ownerOrigin(in *registry.Instance) *registry.Origin {
 	t := i.tx
-	if s := t.State.Sessions.Get(in.Session); s != nil {
+	if s := t.State.Sessions.Peek(in.Session); s != nil {
 		origin := s.Origin().Clean()
 		return t.Texts.Origin(&origin)
 	}

@@ -61,28 +61,23 @@ func unpublish(t *txn.Tx, id string, key registry.InstanceKey) {
 }
 
 // replacePublication replaces one publication of s, the next value of a session, and puts
-// s in place of the session's present value; both share the other publications.
+// s in place of the session's present value.
 func replacePublication(t *txn.Tx, s *registry.Session, k registry.ServiceKey, p registry.Publication) {
-	before := t.State.Sessions.Get(s.ID)
+	before := t.State.Sessions.Peek(s.ID)
+	s.Services = t.State.Sessions.Publications(s.ID)
 	i, found := slices.BinarySearchFunc(s.Services, k,
 		func(p registry.Publication, k registry.ServiceKey) int { return p.Service.Compare(k) })
+	end := i
 	if found {
-		if len(p.Addresses) > 0 {
-			p.Service = s.Services[i].Service
-		}
+		p.Service, end = s.Services[i].Service, i+1
 		t.DropRecord(codec.AppendPublication(t.Scratch(), s.ID, &s.Services[i]))
 	}
-	rest := s.Services[i:]
-	if found {
-		rest = rest[1:]
-	}
-	next := make([]registry.Publication, 0, len(s.Services)+1)
-	next = append(next, s.Services[:i]...)
 	if len(p.Addresses) > 0 {
-		next = append(next, p)
+		s.Services = slices.Replace(s.Services, i, end, p)
 		t.AddRecord(codec.AppendPublication(t.Scratch(), s.ID, &p))
+	} else {
+		s.Services = slices.Delete(s.Services, i, end)
 	}
-	s.Services = append(next, rest...)
 	if before != nil {
 		t.DropRecord(codec.AppendSession(t.Scratch(), before))
 	}

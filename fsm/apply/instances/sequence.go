@@ -15,7 +15,7 @@ func overtaken(t *txn.Tx, c *command.SessionPublish) bool {
 	if c.Sequence == 0 {
 		return false
 	}
-	if s := t.State.Sessions.Get(c.Session.ID); s != nil {
+	if s := t.State.Sessions.Peek(c.Session.ID); s != nil {
 		return c.Sequence <= s.Sequence
 	}
 	mark := t.State.Closed.Get(state.SessionMark{ID: c.Session.ID, Node: c.Session.Node})

@@ -31,7 +31,7 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	if err != nil {
 		return t.Refuse(err)
 	}
-	before := t.State.Sessions.Get(c.Session.ID)
+	before := t.State.Sessions.Peek(c.Session.ID)
 	var had []registry.Address
 	if before != nil {
 		had = before.Publication(c.Service)
@@ -97,7 +97,7 @@ func mayPublish(t *txn.Tx, c *command.SessionPublish) error {
 	if mark != nil && t.Now < mark.Until && s.Epoch < mark.Value {
 		return registry.ErrSessionClosed.Because("session is of an earlier start of its node")
 	}
-	before := t.State.Sessions.Get(s.ID)
+	before := t.State.Sessions.Peek(s.ID)
 	switch {
 	case before == nil:
 	case before.Node != s.Node:

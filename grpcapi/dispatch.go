@@ -81,6 +81,9 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 
 // setUp tells whether a connection's client has told who it is, and waits a moment for it.
 func setUp(ctx context.Context, c *conn.Conn, wait time.Duration) bool {
+	if c.IsSetUp() {
+		return !c.Ended()
+	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	return c.AwaitSetup(ctx) && !c.Ended()

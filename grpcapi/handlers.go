@@ -41,9 +41,18 @@ func (c *call) healthCheck() (*payload.Payload, error) {
 	return message.Answer(message.Answers[message.TypeHealthCheck], message.Done()), nil
 }
 
+// publishedBodies are the bodies of successful responses, by the request's `type`.
+var publishedBodies = func() map[message.Text][]byte {
+	bodies := make(map[message.Text][]byte)
+	for _, kind := range []message.Text{message.Register, message.Deregister, message.BatchRegister} {
+		bodies[kind] = message.Answer("", message.InstanceResponse{Result: message.Done(), Type: string(kind)}).Body
+	}
+	return bodies
+}()
+
 // published is the answer to what publishes.
 func (c *call) published(kind message.Text) *payload.Payload {
-	return message.Answer(message.Answers[c.in.Type], message.InstanceResponse{Result: message.Done(), Type: string(kind)})
+	return &payload.Payload{Type: message.Answers[c.in.Type], Body: publishedBodies[kind]}
 }
 
 // badType refuses a `type` that the request does not have.

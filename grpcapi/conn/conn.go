@@ -104,15 +104,23 @@ func (c *Conn) CloseSoon(why Reason) {
 // AwaitSetup waits until the client has told who it is, false when it did not before ctx
 // ended. Calls may overtake the stream's first message.
 func (c *Conn) AwaitSetup(ctx context.Context) bool {
-	select {
-	case <-c.known:
+	if c.IsSetUp() {
 		return true
-	default:
 	}
 	select {
 	case <-c.known:
 		return true
 	case <-ctx.Done():
+		return false
+	}
+}
+
+// IsSetUp is AwaitSetup without the wait.
+func (c *Conn) IsSetUp() bool {
+	select {
+	case <-c.known:
+		return true
+	default:
 		return false
 	}
 }

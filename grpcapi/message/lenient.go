@@ -7,6 +7,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -115,6 +116,8 @@ func scalar(b []byte) (text string, given bool, err error) {
 	switch {
 	case len(b) == 0 || bytes.Equal(b, []byte("null")):
 		return "", false, nil
+	case b[0] == '"' && len(b) > 1 && bytes.IndexByte(b, '\\') < 0 && utf8.Valid(b):
+		return string(b[1 : len(b)-1]), true, nil
 	case b[0] == '"':
 		err = json.Unmarshal(b, &text)
 		return text, true, err

@@ -8,7 +8,7 @@
 // not) still ends up as it asked, and publish, withdrawal and close of one connection
 // never overtake each other.
 //
-// Goroutines: a reconciler runs while its connection has something to publish;
+// Goroutines: a reconciler runs while its connection has something to publish, at first in the call;
 // Manager.Run, and what it starts, closes sessions and hears of the cluster's. Close ends
 // the former, the context of Run the latter; both are waited for.
 package publish

@@ -145,7 +145,7 @@ func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
 	if s == nil {
 		return registry.ErrSessionClosed
 	}
-	outcome, err := s.wish(change)
+	outcome, wasIdle, err := s.wish(change)
 	if err != nil || outcome == nil {
 		if err == nil {
 			m.metrics.unchanged.Inc()
@@ -154,7 +154,14 @@ func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
 	}
 	m.held.Add(1)
 	defer m.held.Add(-1)
-	timer := time.NewTimer(m.opts.Hold)
+	until := time.Now().Add(m.opts.Hold)
+	if wasIdle {
+		s.start(min(m.opts.Hold, m.opts.CommandTimeout))
+	}
+	if len(outcome) > 0 {
+		return <-outcome
+	}
+	timer := time.NewTimer(time.Until(until))
 	defer timer.Stop()
 	select {
 	case err := <-outcome:

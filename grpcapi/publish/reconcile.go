@@ -10,69 +10,91 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
+// start makes the reconciler's first attempt in the goroutine of the call that woke it, for at most
+// timeout. Most calls need no more; a goroutine takes over whatever is left.
+func (s *session) start(timeout time.Duration) {
+	failed := s.attempt(timeout)
+	if !failed && s.rest() {
+		return
+	}
+	go s.reconcile(failed)
+}
+
 // reconcile publishes what is wanted until nothing is left or the connection has ended.
-func (s *session) reconcile() {
-	defer s.m.reconcilers.Done()
-	pause := s.m.opts.RetryFirst
-	for {
-		w, change, version, more := s.next()
-		if !more {
+func (s *session) reconcile(failed bool) {
+	for pause := s.m.opts.RetryFirst; ; failed = s.attempt(s.m.opts.CommandTimeout) {
+		if failed {
+			s.m.metrics.retries.Inc()
+			s.wait(pause)
+			pause = min(2*pause, s.m.opts.RetryMost)
+		} else {
+			pause = s.m.opts.RetryFirst
+		}
+		if s.rest() {
 			return
 		}
-		resets := s.m.resets.Load()
-		again := s.settle(w, change, version, s.propose(w, change, version))
-		if s.m.resets.Load() != resets {
-			s.m.tell(event{kind: eventOvertaken, id: s.info.ID})
-		}
-		if !again {
-			pause = s.m.opts.RetryFirst
-			continue
-		}
-		s.m.metrics.retries.Inc()
-		s.wait(pause)
-		pause = min(2*pause, s.m.opts.RetryMost)
 	}
 }
 
-// next takes the first want that waits; more is false when none does, and the reconciler
-// has ended then.
-func (s *session) next() (w *want, change Change, version uint64, more bool) {
-	s.mu.Lock()
-	if s.ended || len(s.queue) == 0 {
-		s.running = false
-		ended := s.ended
-		s.mu.Unlock()
-		if ended {
-			s.m.settled(s)
-		}
-		return nil, Change{}, 0, false
+// attempt publishes the first want that waits, and reports whether it has to be tried again.
+func (s *session) attempt(timeout time.Duration) (failed bool) {
+	w, change, version := s.next()
+	if w == nil {
+		return false
 	}
+	resets := s.m.resets.Load()
+	failed = s.settle(w, change, version, s.propose(w, change, version, timeout))
+	if s.m.resets.Load() != resets {
+		s.m.tell(event{kind: eventOvertaken, id: s.info.ID})
+	}
+	return failed
+}
+
+// rest ends the reconciler unless a want waits, and reports whether it did.
+func (s *session) rest() bool {
+	s.mu.Lock()
+	ended, idle := s.ended, s.ended || len(s.queue) == 0
+	s.running = !idle
+	s.mu.Unlock()
+	if ended {
+		s.m.settled(s)
+	}
+	if idle {
+		s.m.reconcilers.Done()
+	}
+	return idle
+}
+
+// next takes the first want that waits, nil when none does.
+func (s *session) next() (w *want, change Change, version uint64) {
+	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.ended || len(s.queue) == 0 {
+		return nil, Change{}, 0
+	}
 	w = s.queue[0]
 	s.queue = s.queue[1:]
 	if len(s.queue) == 0 {
 		s.queue = nil
 	}
 	w.queued, w.flight = false, w.version
-	return w, Change{Service: w.key, Specs: w.specs, Withdrawn: w.withdrawn, Batch: w.batch}, w.version, true
+	return w, Change{Service: w.key, Specs: w.specs, Withdrawn: w.withdrawn, Batch: w.batch}, w.version
 }
 
 // propose commits one set, in turn with the node's other connections.
-func (s *session) propose(w *want, change Change, version uint64) error {
-	select {
-	case s.m.gate <- struct{}{}:
-		defer func() { <-s.m.gate }()
-	case <-s.ctx.Done():
-		return registry.ErrSessionClosed
-	}
+func (s *session) propose(w *want, change Change, version uint64, timeout time.Duration) error {
 	// A registration must not outlive its connection: it would replace what the client does next,
 	// through another node. A withdrawal may.
 	lifetime, deadline := context.Background(), int64(0)
 	if len(change.Specs) > 0 {
 		lifetime, deadline = s.ctx, s.m.deadline()
 	}
-	ctx, cancel := context.WithTimeout(lifetime, s.m.opts.CommandTimeout)
+	ctx, cancel := context.WithTimeout(lifetime, timeout)
 	defer cancel()
+	if err := s.enterGate(ctx); err != nil {
+		return err
+	}
+	defer func() { <-s.m.gate }()
 	// This node may lag behind a deregistration, so only a linearizable read can spare the command.
 	if s.redundant(w, version) && s.m.catchUp(ctx) && s.redundant(w, version) {
 		s.m.metrics.unchanged.Inc()
@@ -88,6 +110,23 @@ func (s *session) propose(w *want, change Change, version uint64) error {
 		Service: w.key, Specs: slices.Clone(change.Specs), Withdrawn: change.Withdrawn, Batch: change.Batch,
 	})
 	return err
+}
+
+// enterGate takes one of the node's places for commands in flight.
+func (s *session) enterGate(ctx context.Context) error {
+	select {
+	case s.m.gate <- struct{}{}:
+		return nil
+	default:
+	}
+	select {
+	case s.m.gate <- struct{}{}:
+		return nil
+	case <-s.ctx.Done():
+		return registry.ErrSessionClosed
+	case <-ctx.Done():
+		return registry.ErrTimeout
+	}
 }
 
 // redundant tells whether a version repeats a set that this node's state still shows.

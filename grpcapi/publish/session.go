@@ -62,21 +62,21 @@ type waiter struct {
 }
 
 // wish makes a change's specs the set that the client wants. The channel tells the outcome; it is nil
-// for the withdrawal of nothing.
-func (s *session) wish(change Change) (<-chan error, error) {
+// for the withdrawal of nothing. If the reconciler was idle, the caller must start it.
+func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 	key, specs := change.Service, change.Specs
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.ended {
-		return nil, registry.ErrSessionClosed
+		return nil, false, registry.ErrSessionClosed
 	}
 	w := s.wants[key]
 	if w == nil {
 		if len(specs)+len(change.Withdrawn) == 0 {
-			return nil, nil
+			return nil, false, nil
 		}
 		if limit := registry.MaxSessionServices; len(specs) > 0 && len(s.wants) >= limit || len(s.wants) >= 2*limit {
-			return nil, registry.Invalid("serviceName", key.String(), "the connection publishes in too many services")
+			return nil, false, registry.Invalid("serviceName", key.String(), "the connection publishes in too many services")
 		}
 		w = &want{key: key}
 		if s.wants == nil {
@@ -100,7 +100,11 @@ func (s *session) wish(change Change) (<-chan error, error) {
 	if w.flight != w.version {
 		s.enqueue(w)
 	}
-	return outcome, nil
+	if wasIdle = !s.running; wasIdle {
+		s.running = true
+		s.m.reconcilers.Add(1)
+	}
+	return outcome, wasIdle, nil
 }
 
 // warnOfReplacement logs, once for a connection, that one instance replaces another. Applications
@@ -152,11 +156,6 @@ func (s *session) enqueue(w *want) {
 	if !w.queued {
 		w.queued = true
 		s.queue = append(s.queue, w)
-	}
-	if !s.running {
-		s.running = true
-		s.m.reconcilers.Add(1)
-		go s.reconcile()
 	}
 }
 

@@ -47,7 +47,7 @@ func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch st
 	return grpc.NewServer(
 		grpc.Creds(sniffing{certs, strict}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
-		grpc.StatsHandler(watch),
+		grpc.StatsHandler(roomyCalls{watch}),
 		grpc.MaxRecvMsgSize(MaxMessage),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),

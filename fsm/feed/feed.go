@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/coalesce"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -59,15 +60,13 @@ type Feed struct {
 
 	// mu guards all below. No other lock is taken under it.
 	mu        sync.Mutex
-	waiting   map[registry.ServiceKey]*feedTask
-	queue     []*feedTask // in the order of their first change
-	resync    bool        // comes before the queue
+	queue     coalesce.Queue[registry.ServiceKey, feedTask] // in the order of their first change
+	resync    bool                                          // comes before the queue
 	resyncAt  time.Time
 	listeners []Listener
 }
 
 type feedTask struct {
-	key      registry.ServiceKey
 	revision uint64
 	since    time.Time
 }
@@ -75,7 +74,7 @@ type feedTask struct {
 // New is an empty feed with its notifier running; end it with Close.
 func New(o Options) *Feed {
 	f := &Feed{
-		opts: o, waiting: make(map[registry.ServiceKey]*feedTask),
+		opts:   o,
 		wakeCh: make(chan struct{}, 1), stopCh: make(chan struct{}), doneCh: make(chan struct{}),
 	}
 	go f.run()
@@ -100,24 +99,19 @@ func (f *Feed) Listen(l Listener) {
 func (f *Feed) Changed(key registry.ServiceKey, revision uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if t := f.waiting[key]; t != nil {
-		t.revision = revision
-		return
+	t, added := f.queue.Put(key)
+	if t.revision = revision; added {
+		t.since = time.Now()
 	}
-	if len(f.waiting) >= f.opts.Capacity {
-		f.opts.Dropped(len(f.waiting) + 1)
+	if f.queue.Len() > f.opts.Capacity {
+		f.opts.Dropped(f.queue.Len())
 		f.reset()
-		return
 	}
-	t := &feedTask{key, revision, time.Now()}
-	f.waiting[key] = t
-	f.queue = append(f.queue, t)
 }
 
 // reset replaces everything that waits by one resync. Under mu.
 func (f *Feed) reset() {
-	clear(f.waiting)
-	f.queue = nil
+	f.queue.Clear()
 	if !f.resync {
 		f.resync, f.resyncAt = true, time.Now()
 	}
@@ -185,14 +179,11 @@ func (f *Feed) next() (task notify.ChangeTask, listeners []Listener, found bool)
 		f.resync = false
 		return notify.ChangeTask{Kind: notify.TaskResync, Since: f.resyncAt}, f.listeners, true
 	}
-	if len(f.queue) == 0 {
+	key, t, found := f.queue.Pop()
+	if !found {
 		return task, nil, false
 	}
-	t := f.queue[0]
-	f.queue[0] = nil
-	f.queue = f.queue[1:]
-	delete(f.waiting, t.key)
-	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: t.key, Revision: t.revision, Since: t.since}
+	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: key, Revision: t.revision, Since: t.since}
 	return task, f.listeners, true
 }
 
@@ -212,8 +203,8 @@ func (f *Feed) tell(l Listener, task notify.ChangeTask) {
 func (f *Feed) Load() (depth int, age time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if len(f.queue) > 0 {
-		age = time.Since(f.queue[0].since)
+	if _, first, found := f.queue.Peek(); found {
+		age = time.Since(first.since)
 	}
-	return len(f.queue), age
+	return f.queue.Len(), age
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"weak"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -31,12 +32,14 @@ type Options struct {
 
 // Cache maps a service and a view V to a rendered list L. It keeps only the newest state of each
 // service. Over the limit it evicts random services, but never the one just rendered: the longest
-// lists are the dearest to render again. It can therefore exceed the limit by one service per shard.
+// lists are the dearest to render again. It therefore holds up to twice the limit and one list: once the
+// views of a service exceed the limit, no further one is kept.
 // Safe for concurrent use.
 type Cache[V comparable, L any] struct {
 	opts   Options
 	seed   maphash.Seed
 	shards [shards]shard[V, L]
+	bytes  atomic.Int64
 }
 
 type shard[V comparable, L any] struct {
@@ -47,7 +50,10 @@ type shard[V comparable, L any] struct {
 
 // entry holds the views of one published state.
 type entry[V comparable, L any] struct {
-	service   *registry.Service
+	key       registry.ServiceKey
+	revision  uint64
+	service   weak.Pointer[registry.Service] // so that instances that have left can be collected
+	size      int64                          // of the views; guarded by rendering
 	views     atomic.Pointer[[]rendered[V, L]]
 	rendering sync.Mutex
 	bytes     int64 // guarded by the shard's lock
@@ -72,11 +78,11 @@ func New[V comparable, L any](opts Options) *Cache[V, L] {
 
 // Get returns the list of exactly this state of a service, if it is cached. It does not allocate.
 func (c *Cache[V, L]) Get(s *registry.Service, view V) (list L, found bool) {
-	sh := c.shardOf(s)
+	sh := c.shardOf(s.Key)
 	sh.mu.RLock()
 	e := sh.entries[s.Key]
 	sh.mu.RUnlock()
-	if e == nil || e.service != s {
+	if e == nil || e.service.Value() != s {
 		return list, false
 	}
 	return e.find(view)
@@ -93,53 +99,66 @@ func (c *Cache[V, L]) Fill(s *registry.Service, view V, render func() (list L, s
 		return list
 	}
 	list, size := render()
-	if views := e.all(); len(views) < maxViews {
+	bytes, limit := int64(size+overhead), c.opts.Limit()
+	if views := e.all(); len(views) < maxViews && e.size <= limit {
 		views = append(slices.Clip(views), rendered[V, L]{view, list})
 		e.views.Store(&views)
-		c.charge(e, int64(size+overhead))
+		e.size += bytes
+		c.charge(e, bytes, limit)
 	}
 	return list
 }
 
-func (c *Cache[V, L]) shardOf(s *registry.Service) *shard[V, L] {
-	return &c.shards[maphash.String(c.seed, s.Key.Grouped)%shards]
+func (c *Cache[V, L]) shardOf(key registry.ServiceKey) *shard[V, L] {
+	return &c.shards[maphash.String(c.seed, key.Grouped)%shards]
 }
 
 // entryOf finds or makes the entry of a state. A slow reader's older state gets one that is not kept.
 func (c *Cache[V, L]) entryOf(s *registry.Service) *entry[V, L] {
-	sh := c.shardOf(s)
+	sh := c.shardOf(s.Key)
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	switch kept := sh.entries[s.Key]; {
 	case kept == nil:
-	case kept.service == s:
+	case kept.service.Value() == s:
 		return kept
-	case kept.service.Revision > s.Revision:
-		return &entry[V, L]{service: s}
+	case kept.revision > s.Revision:
+		return &entry[V, L]{key: s.Key}
 	default:
 		c.evict(sh, kept)
 	}
-	e := &entry[V, L]{service: s}
+	e := &entry[V, L]{key: s.Key, revision: s.Revision, service: weak.Make(s)}
 	sh.entries[s.Key] = e
 	return e
 }
 
 // charge adds bytes to an entry, if it is still kept, and makes room for them.
-func (c *Cache[V, L]) charge(e *entry[V, L], bytes int64) {
-	sh, limit := c.shardOf(e.service), c.opts.Limit()/shards
+func (c *Cache[V, L]) charge(e *entry[V, L], bytes, limit int64) {
+	sh := c.shardOf(e.key)
 	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	if sh.entries[e.service.Key] != e {
-		return
+	if sh.entries[e.key] == e {
+		e.bytes += bytes
+		sh.bytes += bytes
+		c.bytes.Add(bytes)
+		c.opts.Resized(bytes)
+		c.trim(sh, e, limit/shards)
 	}
-	e.bytes += bytes
-	sh.bytes += bytes
-	c.opts.Resized(bytes)
+	sh.mu.Unlock()
+	for i := 0; i < shards && c.bytes.Load() > 2*limit; i++ {
+		other := &c.shards[i]
+		other.mu.Lock()
+		c.trim(other, e, limit/shards)
+		other.mu.Unlock()
+	}
+}
+
+// trim evicts entries other than spared until a shard is within limit. It needs the shard's lock.
+func (c *Cache[V, L]) trim(sh *shard[V, L], spared *entry[V, L], limit int64) {
 	for _, other := range sh.entries {
 		if sh.bytes <= limit {
 			return
 		}
-		if other != e {
+		if other != spared {
 			c.evict(sh, other)
 		}
 	}
@@ -147,7 +166,8 @@ func (c *Cache[V, L]) charge(e *entry[V, L], bytes int64) {
 
 // evict needs the shard's lock.
 func (c *Cache[V, L]) evict(sh *shard[V, L], e *entry[V, L]) {
-	delete(sh.entries, e.service.Key)
+	delete(sh.entries, e.key)
+	c.bytes.Add(-e.bytes)
 	sh.bytes -= e.bytes
 	c.opts.Resized(-e.bytes)
 }

@@ -1,8 +1,10 @@
 package listcache
 
 import (
+	"runtime"
 	"strconv"
 	"testing"
+	"weak"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -77,4 +79,27 @@ func TestCache_BoundsTheViewsOfAService(t *testing.T) {
 			t.Errorf("view %d kept: %v", view, f.has(s, view))
 		}
 	}
+}
+
+func TestCache_HoldsAtMostTwiceItsLimitAndOneList(t *testing.T) {
+	const limit = 1 << 20
+	f := newFixture(limit)
+	for i := range 100 {
+		s := service(strconv.Itoa(i), 1)
+		for view := range maxViews {
+			if f.fill(s, view, limit/3); f.has(s, view) != (view < 3) || f.reported > 2*limit+limit/3 {
+				t.Fatalf("service %d, view %d: kept %t, %d bytes", i, view, f.has(s, view), f.reported)
+			}
+		}
+	}
+}
+
+func TestCache_DoesNotKeepAServiceAlive(t *testing.T) {
+	f, s := newFixture(1<<20), service("a", 1)
+	f.fill(s, 0, 1)
+	left := weak.Make(s)
+	if runtime.GC(); left.Value() != nil {
+		t.Error("the service was not collected")
+	}
+	runtime.KeepAlive(f)
 }

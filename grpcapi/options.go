@@ -79,6 +79,8 @@ type Options struct {
 	FenceSpread time.Duration
 	// ListCacheBytes bounds the memory of rendered lists.
 	ListCacheBytes int64
+	// MaxListBytes bounds a message that carries a list; 0 means DefaultMaxListBytes.
+	MaxListBytes int
 
 	Logger  hclog.Logger
 	Metrics prometheus.Registerer
@@ -89,6 +91,9 @@ type Options struct {
 	Publish publish.Options
 	Fuzzy   fuzzy.Options
 }
+
+// DefaultMaxListBytes is the largest message that the Java and Go SDKs accept by default.
+const DefaultMaxListBytes = 10 << 20
 
 // DefaultOptions are the settings of a production node, without its collaborators.
 func DefaultOptions() Options {
@@ -119,5 +124,6 @@ func (o Options) validate() error {
 	need(o.Node != "" && o.Epoch > 0, "Node and Epoch must be set")
 	need(o.MaxConnections > 0 && o.AcceptRate > 0 && o.DrainRate > 0, "MaxConnections, AcceptRate and DrainRate must be positive")
 	need(o.SetupWait > 0 && o.FenceSpread >= 0 && o.ListCacheBytes >= 0, "SetupWait must be positive, FenceSpread and ListCacheBytes not negative")
+	need(o.MaxListBytes >= 0 && o.Conn.PushBudget >= 0, "MaxListBytes and Conn.PushBudget must not be negative")
 	return errors.Join(errs...)
 }

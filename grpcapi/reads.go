@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/grpcapi/render"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -23,10 +24,16 @@ func (c *call) query() (*payload.Payload, error) {
 		return nil, registry.TooLong("cluster", string(r.Cluster), maxClusterList)
 	}
 	v := message.View{Clusters: string(r.Cluster), HealthyOnly: r.HealthyOnly.Value}
-	return message.List(c.in.Type, "", c.lists.List(c.conns.Present(key), v)), nil
+	list, err := c.conn.List(c.conns.Present(key), v)
+	if err != nil {
+		return c.conn.Refuse(c.ctx, c.in.Type, err), nil
+	}
+	return message.List(c.in.Type, "", list), nil
 }
 
-// subscribe begins or ends a subscription; both are answered with the present list.
+// subscribe begins or ends a subscription; both are answered with the present list. A subscription
+// whose list is too large gets an error, but is made: the Go SDK may not repeat it, and would never
+// hear that the list fits again.
 func (c *call) subscribe() (*payload.Payload, error) {
 	var r message.SubscribeRequest
 	key, err := c.reads(&r, &r.Service)
@@ -41,13 +48,19 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	if shown == nil {
 		shown = c.conns.Present(key)
 	}
-	list := c.lists.List(shown, message.View{Clusters: string(r.Clusters)})
+	list, tooLarge := c.conn.List(shown, message.View{Clusters: string(r.Clusters)})
 	if !r.Subscribe.Value {
 		c.conn.Unsubscribe(key, string(r.Clusters))
 	} else if err := c.conn.Subscribe(key, string(r.Clusters), service); err != nil {
 		return nil, err
 	}
-	return message.List(c.in.Type, "success", list), nil
+	switch {
+	case tooLarge == nil:
+		return message.List(c.in.Type, "success", list), nil
+	case r.Subscribe.Value:
+		return c.conn.Refuse(c.ctx, c.in.Type, tooLarge), nil
+	}
+	return message.Answer(message.Answers[c.in.Type], message.Done()), nil
 }
 
 // list is a page of the plain names of a group's services, in order.
@@ -109,3 +122,6 @@ func (c *call) fuzzyWatch() (*payload.Payload, error) {
 	}
 	return message.Answer(kind, message.Done()), nil
 }
+
+// OversizedLists are the services whose list a client of this node cannot be sent.
+func (s *Server) OversizedLists() []render.Oversized { return s.lists.Oversized() }

@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +58,11 @@ func New(o Options) (*Server, error) {
 			return nil, fmt.Errorf("TLS of the gRPC port: %w", err)
 		}
 	}
-	s := &Server{opts: o, lists: render.New(o.ListCacheBytes), fenceCh: make(chan struct{}, 1)}
+	lists := render.NewBounded(render.Options{
+		Bytes: o.ListCacheBytes, MaxMessage: cmp.Or(o.MaxListBytes, DefaultMaxListBytes),
+		State: o.State, Logger: o.Logger, Metrics: o.Metrics,
+	})
+	s := &Server{opts: o, lists: lists, fenceCh: make(chan struct{}, 1)}
 	s.assemble()
 	s.grpc = transport.NewServerWithPingTimeout(certs, o.Strict, s.conns, o.PingTimeout)
 	payload.Register(s.grpc, s)

@@ -5,10 +5,15 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/listsize"
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
+
+// mergeRate turns the bytes that a change costs into its merge window, in bytes a second: from
+// 2 MiB on, list size times subscribers, the window is half a second.
+const mergeRate = 4 << 20
 
 // StreamsOptions configure Streams. State and Current are as in Options and required; for
 // the rest see DefaultStreamsOptions.
@@ -33,6 +38,7 @@ func DefaultStreamsOptions() StreamsOptions {
 // for concurrent use and never wait.
 type Streams struct {
 	schedule *schedule.Schedule
+	current  func() bool
 
 	// mu guards all below. The schedule's lock may be taken under it, and no other.
 	mu     sync.Mutex
@@ -50,9 +56,9 @@ func NewStreams(o StreamsOptions) *Streams {
 	s := &Streams{topics: make(map[registry.ServiceKey]*streamTopic)}
 	// Those who hold a connection do not ask again: what changes while pushes are switched
 	// off waits until they are on.
-	current := func() bool { return o.Current() && o.State.Switches().PushEnabled }
+	s.current = func() bool { return o.Current() && o.State.Switches().PushEnabled }
 	s.schedule = schedule.New(schedule.Options{
-		Service: o.State.Service, Current: current, Deliver: s.deliver,
+		Service: o.State.Service, Current: s.current, Deliver: s.deliver, Window: s.window,
 		MinMerge: o.MinMerge, MaxMerge: o.MaxMerge, Senders: o.Senders,
 	})
 	return s
@@ -60,6 +66,9 @@ func NewStreams(o StreamsOptions) *Streams {
 
 // Run calls who is due until ctx ends, and returns its error.
 func (s *Streams) Run(ctx context.Context) error { return s.schedule.Run(ctx) }
+
+// Current reports whether this node has caught up and pushes are switched on.
+func (s *Streams) Current() bool { return s.current() }
 
 // ServiceChanged takes a task of the change feed.
 func (s *Streams) ServiceChanged(task notify.ChangeTask) { s.schedule.Changed(task) }
@@ -96,6 +105,17 @@ func (s *Streams) cancel(t *streamTopic, due *func(time.Time)) {
 
 // Depth is how many services wait for their subscribers to be called.
 func (s *Streams) Depth() int { return s.schedule.Depth() }
+
+// window is how long changes are merged after a delivery, for what that delivery costs.
+func (s *Streams) window(t *schedule.Topic, service *registry.Service) time.Duration {
+	subscribers := 0
+	s.mu.Lock()
+	if st := s.topics[t.Key()]; st != nil {
+		subscribers = len(st.dues)
+	}
+	s.mu.Unlock()
+	return time.Duration(subscribers) * (time.Duration(listsize.Service(service)) * time.Second / mergeRate)
+}
 
 // deliver calls the subscribers of a service.
 func (s *Streams) deliver(t *schedule.Topic, _ *registry.Service, since time.Time) (told bool) {

@@ -10,6 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/server/grpcport"
@@ -24,6 +26,11 @@ const drainTime = 3 * time.Second
 func (o Options) grpcSettings() grpcport.Settings {
 	return grpcport.Settings{Addr: o.GRPCAddr, HTTPAddr: o.HTTPAddr,
 		TLS: tlsconf.Files{Cert: o.GRPCTLSCertFile, Key: o.GRPCTLSKeyFile, ClientCA: o.GRPCTLSClientCAFile}}
+}
+
+// pushBudget is in bytes a second.
+func (o Options) pushBudget() int64 {
+	return cmp.Or(int64(o.PushBudgetMiB)<<20, conn.DefaultPushBudget())
 }
 
 // clientPorts is how many ports take clients' connections.
@@ -54,6 +61,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()
 	o.MaxConnections = n.share.Clients
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
+	o.Conn.PushBudget, o.MaxListBytes = n.opts.pushBudget(), n.opts.GRPCMaxListMiB<<20
 	o.Logger, o.Metrics = n.log.Named("grpc"), metrics
 	n.grpc, err = grpcapi.New(o)
 	return err
@@ -92,6 +100,18 @@ func clientRoster(n *Node) roster.Roster {
 		r.Port = n.grpc.Roster()
 	}
 	return r
+}
+
+// oversizedLists are the services whose lists this node's gRPC clients cannot be sent.
+func (n *Node) oversizedLists() (lists []apiv1.OversizedList) {
+	if n.grpc == nil {
+		return nil
+	}
+	for _, o := range n.grpc.OversizedLists() {
+		key := apiv1.ServiceKey{Namespace: o.Service.Namespace, Group: o.Service.Group(), Service: o.Service.Name()}
+		lists = append(lists, apiv1.OversizedList{ServiceKey: key, Bytes: uint64(o.Size), Limit: uint64(o.Limit)})
+	}
+	return lists
 }
 
 // GRPC is the gRPC face, nil when it is off.

@@ -82,6 +82,11 @@ type Options struct {
 	// ClientPauseLimit is the longest pause of a gRPC client that keeps its connection and its
 	// instances: 1 s to 10 min, 0 for the default.
 	ClientPauseLimit time.Duration
+	// PushBudgetMiB is how many MiB a second the services share for their gRPC pushes; 0 derives it
+	// from the number of cores.
+	PushBudgetMiB int
+	// GRPCMaxListMiB bounds a gRPC message that carries an instance list; 0 means the default.
+	GRPCMaxListMiB int
 	// EmptyServiceTTL is how long a service made by a registration stays without
 	// instances; 0 keeps it for good.
 	EmptyServiceTTL time.Duration
@@ -149,6 +154,7 @@ func DefaultOptions() Options {
 		SnapshotEntries: 30_000, TrailingLogs: 60_000, LogStore: string(store.WAL),
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
 		ClientPauseLimit: grpcapi.DefaultClientPause,
+		GRPCMaxListMiB:   grpcapi.DefaultMaxListBytes >> 20,
 		AuthTokenTTL:     auth.DefaultTokenTTL,
 		DNS:              dnsapi.DefaultSettings(),
 		Trace:            tracing.DefaultSettings(),

@@ -66,7 +66,8 @@ func diagnoser(n *Node) diagnostics.Node {
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
-				FoundsAlone: n.raft.WouldFoundAlone(), OutOfContact: n.raft.OutOfContact(),
+				OversizedLists: n.oversizedLists(),
+				FoundsAlone:    n.raft.WouldFoundAlone(), OutOfContact: n.raft.OutOfContact(),
 			}
 		},
 	}

@@ -134,6 +134,12 @@ func (o Options) validateNumbers(add complain) {
 	if p := o.ClientPauseLimit; p != 0 && (p < time.Second || p > 10*time.Minute) {
 		add("--client-pause-limit %s: must be from 1s to 10m", p)
 	}
+	if o.PushBudgetMiB < 0 || o.PushBudgetMiB > 1<<20 {
+		add("--push-budget %d: must be from 1 to 1048576 MiB a second, or 0 for the default", o.PushBudgetMiB)
+	}
+	if o.GRPCMaxListMiB < 0 || o.GRPCMaxListMiB > 1024 {
+		add("--grpc-max-list-size %d: must be from 1 to 1024 MiB", o.GRPCMaxListMiB)
+	}
 	if o.DeadMemberTimeout != 0 && o.DeadMemberTimeout < 5*time.Second {
 		add("--dead-member-timeout %s: must be 0 (never) or at least 5s", o.DeadMemberTimeout)
 	}

@@ -86,6 +86,10 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.HealthScanInterval, "health-scan-interval", o.HealthScanInterval, "how often the leader looks for instances that stopped beating")
 	f.DurationVar(&o.SessionTTL, "session-ttl", o.SessionTTL, "how long a node may fail to renew the sessions of its gRPC connections before they are closed: 10s to 10m")
 	f.DurationVar(&o.ClientPauseLimit, "client-pause-limit", o.ClientPauseLimit, "longest pause of a gRPC client, such as a garbage collection, that keeps its instances; those of a dead host leave up to 12s later: 1s to 10m")
+	f.IntVar(&o.PushBudgetMiB, "push-budget", o.PushBudgetMiB,
+		"`MiB` a second that the services share for their pushes to this node's gRPC clients (default: 24 for each core)")
+	f.IntVar(&o.GRPCMaxListMiB, "grpc-max-list-size", o.GRPCMaxListMiB,
+		"`MiB` beyond which an instance list is not sent over gRPC; Python clients get at most 4")
 	f.DurationVar(&o.DeadMemberTimeout, "dead-member-timeout", o.DeadMemberTimeout,
 		"drop a member that is silent for this long, if three voters remain; 0 never does")
 	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,

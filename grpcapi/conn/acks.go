@@ -19,7 +19,7 @@ func (c *Conn) Ack(a message.Ack) {
 		return
 	}
 	delete(c.acks, id)
-	if w.view != nil {
+	if w.delivery != nil {
 		c.answered(w, now, a.OK())
 	}
 	c.mu.Unlock()
@@ -28,19 +28,20 @@ func (c *Conn) Ack(a message.Ack) {
 	}
 }
 
-// answered notes what became of a push. It needs mu.
+// answered notes what became of a push, and lets the next one follow. It needs mu.
 func (c *Conn) answered(w *awaited, now time.Time, taken bool) {
-	v := w.view
-	v.id = ""
+	d := w.delivery
+	d.id = ""
 	if taken {
-		v.misses = 0
+		d.misses = 0
 		c.table.metrics.acked(w.sent, now)
-		return
+	} else {
+		c.table.metrics.unacked.Inc()
+		opts := &c.table.opts
+		c.repeat(d, now.Add(min(opts.RetryFirst<<min(d.misses, 16), opts.RetryMost)))
+		d.misses++
 	}
-	c.table.metrics.unacked.Inc()
-	opts := c.table.opts
-	c.repeat(v, now.Add(min(opts.RetryFirst<<min(v.misses, 16), opts.RetryMost)))
-	v.misses++
+	c.queue(d)
 }
 
 // tick looks after what is awaited and what is to be sent again; false when that is nothing
@@ -53,22 +54,22 @@ func (c *Conn) tick(now time.Time) (more bool) {
 			continue
 		}
 		delete(c.acks, id)
-		if w.view != nil {
+		if w.delivery != nil {
 			c.answered(w, now, false)
 		} else if w.done != nil {
 			silent = append(silent, w.done)
 		}
 	}
-	for v, at := range c.later {
+	for d, at := range c.later {
 		if now.Before(at) {
 			continue
 		}
-		delete(c.later, v)
-		v.again = true
-		if v.misses > 0 {
+		delete(c.later, d)
+		d.again, d.wanted = true, true
+		if d.misses > 0 {
 			c.table.metrics.retries.Inc()
 		}
-		c.queue(v)
+		c.queue(d)
 	}
 	more = len(c.acks) > 0 || len(c.later) > 0 || c.doomed != ""
 	doomed := c.doomed

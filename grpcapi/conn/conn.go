@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/coalesce"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -21,10 +22,11 @@ var ErrEnded = errors.New("connection ended")
 // for the client.
 type Conn struct {
 	identity
-	table  *Table
-	proven atomic.Bool
-	grants grants
-	known  chan struct{} // closed when the client has told who it is
+	table    *Table
+	proven   atomic.Bool
+	grants   grants
+	refusals atomic.Int64  // subscriptions whose list was too large
+	known    chan struct{} // closed when the client has told who it is
 
 	// writer is the goroutine that sends, while there is one.
 	writer sync.WaitGroup
@@ -32,6 +34,7 @@ type Conn struct {
 	// mu guards all below. The table's locks may be taken under it.
 	mu      sync.Mutex
 	stream  payload.Stream // nil before the setup
+	gzip    bool           // the stream is compressed; set with it
 	ended   bool
 	writing bool
 	since   time.Time // when the message that is being sent was begun
@@ -40,11 +43,11 @@ type Conn struct {
 	doomed  Reason    // why it is to end, and when, once its answers are out
 	doom    time.Time
 	control []control
-	dirty   []*view
+	ready   coalesce.Queue[*delivery, struct{}] // for the writer
 	subs    subscriptions
 	views   int
 	acks    map[string]*awaited
-	later   map[*view]time.Time // views that are to be sent again
+	later   map[*delivery]time.Time // those that are to be sent again
 }
 
 // Proven notes that the client has shown an account. The connection ends when the grant is revoked.
@@ -74,7 +77,12 @@ func (c *Conn) Close(why Reason) {
 	c.ended = true
 	subs, acks := c.subs, c.acks
 	c.table.subscriptions.Add(-int64(c.views))
-	c.subs, c.acks, c.dirty, c.control, c.later, c.views = nil, nil, nil, nil, nil, 0
+	for _, s := range subs {
+		for _, v := range s.views {
+			c.end(&v.delivery)
+		}
+	}
+	c.subs, c.acks, c.control, c.later, c.views = nil, nil, nil, nil, 0
 	c.mu.Unlock()
 	_ = c.socket.Close() // whatever became of it, it is of no use any more
 	for _, s := range subs {
@@ -135,7 +143,7 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 		c.mu.Unlock()
 		return ErrEnded
 	}
-	c.stream = s
+	c.stream, c.gzip = s, info.mayGzip() && payload.UseGzip(s)
 	c.mu.Unlock()
 	defer c.writer.Wait()
 	defer c.Close(ClientGone)

@@ -5,9 +5,9 @@
 // share it, and for no other reason. A connection that nothing is sent to has no goroutine
 // here: the writer starts with the first message that waits and ends when none does, so
 // one goroutine at most sends on a stream, and a client that doesn't read holds up nobody
-// else. What waits are names of lists, never lists: each is rendered when it is sent, so
-// a slow client has nothing that could pile up and is told the present.
+// else. What waits are deliveries, never messages: each is rendered when it is sent, and has one
+// unacknowledged message at most, so a slow client skips states instead of queueing them.
 //
-// Goroutines: the writers, which the stream's handler waits for, and Table.Run, which looks
-// after acknowledgements and silent clients until its context ends.
+// Goroutines: the writers, which the stream's handler waits for, and Table.Run, which looks after
+// acknowledgements and silent clients, and waits for the two that end holds and grant the budget.
 package conn

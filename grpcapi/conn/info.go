@@ -7,8 +7,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// Info is what a client says of itself. Nothing is decided by it but whether the client
-// hears of services at all.
+// Info is what a client says of itself. It decides whether the client hears of services at all, and
+// in what form; never what it may do.
 type Info struct {
 	// Version is its name and version, `Nacos-Java-Client:v2.5.1`.
 	Version string

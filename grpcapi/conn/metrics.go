@@ -17,6 +17,7 @@ type metrics struct {
 	open                           *prometheus.GaugeVec
 	ended                          *prometheus.CounterVec
 	pushes, acks, unacked, retries prometheus.Counter
+	plainBytes, gzipBytes          prometheus.Counter
 	commitToSent, sentToAcked      prometheus.Histogram
 	totals                         totals
 }
@@ -48,7 +49,14 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 		Name: "rollcall_grpc_pushes_total",
 		Help: "Lists pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time.",
 	}, []string{"outcome"})
+	f.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "rollcall_grpc_pushes_waiting", Help: "Lists that wait for their turn in the push budget.",
+	}, func() float64 { return float64(t.budget.Waiting()) })
+	bytes := f.NewCounterVec(prometheus.CounterOpts{
+		Name: "rollcall_grpc_pushed_bytes_total", Help: "Bytes of the lists pushed over gRPC, as sent, by encoding: identity or gzip.",
+	}, []string{"encoding"})
 	return &metrics{
+		plainBytes: bytes.WithLabelValues("identity"), gzipBytes: bytes.WithLabelValues("gzip"),
 		totals: totals{ended: make(map[string]uint64)},
 		open: f.NewGaugeVec(prometheus.GaugeOpts{Name: "rollcall_grpc_connections", Help: "Connections of clients, by module and kind of client."},
 			[]string{"module", "client"}),
@@ -76,6 +84,14 @@ func (m *metrics) pushed(since, now time.Time) {
 	if !since.IsZero() {
 		m.commitToSent.Observe(now.Sub(since).Seconds())
 	}
+}
+
+func (m *metrics) countBytes(r rendered) {
+	counter := m.plainBytes
+	if r.deflated != nil {
+		counter = m.gzipBytes
+	}
+	counter.Add(float64(r.size()))
 }
 
 func (m *metrics) acked(sent, now time.Time) {

@@ -1,6 +1,7 @@
 package conn
 
 import (
+	"runtime"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -18,7 +19,8 @@ type State interface {
 	DeletedStamp() int64
 }
 
-// Pushes says when the subscribers of a service are due.
+// Pushes says when the subscribers of a service are due. If it has a method Current() bool, a push
+// that had to wait since it was due goes on waiting while that is false.
 type Pushes interface {
 	// Subscribe has due called whenever the service's subscribers are to be told of it,
 	// since the oldest change that they may not have seen, until cancel is called. due must
@@ -52,6 +54,9 @@ type Options struct {
 	// sent again, after RetryFirst, and for each further silence after twice the time, up to
 	// RetryMost.
 	AckTimeout, RetryFirst, RetryMost time.Duration
+	// PushBudget is how many bytes a second the services share for their pushes; 0 means
+	// DefaultPushBudget.
+	PushBudget int64
 	// IdleAfter is the silence after which a client is asked whether it is there, and
 	// DetectTimeout how long its answer is waited for. Nothing is asked in the first Quiet
 	// of a connection: Java takes what comes then for its connection before.
@@ -66,6 +71,9 @@ type Options struct {
 	// connections stay that have never shown an account when accounts are asked for.
 	MaxSubscriptions, MaxAnonymous int
 }
+
+// DefaultPushBudget is 24 MiB a second for each core that the process may use, and for two at least.
+func DefaultPushBudget() int64 { return 24 << 20 * int64(max(runtime.GOMAXPROCS(0), 2)) }
 
 // DefaultOptions are the limits of a production node, without its collaborators.
 func DefaultOptions() Options {

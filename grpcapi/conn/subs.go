@@ -14,11 +14,6 @@ import (
 // it, since it may overtake the response and be overwritten by it in the client's cache.
 const settle = 500 * time.Millisecond
 
-// headStart is how long the response to a subscription has before a push may follow it. The Go SDK
-// handles both at once, and may call the application back with the older list last. A repeat does
-// not repair that, since it drops a list that is not newer than its cache.
-const headStart = 100 * time.Millisecond
-
 // subscription is a service that the client hears of. The connection's lock guards it.
 type subscription struct {
 	key    registry.ServiceKey
@@ -29,18 +24,27 @@ type subscription struct {
 // view is one list of clusters under which the client files a service; clients with lists
 // of clusters have several for one service.
 type view struct {
-	sub      *subscription
+	delivery
+	key      registry.ServiceKey
 	clusters string
-	// told is the change stamp of the newest list that the client was given.
-	told     int64
-	answered time.Time // when the subscription was answered
-	again    bool      // to be sent whatever was told
-	queued   bool
-	held     bool      // queued once the response has had its head start
-	since    time.Time // the oldest change that waits
-	id       string    // of the newest push, while its acknowledgement is awaited
-	misses   int       // pushes in a row that were not acknowledged
-	gone     bool      // no longer subscribed to
+}
+
+// render implements source.
+func (v *view) render(newerThan int64) (m rendered, ok bool) {
+	t := v.conn.table
+	s := t.Present(v.key)
+	if s.Stamp <= newerThan {
+		return m, false
+	}
+	info, _ := v.conn.Info()
+	list, deflated, err := t.lists.Pushed(s, message.View{Clusters: v.clusters}, info.maxMessage(), v.conn.gzip)
+	// Of a list that is too large the client keeps what it has. The change after which it fits is pushed.
+	return rendered{s.Stamp, list, deflated}, err == nil
+}
+
+// envelop implements source.
+func (v *view) envelop(id string, list []byte) *payload.Payload {
+	return message.Notify(id, v.key, list)
 }
 
 // Subscribe adds a service in a list of clusters to what the client hears of. told is the
@@ -62,9 +66,9 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 		}
 		sub, v = c.add(sub, key, clusters)
 	}
-	v.answered = time.Now()
 	v.told = max(v.told, stamp)
-	c.repeat(v, v.answered.Add(settle))
+	c.hold(&v.delivery)
+	c.repeatFrom(&v.delivery, time.Now().Add(settle))
 	fresh := sub.cancel == nil
 	c.mu.Unlock()
 	if fresh {
@@ -105,7 +109,8 @@ func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string) 
 		}
 		c.subs[key] = sub
 	}
-	v := &view{sub: sub, clusters: strings.Clone(clusters)}
+	v := &view{key: sub.key, clusters: strings.Clone(clusters)}
+	c.begin(&v.delivery, v, sub.key)
 	sub.views = append(sub.views, v)
 	c.views++
 	c.table.subscriptions.Add(1)
@@ -138,9 +143,7 @@ func (c *Conn) Unsubscribe(key registry.ServiceKey, clusters string) {
 	kept := sub.views[:0:0]
 	for _, other := range sub.views {
 		if v == nil || other == v {
-			other.gone = true
-			delete(c.later, other)
-			delete(c.acks, other.id)
+			c.end(&other.delivery)
 			continue
 		}
 		kept = append(kept, other)
@@ -163,68 +166,7 @@ func (c *Conn) Unsubscribe(key registry.ServiceKey, clusters string) {
 func (c *Conn) due(sub *subscription, since time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ended {
-		return
-	}
 	for _, v := range sub.views {
-		if v.since.IsZero() || since.Before(v.since) {
-			v.since = since
-		}
-		if wait := headStart - time.Since(v.answered); wait <= 0 {
-			c.queue(v)
-		} else if !v.held {
-			v.held = true
-			time.AfterFunc(wait, func() { c.release(v) })
-		}
+		c.changed(&v.delivery, since)
 	}
-}
-
-func (c *Conn) release(v *view) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if v.held = false; !c.ended {
-		c.queue(v)
-	}
-}
-
-// queue needs mu.
-func (c *Conn) queue(v *view) {
-	if !v.queued {
-		v.queued = true
-		c.dirty = append(c.dirty, v)
-	}
-	c.wake()
-}
-
-// list is the push of a view, nil when the client has the present list.
-func (c *Conn) list(v *view) (*payload.Payload, *awaited) {
-	key := v.sub.key
-	s := c.table.Present(key)
-	now := time.Now()
-	c.mu.Lock()
-	if c.ended || v.gone || !v.again && s.Stamp <= v.told {
-		c.mu.Unlock()
-		return nil, nil
-	}
-	id := c.newID()
-	delete(c.acks, v.id)
-	delete(c.later, v)
-	wait := &awaited{view: v}
-	v.id, v.again, v.told = id, false, max(v.told, s.Stamp)
-	c.await(id, wait)
-	if now.Sub(v.answered) < settle {
-		c.repeat(v, v.answered.Add(settle))
-	}
-	c.since = now
-	c.mu.Unlock()
-	return message.Notify(id, key, c.table.opts.Lists.List(s, message.View{Clusters: v.clusters})), wait
-}
-
-// repeat has a view sent again at a time. It needs mu.
-func (c *Conn) repeat(v *view, at time.Time) {
-	if c.later == nil {
-		c.later = make(map[*view]time.Time)
-	}
-	c.later[v] = at
-	c.table.watch(c)
 }

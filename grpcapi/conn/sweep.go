@@ -2,14 +2,13 @@ package conn
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
 const (
 	// examineEvery is how many sweeps there are to one look at all connections.
 	examineEvery = 4
-	// paused is by how much a sweep comes late when the process stood still.
-	paused = time.Second
 	// longPause is the shortest pause of this process after which clients may have given up on it.
 	// Their health checks and calls time out after 3 s.
 	longPause = 2 * time.Second
@@ -18,22 +17,26 @@ const (
 // Resumed is when this process last went on after a long pause, the zero time if it had none.
 func (t *Table) Resumed() time.Time { return t.pauses.Resumed(time.Now()) }
 
-// Run looks after acknowledgements, silent clients and those that do not read until ctx
-// ends, and returns its error.
+// Run looks after pushes that wait, acknowledgements, silent clients and those that do not read
+// until ctx ends, and returns its error.
 func (t *Table) Run(ctx context.Context) error {
+	var helpers sync.WaitGroup
+	defer helpers.Wait()
+	helpers.Go(func() { t.holds.run(ctx) })
+	helpers.Go(func() { t.budget.Run(ctx) })
 	ticker := time.NewTicker(t.opts.SweepInterval)
 	defer ticker.Stop()
-	last := time.Now()
-	t.pauses.Tick(last, t.opts.SweepInterval)
+	var excused time.Time // the end of the last pause that clients were given time for
+	t.pauses.Tick(time.Now(), t.opts.SweepInterval)
 	for round := 0; ; round++ {
 		select {
 		case <-ticker.C:
 			now := time.Now()
-			if now.Sub(last) > t.opts.SweepInterval+paused {
+			t.pauses.Tick(now, t.opts.SweepInterval)
+			if resumed := t.pauses.Resumed(now); resumed.After(excused) {
+				excused = resumed
 				t.excuse(now)
 			}
-			last = now
-			t.pauses.Tick(now, t.opts.SweepInterval)
 			t.tick(now)
 			if round%examineEvery == 0 {
 				t.examine(now)

@@ -1,6 +1,7 @@
 package conn
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"google.golang.org/grpc/stats"
 
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/fairshare"
 	"github.com/rollcall-io/rollcall/internal/pause"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -22,6 +24,9 @@ type Table struct {
 	metrics       *metrics
 	subscriptions atomic.Int64
 	pauses        pause.Detector
+	lists         boundedLists
+	budget        *fairshare.Budget
+	holds         *holds
 
 	// mu guards the connections. No other lock is taken under it.
 	mu        sync.RWMutex
@@ -41,6 +46,8 @@ var _ stats.Handler = (*Table)(nil)
 func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), watched: make(map[*Conn]struct{})}
 	t.pauses.Shortest = longPause
+	t.lists, t.holds = bounded(o.Lists), newHolds()
+	t.budget = fairshare.New(cmp.Or(o.PushBudget, DefaultPushBudget()))
 	t.metrics = newMetrics(o.Metrics, t)
 	return t
 }
@@ -178,6 +185,12 @@ func (t *Table) Present(key registry.ServiceKey) *registry.Service {
 		return s
 	}
 	return &registry.Service{Key: key, Stamp: t.opts.State.DeletedStamp()}
+}
+
+// current reports whether this node may push changes now.
+func (t *Table) current() bool {
+	gate, gated := t.opts.Pushes.(interface{ Current() bool })
+	return !gated || gate.Current()
 }
 
 func (t *Table) stamp(s *registry.Service) int64 {

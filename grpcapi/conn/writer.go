@@ -19,9 +19,9 @@ type control struct {
 
 // awaited is a message whose acknowledgement is awaited.
 type awaited struct {
-	sent time.Time // zero while it is being sent
-	view *view     // of a list
-	done func(acked bool)
+	sent     time.Time // zero while it is being sent
+	delivery *delivery // nil for a control message
+	done     func(acked bool)
 }
 
 // Send has a message sent after those that wait; build makes it, with an id that is unique
@@ -75,7 +75,7 @@ func (c *Conn) write() {
 // waits, and the writer has ended then.
 func (c *Conn) next() (p *payload.Payload, wait *awaited, since time.Time, more bool) {
 	c.mu.Lock()
-	if c.ended || len(c.control) == 0 && len(c.dirty) == 0 {
+	if c.ended || len(c.control) == 0 && c.ready.Len() == 0 {
 		c.writing = false
 		c.mu.Unlock()
 		return nil, nil, time.Time{}, false
@@ -90,19 +90,20 @@ func (c *Conn) next() (p *payload.Payload, wait *awaited, since time.Time, more 
 		}
 		c.since = time.Now()
 		c.mu.Unlock()
-		return first.build(id), wait, time.Time{}, true
+		return c.encoded(first.build(id), nil), wait, time.Time{}, true
 	}
-	v := c.dirty[0]
-	c.dirty = c.dirty[1:]
-	if len(c.dirty) == 0 {
-		c.dirty = nil
-	}
-	v.queued = false
-	since = v.since
-	v.since = time.Time{}
+	d, _, _ := c.ready.Pop()
 	c.mu.Unlock()
-	p, wait = c.list(v)
+	p, wait, since = c.prepare(d)
 	return p, wait, since, true
+}
+
+// encoded is a message as the stream takes it. deflated is its shared part compressed, or nil.
+func (c *Conn) encoded(p *payload.Payload, deflated []byte) *payload.Payload {
+	if c.gzip {
+		return p.Gzipped(deflated)
+	}
+	return p
 }
 
 // newID needs mu.
@@ -129,7 +130,7 @@ func (c *Conn) sent(wait *awaited, since time.Time) {
 		wait.sent = now
 	}
 	c.mu.Unlock()
-	if wait != nil && wait.view != nil {
+	if wait != nil && wait.delivery != nil {
 		c.table.metrics.pushed(since, now)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/listsize"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -35,6 +36,13 @@ func (v View) query() registry.Query {
 // every node, as clients throw away what is not newer than what they have. The name is the
 // plain one; the group stands beside it.
 func AppendList(b []byte, s *registry.Service, v View) []byte {
+	b, _ = AppendListWithin(b, s, v, math.MaxInt)
+	return b
+}
+
+// AppendListWithin is AppendList that gives up once b is longer than limit. It then returns nil,
+// and size is partly estimated.
+func AppendListWithin(b []byte, s *registry.Service, v View, limit int) (list []byte, size int) {
 	sel := registry.SelectV2(s, v.query())
 	b = AppendString(append(b, `{"name":`...), s.Key.Name())
 	b = AppendString(append(b, `,"groupName":`...), s.Key.Group())
@@ -42,6 +50,10 @@ func AppendList(b []byte, s *registry.Service, v View) []byte {
 	b = strconv.AppendInt(append(b, `,"cacheMillis":`...), CacheMillis, 10)
 	b = append(b, `,"hosts":[`...)
 	for i, in := range sel.Hosts {
+		if len(b) > limit {
+			size += listsize.Instance(s.Key, in.Instance)
+			continue
+		}
 		if i > 0 {
 			b = append(b, ',')
 		}
@@ -49,7 +61,11 @@ func AppendList(b []byte, s *registry.Service, v View) []byte {
 	}
 	b = strconv.AppendInt(append(b, `],"lastRefTime":`...), max(s.Stamp, 0), 10)
 	b = strconv.AppendBool(append(b, `,"checksum":"","allIPs":false,"reachProtectionThreshold":`...), sel.Protected)
-	return append(b, `,"valid":true}`...)
+	b = append(b, `,"valid":true}`...)
+	if size += len(b); size > limit {
+		return nil, size
+	}
+	return b, size
 }
 
 func appendHost(b []byte, key registry.ServiceKey, in registry.Selected) []byte {

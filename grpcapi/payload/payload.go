@@ -37,6 +37,8 @@ type Payload struct {
 	// More follows Body in what is sent: buffers that several messages share and nobody
 	// modifies. It is empty in what was received.
 	More [][]byte
+
+	gzipped bool // Body and More are the wire form in gzip; see Gzipped
 }
 
 // errTruncated says that a message ends in the middle of a field.
@@ -58,6 +60,9 @@ func (p *Payload) size() int {
 
 // head is the wire form of a payload up to and including Body; what More holds follows it.
 func (p *Payload) head() []byte {
+	if p.gzipped {
+		return p.Body[:len(p.Body):len(p.Body)]
+	}
 	meta := p.metadata()
 	json := p.size()
 	anySize := protowire.SizeTag(fieldValue) + protowire.SizeBytes(json)

@@ -3,41 +3,140 @@
 package render
 
 import (
+	"math"
 	"strings"
 
+	"github.com/hashicorp/go-hclog"
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/listcache"
+	"github.com/rollcall-io/rollcall/internal/listsize"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// Cache keeps lists by service and view. Safe for concurrent use.
-type Cache struct {
-	lists *listcache.Cache[message.View, []byte]
+// minDeflated is the size from which a list is worth compressing.
+const minDeflated = 16 << 10
+
+// State is the applied state of this node.
+type State interface {
+	// Service is the service of a key, nil when there is none.
+	Service(registry.ServiceKey) *registry.Service
 }
 
-// New is an empty cache of so many bytes; see listcache.Cache.
+// Options configure a Cache. All but Metrics are required.
+type Options struct {
+	// Bytes bounds the cache; see listcache.Cache.
+	Bytes int64
+	// MaxMessage bounds a message with a list that Within returns.
+	MaxMessage int
+	State      State
+	Logger     hclog.Logger
+	Metrics    prometheus.Registerer
+}
+
+// Cache keeps lists by service and view. Safe for concurrent use.
+type Cache struct {
+	lists      *listcache.Cache[form, list]
+	maxMessage int
+	refused    *refusals
+}
+
+// form is one way to render a service.
+type form struct {
+	message.View
+	deflated bool
+}
+
+// list is a rendered list. Of one beyond MaxMessage only the size is kept.
+type list struct {
+	bytes []byte
+	size  int
+}
+
+// New is an empty cache of so many bytes, which refuses no list for a limit of its own.
 func New(bytes int64) *Cache {
-	return &Cache{listcache.New[message.View, []byte](listcache.Options{Limit: func() int64 { return bytes }})}
+	return NewBounded(Options{Bytes: bytes, MaxMessage: math.MaxInt, Logger: hclog.NewNullLogger()})
+}
+
+// NewBounded is an empty cache that refuses and reports lists that are too large.
+func NewBounded(o Options) *Cache {
+	c := &Cache{
+		lists:      listcache.New[form, list](listcache.Options{Limit: func() int64 { return o.Bytes }}),
+		maxMessage: o.MaxMessage,
+	}
+	c.refused = newRefusals(c, o)
+	return c
 }
 
 // List is the list of a service in a view, as AppendList of package message builds it. The
 // bytes are shared: do not modify them.
 func (c *Cache) List(s *registry.Service, v message.View) []byte {
-	if list, found := c.lists.Get(s, v); found {
-		return list
+	if l := c.get(s, v, false); l.bytes != nil {
+		return l.bytes
 	}
-	if !keepable(s, v) {
-		return render(s, v)
-	}
-	v.Clusters = strings.Clone(v.Clusters) // it may be a part of a request
-	return c.lists.Fill(s, v, func() ([]byte, int) {
-		list := render(s, v)
-		return list, cap(list)
-	})
+	return message.AppendList(nil, s, v)
 }
 
-func render(s *registry.Service, v message.View) []byte {
-	return message.AppendList(make([]byte, 0, 256+256*s.Len()), s, v)
+// Within is List for a client that accepts messages of so many bytes. The error is an Oversized.
+func (c *Cache) Within(s *registry.Service, v message.View, accepted int) ([]byte, error) {
+	return c.check(s, v, c.get(s, v, false), accepted)
+}
+
+// Pushed is Within for a subscriber, whose view is always worth keeping. With deflate set, it also
+// returns payload.Deflate of a large list.
+func (c *Cache) Pushed(
+	s *registry.Service, v message.View, accepted int, deflate bool,
+) (plain, deflated []byte, err error) {
+	plain, err = c.check(s, v, c.get(s, v, true), accepted)
+	if !deflate || len(plain) < minDeflated {
+		return plain, nil, err
+	}
+	l, found := c.lists.Get(s, form{v, true})
+	if !found {
+		l = c.fill(s, form{v, true}, func() list { return list{bytes: payload.Deflate(plain)} })
+	}
+	return plain, l.bytes, nil
+}
+
+func (c *Cache) check(s *registry.Service, v message.View, l list, accepted int) ([]byte, error) {
+	if size, limit := l.size+envelope(s.Key), min(accepted, c.maxMessage); size > limit {
+		tooLarge := Oversized{Service: s.Key, Size: size, Limit: limit}
+		c.refused.add(tooLarge, v)
+		return nil, tooLarge
+	}
+	return l.bytes, nil
+}
+
+// envelope is the most that a push or a response adds to a list. An escape takes up to six bytes.
+func envelope(key registry.ServiceKey) int { return 256 + 6*(len(key.Namespace)+len(key.Grouped)) }
+
+func (c *Cache) get(s *registry.Service, v message.View, keep bool) list {
+	if l, found := c.lists.Get(s, form{View: v}); found {
+		return l
+	}
+	if !keep && !keepable(s, v) {
+		return c.render(s, v)
+	}
+	return c.fill(s, form{View: v}, func() list { return c.render(s, v) })
+}
+
+func (c *Cache) render(s *registry.Service, v message.View) list {
+	room := 256 + 256*s.Len()
+	if v == (message.View{}) {
+		room = listsize.Service(s)
+	}
+	bytes, size := message.AppendListWithin(make([]byte, 0, min(room+room/32, c.maxMessage)), s, v, c.maxMessage)
+	return list{bytes, size}
+}
+
+func (c *Cache) fill(s *registry.Service, f form, render func() list) list {
+	f.Clusters = strings.Clone(f.Clusters) // it may be a part of a request
+	return c.lists.Fill(s, f, func() (list, int) {
+		l := render()
+		return l, cap(l.bytes)
+	})
 }
 
 // keepable tells whether a view may be kept. What a client can vary freely is kept only as

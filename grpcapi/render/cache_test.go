@@ -43,7 +43,7 @@ func TestCache_WhatClientsInventIsNotKept(t *testing.T) {
 	s := service("a", 1, 3)
 	invented := message.View{Clusters: "A,x"}
 	c.List(s, invented)
-	if _, kept := c.lists.Get(s, invented); kept {
+	if _, kept := c.lists.Get(s, form{View: invented}); kept {
 		t.Error("a view of an unknown cluster is kept")
 	}
 }

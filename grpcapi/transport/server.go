@@ -48,6 +48,7 @@ func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch st
 		grpc.Creds(sniffing{certs, strict}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
 		grpc.StatsHandler(roomyCalls{watch}),
+		boundUnzipped(),
 		grpc.MaxRecvMsgSize(MaxMessage),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),

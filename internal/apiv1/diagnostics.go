@@ -45,7 +45,16 @@ type NodeDiagnostics struct {
 	Auth                 bool          `json:"auth,omitempty" doc:"Accounts are on."`
 	StrictPasswordChange bool          `json:"strictPasswordChange,omitempty" doc:"The flag --auth-strict-password-change."`
 
+	OversizedLists []OversizedList `json:"oversizedLists,omitempty" doc:"At most 100."`
+
 	OutOfContact []string `json:"outOfContact,omitempty" doc:"On the leader: the members that writes do not wait for."`
+}
+
+// OversizedList is a service whose list was too large for a gRPC client, and still is.
+type OversizedList struct {
+	ServiceKey
+	Bytes uint64 `json:"bytes" doc:"Approximate size of a message with the list."`
+	Limit uint64 `json:"limitBytes" doc:"What the client is sent at most."`
 }
 
 // Certificate describes the certificate that one port uses.

@@ -9,12 +9,13 @@ import "time"
 type Pace struct {
 	Min, Max time.Duration
 	window   time.Duration
+	least    time.Duration // overrides a shorter window
 	last     time.Time
 }
 
 // Due is when a change that is there now may go out.
 func (p *Pace) Due(now time.Time) time.Time {
-	if next := p.last.Add(p.window); next.After(now) {
+	if next := p.last.Add(max(p.window, p.least)); next.After(now) {
 		return next
 	}
 	return now

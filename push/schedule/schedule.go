@@ -24,7 +24,7 @@ import (
 // heldBack is how often a node that has not caught up looks whether it has.
 const heldBack = 100 * time.Millisecond
 
-// Options configure a Schedule. All are required.
+// Options configure a Schedule. All but Window are required.
 type Options struct {
 	// Service is the present value of a service, nil when there is none.
 	Service func(registry.ServiceKey) *registry.Service
@@ -39,6 +39,9 @@ type Options struct {
 	// MinMerge and MaxMerge bound the time between two deliveries of a service: the former
 	// after a quiet time, from where it doubles up to the latter while changes go on.
 	MinMerge, MaxMerge time.Duration
+	// Window, unless nil, is the least time from a delivery of a service to the next, as far as
+	// MaxMerge allows. It is called after Deliver, in the same way.
+	Window func(t *Topic, service *registry.Service) time.Duration
 	// Senders is the number of goroutines that deliver.
 	Senders int
 }
@@ -216,6 +219,10 @@ func (s *Schedule) deliver(t *Topic) {
 // delivered ends the delivery of a topic, of so many changes, and queues it again when the
 // service moved on.
 func (s *Schedule) delivered(t *Topic, was *registry.Service, started time.Time, changes int) {
+	var least time.Duration
+	if changes > 0 && s.opts.Window != nil {
+		least = s.opts.Window(t, was)
+	}
 	moved := s.opts.Service(t.key) != was
 	now := time.Now()
 	s.mu.Lock()
@@ -223,6 +230,7 @@ func (s *Schedule) delivered(t *Topic, was *registry.Service, started time.Time,
 	t.sending = false
 	if changes > 0 {
 		t.pace.Sent(started, changes)
+		t.pace.least = min(least, t.pace.Max)
 	}
 	switch {
 	case t.dirty:

@@ -1,0 +1,78 @@
+package payload
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/klauspost/compress/flate"
+	"google.golang.org/grpc"
+)
+
+// GzipMagic begins every payload that Gzipped returns. No protobuf message begins so: 0x1f would be
+// a tag of wire type 7.
+const GzipMagic = "\x1f\x8b"
+
+// gzipHeader says deflate, no name, no time, unknown system.
+const gzipHeader = GzipMagic + "\x08\x00\x00\x00\x00\x00\x00\xff"
+
+// lastBlock is an empty stored block that ends a deflate stream.
+const lastBlock = "\x01\x00\x00\xff\xff"
+
+// UseGzip switches a server's stream to gzip if its client offers that and nothing was sent yet.
+// gRPC then passes every message through the compressor; see Gzipped.
+func UseGzip(s Stream) bool {
+	if _, ours := s.(serverStream); !ours {
+		return false
+	}
+	return grpc.SetSendCompressor(s.Context(), "gzip") == nil
+}
+
+var deflaters = sync.Pool{New: func() any {
+	w, _ := flate.NewWriter(nil, flate.BestSpeed) // fails only for an unknown level
+	return w
+}}
+
+// Deflate compresses a part that many messages share. The result refers to nothing before it and
+// ends on a byte boundary, so it can stand anywhere in a deflate stream.
+func Deflate(shared []byte) []byte {
+	var out bytes.Buffer
+	w := deflaters.Get().(*flate.Writer)
+	defer deflaters.Put(w)
+	w.Reset(&out)
+	_, _ = w.Write(shared) // a bytes.Buffer does not fail
+	_ = w.Flush()
+	w.Reset(nil)
+	return slices.Clone(out.Bytes())
+}
+
+// Gzipped returns a payload whose wire form is that of p as one gzip member, for a stream on which
+// UseGzip succeeded. The compressor of package transport passes it on unchanged. deflated is
+// Deflate(p.More[0]), or nil; it is shared, and the rest is stored without compression.
+func (p *Payload) Gzipped(deflated []byte) *Payload {
+	head := p.head()
+	sum, size := crc32.ChecksumIEEE(head), len(head)
+	var tail []byte
+	for i, part := range p.More {
+		sum, size = crc32.Update(sum, crc32.IEEETable, part), size+len(part)
+		if i > 0 || deflated == nil {
+			tail = appendStored(tail, part)
+		}
+	}
+	tail = binary.LittleEndian.AppendUint32(append(tail, lastBlock...), sum)
+	tail = binary.LittleEndian.AppendUint32(tail, uint32(size))
+	return &Payload{Type: p.Type, Body: appendStored([]byte(gzipHeader), head), More: [][]byte{deflated, tail}, gzipped: true}
+}
+
+// appendStored appends data as deflate blocks without compression.
+func appendStored(b, data []byte) []byte {
+	for block := range slices.Chunk(data, math.MaxUint16) {
+		b = binary.LittleEndian.AppendUint16(append(b, 0), uint16(len(block)))
+		b = binary.LittleEndian.AppendUint16(b, ^uint16(len(block)))
+		b = append(b, block...)
+	}
+	return b
+}

@@ -22,6 +22,7 @@ func contents(tb testing.TB, f *FSM) string {
 	g := f.state.Globals
 	fmt.Fprintf(&b, "cluster %q level %d term %d deleted %d\n", g.ClusterID, g.Level, g.TermStart, g.DeletedStamp)
 	fmt.Fprintf(&b, "switches %+v\nnamespaces %+v known %q\n", f.state.Switches, f.state.Records(), f.state.Reg.Namespaces())
+	fmt.Fprintf(&b, "quotas %+v\n", f.state.Quotas)
 	accounts, _ := json.Marshal(f.state.Accounts) // follows pointers
 	fmt.Fprintf(&b, "accounts %s\n", accounts)
 	for _, ns := range f.state.Reg.Namespaces() {

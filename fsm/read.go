@@ -76,6 +76,13 @@ func (r *Reader) Namespaces() []registry.Namespace {
 	return r.state.Records()
 }
 
+// Quotas are the quotas of all namespaces.
+func (r *Reader) Quotas() registry.Quotas {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.state.Quotas
+}
+
 // Counts are the numbers of services and of instances.
 func (r *Reader) Counts() (services, instances int) {
 	r.mu.RLock()

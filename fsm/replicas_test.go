@@ -35,6 +35,10 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 			for range rapid.IntRange(0, 5).Draw(t, "commands") {
 				commands = append(commands, genEnvelope(t, genCommand(t, f, s), s))
 			}
+			if rapid.IntRange(0, 4).Draw(t, "quota") == 0 {
+				limit := rapid.Int64Range(-1, 2)
+				commands = append(commands, quota(genNamespace(t).ID, limit.Draw(t, "instances"), 0, limit.Draw(t, "bytes")))
+			}
 			commands = withRestoreSteps(t, f, s, commands)
 			if index, d := f.Digest(); index > 0 && rapid.Bool().Draw(t, "check") {
 				commands = append(commands, command.DigestCheck{At: index, Digest: d})

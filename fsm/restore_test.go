@@ -59,7 +59,7 @@ func richRestore(t testing.TB) *node {
 
 func atRestore(t *testing.T) *node {
 	n := newNode(t)
-	n.all(command.ClusterInit{ClusterID: "live"}, command.FeatureLevel{Level: command.LevelRestore}, register("live", "10.9.9.9", 80))
+	n.all(command.ClusterInit{ClusterID: "live"}, command.FeatureLevel{Level: Level}, register("live", "10.9.9.9", 80))
 	return n
 }
 

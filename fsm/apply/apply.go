@@ -65,6 +65,8 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 
 	command.KindRestoreChunk:  on(restoreChunk),
 	command.KindRestoreSwitch: on(restoreSwitch),
+
+	command.KindQuotaSet: on(quotaSet),
 }
 
 // on makes a row of a function for commands of type C.

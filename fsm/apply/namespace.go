@@ -41,7 +41,8 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	t.Services.Publish()
 	record, found := t.State.Namespaces[c.ID]
 	known := t.State.Reg.Known(c.ID)
-	if !found && !known {
+	_, limited := t.State.Quotas.Of(c.ID)
+	if !found && !known && !limited {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}
 	if n := t.State.Reg.Size(c.ID); n > 0 {
@@ -52,6 +53,9 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	}
 	if found {
 		dropNamespace(t, record)
+	}
+	if limited {
+		t.State.SetQuota(registry.Quota{Namespace: c.ID})
 	}
 	return t.Done(true)
 }

@@ -100,6 +100,8 @@ func (b *builder) record(text string) error {
 		return b.challenge(r.Challenge)
 	case codec.RecordStagedChunk:
 		return b.stagedChunk(*r.Chunk)
+	case codec.RecordQuota:
+		return b.quota(r.Quota)
 	default:
 		return noPlaceFor(r.Kind)
 	}

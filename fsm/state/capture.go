@@ -33,6 +33,7 @@ type Capture struct {
 	covered    table.Covered
 	closed     []table.Mark[SessionMark]
 	staged     Staged
+	quotas     registry.Quotas
 	digest     registry.Digest
 }
 
@@ -59,6 +60,7 @@ func (s *State) Capture() *Capture {
 		covered:    s.Covered.Copy(),
 		closed:     s.Closed.Copies(),
 		staged:     s.Staged,
+		quotas:     s.Quotas,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -103,6 +105,9 @@ func (s *Capture) Write(to io.Writer) error {
 	s.writeClaims(w)
 	for _, c := range s.staged {
 		w.Record(codec.AppendStagedChunk(w.Scratch(), c))
+	}
+	for _, q := range s.quotas {
+		w.Record(codec.AppendQuota(w.Scratch(), q))
 	}
 	return w.Finish(s.digest)
 }

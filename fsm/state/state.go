@@ -25,6 +25,7 @@ type State struct {
 	Challenges table.Challenges
 	Timeline   Timeline
 	Namespaces map[string]registry.Namespace
+	Quotas     registry.Quotas // immutable; see SetQuota
 	Switches   registry.Switches
 	Accounts   *account.Accounts // immutable
 	Members    roster.Roster     // immutable; see SetMembers

@@ -151,6 +151,7 @@ type Command struct {
 	//	*Command_Logout
 	//	*Command_RestoreChunk
 	//	*Command_RestoreSwitch
+	//	*Command_QuotaSet
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -610,6 +611,15 @@ func (x *Command) GetRestoreSwitch() *RestoreSwitch {
 	return nil
 }
 
+func (x *Command) GetQuotaSet() *Quota {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_QuotaSet); ok {
+			return x.QuotaSet
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -790,6 +800,10 @@ type Command_RestoreSwitch struct {
 	RestoreSwitch *RestoreSwitch `protobuf:"bytes,47,opt,name=restore_switch,json=restoreSwitch,proto3,oneof"`
 }
 
+type Command_QuotaSet struct {
+	QuotaSet *Quota `protobuf:"bytes,48,opt,name=quota_set,json=quotaSet,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -877,6 +891,8 @@ func (*Command_Logout) isCommand_Kind() {}
 func (*Command_RestoreChunk) isCommand_Kind() {}
 
 func (*Command_RestoreSwitch) isCommand_Kind() {}
+
+func (*Command_QuotaSet) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4427,6 +4443,75 @@ func (x *RestoreSwitch) GetKeepAccounts() bool {
 	return false
 }
 
+// A limit of 0 is no limit.
+type Quota struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Instances     int64                  `protobuf:"varint,2,opt,name=instances,proto3" json:"instances,omitempty"`
+	Services      int64                  `protobuf:"varint,3,opt,name=services,proto3" json:"services,omitempty"`
+	Bytes         int64                  `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Quota) Reset() {
+	*x = Quota{}
+	mi := &file_log_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Quota) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Quota) ProtoMessage() {}
+
+func (x *Quota) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Quota.ProtoReflect.Descriptor instead.
+func (*Quota) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *Quota) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Quota) GetInstances() int64 {
+	if x != nil {
+		return x.Instances
+	}
+	return 0
+}
+
+func (x *Quota) GetServices() int64 {
+	if x != nil {
+		return x.Services
+	}
+	return 0
+}
+
+func (x *Quota) GetBytes() int64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -4437,7 +4522,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xd2\x17\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x89\x18\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -4497,7 +4582,8 @@ const file_log_proto_rawDesc = "" +
 	"\ftoken_revoke\x18, \x01(\v2\x15.rollcall.log.v1.TextH\x00R\vtokenRevoke\x121\n" +
 	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logout\x12D\n" +
 	"\rrestore_chunk\x18. \x01(\v2\x1d.rollcall.log.v1.RestoreChunkH\x00R\frestoreChunk\x12G\n" +
-	"\x0erestore_switch\x18/ \x01(\v2\x1e.rollcall.log.v1.RestoreSwitchH\x00R\rrestoreSwitchB\x06\n" +
+	"\x0erestore_switch\x18/ \x01(\v2\x1e.rollcall.log.v1.RestoreSwitchH\x00R\rrestoreSwitch\x125\n" +
+	"\tquota_set\x180 \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\bquotaSetB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -4795,7 +4881,12 @@ const file_log_proto_rawDesc = "" +
 	"\rRestoreSwitch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12#\n" +
-	"\rkeep_accounts\x18\x03 \x01(\bR\fkeepAccountsb\x06proto3"
+	"\rkeep_accounts\x18\x03 \x01(\bR\fkeepAccounts\"u\n" +
+	"\x05Quota\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1c\n" +
+	"\tinstances\x18\x02 \x01(\x03R\tinstances\x12\x1a\n" +
+	"\bservices\x18\x03 \x01(\x03R\bservices\x12\x14\n" +
+	"\x05bytes\x18\x04 \x01(\x03R\x05bytesb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -4809,7 +4900,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 54)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -4865,6 +4956,7 @@ var file_log_proto_goTypes = []any{
 	(*Logout)(nil),             // 51: rollcall.log.v1.Logout
 	(*RestoreChunk)(nil),       // 52: rollcall.log.v1.RestoreChunk
 	(*RestoreSwitch)(nil),      // 53: rollcall.log.v1.RestoreSwitch
+	(*Quota)(nil),              // 54: rollcall.log.v1.Quota
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -4912,35 +5004,36 @@ var file_log_proto_depIdxs = []int32{
 	51, // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
 	52, // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
 	53, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
-	3,  // 45: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 46: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 47: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 48: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 49: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 50: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 51: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 52: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 53: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 54: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 55: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 56: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 57: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 58: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 59: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 60: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 61: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 62: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 63: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 64: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 65: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 66: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 67: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 68: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	69, // [69:69] is the sub-list for method output_type
-	69, // [69:69] is the sub-list for method input_type
-	69, // [69:69] is the sub-list for extension type_name
-	69, // [69:69] is the sub-list for extension extendee
-	0,  // [0:69] is the sub-list for field type_name
+	54, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
+	3,  // 46: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 47: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 48: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 49: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 50: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 51: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 52: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 53: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 54: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 55: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 56: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 57: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 58: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 59: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 60: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 61: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 62: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 63: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 64: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 65: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 66: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 67: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 68: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 69: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	70, // [70:70] is the sub-list for method output_type
+	70, // [70:70] is the sub-list for method input_type
+	70, // [70:70] is the sub-list for extension type_name
+	70, // [70:70] is the sub-list for extension extendee
+	0,  // [0:70] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -4993,6 +5086,7 @@ func file_log_proto_init() {
 		(*Command_Logout)(nil),
 		(*Command_RestoreChunk)(nil),
 		(*Command_RestoreSwitch)(nil),
+		(*Command_QuotaSet)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -5002,7 +5096,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   54,
+			NumMessages:   55,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

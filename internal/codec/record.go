@@ -51,6 +51,8 @@ const (
 	RecordChallenge RecordKind = 25
 	// RecordStagedChunk is a part of a backup that is being restored.
 	RecordStagedChunk RecordKind = 26
+	// RecordQuota is the quota of a namespace.
+	RecordQuota RecordKind = 27
 )
 
 // Globals are the single values of the replicated state.
@@ -108,6 +110,7 @@ type Record struct {
 	Edit      *registry.InstanceEdit
 	Challenge registry.Challenge
 	Chunk     *StagedChunk
+	Quota     registry.Quota
 }
 
 // AppendGlobals appends a globals record to b.
@@ -285,6 +288,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Challenge = readChallenge(d)
 	case RecordStagedChunk:
 		r.Chunk = readStagedChunk(d)
+	case RecordQuota:
+		r.Quota = value.ReadQuota(d)
 	default:
 		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
 	}

@@ -53,6 +53,7 @@ var recordKinds = [...]RecordInfo{
 	RecordEdit:        {"edit", command.LevelClaims, DomainNaming, true},
 	RecordChallenge:   {"challenge", command.LevelClaims, DomainNaming, true},
 	RecordStagedChunk: {"staged chunk", command.LevelRestore, DomainCluster, false},
+	RecordQuota:       {"quota", command.LevelQuotas, DomainNaming, true},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

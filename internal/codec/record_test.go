@@ -144,6 +144,7 @@ var records = map[string]struct {
 		codec.AppendChallenge(nil, registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}),
 		codec.Record{Kind: codec.RecordChallenge, Challenge: registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}},
 	},
+	"quota":        {codec.AppendQuota(nil, sampleQuota), codec.Record{Kind: codec.RecordQuota, Quota: sampleQuota}},
 	"staged chunk": {codec.AppendStagedChunk(nil, sampleChunk), codec.Record{Kind: codec.RecordStagedChunk, Chunk: &sampleChunk}},
 	"globals after a restore": {
 		codec.AppendGlobals(nil, codec.Globals{Level: 6, IndexOffset: 1 << 47, LastRestore: "r1"}),
@@ -155,6 +156,8 @@ var records = map[string]struct {
 		codec.Record{Kind: codec.RecordTombstone, Tombstone: sampleKey, Until: 77},
 	},
 }
+
+var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}
 
 var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1", Offset: 7, Data: "\xff\x00"}, Time: 9}
 

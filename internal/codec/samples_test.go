@@ -93,6 +93,7 @@ var samples = map[string]command.Command{
 	"session-close":        command.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
 	"session-close-epochs": command.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
 	"restore-chunk":        command.RestoreChunk{ID: "r1", Offset: 4096, Data: "\x00\xff\xfeROLLCALL"},
+	"quota-set":            command.QuotaSet{Quota: sampleQuota},
 	"restore-switch":       command.RestoreSwitch{ID: "r1", Size: 4107, KeepAccounts: true},
 	"heartbeat-renew":      command.HeartbeatRenew{Key: sampleKey},
 	"challenge-batch":      command.ChallengeBatch{Term: 7, Items: []command.ChallengeVerdict{{Claim: sampleClaim, Index: 300, Abandoned: true}, {}}},

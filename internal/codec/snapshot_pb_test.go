@@ -180,6 +180,7 @@ type Record struct {
 	//	*Record_Edit
 	//	*Record_Challenge
 	//	*Record_StagedChunk
+	//	*Record_Quota
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -438,6 +439,15 @@ func (x *Record) GetStagedChunk() *StagedChunk {
 	return nil
 }
 
+func (x *Record) GetQuota() *Quota {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Quota); ok {
+			return x.Quota
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -538,6 +548,10 @@ type Record_StagedChunk struct {
 	StagedChunk *StagedChunk `protobuf:"bytes,26,opt,name=staged_chunk,json=stagedChunk,proto3,oneof"`
 }
 
+type Record_Quota struct {
+	Quota *Quota `protobuf:"bytes,27,opt,name=quota,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -585,6 +599,8 @@ func (*Record_Edit) isRecord_Kind() {}
 func (*Record_Challenge) isRecord_Kind() {}
 
 func (*Record_StagedChunk) isRecord_Kind() {}
+
+func (*Record_Quota) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -2211,7 +2227,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xb6\v\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe6\v\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -2239,7 +2255,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\alogouts\x18\x17 \x01(\v2\x1d.rollcall.snapshot.v1.LogoutsH\x00R\alogouts\x120\n" +
 	"\x04edit\x18\x18 \x01(\v2\x1a.rollcall.snapshot.v1.EditH\x00R\x04edit\x12?\n" +
 	"\tchallenge\x18\x19 \x01(\v2\x1f.rollcall.snapshot.v1.ChallengeH\x00R\tchallenge\x12F\n" +
-	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunkB\x06\n" +
+	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunk\x12.\n" +
+	"\x05quota\x18\x1b \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\x05quotaB\x06\n" +
 	"\x04kind\"\xea\x01\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -2452,11 +2469,12 @@ var file_snapshot_proto_goTypes = []any{
 	(*Override)(nil),     // 25: rollcall.log.v1.Override
 	(*MemberRecord)(nil), // 26: rollcall.log.v1.MemberRecord
 	(*APIToken)(nil),     // 27: rollcall.log.v1.APIToken
-	(*Pair)(nil),         // 28: rollcall.log.v1.Pair
-	(*Cluster)(nil),      // 29: rollcall.log.v1.Cluster
-	(*Spec)(nil),         // 30: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),     // 31: rollcall.log.v1.LeaseRef
-	(*Address)(nil),      // 32: rollcall.log.v1.Address
+	(*Quota)(nil),        // 28: rollcall.log.v1.Quota
+	(*Pair)(nil),         // 29: rollcall.log.v1.Pair
+	(*Cluster)(nil),      // 30: rollcall.log.v1.Cluster
+	(*Spec)(nil),         // 31: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),     // 32: rollcall.log.v1.LeaseRef
+	(*Address)(nil),      // 33: rollcall.log.v1.Address
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -2483,22 +2501,23 @@ var file_snapshot_proto_depIdxs = []int32{
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
-	28, // 24: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	29, // 25: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	30, // 26: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	31, // 27: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	32, // 28: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 29: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	30, // 30: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 31: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	20, // 32: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	28, // 33: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	28, // 34: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	35, // [35:35] is the sub-list for method output_type
-	35, // [35:35] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	28, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
+	29, // 25: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	30, // 26: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	31, // 27: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	32, // 28: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	33, // 29: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 30: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	31, // 31: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 32: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	20, // 33: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	29, // 34: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	29, // 35: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	36, // [36:36] is the sub-list for method output_type
+	36, // [36:36] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -2532,6 +2551,7 @@ func file_snapshot_proto_init() {
 		(*Record_Edit)(nil),
 		(*Record_Challenge)(nil),
 		(*Record_StagedChunk)(nil),
+		(*Record_Quota)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}

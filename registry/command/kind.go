@@ -57,8 +57,10 @@ const (
 	KindRestoreChunk  Kind = 46
 	KindRestoreSwitch Kind = 47
 
+	KindQuotaSet Kind = 48
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 48
+	KindEnd Kind = 49
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -83,10 +85,15 @@ const LevelClaims = 5
 // LevelRestore is the feature level from which a restore passes through the log.
 const LevelRestore = 6
 
+// LevelQuotas is the feature level of the quotas of namespaces.
+const LevelQuotas = 7
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindRestoreSwitch:
+		return LevelQuotas
 	case k > KindLogout:
 		return LevelRestore
 	case k == KindChallengeBatch || k == KindHeartbeatRenew:

@@ -41,6 +41,6 @@ type NamespaceCreate struct{ Namespace registry.Namespace }
 // NamespaceUpdate replaces a record. Not there: ErrNamespaceNotFound.
 type NamespaceUpdate struct{ Namespace registry.Namespace }
 
-// NamespaceDelete removes a record and forgets the namespace. Not there:
+// NamespaceDelete removes record and quota, and forgets the namespace. Not there:
 // ErrNamespaceNotFound; with services: ErrNamespaceNotEmpty, its reason says how many.
 type NamespaceDelete struct{ ID string }

@@ -72,6 +72,8 @@ var bodies = [command.KindEnd]Body{
 
 	command.KindRestoreChunk:  row("restore_chunk", 1, writeRestoreChunk, readRestoreChunk),
 	command.KindRestoreSwitch: row("restore_switch", 1, writeRestoreSwitch, readRestoreSwitch),
+
+	command.KindQuotaSet: row("quota_set", 1, writeQuotaSet, readQuotaSet),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

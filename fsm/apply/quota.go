@@ -1,0 +1,25 @@
+package apply
+
+import (
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func quotaSet(t *txn.Tx, c command.QuotaSet) command.Result {
+	if err := c.Quota.Validate(); err != nil {
+		return t.Refuse(err)
+	}
+	before, found := t.State.Quotas.Of(c.Quota.Namespace)
+	if before == c.Quota.Limit {
+		return t.Done(false)
+	}
+	if !found && len(t.State.Quotas) >= registry.MaxQuotas {
+		return t.Refuse(registry.Invalid("namespaceId", c.Quota.Namespace,
+			"at most "+strconv.Itoa(registry.MaxQuotas)+" namespaces can have a quota"))
+	}
+	t.State.SetQuota(c.Quota)
+	return t.Done(true)
+}

@@ -1,0 +1,41 @@
+package state
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// SetQuota replaces the quota of a namespace, or removes it if q has no limit, and updates the digest.
+func (s *State) SetQuota(q registry.Quota) {
+	i, found := s.Quotas.Find(q.Namespace)
+	before, after := s.Quotas[:i], s.Quotas[i:]
+	if found {
+		s.Sum.Sub(HashOf(codec.AppendQuota(nil, after[0])))
+		after = after[1:]
+	}
+	var set registry.Quotas
+	if q.Limit != (registry.Amount{}) {
+		q.Namespace = strings.Clone(q.Namespace)
+		s.Sum.Add(HashOf(codec.AppendQuota(nil, q)))
+		set = registry.Quotas{q}
+	}
+	s.Quotas = slices.Concat(before, set, after)
+}
+
+// quota takes a quota from a snapshot.
+func (b *builder) quota(q registry.Quota) error {
+	if err := q.Validate(); err != nil {
+		return fmt.Errorf("quota of namespace %q: %w", q.Namespace, err)
+	}
+	all := b.state.Quotas
+	if q.Limit == (registry.Amount{}) || len(all) > 0 && all[len(all)-1].Namespace >= q.Namespace {
+		return fmt.Errorf("quota of namespace %q has no limit or is out of order", q.Namespace)
+	}
+	q.Namespace = strings.Clone(q.Namespace)
+	b.state.Quotas = append(all, q)
+	return nil
+}

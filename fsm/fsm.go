@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -53,6 +54,7 @@ type FSM struct {
 	// logApplied is the same entry by Raft's index, offset the difference.
 	logApplied, offset atomic.Uint64
 	logWaiters         feed.Waiters
+	summary            atomic.Pointer[usage.Summary] // stored like applied
 
 	// Reader holds the lock and the state: its mu guards all below too.
 	Reader
@@ -79,6 +81,7 @@ func New(o Options) *FSM {
 	}
 	f := &FSM{log: o.Logger, fatal: o.Fatal, Reader: Reader{state: state.New()}}
 	f.metrics = measure.New(o.Metrics, gaugesOf(f))
+	f.summary.Store(new(usage.Summary))
 	f.tx = txn.New(f.state, told{f})
 	f.feed = feed.New(feed.Options{
 		Source: f, Capacity: o.FeedCapacity, Log: o.Logger,
@@ -148,6 +151,7 @@ func (f *FSM) applyEntries(logs []*raft.Log, entries []command.Entry, responses 
 
 // storeApplied publishes the position of the state. Call it under mu, and wake afterwards.
 func (f *FSM) storeApplied() {
+	f.summary.Store(new(f.state.SettleUsage()))
 	f.offset.Store(f.state.Globals.IndexOffset)
 	f.applied.Store(f.state.Index)
 	f.logApplied.Store(f.state.LogIndex())

@@ -177,6 +177,8 @@ type Options struct {
 	// ListCacheBytes bounds the memory of rendered instance lists; a large registry gets more,
 	// see listCacheLimit.
 	ListCacheBytes int64
+	// ListCacheMaxBytes bounds what a large registry gets; 0 means no bound.
+	ListCacheMaxBytes int64
 	// AccessLogEvery is the n of "one request in n is logged at debug"; 0 logs none.
 	AccessLogEvery uint64
 }
@@ -229,5 +231,9 @@ func (o Options) validate() error {
 func (o *Options) listCacheLimit() int64 {
 	const perInstance = 512
 	_, instances := o.Reader.Counts()
-	return max(o.ListCacheBytes, int64(instances)*perInstance)
+	wanted := int64(instances) * perInstance
+	if o.ListCacheMaxBytes > 0 {
+		wanted = min(wanted, o.ListCacheMaxBytes)
+	}
+	return max(o.ListCacheBytes, wanted)
 }

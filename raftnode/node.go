@@ -113,7 +113,8 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 // identity file as well.
 func (n *Node) openStore() error {
 	s, err := store.Open(store.Options{
-		Dir: n.opts.DataDir, Retain: 2, CacheEntries: 256, SizeStep: n.opts.TrailingBytes / 256, LockTimeout: 2 * time.Second,
+		Dir: n.opts.DataDir, Retain: 2, CacheEntries: 256, CacheBytes: n.opts.LogCacheBytes,
+		SizeStep: n.opts.TrailingBytes / 256, LockTimeout: 2 * time.Second,
 		Backend: n.opts.LogStore, Fatal: n.faults.store, Stopping: n.done,
 		Wrap: n.opts.Disk, Observe: n.m.observeStore, Log: n.log.Named("snapshot"),
 	})
@@ -212,7 +213,7 @@ func (n *Node) assembleWays() {
 	n.router = proposer.NewRouter(n.proposer, n.forwarder, proposer.RouterOptions{
 		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
 		Full: n.disk.RefusesWrites, Visible: n.visible.Await, IndexOffset: n.position.Offset,
-		Unchanged: o.Unchanged, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
+		Unchanged: o.Unchanged, Gate: o.Gate, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
@@ -96,6 +97,8 @@ type Options struct {
 	SnapshotBytes    uint64
 	TrailingLogs     uint64
 	TrailingBytes    uint64
+	// LogCacheBytes bounds the newest entries that are kept in memory; 0 means 32 MiB.
+	LogCacheBytes int
 
 	// Version and Level, the highest feature level that this node agrees to, are told to the others.
 	Version string
@@ -127,6 +130,8 @@ type Options struct {
 	// Unchanged answers a registration that would change nothing, refreshing its lease.
 	// It is asked on a leader whose leadership was checked. Nil: all go through the log.
 	Unchanged func(command.Register) (command.Result, bool)
+	// Gate is asked by a leader before it proposes a client's command. Nil admits all.
+	Gate *admission.Gate
 
 	// Fatal ends the process with a code; it is called when going on would do harm, and must
 	// be given: a library does not end a process.

@@ -66,7 +66,8 @@ var (
 	// ErrTombstoned refuses a registration made by a beat of an instance that was
 	// deregistered a moment ago.
 	ErrTombstoned = &Error{Code: CodeTombstoned, Reason: "instance was deregistered a moment ago"}
-	// ErrTooManyInstances says that the service holds MaxInstances already.
+	// ErrTooManyInstances says that the service holds MaxInstances already, or that a write would exceed
+	// the state budget or a quota.
 	ErrTooManyInstances = &Error{Code: CodeTooManyInstances, Reason: "service is full"}
 	// ErrNamespaceNotFound, ErrNamespaceExists and ErrNamespaceNotEmpty belong to the
 	// namespace records.

@@ -42,9 +42,10 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 		return nil, err
 	}
 	if n.audit != nil {
-		recorder := &audit.Recorder{Log: n.audit, Next: n.raft, State: n.state, Override: n.state.Inspector().Override}
+		recorder := &audit.Recorder{Log: n.audit, Next: n.raft, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas}
 		apiOpts.Writer, apiOpts.Audit = recorder, recorder.Record
 	}
+	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	apiOpts.Native = nativeEndpoints(n)
 	return httpapi.New(apiOpts)
 }
@@ -54,6 +55,7 @@ func nativeEndpoints(n *Node) []rest.Endpoint {
 	return slices.Concat(
 		diagnose.Endpoints(diagnoser(n)),
 		registryEndpoints(n),
+		quotaEndpoints(n),
 		members.Endpoints(n.raft.Membership()),
 		backups.Endpoints(n.backups),
 	)

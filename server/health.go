@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/diagnostics"
+	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
 	"github.com/rollcall-io/rollcall/server/roster"
@@ -42,6 +43,7 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 		auditTopic(n).Name:  auditTopic(n).Answer,
 
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
+		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },
 		levelTopic:         n.offerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return diagnoser(n).Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),

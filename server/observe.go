@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"github.com/rollcall-io/rollcall/internal/memlimit"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 )
 
@@ -64,6 +65,7 @@ func (o Options) effective() []any {
 		"health_scan_interval", o.HealthScanInterval, "session_ttl", o.SessionTTL, "client_pause_limit", o.ClientPauseLimit,
 		"push_budget_mib", o.pushBudget() >> 20, "grpc_max_list_mib", o.GRPCMaxListMiB,
 		"empty_service_ttl", o.EmptyServiceTTL,
+		"state_budget", o.stateBudget(), "memory_limit", memlimit.Detect().Bytes, "memory_limit_source", memlimit.Detect().Source,
 		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "auth_strict_password_change", o.AuthStrictPasswordChange,
 		"trusted_proxies", strings.Join(o.TrustedProxies, ","),
 		"backup_dir", o.Backup.Dir, "backup_s3_url", o.Backup.S3URL,

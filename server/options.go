@@ -90,6 +90,9 @@ type Options struct {
 	// EmptyServiceTTL is how long a service made by a registration stays without
 	// instances; 0 keeps it for good.
 	EmptyServiceTTL time.Duration
+	// StateBudget bounds the memory of the replicated state: a size such as "512MiB", "off", or "auto",
+	// which derives it from the memory limit. Empty means "auto".
+	StateBudget string
 	// DeadMemberTimeout is the silence after which the leader drops a member, if enough
 	// healthy ones remain; 0 means never.
 	DeadMemberTimeout time.Duration
@@ -147,7 +150,7 @@ const MinSecret = peerauth.MinSecret
 // DefaultOptions is one node, alone, with its data in ./rollcall-data.
 func DefaultOptions() Options {
 	return Options{
-		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, V1Compat: "1.4",
+		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, V1Compat: "1.4", StateBudget: "auto",
 
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,

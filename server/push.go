@@ -37,6 +37,7 @@ func (n *Node) newPusher(metrics prometheus.Registerer) (*push.Pusher, error) {
 func (n *Node) newWatches(metrics prometheus.Registerer) (*push.Watches, error) {
 	o := push.DefaultWatchOptions()
 	o.State, o.Metrics = n.state, metrics
+	o.RingBytes = cacheBytes(o.RingBytes, smallCacheParts)
 	w, err := push.NewWatches(o)
 	if err != nil {
 		return nil, err

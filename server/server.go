@@ -29,6 +29,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
+	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -37,6 +38,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/catchup"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
@@ -53,6 +55,7 @@ type Node struct {
 
 	state     *fsm.FSM
 	raft      *raftnode.Node
+	budgets   *budgets.Members
 	catchUp   *catchup.Gate
 	monitor   *health.Monitor
 	sessions  *session.Manager
@@ -137,6 +140,7 @@ func (n *Node) assemble() (err error) {
 	if n.raft, err = raftnode.Open(raftOpts, n.state); err != nil {
 		return err
 	}
+	n.budgets = budgets.New(n.raft, n.opts.stateBudget(), raftOpts.Gate)
 	n.catchUp = catchup.New(replica{n.raft, n.state})
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
 	n.authority = auth.New(n.authOptions())
@@ -177,10 +181,13 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
 		func(ctx context.Context, _ uint64) { n.schedule.Lead(ctx) },
 		n.cleanEmptyServices,
+		func(ctx context.Context, _ uint64) { n.budgets.Lead(ctx) },
 		func(ctx context.Context, term uint64) { expireOverrides(ctx, term, n) },
 		func(ctx context.Context, term uint64) { leadUpgrade(ctx, term, n) },
 	}
 	o.Unchanged = n.unchanged
+	o.Gate = admission.New(n.state.Meter(), admission.Budget{Bytes: n.opts.stateBudget()}, metrics)
+	o.LogCacheBytes = int(cacheBytes(logCacheBytes, smallCacheParts))
 	o.Fatal = n.fatal
 	o.Log, o.Metrics, o.Tracer = n.log, metrics, n.tracer
 	o.Listen, o.Dial = n.opts.ListenPeer, n.opts.DialPeer

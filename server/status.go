@@ -67,7 +67,7 @@ func diagnoser(n *Node) diagnostics.Node {
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
 				OversizedLists: n.oversizedLists(),
-				FoundsAlone:    n.raft.WouldFoundAlone(), OutOfContact: n.raft.OutOfContact(),
+				FoundsAlone:    n.raft.WouldFoundAlone(), Memory: describeMemory(n), OutOfContact: n.raft.OutOfContact(),
 			}
 		},
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/internal/memlimit"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 )
 
@@ -142,6 +143,9 @@ func (o Options) validateNumbers(add complain) {
 	}
 	if o.DeadMemberTimeout != 0 && o.DeadMemberTimeout < 5*time.Second {
 		add("--dead-member-timeout %s: must be 0 (never) or at least 5s", o.DeadMemberTimeout)
+	}
+	if _, err := memlimit.Detect().StateBudget(o.StateBudget); err != nil {
+		add("--state-budget %q: %v", o.StateBudget, err)
 	}
 	if o.EmptyServiceTTL < 0 {
 		add("--empty-service-ttl %s: must not be negative", o.EmptyServiceTTL)

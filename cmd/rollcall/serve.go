@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/systemd"
+	"github.com/rollcall-io/rollcall/internal/memlimit"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -94,6 +95,8 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 		"drop a member that is silent for this long, if three voters remain; 0 never does")
 	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,
 		"hold the cluster at this feature level, so that an upgrade can be undone; 0 does not")
+	f.StringVar(&o.StateBudget, "state-budget", o.StateBudget,
+		"memory that the registry's state may take: a `size` such as 512MiB, off, or auto for about a third of the memory limit")
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,
@@ -145,6 +148,7 @@ func addDNSFlags(f *pflag.FlagSet, o *server.Options) {
 func serve(ctx context.Context, opts server.Options) error {
 	// A log whose reader has gone away is lost; by default the runtime ends the process.
 	signal.Ignore(syscall.SIGPIPE)
+	memlimit.Detect().Enforce()
 	pacing, endPace := context.WithCancel(context.WithoutCancel(ctx))
 	paced := make(chan struct{})
 	go func() { defer close(paced); paceCollector(pacing) }()

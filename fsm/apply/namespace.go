@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -63,10 +64,12 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 func setNamespace(t *txn.Tx, n registry.Namespace) {
 	n = registry.Namespace{ID: t.Texts.Get(n.ID), Name: t.Texts.Get(n.Name), Description: t.Texts.Get(n.Description)}
 	t.State.Namespaces[n.ID] = n
+	t.State.Ledger().AddBytes(n.ID, usage.Namespace(n))
 	t.AddRecord(codec.AppendNamespace(t.Scratch(), n))
 }
 
 func dropNamespace(t *txn.Tx, n registry.Namespace) {
 	delete(t.State.Namespaces, n.ID)
+	t.State.Ledger().AddBytes(n.ID, -usage.Namespace(n))
 	t.DropRecord(codec.AppendNamespace(t.Scratch(), n))
 }

@@ -13,6 +13,9 @@ const (
 	// application names, namespace ids and metadata keys, of which there are few.
 	maxInterned    = 4096
 	maxInternedLen = 64
+	// maxSharedWithIP bounds the text that an instance's IP keeps alive where it outlives the metadata,
+	// as in a tombstone.
+	maxSharedWithIP = 128
 )
 
 // Table is the texts that many instances have. Whoever takes a text through it keeps
@@ -64,6 +67,9 @@ func (i Table) Spec(s *registry.Spec) registry.Spec {
 	}
 	text := own.String()
 	kept.IP, text = text[:len(s.IP)], text[len(s.IP):]
+	if size > maxSharedWithIP {
+		kept.IP = strings.Clone(s.IP)
+	}
 	kept.Metadata = nil
 	if len(s.Metadata) > 0 {
 		kept.Metadata = make(registry.Metadata, len(s.Metadata))

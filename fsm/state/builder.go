@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -160,6 +161,7 @@ func (b *builder) namespace(n registry.Namespace) error {
 	}
 	n = registry.Namespace{ID: b.texts.Get(n.ID), Name: b.texts.Get(n.Name), Description: b.texts.Get(n.Description)}
 	b.state.Namespaces[n.ID] = n
+	b.state.ledger.AddBytes(n.ID, usage.Namespace(n))
 	return nil
 }
 
@@ -169,6 +171,7 @@ func (b *builder) tombstone(k registry.InstanceKey, until int64) error {
 	}
 	spec := b.texts.Spec(&registry.Spec{Address: k.Address()})
 	b.state.Tombs.Add(spec.Address.In(b.texts.ServiceKey(k.Service)), until, 0)
+	b.state.ledger.Tombstones += usage.Tombstone(k)
 	return nil
 }
 
@@ -260,5 +263,6 @@ func (b *builder) instance(k registry.ServiceKey, in *registry.Instance) error {
 		b.owned = append(b.owned, in.Address.In(b.service.Key))
 	}
 	b.instances = append(b.instances, in)
+	b.state.ledger.Instance(k.Namespace, in, 1)
 	return nil
 }

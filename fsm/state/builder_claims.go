@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -18,6 +19,7 @@ func (b *builder) edit(e *registry.InstanceEdit) error {
 		return fmt.Errorf("edit of %s ends at %d, and whether its instance exists is %t", e.Key, e.Until, exists)
 	}
 	b.state.Edits.Put(b.texts.Edit(*e))
+	b.state.ledger.AddBytes(e.Key.Service.Namespace, usage.Edit(e))
 	return nil
 }
 

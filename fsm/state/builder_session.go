@@ -105,6 +105,7 @@ func (b *builder) coveredBy(k registry.InstanceKey, claims []codec.Claim) error 
 		list[i].Spec.Address = in.Address
 	}
 	b.state.Covered[in.Address.In(b.state.Reg.Service(k.Service).Key)] = list
+	b.state.CountClaims(list, 1)
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -43,5 +44,6 @@ func addOverride(s *State, o *registry.Override) error {
 		return fmt.Errorf("override of %s is there twice or beyond the limit", o.Key)
 	}
 	s.Overrides.Put(o)
+	s.ledger.AddBytes(o.Key.Service.Namespace, usage.Overlay(o.Key, o.Metadata))
 	return nil
 }

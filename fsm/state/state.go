@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -44,6 +45,10 @@ type State struct {
 	// Globals.IndexOffset.
 	Index uint64
 	Term  uint64
+
+	// ledger follows from the rest; counted are the accounts that it knows.
+	ledger  *usage.Ledger
+	counted *account.Accounts
 }
 
 // New is the state before the first entry.
@@ -62,6 +67,7 @@ func New() *State {
 		Closed:     table.NewMarks(SessionMark.Compare),
 		Globals:    codec.Globals{Level: 1},
 		Empty:      make(map[registry.ServiceKey]struct{}),
+		ledger:     usage.NewLedger(),
 	}
 	s.Sum.Add(HashOf(codec.AppendSwitches(nil, s.Switches)))
 	s.GlobalsHash = HashOf(codec.AppendGlobals(nil, s.Globals))
@@ -71,7 +77,7 @@ func New() *State {
 
 // Publish puts a service that was edited into the double map.
 func (s *State) Publish(svc *registry.Service) {
-	s.Reg.Publish(svc)
+	s.ledger.Service(svc.Key, s.Reg.Publish(svc), svc)
 	if svc.Len() == 0 && !svc.Manual {
 		s.Empty[svc.Key] = struct{}{}
 	} else {
@@ -86,7 +92,7 @@ func (s *State) Shown(k registry.InstanceKey, in *registry.Instance) *registry.I
 
 // Remove drops a service from the double map.
 func (s *State) Remove(k registry.ServiceKey) {
-	s.Reg.Delete(k)
+	s.ledger.Service(k, s.Reg.Delete(k), nil)
 	delete(s.Empty, k)
 }
 

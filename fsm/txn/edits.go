@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -80,6 +81,7 @@ func (s InstanceEdits) addUntil(e registry.InstanceEdit, until int64) {
 
 func (s InstanceEdits) add(e *registry.InstanceEdit) {
 	s.tx.State.Edits.Put(e)
+	s.tx.State.Ledger().AddBytes(e.Key.Service.Namespace, usage.Edit(e))
 	s.tx.AddRecord(codec.AppendEdit(s.tx.Scratch(), e))
 }
 
@@ -87,5 +89,6 @@ func (s InstanceEdits) drop(k registry.InstanceKey) {
 	if e := s.tx.State.Edits.Get(k); e != nil {
 		s.tx.DropRecord(codec.AppendEdit(s.tx.Scratch(), e))
 		s.tx.State.Edits.Drop(k)
+		s.tx.State.Ledger().AddBytes(k.Service.Namespace, -usage.Edit(e))
 	}
 }

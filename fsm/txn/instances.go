@@ -5,6 +5,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // Instances adds, replaces and removes instances. Every change of an instance passes here.
@@ -34,6 +35,7 @@ func (i Instances) Add(k registry.ServiceKey, in *registry.Instance) {
 		in.Since, in.Origin = t.Now, t.Timeline.origin
 	}
 	t.AddRecord(codec.AppendInstance(t.Scratch(), e.Key, in))
+	t.State.Ledger().Instance(k.Namespace, in, 1)
 	i.moveLease(e.Key, nil, in)
 	i.put(e, in, true)
 }
@@ -50,6 +52,8 @@ func (i Instances) Replace(k registry.ServiceKey, old, in *registry.Instance, vi
 	}
 	t.DropRecord(codec.AppendInstance(t.Scratch(), e.Key, old))
 	t.AddRecord(codec.AppendInstance(t.Scratch(), e.Key, in))
+	t.State.Ledger().Instance(k.Namespace, in, 1)
+	t.State.Ledger().Instance(k.Namespace, old, -1)
 	i.moveLease(e.Key, old, in)
 	i.put(e, in, visible)
 }
@@ -84,6 +88,10 @@ func (i Instances) Remove(k registry.ServiceKey, old *registry.Instance) *Edit {
 	t := i.tx
 	e := t.Services.Edit(k)
 	t.DropRecord(codec.AppendInstance(t.Scratch(), e.Key, old))
+	if c := t.Timeline.Cause; c == timeline.ByConnection || c == timeline.ByNodeLost || c == timeline.BySilence {
+		t.State.Ledger().Departs(old.Address.In(e.Key), &old.Spec, t.Now)
+	}
+	t.State.Ledger().Instance(k.Namespace, old, -1)
 	i.moveLease(e.Key, old, nil)
 	t.Services.instanceChanged(e, e.Draft.Remove(old.Address, t.Now), nil)
 	t.Timeline.instanceChanged(e.Key, old, nil)

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -16,8 +17,10 @@ func (s Overrides) Set(given registry.Override) {
 	o := t.Texts.Override(given)
 	if before := t.State.Overrides.Get(o.Key); before != nil {
 		t.DropRecord(codec.AppendOverride(t.Scratch(), before))
+		s.count(before, -1)
 	}
 	t.State.Overrides.Put(o)
+	s.count(o, 1)
 	t.AddRecord(codec.AppendOverride(t.Scratch(), o))
 	s.republish(o.Key, o)
 	t.Timeline.add(o.Key, timeline.OverrideSet, timeline.ByRequest, timeline.OverrideDetail(o))
@@ -31,6 +34,7 @@ func (s Overrides) Clear(k registry.InstanceKey, cause timeline.Cause) bool {
 		return false
 	}
 	t.State.Overrides.Drop(k)
+	s.count(o, -1)
 	t.DropRecord(codec.AppendOverride(t.Scratch(), o))
 	s.republish(k, nil)
 	t.Timeline.add(o.Key, timeline.OverrideCleared, cause, timeline.OverrideDetail(o))
@@ -47,4 +51,8 @@ func (s Overrides) republish(k registry.InstanceKey, o *registry.Override) {
 	if before := e.Draft.Put(shown); !before.Spec.Equal(shown.Spec) {
 		s.tx.Services.instanceChanged(e, before, shown)
 	}
+}
+
+func (s Overrides) count(o *registry.Override, sign int64) {
+	s.tx.State.Ledger().AddBytes(o.Key.Service.Namespace, sign*usage.Overlay(o.Key, o.Metadata))
 }

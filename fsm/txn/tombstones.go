@@ -2,6 +2,7 @@ package txn
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -25,6 +26,7 @@ func (s Tombstones) Add(key registry.InstanceKey, interval uint32) {
 	}
 	until := s.tx.Now + 2*int64(interval)
 	tombs.Add(key, until, 0)
+	s.tx.State.Ledger().Tombstones += usage.Tombstone(key)
 	s.tx.AddRecord(codec.AppendTombstone(s.tx.Scratch(), key, until))
 }
 
@@ -33,6 +35,7 @@ func (s Tombstones) drop(key registry.InstanceKey) {
 	if mark := s.tx.State.Tombs.Get(key); mark != nil {
 		s.tx.DropRecord(codec.AppendTombstone(s.tx.Scratch(), mark.Key, mark.Until))
 		s.tx.State.Tombs.Drop(mark)
+		s.tx.State.Ledger().Tombstones -= usage.Tombstone(key)
 	}
 }
 

@@ -47,6 +47,8 @@ type Recorder struct {
 	Next     request.Proposer
 	State    State
 	Override func(registry.InstanceKey) *registry.Override
+	// Quotas may be nil: records of quotas then have no values.
+	Quotas func() registry.Quotas
 }
 
 // Propose commits c and records it, with its target's value on this node just before and after.

@@ -58,6 +58,8 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.namespace("namespace.update", c.Namespace.ID)
 	case command.NamespaceDelete:
 		return w.namespace("namespace.delete", c.ID)
+	case command.QuotaSet:
+		return w.quota(c.Quota)
 	case command.SwitchSet:
 		return subject{"switch.set", c.Entry, func() any { return view.Metadata(w.State.Switches().Pairs())[c.Entry] }}
 	case command.UserCreate:
@@ -211,4 +213,20 @@ func redacted(m registry.Metadata) map[string]string {
 		}
 	}
 	return out
+}
+
+func (w *Recorder) quota(q registry.Quota) subject {
+	action := "quota.set"
+	if q.Limit == (registry.Amount{}) {
+		action = "quota.delete"
+	}
+	return subject{action, q.Namespace, func() any {
+		if w.Quotas == nil {
+			return nil
+		}
+		if limit, found := w.Quotas().Of(q.Namespace); found {
+			return apiv1.Quota(limit)
+		}
+		return nil
+	}}
 }

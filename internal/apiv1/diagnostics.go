@@ -39,6 +39,7 @@ type NodeDiagnostics struct {
 	FitConnections int          `json:"fitConnections" doc:"What the limit on open files leaves of maxConnections."`
 	FoundsAlone    bool         `json:"foundsAlone,omitempty" doc:"It has fellow members, but --join names none of them."`
 	Peers          []PeerProbe  `json:"peers"`
+	Memory         *NodeMemory  `json:"memory,omitempty"`
 	Details        *NodeDetails `json:"details,omitempty"`
 
 	Certificates         []Certificate `json:"certificates,omitempty" doc:"One for each port with TLS."`

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/internal/tracing"
@@ -18,6 +19,8 @@ type Pending struct {
 	Encoded  []byte
 	Deadline time.Time
 	Trace    string // the traceparent of a sampled command
+
+	ticket admission.Ticket // from its admission until it is queued
 }
 
 // LastDeadline is when the time of all commands is spent. There must be at least one.
@@ -62,7 +65,7 @@ func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb
 		return nil, registry.ErrDiskFull
 	}
 	outcomes := make([]peermsg.Outcome, len(commands))
-	switch r.answerUnchanged(ctx, commands, sender, outcomes) {
+	switch r.answerUnchanged(ctx, commands, sender, outcomes) + r.admit(commands, outcomes) {
 	case len(commands):
 		return outcomes, nil
 	case 0:
@@ -71,12 +74,29 @@ func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb
 	return outcomes, r.proposeRest(ctx, commands, outcomes)
 }
 
+// admit gives each command without an outcome a ticket or a refusal, and counts the refusals. The state
+// of a node that does not lead may be old, so it leaves the decision to the leader.
+func (r *Router) admit(commands []Pending, outcomes []peermsg.Outcome) (refused int) {
+	for i := range commands {
+		if outcomes[i].Result.Index != 0 {
+			continue
+		}
+		if commands[i].ticket, outcomes[i].Err = r.opts.Gate.Admit(commands[i].Cmd); outcomes[i].Err == nil {
+			continue
+		}
+		if refused++; r.proposer.Term() == 0 {
+			outcomes[i].Err = registry.ErrNotLeader
+		}
+	}
+	return refused
+}
+
 // proposeRest proposes the commands that have no outcome yet.
 func (r *Router) proposeRest(ctx context.Context, commands []Pending, outcomes []peermsg.Outcome) error {
 	var rest []Pending
 	var places []int
 	for i := range commands {
-		if outcomes[i].Result.Index == 0 {
+		if outcomes[i].Result.Index == 0 && outcomes[i].Err == nil {
 			rest, places = append(rest, commands[i]), append(places, i)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -23,9 +24,10 @@ type Item struct {
 	// Trace is the traceparent of a sampled command.
 	Trace string
 
-	group *Group
-	slot  int
-	state atomic.Int32
+	ticket admission.Ticket
+	group  *Group
+	slot   int
+	state  atomic.Int32
 }
 
 // The states of an item. It leaves queued once, to one of the two others.
@@ -67,6 +69,7 @@ func (g *Group) reset(n int) {
 // Complete gives an item its outcome, once. The last item of a group ends Wait. The caller must not
 // touch the item afterwards: it may already carry another command.
 func (it *Item) Complete(o peermsg.Outcome) {
+	it.ticket.Release() // not when the caller leaves: the command may still be applied
 	g := it.group
 	g.outcomes[it.slot] = o
 	if g.left.Add(-1) == 0 {
@@ -130,7 +133,7 @@ func (q *Queue) submit(ctx context.Context, class Class, commands []Pending, out
 	g.reset(len(commands))
 	for i := range commands {
 		it, p := &g.Items[i], &commands[i]
-		it.Encoded, it.Deadline, it.Trace = p.Encoded, p.Deadline, p.Trace
+		it.Encoded, it.Deadline, it.Trace, it.ticket = p.Encoded, p.Deadline, p.Trace, p.ticket
 		it.Key, it.HasKey = command.KeyOf(p.Cmd)
 	}
 	q.Put(g, class)

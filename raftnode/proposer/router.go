@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
@@ -21,7 +22,7 @@ type State interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// RouterOptions make a Router. All but IndexOffset, Unchanged and Tracer are needed.
+// RouterOptions make a Router. All but IndexOffset, Unchanged, Gate and Tracer are needed.
 type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
@@ -38,6 +39,8 @@ type RouterOptions struct {
 	IndexOffset func() uint64
 	// Unchanged answers a registration that would change nothing; see ProposeHere.
 	Unchanged func(command.Register) (command.Result, bool)
+	// Gate refuses clients' commands that would grow the state beyond a limit.
+	Gate *admission.Gate
 	// WriteTimeout bounds a write whose context has no earlier deadline.
 	WriteTimeout time.Duration
 	Metrics      *Metrics

@@ -11,6 +11,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -35,9 +36,10 @@ type Options struct {
 	SegmentBytes int64
 	// Retain is the number of snapshots kept. At least 1.
 	Retain int
-	// CacheEntries is the number of newest log entries kept in memory. Entries may have
-	// 256 KiB, so it is a matter of memory too.
+	// CacheEntries is the number of newest log entries kept in memory, as far as they fit into
+	// CacheBytes; 0 bytes mean 32 MiB.
 	CacheEntries int
+	CacheBytes   int
 	// SizeStep is to how many bytes the sizes of entries are known; see Store.Within.
 	SizeStep uint64
 	// LockTimeout bounds the wait for another process that has the directory open.
@@ -115,7 +117,8 @@ func (s *Store) assemble(opts Options) (err error) {
 	if opts.Wrap != nil {
 		s.log.disk = opts.Wrap(s.log.disk)
 	}
-	if s.Log, err = raft.NewLogCache(opts.CacheEntries, &conflictLog{log: s.log, stopping: opts.Stopping}); err != nil {
+	disk := &conflictLog{log: s.log, stopping: opts.Stopping}
+	if s.Log, err = newCache(disk, opts.CacheEntries, cmp.Or(opts.CacheBytes, defaultCacheBytes)); err != nil {
 		return fmt.Errorf("open log cache: %w", err)
 	}
 	if s.Snapshots, err = openSnapshots(opts); err != nil {

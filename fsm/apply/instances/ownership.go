@@ -170,6 +170,8 @@ func setCovered(t *txn.Tx, key registry.InstanceKey, list []table.Claim) {
 		t.AddRecord(state.AppendCovered(t.Scratch(), key, list))
 	}
 	t.State.Covered.Set(key, list)
+	t.State.CountClaims(before, -1)
+	t.State.CountClaims(list, 1)
 }
 
 // putBack registers an instance that a session owns: beats take it over, with a lease.

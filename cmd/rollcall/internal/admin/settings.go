@@ -18,7 +18,7 @@ import (
 // Commands returns the top-level commands of this package.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
-		newNamespaces(), newSwitches(), newAccounts(), newTokens(), newAudit(),
+		newNamespaces(), newQuotas(), newSwitches(), newAccounts(), newTokens(), newAudit(),
 		newLogin(), newLogout(), newWhoami(), newContexts(),
 	}
 }

@@ -32,7 +32,7 @@ func examine(st status, d apiv1.Diagnostics) []finding {
 			findings = append(findings, check(n))
 		}
 	}
-	return findings
+	return append(findings, checkBudgets(d.Nodes)...)
 }
 
 func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {

@@ -1,0 +1,122 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newQuotas() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "quotas",
+		GroupID: cli.GroupChange,
+		Short:   "Show what namespaces hold, and limit their growth",
+		Example: "  rollcall quotas\n  rollcall quotas set staging --instances 5000 --bytes 64MiB",
+	}
+	cmd.AddCommand(newQuotaSet(), newQuotaDelete(), newBudget())
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		count := func(n int64) string { return strconv.FormatInt(n, 10) }
+		return cli.Listing[apiv1.NamespaceQuota]{
+			Header: []any{"NAMESPACE", "INSTANCES", "SERVICES", "BYTES"},
+			Row: func(n apiv1.NamespaceQuota) []any {
+				return []any{n.Namespace, usedOf(n.Used.Instances, n.Quota.Instances, count),
+					usedOf(n.Used.Services, n.Quota.Services, count), usedOf(n.Used.Bytes, n.Quota.Bytes, size)}
+			},
+			Empty: "No namespace that you may read holds anything or has a quota.",
+		}.Fetch(ctx, s, "quotas", nil)
+	})
+}
+
+func size(bytes int64) string { return output.Bytes(uint64(max(bytes, 0))) }
+
+// usedOf shows a usage, and its limit if there is one.
+func usedOf(used, limit int64, format func(int64) string) string {
+	if limit == 0 {
+		return format(used)
+	}
+	return fmt.Sprintf("%s of %s (%d%%)", format(used), format(limit), used*100/limit)
+}
+
+func newQuotaSet() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use:               "set NAMESPACE",
+		Short:             "Set limits of a namespace; those not named stay, and 0 removes one",
+		Example:           "  rollcall quotas set staging --instances 5000 --services 200 --bytes 64MiB",
+		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
+	})
+	f := cmd.Flags()
+	instances := f.Uint32("instances", 0, "most instances, a `number`")
+	services := f.Uint32("services", 0, "most services, a `number`")
+	bytes := f.String("bytes", "", "most estimated memory, a `size` such as 64MiB")
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if !f.Changed("instances") && !f.Changed("services") && !f.Changed("bytes") {
+			return cli.Usagef("give at least one of --instances, --services and --bytes")
+		}
+		q, err := quotaOf(ctx, s, args[0])
+		if err != nil {
+			return err
+		}
+		if f.Changed("instances") {
+			q.Instances = int64(*instances)
+		}
+		if f.Changed("services") {
+			q.Services = int64(*services)
+		}
+		if f.Changed("bytes") {
+			n, err := humanize.ParseBytes(*bytes)
+			if q.Bytes = int64(n); err != nil || q.Bytes < 0 {
+				return cli.Usagef("--bytes %q: must be a size such as 64MiB", *bytes)
+			}
+		}
+		return s.Change(ctx, write(http.MethodPut, "quota", q, "namespace", args[0]), "Set the quota of namespace %s", args[0])
+	})
+}
+
+func quotaOf(ctx context.Context, s *cli.Session, namespace string) (apiv1.Quota, error) {
+	all, err := api.List[apiv1.NamespaceQuota](ctx, s.API, api.Path("quotas"), nil)
+	if i := slices.IndexFunc(all, func(n apiv1.NamespaceQuota) bool { return n.Namespace == namespace }); i >= 0 {
+		return all[i].Quota, err
+	}
+	return apiv1.Quota{}, err
+}
+
+func newQuotaDelete() *cobra.Command {
+	return cli.Remote(cli.AddReason(&cobra.Command{
+		Use:               "delete NAMESPACE",
+		Short:             "Remove all limits of a namespace",
+		Example:           "  rollcall quotas delete staging",
+		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
+	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		return s.Change(ctx, write(http.MethodDelete, "quota", nil, "namespace", args[0]), "Removed the quota of namespace %s", args[0])
+	})
+}
+
+func newBudget() *cobra.Command {
+	return cli.Remote(&cobra.Command{
+		Use:     "budget",
+		Short:   "Show the size of the whole state and its budget",
+		Example: "  rollcall quotas budget",
+	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		var b apiv1.StateBudget
+		if err := s.API.Do(ctx, api.Request{Path: api.Path("budget")}, &b); err != nil {
+			return err
+		}
+		return s.Print(b, func(t *output.Text) {
+			if b.BudgetBytes == 0 {
+				t.Line("The state takes %s. No member has a budget.", size(b.UsedBytes))
+				return
+			}
+			t.Line("The state takes %s. That is the budget of %s, the smallest of all members.", usedOf(b.UsedBytes, b.BudgetBytes, size), b.Node)
+		})
+	})
+}

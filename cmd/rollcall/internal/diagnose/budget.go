@@ -1,0 +1,45 @@
+package diagnose
+
+import (
+	"fmt"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// warnPercent is the share of a budget or a quota from which doctor warns, as the alerts do.
+const warnPercent = 80
+
+// checkBudgets judges the state by each member's own budget, and names quotas that are nearly used up.
+func checkBudgets(nodes []apiv1.NodeDiagnostics) (findings []finding) {
+	var fullest apiv1.NodeMemory
+	for _, n := range nodes {
+		if n.Memory == nil { // an older version
+			continue
+		}
+		findings = append(findings, checkBudget(n.ID, n.Memory))
+		if n.Memory.FullestQuotaRatio > fullest.FullestQuotaRatio {
+			fullest = *n.Memory
+		}
+	}
+	if percent := int(fullest.FullestQuotaRatio * 100); percent >= warnPercent {
+		findings = append(findings, finding{"quotas", "", warned,
+			fmt.Sprintf("namespace %s uses %d%% of its quota", fullest.FullestQuota, percent),
+			"rollcall quotas shows all namespaces; remove what is not needed, or raise the quota"})
+	}
+	return findings
+}
+
+func checkBudget(node string, m *apiv1.NodeMemory) finding {
+	f := finding{Check: "state budget", Node: node, Result: passed, Detail: "off"}
+	if m.BudgetBytes == 0 {
+		return f
+	}
+	percent := m.StateBytes * 100 / m.BudgetBytes
+	f.Detail = fmt.Sprintf("%d%% of %s in use", percent, output.Bytes(uint64(m.BudgetBytes)))
+	if percent >= warnPercent {
+		f.Result = warned
+		f.Advice = "from 85% on large clients are refused: find them with rollcall quotas, or raise the memory limit or --state-budget"
+	}
+	return f
+}

@@ -1,0 +1,89 @@
+package native
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// QuotaState reads the quotas and the usage of this node's state. No method blocks.
+type QuotaState interface {
+	Summary() *usage.Summary
+	Inspect(func(usage.View))
+}
+
+// Quotas serves the quotas of namespaces and the state budget. All fields are required.
+type Quotas struct {
+	State QuotaState
+	// Level is the cluster's feature level.
+	Level func() uint32
+	// Budget is the smallest budget of all members, 0 for none, and whose it is. It bounds its wait.
+	Budget func(context.Context) (bytes int64, node string)
+}
+
+// Endpoints returns the endpoints.
+func (h Quotas) Endpoints() []rest.Endpoint {
+	return rest.Tagged("namespaces",
+		rest.JSON(rest.Get("/quotas", "listQuotas", "List the quotas and the usage of namespaces", request.Shared), h.list),
+		rest.JSON(rest.Put("/quota", "putQuota", "Replace the quota of a namespace", request.AdminWrite), h.put),
+		rest.JSON(rest.Delete("/quota", "deleteQuota", "Remove the quota of a namespace", request.AdminWrite), h.delete),
+		rest.JSON(rest.Get("/budget", "getBudget", "Show the size of the state and its budget", request.Shared), h.budget),
+	)
+}
+
+// list shows the namespaces that hold anything or have a quota, as far as the caller may read them.
+func (h Quotas) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.NamespaceQuota], error) {
+	var used map[string]registry.Amount
+	h.State.Inspect(func(v usage.View) { used = maps.Collect(v.Ledger().Namespaces()) })
+	quotas, ids := h.State.Summary().Quotas, slices.Collect(maps.Keys(used))
+	for _, q := range quotas {
+		ids = append(ids, q.Namespace)
+	}
+	slices.Sort(ids)
+	ids = slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return !c.May(auth.Read, auth.Namespace(id)) })
+	return rest.Paginate(*paging, slices.Values(ids), rest.ByName, func(id string) apiv1.NamespaceQuota {
+		limit, _ := quotas.Of(id)
+		return apiv1.NamespaceQuota{Namespace: id, Quota: apiv1.Quota(limit), Used: apiv1.Usage(used[id])}
+	})
+}
+
+// QuotaRef selects a namespace, which need not exist.
+type QuotaRef struct {
+	Namespace string `query:"namespace" required:"true" example:"staging"`
+}
+
+type putQuota struct {
+	QuotaRef
+	Body apiv1.Quota
+}
+
+func (h Quotas) put(c *rest.Call, in *putQuota) (apiv1.Result, error) {
+	q := registry.Quota{Namespace: in.Namespace, Limit: registry.Amount(in.Body)}
+	if err := q.Validate(); err != nil {
+		return apiv1.Result{}, err
+	}
+	// Not ErrUnsupported: as a 503 it would be repeated on every node.
+	if level := h.Level(); level < command.LevelQuotas {
+		return apiv1.Result{}, &apiv1.Error{Code: apiv1.CodeConflict, Message: fmt.Sprintf(
+			"quotas need feature level %d, the cluster's is %d: upgrade all members and remove --max-feature-level", command.LevelQuotas, level)}
+	}
+	return c.Commit(command.QuotaSet{Quota: q})
+}
+
+func (h Quotas) delete(c *rest.Call, in *QuotaRef) (apiv1.Result, error) {
+	return h.put(c, &putQuota{QuotaRef: *in})
+}
+
+func (h Quotas) budget(c *rest.Call, _ *struct{}) (apiv1.StateBudget, error) {
+	bytes, node := h.Budget(c)
+	return apiv1.StateBudget{UsedBytes: h.State.Summary().Bytes, BudgetBytes: bytes, Node: node}, nil
+}

@@ -1,0 +1,125 @@
+// Package admission decides on the leader whether a command may grow the state: by the state budget,
+// which protects the memory of the nodes, and by the quotas of namespaces. Apply knows nothing of it.
+// It starts no goroutines.
+package admission
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// State is the applied state; fsm.Meter is one.
+type State interface {
+	// Summary must be cheap, and cover an entry before its commands have their results.
+	Summary() *usage.Summary
+	Inspect(func(usage.View))
+}
+
+// Gate admits or refuses commands, and counts those that it has admitted until they are applied.
+// It is safe for concurrent use. A nil Gate admits everything.
+type Gate struct {
+	state    State
+	budget   atomic.Pointer[Budget]
+	refusals *prometheus.CounterVec
+	// unchecked bounds the bytes of the commands in flight that were admitted without a look at the state.
+	unchecked atomic.Int64
+
+	mu       sync.Mutex // taken before the state's lock
+	inFlight inFlight
+}
+
+// New makes a gate with this node's own budget, and registers its metrics with reg unless that is nil.
+func New(state State, own Budget, reg prometheus.Registerer) *Gate {
+	g := &Gate{state: state, inFlight: newInFlight(), refusals: newMetrics(state, own, reg)}
+	g.SetBudget(own)
+	return g
+}
+
+// SetBudget replaces the budget that is enforced.
+func (g *Gate) SetBudget(b Budget) { g.budget.Store(&b) }
+
+// Ticket stands for an admitted command. The zero value stands for one that needs no room.
+type Ticket struct {
+	gate      *Gate
+	unchecked int64
+	checked   *flight
+}
+
+// Release says, once, that the command has been applied or will not be.
+func (t Ticket) Release() {
+	switch {
+	case t.checked != nil:
+		t.gate.mu.Lock()
+		defer t.gate.mu.Unlock()
+		t.gate.inFlight.remove(t.checked)
+	case t.unchecked != 0:
+		t.gate.unchecked.Add(-t.unchecked)
+	}
+}
+
+// Admit decides on a command. A refusal names the limit. It is a registry.ErrTooManyInstances, which
+// members of every version answer as final and which no SDK takes for a failure of its node.
+func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
+	if g == nil {
+		return Ticket{}, nil
+	}
+	namespace, most, known := usage.Most(c)
+	if !known {
+		return g.check(c)
+	}
+	if most == 0 {
+		return Ticket{}, nil
+	}
+	// What is in flight is read before the state: a command that is applied in between counts twice.
+	inFlight := g.unchecked.Add(most) + g.inFlight.bytes.Load()
+	summary := g.state.Summary()
+	if _, limited := summary.Quotas.Of(namespace); !limited && g.budget.Load().openToAll(summary.Bytes+inFlight) {
+		return Ticket{gate: g, unchecked: most}, nil
+	}
+	g.unchecked.Add(-most)
+	return g.check(c)
+}
+
+// check decides on a command by what it would add to the state.
+func (g *Gate) check(c command.Command) (ticket Ticket, err *registry.Error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.state.Inspect(func(v usage.View) {
+		d := v.Demand(c)
+		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 {
+			return
+		}
+		refused := g.judge(v, &d, g.inFlight.beside(&d))
+		if refused != nil && g.judge(v, &d, pending{}) == nil {
+			// Some of what is in flight may be in the state already.
+			g.inFlight.refresh(v)
+			refused = g.judge(v, &d, g.inFlight.beside(&d))
+		}
+		if refused != nil {
+			g.refusals.WithLabelValues(refused.limit).Inc()
+			err = registry.ErrTooManyInstances.Because(refused.reason)
+			return
+		}
+		ticket = Ticket{gate: g, checked: g.inFlight.add(c, d)}
+	})
+	return ticket, err
+}
+
+// refusal is the limit that a demand exceeds, by its name in metrics, and what the client is told.
+type refusal struct{ limit, reason string }
+
+func (g *Gate) judge(v usage.View, d *usage.Demand, p pending) *refusal {
+	if limit, limited := g.state.Summary().Quotas.Of(d.Service.Namespace); limited {
+		if refused := judgeQuota(v.Ledger(), limit, d, p.namespace); refused != nil {
+			return refused
+		}
+	}
+	p.bytes += g.unchecked.Load()
+	return g.budget.Load().judge(v, d, p)
+}

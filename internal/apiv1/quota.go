@@ -1,0 +1,39 @@
+package apiv1
+
+// Quota limits the growth of a namespace.
+type Quota struct {
+	Instances int64 `json:"instances,omitempty" minimum:"0" doc:"0 or absent: no limit."`
+	Services  int64 `json:"services,omitempty" minimum:"0" doc:"0 or absent: no limit. Empty services count until they are removed."`
+	Bytes     int64 `json:"bytes,omitempty" minimum:"0" doc:"Estimated memory. 0 or absent: no limit."`
+}
+
+// Usage is what a namespace holds.
+type Usage struct {
+	Instances int64 `json:"instances"`
+	Services  int64 `json:"services"`
+	Bytes     int64 `json:"bytes" doc:"Estimated memory."`
+}
+
+// NamespaceQuota is a namespace's quota and usage.
+type NamespaceQuota struct {
+	Namespace string `json:"namespace"`
+	Quota     Quota  `json:"quota"`
+	Used      Usage  `json:"used"`
+}
+
+// StateBudget is the size of the replicated state and its limit.
+type StateBudget struct {
+	UsedBytes   int64  `json:"usedBytes" doc:"Estimated memory of the state."`
+	BudgetBytes int64  `json:"budgetBytes" doc:"0 when the budget is off."`
+	Node        string `json:"node" doc:"The member whose budget it is."`
+}
+
+// NodeMemory is one member's memory limit and how much of it the state takes.
+type NodeMemory struct {
+	LimitBytes        int64   `json:"limitBytes" doc:"0 when no limit is known."`
+	LimitSource       string  `json:"limitSource" doc:"GOMEMLIMIT, cgroup, ulimit -d or machine."`
+	BudgetBytes       int64   `json:"budgetBytes" doc:"This member's own state budget, 0 when it is off."`
+	StateBytes        int64   `json:"stateBytes" doc:"Estimated memory of the state."`
+	FullestQuota      string  `json:"fullestQuota,omitempty" doc:"The namespace that is closest to a limit of its quota."`
+	FullestQuotaRatio float64 `json:"fullestQuotaRatio,omitempty" doc:"The used share of that limit."`
+}

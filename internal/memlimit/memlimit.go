@@ -1,0 +1,85 @@
+// Package memlimit finds out how much memory this process may use, and shares it out among the state
+// and the caches.
+package memlimit
+
+import (
+	"errors"
+	"math"
+	"runtime/debug"
+	"sync"
+
+	automemlimit "github.com/KimMachineGun/automemlimit/memlimit"
+	"github.com/dustin/go-humanize"
+)
+
+// Limit is the memory that a process may use.
+type Limit struct {
+	// Bytes is 0 when no limit is known.
+	Bytes int64
+	// Source is where the limit is set.
+	Source string
+}
+
+const sourceRuntime = "GOMEMLIMIT"
+
+// Detect returns the lowest of GOMEMLIMIT, the limit of the cgroup, the limit on the data segment and
+// the memory of the machine, as they were at the first call.
+func Detect() Limit { return detected() }
+
+var detected = sync.OnceValue(func() Limit {
+	// Each is 0 where it fails: the system has no such limit, or does not tell.
+	cgroup, _ := automemlimit.FromCgroup()
+	machine, _ := automemlimit.FromSystem()
+	return lowest(
+		Limit{debug.SetMemoryLimit(-1), sourceRuntime}, Limit{signed(cgroup), "cgroup"},
+		Limit{signed(dataLimit()), "ulimit -d"}, Limit{signed(machine), "machine"})
+})
+
+func signed(bytes uint64) int64 { return int64(min(bytes, math.MaxInt64)) }
+
+func lowest(limits ...Limit) (found Limit) {
+	for _, l := range limits {
+		if l.Bytes > 0 && l.Bytes < math.MaxInt64 && (found.Bytes == 0 || l.Bytes < found.Bytes) {
+			found = l
+		}
+	}
+	return found
+}
+
+// Enforce makes the garbage collector keep the process a fifth below the limit, unless GOMEMLIMIT is
+// set. By its own rule it lets the heap double, whatever the limit is.
+func (l Limit) Enforce() {
+	if l.Bytes > 0 && debug.SetMemoryLimit(-1) == math.MaxInt64 {
+		debug.SetMemoryLimit(l.Bytes - l.Bytes/5)
+	}
+}
+
+// Cache is the bound of one cache: usual, or less where that is more than one part in so many of the limit.
+func (l Limit) Cache(usual, parts int64) int64 {
+	if l.Bytes == 0 {
+		return usual
+	}
+	return min(usual, l.Bytes/parts)
+}
+
+// minBudget is the least budget that can be set, so that a forgotten unit is an error.
+const minBudget = 64 << 10
+
+// StateBudget is the budget in bytes for a setting: a size, "off" (0), or "auto", which empty means too.
+//
+// Of the limit, a quarter or 256 MiB, whichever is less, is left to the runtime, caches and buffers. The
+// state gets two fifths of the rest: a node that installs a snapshot holds two states, and the garbage
+// collector needs room even then.
+func (l Limit) StateBudget(setting string) (int64, error) {
+	switch setting {
+	case "off":
+		return 0, nil
+	case "", "auto":
+		return (l.Bytes - min(l.Bytes/4, 256<<20)) / 5 * 2, nil
+	}
+	bytes, err := humanize.ParseBytes(setting)
+	if err != nil || bytes < minBudget || bytes > math.MaxInt64/4 {
+		return 0, errors.New("must be auto, off or a size of at least 64KiB, such as 512MiB")
+	}
+	return int64(bytes), nil
+}

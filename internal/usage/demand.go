@@ -1,0 +1,70 @@
+package usage
+
+import (
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// Demand is what a command would add to a state.
+type Demand struct {
+	// Service is the one that the command is about. Of a namespace's record it has only the namespace.
+	Service registry.ServiceKey
+	// Adds is what the namespace would gain; it is negative where the namespace would lose.
+	Adds registry.Amount
+	// Waiting is the size of the claims that would wait behind a new owner.
+	Waiting int64
+	// Other is what would be added outside any namespace.
+	Other int64
+
+	// Client is who would own what is added, if Owned. Settings, edits and accounts have no owner.
+	Client Client
+	Owned  bool
+	// Largest is the size of the largest instance that the command holds.
+	Largest int64
+	// Returns is set when the command registers only instances that are there under another owner
+	// or have just departed, and none has grown.
+	Returns bool
+}
+
+// Bytes is the growth of the whole state.
+func (d *Demand) Bytes() int64 { return d.Adds.Bytes + d.Waiting + d.Other }
+
+// View is a state that does not change while it is in use.
+type View interface {
+	// Ledger is the counts of the state.
+	Ledger() *Ledger
+	// Demand is what a command would add. It is zero for one that has been applied.
+	Demand(command.Command) Demand
+	// Held is the size of what a client owns: over its session, or else in one service.
+	Held(Client, registry.ServiceKey) int64
+}
+
+// Summary is what the leader reads of a state for every write. It is immutable.
+type Summary struct {
+	Bytes  int64
+	Quotas registry.Quotas
+}
+
+// Most bounds the Demand of the frequent commands, in bytes, without reading the state. It is 0 for
+// all commands that never grow the state. known is false for the others.
+func Most(c command.Command) (namespace string, bytes int64, known bool) {
+	const surroundings = NamespaceBytes + SessionBytes
+	switch c := command.Open(c).Command.(type) {
+	case command.Register:
+		bytes = surroundings + NewService(c.Service) + NewCluster(c.Spec.Cluster) + Instance(&c.Spec)
+		return c.Service.Namespace, bytes, c.Named == 0
+	case command.SessionPublish:
+		for i := range c.Specs {
+			bytes += NewCluster(c.Specs[i].Cluster) + Instance(&c.Specs[i])
+		}
+		if bytes > 0 {
+			bytes += surroundings + NewService(c.Service)
+		}
+		return c.Service.Namespace, bytes, true
+	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet,
+		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
+		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.TokenCreate:
+		return "", 0, false
+	}
+	return "", 0, true
+}

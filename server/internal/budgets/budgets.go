@@ -1,0 +1,87 @@
+// Package budgets finds the state budget of a cluster. Every member holds the whole state, so that
+// is the smallest budget of any member. It starts no goroutines.
+package budgets
+
+import (
+	"context"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/admission"
+	"github.com/rollcall-io/rollcall/registry/report"
+)
+
+// Topic is the question for a member's own budget.
+const Topic = "state budget"
+
+const (
+	askEvery   = 2 * time.Second
+	askTimeout = time.Second
+)
+
+// Cluster is the part of raftnode.Node that is used here.
+type Cluster interface {
+	ID() string
+	Members() []report.Member
+	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
+}
+
+// Members knows the budgets of the members. It is safe for concurrent use.
+type Members struct {
+	cluster Cluster
+	own     int64
+	gate    *admission.Gate
+
+	mu    sync.Mutex
+	heard map[string]int64
+}
+
+// New gives the gate this node's own budget in bytes, 0 for none, until a smaller one is known.
+func New(cluster Cluster, own int64, gate *admission.Gate) *Members {
+	gate.SetBudget(admission.Budget{Bytes: own, Node: cluster.ID()})
+	return &Members{cluster: cluster, own: own, gate: gate}
+}
+
+// Answer answers the question of Topic.
+func (m *Members) Answer() []byte { return strconv.AppendInt(nil, m.own, 10) }
+
+// Lead keeps the gate's budget up to date until ctx ends.
+func (m *Members) Lead(ctx context.Context) {
+	ticker := time.NewTicker(askEvery)
+	defer ticker.Stop()
+	for {
+		m.Refresh(ctx)
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+	}
+}
+
+// Refresh asks the members, and gives the smallest budget to the gate and the caller. A member that is
+// down keeps the budget that it had: it must be able to load the state when it is back. One of an
+// older version has none.
+func (m *Members) Refresh(ctx context.Context) admission.Budget {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	answers := m.cluster.QueryPeers(ctx, Topic, nil)
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	smallest, heard := admission.Budget{Bytes: m.own, Node: m.cluster.ID()}, make(map[string]int64)
+	for _, member := range m.cluster.Members() {
+		bytes, err := strconv.ParseInt(string(answers[member.ID]), 10, 64)
+		if err != nil {
+			bytes = m.heard[member.ID]
+		}
+		heard[member.ID] = bytes
+		if bytes > 0 && (smallest.Bytes == 0 || bytes < smallest.Bytes) {
+			smallest = admission.Budget{Bytes: bytes, Node: member.ID}
+		}
+	}
+	m.heard = heard
+	m.gate.SetBudget(smallest)
+	return smallest
+}

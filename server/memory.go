@@ -1,0 +1,52 @@
+package server
+
+import (
+	"context"
+	"math"
+
+	"github.com/rollcall-io/rollcall/httpapi/native"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/admission"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/memlimit"
+)
+
+// A cache takes at most one part in so many of the memory limit.
+const (
+	smallCacheParts = 32 // the ring of events, the log cache
+	listCacheParts  = 16
+)
+
+// logCacheBytes is the usual bound of the log cache.
+const logCacheBytes = 32 << 20
+
+// cacheBytes is the usual bound of a cache, or less on a node with little memory.
+func cacheBytes(usual, parts int64) int64 { return memlimit.Detect().Cache(usual, parts) }
+
+// largeListCacheBytes bounds the cache of HTTP lists, which grows with the registry.
+func largeListCacheBytes() int64 { return cacheBytes(math.MaxInt64, listCacheParts/2) }
+
+// stateBudget is this node's own budget in bytes, 0 when it is off. The options are valid.
+func (o Options) stateBudget() int64 {
+	bytes, _ := memlimit.Detect().StateBudget(o.StateBudget)
+	return bytes
+}
+
+// quotaEndpoints serve quotas and the state budget.
+func quotaEndpoints(n *Node) []rest.Endpoint {
+	budget := func(ctx context.Context) (int64, string) {
+		b := n.budgets.Refresh(ctx)
+		return b.Bytes, b.Node
+	}
+	return native.Quotas{State: n.state.Meter(), Level: n.state.FeatureLevel, Budget: budget}.Endpoints()
+}
+
+// describeMemory is what doctor is told of this node's memory.
+func describeMemory(n *Node) *apiv1.NodeMemory {
+	limit, meter := memlimit.Detect(), n.state.Meter()
+	m := &apiv1.NodeMemory{
+		LimitBytes: limit.Bytes, LimitSource: limit.Source, BudgetBytes: n.opts.stateBudget(), StateBytes: meter.Summary().Bytes,
+	}
+	m.FullestQuota, m.FullestQuotaRatio = admission.FullestQuota(meter)
+	return m
+}

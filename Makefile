@@ -41,6 +41,10 @@ ROUND_TRIP ?= 20ms
 bench-distance:
 	go test ./test/perf -run '^$$' -bench Distance -benchtime 1x -round-trip $(ROUND_TRIP)
 
+.PHONY: bench-flood
+bench-flood:
+	go test ./test/perf -run '^$$' -bench Flood -benchtime 1x $(FLAGS)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -60,7 +60,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()
 	o.MaxConnections = n.share.Clients
-	o.ListCacheBytes = cacheBytes(o.ListCacheBytes, listCacheParts)
+	o.ListCacheBytes = max(cacheBytes(o.ListCacheBytes, listCacheParts), minListCacheBytes)
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
 	o.Conn.PushBudget, o.MaxListBytes = n.opts.pushBudget(), n.opts.GRPCMaxListMiB<<20
 	o.Logger, o.Metrics = n.log.Named("grpc"), metrics

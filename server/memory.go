@@ -17,8 +17,12 @@ const (
 	listCacheParts  = 16
 )
 
-// logCacheBytes is the usual bound of the log cache.
-const logCacheBytes = 32 << 20
+const (
+	// logCacheBytes is the usual bound of the log cache.
+	logCacheBytes = 32 << 20
+	// minListCacheBytes holds the largest list that is sent over gRPC by default.
+	minListCacheBytes = 16 << 20
+)
 
 // cacheBytes is the usual bound of a cache, or less on a node with little memory.
 func cacheBytes(usual, parts int64) int64 { return memlimit.Detect().Cache(usual, parts) }

@@ -93,3 +93,17 @@ groups:
         annotations:
           summary: "the {{ $labels.port }} port of {{ $labels.instance }} has certificate files that cannot work"
           runbook: deploy/prometheus/README.md#rollcallcertificateproblem
+      - alert: RollcallStateBudgetNearlyUsed
+        expr: sum without (domain) (rollcall_state_bytes) / (rollcall_state_budget_bytes > 0) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the state takes {{ $value | humanizePercentage }} of the budget of {{ $labels.instance }}"
+          runbook: deploy/prometheus/README.md#rollcallstatebudgetnearlyused
+      - alert: RollcallQuotaNearlyUsed
+        expr: max without (instance, pod) (rollcall_quota_used_ratio) >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a namespace uses {{ $value | humanizePercentage }} of its quota"
+          runbook: deploy/prometheus/README.md#rollcallquotanearlyused

@@ -19,6 +19,7 @@ type Manager struct {
 	gate        chan struct{}
 	reconcilers sync.WaitGroup
 	held        atomic.Int64
+	backlog     atomic.Int64 // of all sessions
 	closer      closer
 
 	// mu guards all below. The closer's lock may be taken under it, and no other.
@@ -120,8 +121,8 @@ func (m *Manager) settled(s *session) {
 // withdraws it. It waits for the commit, at most Options.Hold.
 //
 // The error is one of registry: a refusal is final, and the set stays what it was.
-// ErrSessionClosed says that the connection is to be ended. Any other, ErrTimeout among
-// them, says that the wish stands and is carried out as soon as it can be.
+// ErrSessionClosed says that the connection is to be ended, ErrOverloaded that the wish was not
+// taken. Any other, ErrTimeout among them, says that the wish stands and is carried out as soon as it can be.
 func (m *Manager) Publish(ctx context.Context, id string, key registry.ServiceKey, specs []registry.Spec) error {
 	return m.Submit(ctx, id, Change{Service: key, Specs: specs})
 }

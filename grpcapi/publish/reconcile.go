@@ -156,16 +156,13 @@ func (s *session) settle(w *want, change Change, version uint64, err error) (aga
 	switch {
 	case s.ended:
 	case err == nil:
-		w.committed, w.withdrawn = change.Specs, w.withdrawn[len(change.Withdrawn):]
+		w.committed, w.withdrawn = s.shared(w.key, change.Specs), w.withdrawn[len(change.Withdrawn):]
 		s.settled(w, version, nil)
 	case errors.Is(err, registry.ErrSessionClosed):
 		s.answer(w, w.version, err)
 		s.m.SessionClosed(s.info.ID)
 		return true // nothing to do until the connection has ended
 	case permanent(err):
-		if w.version == version {
-			w.specs = w.committed
-		}
 		s.settled(w, version, err)
 	default:
 		s.enqueue(w)
@@ -178,10 +175,13 @@ func (s *session) settle(w *want, change Change, version uint64, err error) (aga
 func (s *session) settled(w *want, version uint64, err error) {
 	w.settled = version
 	s.answer(w, version, err)
-	switch {
-	case w.version != version:
+	if w.version != version {
 		s.enqueue(w)
-	case len(w.specs) == 0:
+		return
+	}
+	w.specs = w.committed // after a refusal, the set from before
+	s.setBacklog(w, 0)
+	if len(w.specs) == 0 {
 		delete(s.wants, w.key)
 	}
 }

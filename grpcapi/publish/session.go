@@ -32,6 +32,8 @@ type session struct {
 	// unsure tells that a command may or may not have taken effect since the last that did.
 	unsure bool
 	warned bool
+	// backlog is the sum of those of the wants.
+	backlog int64
 }
 
 // want is the set that a client wants in one service.
@@ -50,6 +52,7 @@ type want struct {
 	queued    bool
 	flight    uint64 // the version that is being published, 0 for none
 	waiters   []waiter
+	backlog   int64 // the size of specs until they are settled
 }
 
 // maxWithdrawn bounds want.withdrawn, which grows only while nothing commits.
@@ -70,7 +73,10 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 	if s.ended {
 		return nil, false, registry.ErrSessionClosed
 	}
-	w := s.wants[key]
+	w, size := s.wants[key], sizeOf(specs)
+	if !s.hasRoom(w, size) {
+		return nil, false, errBacklog
+	}
 	if w == nil {
 		if len(specs)+len(change.Withdrawn) == 0 {
 			return nil, false, nil
@@ -94,6 +100,7 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 		s.warnOfReplacement(w, specs)
 		w.specs, w.batch, w.repeat = specs, change.Batch, same
 		w.version++
+		s.setBacklog(w, size)
 	}
 	outcome := make(chan error, 1)
 	w.waiters = append(w.waiters, waiter{w.version, outcome})
@@ -169,6 +176,7 @@ func (s *session) end() (idle bool) {
 	s.cancel()
 	for _, w := range s.wants {
 		s.answer(w, w.version, registry.ErrSessionClosed)
+		s.setBacklog(w, 0)
 	}
 	s.wants, s.queue = nil, nil
 	return !s.running

@@ -33,3 +33,21 @@ tests:
         exp_samples:
           - {labels: '{alertname="RollcallCertificateExpiring",port="peer"}', value: 1}
           - {labels: '{alertname="RollcallCertificateProblem",port="grpc"}', value: 1}
+  - name: the state budget and quotas are reported at 80 %, and a budget that is off never
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_state_bytes{instance="small",domain="naming"}', values: 70x10}
+      - {series: 'rollcall_state_bytes{instance="small",domain="bookkeeping"}', values: 10x10}
+      - {series: 'rollcall_state_bytes{instance="large",domain="naming"}', values: 80x10}
+      - {series: 'rollcall_state_bytes{instance="off",domain="naming"}', values: 80x10}
+      - {series: 'rollcall_state_budget_bytes{instance="small"}', values: 100x10}
+      - {series: 'rollcall_state_budget_bytes{instance="large"}', values: 101x10}
+      - {series: 'rollcall_state_budget_bytes{instance="off"}', values: 0x10}
+      - {series: 'rollcall_quota_used_ratio{instance="small"}', values: 0.8x10}
+      - {series: 'rollcall_quota_used_ratio{instance="large"}', values: 0.8x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="RollcallStateBudgetNearlyUsed",instance="small"}', value: 1}
+          - {labels: '{alertname="RollcallQuotaNearlyUsed"}', value: 1}

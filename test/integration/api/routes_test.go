@@ -81,7 +81,7 @@ func seed(c *client) {
 var (
 	openToAnybody = []string{"POST /login", "GET /openapi.json"}
 	openToUsers   = []string{
-		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami",
+		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/sd",
 	}
 )

@@ -32,6 +32,12 @@ func TestSettings(t *testing.T) {
 		}
 		s.Golden("audit")
 
+		s.Mask(`\d+(\.\d+)? [KMGT]?i?B of \d+(\.\d+)? [KMGT]iB \(0%\)\. That is the budget of n\d`, "<size> of <budget>. That is the budget of <node>")
+		s.Run("quotas set staging --instances 5000 --bytes 64MiB", "quotas set staging --services 200 --instances 0")
+		s.Show("quotas")
+		s.Run("quotas set staging", "quotas set staging --bytes much", "quotas delete staging", "quotas", "quotas budget")
+		s.Golden("quotas")
+
 		s.Run("contexts", "login prod -n shop", "login test -o json", "whoami")
 		s.Show("contexts use prod", "contexts")
 		s.Run("contexts delete prod", "contexts use prod", "whoami --context prod", "contexts delete test -o json")

@@ -10,17 +10,19 @@ func TestExamine_EachFaultGivesOneFindingWithAdvice(t *testing.T) {
 	type node = apiv1.NodeDiagnostics
 	peer := func(p apiv1.PeerProbe) func(*node) { return func(n *node) { n.Peers = []apiv1.PeerProbe{p} } }
 	for want, spoil := range map[string]func(*node){
-		"":                func(n *node) { n.AppendP99, n.Appends = apiv1.Millis(400), 5 }, // too few to judge
-		"versions warn":   func(n *node) { n.Version = "v2" },
-		"fsync warn":      func(n *node) { n.AppendP99 = apiv1.Millis(400) },
-		"disk warn":       func(n *node) { n.FreeDisk = 1 << 30 },
-		"disk FAIL":       func(n *node) { n.FreeDisk = 1 << 20 },
-		"open files warn": func(n *node) { n.MaxConnections = 20_000 },
-		"open files FAIL": func(n *node) { n.OpenFiles = 1000 },
-		"clocks warn":     peer(apiv1.PeerProbe{ID: "n2", Behind: apiv1.Millis(1500)}),
-		"advertise warn":  peer(apiv1.PeerProbe{ID: "n1", Error: "refused"}),
-		"peers FAIL":      peer(apiv1.PeerProbe{ID: "n2", Error: "refused"}),
-		"handshake FAIL":  peer(apiv1.PeerProbe{Address: "n2:7848", Error: "wrong secret", Reached: true}),
+		"":                  func(n *node) { n.AppendP99, n.Appends = apiv1.Millis(400), 5 }, // too few to judge
+		"versions warn":     func(n *node) { n.Version = "v2" },
+		"fsync warn":        func(n *node) { n.AppendP99 = apiv1.Millis(400) },
+		"disk warn":         func(n *node) { n.FreeDisk = 1 << 30 },
+		"disk FAIL":         func(n *node) { n.FreeDisk = 1 << 20 },
+		"open files warn":   func(n *node) { n.MaxConnections = 20_000 },
+		"open files FAIL":   func(n *node) { n.OpenFiles = 1000 },
+		"state budget warn": func(n *node) { n.Memory = &apiv1.NodeMemory{BudgetBytes: 100, StateBytes: 80} },
+		"quotas warn":       func(n *node) { n.Memory = &apiv1.NodeMemory{BudgetBytes: 100, StateBytes: 79, FullestQuotaRatio: 0.8} },
+		"clocks warn":       peer(apiv1.PeerProbe{ID: "n2", Behind: apiv1.Millis(1500)}),
+		"advertise warn":    peer(apiv1.PeerProbe{ID: "n1", Error: "refused"}),
+		"peers FAIL":        peer(apiv1.PeerProbe{ID: "n2", Error: "refused"}),
+		"handshake FAIL":    peer(apiv1.PeerProbe{Address: "n2:7848", Error: "wrong secret", Reached: true}),
 	} {
 		n1 := node{ID: "n1", Version: "v1", FreeDisk: 1 << 40, Appends: 1000, MaxOpenFiles: 1024}
 		n2 := n1

@@ -123,6 +123,11 @@ fleet-long:
 fleet-planted:
 	test/compat/planted/run
 
+# 300 unmodified SDK clients through a rolling restart and `rollcall clients rebalance`.
+.PHONY: rebalance-test
+rebalance-test:
+	test/compat/run rebalance
+
 # Spring Cloud calls through a rollout of the providers and a restart of every node.
 rollout-test:
 	test/deploy/spring-cloud-rollout

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/grpcapi/message"
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
 )
 
 // ready tells whether calls are served.
@@ -101,14 +99,14 @@ func (s *Server) Kick(id string) bool {
 
 // Redirect asks a client to move to a server of its own list, by that server's address and
 // main port; false when there is no connection of that id, or it is too young to be
-// asked. Only Java clients do it well: Go asks a server that is down for ever, and Python
-// does not know the message. Kick moves all of them.
+// asked. Go asks a server that is down for ever, and Python does not know the message; Move and
+// ShedTo allow for that.
 func (s *Server) Redirect(id, host, port string) bool {
 	c := s.conns.ByID(id)
 	if c == nil || time.Since(c.Opened()) < s.opts.Conn.Quiet {
 		return false
 	}
-	return c.Send(func(request string) *payload.Payload { return message.Reset(request, id, host, port) }, nil)
+	return c.AskToMove(host, port)
 }
 
 // Status is how the port is.

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/tracing"
@@ -109,6 +110,9 @@ type Options struct {
 
 	// Connections lists gRPC connections, sorted by id. It may wait for other nodes. Nil lists none.
 	Connections func(context.Context, report.ConnectionQuery) []report.Connection
+
+	// Balancer serves Nacos' loader routes and needs Connections. Nil leaves these routes out.
+	Balancer loader.Balancer
 
 	// Native are the endpoints of /api/v1. Status and watch are served without any.
 	Native []rest.Endpoint
@@ -215,6 +219,7 @@ func (o Options) validate() error {
 	need(o.Writer != nil, "no Writer")
 	need(o.Beater != nil, "no Beater")
 	need(o.Cluster != nil, "no Cluster")
+	need(o.Balancer == nil || o.Connections != nil, "a Balancer needs Connections")
 	need(o.Logger != nil, "no Logger")
 	need(o.ReadTimeout > 0, "ReadTimeout must be positive")
 	need(o.MaxBody > 0 && o.MaxBodies > 0 && o.MaxAnswers > 0 && o.MaxHeader > 0 && o.MaxStreams > 0,

@@ -8,6 +8,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/httpapi/clients"
+	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
 	"github.com/rollcall-io/rollcall/httpapi/v1/console"
@@ -20,7 +21,7 @@ import (
 
 // allRoutes are all routes there are.
 func (s *Server) allRoutes() []request.Route {
-	return slices.Concat(s.v1Routes(), s.v2Routes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
+	return slices.Concat(s.v1Routes(), s.v2Routes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
 }
 
 // FastPaths are the paths that an SDK calls while it runs. Their handlers keep the rules of
@@ -68,6 +69,15 @@ func (s *Server) v2Routes() []request.Route {
 		(&v3.Clients{V2: clients}).Routes(),
 		(&v3.Namespaces{V2: consoles}).Routes(),
 		(&v3.Node{Console: consoles, Operator: operators, Auth: o.Enforce}).Routes())
+}
+
+// loaderRoutes count and move gRPC connections.
+func (s *Server) loaderRoutes() []request.Route {
+	o := s.opts
+	if o.Balancer == nil {
+		return nil
+	}
+	return (&loader.Loader{Balancer: o.Balancer, Cluster: o.Cluster, Connections: o.Connections, Audit: o.Audit}).Routes()
 }
 
 func (s *Server) directory() clients.Directory {

@@ -28,7 +28,7 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	apiOpts := httpapi.DefaultOptions()
 	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.raft, n.monitor, cluster{n.raft}
 	apiOpts.Pusher, apiOpts.Watcher = clientRoster(n), watcher{n.watches}
-	apiOpts.Connections = clientRoster(n).Connections
+	apiOpts.Connections, apiOpts.Balancer = clientRoster(n).Connections, n.balancer
 	apiOpts.LastBeats, apiOpts.ProbeTimes = lastBeats(n).Of, probes(n).Times
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
@@ -58,6 +58,7 @@ func nativeEndpoints(n *Node) []rest.Endpoint {
 		quotaEndpoints(n),
 		members.Endpoints(n.raft.Membership()),
 		backups.Endpoints(n.backups),
+		native.RebalanceEndpoints(n.balancer),
 	)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/server/grpcport"
+	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 	"github.com/rollcall-io/rollcall/server/roster"
 )
 
@@ -113,6 +114,15 @@ func (n *Node) oversizedLists() (lists []apiv1.OversizedList) {
 		lists = append(lists, apiv1.OversizedList{ServiceKey: key, Bytes: uint64(o.Size), Limit: uint64(o.Limit)})
 	}
 	return lists
+}
+
+// newBalancer builds what spreads the gRPC connections over the nodes.
+func newBalancer(n *Node) *rebalance.Balancer {
+	var port rebalance.Port
+	if n.grpc != nil {
+		port = n.grpc
+	}
+	return rebalance.New(n.raft, port, n.log.Named("rebalance"))
 }
 
 // GRPC is the gRPC face, nil when it is off.

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/diagnostics"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
+	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
 	"github.com/rollcall-io/rollcall/server/roster"
@@ -53,6 +54,7 @@ func queryHandlers(n *Node) map[string]raftnode.QueryHandler {
 		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 			return n.sessions.HandleRenewal(r)
 		}),
+		rebalance.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.balancer.Answer(ctx, q) },
 		roster.Topic:          func(_ context.Context, q []byte) ([]byte, error) { return clientRoster(n).Answer(q) },
 		peers.TopicProbeTimes: func(_ context.Context, q []byte) ([]byte, error) { return probes(n).Answer(q) },
 		peers.TopicLeader:     func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },

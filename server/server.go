@@ -40,6 +40,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/catchup"
+	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
@@ -63,6 +64,7 @@ type Node struct {
 	watches   *push.Watches
 	streams   *push.Streams   // nil, as the next, without a gRPC port
 	grpc      *grpcapi.Server // for clients of Nacos 2.x and 3.x
+	balancer  *rebalance.Balancer
 	api       *httpapi.Server
 	authority *auth.Authority
 	audit     *audit.Log // nil when off
@@ -159,6 +161,7 @@ func (n *Node) assemble() (err error) {
 	if n.pusher, err = n.newPusher(metrics); err != nil {
 		return err
 	}
+	n.balancer = newBalancer(n)
 	n.api, err = newAPI(n, metrics)
 	return err
 }
@@ -266,6 +269,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.group.Go(func() error { return n.sessions.Run(n.base) })
 	n.group.Go(func() error { return n.pusher.Run(n.base) })
 	n.group.Go(func() error { return n.watches.Run(n.base) })
+	n.group.Go(func() error { return n.balancer.Run(n.base) })
 	return startGRPC(n)
 }
 

@@ -18,6 +18,8 @@ type identity struct {
 	opened time.Time
 	info   atomic.Pointer[Info]
 	active atomic.Int64 // when the client was last heard of, by the wall
+
+	moveAsked atomic.Pointer[time.Time] // see Conn.AskToMove
 }
 
 // ID is the connection's id: unique over all nodes and all time.

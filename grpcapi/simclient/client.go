@@ -51,6 +51,7 @@ type Client struct {
 	opts Options
 	conn *grpc.ClientConn
 	done chan struct{}
+	move chan struct{} // holds one
 }
 
 type object = map[string]any
@@ -75,7 +76,7 @@ func Dial(ctx context.Context, o Options) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", o.Addr, err)
 	}
-	c := &Client{opts: o, conn: conn, done: make(chan struct{})}
+	c := &Client{opts: o, conn: conn, done: make(chan struct{}), move: make(chan struct{}, 1)}
 	stream, err := c.setUp(ctx)
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
@@ -109,6 +110,9 @@ func (c *Client) receive(stream payload.Stream) {
 		if push.ServiceInfo.Hosts != nil && c.opts.Pushed != nil {
 			c.opts.Pushed(push.ServiceInfo.Hosts)
 		}
+		if p.Type == message.TypeConnectReset && len(c.move) == 0 {
+			c.move <- struct{}{}
+		}
 		ack := object{"requestId": push.RequestID, "resultCode": message.CodeSuccess}
 		if stream.Send(encode(strings.TrimSuffix(p.Type, "Request")+"Response", ack)) != nil {
 			return
@@ -135,6 +139,9 @@ func (c *Client) HealthCheck(ctx context.Context) error {
 	_, err := c.call(ctx, message.TypeHealthCheck, object{})
 	return err
 }
+
+// AskedToMove receives a value when the node asks the client to reconnect. That is up to the caller.
+func (c *Client) AskedToMove() <-chan struct{} { return c.move }
 
 // Done is closed when the stream has ended.
 func (c *Client) Done() <-chan struct{} { return c.done }

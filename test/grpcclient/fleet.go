@@ -15,7 +15,7 @@ import (
 const retryPause = 100 * time.Millisecond
 
 // Fleet is a number of clients that each keep one instance published, as an SDK does: when its
-// connection ends, a client moves to the next node and publishes again. Its methods are safe
+// connection ends or its node asks for it, a client moves to the next node and publishes again. Its methods are safe
 // for concurrent use.
 type Fleet struct {
 	// Calls counts publishes, Acknowledged those that succeeded.
@@ -57,7 +57,10 @@ func (f *Fleet) hold(ctx context.Context, addr string, published *atomic.Int64, 
 	}
 	f.Acknowledged.Add(1)
 	published.Add(1)
-	<-c.Done()
+	select {
+	case <-c.Done():
+	case <-c.AskedToMove():
+	}
 	published.Add(-1)
 }
 

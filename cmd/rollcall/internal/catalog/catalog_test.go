@@ -92,6 +92,9 @@ func connections(s *clitest.Shell, m *cluster.Member) {
 	}
 	s.Replace(clients[0].ID, "<client>")
 	s.Show("clients", "subscribers orders")
+	s.Mask(`"id": "n\d-\d+"`, `"id": "<run>"`)
+	s.Show("clients rebalance")
+	s.Run("clients rebalance --nodes n1,n9", "clients rebalance --rate 0")
 	s.Golden("clients")
 }
 

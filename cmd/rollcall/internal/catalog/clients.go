@@ -22,6 +22,7 @@ func newClients() *cobra.Command {
 	cmd.Flags().String("ip", "", "only connections from this `address`")
 	cmd.Flags().String("app", "", "only connections of the application with this `name`")
 	cli.CompleteFlag(cmd, "node", cli.Complete(memberIDs))
+	cmd.AddCommand(newRebalance())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		return cli.Listing[apiv1.Client]{
 			Header: []any{"ID", "NODE", "ADDRESS", "APP", "AGENT", "TLS", "AGE", "IDLE", "INSTANCES", "SUBSCRIPTIONS"},

@@ -1,0 +1,88 @@
+package grpcapi
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/registry/report"
+)
+
+const (
+	// leavingFor is how long a client that was asked to move counts as gone.
+	leavingFor = 5 * time.Second
+	// unlistedHost is in no client's server list. The Go SDK ignores a request to move that names no
+	// server, and takes the next of its list for one that it does not know.
+	unlistedHost = "next.invalid"
+)
+
+// Load counts the connections.
+func (s *Server) Load() report.Load {
+	all := s.conns.All()
+	return report.Load{Connections: len(all), Leaving: len(all) - len(staying(all)), Accepting: s.welcome()}
+}
+
+// staying removes the connections whose clients are about to leave.
+func staying(all []*conn.Conn) []*conn.Conn {
+	return slices.DeleteFunc(all, func(c *conn.Conn) bool {
+		ago, asked := c.AskedToMove()
+		return asked && ago < leavingFor
+	})
+}
+
+// ShedTo carries out an order and returns how many clients it asked or disconnected. The oldest
+// connections go first, so a client that has just moved, or has come back, is the last to move again.
+// Their instances stay while they reconnect. It does not block.
+func (s *Server) ShedTo(order report.Shed) (moved int) {
+	all := staying(s.conns.All())
+	want := min(len(all)-order.Keep, order.Limit)
+	if want <= 0 {
+		return 0
+	}
+	slices.SortFunc(all, func(a, b *conn.Conn) int { return a.Opened().Compare(b.Opened()) })
+	for _, c := range all {
+		if moved == want || time.Since(c.Opened()) < max(order.MinAge, s.opts.Conn.Quiet) {
+			break
+		}
+		_, ignored := c.AskedToMove()
+		switch {
+		case !ignored && !isKind(c, "python"): // which cannot parse the request
+			if ask(c, order.To) {
+				moved++
+			}
+		case order.Force:
+			c.Close(conn.Operator)
+			moved++
+		}
+	}
+	return moved
+}
+
+// Move asks the client of one connection to move, and reports whether it did. For a new
+// connection it first waits up to a second.
+func (s *Server) Move(ctx context.Context, id string, to report.Destination) bool {
+	c := s.conns.ByID(id)
+	return c != nil && sleepUntil(ctx, c.Opened().Add(s.opts.Conn.Quiet)) && ask(c, to)
+}
+
+func ask(c *conn.Conn, to report.Destination) bool {
+	if isKind(c, "go") && !to.Up { // it would try a server that is down for ever
+		to = report.Destination{Host: unlistedHost, Port: "0"}
+	}
+	return c.AskToMove(to.Host, to.Port)
+}
+
+func isKind(c *conn.Conn, language string) bool {
+	info, _ := c.Info()
+	kind, _, _ := strings.Cut(info.Kind(), " ")
+	return kind == language
+}
+
+// isMoving reports whether a connection has ended because its client did as it was asked. SDKs close
+// the old connection before they register over the new one.
+func isMoving(c *conn.Conn, why conn.Reason) bool {
+	_, asked := c.AskedToMove()
+	return asked && why == conn.ClientGone
+}

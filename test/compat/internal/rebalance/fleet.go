@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +19,9 @@ const (
 	// pythonClients is how many clients each Python SDK gets. They cannot be asked to move, and they only
 	// subscribe: after a restart that SDK may drop its own instances (see the README).
 	pythonClients = 3
+	// javaClients is how many each Java SDK gets. Many more in one JVM starve one another of CPU at a
+	// reconnect, and a client whose health check times out closes its own connection.
+	javaClients = 25
 	// pushWithin covers Python, which subscribes again from a loop that runs every 30 s.
 	pushWithin = time.Minute
 )
@@ -41,7 +45,8 @@ type fleet struct {
 func (f *fleet) start(ctx context.Context, c *cluster.Cluster, clients int, commands []string) error {
 	f.sizes = map[string]int{}
 	kinds := map[string]*agent.Agent{}
-	var turns, providers []string
+	var turns []string // the kinds of the first clients
+	rest := ""
 	for _, text := range commands {
 		kind, command, _ := strings.Cut(text, "=")
 		a, err := agent.Start(ctx, kind, command, filepath.Join(c.Dir, kind))
@@ -49,19 +54,20 @@ func (f *fleet) start(ctx context.Context, c *cluster.Cluster, clients int, comm
 			return err
 		}
 		f.agents, kinds[kind] = append(f.agents, a), a
-		if !isPython(kind) {
-			providers = append(providers, kind)
-			continue
-		}
-		for range pythonClients {
-			turns = append(turns, kind)
+		switch {
+		case isPython(kind):
+			turns = append(slices.Repeat([]string{kind}, pythonClients), turns...)
+		case strings.HasPrefix(kind, "java"):
+			turns = append(turns, slices.Repeat([]string{kind}, javaClients)...)
+		default:
+			rest = kind
 		}
 	}
-	if len(providers) == 0 {
-		return errors.New("no agent that can provide instances")
+	if rest == "" {
+		return errors.New("no Go agent")
 	}
 	for i := range clients {
-		kind := providers[i%len(providers)]
+		kind := rest
 		if i < len(turns) {
 			kind = turns[i]
 		}
@@ -114,15 +120,13 @@ func (f *fleet) awaitLists(ctx context.Context) error {
 // check fails if a consumer was given a short list, or if one does not hear of a new instance now.
 func (f *fleet) check(ctx context.Context) error {
 	short := 0
-	for _, m := range f.members {
-		for _, l := range m.feed.Since(m.seen) {
-			if len(l.Hosts) < f.sizes[m.service] {
-				short++
-				fmt.Printf("%s was given %d of %d instances\n", m.name, len(l.Hosts), f.sizes[m.service])
-			}
+	for number, m := range f.members {
+		if at, missed := f.firstMissed(number); missed && !isPython(m.name) {
+			short++
+			fmt.Printf("%s  the instance of %s, port %d, was missing\n", at.Format(clock), m.name, 1+number)
 		}
 	}
-	fmt.Printf("%d consumers were given %d lists that lacked an instance\n", len(f.members), short)
+	fmt.Printf("%d consumers missed %d instances\n", len(f.members), short)
 	if short > 0 {
 		return errors.New("consumers missed instances")
 	}
@@ -135,6 +139,22 @@ func (f *fleet) check(ctx context.Context) error {
 		}
 	}
 	return f.awaitLists(ctx)
+}
+
+// firstMissed returns when a consumer was first given a list without the instance of that member.
+func (f *fleet) firstMissed(number int) (at time.Time, missed bool) {
+	for _, m := range f.members {
+		if m.service != f.members[number].service {
+			continue
+		}
+		for _, l := range m.feed.Since(m.seen) {
+			listed := slices.ContainsFunc(l.Hosts, func(h agent.Host) bool { return h.Port == 1+number })
+			if given := time.UnixMicro(l.Began); !listed && (!missed || given.Before(at)) {
+				at, missed = given, true
+			}
+		}
+	}
+	return at, missed
 }
 
 func (f *fleet) close() {

@@ -21,6 +21,7 @@ import (
 
 const (
 	tolerance = 0.2
+	clock     = "15:04:05.000"
 	// afterwards outlasts the session TTL, until which an instance stays even if its client never registers again.
 	afterwards = 35 * time.Second
 	// reconnectTime is what the clients get after the restart of a node.
@@ -41,7 +42,7 @@ func main() {
 	fmt.Println("ok")
 }
 
-func run(ctx context.Context, binary string, clients int, agents []string) error {
+func run(ctx context.Context, binary string, clients int, agents []string) (err error) {
 	if clients < 2*services {
 		return fmt.Errorf("-clients must be at least %d", 2*services)
 	}
@@ -49,12 +50,19 @@ func run(ctx context.Context, binary string, clients int, agents []string) error
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("%w; the logs are in %s", err, dir)
+			return
+		}
+		err = os.RemoveAll(dir)
+	}()
 	c, err := cluster.New(binary, dir)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
+	c.Flags = []string{"--log-level=debug"} // which says why each publisher disconnected
 	if err := c.StartAll(); err != nil {
 		return err
 	}
@@ -82,6 +90,7 @@ func run(ctx context.Context, binary string, clients int, agents []string) error
 
 func restartInTurn(ctx context.Context, c *cluster.Cluster) error {
 	for _, n := range c.Nodes {
+		fmt.Printf("%s  restart of %s\n", time.Now().Format(clock), n.ID)
 		if err := errors.Join(c.Stop(n, syscall.SIGTERM), c.Start(n), c.Ready(n), pause(ctx, reconnectTime)); err != nil {
 			return err
 		}
@@ -114,7 +123,7 @@ func count(ctx context.Context, c *cluster.Cluster, when string) (counts []int, 
 		}
 		counts = append(counts, page.Total)
 	}
-	fmt.Println("connections", when+":", counts)
+	fmt.Printf("%s  connections %s: %v\n", time.Now().Format(clock), when, counts)
 	return counts, nil
 }
 

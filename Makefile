@@ -31,6 +31,11 @@ NODES ?= 3
 bench-scale:
 	go test ./test/perf -bench Scale -benchtime 1x -instances $(INSTANCES) -nodes $(NODES)
 
+# A large service changes for 500 gRPC subscribers; FLAGS='-previous BINARY' compares.
+.PHONY: bench-rollout
+bench-rollout:
+	go test ./test/perf -run '^$$' -bench 'Rollout$$' -benchtime 1x $(FLAGS)
+
 .PHONY: bench-hot bench-elections
 bench-hot:
 	go test ./test/perf -bench HotService -benchtime 1x
@@ -127,6 +132,11 @@ fleet-planted:
 .PHONY: rebalance-test
 rebalance-test:
 	test/compat/run rebalance
+
+# The Java, Go and Python SDKs against a list that is too large for them.
+.PHONY: oversized-test
+oversized-test:
+	test/compat/run grpc -only oversized
 
 # Spring Cloud calls through a rollout of the providers and a restart of every node.
 rollout-test:

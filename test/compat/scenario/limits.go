@@ -107,13 +107,18 @@ func (l *large) push(ctx context.Context, k *kit) error {
 	if err = errors.Join(err, l.fill(ctx, sizeFor(k))); err != nil {
 		return err
 	}
+	const gzipped = `rollcall_grpc_pushed_bytes_total{encoding="gzip"}`
+	before, errMetric := metric(ctx, gzipped, l.at)
 	feed, err := sub.Subscribe(ctx, group, largeService)
-	if err = errors.Join(err, l.change(ctx, k.kind)); err != nil {
+	if err = errors.Join(err, errMetric, l.change(ctx, k.kind)); err != nil {
 		return err
 	}
 	_, err = feed.Await(ctx, 0, func(got agent.Line) bool {
 		return len(got.Hosts) == l.size && marked(got.Hosts, "change", k.kind) == 1
 	})
+	if err == nil && k.kind != measuredKind { // the others offer gzip
+		err = reaches(ctx, gzipped, before+1, l.at)
+	}
 	return errors.Join(err, sub.Close(ctx))
 }
 

@@ -75,6 +75,9 @@ func run(ctx context.Context, s settings, t *table) error {
 			return err
 		}
 		runQuiet(ctx, t, w, kits)
+		if s.wanted(oversizedName) {
+			runOversized(ctx, t, kits)
+		}
 		if s.wanted(largeName) {
 			runLarge(ctx, t, kits)
 		}

@@ -188,6 +188,7 @@ func (k *kit) refusals(ctx context.Context) (int, error) {
 
 // connection is a client's connection as the cluster sees it.
 type connection struct {
+	ID   string
 	Node string
 	TLS  bool
 }
@@ -213,6 +214,7 @@ func connectionOf(ctx context.Context, n *cluster.Node, service string, h agent.
 			return errors.Join(err, fmt.Errorf("no connection %v", owners.Data))
 		}
 		c = page.Items[0]
+		c.ID = owners.Data[0].ClientID
 		return nil
 	})
 	return c, err

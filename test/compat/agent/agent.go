@@ -18,7 +18,7 @@ import (
 const (
 	readyWithin = 2 * time.Minute
 	retryPause  = time.Second
-	maxLine     = 8 << 20
+	maxLine     = 16 << 20
 )
 
 // Agent is a running program. Its methods may be called at once.

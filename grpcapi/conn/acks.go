@@ -66,9 +66,6 @@ func (c *Conn) tick(now time.Time) (more bool) {
 		}
 		delete(c.later, d)
 		d.again, d.wanted = true, true
-		if d.misses > 0 {
-			c.table.metrics.retries.Inc()
-		}
 		c.queue(d)
 	}
 	more = len(c.acks) > 0 || len(c.later) > 0 || c.doomed != ""

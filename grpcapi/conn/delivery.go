@@ -171,6 +171,9 @@ func (d *delivery) admit(m rendered, now time.Time) bool {
 
 // dispatch records that a message goes out. It needs mu.
 func (c *Conn) dispatch(d *delivery, m rendered, now time.Time) (id string, wait *awaited) {
+	if d.again && d.misses > 0 {
+		c.table.metrics.retries.Inc()
+	}
 	d.id, d.again, d.told = c.newID(), false, max(d.told, m.version)
 	wait = &awaited{delivery: d}
 	c.await(d.id, wait)

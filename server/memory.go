@@ -30,6 +30,13 @@ func cacheBytes(usual, parts int64) int64 { return memlimit.Detect().Cache(usual
 // largeListCacheBytes bounds the cache of HTTP lists, which grows with the registry.
 func largeListCacheBytes() int64 { return cacheBytes(math.MaxInt64, listCacheParts/2) }
 
+// appendEntries is how many entries go to a follower at once, or are applied at once. Raft bounds that
+// by number only, so a node with little memory allows for entries of the largest size.
+func appendEntries(usual int) int {
+	const entryBytes, parts, least = 1 << 20, 8, 16
+	return max(int(cacheBytes(int64(usual)*entryBytes, parts)/entryBytes), least)
+}
+
 // stateBudget is this node's own budget in bytes, 0 when it is off. The options are valid.
 func (o Options) stateBudget() int64 {
 	bytes, _ := memlimit.Detect().StateBudget(o.StateBudget)

@@ -5,6 +5,7 @@ package memlimit
 import (
 	"errors"
 	"math"
+	"os"
 	"runtime/debug"
 	"sync"
 
@@ -49,7 +50,7 @@ func lowest(limits ...Limit) (found Limit) {
 // Enforce makes the garbage collector keep the process a fifth below the limit, unless GOMEMLIMIT is
 // set. By its own rule it lets the heap double, whatever the limit is.
 func (l Limit) Enforce() {
-	if l.Bytes > 0 && debug.SetMemoryLimit(-1) == math.MaxInt64 {
+	if l.Bytes > 0 && os.Getenv(sourceRuntime) == "" {
 		debug.SetMemoryLimit(l.Bytes - l.Bytes/5)
 	}
 }

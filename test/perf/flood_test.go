@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -21,7 +22,7 @@ import (
 
 var (
 	floodFor   = flag.Duration("flood", 10*time.Second, "how long each flood of BenchmarkFlood goes on after its first refusal")
-	floodLimit = flag.String("gomemlimit", "450MiB", "GOMEMLIMIT of the nodes in BenchmarkFlood; off leaves only the cap")
+	floodLimit = flag.String("gomemlimit", "450MiB", "GOMEMLIMIT of the nodes in BenchmarkFlood; empty leaves only the cap")
 )
 
 const (
@@ -32,7 +33,10 @@ const (
 	budgetRefusal = "state budget exceeded"
 )
 
-var floodMetadata = strings.Repeat("x", 16_000)
+var (
+	floodMetadata = strings.Repeat("x", 16_000)
+	lastWords     = regexp.MustCompile(`(?m)^(fatal error|runtime|panic|SIG).*`)
+)
 
 // flood is one run of BenchmarkFlood. All its clients have one address, as behind a NAT.
 type flood struct {
@@ -116,7 +120,7 @@ func (f *flood) largestRSS() (largest int) {
 	for _, n := range f.Nodes() {
 		rss, err := n.RSS()
 		if err != nil || !n.Running() {
-			f.b.Fatalf("%s ended after %d writes of the flood; out of memory: %t", n.ID, f.sent.Load(), strings.Contains(n.Log(), "out of memory"))
+			f.b.Fatalf("%s ended after %d writes of the flood; %s", n.ID, f.sent.Load(), lastWords.FindString(n.Log()))
 		}
 		largest = max(largest, rss)
 	}

@@ -32,6 +32,10 @@ func (r rendered) size() int {
 	return len(r.shared)
 }
 
+// cost is what the budget is charged. Sending a compressed message takes more CPU than its size
+// suggests, as its checksum covers the uncompressed bytes.
+func (r rendered) cost() int { return max(r.size(), len(r.shared)/8) }
+
 // delivery keeps a client up to date with a source. Changes merge while it waits: for the end of
 // a hold, for the acknowledgement of its last message, for the budget or for the writer. A message
 // that is not acknowledged is sent again. The connection's lock guards all that changes.
@@ -164,7 +168,7 @@ func (d *delivery) admit(m rendered, now time.Time) bool {
 	if d.held {
 		return false
 	}
-	d.waiting = !d.granted && !d.share.Take(m.size(), d, now)
+	d.waiting = !d.granted && !d.share.Take(m.cost(), d, now)
 	d.granted = false
 	return !d.waiting
 }

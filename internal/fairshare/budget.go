@@ -16,7 +16,7 @@ import (
 
 const (
 	// burst is how much of an unused budget is saved up.
-	burst = 100 * time.Millisecond
+	burst = 25 * time.Millisecond
 	// A topic's allowance holds allowanceBytes and refills at 1/allowancePart of the budget's rate.
 	allowanceBytes = 512 << 10
 	allowancePart  = 64

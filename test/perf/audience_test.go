@@ -2,9 +2,12 @@ package perf
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"fmt"
+	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,7 +16,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/experimental"
 	"google.golang.org/grpc/mem"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
@@ -23,6 +25,8 @@ import (
 )
 
 const (
+	// plainSetup names the client that nodes send no gzip: grpc-go always offers it here.
+	plainSetup = `{"clientVersion":"rollcall-bench"}`
 	// skimmed is how much of each end of a message a subscriber reads.
 	skimmed = 512
 	// receiveWindow is that of the Java SDK.
@@ -35,6 +39,7 @@ const (
 // ends: parsing would take the cores from the nodes.
 type audience struct {
 	lists, wire, dropped atomic.Int64
+	gunzip               sharedGunzip
 
 	mu   sync.Mutex
 	held []heldList // by subscriber
@@ -47,17 +52,21 @@ type heldList struct {
 }
 
 // subscribeAll connects subscribers, spread over the nodes, until the benchmark ends.
-func subscribeAll(b *testing.B, to []*nodes.Node, service string, count int, gzip bool) *audience {
-	a := &audience{held: make([]heldList, count)}
+func subscribeAll(b *testing.B, to []*nodes.Node, service string, count int, compressed bool) *audience {
+	a := &audience{held: make([]heldList, count), gunzip: sharedGunzip{ends: make(map[string][]byte)}}
+	setup := plainSetup
+	if compressed {
+		setup = `{}`
+	}
 	var group sync.WaitGroup
 	b.Cleanup(group.Wait)
 	for i := range count {
-		conn, err := a.dial(to[i%len(to)].GRPC, gzip)
+		conn, err := a.dial(to[i%len(to)].GRPC)
 		if err != nil {
 			b.Fatal(err)
 		}
 		b.Cleanup(func() { conn.Close() })
-		stream, err := subscribeOn(b.Context(), payload.Client{Conn: conn}, service)
+		stream, err := subscribeOn(b.Context(), payload.Client{Conn: conn}, setup, service)
 		if err != nil {
 			b.Fatalf("subscriber %d: %v", i, err)
 		}
@@ -70,12 +79,11 @@ func subscribeAll(b *testing.B, to []*nodes.Node, service string, count int, gzi
 	return a
 }
 
-func (a *audience) dial(addr string, gzip bool) (*grpc.ClientConn, error) {
+func (a *audience) dial(addr string) (*grpc.ClientConn, error) {
 	calls := []grpc.CallOption{grpc.ForceCodecV2(skimmer{}), grpc.MaxCallRecvMsgSize(transport.MaxMessage)}
-	if !gzip {
-		calls = append(calls, experimental.AcceptCompressors("identity"))
-	}
 	return grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		//lint:ignore SA1019 its replacement is global
+		grpc.WithDecompressor(&a.gunzip),
 		grpc.WithStaticStreamWindowSize(receiveWindow), grpc.WithStaticConnWindowSize(receiveWindow),
 		grpc.WithDefaultCallOptions(calls...), grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
 			conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
@@ -83,10 +91,10 @@ func (a *audience) dial(addr string, gzip bool) (*grpc.ClientConn, error) {
 		}))
 }
 
-func subscribeOn(ctx context.Context, c payload.Client, service string) (payload.Stream, error) {
+func subscribeOn(ctx context.Context, c payload.Client, setup, service string) (payload.Stream, error) {
 	stream, err := c.Stream(ctx)
 	if err == nil {
-		err = stream.Send(&payload.Payload{Type: message.TypeConnectionSetup, Body: []byte(`{}`)})
+		err = stream.Send(&payload.Payload{Type: message.TypeConnectionSetup, Body: []byte(setup)})
 	}
 	if err != nil {
 		return nil, err
@@ -157,6 +165,44 @@ func (skimmer) Unmarshal(data mem.BufferSlice, v any) error {
 	}
 	v.(*payload.Payload).Body = body
 	return nil
+}
+
+// sharedGunzip unpacks the ends of a message, and each list only once for all subscribers.
+type sharedGunzip struct {
+	mu   sync.Mutex
+	ends map[string][]byte // of the messages, by the end of their compressed lists
+}
+
+func (*sharedGunzip) Type() string { return "gzip" }
+
+func (g *sharedGunzip) Do(r io.Reader) ([]byte, error) {
+	zipped, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	if len(zipped) < 4*skimmed {
+		return gunzip(zipped)
+	}
+	const trailer = 8 // its checksum covers the request id, which is stored in the first bytes
+	key := string(zipped[len(zipped)-2*skimmed : len(zipped)-trailer])
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.ends[key] == nil {
+		whole, err := gunzip(zipped)
+		if err != nil {
+			return nil, err
+		}
+		g.ends[key] = slices.Clone(whole[len(whole)-skimmed:])
+	}
+	return slices.Concat(zipped[:skimmed], g.ends[key]), nil
+}
+
+func gunzip(zipped []byte) ([]byte, error) {
+	r, err := gzip.NewReader(bytes.NewReader(zipped))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(r)
 }
 
 type countedConn struct {

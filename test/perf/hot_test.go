@@ -165,7 +165,7 @@ func subscribeHot(ctx context.Context, n *nodes.Node, got func([]byte)) error {
 	if err != nil {
 		return err
 	}
-	if err := stream.Send(&payload.Payload{Type: message.TypeConnectionSetup, Body: []byte(`{}`)}); err != nil {
+	if err := stream.Send(&payload.Payload{Type: message.TypeConnectionSetup, Body: []byte(plainSetup)}); err != nil {
 		return err
 	}
 	p, err := payload.Client{Conn: conn}.Request(ctx,

@@ -89,7 +89,8 @@ func startRollout(b *testing.B, path string, flags ...string) *rollout {
 // rolloutInstance takes 300 bytes in a list.
 func rolloutInstance(i int) simclient.Instance {
 	return simclient.Instance{IP: fmt.Sprintf("127.1.%d.%d", i>>8, i&255), Port: 8080,
-		Metadata: map[string]string{"zone": "eu-central-1a", "pod": fmt.Sprintf("rolling-%08x", uint32(i)*2654435761)}}
+		Metadata: map[string]string{"version": "2026.12.1", "zone": "eu-central-1a",
+			"pod": fmt.Sprintf("rolling-%08x", uint32(i)*2654435761)}}
 }
 
 func (r *rollout) must(err error) {

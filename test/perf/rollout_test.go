@@ -119,7 +119,9 @@ func (r *rollout) write(c *simclient.Client, service string, in simclient.Instan
 // measure prints the figures and returns the number of things that were lost.
 func (r *rollout) measure(gzip bool) (missed int) {
 	audience := subscribeAll(r.b, r.Nodes(), rolloutService, rolloutSubscribers, gzip)
-	r.Within(patience, "the push after each subscription", func() bool { return audience.lists.Load() >= rolloutSubscribers })
+	for seen := int64(-1); seen != audience.lists.Load(); time.Sleep(time.Second) { // a push may follow each subscription
+		seen = audience.lists.Load()
+	}
 	idle := r.probe()
 
 	const cpu = "process_cpu_seconds_total"

@@ -77,7 +77,8 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 		s.observe("snapshot", 0, err)
 		return nil, errors.Join(err, sink.Cancel())
 	}
-	return &sinkTimer{SnapshotSink: sink, store: s, index: index, began: time.Now()}, nil
+	paced := &pacedSink{SnapshotSink: sink, path: filepath.Join(s.dir, sink.ID()+temporary, stateFile)}
+	return &sinkTimer{SnapshotSink: paced, store: s, index: index, began: time.Now()}, nil
 }
 
 type sinkTimer struct {
@@ -92,6 +93,7 @@ var errCancelled = errors.New("snapshot cancelled")
 
 // Close finishes the snapshot.
 func (t *sinkTimer) Close() error {
+	defer holdSnapshots(t.store.dir).release()
 	err := t.SnapshotSink.Close()
 	t.store.observe("snapshot", time.Since(t.began), err)
 	if err == nil {

@@ -50,6 +50,12 @@ bench-distance:
 bench-flood:
 	go test ./test/perf -run '^$$' -bench Flood -benchtime 1x $(FLAGS)
 
+# Memory, idle CPU and the time to reconnect for CLIENTS gRPC clients and a tenth of them.
+.PHONY: bench-clients
+CLIENTS ?= 20000
+bench-clients:
+	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -3,7 +3,6 @@ package perf
 import (
 	"flag"
 	"fmt"
-	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -142,11 +141,7 @@ func (s *scenario) printMemory() {
 	sum, count = total(s.b, scan+"_sum", leader)-sum, total(s.b, scan+"_count", leader)-count
 	fmt.Printf("lease scan %.2f ms\n", 1000*sum/count)
 	for _, n := range s.Nodes() {
-		resp, err := http.Get("http://" + s.profiler[n] + "/debug/pprof/heap?gc=1") // collects garbage
-		if err != nil {
-			s.b.Fatal(err)
-		}
-		resp.Body.Close()
+		collect(s.b, s.profiler[n])
 		fmt.Printf("%s: %.0f B of live heap per instance with cached lists, %.0f MiB resident\n", n.ID,
 			total(s.b, "go_memstats_heap_alloc_bytes", n)/float64(s.size.Load()),
 			total(s.b, "process_resident_memory_bytes", n)/(1<<20))

@@ -30,8 +30,13 @@ func text(n int) int64 { return int64(n + n/8) }
 
 func keyText(k registry.ServiceKey) int { return len(k.Namespace) + len(k.Grouped) }
 
-// Metadata is the size of metadata.
-func Metadata(m registry.Metadata) int64 { return int64(len(m))*pairBytes + text(m.Size()) }
+// Metadata is the size of metadata. It rounds pair by pair, so that a merge adds exactly its new pairs.
+func Metadata(m registry.Metadata) (bytes int64) {
+	for _, p := range m {
+		bytes += pairBytes + text(len(p.Key)+len(p.Value))
+	}
+	return bytes
+}
 
 // Instance is the size of an instance, or of a claim that waits behind its owner.
 func Instance(s *registry.Spec) int64 {

@@ -20,6 +20,7 @@ const (
 	// workerEnv holds the JSON of a clientWorker, and makes the test binary that worker.
 	workerEnv = "ROLLCALL_PERF_CLIENT_WORKER"
 
+	serviceSize    = 5
 	subscriptions  = 10
 	healthInterval = 5 * time.Second
 	idleRounds     = 3
@@ -95,10 +96,10 @@ func (w *clientWorker) each(step func(ctx context.Context, i int) error) error {
 	return group.Wait()
 }
 
-// service is the k-th service of client i; it publishes in the 0th. Every service has perService
+// service is the k-th service of client i; it publishes in the 0th. Every service has serviceSize
 // instances and ten times as many subscribers, whatever the size of the fleet.
 func (w *clientWorker) service(i, k int) string {
-	return fmt.Sprint("s", ((w.First+i)/perService+k)%(w.Total/perService))
+	return fmt.Sprint("s", ((w.First+i)/serviceSize+k)%(w.Total/serviceSize))
 }
 
 func (w *clientWorker) publish(ctx context.Context, i int) (err error) {
@@ -116,8 +117,8 @@ func (w *clientWorker) subscribe(ctx context.Context, i int) error {
 		if err != nil {
 			return err
 		}
-		if len(hosts) != perService {
-			return fmt.Errorf("%s has %d of %d instances", w.service(i, 1+k), len(hosts), perService)
+		if len(hosts) != serviceSize {
+			return fmt.Errorf("%s has %d of %d instances", w.service(i, 1+k), len(hosts), serviceSize)
 		}
 	}
 	return nil

@@ -19,6 +19,9 @@ import (
 // grpcFleet is the default size of a gRPC load, where each instance takes a socket.
 const grpcFleet = 1000
 
+// comparedFleet is the default limit of registrations in one turn of a comparison.
+const comparedFleet = 60_000
+
 const benchHelp = `Put load on a running cluster and report rates and latencies.
 
 register     registers new instances, at most --instances of them
@@ -34,6 +37,8 @@ grpc         connects --instances gRPC clients, each of which registers one inst
 grpc-idle    connects such clients and lets them rest for --duration, with a health check every
              --interval; reports log entries, memory and CPU of the nodes (run 3m or longer for
              exact memory); then drops all connections and makes them again at once
+compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
+             any server that speaks Nacos, in --turns of --duration; reports medians and ratios
 
 What a run registers is removed at its end, also when it is interrupted. With accounts on
 (serve --auth) name one with --user and put its password into the environment variable
@@ -42,7 +47,8 @@ ROLLCALL_PASSWORD.`
 const benchExamples = `  rollcall bench register --addr n1:8848,n2:8848,n3:8848
   rollcall bench live --instances 10000 --duration 5m
   rollcall bench grpc --addr n1:8848,n2:8848,n3:8848 -o json
-  rollcall bench grpc-idle --instances 5000 --duration 5m`
+  rollcall bench grpc-idle --instances 5000 --duration 5m
+  rollcall bench compare --addr n1:8848 --peer nacos1:8848`
 
 func newBench() *cobra.Command {
 	var o loadgen.Options
@@ -55,9 +61,12 @@ func newBench() *cobra.Command {
 	f.StringSliceVar(&o.GRPCAddrs, "grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
 	f.IntVar(&o.Conns, "conns", 64, "requests in flight, spread over the nodes")
 	f.DurationVar(&o.Duration, "duration", 10*time.Second, "how long to measure")
-	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; gRPC loads take 1000 unless it is set")
+	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; unless it is set gRPC loads take 1000, compare 60000")
 	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between beats (live) or health checks (grpc-idle)")
 	f.IntVar(&o.Rate, "rate", 100, "changes a second (grpc)")
+	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare)")
+	f.StringSliceVar(&o.Peer.GRPCAddrs, "peer-grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
+	f.IntVar(&o.Turns, "turns", 3, "runs of each load on each server (compare)")
 	f.StringVar(&o.User, "user", os.Getenv("ROLLCALL_USER"),
 		"account `name`, its password in ROLLCALL_PASSWORD (ROLLCALL_USER)")
 	return cli.Local(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
@@ -65,8 +74,18 @@ func newBench() *cobra.Command {
 		if strings.HasPrefix(o.Op, loadgen.OpGRPC) && !f.Changed("instances") {
 			o.Instances = grpcFleet
 		}
+		if o.Op == loadgen.OpCompare && !f.Changed("instances") {
+			o.Instances = comparedFleet
+		}
 		if err := o.Validate(); err != nil {
 			return cli.Usagef("%w", err)
+		}
+		if o.Op == loadgen.OpCompare {
+			rows, err := loadgen.Compare(ctx, o, cmd.ErrOrStderr())
+			if err != nil {
+				return err
+			}
+			return s.Print(rows, func(t *output.Text) { showComparison(t, rows) })
 		}
 		report, err := loadgen.Run(ctx, o, cmd.ErrOrStderr())
 		if err != nil {
@@ -74,6 +93,13 @@ func newBench() *cobra.Command {
 		}
 		return s.Print(report, func(t *output.Text) { showBench(t, report) })
 	})
+}
+
+func showComparison(t *output.Text, rows []loadgen.Comparison) {
+	t.Row("LOAD", "ROLLCALL/S", "PEER/S", "RATIO")
+	for _, r := range rows {
+		t.Row(r.Load, fmt.Sprintf("%.0f", r.Rollcall), fmt.Sprintf("%.0f", r.Peer), fmt.Sprintf("%.2f", r.Ratio))
+	}
 }
 
 func showBench(t *output.Text, whole loadgen.Report) {

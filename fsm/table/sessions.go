@@ -131,7 +131,7 @@ func (s *Sessions) Of(node string, epoch uint64, limit int) []registry.SessionRe
 // List are all sessions in no order.
 func (s *Sessions) List() []*registry.Session {
 	list := make([]*registry.Session, 0, len(s.byID))
-	for _, h := range s.byID {
+	for _, h := range s.byID { // order-free: the list is in no order
 		list = append(list, h.lend())
 	}
 	return list

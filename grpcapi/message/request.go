@@ -11,7 +11,7 @@ import (
 // Decode reads a request's body. An empty body is an empty request. The error says where
 // the body is no JSON of the request's form.
 func Decode(body []byte, into any) error {
-	if len(body) == 0 {
+	if len(body) == 0 || decodeDirect(body, into) {
 		return nil
 	}
 	if err := json.Unmarshal(body, into); err != nil {

@@ -91,7 +91,7 @@ func (c *Client) setUp(ctx context.Context) (payload.Stream, error) {
 	}
 	stream, err := payload.Client{Conn: c.conn}.Stream(ctx)
 	if err == nil {
-		err = stream.Send(encode(message.TypeConnectionSetup, object{"clientVersion": "rollcall-bench"}))
+		err = stream.Send(encode(message.TypeConnectionSetup, object{"clientVersion": "rollcall-bench", "labels": object{"source": "sdk", "module": "naming"}}))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open the stream to %s: %w", c.opts.Addr, err)
@@ -130,7 +130,7 @@ func (c *Client) Publish(ctx context.Context, service string, instances ...Insta
 
 // Subscribe asks for pushes of a service and returns its present list.
 func (c *Client) Subscribe(ctx context.Context, service string) ([]Instance, error) {
-	r, err := c.call(ctx, message.TypeSubscribe, object{"serviceName": service, "subscribe": true})
+	r, err := c.call(ctx, message.TypeSubscribe, about(service, object{"subscribe": true, "clusters": ""}))
 	return r.ServiceInfo.Hosts, err
 }
 

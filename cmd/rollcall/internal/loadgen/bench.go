@@ -14,7 +14,7 @@ import (
 )
 
 // Ops are the kinds of load, in the order in which help lists them.
-var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle}
+var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle, OpCompare}
 
 // The loads of gRPC clients, each with a connection and an instance of its own.
 const (
@@ -44,6 +44,9 @@ type Options struct {
 	User, Password string
 	// Prefix of the services' names, which the run must have for itself.
 	Prefix string
+	// Peer is the other server of OpCompare, and Turns how often each gets each load.
+	Peer  Peer
+	Turns int
 }
 
 // instancesPerService is the size of the services that a run makes.
@@ -108,6 +111,9 @@ func (o Options) Validate() error {
 	}
 	if o.Op == OpGRPC && (o.Rate < 1 || o.Rate > 5000) {
 		add("--rate %d: must be from 1 to 5000", o.Rate)
+	}
+	if o.Op == OpCompare {
+		bad = append(bad, o.validateComparison())
 	}
 	return errors.Join(bad...)
 }

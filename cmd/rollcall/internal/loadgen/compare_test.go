@@ -1,0 +1,36 @@
+package loadgen
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func TestCompare_MakesEachLoadAndLeavesNothing(t *testing.T) {
+	t.Parallel()
+	c := cluster.StartCalm(t, 1, nil)
+	node := c.Leader().Node
+	o := Options{
+		Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()},
+		Conns: 3, Instances: 20, Duration: 300 * time.Millisecond,
+	}
+	for _, load := range portableLoads {
+		o.Prefix = strings.ReplaceAll(load.name, " ", "-")
+		if rate, err := rateOf(t.Context(), o, load.make, io.Discard); err != nil || rate <= 0 {
+			t.Errorf("%s: %v a second, %v", load.name, rate, err)
+		}
+		c.Until("no instance", func() bool { _, instances := node.State().Counts(); return instances == 0 })
+	}
+}
+
+func TestCompare_NamesWhatIsWrongWithItsOptions(t *testing.T) {
+	for want, peer := range map[string]Peer{"--peer:": {}, `the peer's --addr "nacos"`: {Addrs: []string{"nacos"}}} {
+		o := Options{Op: OpCompare, Addrs: []string{"127.0.0.1:1"}, Peer: peer, Conns: 1, Instances: 1, Duration: time.Second, Interval: time.Second}
+		if _, err := Compare(t.Context(), o, io.Discard); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--turns 0") {
+			t.Errorf("%v, want %s and --turns", err, want)
+		}
+	}
+}

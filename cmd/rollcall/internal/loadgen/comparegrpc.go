@@ -1,0 +1,190 @@
+package loadgen
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	domain "github.com/rollcall-io/rollcall/registry"
+)
+
+// connections are gRPC clients, spread over the nodes. Closing them removes their instances.
+type connections []*simclient.Client
+
+func (c connections) close() {
+	for _, client := range c {
+		client.Close()
+	}
+}
+
+// dial opens n connections. pushed, unless nil, gets the lists of each.
+func (r *run) dial(ctx context.Context, n int, pushed func(client int, hosts []simclient.Instance)) (connections, error) {
+	addrs, err := r.opts.grpcAddrs()
+	var all connections
+	for i := 0; i < n && err == nil; i++ {
+		o := simclient.Options{Addr: addrs[i%len(addrs)], Token: r.fleet.token, Timeout: answerTimeout}
+		if pushed != nil {
+			o.Pushed = func(hosts []simclient.Instance) { pushed(i, hosts) }
+		}
+		var c *simclient.Client
+		if c, err = simclient.Dial(ctx, o); err == nil {
+			all = append(all, c)
+			err = settle(ctx, func() error { return c.HealthCheck(ctx) }) // the set-up has no response
+		}
+	}
+	if err != nil {
+		all.close()
+		return nil, err
+	}
+	return all, nil
+}
+
+// during sends requests for the run's duration, at most n unless that is 0, and returns their time.
+func (r *run) during(ctx context.Context, n int, send func(ctx context.Context, i, worker int) error) time.Duration {
+	bounded, cancel := context.WithTimeout(ctx, r.opts.Duration)
+	defer cancel()
+	// Requests get ctx: a server that sees the deadline fails a call before this side's timer ends it.
+	return r.clock(func() {
+		r.each(bounded, n, func(_ context.Context, i, worker int) error { return send(ctx, i, worker) })
+	})
+}
+
+// grpcRegistrations adds an instance with each call. A connection has one in a service, and ten share
+// each service. The load ends early when a connection has reached its limit of services.
+func (r *run) grpcRegistrations(ctx context.Context) (time.Duration, error) {
+	clients, err := r.dial(ctx, r.opts.Conns, nil)
+	if err != nil {
+		return 0, err
+	}
+	defer clients.close()
+	teams := (len(clients) + instancesPerService - 1) / instancesPerService
+	n := min(r.opts.Instances, len(clients)*domain.MaxSessionServices)
+	return r.during(ctx, n, func(ctx context.Context, i, _ int) error {
+		client, round := i%len(clients), i/len(clients)
+		service := r.fleet.service((round*teams)*instancesPerService + client)
+		return clients[client].Register(ctx, service, simclient.Instance{IP: ipOf(i), Port: 8080, Metadata: map[string]string{"zone": "a"}})
+	}), nil
+}
+
+// populate registers services of ten instances, and returns their owners and their number.
+func (r *run) populate(ctx context.Context) (connections, int, error) {
+	services := max(1, min(r.opts.Instances, population)/instancesPerService)
+	r.fleet.opts.Instances = services * instancesPerService
+	owners, err := r.dial(ctx, instancesPerService, nil)
+	if err != nil {
+		return nil, 0, err
+	}
+	r.each(ctx, r.fleet.opts.Instances, func(ctx context.Context, i, _ int) error { return r.revise(ctx, owners, i, 0) })
+	if err = r.first; err == nil {
+		err = r.awaitPopulation(ctx)
+	}
+	if err != nil {
+		owners.close()
+	}
+	return owners, services, err
+}
+
+// revise registers instance i with its service's number and a revision in the metadata.
+func (r *run) revise(ctx context.Context, owners connections, i, revision int) error {
+	metadata := map[string]string{"service": strconv.Itoa(i / instancesPerService), "revision": strconv.Itoa(revision)}
+	return owners[i%len(owners)].Register(ctx, r.fleet.service(i), simclient.Instance{IP: ipOf(i), Port: 8080, Metadata: metadata})
+}
+
+func (r *run) grpcQueries(ctx context.Context) (time.Duration, error) {
+	owners, services, err := r.populate(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer owners.close()
+	clients, err := r.dial(ctx, r.opts.Conns, nil)
+	if err != nil {
+		return 0, err
+	}
+	defer clients.close()
+	return r.during(ctx, 0, func(ctx context.Context, i, worker int) error {
+		hosts, err := clients[worker].Query(ctx, r.fleet.service(i%services*instancesPerService))
+		if err == nil && len(hosts) != instancesPerService {
+			err = fmt.Errorf("a list has %d of %d instances", len(hosts), instancesPerService)
+		}
+		return err
+	}), nil
+}
+
+// rollout follows the newest change of one service to its subscribers.
+type rollout struct {
+	revision atomic.Int64
+	seen     []int64       // by subscriber, whose goroutine alone uses its element
+	arrived  chan struct{} // one for each subscriber that has the revision
+}
+
+func (d *rollout) received(client int, revision int64) {
+	if revision == d.revision.Load() && revision > d.seen[client] {
+		d.seen[client] = revision
+		d.arrived <- struct{}{}
+	}
+}
+
+// grpcDeliveries subscribes every connection to every service and counts the lists that arrive. Each
+// service changes again as soon as all have its last change.
+func (r *run) grpcDeliveries(ctx context.Context) (time.Duration, error) {
+	owners, services, err := r.populate(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer owners.close()
+	rollouts := make([]rollout, services)
+	for s := range rollouts {
+		rollouts[s].seen, rollouts[s].arrived = make([]int64, r.opts.Conns), make(chan struct{}, r.opts.Conns)
+	}
+	clients, err := r.dial(ctx, r.opts.Conns, func(client int, hosts []simclient.Instance) {
+		for _, h := range hosts {
+			s, err := strconv.Atoi(h.Metadata["service"])
+			if revision, _ := strconv.ParseInt(h.Metadata["revision"], 10, 64); err == nil && 0 <= s && s < services {
+				rollouts[s].received(client, revision)
+			}
+		}
+	})
+	if err != nil {
+		return 0, err
+	}
+	defer clients.close()
+	r.each(ctx, len(clients)*services, func(ctx context.Context, i, _ int) error {
+		_, err := clients[i%len(clients)].Subscribe(ctx, r.fleet.service(i/len(clients)*instancesPerService))
+		return err
+	})
+	if r.first != nil {
+		return 0, r.first
+	}
+	return r.clock(func() {
+		var changing sync.WaitGroup
+		for s := range rollouts {
+			changing.Go(func() { r.keepChanging(ctx, owners, s, &rollouts[s]) })
+		}
+		changing.Wait()
+	}), nil
+}
+
+func (r *run) keepChanging(ctx context.Context, owners connections, service int, d *rollout) {
+	for end := time.Now().Add(r.opts.Duration); time.Now().Before(end); {
+		if err := r.revise(ctx, owners, service*instancesPerService+service%instancesPerService, int(d.revision.Add(1))); err != nil {
+			r.note(err)
+			return
+		}
+		late := time.After(answerTimeout)
+		for range d.seen {
+			select {
+			case <-d.arrived:
+				r.done.Add(1)
+			case <-late:
+				r.note(fmt.Errorf("a change was not pushed within %s", answerTimeout))
+				return
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}

@@ -93,7 +93,7 @@ func TestTransferWatch_CountsOneTermOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.Stop(context.Background())
-	n.transfer.RefusedAt(time.Now().Add(-time.Minute))
+	refusedUpToTheLimit(n)
 	if err := n.Start(context.Background()); err != nil {
 		t.Fatal(err)
 	}
@@ -110,10 +110,10 @@ func TestTransferWatch_NoticesATermThatCannotBegin(t *testing.T) {
 	c := startCluster(t, 1, nil)
 	n := c.nodes[0]
 	stuck := fmt.Errorf("start term 7: %w", raft.ErrLeadershipTransferInProgress)
-	n.transfer.TermRefused(errors.New("disk"))
-	n.transfer.RefusedAt(time.Now().Add(-time.Minute)) // the first in a row, had the disk's error been none
+	refusedUpToTheLimit(n)
+	n.transfer.TermRefused(errors.New("disk")) // does not count
 	if len(c.fatal) > 0 {
-		t.Fatalf("after one refusal: %v", c.fatal)
+		t.Fatalf("at the limit: %v", c.fatal)
 	}
 	n.transfer.TermRefused(stuck)
 	c.mu.Lock()
@@ -122,4 +122,11 @@ func TestTransferWatch_NoticesATermThatCannotBegin(t *testing.T) {
 		t.Fatalf("a stuck node goes on: %v", c.fatal)
 	}
 	c.fatal = nil
+}
+
+// refusedUpToTheLimit tells n of refusals that have lasted just as long as is tolerated.
+func refusedUpToTheLimit(n *Node) {
+	for minutes := 4; minutes > 0; minutes-- {
+		n.transfer.RefusedAt(time.Now().Add(-time.Duration(minutes) * time.Minute))
+	}
 }

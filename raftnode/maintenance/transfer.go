@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,7 +22,10 @@ type Transfer struct {
 	local *member.Local
 	limit time.Duration
 	stuck func(error)
-	since atomic.Int64 // of the first refusal in a row, 0 without one
+
+	mu      sync.Mutex
+	last    time.Time     // of the newest refusal in a row, zero without one
+	refused time.Duration // how long the row has lasted
 }
 
 // NewTransfer makes a Transfer. stuck is told when a leader has been refused its entries
@@ -64,20 +67,23 @@ func (t *Transfer) Hand(ctx context.Context, to *raft.Server) error {
 // errTransferStuck ends a process whose Raft refuses every entry for good.
 var errTransferStuck = errors.New("raft refuses entries because of a leadership transfer that does not end")
 
-// tooLong notes a refusal and tells whether they have lasted too long.
+// tooLong notes a refusal and tells whether they have lasted too long. A gap between two counts for a
+// third of the limit at most: the process may have been paused in a transfer that is about to end.
 func (t *Transfer) tooLong(now time.Time) bool {
-	if t.since.CompareAndSwap(0, now.UnixNano()) {
-		return false
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.last.IsZero() {
+		t.refused += min(now.Sub(t.last), t.limit/3)
 	}
-	since := t.since.Load()
-	return since != 0 && now.Sub(time.Unix(0, since)) > t.limit
+	t.last = now
+	return t.refused > t.limit
 }
 
 // Passed notes that an entry went through, or that leadership changed.
 func (t *Transfer) Passed() {
-	if t.since.Load() != 0 {
-		t.since.Store(0)
-	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.last, t.refused = time.Time{}, 0
 }
 
 // TermRefused looks at what kept the first command of a term from the log. A transfer

@@ -15,7 +15,18 @@ func TestTransferWatch_EndsOnlyAfterALongRow(t *testing.T) {
 	if w.tooLong(start.Add(6 * time.Second)) {
 		t.Error("an entry went through in between")
 	}
-	if !w.tooLong(start.Add(12 * time.Second)) {
-		t.Error("a transfer that never ends goes unnoticed")
+	for second := 7; second <= 12; second++ {
+		if got := w.tooLong(start.Add(time.Duration(second) * time.Second)); got != (second == 12) {
+			t.Errorf("after %d s of refusals: %v", second-6, got)
+		}
+	}
+}
+
+func TestTransferWatch_APauseIsNoStuckTransfer(t *testing.T) {
+	w := NewTransfer(nil, 5*time.Second, nil)
+	for _, ms := range []int64{0, 100, 30_100, 30_101, 30_800} {
+		if w.tooLong(time.UnixMilli(ms)) {
+			t.Errorf("stuck at %d ms", ms)
+		}
 	}
 }

@@ -157,7 +157,7 @@ func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
 	defer m.held.Add(-1)
 	until := time.Now().Add(m.opts.Hold)
 	if wasIdle {
-		s.start(min(m.opts.Hold, m.opts.CommandTimeout))
+		s.start(ctx, len(change.Specs) > 0)
 	}
 	if len(outcome) > 0 {
 		return <-outcome

@@ -10,19 +10,23 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-// start makes the reconciler's first attempt in the goroutine of the call that woke it, for at most
-// timeout. Most calls need no more; a goroutine takes over whatever is left.
-func (s *session) start(timeout time.Duration) {
-	failed := s.attempt(timeout)
-	if !failed && s.rest() {
-		return
+// start runs the reconciler for the call that woke it. A registration's first attempt is made in the
+// call's goroutine, and ends with the call or its hold. Most need no more; a goroutine takes over
+// whatever is left, and all withdrawals, which must outlive their caller.
+func (s *session) start(call context.Context, registers bool) {
+	failed := false
+	if registers && call.Err() == nil {
+		failed = s.attempt(call, min(s.m.opts.Hold, s.m.opts.CommandTimeout))
+		if !failed && s.rest() {
+			return
+		}
 	}
 	go s.reconcile(failed)
 }
 
 // reconcile publishes what is wanted until nothing is left or the connection has ended.
 func (s *session) reconcile(failed bool) {
-	for pause := s.m.opts.RetryFirst; ; failed = s.attempt(s.m.opts.CommandTimeout) {
+	for pause := s.m.opts.RetryFirst; ; failed = s.attempt(context.Background(), s.m.opts.CommandTimeout) {
 		if failed {
 			s.m.metrics.retries.Inc()
 			s.wait(pause)
@@ -37,13 +41,13 @@ func (s *session) reconcile(failed bool) {
 }
 
 // attempt publishes the first want that waits, and reports whether it has to be tried again.
-func (s *session) attempt(timeout time.Duration) (failed bool) {
+func (s *session) attempt(call context.Context, timeout time.Duration) (failed bool) {
 	w, change, version := s.next()
 	if w == nil {
 		return false
 	}
 	resets := s.m.resets.Load()
-	failed = s.settle(w, change, version, s.propose(w, change, version, timeout))
+	failed = s.settle(w, change, version, s.propose(call, w, change, version, timeout))
 	if s.m.resets.Load() != resets {
 		s.m.tell(event{kind: eventOvertaken, id: s.info.ID})
 	}
@@ -82,7 +86,7 @@ func (s *session) next() (w *want, change Change, version uint64) {
 }
 
 // propose commits one set, in turn with the node's other connections.
-func (s *session) propose(w *want, change Change, version uint64, timeout time.Duration) error {
+func (s *session) propose(call context.Context, w *want, change Change, version uint64, timeout time.Duration) error {
 	// A registration must not outlive its connection: it would replace what the client does next,
 	// through another node. A withdrawal may.
 	lifetime, deadline := context.Background(), int64(0)
@@ -91,6 +95,9 @@ func (s *session) propose(w *want, change Change, version uint64, timeout time.D
 	}
 	ctx, cancel := context.WithTimeout(lifetime, timeout)
 	defer cancel()
+	if len(change.Specs) > 0 {
+		defer context.AfterFunc(call, cancel)()
+	}
 	if err := s.enterGate(ctx); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package publish
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -138,4 +139,33 @@ func TestReset_WhileACommandIsOnItsWayEndsTheConnection(t *testing.T) {
 	if err != nil || len(closed) != 1 {
 		t.Errorf("the client was told %v, its instance is gone, and the connections %v were ended", err, closed)
 	}
+}
+
+// leaving is a Writer during whose first command the caller leaves.
+type leaving struct {
+	*replica
+	leave func()
+	again chan struct{}
+}
+
+func (l *leaving) Propose(ctx context.Context, c command.Command) (command.Result, error) {
+	if leave := l.leave; leave != nil {
+		l.leave = nil
+		leave()
+		<-ctx.Done()
+		return command.Result{}, registry.ErrTimeout
+	}
+	defer close(l.again)
+	return l.replica.Propose(ctx, c)
+}
+
+func TestPublish_ReturnsWhenItsCallerLeavesAndTheWishStands(t *testing.T) {
+	r := newReplica(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	writer := &leaving{replica: r, leave: cancel, again: make(chan struct{})}
+	r.manager.opts.Writer, r.manager.opts.Hold, r.manager.opts.CommandTimeout = writer, time.Hour, time.Hour
+	if err := r.manager.Publish(ctx, "c1", orders, specs(1)); !errors.Is(err, registry.ErrTimeout) {
+		t.Errorf("got %v, want a timeout", err)
+	}
+	<-writer.again
 }

@@ -110,7 +110,7 @@ func TestTransferWatch_NoticesATermThatCannotBegin(t *testing.T) {
 	c := startCluster(t, 1, nil)
 	n := c.nodes[0]
 	stuck := fmt.Errorf("start term 7: %w", raft.ErrLeadershipTransferInProgress)
-	refusedUpToTheLimit(n)
+	refusedUpToTheLimit(n.Node)
 	n.transfer.TermRefused(errors.New("disk")) // does not count
 	if len(c.fatal) > 0 {
 		t.Fatalf("at the limit: %v", c.fatal)

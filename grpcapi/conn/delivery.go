@@ -34,7 +34,7 @@ func (r rendered) size() int {
 
 // cost is what the budget is charged. Sending a compressed message takes more CPU than its size
 // suggests, as its checksum covers the uncompressed bytes.
-func (r rendered) cost() int { return max(r.size(), len(r.shared)/8) }
+func (r rendered) cost() int { return max(r.size(), len(r.shared)/4) }
 
 // delivery keeps a client up to date with a source. Changes merge while it waits: for the end of
 // a hold, for the acknowledgement of its last message, for the budget or for the writer. A message

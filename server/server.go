@@ -190,6 +190,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	}
 	o.Unchanged = n.unchanged
 	o.Gate = admission.New(n.state.Meter(), admission.Budget{Bytes: n.opts.stateBudget()}, metrics)
+	o.Gate.Log = n.log
 	o.MaxAppendEntries = appendEntries(o.MaxAppendEntries)
 	o.LogCacheBytes = int(cacheBytes(logCacheBytes, smallCacheParts))
 	o.Fatal = n.fatal

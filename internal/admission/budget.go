@@ -6,6 +6,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // The end of the budget is a reserve for small clients.
@@ -45,7 +46,11 @@ func (b *Budget) openToAll(bytes int64) bool {
 func (b *Budget) judge(v usage.View, d *usage.Demand, p pending) *refusal {
 	l := v.Ledger()
 	used := l.Totals.Sum() + p.bytes
-	if d.Bytes() <= 0 || b.openToAll(used+d.Bytes()) || d.Returns && b.takesBack(l, d, p) {
+	if d.Bytes() <= 0 || b.openToAll(used+d.Bytes()) {
+		return nil
+	}
+	returns := d.Returns && b.takesBack(l, d, p)
+	if returns && b.keepsClaims(l, d, p) {
 		return nil
 	}
 	spare := b.Bytes - b.percent(stepPercent*b.signsOfFlood(l, d)) - used - growthFactor*d.Bytes()
@@ -54,10 +59,13 @@ func (b *Budget) judge(v usage.View, d *usage.Demand, p pending) *refusal {
 	}
 	reason := fmt.Sprintf("state budget exceeded: the registry holds %s of %s (--state-budget of node %s)",
 		size(used), size(b.Bytes), b.Node)
+	if returns {
+		return &refusal{limitBudget, reason + ", until the claims of earlier connections have ended", registry.ErrOverloaded}
+	}
 	if used+d.Bytes() <= b.Bytes {
 		reason += ", and the rest is kept for smaller clients"
 	}
-	return &refusal{limitBudget, reason}
+	return &refusal{limitBudget, reason, registry.ErrTooManyInstances}
 }
 
 // signsOfFlood counts what tells a flood over many connections or services from its neighbours: its
@@ -81,12 +89,18 @@ func (b *Budget) signsOfFlood(l *usage.Ledger, d *usage.Demand) (signs int64) {
 // takesBack reports whether there is room for a client that comes back. It is bounded too, or a
 // client could fill the state, disconnect, fill it again and bring the first instances back.
 func (b *Budget) takesBack(l *usage.Ledger, d *usage.Demand, p pending) bool {
-	naming := l.Totals[usage.Naming]
-	if l.Totals[usage.Waiting]+p.waiting+d.Waiting > max(b.Bytes, naming) {
-		return false
-	}
 	return d.Adds.Bytes <= 0 ||
-		naming+p.naming+d.Adds.Bytes <= max(b.Bytes+b.percent(returnPercent), l.Departures.Peak())
+		l.Totals[usage.Naming]+p.naming+d.Adds.Bytes <= max(b.Bytes+b.percent(returnPercent), l.Departures.Peak())
+}
+
+// keepsClaims reports whether there is room for the old claims that wait behind a client that comes
+// back. Small instances have a little more of it.
+func (b *Budget) keepsClaims(l *usage.Ledger, d *usage.Demand, p pending) bool {
+	room := max(b.Bytes, l.Totals[usage.Naming])
+	if d.Largest <= largeInstance {
+		room += b.percent(returnPercent)
+	}
+	return d.Waiting == 0 || l.Totals[usage.Waiting]+p.waiting+d.Waiting <= room
 }
 
 func size(bytes int64) string { return humanize.IBytes(uint64(max(bytes, 0))) }

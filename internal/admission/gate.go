@@ -6,7 +6,9 @@ package admission
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/usage"
@@ -24,6 +26,9 @@ type State interface {
 // Gate admits or refuses commands, and counts those that it has admitted until they are applied.
 // It is safe for concurrent use. A nil Gate admits everything.
 type Gate struct {
+	// Log hears of refusals. Set it before the first Admit.
+	Log hclog.Logger
+
 	state    State
 	budget   atomic.Pointer[Budget]
 	refusals *prometheus.CounterVec
@@ -32,11 +37,15 @@ type Gate struct {
 
 	mu       sync.Mutex // taken before the state's lock
 	inFlight inFlight
+	logged   time.Time
 }
+
+// logEvery is the least time between two log lines about refusals.
+const logEvery = 10 * time.Second
 
 // New makes a gate with this node's own budget, and registers its metrics with reg unless that is nil.
 func New(state State, own Budget, reg prometheus.Registerer) *Gate {
-	g := &Gate{state: state, inFlight: newInFlight(), refusals: newMetrics(state, own, reg)}
+	g := &Gate{Log: hclog.NewNullLogger(), state: state, inFlight: newInFlight(), refusals: newMetrics(state, own, reg)}
 	g.SetBudget(own)
 	return g
 }
@@ -64,7 +73,8 @@ func (t Ticket) Release() {
 }
 
 // Admit decides on a command. A refusal names the limit. It is a registry.ErrTooManyInstances, which
-// members of every version answer as final and which no SDK takes for a failure of its node.
+// members of every version answer as final and which no SDK takes for a failure of its node. A client
+// that comes back and only has to wait for old claims to end gets a registry.ErrOverloaded.
 func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 	if g == nil {
 		return Ticket{}, nil
@@ -90,8 +100,9 @@ func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 func (g *Gate) check(c command.Command) (ticket Ticket, err *registry.Error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	var d usage.Demand
 	g.state.Inspect(func(v usage.View) {
-		d := v.Demand(c)
+		d = v.Demand(c)
 		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 {
 			return
 		}
@@ -103,16 +114,23 @@ func (g *Gate) check(c command.Command) (ticket Ticket, err *registry.Error) {
 		}
 		if refused != nil {
 			g.refusals.WithLabelValues(refused.limit).Inc()
-			err = registry.ErrTooManyInstances.Because(refused.reason)
+			err = refused.kind.Because(refused.reason)
 			return
 		}
 		ticket = Ticket{gate: g, checked: g.inFlight.add(c, d)}
 	})
+	if err != nil && time.Since(g.logged) >= logEvery {
+		g.logged = time.Now()
+		g.Log.Warn("writes are refused", "namespace", d.Service.Namespace, "service", d.Service.Grouped, "client", d.Client.Origin.Addr, "err", err)
+	}
 	return ticket, err
 }
 
 // refusal is the limit that a demand exceeds, by its name in metrics, and what the client is told.
-type refusal struct{ limit, reason string }
+type refusal struct {
+	limit, reason string
+	kind          *registry.Error
+}
 
 func (g *Gate) judge(v usage.View, d *usage.Demand, p pending) *refusal {
 	if limit, limited := g.state.Summary().Quotas.Of(d.Service.Namespace); limited {

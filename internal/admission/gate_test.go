@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/fsm"
@@ -285,4 +286,39 @@ func BenchmarkAdmit(b *testing.B) {
 	b.Run("below the budget", run)
 	l.must(quota(registry.Amount{Instances: 10}))
 	b.Run("with a quota", run)
+}
+
+// Two node losses in a row leave two dead claims behind each instance.
+func TestReturns_BehindTooManyOldClaimsAreRepeatedAndSmallOnesAreTaken(t *testing.T) {
+	l := newLeader(t)
+	l.must(publish("small0", service("small"), 50, 100))
+	sets := l.flood(func(i int) command.Command { return publish("large0", service(i), 1, 16_000) })
+	var refused command.Command
+	for _, session := range []string{"large1", "large2"} {
+		for i := range sets {
+			c := publish(session, service(i), 1, 16_000)
+			if err := l.write(c); err != nil && !err.Is(registry.ErrOverloaded) {
+				t.Fatalf("a refusal that no node repeats: %v", err)
+			} else if err != nil {
+				refused = c
+			}
+		}
+	}
+	if refused == nil {
+		t.Fatal("old claims are not bounded")
+	}
+	l.must(publish("small1", service("small"), 50, 100))
+	l.must(disconnect("large0"), disconnect("large1"), refused)
+}
+
+func TestRefusals_AreLoggedOnceInAWhile(t *testing.T) {
+	l, lines := newLeader(t), new(strings.Builder)
+	l.Log = hclog.New(&hclog.LoggerOptions{Output: lines})
+	l.must(quota(registry.Amount{Instances: 1}))
+	for range 3 {
+		l.refuses(publish("a", service("a"), 2, 0), "quota exceeded")
+	}
+	if strings.Count(lines.String(), "quota exceeded") != 1 {
+		t.Errorf("the log has %q", lines)
+	}
 }

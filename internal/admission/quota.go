@@ -29,7 +29,7 @@ func judgeQuota(l *usage.Ledger, limit registry.Amount, d *usage.Demand, inFligh
 		}
 		if q.limit != 0 && q.adds > 0 && q.held+q.adds > most {
 			return &refusal{q.name, fmt.Sprintf("quota exceeded: namespace %q has a quota of %d %s, holds %d, and this request adds %d",
-				namespace, q.limit, q.unit, q.held, q.adds)}
+				namespace, q.limit, q.unit, q.held, q.adds), registry.ErrTooManyInstances}
 		}
 	}
 	return nil

@@ -16,6 +16,15 @@ func about(service string, body object) object {
 
 // Register is Publish of one instance, with the request that SDKs use for that.
 func (c *Client) Register(ctx context.Context, service string, in Instance) error {
+	return c.single(ctx, message.Register, service, in)
+}
+
+// Deregister withdraws what Register has published.
+func (c *Client) Deregister(ctx context.Context, service string, in Instance) error {
+	return c.single(ctx, message.Deregister, service, in)
+}
+
+func (c *Client) single(ctx context.Context, kind, service string, in Instance) error {
 	instance := struct {
 		Instance
 		Weight      float64 `json:"weight"`
@@ -24,7 +33,7 @@ func (c *Client) Register(ctx context.Context, service string, in Instance) erro
 		Ephemeral   bool    `json:"ephemeral"`
 		ClusterName string  `json:"clusterName"`
 	}{in, 1, true, true, true, registry.DefaultCluster}
-	_, err := c.call(ctx, message.TypeInstance, about(service, object{"type": message.Register, "instance": instance}))
+	_, err := c.call(ctx, message.TypeInstance, about(service, object{"type": kind, "instance": instance}))
 	return err
 }
 

@@ -70,15 +70,19 @@ func (r *run) grpcRegistrations(ctx context.Context) (time.Duration, error) {
 	}), nil
 }
 
-// populate registers services of ten instances, and returns their owners and their number.
+// populate registers services of ten instances, and returns their owners and their number. The last
+// connection owns nothing.
 func (r *run) populate(ctx context.Context) (connections, int, error) {
 	services := max(1, min(r.opts.Instances, population)/instancesPerService)
 	r.fleet.opts.Instances = services * instancesPerService
-	owners, err := r.dial(ctx, instancesPerService, nil)
+	owners, err := r.dial(ctx, instancesPerService+1, nil)
 	if err != nil {
 		return nil, 0, err
 	}
-	r.each(ctx, r.fleet.opts.Instances, func(ctx context.Context, i, _ int) error { return r.revise(ctx, owners, i, 0) })
+	r.each(ctx, r.fleet.opts.Instances, func(ctx context.Context, i, _ int) error {
+		metadata := map[string]string{"service": strconv.Itoa(i / instancesPerService)}
+		return owners[i%instancesPerService].Register(ctx, r.fleet.service(i), simclient.Instance{IP: ipOf(i), Port: 8080, Metadata: metadata})
+	})
 	if err = r.first; err == nil {
 		err = r.awaitPopulation(ctx)
 	}
@@ -86,12 +90,6 @@ func (r *run) populate(ctx context.Context) (connections, int, error) {
 		owners.close()
 	}
 	return owners, services, err
-}
-
-// revise registers instance i with its service's number and a revision in the metadata.
-func (r *run) revise(ctx context.Context, owners connections, i, revision int) error {
-	metadata := map[string]string{"service": strconv.Itoa(i / instancesPerService), "revision": strconv.Itoa(revision)}
-	return owners[i%len(owners)].Register(ctx, r.fleet.service(i), simclient.Instance{IP: ipOf(i), Port: 8080, Metadata: metadata})
 }
 
 func (r *run) grpcQueries(ctx context.Context) (time.Duration, error) {
@@ -114,15 +112,16 @@ func (r *run) grpcQueries(ctx context.Context) (time.Duration, error) {
 	}), nil
 }
 
-// rollout follows the newest change of one service to its subscribers.
+// rollout follows the newest change of one service to its subscribers. Odd revisions add an instance
+// and even ones remove it: not every server pushes a change of metadata.
 type rollout struct {
 	revision atomic.Int64
 	seen     []int64       // by subscriber, whose goroutine alone uses its element
 	arrived  chan struct{} // one for each subscriber that has the revision
 }
 
-func (d *rollout) received(client int, revision int64) {
-	if revision == d.revision.Load() && revision > d.seen[client] {
+func (d *rollout) received(client, hosts int) {
+	if revision := d.revision.Load(); hosts == instancesPerService+int(revision%2) && revision > d.seen[client] {
 		d.seen[client] = revision
 		d.arrived <- struct{}{}
 	}
@@ -142,9 +141,9 @@ func (r *run) grpcDeliveries(ctx context.Context) (time.Duration, error) {
 	}
 	clients, err := r.dial(ctx, r.opts.Conns, func(client int, hosts []simclient.Instance) {
 		for _, h := range hosts {
-			s, err := strconv.Atoi(h.Metadata["service"])
-			if revision, _ := strconv.ParseInt(h.Metadata["revision"], 10, 64); err == nil && 0 <= s && s < services {
-				rollouts[s].received(client, revision)
+			if s, err := strconv.Atoi(h.Metadata["service"]); err == nil && 0 <= s && s < services {
+				rollouts[s].received(client, len(hosts))
+				return
 			}
 		}
 	})
@@ -162,15 +161,19 @@ func (r *run) grpcDeliveries(ctx context.Context) (time.Duration, error) {
 	return r.clock(func() {
 		var changing sync.WaitGroup
 		for s := range rollouts {
-			changing.Go(func() { r.keepChanging(ctx, owners, s, &rollouts[s]) })
+			changing.Go(func() { r.keepChanging(ctx, owners[instancesPerService], s, &rollouts[s]) })
 		}
 		changing.Wait()
 	}), nil
 }
 
-func (r *run) keepChanging(ctx context.Context, owners connections, service int, d *rollout) {
+func (r *run) keepChanging(ctx context.Context, owner *simclient.Client, service int, d *rollout) {
 	for end := time.Now().Add(r.opts.Duration); time.Now().Before(end); {
-		if err := r.revise(ctx, owners, service*instancesPerService+service%instancesPerService, int(d.revision.Add(1))); err != nil {
+		change := owner.Deregister
+		if d.revision.Add(1)%2 == 1 {
+			change = owner.Register
+		}
+		if err := change(ctx, r.fleet.service(service*instancesPerService), simclient.Instance{IP: ipOf(population), Port: 8080}); err != nil {
 			r.note(err)
 			return
 		}

@@ -24,7 +24,7 @@ var fleetSize = flag.Int("clients", 20_000, "the larger fleet in BenchmarkClient
 const (
 	perWorker = 5000
 	// connecting is how many clients of a fleet connect at a time.
-	connecting = 256
+	connecting = 64
 	// linear is how much more a client of the larger fleet may cost, which leaves room for noise.
 	linear  = 1.5
 	cpuTime = "process_cpu_seconds_total"
@@ -47,7 +47,7 @@ func BenchmarkClients(b *testing.B) {
 		b.Fatalf("-clients %d: must be a multiple of 2000", *fleetSize)
 	}
 	path := binary(b)
-	fmt.Println("for each client      live KiB  replicated  resident KiB  idle µs/s  reconnect CPU µs   all reconnected")
+	fmt.Println("for each client      live KiB  resident KiB  idle µs/s  replicated  reconnect CPU µs   all reconnected")
 	small := measureFleet(b, path, *fleetSize/10, false)
 	measureFleet(b, path, *fleetSize/10, true)
 	large := measureFleet(b, path, *fleetSize, false)
@@ -100,6 +100,8 @@ func measureFleet(b *testing.B, binary string, size int, secure bool) (cost clie
 	cost.liveKiB, cost.residentKiB = (live-emptyLive)*each/1024, (resident-emptyResident)*each/1024
 	cost.idleMicros = (f.cpuRate(func() { f.step(stepIdle) }) - emptyCPU) * each * 1e6
 
+	fmt.Printf("%6d %-12s %9.1f %13.1f %10.1f", size, kind, cost.liveKiB, cost.residentKiB, cost.idleMicros)
+
 	f.kill()
 	f.start()
 	replicated, _ := f.memory()
@@ -108,8 +110,7 @@ func measureFleet(b *testing.B, binary string, size int, secure bool) (cost clie
 	rate := f.cpuRate(func() { f.step(stepReconnect) })
 	took := time.Since(began).Seconds()
 	cost.reconnectMicros, cost.reconnectCPUMicros = took*each*1e6, rate*took*each*1e6
-	fmt.Printf("%6d %-12s %9.1f %11.1f %13.1f %10.1f %17.0f %15.1f s\n",
-		size, kind, cost.liveKiB, cost.replicatedKiB, cost.residentKiB, cost.idleMicros, cost.reconnectCPUMicros, took)
+	fmt.Printf(" %11.1f %17.0f %15.1f s\n", cost.replicatedKiB, cost.reconnectCPUMicros, took)
 	return cost
 }
 

@@ -98,31 +98,46 @@ func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 
 // check decides on a command by what it would add to the state.
 func (g *Gate) check(c command.Command) (ticket Ticket, err *registry.Error) {
+	var d usage.Demand
+	ticket, err = g.decide(c, &d)
+	if err != nil && g.logDue() {
+		g.Log.Warn("writes are refused", "namespace", d.Service.Namespace, "service", d.Service.Grouped, "client", d.Client.Addr, "err", err)
+	}
+	return ticket, err
+}
+
+func (g *Gate) logDue() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	var d usage.Demand
+	due := time.Since(g.logged) >= logEvery
+	if due {
+		g.logged = time.Now()
+	}
+	return due
+}
+
+// decide is check without the log. It leaves the command's demand in d.
+func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *registry.Error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	g.state.Inspect(func(v usage.View) {
-		d = v.Demand(c)
+		*d = v.Demand(c)
 		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 {
 			return
 		}
-		refused := g.judge(v, &d, g.inFlight.beside(&d))
-		if refused != nil && g.judge(v, &d, pending{}) == nil {
+		refused := g.judge(v, d, g.inFlight.beside(d))
+		if refused != nil && g.judge(v, d, pending{}) == nil {
 			// Some of what is in flight may be in the state already.
 			g.inFlight.refresh(v)
-			refused = g.judge(v, &d, g.inFlight.beside(&d))
+			refused = g.judge(v, d, g.inFlight.beside(d))
 		}
 		if refused != nil {
 			g.refusals.WithLabelValues(refused.limit).Inc()
 			err = refused.kind.Because(refused.reason)
 			return
 		}
-		ticket = Ticket{gate: g, checked: g.inFlight.add(c, d)}
+		ticket = Ticket{gate: g, checked: g.inFlight.add(c, *d)}
 	})
-	if err != nil && time.Since(g.logged) >= logEvery {
-		g.logged = time.Now()
-		g.Log.Warn("writes are refused", "namespace", d.Service.Namespace, "service", d.Service.Grouped, "client", d.Client.Origin.Addr, "err", err)
-	}
 	return ticket, err
 }
 

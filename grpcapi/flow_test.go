@@ -116,18 +116,24 @@ func TestFlow_TheMergeWindowGrowsWithBytesTimesSubscribers(t *testing.T) {
 		{1 << 10, 8, 40}, {100 << 10, 1, 40}, {100 << 10, 8, 12}, {300 << 10, 8, 5},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			w := startPushing(t, nil)
-			c := w.subscribers(tc.subscribers, benchSetup, "orders")[0]
+			// The default budget depends on the cores, and would delay some subscribers of the largest list.
+			w := startPushing(t, func(o *grpcapi.Options) { o.Conn.PushBudget = 1 << 30 })
+			all := w.subscribers(tc.subscribers, benchSetup, "orders")
 			for i := range 40 {
 				w.changed(key("orders"), padded("10.0.0.1", tc.bytes+i))
-				if synctest.Wait(); len(c.Pushes) == 0 {
-					t.Fatalf("%+v: the first change was not pushed at once", tc)
+				synctest.Wait()
+				for _, c := range all {
+					if len(c.Pushes) == 0 {
+						t.Fatalf("%+v: the first change was not pushed at once", tc)
+					}
 				}
 				time.Sleep(50 * time.Millisecond)
 			}
 			time.Sleep(time.Second)
-			if n := len(c.Pushes); n < tc.lists-1 || n > tc.lists {
-				t.Errorf("%+v: %d lists for 40 changes in 2 s", tc, n)
+			for _, c := range all {
+				if n := len(c.Pushes); n < tc.lists-1 || n > tc.lists {
+					t.Errorf("%+v: %d lists for 40 changes in 2 s", tc, n)
+				}
 			}
 		})
 	}

@@ -214,6 +214,13 @@ func (r *Reader) Session(id string) (s *registry.Session, found bool) {
 	return s, s != nil
 }
 
+// Returning is the part of a set that a client had before it reconnected, in the form that was accepted.
+func (r *Reader) Returning(client *registry.SessionInfo, k registry.ServiceKey, specs []registry.Spec) []registry.Spec {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.state.Returning(client, k, specs)
+}
+
 // Challenges are the claims that wait for the leader's verdict, in their order.
 func (r *Reader) Challenges() []registry.Challenge {
 	r.mu.RLock()

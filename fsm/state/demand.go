@@ -140,6 +140,22 @@ func (s *State) addInstance(d *usage.Demand, spec *registry.Spec, old *registry.
 	}
 }
 
+// Returning is the part of a set that a client had before it reconnected: what is still listed under
+// a session of its address, as it is listed, and what has just departed and has not grown.
+func (s *State) Returning(client *registry.SessionInfo, k registry.ServiceKey, specs []registry.Spec) (had []registry.Spec) {
+	for i := range specs {
+		key := specs[i].In(k)
+		if in := s.Reg.Instance(key).Registered(); in == nil {
+			if usage.Instance(&specs[i]) <= s.ledger.Departures.Size(key) {
+				had = append(had, specs[i])
+			}
+		} else if owner := s.Sessions.Peek(in.Session); owner != nil && owner.ClientIP == client.ClientIP {
+			had = append(had, in.Spec)
+		}
+	}
+	return had
+}
+
 // takesEdits reports whether a change of a key's metadata may go into its edit.
 func (s *State) takesEdits(k registry.InstanceKey) bool {
 	in := s.Reg.Instance(k)

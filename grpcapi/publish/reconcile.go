@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -47,7 +48,11 @@ func (s *session) attempt(call context.Context, timeout time.Duration) (failed b
 		return false
 	}
 	resets := s.m.resets.Load()
-	failed = s.settle(w, change, version, s.propose(call, w, change, version, timeout))
+	err := s.propose(call, w, change, version, timeout)
+	if errors.Is(err, registry.ErrTooManyInstances) {
+		err = cmp.Or(s.keepAccepted(call, w, change, timeout), err)
+	}
+	failed = s.settle(w, change, version, err)
 	if s.m.resets.Load() != resets {
 		s.m.tell(event{kind: eventOvertaken, id: s.info.ID})
 	}

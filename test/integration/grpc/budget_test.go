@@ -2,6 +2,7 @@ package grpc
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -80,4 +81,58 @@ func TestStateBudget_OfTheSmallestMemberStopsAFloodAndNobodyElse(t *testing.T) {
 	if err != nil || a.Status != http.StatusConflict || !strings.Contains(a.Body, "quotas need feature level 7") {
 		t.Errorf("a quota below its level: %+v, %v", a, err)
 	}
+}
+
+// SDKs remember their last request, even a refused one, and send only that after a reconnect.
+func TestQuota_ARefusedRequestAfterAReconnectKeepsWhatWasAccepted(t *testing.T) {
+	t.Parallel()
+	c := cluster.StartCalm(t, 1, nil)
+	levelled(c)
+	m := c.Leader()
+	connect := func() *simclient.Client {
+		client, err := simclient.Dial(t.Context(), simclient.Options{Addr: m.Node.GRPC().Addr().String(), Timeout: wait.Patience})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(client.Close)
+		return client
+	}
+	accepted := []simclient.Instance{{IP: "127.0.0.1", Port: 1}, {IP: "127.0.0.2", Port: 1}}
+	refused := []simclient.Instance{
+		accepted[0], {IP: "127.0.0.2", Port: 1, Metadata: map[string]string{"k": "grown"}}, {IP: "127.0.0.3", Port: 1},
+	}
+	replay := func(client *simclient.Client) {
+		t.Helper()
+		if err := client.Publish(t.Context(), "orders", refused...); err == nil || !strings.Contains(err.Error(), "quota exceeded") {
+			t.Fatalf("three instances under a quota of two: %v", err)
+		}
+	}
+	first := connect()
+	if err := errors.Join(first.Publish(t.Context(), "orders", accepted...), first.Publish(t.Context(), "marker", accepted[0])); err != nil {
+		t.Fatal(err)
+	}
+	if a, err := m.Call(http.MethodPut, "/api/v1/quota?namespace=public", `{"instances":2}`, "Content-Type: application/json"); err != nil || a.Status != http.StatusOK {
+		t.Fatalf("set the quota: %+v, %v", a, err)
+	}
+	replay(first)
+
+	// The old connection outlasts the reconnect, as after the loss of a node.
+	second := connect()
+	replay(second)
+	replay(second)
+	first.Close()
+	everywhere(c, "marker")
+	everywhere(c, "orders", "127.0.0.1", "127.0.0.2")
+	if a, err := m.Call(http.MethodGet, "/nacos/v1/ns/instance/list?serviceName=orders", ""); err != nil || strings.Contains(a.Body, "grown") {
+		t.Errorf("the refused metadata is listed: %+v, %v", a, err)
+	}
+
+	// The old connection ends first. Of the instance that has grown, the accepted form is gone with it.
+	second.Close()
+	everywhere(c, "orders")
+	third := connect()
+	replay(third)
+	everywhere(c, "orders", "127.0.0.1")
+	third.Close()
+	everywhere(c, "orders")
 }

@@ -3,7 +3,6 @@ package perf
 import (
 	"flag"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -99,36 +98,21 @@ func (s *scenario) grow(size int) {
 	have := int(s.size.Swap(int64(size)))
 	measure("register", register, between(have, size))
 	measure("beat", beat, during(sample, size))
-	// The first list of a service renders it; later ones come from the cache.
-	services := size / perService
-	for _, n := range s.Nodes() {
-		load(s.b, []*nodes.Node{n}, conns, list, func(i int) (int, bool) { return i * perService, i < services })
-	}
+	cacheLists(s.b, s.Nodes(), size)
 	measure("list", list, during(sample, size))
 }
 
 // compareWithSmall prints the rates of beats and lists relative to a second cluster of 1,000
 // instances. The two take short turns, because a machine's speed drifts over the minutes of growth.
 func (s *scenario) compareWithSmall() {
-	const smallSize, turns, turn = 1000, 21, 300 * time.Millisecond
-	small := nodes.Start(s.b, s.binary, *members).Nodes()
-	load(s.b, small, conns, register, between(0, smallSize))
+	large := &contender{b: s.b, nodes: s.Nodes(), size: *instances}
+	small := &contender{b: s.b, nodes: nodes.Start(s.b, s.binary, *members).Nodes()}
+	small.grow(1000)
 	for _, r := range []request{beat, list} {
-		var sent atomic.Int64 // goes on from turn to turn, so that no turn finds its services in the CPU's cache
-		count := func(to []*nodes.Node, size int) float64 {
-			before, next := sent.Load(), during(turn, size)
-			load(s.b, to, conns, r, func(int) (int, bool) { return next(int(sent.Add(1))) })
-			return float64(sent.Load() - before)
-		}
-		ratios := make([]float64, turns)
-		for i := range ratios {
-			ratios[i] = count(s.Nodes(), *instances) / count(small, smallSize)
-		}
-		slices.Sort(ratios)
-		fmt.Printf("%s: %.2f of the rate at %d instances, quartiles %.2f and %.2f\n",
-			r.route, ratios[turns/2], smallSize, ratios[turns/4], ratios[3*turns/4])
+		ratios := inTurns(21, large, small, func(c *contender) float64 { return c.rate(r) })
+		fmt.Printf("%s: %s of the rate at %d instances\n", r.route, ratios, small.size)
 	}
-	for _, n := range small {
+	for _, n := range small.nodes {
 		n.Kill()
 	}
 }

@@ -112,8 +112,9 @@ func (s scope) covers(r Resource, action Action) bool {
 	return s.service == r.Service && (s.group == "" || s.group == r.Group)
 }
 
+// tokenAllows grants services only: configurations hold secrets, and a token does not name a kind.
 func tokenAllows(t *account.APIToken, r Resource, action Action) bool {
-	return strings.IndexByte(t.Action, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
+	return r.Kind == KindNaming && strings.IndexByte(t.Action, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
 		return id == account.AllNamespaces || plainNamespace(id) == plainNamespace(r.Namespace)
 	})
 }

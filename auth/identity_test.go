@@ -34,11 +34,11 @@ func TestAuthority_AuthenticateAndAuthorize(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := Resource{"prod", "DEFAULT_GROUP", "a"}
+	a := Resource{"prod", "DEFAULT_GROUP", "a", KindNaming}
 	for name, tc := range map[string]struct{ got, want error }{
 		"the service":          {w.Authorize(alice, Read, a), nil},
 		"writing it":           {w.Authorize(alice, Write, a), ErrDenied},
-		"another":              {w.Authorize(alice, Read, Resource{"prod", "DEFAULT_GROUP", "b"}), ErrDenied},
+		"another":              {w.Authorize(alice, Read, Resource{"prod", "DEFAULT_GROUP", "b", KindNaming}), ErrDenied},
 		"the whole namespace":  {w.Authorize(alice, Read, Namespace("prod")), ErrDenied},
 		"an administrator":     {w.Authorize(root, Write, Namespace(Any)), nil},
 		"administering":        {w.Administer(root), nil},

@@ -12,19 +12,45 @@ import (
 // Any, as a part of a Resource, is all there are: a permission covers it only with a `*`.
 const Any = "*"
 
-// Resource is what a request touches: a service, a whole namespace with Any as group and
-// service, or all namespaces.
+// Kind is the type of a Resource. A permission for one kind says nothing about the other.
+type Kind uint8
+
+// The kinds of resources.
+const (
+	KindNaming Kind = iota // services and their instances
+	KindConfig             // configurations
+)
+
+// prefix stands before the name of a resource in a permission.
+func (k Kind) prefix() string {
+	if k == KindNaming {
+		return "naming/"
+	}
+	return "config/"
+}
+
+// Resource is what a request touches: a service or a configuration, a whole namespace with Any as
+// group and service, or all namespaces.
 type Resource struct {
 	Namespace string
 	Group     string
-	Service   string
+	// Service is the name of a service, or the dataId of a configuration.
+	Service string
+	Kind    Kind
 }
 
 // Service is the resource of one service.
-func Service(k registry.ServiceKey) Resource { return Resource{k.Namespace, k.Group(), k.FullName()} }
+func Service(k registry.ServiceKey) Resource {
+	return Resource{k.Namespace, k.Group(), k.FullName(), KindNaming}
+}
 
-// Namespace is the resource of a whole namespace.
-func Namespace(id string) Resource { return Resource{id, Any, Any} }
+// Namespace is the resource of all services of a namespace.
+func Namespace(id string) Resource { return Resource{id, Any, Any, KindNaming} }
+
+// Config is the resource of a configuration. Each part may be Any.
+func Config(namespace, group, dataID string) Resource {
+	return Resource{namespace, group, dataID, KindConfig}
+}
 
 // Action is reading or writing.
 type Action byte
@@ -62,33 +88,39 @@ func allowedBy(a *account.Accounts, user string, r Resource, action Action) (by 
 	return by, false
 }
 
-// kindPrefix stands before the service in a permission: Nacos has others for
-// configurations.
-const kindPrefix = "naming/"
-
-// Covers tells whether the resource of a permission, `namespace:group:naming/service`, takes
-// a resource in. As in Nacos `*` stands for any text, so that `prod:*` is all of prod and
+// Covers tells whether the resource of a permission, `namespace:group:naming/service` or
+// `namespace:group:config/dataId`, takes a resource in.
+// As in Nacos `*` stands for any text, so that `prod:*` is all of prod, of both kinds, and
 // `*:naming/a` the service a of every group; every other character is itself, where Nacos
 // takes the whole for a regular expression. The default namespace is spelled `public` or
 // left empty. What has colons of its own in a request is matched part by part: one that
 // names a strange namespace or service must not reach into another's permission.
+//
+// A pattern that contains `naming/` covers no configuration, whatever that is called.
 func Covers(pattern string, r Resource) bool {
+	config, kind := r.Kind != KindNaming, r.Kind.prefix()
+	if config && strings.Contains(pattern, KindNaming.prefix()) {
+		return false
+	}
 	namespace, rest, found := strings.Cut(pattern, ":")
 	if !found {
-		return glob(pattern, plainNamespace(r.Namespace)+":"+r.Group+":"+kindPrefix+r.Service)
+		return glob(pattern, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
 	}
 	namespace = plainNamespace(namespace)
-	at := strings.Index(rest, ":"+kindPrefix)
+	at := strings.Index(rest, ":"+kind)
 	if at < 0 {
 		at = strings.LastIndexByte(rest, ':')
 	}
 	switch {
+	case config && strings.HasSuffix(namespace, "*") && strings.HasPrefix(rest, kind) && strings.Contains(r.Service, ":"):
+		// The star of `*:config/a` also stands for the group. Dubbo's dataIds have colons.
+		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest, kind+r.Service)
 	case at >= 0:
-		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest[:at], r.Group) && glob(rest[at+1:], kindPrefix+r.Service)
+		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest[:at], r.Group) && glob(rest[at+1:], kind+r.Service)
 	case strings.Contains(r.Namespace+r.Group+r.Service, ":"):
-		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest, r.Group+":"+kindPrefix+r.Service)
+		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest, r.Group+":"+kind+r.Service)
 	}
-	return glob(namespace+":"+rest, plainNamespace(r.Namespace)+":"+r.Group+":"+kindPrefix+r.Service)
+	return glob(namespace+":"+rest, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
 }
 
 func plainNamespace(id string) string {

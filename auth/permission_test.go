@@ -52,7 +52,7 @@ func TestCovers(t *testing.T) {
 // colons in the names of a request nothing else may come out here.
 func TestCovers_AsTheExpressionsOfNacos(t *testing.T) {
 	t.Parallel()
-	parts := []string{"", "*", "dev", "d*", "*v", "G", "naming/*", "naming/a", "naming/a*", "*a", "a"}
+	parts := []string{"", "*", "dev", "d*", "*v", "G", "naming/*", "naming/a", "naming/a*", "*a", "a", "config/*", "config/a", "*/a"}
 	var patterns []string
 	for _, a := range parts {
 		patterns = append(patterns, a)
@@ -63,12 +63,14 @@ func TestCovers_AsTheExpressionsOfNacos(t *testing.T) {
 			}
 		}
 	}
-	for _, r := range []Resource{{"dev", "G", "a"}, {"", "G", "ab"}, {"prod", "H", "a"}, {"dev", Any, Any}, {Any, Any, Any}} {
-		text := r.Namespace + ":" + r.Group + ":naming/" + r.Service
-		for _, p := range patterns {
-			expression := regexp.MustCompile("^(?:" + strings.ReplaceAll(p, "*", ".*") + ")$")
-			if got, want := Covers(p, r), expression.MatchString(text); got != want {
-				t.Errorf("%q covers %q: %t, Nacos says %t", p, text, got, want)
+	for _, p := range patterns {
+		expression := regexp.MustCompile("^(?:" + strings.ReplaceAll(p, "*", ".*") + ")$")
+		for _, n := range [][3]string{{"dev", "G", "a"}, {"", "G", "ab"}, {"prod", "H", "a"}, {"dev", Any, Any}, {Any, Any, Any}} {
+			for kind, prefix := range map[Kind]string{KindNaming: ":naming/", KindConfig: ":config/"} {
+				text := n[0] + ":" + n[1] + prefix + n[2]
+				if got, want := Covers(p, Resource{n[0], n[1], n[2], kind}), expression.MatchString(text); got != want {
+					t.Errorf("%q covers %q: %t, Nacos says %t", p, text, got, want)
+				}
 			}
 		}
 	}

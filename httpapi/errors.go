@@ -20,9 +20,6 @@ import (
 // 500, with the text of its framework, and an unknown one 404.
 func (s *Server) noRoute(r *request.Context) error {
 	path := r.Gin.Request.URL.Path
-	if r.Native {
-		return s.noNativeRoute(r)
-	}
 	if isConfigPath(path) {
 		return noConfig(r, path)
 	}

@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"net/http"
 	"runtime/debug"
-	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -23,13 +21,10 @@ func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 	if s.opts.Audit != nil {
 		rt.Handler = audited(rt)
 	}
-	v2 := strings.HasPrefix(rt.Path, request.V2Prefix)
-	v3 := strings.HasPrefix(rt.Path, request.V3Prefix)
 	return func(c *gin.Context) {
 		r := s.pool.Get().(*request.Context)
-		r.Begin(c, v2)
-		r.Native = strings.HasPrefix(c.Request.URL.Path, apiv1.Prefix+"/")
-		r.V3 = v3
+		r.Begin(c, rt.Dialect == request.DialectV2)
+		r.V3, r.Native = rt.Dialect == request.DialectV3, rt.Dialect == request.DialectNative
 		defer s.finish(r, m)
 		if err := s.run(r, rt); err != nil && !failAuth(r, err) {
 			s.fail(r, err)

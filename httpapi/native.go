@@ -21,7 +21,7 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 func (s *Server) nativeRoutes() []request.Route {
 	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.opts.Writer,
 		Audit: s.opts.Audit}
-	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status))
+	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))
 }
 
 // status is GET /api/v1/status: this node as it sees itself and the others. It is

@@ -17,6 +17,7 @@ import (
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	v3 "github.com/rollcall-io/rollcall/httpapi/v3"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // allRoutes are all routes there are.
@@ -63,12 +64,14 @@ func (s *Server) v2Routes() []request.Route {
 	clients := &v2.Clients{Directory: directory}
 	consoles := &v2.Console{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
 	operators := &v2.Operator{Reader: o.Reader, Writer: o.Writer, Clients: directory, CPU: s.cpu.Used}
-	return slices.Concat(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes(),
-		(&v3.Instances{V2: instances, CatchUp: s.reads.catchUp}).Routes(),
-		(&v3.Services{V2: services, ReadTimeout: o.ReadTimeout}).Routes(),
-		(&v3.Clients{V2: clients}).Routes(),
-		(&v3.Namespaces{V2: consoles}).Routes(),
-		(&v3.Node{Console: consoles, Operator: operators, Auth: o.Enforce}).Routes())
+	return slices.Concat(
+		request.DialectV2.Routes(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes()),
+		request.DialectV3.Routes(
+			(&v3.Instances{V2: instances, CatchUp: s.reads.catchUp}).Routes(),
+			(&v3.Services{V2: services, ReadTimeout: o.ReadTimeout}).Routes(),
+			(&v3.Clients{V2: clients}).Routes(),
+			(&v3.Namespaces{V2: consoles}).Routes(),
+			(&v3.Node{Console: consoles, Operator: operators, Auth: o.Enforce}).Routes()))
 }
 
 // loaderRoutes count and move gRPC connections.
@@ -114,8 +117,21 @@ func (s *Server) newEngine() *gin.Engine {
 			handle(e, rt, h)
 		}
 	}
-	e.NoRoute(s.adapt(request.Route{Path: "other", Access: request.Probe, Handler: s.noRoute}))
+	e.NoRoute(s.unrouted())
 	return e
+}
+
+// unrouted handles requests that match no route. Only their path can tell their dialect.
+func (s *Server) unrouted() gin.HandlerFunc {
+	nacos := s.adapt(request.Route{Path: "other", Access: request.Probe, Handler: s.noRoute})
+	native := s.adapt(request.Route{Path: "other", Access: request.Probe, Handler: s.noNativeRoute, Dialect: request.DialectNative})
+	return func(c *gin.Context) {
+		if strings.HasPrefix(c.Request.URL.Path, apiv1.Prefix+"/") {
+			native(c)
+		} else {
+			nacos(c)
+		}
+	}
 }
 
 // handle adds a route with and without a slash at its end, since some clients send one and
@@ -126,7 +142,7 @@ func handle(e *gin.Engine, rt request.Route, h gin.HandlerFunc) {
 		return
 	}
 	e.Handle(rt.Method, rt.Path, h)
-	if !strings.HasPrefix(rt.Path, request.V3Prefix) {
+	if rt.Dialect != request.DialectV3 {
 		e.Handle(rt.Method, rt.Path+"/", h)
 	}
 }

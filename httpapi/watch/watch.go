@@ -64,7 +64,7 @@ type State interface {
 func (h *Watches) Routes() []request.Route {
 	h.renders = make(chan struct{}, rendersAtOnce)
 	return []request.Route{
-		request.Get("/api/v1/watch", request.NativeReads, h.watch),
+		request.Get("/api/v1/watch", request.NativeReads, h.watch).In(request.DialectNative),
 	}
 }
 

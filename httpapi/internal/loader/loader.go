@@ -48,17 +48,19 @@ type Loader struct {
 // Routes are the routes of both versions. Nacos 2 changes by GET and wraps nothing in an envelope.
 func (h *Loader) Routes() []request.Route {
 	const v2, v3 = request.V2CorePrefix + "/loader/", request.V3Prefix + "admin/core/loader/"
-	routes := []request.Route{
+	v2Routes := []request.Route{
 		request.Get(v2+"current", request.AdminReads, func(r *request.Context) error { return request.Answer(r, h.current(r)) }),
-		request.Get(v3+"current", request.AdminReads, func(r *request.Context) error { return envelope.Data(r, h.current(r)) }),
 		request.Get(v2+"cluster", request.AdminReads, func(r *request.Context) error { return request.Answer(r, h.cluster(r).v2()) }),
+	}
+	v3Routes := []request.Route{
+		request.Get(v3+"current", request.AdminReads, func(r *request.Context) error { return envelope.Data(r, h.current(r)) }),
 		request.Get(v3+"cluster", request.AdminReads, func(r *request.Context) error { return envelope.Data(r, h.cluster(r)) }),
 	}
 	for _, change := range []struct {
 		name, text string
 		do         func(*request.Context) error
 	}{{"reloadCurrent", "success", h.reduce}, {"reloadClient", "success", h.move}, {"smartReloadCluster", "Ok", h.spread}} {
-		routes = append(routes,
+		v2Routes = append(v2Routes,
 			request.Get(v2+change.name, request.AdminWrite, func(r *request.Context) error {
 				if isCrossOrigin(*r.Gin.Request) {
 					return &request.Error{Status: http.StatusForbidden, Text: "changes from a page of another origin are refused"}
@@ -67,7 +69,8 @@ func (h *Loader) Routes() []request.Route {
 					return err
 				}
 				return r.Text(http.StatusOK, change.text)
-			}),
+			}))
+		v3Routes = append(v3Routes,
 			request.Post(v3+change.name, request.AdminWrite, func(r *request.Context) error {
 				if err := change.do(r); err != nil {
 					return err
@@ -75,7 +78,7 @@ func (h *Loader) Routes() []request.Route {
 				return envelope.Data(r, nil)
 			}))
 	}
-	return routes
+	return append(request.DialectV2.Routes(v2Routes), request.DialectV3.Routes(v3Routes)...)
 }
 
 // isCrossOrigin checks a GET that changes something as the middleware checks a POST.

@@ -140,7 +140,7 @@ func Routes(env *Env, endpoints []Endpoint) []request.Route {
 	for _, e := range withDocument(endpoints) {
 		if e.handle != nil {
 			routes = append(routes, request.Route{
-				Method: e.Method, Path: apiv1.Prefix + e.Path, Access: e.Access, Handler: e.serve(env)})
+				Method: e.Method, Path: apiv1.Prefix + e.Path, Access: e.Access, Handler: e.serve(env), Dialect: request.DialectNative})
 		}
 	}
 	return routes

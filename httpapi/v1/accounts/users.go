@@ -55,7 +55,7 @@ type Reader interface {
 // Nacos 3 has the same login under a path of its own.
 func (h *Accounts) Routes() []request.Route {
 	return slices.Concat(h.userRoutesUnder(request.AuthPrefix), h.userRoutesUnder(request.AuthPrefix+"/users"),
-		h.roleRoutes(), []request.Route{request.Post(request.V3Prefix+"auth/user/login", request.Login, h.loginV3)})
+		h.roleRoutes(), []request.Route{request.Post(request.V3Prefix+"auth/user/login", request.Login, h.loginV3).In(request.DialectV3)})
 }
 
 func (h *Accounts) userRoutesUnder(prefix string) []request.Route {

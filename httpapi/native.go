@@ -60,12 +60,11 @@ func (s *Server) failNative(r *request.Context, err error) {
 
 // audited tells the audit log who sends the requests of a route. Beats and plain reads skip that.
 func audited(rt request.Route) func(*request.Context) error {
-	changes := rt.Access.Writes && !strings.HasSuffix(strings.ToLower(rt.Path), "beat")
-	if !changes && rt.Access.Right != request.RightAdmin {
+	if rt.Audit == request.AuditNothing || !rt.Access.Writes && rt.Access.Right != request.RightAdmin {
 		return rt.Handler
 	}
 	return func(r *request.Context) error {
-		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: rt.Path, Reason: r.Optional("reason", "")}
+		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: rt.Path, Reason: r.Optional("reason", ""), Policy: rt.Audit}
 		r.Base = audit.WithRequest(r.Base, who)
 		return rt.Handler(r)
 	}

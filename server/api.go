@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native"
@@ -20,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
 
@@ -38,12 +40,8 @@ func newAPI(n *Node, metrics *prometheus.Registry) (api *httpapi.Server, err err
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
 	}
-	if n.audit, err = openAudit(n); err != nil {
-		return nil, err
-	}
-	if n.audit != nil {
-		recorder := &audit.Recorder{Log: n.audit, Next: n.raft, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas}
-		apiOpts.Writer, apiOpts.Audit = recorder, recorder.Record
+	if n.recorder != nil {
+		apiOpts.Writer, apiOpts.Audit = n.recorder, n.recorder.Record
 	}
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	apiOpts.Native = nativeEndpoints(n)
@@ -85,14 +83,37 @@ func auditEndpoints(n *Node) []rest.Endpoint {
 	})
 }
 
-// openAudit returns nil when the audit log is off.
-func openAudit(n *Node) (*audit.Log, error) {
+// openAudit opens the audit log, unless it is off, and wraps Raft in the recorder through which
+// both HTTP and gRPC write.
+func openAudit(n *Node) (err error) {
 	o := n.opts.Audit
 	if o.Path == "off" {
-		return nil, nil
+		return nil
 	}
 	o.Path = cmp.Or(o.Path, filepath.Join(n.opts.DataDir, "audit", "audit.log"))
-	return audit.Open(o, n.raft.ID(), n.opts.wallClock, n.log.Named("audit"))
+	if n.audit, err = audit.Open(o, n.raft.ID(), n.opts.wallClock, n.log.Named("audit")); err != nil {
+		return err
+	}
+	n.recorder = &audit.Recorder{Log: n.audit, Next: n.raft, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas}
+	return nil
+}
+
+// grpcWriter is what the gRPC port commits its commands with.
+func grpcWriter(n *Node) publish.Writer {
+	if n.recorder == nil {
+		return n.raft
+	}
+	return recordedWriter{n.raft, n.recorder}
+}
+
+// recordedWriter is a publish.Writer whose commands pass the recorder.
+type recordedWriter struct {
+	publish.Writer
+	recorder *audit.Recorder
+}
+
+func (w recordedWriter) Propose(ctx context.Context, c command.Command) (command.Result, error) {
+	return w.recorder.ProposeGRPC(ctx, c)
 }
 
 // topicOf may be called before n.raft is set.

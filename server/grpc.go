@@ -52,11 +52,10 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	so.State, so.Current = n.state, n.current
 	n.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
-	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.raft, n.streams, n.raft.Ready
+	o.State, o.Writer, o.Pushes, o.Ready = n.state, grpcWriter(n), n.streams, n.raft.Ready
 	o.Condition = n.raft.Condition
 	if n.opts.Auth {
-		refused := func(name, address string, err error) { n.audit.Refused(name, address, err) } // n.audit is set later
-		o.Access = auth.Calls{Authority: n.authority, Refused: refused}
+		o.Access = auth.Calls{Authority: n.authority, Refused: n.audit.Refused}
 	}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()

@@ -67,7 +67,8 @@ type Node struct {
 	balancer  *rebalance.Balancer
 	api       *httpapi.Server
 	authority *auth.Authority
-	audit     *audit.Log // nil when off
+	audit     *audit.Log // nil, as the next, when off
+	recorder  *audit.Recorder
 	backups   *backup.Service
 	schedule  *schedule.Scheduler
 
@@ -147,6 +148,9 @@ func (n *Node) assemble() (err error) {
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
 	n.authority = auth.New(n.authOptions())
 	if err = newBackups(n, metrics); err != nil {
+		return err
+	}
+	if err = openAudit(n); err != nil {
 		return err
 	}
 	if err = newGRPC(n, metrics); err != nil {

@@ -34,7 +34,7 @@ func accessPath(path string) string {
 // Refused records credentials that the gRPC port did not accept. A nil Log records nothing.
 func (l *Log) Refused(name, address string, err error) {
 	if l != nil {
-		l.write(apiv1.AuditRecord{Origin: apiv1.Origin{Address: address}, Request: "gRPC", Action: ActionRefused,
+		l.write(apiv1.AuditRecord{Origin: apiv1.Origin{Address: address}, Request: grpcRequest, Action: ActionRefused,
 			Target: name, Outcome: "refused", Error: err.Error()})
 	}
 }

@@ -3,7 +3,6 @@ package audit
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -11,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -22,7 +22,12 @@ type Request struct {
 	// Path is that of the route. A query is never recorded: it may hold a password.
 	Method, Path string
 	Reason       string
+	// Policy is that of the route.
+	Policy request.Audit
 }
+
+// grpcRequest stands for method and path in the records of the gRPC port.
+const grpcRequest = "gRPC"
 
 type requestKey struct{}
 
@@ -51,13 +56,32 @@ type Recorder struct {
 	Quotas func() registry.Quotas
 }
 
-// Propose commits c and records it, with its target's value on this node just before and after.
+// Propose commits a command of an HTTP request, and records it if the policy of the context's
+// Request says so. Without a Request nothing is recorded.
 func (w *Recorder) Propose(ctx context.Context, c command.Command) (command.Result, error) {
 	req, audited := ctx.Value(requestKey{}).(Request)
-	inner := command.Open(c).Command
-	if !audited || w.routine(req, inner) {
+	if !audited || !w.records(req.Policy, command.Open(c).Command) {
 		return w.Next.Propose(ctx, c)
 	}
+	return w.commit(ctx, req, c)
+}
+
+// ProposeGRPC is Propose for the gRPC port. The record's origin is the one that the context carries
+// for the timeline.
+func (w *Recorder) ProposeGRPC(ctx context.Context, c command.Command) (command.Result, error) {
+	if !w.records(request.AuditExceptRegistrations, command.Open(c).Command) {
+		return w.Next.Propose(ctx, c)
+	}
+	req := Request{Method: grpcRequest}
+	if n := note.From(ctx); n != nil {
+		req.Origin = n.Origin
+	}
+	return w.commit(ctx, req, c)
+}
+
+// commit proposes c and records it, with its target's value on this node just before and after.
+func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (command.Result, error) {
+	inner := command.Open(c).Command
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
 	if set, ok := inner.(command.OverrideSet); ok {
@@ -83,26 +107,9 @@ func (w *Recorder) Record(ctx context.Context, action, target string, before, af
 	w.finish(req, apiv1.AuditRecord{Action: action, Target: target, Old: before, New: after}, err)
 }
 
-// routine reports whether an ephemeral instance comes or goes through a route for Nacos clients.
-// A fleet does that thousands of times a second; the timeline records it.
-func (w *Recorder) routine(req Request, c command.Command) bool {
-	if req.Method == http.MethodPut || !strings.HasSuffix(req.Path, "/ns/instance") ||
-		strings.Contains(req.Path, "/admin/") {
-		return false
-	}
-	switch c := c.(type) {
-	case command.Register:
-		return c.Spec.Ephemeral
-	case command.Deregister:
-		in := w.State.Instance(c.Key)
-		return in == nil && c.Kind != registry.KindPersistent || in != nil && in.Ephemeral
-	}
-	return false
-}
-
 func (w *Recorder) finish(req Request, r apiv1.AuditRecord, err error) {
 	r.Origin = *view.Origin(new(req.Origin.Clean()))
-	r.Request, r.Outcome = req.Method+" "+req.Path, "ok"
+	r.Request, r.Outcome = strings.TrimSpace(req.Method+" "+req.Path), "ok"
 	r.User, r.Agent, r.Target, r.Reason = clip(r.User), clip(r.Agent), clip(r.Target), clip(req.Reason)
 	if err != nil {
 		// The message could repeat a secret value; code and field cannot.

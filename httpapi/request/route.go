@@ -18,6 +18,25 @@ type Route struct {
 	Handler func(*Context) error
 	// Dialect is the API that the route belongs to.
 	Dialect Dialect
+	// Audit says which commands of a route that writes go to the audit log.
+	Audit Audit
+}
+
+// Audit is a policy of the audit log.
+type Audit uint8
+
+// The policies. Package audit decides which commands each of them leaves out.
+const (
+	AuditEverything          Audit = iota // every command
+	AuditExceptEphemeral                  // for the routes at which SDKs register and deregister
+	AuditExceptRegistrations              // for the gRPC port: leaves out persistent instances and sessions too
+	AuditNothing                          // for heartbeats
+)
+
+// Audited returns the route with an audit policy.
+func (rt Route) Audited(policy Audit) Route {
+	rt.Audit = policy
+	return rt
 }
 
 // Dialect is the conventions of one API: how it reads bodies and credentials, and how it reports errors.

@@ -64,13 +64,13 @@ type Instances struct {
 // Routes are the routes of instances.
 func (h *Instances) Routes() []request.Route {
 	return []request.Route{
-		request.Post(request.V2NamingPrefix+"/instance", request.Write, h.register),
+		request.Post(request.V2NamingPrefix+"/instance", request.Write, h.register).Audited(request.AuditExceptEphemeral),
 		request.Put(request.V2NamingPrefix+"/instance", request.Write, h.update),
-		request.Delete(request.V2NamingPrefix+"/instance", request.Write, h.deregister),
+		request.Delete(request.V2NamingPrefix+"/instance", request.Write, h.deregister).Audited(request.AuditExceptEphemeral),
 		request.Patch(request.V2NamingPrefix+"/instance", request.Write, h.patch),
 		request.Get(request.V2NamingPrefix+"/instance", request.Reads, h.detail),
 		request.Get(request.V2NamingPrefix+"/instance/list", request.Reads, h.list),
-		request.Put(request.V2NamingPrefix+"/instance/beat", request.Write, h.beat),
+		request.Put(request.V2NamingPrefix+"/instance/beat", request.Write, h.beat).Audited(request.AuditNothing),
 		request.Get(request.V2NamingPrefix+"/instance/statuses/:key", request.StatusReads, h.statuses),
 		request.Put(request.V2NamingPrefix+"/instance/metadata/batch", request.Write, h.mergeMetadata),
 		request.Delete(request.V2NamingPrefix+"/instance/metadata/batch", request.Write, h.dropMetadata),

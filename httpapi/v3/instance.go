@@ -26,8 +26,8 @@ type Instances struct {
 func (h *Instances) Routes() []request.Route {
 	const client, admin = clientPath + "/instance", adminPath + "/instance"
 	return []request.Route{
-		request.Post(client, request.Write, ofInstance(h.registerOrBeat)),
-		request.Delete(client, request.Write, ofInstance(h.withdraw)),
+		request.Post(client, request.Write, ofInstance(h.registerOrBeat)).Audited(request.AuditExceptEphemeral),
+		request.Delete(client, request.Write, ofInstance(h.withdraw)).Audited(request.AuditExceptEphemeral),
 		request.Get(client+"/list", request.Reads, ofService(h.clientList)),
 		request.Post(admin, request.Write, ofInstance(h.register)),
 		request.Delete(admin, request.Write, ofInstance(h.deregister)),

@@ -64,21 +64,21 @@ type Subscribing interface {
 
 // Routes are the routes of instances, those of the 0.x clients among them.
 func (h *Instances) Routes() []request.Route {
-	return append(h.routesUnder(request.NamingPrefix+"/instance"), h.legacyRoutes()...)
+	return append(h.routesUnder(request.NamingPrefix+"/instance", request.AuditExceptEphemeral), h.legacyRoutes()...)
 }
 
 // routesUnder are the routes of the instance controller, which Nacos has under two
-// prefixes.
-func (h *Instances) routesUnder(prefix string) []request.Route {
+// prefixes. registrations is the audit policy of registering and deregistering.
+func (h *Instances) routesUnder(prefix string, registrations request.Audit) []request.Route {
 	return []request.Route{
-		request.Post(prefix, request.Write, h.register),
+		request.Post(prefix, request.Write, h.register).Audited(registrations),
 		request.Put(prefix, request.Write, h.update),
 		request.Patch(prefix, request.Write, h.patch),
-		request.Delete(prefix, request.Write, h.deregister),
+		request.Delete(prefix, request.Write, h.deregister).Audited(registrations),
 		request.Get(prefix, request.Reads, h.detail),
 		request.Get(prefix+"/list", request.Reads, h.list),
 		request.Get(prefix+"/statuses", request.StatusReads, h.statuses),
-		request.Put(prefix+"/beat", request.Write, h.beat),
+		request.Put(prefix+"/beat", request.Write, h.beat).Audited(request.AuditNothing),
 		request.Put(prefix+"/metadata/batch", request.Write, h.mergeMetadata),
 		request.Delete(prefix+"/metadata/batch", request.Write, h.dropMetadata),
 	}

@@ -9,9 +9,9 @@ import (
 // legacyRoutes are those of the 0.x clients. Under /api the instance controller answers
 // too, since Nacos' old controller extends it.
 func (h *Instances) legacyRoutes() []request.Route {
-	return append(h.routesUnder(request.NamingPrefix+"/api"),
+	return append(h.routesUnder(request.NamingPrefix+"/api", request.AuditEverything),
 		request.Get(request.NamingPrefix+"/api/srvIPXT", request.DomReads, h.legacyList),
-		request.Get(request.NamingPrefix+"/api/clientBeat", request.Write, h.beat),
+		request.Get(request.NamingPrefix+"/api/clientBeat", request.Write, h.beat).Audited(request.AuditNothing),
 		request.Get(request.NamingPrefix+"/api/allDomNames", request.AllNames, h.legacyNames),
 	)
 }

@@ -1,0 +1,33 @@
+package audit
+
+import (
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// records reports whether a command is recorded under a policy, for both protocols. It lists the
+// exceptions, so a new kind of command is recorded without a change here. A fleet registers and
+// deregisters thousands of instances a second; the timeline records those.
+func (w *Recorder) records(policy request.Audit, c command.Command) bool {
+	switch policy {
+	case request.AuditNothing:
+		return false
+	case request.AuditExceptEphemeral:
+		switch c := c.(type) {
+		case command.Register:
+			return !c.Spec.Ephemeral
+		case command.Deregister:
+			if in := w.State.Instance(c.Key); in != nil {
+				return !in.Ephemeral
+			}
+			return c.Kind == registry.KindPersistent
+		}
+	case request.AuditExceptRegistrations:
+		switch c.(type) {
+		case command.Register, command.Deregister, command.SessionPublish, command.SessionClose:
+			return false
+		}
+	}
+	return true
+}

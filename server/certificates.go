@@ -14,7 +14,7 @@ type certificates struct {
 	peer, http, grpc tlsconf.Files
 }
 
-func newCertificates(n *Node) certificates {
+func (n *Node) newCertificates() certificates {
 	o, w := n.opts, certwatch.New(n.log.Named("tls"))
 	peer := tlsconf.Files{Cert: o.TLSCertFile, Key: o.TLSKeyFile, ClientCA: o.TLSCAFile}
 	c := certificates{

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -12,7 +14,7 @@ const conditionPoll = 100 * time.Millisecond
 
 // followCondition ends watches and gRPC connections while the node does not serve, so that their
 // clients turn to another node. Requests check the condition themselves. It returns when ctx ends.
-func followCondition(ctx context.Context, n *Node) error {
+func (n *Node) followCondition(ctx context.Context) error {
 	tick := time.NewTicker(conditionPoll)
 	defer tick.Stop()
 	for served, stopped := false, false; ; {
@@ -36,4 +38,19 @@ func followCondition(ctx context.Context, n *Node) error {
 			n.watches.EndAll(registry.ErrNotReady)
 		}
 	}
+}
+
+// current tells whether what this node has applied is worth telling.
+func (n *Node) current() bool {
+	return n.raft.Ready() == nil && n.raft.Lag() < pushLag && n.catchUp.Current()
+}
+
+// replica is catchup.Node.
+type replica struct {
+	*raftnode.Node
+	state *fsm.FSM
+}
+
+func (r replica) WaitApplied(ctx context.Context, index uint64) error {
+	return r.state.WaitApplied(ctx, index)
 }

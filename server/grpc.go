@@ -8,15 +8,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/auth"
-	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/server/grpcport"
-	"github.com/rollcall-io/rollcall/server/internal/rebalance"
-	"github.com/rollcall-io/rollcall/server/roster"
 )
 
 // drainTime bounds how long a node that stops lets its gRPC clients move away one after
@@ -34,16 +31,8 @@ func (o Options) pushBudget() int64 {
 	return cmp.Or(int64(o.PushBudgetMiB)<<20, conn.DefaultPushBudget())
 }
 
-// clientPorts is how many ports take clients' connections.
-func (o Options) clientPorts() int {
-	if o.grpcSettings().Address() == "" {
-		return 1
-	}
-	return 2
-}
-
 // newGRPC builds the gRPC face and what tells it of changes; both stay nil when it is off.
-func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
+func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	settings := n.opts.grpcSettings()
 	if settings.Address() == "" {
 		return nil
@@ -52,7 +41,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 	so.State, so.Current = n.state, n.current
 	n.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
-	o.State, o.Writer, o.Pushes, o.Ready = n.state, grpcWriter(n), n.streams, n.raft.Ready
+	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.grpcWriter(), n.streams, n.raft.Ready
 	o.Condition = n.raft.Condition
 	if n.opts.Auth {
 		o.Access = auth.Calls{Authority: n.authority, Refused: n.audit.Refused}
@@ -69,7 +58,7 @@ func newGRPC(n *Node, metrics prometheus.Registerer) (err error) {
 }
 
 // startGRPC opens the port and runs the face in the node's group, when there is one.
-func startGRPC(n *Node) error {
+func (n *Node) startGRPC() error {
 	if n.grpc == nil {
 		return nil
 	}
@@ -85,22 +74,13 @@ func startGRPC(n *Node) error {
 }
 
 // drainGRPC lets the gRPC clients move to other nodes.
-func drainGRPC(ctx context.Context, n *Node) error {
+func (n *Node) drainGRPC(ctx context.Context) error {
 	if n.grpc == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, drainTime)
 	defer cancel()
 	return n.grpc.Drain(ctx)
-}
-
-// clientRoster lists the connections and subscribers of all nodes.
-func clientRoster(n *Node) roster.Roster {
-	r := roster.Roster{Pusher: n.pusher, Ask: n.raft.QueryPeers}
-	if n.grpc != nil {
-		r.Port = n.grpc.Roster()
-	}
-	return r
 }
 
 // oversizedLists are the services whose lists this node's gRPC clients cannot be sent.
@@ -115,31 +95,5 @@ func (n *Node) oversizedLists() (lists []apiv1.OversizedList) {
 	return lists
 }
 
-// newBalancer builds what spreads the gRPC connections over the nodes.
-func newBalancer(n *Node) *rebalance.Balancer {
-	var port rebalance.Port
-	if n.grpc != nil {
-		port = n.grpc
-	}
-	return rebalance.New(n.raft, port, n.log.Named("rebalance"))
-}
-
 // GRPC is the gRPC face, nil when it is off.
 func (n *Node) GRPC() *grpcapi.Server { return n.grpc }
-
-// startDNS opens the DNS port and runs its face in the node's group, when it is asked for.
-func startDNS(n *Node) error {
-	if n.opts.DNS.Addr == "" {
-		return nil
-	}
-	face, err := dnsapi.Listen(dnsapi.Options{
-		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Condition: n.raft.Condition,
-		AwaitCurrent: n.catchUp.Await, Metrics: n.metrics,
-	})
-	if err != nil {
-		return err
-	}
-	n.state.Listen(face)
-	n.group.Go(func() error { return face.Run(n.base) })
-	return nil
-}

@@ -44,7 +44,7 @@ func (o Options) stateBudget() int64 {
 }
 
 // quotaEndpoints serve quotas and the state budget.
-func quotaEndpoints(n *Node) []rest.Endpoint {
+func (n *Node) quotaEndpoints() []rest.Endpoint {
 	budget := func(ctx context.Context) (int64, string) {
 		b := n.budgets.Refresh(ctx)
 		return b.Bytes, b.Node
@@ -53,7 +53,7 @@ func quotaEndpoints(n *Node) []rest.Endpoint {
 }
 
 // describeMemory is what doctor is told of this node's memory.
-func describeMemory(n *Node) *apiv1.NodeMemory {
+func (n *Node) describeMemory() *apiv1.NodeMemory {
 	limit, meter := memlimit.Detect(), n.state.Meter()
 	m := &apiv1.NodeMemory{
 		LimitBytes: limit.Bytes, LimitSource: limit.Source, BudgetBytes: n.opts.stateBudget(), StateBytes: meter.Summary().Bytes,

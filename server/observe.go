@@ -1,16 +1,9 @@
 package server
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"net"
-	"net/http"
-	"net/http/pprof"
 	"regexp"
-	"runtime"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
@@ -73,45 +66,4 @@ func (o Options) effective() []any {
 		"trace_endpoint", o.Trace.Endpoint, "trace_sample", o.Trace.Sample,
 		"dns_addr", o.DNS.Addr, "debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,
 	}
-}
-
-// joinStop joins what went wrong while stopping, less what only says that a thing had
-// ended already.
-func joinStop(errs []error) error {
-	var real []error
-	for _, err := range errs {
-		if err != nil && !errors.Is(err, net.ErrClosed) && !errors.Is(err, http.ErrServerClosed) {
-			real = append(real, err)
-		}
-	}
-	err := errors.Join(real...)
-	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("stop took too long and was cut short: %w", err)
-	}
-	return err
-}
-
-// startDebug serves the Go profiler on DebugAddr, in the node's group. It is off unless
-// asked for, and never on the clients' port: a profile costs CPU and tells secrets.
-func (n *Node) startDebug() error {
-	if n.opts.DebugAddr == "" {
-		return nil
-	}
-	listener, err := net.Listen("tcp", n.opts.DebugAddr)
-	if err != nil {
-		return fmt.Errorf("listen for the profiler (--debug-addr): %w", err)
-	}
-	runtime.SetMutexProfileFraction(100) // one contention in 100; at the default the profile stays empty
-	mux := http.NewServeMux()
-	mux.HandleFunc("/debug/pprof/", pprof.Index)
-	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	n.debug = &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}
-	n.group.Go(func() error {
-		if err := n.debug.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
-			return fmt.Errorf("serve the profiler: %w", err)
-		}
-		return nil
-	})
-	return nil
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -56,21 +55,6 @@ func (w watcher) Watch(q notify.Watch) (httpapi.WatchStream, error) {
 		return nil, err
 	}
 	return s, nil
-}
-
-// current tells whether what this node has applied is worth telling.
-func (n *Node) current() bool {
-	return n.raft.Ready() == nil && n.raft.Lag() < pushLag && n.catchUp.Current()
-}
-
-// replica is catchup.Node.
-type replica struct {
-	*raftnode.Node
-	state *fsm.FSM
-}
-
-func (r replica) WaitApplied(ctx context.Context, index uint64) error {
-	return r.state.WaitApplied(ctx, index)
 }
 
 // pushLists renders through the HTTP face, which is built after the pusher.

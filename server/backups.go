@@ -1,0 +1,23 @@
+package server
+
+import (
+	"path/filepath"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/backup/schedule"
+)
+
+// newBackups builds what takes and restores backups, and the leader's schedule of them.
+func (n *Node) newBackups(metrics prometheus.Registerer) (err error) {
+	log := n.log.Named("backup")
+	n.backups = backup.New(backup.Options{
+		State: n.state, Cluster: n.raft, Dir: filepath.Join(n.opts.DataDir, "restore.tmp"),
+		Version: n.opts.Version, Now: n.opts.wallClock, Log: log,
+	})
+	n.schedule, err = schedule.New(schedule.Options{
+		Settings: n.opts.Backup, Take: n.backups.Take, ClusterID: n.state.ClusterID, Log: log, Metrics: metrics,
+	})
+	return err
+}

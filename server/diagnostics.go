@@ -1,0 +1,31 @@
+package server
+
+import (
+	"net"
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/diagnostics"
+)
+
+// diagnoser measures this node and compares it with the others.
+func (n *Node) diagnoser() diagnostics.Node {
+	return diagnostics.Node{
+		Cluster: n.raft, State: n.state, ServiceDigests: n.state.Inspector().EachServiceDigest, Metrics: n.metrics,
+		Now: n.opts.wallClock, Settings: n.opts.effective(), Join: n.opts.Join, Ping: n.raft.PingPeer,
+		Describe: func() apiv1.NodeDiagnostics {
+			status := n.raft.Status()
+			_, port, _ := net.SplitHostPort(n.opts.grpcSettings().Address())
+			grpcPort, _ := strconv.Atoi(port) // 0 when the port is off
+			return apiv1.NodeDiagnostics{
+				ID: status.ID, Version: n.opts.Version, FreeDisk: status.FreeDisk,
+				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
+				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
+				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
+				OversizedLists: n.oversizedLists(),
+				FoundsAlone:    n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(),
+			}
+		},
+	}
+}

@@ -1,0 +1,20 @@
+package server
+
+import "github.com/rollcall-io/rollcall/dnsapi"
+
+// startDNS opens the DNS port and runs its face in the node's group, when it is asked for.
+func (n *Node) startDNS() error {
+	if n.opts.DNS.Addr == "" {
+		return nil
+	}
+	face, err := dnsapi.Listen(dnsapi.Options{
+		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Condition: n.raft.Condition,
+		AwaitCurrent: n.catchUp.Await, Metrics: n.metrics,
+	})
+	if err != nil {
+		return err
+	}
+	n.state.Listen(face)
+	n.group.Go(func() error { return face.Run(n.base) })
+	return nil
+}

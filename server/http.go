@@ -1,0 +1,43 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+
+	"github.com/rollcall-io/rollcall/console"
+	"github.com/rollcall-io/rollcall/httpapi/fastpath"
+	"github.com/rollcall-io/rollcall/server/connlimit"
+)
+
+// probePaths are answered also when all connections are taken, and without TLS.
+var probePaths = []string{"/livez", "/readyz"}
+
+// listenHTTP opens the HTTP port and builds its server.
+func (n *Node) listenHTTP() error {
+	listener, err := net.Listen("tcp", n.opts.HTTPAddr)
+	if err != nil {
+		return fmt.Errorf("listen for clients: %w (--http-addr chooses another address)", err)
+	}
+	n.listener = connlimit.New(listener, connlimit.Options{Max: n.share.Clients, Probes: n.api.Handler(),
+		ProbePaths: probePaths, Metrics: n.metrics})
+	general := n.api.HTTPServer(n.base)
+	general.Handler = console.Mount(general.Handler)
+	n.server = fastpath.New(general, n.opts.fastPaths(), n.metrics)
+	secure := n.opts.HTTPS
+	secure.Files = n.certs.http
+	n.listener, err = secure.Secure(n.listener, general, probePaths, n.log)
+	return err
+}
+
+func (n *Node) serveHTTP() error {
+	err := n.server.Serve(n.listener)
+	if n.stopping.Load() && errors.Is(err, http.ErrServerClosed) {
+		return nil
+	}
+	return fmt.Errorf("serve clients on %s: %w", n.listener.Addr(), err)
+}
+
+// HTTPAddr is the address on which clients are served, with the real port.
+func (n *Node) HTTPAddr() string { return n.listener.Addr().String() }

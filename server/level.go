@@ -1,0 +1,102 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
+)
+
+const (
+	// levelTopic asks a node for the highest feature level that it knows, as a varint. A
+	// node that does not know the topic knows level 1.
+	levelTopic = "level"
+	// levelRound bounds one round of questions. The pause between rounds grows from the
+	// first to the last while a member does not answer.
+	levelRound      = time.Second
+	levelFirstPause = 100 * time.Millisecond
+	levelLastPause  = 5 * time.Second
+)
+
+// levelNode is what raising the level needs of the node; *raftnode.Node has it.
+type levelNode interface {
+	ID() string
+	Members() []report.Member
+	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
+	ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error)
+}
+
+// featureLevel is the highest level that this node agrees to.
+func (o Options) featureLevel() uint32 { return min(cmp.Or(o.MaxFeatureLevel, fsm.Level), fsm.Level) }
+
+func (o Options) answerLevel(context.Context, []byte) ([]byte, error) {
+	return binary.AppendUvarint(nil, uint64(o.featureLevel())), nil
+}
+
+// offerLevel is answerLevel, but stays below command.LevelRestore while this node may hold a restore
+// alone: only a restore below that level repairs it.
+func (n *Node) offerLevel(ctx context.Context, question []byte) ([]byte, error) {
+	o := n.opts
+	if n.raft.MayHoldLoneRestore() {
+		o.MaxFeatureLevel = min(o.featureLevel(), command.LevelRestore-1)
+	}
+	return o.answerLevel(ctx, question)
+}
+
+// leadUpgrade raises the feature level and then has the member records written at once, so
+// that a new cluster's log is complete as early as possible.
+func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
+	raiseLevel(ctx, term, n.raft, n.state.FeatureLevel, n.opts.featureLevel(), n.log)
+	if err := n.raft.Membership().Reconcile(ctx); err != nil {
+		n.log.Debug("member records are written later", "err", err)
+	}
+}
+
+// raiseLevel is a leader's job: it raises the cluster's feature level to the highest that
+// all members know, those without a vote included, and ends once that is this node's own.
+// A member that does not answer holds the level back: it may be of an older version, and
+// would stop at the first entry that it cannot read.
+func raiseLevel(ctx context.Context, term uint64, node levelNode, present func() uint32, own uint32, log hclog.Logger) {
+	pause := levelFirstPause
+	for present() < own {
+		if level := min(own, levelOfAll(ctx, node)); level > present() {
+			_, err := node.ProposeAsLeader(ctx, term, command.FeatureLevel{Level: level})
+			if err == nil {
+				log.Info("feature level raised", "level", level)
+				continue
+			}
+			log.Debug("feature level was not raised", "level", level, "err", err)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+		pause = min(2*pause, levelLastPause)
+	}
+}
+
+// levelOfAll is the highest level that every member knows, 0 when one did not answer.
+func levelOfAll(ctx context.Context, node levelNode) uint32 {
+	ctx, cancel := context.WithTimeout(ctx, levelRound)
+	defer cancel()
+	answers := node.QueryPeers(ctx, levelTopic, nil)
+	level := uint32(fsm.Level)
+	for _, m := range node.Members() {
+		if m.ID == node.ID() {
+			continue
+		}
+		theirs, size := binary.Uvarint(answers[m.ID])
+		if size <= 0 {
+			return 0
+		}
+		level = min(level, uint32(min(theirs, uint64(fsm.Level))))
+	}
+	return level
+}

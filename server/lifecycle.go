@@ -1,0 +1,124 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// Start opens the HTTP port, starts Raft and returns once both run, which may be long
+// before the node is ready. After an error call Stop all the same.
+func (n *Node) Start(ctx context.Context) error {
+	n.base, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	n.group, n.failed = errgroup.WithContext(n.base)
+	if err := n.listenHTTP(); err != nil {
+		return err
+	}
+	n.log.Info("starting", n.opts.effective()...)
+	if err := n.raft.Start(ctx); err != nil {
+		return err
+	}
+	if err := errors.Join(n.startDebug(), n.startDNS()); err != nil {
+		return err
+	}
+	n.state.Listen(n.monitor)
+	n.state.Listen(n.pusher)
+	n.group.Go(n.serveHTTP)
+	n.group.Go(func() error { return n.certs.Run(n.base) })
+	if n.opts.Auth {
+		n.group.Go(func() error { return n.setUpAccounts(n.base) })
+	} else {
+		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
+	}
+	n.group.Go(func() error { return n.catchUp.Run(n.base) })
+	n.group.Go(func() error { return n.followCondition(n.base) })
+	n.group.Go(func() error { return n.monitor.Run(n.base) })
+	n.group.Go(func() error { return n.sessions.Run(n.base) })
+	n.group.Go(func() error { return n.pusher.Run(n.base) })
+	n.group.Go(func() error { return n.watches.Run(n.base) })
+	n.group.Go(func() error { return n.balancer.Run(n.base) })
+	return n.startGRPC()
+}
+
+// Wait blocks until ctx ends, which is no error, or until the node cannot go on.
+func (n *Node) Wait(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-n.failed.Done():
+		return context.Cause(n.failed)
+	}
+}
+
+// Stop ends the node in the order that costs clients least and waits for all of it,
+// at most as long as ctx:
+//
+//  1. gRPC clients sent away one after another, while this node still serves them;
+//  2. no longer ready, leader work ended, leadership handed over;
+//  3. streams ended, so that their clients move on, and HTTP drained while this node still
+//     forwards writes to the new leader;
+//  4. the collector of beats, pushes, watches;
+//  5. peer connections, Raft, stores;
+//  6. the state machine's notifier.
+//
+// Stopping Raft before HTTP would fail the requests that are under way. The error joins
+// what went wrong; everything is stopped all the same.
+func (n *Node) Stop(ctx context.Context) error {
+	n.stopping.Store(true)
+	var errs []error
+	if n.server != nil { // it was started
+		errs = append(errs, n.drainGRPC(ctx), n.raft.PrepareStop(ctx))
+		n.watches.Close()
+		errs = append(errs, n.server.Shutdown(ctx), n.server.Close(), n.listener.Close())
+		if n.debug != nil {
+			errs = append(errs, n.debug.Close())
+		}
+		n.cancel()
+		if err := n.group.Wait(); !errors.Is(err, context.Canceled) {
+			errs = append(errs, err)
+		}
+	}
+	if n.endSessions != nil {
+		n.endSessions()
+	}
+	n.schedule.Close()
+	errs = append(errs, n.audit.Close(), n.pusher.Close(), n.raft.Stop(ctx), n.tracer.Close())
+	n.state.Close()
+	n.log.Info("stopped")
+	return joinStop(errs)
+}
+
+// discard ends what a failed New had built.
+func (n *Node) discard() error {
+	var err error
+	if n.pusher != nil {
+		err = n.pusher.Close()
+	}
+	if n.raft != nil {
+		err = errors.Join(err, n.raft.Stop(context.Background()))
+	}
+	if n.state != nil {
+		n.state.Close()
+	}
+	return err
+}
+
+// joinStop joins what went wrong while stopping, less what only says that a thing had
+// ended already.
+func joinStop(errs []error) error {
+	var real []error
+	for _, err := range errs {
+		if err != nil && !errors.Is(err, net.ErrClosed) && !errors.Is(err, http.ErrServerClosed) {
+			real = append(real, err)
+		}
+	}
+	err := errors.Join(real...)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("stop took too long and was cut short: %w", err)
+	}
+	return err
+}

@@ -1,0 +1,49 @@
+package server
+
+import (
+	"context"
+
+	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/raftnode"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/server/diagnostics"
+	"github.com/rollcall-io/rollcall/server/gather"
+	"github.com/rollcall-io/rollcall/server/internal/budgets"
+	"github.com/rollcall-io/rollcall/server/internal/rebalance"
+	"github.com/rollcall-io/rollcall/server/lastbeats"
+	"github.com/rollcall-io/rollcall/server/peers"
+	"github.com/rollcall-io/rollcall/server/roster"
+)
+
+// queryHandlers answer the questions of other nodes.
+func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
+	return map[string]raftnode.QueryHandler{
+		n.statusTopic().Name: n.statusTopic().Answer,
+		n.auditTopic().Name:  n.auditTopic().Answer,
+
+		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
+		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },
+		levelTopic:         n.offerLevel,
+		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
+		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
+		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),
+		backup.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.backups.Answer(ctx, q) },
+		lastbeats.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return n.lastBeats().Answer(ctx, q) },
+		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
+			return n.sessions.HandleRenewal(r)
+		}),
+		rebalance.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.balancer.Answer(ctx, q) },
+		roster.Topic:          func(_ context.Context, q []byte) ([]byte, error) { return n.clientRoster().Answer(q) },
+		peers.TopicProbeTimes: func(_ context.Context, q []byte) ([]byte, error) { return n.probes().Answer(q) },
+		peers.TopicLeader:     func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },
+	}
+}
+
+// topicOf may be called before n.raft is set.
+func topicOf[Q, A any](n *Node, name string, local func(Q) A) gather.Topic[Q, A] {
+	ask := func(ctx context.Context, topic string, question []byte) map[string][]byte {
+		return n.raft.QueryPeers(ctx, topic, question)
+	}
+	return gather.Topic[Q, A]{Name: name, Local: local, Ask: ask}
+}

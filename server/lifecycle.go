@@ -11,8 +11,14 @@ import (
 )
 
 // Start opens the HTTP port, starts Raft and returns once both run, which may be long
-// before the node is ready. After an error call Stop all the same.
+// before the node is ready. After an error call Stop all the same. A node cannot be
+// started after Stop.
 func (n *Node) Start(ctx context.Context) error {
+	n.transition <- struct{}{}
+	defer func() { <-n.transition }()
+	if n.stopping.Load() {
+		return errors.New("start: the node has been stopped")
+	}
 	n.base, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	n.group, n.failed = errgroup.WithContext(n.base)
 	if err := n.listenHTTP(); err != nil {
@@ -67,8 +73,27 @@ func (n *Node) Wait(ctx context.Context) error {
 //
 // Stopping Raft before HTTP would fail the requests that are under way. The error joins
 // what went wrong; everything is stopped all the same.
+//
+// Stop may be called at any time, and again: it then returns the same. It first waits for a Start
+// or Stop that is running. If ctx ends before that, it stops nothing and must be called again.
 func (n *Node) Stop(ctx context.Context) error {
-	n.stopping.Store(true)
+	select {
+	case n.transition <- struct{}{}: // preferred: a ctx that has ended still stops the node
+	default:
+		select {
+		case n.transition <- struct{}{}:
+		case <-ctx.Done():
+			return fmt.Errorf("stop: the node is still starting or stopping: %w", ctx.Err())
+		}
+	}
+	defer func() { <-n.transition }()
+	if !n.stopping.Swap(true) {
+		n.stopErr = n.stop(ctx)
+	}
+	return n.stopErr
+}
+
+func (n *Node) stop(ctx context.Context) error {
 	var errs []error
 	if n.server != nil { // it was started
 		errs = append(errs, n.drainGRPC(ctx), n.raft.PrepareStop(ctx))

@@ -2,6 +2,9 @@ package server
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"net"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -29,7 +32,11 @@ func (n *Node) newPusher(metrics prometheus.Registerer) (*push.Pusher, error) {
 	o.Current = n.current
 	o.Addr = n.opts.pushAddr()
 	o.Logger, o.Metrics = n.log.Named("push"), metrics
-	return push.New(o)
+	pusher, err := push.New(o)
+	if errors.As(err, new(*net.OpError)) {
+		err = fmt.Errorf("%w (--push-addr chooses another address)", err)
+	}
+	return pusher, err
 }
 
 // newWatches builds the streams of events and lets them hear of every change.

@@ -36,7 +36,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 )
 
-// Node is one node of the registry. Start and Stop are called once each; the other
+// Node is one node of the registry. Start is called once and Stop at any time; the other
 // methods are safe for concurrent use after Start.
 type Node struct {
 	opts Options
@@ -72,6 +72,9 @@ type Node struct {
 	debug    *http.Server // nil unless DebugAddr is set
 	// endSessions ends what the gRPC face hears of sessions, nil without it.
 	endSessions func()
+	// transition is the lock of Start and Stop; a channel, so that the wait for it can end.
+	transition chan struct{}
+	stopErr    error
 	// stopping tells Wait that the HTTP server's end was wanted.
 	stopping atomic.Bool
 	group    *errgroup.Group
@@ -93,7 +96,7 @@ func New(opts Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log)}
+	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log), transition: make(chan struct{}, 1)}
 	if n.tracer, err = tracing.New(opts.Trace, opts.NodeID, opts.Version, log.Named("trace")); err != nil {
 		return nil, err
 	}

@@ -75,6 +75,7 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 		c.nodes = append(c.nodes, &testNode{opts: o})
 	}
 	t.Cleanup(c.close)
+	t.Cleanup(c.stopFollowers)
 	return c
 }
 
@@ -171,6 +172,19 @@ func (c *testCluster) stop(i int) {
 	}
 }
 
+// stopFollowers leaves the leader nobody to hand over to. When all stop together, it waits two
+// seconds for a successor that is stopping too.
+func (c *testCluster) stopFollowers() {
+	var group sync.WaitGroup
+	for i, n := range c.nodes {
+		if n.up && !n.local.IsRaftLeader() {
+			group.Go(func() { c.stop(i) })
+		}
+	}
+	group.Wait()
+}
+
+// close stops all nodes together, and fails the test if one wanted to exit.
 func (c *testCluster) close() {
 	var group sync.WaitGroup
 	for i := range c.nodes {

@@ -244,6 +244,7 @@ func TestSlowDisk_LeaderStays(t *testing.T) {
 
 // TestDiskSpace_LimitsActByThemselves lets the free space shrink as the node measures it.
 func TestDiskSpace_LimitsActByThemselves(t *testing.T) {
+	t.Parallel()
 	f := startFaulty(t, func(o *Options) { o.MinFreeWrites, o.MinFreeLead = 512<<20, 128<<20 })
 	l := f.leader()
 	f.frees[l].Store(500 << 20)

@@ -164,6 +164,7 @@ func TestFormation_ChangedAddressHeals(t *testing.T) {
 }
 
 func TestFormation_ForeignNodeIsRefused(t *testing.T) {
+	t.Parallel()
 	a := startCluster(t, 1, func(_ int, o *Options) { o.Secret = []byte("a-secret-of-the-test") })
 	b := startCluster(t, 1, func(_ int, o *Options) { o.Secret = []byte("a-secret-of-the-test") })
 	for _, n := range []*testNode{a.nodes[0], b.nodes[0]} {

@@ -32,6 +32,7 @@ func TestDigest_IdleClusterIsComparedOnce(t *testing.T) {
 // When all nodes stop together, one may be handed the leadership just before the others go. With a
 // long election timeout it took the wait for its first entry for a hang, and exited with an error.
 func TestStop_ANewLeaderWithoutAMajorityIsNotStuck(t *testing.T) {
+	t.Parallel()
 	var c *testCluster
 	var armed [3]atomic.Bool
 	cut := make(chan struct{})

@@ -12,6 +12,7 @@ import (
 
 // A node that is cut off tells how old its state is, more and more.
 func TestLag_GrowsWithoutALeader(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, moderate)
 	if _, err := c.nodes[0].Propose(t.Context(), instance(0)); err != nil {
 		t.Fatal(err)

@@ -130,6 +130,7 @@ func TestTLS_ClusterFormsForwardsAndReplicates(t *testing.T) {
 // TestTLS_StrangersAreRefusedAndNamed dials a node as others would who must not pass.
 // Both the dialling side's error and the node's log say why.
 func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
+	t.Parallel()
 	ca, other := newAuthority(t, "cluster"), newAuthority(t, "elsewhere")
 	fake := other.config(nil)
 	fake.RootCAs = ca.pool // it believes the node, the node must not believe it
@@ -148,6 +149,7 @@ func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
 		{"no TLS", nil, "only one side uses TLS", "does not speak TLS"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
 			log := &safeBuffer{}
 			n := startCluster(t, 1, func(_ int, o *Options) {
 				o.TLS, o.Log = ca.config(nil), hclog.New(&hclog.LoggerOptions{Output: log})
@@ -173,6 +175,7 @@ func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
 // TestTLS_NodeWithoutTheDialledNameIsRefused: the host of the dialled address must be in
 // the certificate of whoever answers there.
 func TestTLS_NodeWithoutTheDialledNameIsRefused(t *testing.T) {
+	t.Parallel()
 	ca := newAuthority(t, "cluster")
 	n := startCluster(t, 1, func(_ int, o *Options) {
 		o.TLS = ca.config(func(c *x509.Certificate) { c.IPAddresses, c.DNSNames = nil, []string{"rollcall-1"} })
@@ -192,6 +195,7 @@ func TestTLS_NodeWithoutTheDialledNameIsRefused(t *testing.T) {
 
 // TestTLS_OldVersionIsRefused talks TLS 1.2 to the peer port.
 func TestTLS_OldVersionIsRefused(t *testing.T) {
+	t.Parallel()
 	ca := newAuthority(t, "cluster")
 	n := startCluster(t, 1, func(_ int, o *Options) { o.TLS = ca.config(nil) }).nodes[0]
 	old := ca.config(nil)

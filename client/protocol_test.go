@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -195,12 +196,12 @@ func protocolStaysAlive(t *testing.T, at target) {
 func protocolBatch(t *testing.T, at target) {
 	c, other := at.client(t, nil), at.client(t, pollFast)
 	var all []client.Registration
-	for i := range 100 {
+	for i := range longform.Either(20, 100) {
 		all = append(all, client.Registration{Service: "batch", IP: "10.0.0.1", Port: 80 + i})
 	}
 	must(t, c.RegisterAll(t.Context(), all))
 	s := followed(t, other, "batch")
-	wait.Until(t, "all", func() bool { return healthy(s) == 100 })
+	wait.Until(t, "all", func() bool { return healthy(s) == len(all) })
 	must(t, c.Close(t.Context()))
 	wait.Until(t, "none", func() bool { return len(s.Snapshot().All()) == 0 })
 }

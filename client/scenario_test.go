@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -109,7 +110,7 @@ func TestCluster_PushesAreAcknowledged(t *testing.T) {
 	c, servers := startNodes(t, nil)
 	provider, consumer := newClient(t, nil, servers...), newClient(t, byPush, servers...)
 	service := follow(t, consumer)
-	for i := range 20 {
+	for i := range longform.Either(8, 20) {
 		must(t, provider.Register(t.Context(), client.Registration{Service: "orders", IP: "10.0.0.1", Port: 80 + i}))
 		wait.Until(t, "one more by a push", func() bool { return healthy(service) == i+1 })
 	}
@@ -137,7 +138,7 @@ func TestCluster_FourHundredInstancesByPush(t *testing.T) {
 	must(t, provider.RegisterAll(t.Context(), all))
 	service := follow(t, consumer)
 	wait.Until(t, "all", func() bool { must(t, service.Refresh(t.Context())); return healthy(service) == 400 })
-	for i := range 10 {
+	for i := range longform.Either(3, 10) {
 		begin := time.Now()
 		must(t, provider.Register(t.Context(), client.Registration{Service: "orders", IP: "10.0.0.2", Port: 1 + i}))
 		wait.Until(t, "one more by a push", func() bool { return healthy(service) == 401+i })

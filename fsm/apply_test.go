@@ -89,7 +89,7 @@ func TestRegister_FullServiceAndTooManyClusters(t *testing.T) {
 	n.refused(register("full", "10.9.9.9", 80), registry.ErrTooManyInstances)
 	n.ok(register("full", "10.0.0.0", 80))
 
-	commands = nil
+	n, commands = newNode(t), nil // each refusal prints the whole state twice
 	for i := range registry.MaxClusters {
 		c := register("wide", "10.0.0.1", 80)
 		c.Spec.Cluster = fmt.Sprintf("c%d", i)

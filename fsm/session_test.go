@@ -264,6 +264,9 @@ func TestSession_RoomInTheService(t *testing.T) {
 	for i := range all {
 		all[i] = uint16(i + 1)
 	}
+	if err := n.refused(publish("c4", append(all, 30_000)...), registry.ErrInvalid); err.Field != "instances" || err.Value != "10001" {
+		t.Errorf("refused with %+v", err)
+	}
 	n.ok(publish("c1", all...))
 	for i := range all {
 		all[i] += registry.MaxPublish
@@ -274,9 +277,6 @@ func TestSession_RoomInTheService(t *testing.T) {
 		all[i] += registry.MaxPublish
 	}
 	n.ok(publish("c2", all...))
-	if err := n.refused(publish("c4", append(all, 1)...), registry.ErrInvalid); err.Field != "instances" || err.Value != "10001" {
-		t.Errorf("refused with %+v", err)
-	}
 }
 
 func TestSession_ClosedMayNotPublish(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -118,11 +119,12 @@ func (c churnCase) run(t *testing.T, seed uint64) {
 		f := &fleet{world: w, interval: c.interval, ctx: ctx, last: map[uint32]time.Time{}, left: map[uint32]time.Duration{}}
 		random := func(i int) *rand.Rand { return rand.New(rand.NewPCG(seed, uint64(i))) }
 		living, dead := map[uint32]bool{}, map[uint32]bool{}
-		for i := range 300 {
+		mortal := longform.Either(10, 40) // the same share of the fleet in both sizes
+		for i := range mortal * 15 / 2 {
 			living[f.join(random(i), i, c.spec, 0).Number] = true
 		}
-		for i := range 40 {
-			dead[f.join(random(1000+i), 1000+i, c.spec, time.Duration(i+1)*time.Second).Number] = true
+		for i := range mortal {
+			dead[f.join(random(1000+i), 1000+i, c.spec, time.Duration((i+1)*40/mortal)*time.Second).Number] = true
 		}
 		r := random(-1)
 		period := func() time.Duration { return c.least + time.Duration(r.Int64N(int64(c.longest-c.least)+1)) }

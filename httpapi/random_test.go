@@ -16,11 +16,12 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi"
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
-const randomRequests = 10_000
+func randomRequests() int { return longform.Either(3000, 10_000) }
 
 // values are what a random request gives a parameter: good ones, borderline ones and bad
 // ones. A parameter without a row takes from `other`.
@@ -150,7 +151,7 @@ func TestRandomRequests(t *testing.T) {
 	defer client.CloseIdleConnections()
 	statuses := make(map[int]int)
 	before := fingerprint(m.Node)
-	requests := randomRequests
+	requests := randomRequests()
 	if testing.Short() {
 		requests /= 10
 	}
@@ -215,7 +216,7 @@ func TestRandomRequests_OfARestrictedCaller(t *testing.T) {
 	defer client.CloseIdleConnections()
 	names, routes := slices.Sorted(maps.Keys(values)), httpapi.Routes(t)
 	statuses := make(map[int]int)
-	for i := range randomRequests / 4 {
+	for i := range randomRequests() / 4 {
 		req := randomRequest(r, m.HTTP, routes, names)
 		if strings.Contains(req.URL.Path, "/api/v1/") || strings.Contains(req.URL.RawQuery, "newPassword") {
 			continue // an answer without an end; the caller's own password

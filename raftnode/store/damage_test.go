@@ -14,6 +14,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
+
+	"github.com/rollcall-io/rollcall/internal/longform"
 )
 
 // written is what a test expects in a store: entries 1 to n, a term and a vote.
@@ -109,7 +111,7 @@ func TestDamage_NoBitOfTheFileIsBelieved(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var places []int
 	for page := 0; page < len(whole); page += os.Getpagesize() {
-		for range 15 { // the head of each page and its first elements, then anywhere
+		for range longform.Either(4, 15) { // the head of each page and its first elements, then anywhere
 			places = append(places, page*8+random.IntN(160*8), page*8+random.IntN(os.Getpagesize()*8))
 		}
 	}

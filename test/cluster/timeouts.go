@@ -3,7 +3,8 @@ package cluster
 import (
 	"fmt"
 	"net/url"
-	"os"
+
+	"github.com/rollcall-io/rollcall/internal/longform"
 )
 
 // Timeouts are an instance's metadata parameter with its heartbeat settings in milliseconds:
@@ -23,4 +24,4 @@ var (
 )
 
 // LongForm tells whether the rounds that take minutes are asked for: ROLLCALL_E2E=long.
-func LongForm() bool { return os.Getenv("ROLLCALL_E2E") == "long" }
+func LongForm() bool { return longform.Asked() }

@@ -9,15 +9,15 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
 // binary is the path of the rollcall that all tests run.
 var binary string
 
-// long asks for the rounds that take minutes. The environment is read inside a test, or the
-// go command would show a cached result of the short form.
-func long() bool { return os.Getenv("ROLLCALL_E2E") == "long" }
+// long asks for the rounds that take minutes.
+func long() bool { return longform.Asked() }
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
@@ -47,12 +47,7 @@ func run(m *testing.M) int {
 }
 
 // either is the first value in the short form, the second in the long one.
-func either[T any](short, whenLong T) T {
-	if long() {
-		return whenLong
-	}
-	return short
-}
+func either[T any](short, whenLong T) T { return longform.Either(short, whenLong) }
 
 // block makes n instances of one service, their ports from first up.
 func block(service, ip string, first, n int, like nodes.Instance) []nodes.Instance {

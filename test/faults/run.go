@@ -71,6 +71,7 @@ func groups(entries []entry) (all []*group) {
 var longForms = []string{
 	"test/integration/consensus.TestCluster_HistoriesAreLinearizable", "test/integration/consensus.TestCluster_LocalReadsWithMinIndexNeverGoBack",
 	"test/integration/leases.TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot", "test/integration/leases.TestCluster_ManyLeasesExpireAtOnceBesideWrites",
+	"test/integration/leases.TestBigSnapshots_HoldUpNeitherBeatsNorWrites", "test/integration/push.TestCluster_WatcherRebuildsTheStateThroughEverything",
 }
 
 // hasLongForm tells whether a test does more when the environment asks for it. Others are

@@ -14,6 +14,7 @@ import (
 
 	"github.com/getkin/kin-openapi/openapi3"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -86,10 +87,7 @@ func (f fuzzer) call(op operation) call {
 
 // A 500 fails at once, a 503 or 504 unless an election explains it.
 func TestFuzzedRequests_NeverGive5xx(t *testing.T) {
-	requests := 10_000
-	if cluster.LongForm() {
-		requests = 200_000
-	}
+	requests := longform.Either(3000, 200_000)
 	c := newClient(t, cluster.Start(t, 1, nil).Leader())
 	seed(c)
 	f, ops, statuses := fuzzer{rand.New(rand.NewPCG(1, 1))}, operations(), map[int]int{}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -88,7 +89,7 @@ func TestBeatAfterEviction_BringsWhatTheBeatSays(t *testing.T) {
 func TestBeatRightAfterRegistration_IsKnownOnOtherNodes(t *testing.T) {
 	c := cluster.StartCalm(t, 3, nil)
 	nodes := c.Members()
-	for i := range 300 {
+	for i := range longform.Either(60, 300) {
 		nodes[i%3].MustRegister("svc", "10.1.0.1", 1000+i, cluster.Lasting)
 		for _, k := range []int{1, 2} {
 			text := nodes[(i+k)%3].Must(t, http.MethodPut, "/instance/beat", fmt.Sprintf("serviceName=svc&ip=10.1.0.1&port=%d", 1000+i))
@@ -126,7 +127,7 @@ func TestTwoClusters_BeatsOfOneDoNotRenewTheOther(t *testing.T) {
 func TestDeadClients_LeaveWhileANodeIsDown(t *testing.T) {
 	for _, down := range []string{"leader", "follower"} {
 		t.Run(down, func(t *testing.T) {
-			c := cluster.Start(t, 3, nil)
+			c := cluster.StartCalm(t, 3, nil)
 			c.Fill(t, "svc", 1000, 1060, unhurried)
 			stop := c.Beating(30, func(m *cluster.Member, i int) bool {
 				a, err := m.Beat("svc", "10.1.0.1", 1000+i)

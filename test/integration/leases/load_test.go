@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -54,7 +55,8 @@ func (cr *crowd) disturb() {
 // that had beaten in time were given up (hashicorp/consul #3852, #6016; alibaba/nacos
 // #8597).
 func TestBeatsUnderLoad_AreAnsweredInTime(t *testing.T) {
-	const instances, beaters = 600, 12
+	const beaters = 12
+	instances := longform.Either(180, 600)
 	c := cluster.StartCalm(t, 3, nil)
 	c.Fill(t, "svc", 1000, 1000+instances, cluster.Timeouts(2000, 30_000, 60_000))
 	cr := crowd{c: c, done: make(chan struct{})}
@@ -96,7 +98,8 @@ func TestBeatsUnderLoad_AreAnsweredInTime(t *testing.T) {
 // TestBigSnapshots_HoldUpNeitherBeatsNorWrites: a snapshot copied everything under the lock;
 // memory doubled and beats stood still for seconds (rqlite/rqlite #273, #1297, #1016).
 func TestBigSnapshots_HoldUpNeitherBeatsNorWrites(t *testing.T) {
-	const instances, beaters = 1200, 8
+	const beaters = 8
+	instances := longform.Either(400, 1200)
 	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 1, 100*time.Millisecond, 100
 	})

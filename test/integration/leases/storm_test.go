@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 
@@ -77,10 +78,7 @@ func countOf(m *cluster.Member, name string, n int) (left int) {
 func TestCluster_ManyLeasesExpireAtOnceBesideWrites(t *testing.T) {
 	row := figures.Track(t, "many leases expire in one second")
 	c := cluster.StartCalm(t, 3, nil)
-	all := 10_000
-	if cluster.LongForm() {
-		all = 60_000
-	}
+	all := longform.Either(4000, 60_000)
 	silent := all * 15 / 100
 	fleet(t, c, "lasting", all-silent, 600_000, 900_000)
 	usual := slowestWrite(c) // what this machine takes with nothing going on

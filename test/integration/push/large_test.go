@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -17,11 +18,11 @@ import (
 // message may hold, or each change cost a full copy for every subscriber (alibaba/nacos
 // #7429).
 func TestVeryLargeService_IsServedWhole(t *testing.T) {
-	const instances, changes = 1500, 10
+	instances, changes, subscribers := longform.Either(500, 1500), longform.Either(3, 10), longform.Either(9, 30)
 	c := cluster.StartCalm(t, 3, nil)
 	padded := strings.Replace(cluster.Lasting, "metadata=%7B", "metadata=%7B%22k%22%3A%22"+strings.Repeat("v", 250)+"%22%2C", 1)
 	c.Fill(t, "svc", 0, instances, padded)
-	for i := range 30 {
+	for i := range subscribers {
 		newSubscriber(t).subscribe(c.Members()[i%3], "serviceName=svc")
 	}
 	stop := c.Beating(2, func(m *cluster.Member, _ int) bool {

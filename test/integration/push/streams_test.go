@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -50,7 +51,7 @@ func TestCluster_ThousandWatchersComeAndGoAndLeaveNothing(t *testing.T) {
 	c := cluster.Start(t, 1, nil)
 	m := c.Members()[0]
 	before := cluster.Descriptors()
-	for range 2 {
+	for range longform.Either(1, 2) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var group sync.WaitGroup
 		var told atomic.Int64

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 
@@ -169,9 +170,10 @@ func contents(m *cluster.Member, services int) (map[string]float64, error) {
 // stopped nodes and a node that starts from another's snapshot, ends on the state.
 func TestCluster_WatcherRebuildsTheStateThroughEverything(t *testing.T) {
 	c := cluster.Start(t, 3, func(o *server.Options) {
-		o.SnapshotInterval, o.SnapshotEntries, o.TrailingLogs = 200*time.Millisecond, 200, 50
+		o.SnapshotInterval, o.SnapshotEntries, o.TrailingLogs = 200*time.Millisecond, longform.Either[uint64](20, 200), longform.Either[uint64](5, 50)
 	})
-	const services, changes = 8, 10_000
+	const services = 8
+	rounds, changes := longform.Either(2, 6), longform.Either[int64](300, 1250) // between two stops
 	var urls atomic.Value
 	publish := func() {
 		var up []string
@@ -188,8 +190,9 @@ func TestCluster_WatcherRebuildsTheStateThroughEverything(t *testing.T) {
 	for k := range 16 {
 		random := rand.New(rand.NewPCG(1, uint64(k)))
 		group.Go(func() {
-			for ctx.Err() == nil && done.Add(1) <= changes {
+			for ctx.Err() == nil {
 				change(t, c, urls.Load().([]string), random, services)
+				done.Add(1)
 			}
 		})
 	}
@@ -206,16 +209,15 @@ func TestCluster_WatcherRebuildsTheStateThroughEverything(t *testing.T) {
 			end()
 		}
 	})
-	for round := 0; done.Load() < changes; round++ {
-		was := done.Load()
-		progress(t, c, &done, min(changes, was+changes/8))
+	for round := range rounds {
+		progress(t, c, &done, done.Load()+changes)
 		m := c.Leader()
 		if round%2 == 1 {
 			m = c.Followers()[0]
 		}
 		m.Stop()
 		publish()
-		progress(t, c, &done, min(changes, was+changes/6))
+		progress(t, c, &done, done.Load()+changes/3)
 		if round%2 == 1 {
 			m.Wipe() // comes back with a snapshot of another node
 		}
@@ -223,6 +225,8 @@ func TestCluster_WatcherRebuildsTheStateThroughEverything(t *testing.T) {
 		c.WaitReady()
 		publish()
 	}
+	progress(t, c, &done, done.Load()+changes/3)
+	cancel()
 	group.Wait()
 	ended()
 	following.Wait()

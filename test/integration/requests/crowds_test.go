@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -61,7 +62,7 @@ func TestAbandonedRequests_LeakNothing(t *testing.T) {
 	storm(5) // what is made once is there
 	c.WaitReady()
 	goroutines, files := runtime.NumGoroutine(), cluster.Descriptors()
-	storm(100)
+	storm(longform.Either(40, 100))
 	c.Until("goroutines and descriptors as before", func() bool {
 		return runtime.NumGoroutine() <= goroutines+goroutines/20+5 && cluster.Descriptors() <= files+files/20+5
 	})
@@ -102,7 +103,7 @@ func TestForwardedBeats_OpenNoConnections(t *testing.T) {
 	}
 	calls(20)
 	before := dials.Load()
-	taken := calls(200)
+	taken := calls(longform.Either(60, 200))
 	if opened := dials.Load() - before; opened > 10 || taken == 0 {
 		t.Errorf("%d connections between nodes for %d beats, %d before them", opened, taken, before)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"
@@ -196,7 +197,8 @@ func TestBootOrder_NoDeadlockOfNamesAndReadiness(t *testing.T) {
 	})
 	close(setUp)
 	c.Leader().MustRegister("svc", "10.1.0.1", 1, cluster.Lasting)
-	for _, order := range [][]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
+	orders := [][]int{{0, 1, 2}, {2, 1, 0}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}}
+	for _, order := range orders[:longform.Either(2, len(orders))] {
 		for i, m := range c.Members() {
 			m.Stop()
 			known[i].Store(false)

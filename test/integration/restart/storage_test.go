@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/longform"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -71,7 +72,7 @@ func TestLogOfChanges_DoesNotGrowForEver(t *testing.T) {
 // leader never ended, and the supervisor killed the process (hashicorp/raft #268, #312).
 // Stop has ten seconds here, and the next start must be clean.
 func TestShutdown_EndsWhateverGoesOn(t *testing.T) {
-	const instances = 800
+	instances := longform.Either(250, 800)
 	c := cluster.Start(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 1, 10*time.Millisecond, 10
 	})
@@ -85,7 +86,7 @@ func TestShutdown_EndsWhateverGoesOn(t *testing.T) {
 		}
 	}
 
-	for i := range 6 { // each change is followed by a snapshot
+	for i := range longform.Either(3, 6) { // each change is followed by a snapshot
 		m := c.Members()[i%3]
 		c.Fill(t, "other", i, i+1, cluster.Lasting)
 		<-time.After(time.Duration(i) * 5 * time.Millisecond)
@@ -94,7 +95,7 @@ func TestShutdown_EndsWhateverGoesOn(t *testing.T) {
 	}
 
 	behind := c.Followers()[0]
-	for i := range 4 { // the log that it lacks is gone: it is sent a snapshot
+	for i := range longform.Either(2, 4) { // the log that it lacks is gone: it is sent a snapshot
 		behind.Stop()
 		c.Fill(t, "more", 100*i, 100*i+100, cluster.Lasting)
 		behind.Start()

@@ -10,11 +10,16 @@ test:
 ci:
 	.ci/run
 
-# Each fuzzer for longer than the two seconds of CI.
+# All tests with their full sizes and rounds, two packages at a time.
+.PHONY: test-long
+test-long:
+	ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh
+
+# Every fuzzer; CI runs six of them for two seconds each.
 .PHONY: fuzz
 FUZZ_TIME ?= 30s
 fuzz:
-	ROLLCALL_FUZZ_TIME=$(FUZZ_TIME) .ci/run fuzz
+	ROLLCALL_E2E=long ROLLCALL_FUZZ_TIME=$(FUZZ_TIME) .ci/run fuzz
 
 up down status:
 	scripts/cluster.sh $@

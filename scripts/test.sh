@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs the tests with nothing but Go installed. With a C compiler there, the race
-# detector is on as well. Arguments go to `go test`; without any: all packages, those
-# that take longest first. Many tests wait more than they work, so that more packages run
-# side by side than there are cores; $ROLLCALL_TEST_PACKAGES says how many.
+# detector is on as well. Arguments go to `go test`; without any: all packages.
+# Many tests wait more than they work, so that more packages run side by side than there
+# are cores; $ROLLCALL_TEST_PACKAGES sets about how many. ROLLCALL_E2E=long asks for full sizes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export GIN_MODE=release # or every server lists its routes, and buries a failure
@@ -15,5 +15,25 @@ else
 fi
 at_once=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 [ "$at_once" -ge 4 ] || at_once=4
-if [ $# -eq 0 ]; then set -- ./test/e2e ./test/integration/... ./raftnode ./client ./httpapi ./...; fi
-exec go test -shuffle=on -timeout 20m -p "${ROLLCALL_TEST_PACKAGES:-$at_once}" "${flags[@]}" "$@"
+at_once=${ROLLCALL_TEST_PACKAGES:-$at_once}
+timeout=20m
+[ "${ROLLCALL_E2E:-}" != long ] || timeout=2h
+# The race detector would sleep for a second at the end of each package.
+export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
+go_test=(go test -shuffle=on -timeout "$timeout" "${flags[@]}")
+[ $# -eq 0 ] || exec "${go_test[@]}" -p "$at_once" "$@"
+
+# The packages that mostly wait for clusters, longest first, leave the cores idle half of the time.
+# The others mostly cost compiling and linking, which runs in those gaps at the lowest priority.
+# All tests run at normal priority.
+waiting=(./test/e2e ./raftnode ./test/integration/leases ./client ./test/integration/...)
+others=$(go list ./... | grep -vxF "$(go list "${waiting[@]}")")
+out=$(mktemp)
+trap 'rm -f "$out"' EXIT
+status=0
+# Both are parts of one pipeline so that an interrupt ends both. Their output is not interleaved.
+# shellcheck disable=SC2086 # one word per package
+"${go_test[@]}" -p $(((at_once + 1) / 2)) -toolexec 'nice -n 19' $others >"$out" 2>&1 |
+  "${go_test[@]}" -p $((at_once > 1 ? at_once - 1 : 1)) "${waiting[@]}" || status=1
+cat "$out"
+exit $status

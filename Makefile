@@ -36,6 +36,14 @@ NODES ?= 3
 bench-scale:
 	go test ./test/perf -bench Scale -benchtime 1x -instances $(INSTANCES) -nodes $(NODES)
 
+# This tree and the commit in .ci/baseline, or $ROLLCALL_PREVIOUS, in short turns as both registries grow.
+.PHONY: bench-beside
+bench-beside:
+	scripts/build.sh bin/rollcall
+	scripts/build-baseline.sh bin/rollcall-baseline
+	ROLLCALL_BINARY=$${ROLLCALL_BINARY:-$(CURDIR)/bin/rollcall} go test ./test/perf -run '^$$' -bench Beside -benchtime 1x -timeout 30m \
+		-previous $(CURDIR)/bin/rollcall-baseline -instances $(INSTANCES) -nodes $(NODES)
+
 # A large service changes for 500 gRPC subscribers; FLAGS='-previous BINARY' compares.
 .PHONY: bench-rollout
 bench-rollout:

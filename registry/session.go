@@ -148,6 +148,13 @@ func (o Origin) Clean() Origin {
 }
 
 func printable(s string) string {
+	plain := len(s) <= MaxOriginText
+	for i := 0; plain && i < len(s); i++ {
+		plain = s[i] >= ' ' && s[i] < 0x7f
+	}
+	if plain {
+		return s
+	}
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r >= 0x7f && r <= 0x9f { // the C0 and C1 control characters
 			return '?'

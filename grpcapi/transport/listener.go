@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/quickio"
 )
 
 // Listener hands out at most max connections at a time and closes the rest at once, and
@@ -47,7 +49,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		if l.open.Add(1) <= l.max {
-			return &Socket{Conn: c, open: &l.open, backlogs: &l.backlogs}, nil
+			return &Socket{Conn: quickio.Wrap(c), open: &l.open, backlogs: &l.backlogs}, nil
 		}
 		l.open.Add(-1)
 		l.refused.Add(1)

@@ -44,12 +44,12 @@ func unless(r *request.Context, refusal error, exists func() bool) error {
 // CheckNewService checks the name in a request that creates the service if it is missing.
 // Only v1 restricts it, as Nacos 1.4 does, and not with --v1-compat 2.
 func CheckNewService(r *request.Context, key registry.ServiceKey) error {
-	invalid := registry.ValidateServiceKey(key)
-	switch {
-	case r.V2 || r.V1Compat2:
-		return invalid
-	case invalid != nil: // cannot exist
-		return CheckServiceKey(key)
+	if r.V2 || r.V1Compat2 {
+		return registry.ValidateServiceKey(key)
 	}
-	return UnlessServiceExists(r, key, CheckServiceKey(key))
+	refusal := CheckServiceKey(key)
+	if refusal == nil || registry.ValidateServiceKey(key) != nil { // the latter cannot exist
+		return refusal
+	}
+	return UnlessServiceExists(r, key, refusal)
 }

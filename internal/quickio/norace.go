@@ -1,0 +1,5 @@
+//go:build !race
+
+package quickio
+
+const raceDetector = false

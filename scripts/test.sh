@@ -17,7 +17,8 @@ at_once=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 [ "$at_once" -ge 4 ] || at_once=4
 at_once=${ROLLCALL_TEST_PACKAGES:-$at_once}
 timeout=20m
-[ "${ROLLCALL_E2E:-}" != long ] || timeout=2h
+# Property tests have a fixed seed, so that a result can be repeated. Long runs try new ones.
+if [ "${ROLLCALL_E2E:-}" = long ]; then timeout=2h; else export RAPID_SEED=${RAPID_SEED:-1}; fi
 # The race detector would sleep for a second at the end of each package.
 export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
 go_test=(go test -shuffle=on -timeout "$timeout" "${flags[@]}")

@@ -66,7 +66,7 @@ func (n *Node) args() []string {
 // Running tells whether the process is there, stopped or not.
 func (n *Node) Running() bool { return n.process != nil && n.process.running() }
 
-// Signal sends a signal and does not wait for what it does.
+// Signal sends a signal. It waits for its effect only if it is SIGSTOP.
 func (n *Node) Signal(s syscall.Signal) {
 	n.c.t.Helper()
 	n.c.NoteFault()

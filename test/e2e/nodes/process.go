@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 // exitPatience is the time that a process has to end after SIGKILL.
@@ -72,7 +74,35 @@ func (p *process) rss() (int, error) {
 	return resident * os.Getpagesize(), nil
 }
 
-func (p *process) signal(s syscall.Signal) error { return p.cmd.Process.Signal(s) }
+// signal returns from SIGSTOP only once the process has stopped. The kernel hands the signal to one
+// thread, and on a busy machine the others serve requests until that one gets a core.
+func (p *process) signal(s syscall.Signal) error {
+	if err := p.cmd.Process.Signal(s); err != nil || s != syscall.SIGSTOP {
+		return err
+	}
+	for end := time.Now().Add(exitPatience); p.running() && !p.stopped(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			return fmt.Errorf("process %d still runs %s after SIGSTOP", p.cmd.Process.Pid, exitPatience)
+		}
+	}
+	return nil
+}
+
+// stopped reports whether a thread has stopped and none runs; those in a system call stop when they
+// return. It is true where /proc does not tell.
+func (p *process) stopped() bool {
+	threads, err := procfs.AllThreads(p.cmd.Process.Pid)
+	if err != nil {
+		return true
+	}
+	var states string
+	for _, thread := range threads {
+		if stat, err := thread.Stat(); err == nil { // else it has ended
+			states += stat.State
+		}
+	}
+	return strings.ContainsAny(states, "Tt") && !strings.Contains(states, "R")
+}
 
 // wait returns the exit code once the process has ended, -1 when a signal ended it.
 func (p *process) wait(patience time.Duration) (int, error) {

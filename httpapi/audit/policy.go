@@ -1,10 +1,23 @@
 package audit
 
 import (
+	"net/http"
+	"strings"
+
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
+
+// policy is the request's Policy. Programs written against release fa09fd0 set none, and rely on the
+// path to keep the registrations of SDKs out of the log.
+func (r *Request) policy() request.Audit {
+	if r.Policy == request.AuditEverything && r.Method != http.MethodPut &&
+		strings.HasSuffix(r.Path, "/ns/instance") && !strings.Contains(r.Path, "/admin/") {
+		return request.AuditExceptEphemeral
+	}
+	return r.Policy
+}
 
 // records reports whether a command is recorded under a policy, for both protocols. It lists the
 // exceptions, so a new kind of command is recorded without a change here. A fleet registers and

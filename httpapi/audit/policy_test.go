@@ -63,3 +63,18 @@ func TestRecorder_GRPCRegistrationsCostNoRecordAndNoAllocation(t *testing.T) {
 		}
 	}
 }
+
+func TestRecorder_WithoutAPolicyGoesByThePath(t *testing.T) {
+	for r, want := range map[Request]int{
+		{Method: "POST", Path: "/nacos/v1/ns/instance"}:       0,
+		{Method: "PUT", Path: "/nacos/v1/ns/instance"}:        1,
+		{Method: "POST", Path: "/nacos/v3/admin/ns/instance"}: 1,
+		{Method: "POST", Path: "/api/v1/instance"}:            1,
+	} {
+		w, _ := newRecorder(t)
+		_, err := w.Propose(WithRequest(t.Context(), r), command.Register{Spec: registry.Spec{Ephemeral: true}})
+		if got := len(w.Log.Recent(Query{Limit: 2})); err != nil || got != want {
+			t.Errorf("%s %s: %d records, want %d: %v", r.Method, r.Path, got, want, err)
+		}
+	}
+}

@@ -60,7 +60,7 @@ type Recorder struct {
 // Request says so. Without a Request nothing is recorded.
 func (w *Recorder) Propose(ctx context.Context, c command.Command) (command.Result, error) {
 	req, audited := ctx.Value(requestKey{}).(Request)
-	if !audited || !w.records(req.Policy, command.Open(c).Command) {
+	if !audited || !w.records(req.policy(), command.Open(c).Command) {
 		return w.Next.Propose(ctx, c)
 	}
 	return w.commit(ctx, req, c)

@@ -16,12 +16,16 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Level is the highest feature level that this build can apply.
 const Level = codec.Level
+
+// largeEntry is the size in bytes from which readers get the lock after an entry.
+const largeEntry = 256 << 10
 
 // Options are the settings of an FSM. The zero value works.
 type Options struct {
@@ -55,6 +59,7 @@ type FSM struct {
 	logApplied, offset atomic.Uint64
 	logWaiters         feed.Waiters
 	summary            atomic.Pointer[usage.Summary] // stored like applied
+	configs            atomic.Pointer[config.View]   // likewise
 
 	// Reader holds the lock and the state: its mu guards all below too.
 	Reader
@@ -64,6 +69,7 @@ type FSM struct {
 	observers        []*registration
 	sessionObservers []*sessionRegistration
 	events           []EventListener
+	configObservers  []ConfigObserver
 }
 
 var _ raft.BatchingFSM = (*FSM)(nil)
@@ -98,7 +104,7 @@ func (f *FSM) Close() { f.feed.Close() }
 // Apply applies one entry; see ApplyBatch.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies committed entries in order, under one lock unless a restore is among
+// ApplyBatch applies committed entries in order, under one lock unless a restore or a large entry is among
 // them, and returns one response for each: of a command entry []command.Result, one for each command; of
 // others nil. All entries are decoded before any is applied: one that cannot be goes to
 // Options.Fatal, and the responses are that error.
@@ -115,7 +121,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	from := 0
 	for i := range logs {
 		switches := apply.Switches(&entries[i])
-		if !switches && i < len(logs)-1 {
+		if !switches && i < len(logs)-1 && len(logs[i].Data) < largeEntry {
 			continue
 		}
 		f.applyEntries(logs[from:i+1], entries[from:], responses[from:], !switches)
@@ -146,11 +152,14 @@ func (f *FSM) applyEntries(logs []*raft.Log, entries []command.Entry, responses 
 	f.feed.Kick()
 	if complete {
 		f.storeApplied()
+	} else {
+		f.publishConfigs() // a capture may be taken before the switch
 	}
 }
 
 // storeApplied publishes the position of the state. Call it under mu, and wake afterwards.
 func (f *FSM) storeApplied() {
+	f.publishConfigs()
 	f.summary.Store(new(f.state.SettleUsage()))
 	f.offset.Store(f.state.Globals.IndexOffset)
 	f.applied.Store(f.state.Index)

@@ -42,6 +42,7 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.group.Go(func() error { return n.catchUp.Run(n.base) })
 	n.group.Go(func() error { return n.followCondition(n.base) })
+	n.group.Go(func() error { return n.configs.Run(n.base) })
 	n.group.Go(func() error { return n.monitor.Run(n.base) })
 	n.group.Go(func() error { return n.sessions.Run(n.base) })
 	n.group.Go(func() error { return n.pusher.Run(n.base) })

@@ -110,6 +110,9 @@ type Options struct {
 	// X-Forwarded-For says where a login comes from; those who guess are slowed by address.
 	TrustedProxies []string
 
+	// NoConfigService refuses reads and writes of configurations, so that clients use their snapshots.
+	NoConfigService bool
+
 	// Backup schedules backups, once it has a target.
 	Backup schedule.Settings
 

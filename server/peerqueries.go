@@ -22,6 +22,8 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		n.statusTopic().Name: n.statusTopic().Answer,
 		n.auditTopic().Name:  n.auditTopic().Answer,
 
+		n.configListenersTopic().Name: n.configListenersTopic().Answer,
+
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },
 		levelTopic:         n.offerLevel,

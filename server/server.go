@@ -27,6 +27,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -50,6 +51,7 @@ type Node struct {
 	raft      *raftnode.Node
 	budgets   *budgets.Members
 	catchUp   *catchup.Gate
+	configs   *configservice.Service
 	monitor   *health.Monitor
 	sessions  *session.Manager
 	pusher    *push.Pusher
@@ -126,6 +128,7 @@ func (n *Node) assemble() (err error) {
 	}
 	n.budgets = budgets.New(n.raft, n.opts.stateBudget(), raftOpts.Gate)
 	n.catchUp = catchup.New(replica{n.raft, n.state})
+	n.configs = n.newConfigs(metrics)
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
 	n.authority = auth.New(n.authOptions())
 	if err = n.newBackups(metrics); err != nil {

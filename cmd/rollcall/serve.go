@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -55,6 +56,7 @@ environment over the file.`,
 	addBackupFlags(cmd.Flags(), &opts)
 	addDNSFlags(cmd.Flags(), &opts)
 	addTraceFlags(cmd.Flags(), &opts)
+	addConfigServiceFlag(cmd.Flags(), &opts)
 	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	return cmd
 }
@@ -127,6 +129,25 @@ func addBackupFlags(f *pflag.FlagSet, o *server.Options) {
 		"`https://HOST/BUCKET/PREFIX` for scheduled backups; credentials come from AWS_* variables; off when empty")
 	f.DurationVar(&b.Interval, "backup-interval", b.Interval, "time between two scheduled backups")
 	f.IntVar(&b.Keep, "backup-keep", b.Keep, "`number` of scheduled backups to keep")
+}
+
+func addConfigServiceFlag(f *pflag.FlagSet, o *server.Options) {
+	f.VarPF(negated{&o.NoConfigService}, "config-service", "",
+		"serve configurations; with false, clients of this node keep to their snapshots").NoOptDefVal = "true"
+}
+
+// negated is a boolean flag for an option that says the opposite.
+type negated struct{ off *bool }
+
+func (n negated) String() string { return strconv.FormatBool(!*n.off) }
+func (negated) Type() string     { return "bool" }
+
+func (n negated) Set(text string) error {
+	on, err := strconv.ParseBool(text)
+	if err == nil {
+		*n.off = !on
+	}
+	return err
 }
 
 func addTraceFlags(f *pflag.FlagSet, o *server.Options) {

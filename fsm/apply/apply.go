@@ -67,6 +67,8 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindRestoreSwitch: on(restoreSwitch),
 
 	command.KindQuotaSet: on(quotaSet),
+
+	command.KindConfigWrite: on(configWrite),
 }
 
 // on makes a row of a function for commands of type C.
@@ -80,6 +82,7 @@ func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Coun
 	t.BeginEntry(index, term, e.Time)
 	instances.DropPastMarks(t)
 	dropAbandonedRestore(t)
+	dropExpiredConfigs(t)
 	results := make([]command.Result, len(e.Commands))
 	for i, c := range e.Commands {
 		opened := command.Open(c)

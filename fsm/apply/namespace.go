@@ -43,11 +43,18 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	record, found := t.State.Namespaces[c.ID]
 	known := t.State.Reg.Known(c.ID)
 	_, limited := t.State.Quotas.Of(c.ID)
-	if !found && !known && !limited {
+	configs, histories := configsIn(t, c.ID)
+	if !found && !known && !limited && configs+len(histories) == 0 {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}
 	if n := t.State.Reg.Size(c.ID); n > 0 {
 		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " services"))
+	}
+	if configs > 0 {
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(configs) + " configurations"))
+	}
+	for _, history := range histories {
+		purgeConfig(t, history)
 	}
 	if known {
 		t.Services.ForgetNamespace(c.ID)

@@ -29,6 +29,7 @@ type builder struct {
 	session   *registry.Session      // whose publications are being read
 	owned     []registry.InstanceKey // by a session
 	ids       map[string]string      // of sessions
+	configs   configReader
 }
 
 func newBuilder(h codec.SnapshotHeader) *builder {
@@ -103,6 +104,8 @@ func (b *builder) record(text string) error {
 		return b.stagedChunk(*r.Chunk)
 	case codec.RecordQuota:
 		return b.quota(r.Quota)
+	case codec.RecordConfigVersion:
+		return b.configVersion(r.Config)
 	default:
 		return noPlaceFor(r.Kind)
 	}
@@ -190,6 +193,8 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 		return fmt.Errorf("digest is %x instead of %x", d, t.Digest)
 	}
 	applyOverlays(b.state)
+	b.closeConfig()
+	b.state.settledConfigs = b.state.Configs.Freeze()
 	b.state.Accounts = &b.accounts
 	b.state.Leases, err = table.LeasesOf(b.leases)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -34,6 +35,7 @@ type Capture struct {
 	closed     []table.Mark[SessionMark]
 	staged     Staged
 	quotas     registry.Quotas
+	configs    *config.View
 	digest     registry.Digest
 }
 
@@ -61,6 +63,7 @@ func (s *State) Capture() *Capture {
 		closed:     s.Closed.Copies(),
 		staged:     s.Staged,
 		quotas:     s.Quotas,
+		configs:    s.settledConfigs,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -109,6 +112,7 @@ func (s *Capture) Write(to io.Writer) error {
 	for _, q := range s.quotas {
 		w.Record(codec.AppendQuota(w.Scratch(), q))
 	}
+	s.writeConfigs(w)
 	return w.Finish(s.digest)
 }
 

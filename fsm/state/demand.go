@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -26,6 +27,8 @@ func (s *State) Demand(cmd command.Command) usage.Demand {
 		return bytesIn(c.Service, s.batchGrowth(&c))
 	case command.OverrideSet:
 		return bytesIn(c.Override.Key.Service, s.overrideGrowth(&c.Override))
+	case config.Write:
+		return s.configDemand(c)
 	case command.UserCreate, command.RoleAdd, command.PermissionAdd, command.TokenCreate:
 		return usage.Demand{Other: usage.AccountBytes}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -34,6 +35,7 @@ type State struct {
 	Covered    table.Covered
 	Closed     table.Marks[SessionMark]
 	Staged     Staged
+	Configs    *config.Store // see ReplaceConfig
 	Globals    codec.Globals
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.
@@ -49,6 +51,9 @@ type State struct {
 	// ledger follows from the rest; counted are the accounts that it knows.
 	ledger  *usage.Ledger
 	counted *account.Accounts
+	// settledConfigs is Configs without the changes of changedConfigs.
+	settledConfigs *config.View
+	changedConfigs []config.Key
 }
 
 // New is the state before the first entry.
@@ -68,7 +73,9 @@ func New() *State {
 		Globals:    codec.Globals{Level: 1},
 		Empty:      make(map[registry.ServiceKey]struct{}),
 		ledger:     usage.NewLedger(),
+		Configs:    config.NewStore(),
 	}
+	s.settledConfigs = s.Configs.Freeze()
 	s.Sum.Add(HashOf(codec.AppendSwitches(nil, s.Switches)))
 	s.GlobalsHash = HashOf(codec.AppendGlobals(nil, s.Globals))
 	s.Sum.Add(s.GlobalsHash)

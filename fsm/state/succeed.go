@@ -3,6 +3,7 @@ package state
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Clients remember the indexes and change stamps of a history that a restore or a recovery has cut
@@ -25,6 +26,7 @@ func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
 
 // Succeed turns the state of a backup into the successor of live, at the same entry of the log. It
 // takes over the cluster's id, members, feature level and time, and with keepAccounts its accounts.
+// A backup from before configurations says nothing about them, so the cluster keeps its own.
 func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
 	s.Unstage()
 	s.SetMembers(live.Members)
@@ -33,7 +35,11 @@ func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
 		s.Sum.Add(sumOfAccounts(live.Accounts))
 		s.Accounts = live.Accounts
 	}
+	if s.Globals.Level < command.LevelConfigs {
+		s.adoptConfigs(live)
+	}
 	globals := live.Globals
+	globals.ConfigRevision = max(globals.ConfigRevision, s.Globals.ConfigRevision)
 	globals.DeletedStamp = max(live.highestStamp(), s.Globals.DeletedStamp)
 	s.Globals, s.Index, s.Term = globals, max(s.Index, live.Index), live.Term
 	s.SkipAhead(globals.LastTime)

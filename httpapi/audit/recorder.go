@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -82,6 +83,9 @@ func (w *Recorder) ProposeGRPC(ctx context.Context, c command.Command) (command.
 // commit proposes c and records it, with its target's value on this node just before and after.
 func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (command.Result, error) {
 	inner := command.Open(c).Command
+	if write, ok := inner.(config.Write); ok {
+		return w.commitEach(ctx, req, c, w.configSubjects(write))
+	}
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
 	if set, ok := inner.(command.OverrideSet); ok {
@@ -98,6 +102,22 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 		record.New, record.Index = s.value(), result.Index
 	}
 	w.finish(req, record, err)
+	return result, err
+}
+
+// commitEach is commit for a command with several targets, each of which gets a record.
+func (w *Recorder) commitEach(ctx context.Context, req Request, c command.Command, subjects []subject) (command.Result, error) {
+	records := make([]apiv1.AuditRecord, len(subjects))
+	for i, s := range subjects {
+		records[i] = apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
+	}
+	result, err := w.Next.Propose(ctx, c)
+	for i, s := range subjects {
+		if err == nil {
+			records[i].New, records[i].Index = s.value(), result.Index
+		}
+		w.finish(req, records[i], err)
+	}
 	return result, err
 }
 

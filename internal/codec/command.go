@@ -15,6 +15,9 @@ type Error = wire.Error
 // MaxCommand bounds an encoded command, in bytes.
 const MaxCommand = 1 << 20
 
+// MaxConfigCommand takes the place of MaxCommand for a write of configurations. Every valid one fits.
+const MaxConfigCommand = 6 << 20
+
 // KindName is a kind's name as metrics and errors show it, "" for a kind that this build
 // does not know.
 func KindName(k command.Kind) string {
@@ -42,9 +45,13 @@ func EncodeCommand(c command.Command) ([]byte, error) {
 	if e.Err != nil {
 		return nil, e.Err
 	}
-	if len(e.Buf) > MaxCommand {
+	limit := MaxCommand
+	if c.CommandKind() == command.KindConfigWrite {
+		limit = MaxConfigCommand
+	}
+	if len(e.Buf) > limit {
 		return nil, wire.Unencodable("command", strconv.Itoa(len(e.Buf))+" bytes",
-			"the limit is "+strconv.Itoa(MaxCommand))
+			"the limit is "+strconv.Itoa(limit))
 	}
 	return e.Buf, nil
 }

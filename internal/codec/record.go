@@ -53,6 +53,8 @@ const (
 	RecordStagedChunk RecordKind = 26
 	// RecordQuota is the quota of a namespace.
 	RecordQuota RecordKind = 27
+	// RecordConfigVersion is one version of a configuration.
+	RecordConfigVersion RecordKind = 28
 )
 
 // Globals are the single values of the replicated state.
@@ -69,6 +71,8 @@ type Globals struct {
 	// entry by the sum. LastRestore is the id of the restore that set it.
 	IndexOffset uint64
 	LastRestore string
+	// ConfigRevision is the highest revision that a configuration was given.
+	ConfigRevision uint64
 }
 
 // Record is one record of the state: the fields that belong to Kind are set.
@@ -111,6 +115,7 @@ type Record struct {
 	Challenge registry.Challenge
 	Chunk     *StagedChunk
 	Quota     registry.Quota
+	Config    *ConfigVersion
 }
 
 // AppendGlobals appends a globals record to b.
@@ -124,6 +129,7 @@ func AppendGlobals(b []byte, g Globals) []byte {
 	e.Int(5, g.DeletedStamp)
 	e.Uint(6, g.IndexOffset)
 	e.Str(7, g.LastRestore)
+	e.Uint(8, g.ConfigRevision)
 	e.End(mark)
 	return e.Buf
 }
@@ -250,6 +256,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Globals = Globals{ClusterID: d.Str(1), Level: d.Uint32(2), TermStart: d.Uint64(3)}
 		r.Globals.LastTime, r.Globals.DeletedStamp = d.Int(4), d.Int(5)
 		r.Globals.IndexOffset, r.Globals.LastRestore = d.Uint64(6), d.Str(7)
+		r.Globals.ConfigRevision = d.Uint64(8)
 	case RecordSwitches:
 		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:
@@ -290,6 +297,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Chunk = readStagedChunk(d)
 	case RecordQuota:
 		r.Quota = value.ReadQuota(d)
+	case RecordConfigVersion:
+		r.Config = readConfigVersion(d)
 	default:
 		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
 	}

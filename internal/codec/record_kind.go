@@ -15,6 +15,8 @@ const (
 	DomainNaming
 	// DomainAccounts is users, permissions and tokens.
 	DomainAccounts
+	// DomainConfigs is configurations and their histories.
+	DomainConfigs
 )
 
 // RecordInfo describes a kind of record.
@@ -54,6 +56,8 @@ var recordKinds = [...]RecordInfo{
 	RecordChallenge:   {"challenge", command.LevelClaims, DomainNaming, true},
 	RecordStagedChunk: {"staged chunk", command.LevelRestore, DomainCluster, false},
 	RecordQuota:       {"quota", command.LevelQuotas, DomainNaming, true},
+
+	RecordConfigVersion: {"configuration", command.LevelConfigs, DomainConfigs, true},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

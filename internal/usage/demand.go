@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -61,6 +62,8 @@ func Most(c command.Command) (namespace string, bytes int64, known bool) {
 			bytes += surroundings + NewService(c.Service)
 		}
 		return c.Service.Namespace, bytes, true
+	case config.Write:
+		return "", MostOfConfigWrite(c), true
 	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet,
 		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
 		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.TokenCreate:

@@ -24,13 +24,15 @@ const (
 	Bookkeeping
 	// Access is users, roles, permissions and tokens.
 	Access
+	// Configs is configurations with their histories.
+	Configs
 
 	domains
 )
 
 // String is the domain's name in metrics.
 func (d Domain) String() string {
-	return [domains]string{"naming", "waiting_claims", "bookkeeping", "accounts"}[d]
+	return [domains]string{"naming", "waiting_claims", "bookkeeping", "accounts", "configs"}[d]
 }
 
 // Totals are bytes by domain.

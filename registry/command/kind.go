@@ -59,8 +59,11 @@ const (
 
 	KindQuotaSet Kind = 48
 
+	// KindConfigWrite changes configurations. Its type is not part of this package.
+	KindConfigWrite Kind = 49
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 49
+	KindEnd Kind = 50
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -88,10 +91,15 @@ const LevelRestore = 6
 // LevelQuotas is the feature level of the quotas of namespaces.
 const LevelQuotas = 7
 
+// LevelConfigs is the feature level of configurations.
+const LevelConfigs = 8
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindQuotaSet:
+		return LevelConfigs
 	case k > KindRestoreSwitch:
 		return LevelQuotas
 	case k > KindLogout:

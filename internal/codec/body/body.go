@@ -74,6 +74,8 @@ var bodies = [command.KindEnd]Body{
 	command.KindRestoreSwitch: row("restore_switch", 1, writeRestoreSwitch, readRestoreSwitch),
 
 	command.KindQuotaSet: row("quota_set", 1, writeQuotaSet, readQuotaSet),
+
+	command.KindConfigWrite: row("config_write", 1, writeConfigWrite, readConfigWrite),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -1,0 +1,50 @@
+package apply
+
+import (
+	"slices"
+
+	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// configWrite gives out revisions from the entry's index on. A restore moves the index ahead, so it
+// never hands out a revision of the history that it cut off.
+func configWrite(t *txn.Tx, w config.Write) command.Result {
+	last := max(t.State.Globals.ConfigRevision, t.Index-1)
+	plan, highest, err := t.State.Configs.Plan(w, t.Now, last)
+	if err != nil {
+		return t.Refuse(err)
+	}
+	if highest > last {
+		t.State.Globals.ConfigRevision = highest
+	}
+	for _, r := range plan {
+		t.State.ReplaceConfig(r)
+	}
+	dropExpiredConfigs(t)
+	return t.Done(slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))
+}
+
+// dropExpiredConfigs ends the histories of deleted configurations that are beyond their bounds.
+func dropExpiredConfigs(t *txn.Tx) {
+	for c := t.State.Configs.Expired(t.Now); c != nil; c = t.State.Configs.Expired(t.Now) {
+		purgeConfig(t, c)
+	}
+}
+
+func purgeConfig(t *txn.Tx, c *config.Config) {
+	t.State.ReplaceConfig(config.Replacement{Key: c.Key, Before: c})
+}
+
+// configsIn counts the live configurations of a namespace, and lists those that are only a history.
+func configsIn(t *txn.Tx, namespace string) (live int, deleted []*config.Config) {
+	for c := range t.State.Configs.StoredIn(namespace) {
+		if c.Live() {
+			live++
+		} else {
+			deleted = append(deleted, c)
+		}
+	}
+	return live, deleted
+}

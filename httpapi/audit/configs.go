@@ -1,0 +1,49 @@
+package audit
+
+import (
+	"fmt"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// Configs reads the applied configurations, nil below their feature level. A Recorder's State may
+// implement it; otherwise records of configurations have no values.
+type Configs interface{ Configs() *config.View }
+
+// configValue describes a content. It has neither the content nor its md5, from which a short secret
+// could be guessed; the history has both under the revision.
+type configValue struct {
+	Revision uint64 `json:"revision"`
+	Bytes    int    `json:"bytes"`
+	Type     string `json:"type"`
+	GrayRule string `json:"grayRule,omitempty"`
+}
+
+// configSubjects has one subject for each operation of a write.
+func (w *Recorder) configSubjects(c config.Write) []subject {
+	subjects := make([]subject, len(c.Ops))
+	for i := range c.Ops {
+		op := &c.Ops[i]
+		s := subject{action: "config.publish", target: op.Key.String(), value: func() any { return w.configValue(op) }}
+		if op.Action != config.Put {
+			s.action = "config.delete"
+		}
+		if op.Gray.Name != "" {
+			s.target = fmt.Sprintf("%s (gray %s)", s.target, op.Gray.Name)
+		}
+		subjects[i] = s
+	}
+	return subjects
+}
+
+func (w *Recorder) configValue(op *config.Op) any {
+	state, ok := w.State.(Configs)
+	if !ok || state.Configs() == nil {
+		return nil
+	}
+	v := state.Configs().Get(op.Key).Content(op.Gray.Name)
+	if v == nil {
+		return nil
+	}
+	return configValue{Revision: v.Revision, Bytes: len(v.Content), Type: v.Type, GrayRule: clip(v.Gray.Rule)}
+}

@@ -1,0 +1,42 @@
+package body
+
+import (
+	"math"
+
+	"github.com/rollcall-io/rollcall/internal/codec/value"
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+func writeConfigWrite(e *wire.Encoder, c config.Write) {
+	value.WriteOrigin(e, 1, &c.Author)
+	for i := range c.Ops {
+		op := &c.Ops[i]
+		mark := e.Begin(4)
+		value.WriteConfig(e, op.Key, op.Gray, &op.Value)
+		e.Uint(15, uint64(op.Action))
+		e.Uint(16, uint64(op.Keep))
+		e.Str(17, op.IfMD5)
+		if op.IfRevision != nil {
+			value.WriteNumber(e, 18, *op.IfRevision)
+		}
+		e.End(mark)
+	}
+}
+
+func readConfigWrite(d *wire.Decoder) config.Write {
+	c := config.Write{Author: value.ReadOrigin(d, 1)}
+	for range d.Count(4) {
+		var op config.Op
+		outer, _ := d.Begin(4)
+		op.Key, op.Gray, op.Value = value.ReadConfig(d)
+		op.Action, op.Keep = config.Action(d.Uint(15, uint64(config.Purge))), config.Fields(d.Uint(16, uint64(config.AllFields)))
+		op.IfMD5 = d.Str(17)
+		if d.Count(18) > 0 {
+			op.IfRevision = new(value.ReadNumber(d, 18, math.MaxUint64))
+		}
+		d.Finish("ConfigOp", outer)
+		c.Ops = append(c.Ops, op)
+	}
+	return c
+}

@@ -1,0 +1,40 @@
+package codec
+
+import (
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/rollcall-io/rollcall/internal/codec/value"
+	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// ConfigVersion is one version of a configuration. Its MD5 is not stored.
+type ConfigVersion struct {
+	Key     config.Key
+	Version config.Version
+}
+
+// AppendConfigVersion appends the record of one version of a configuration.
+func AppendConfigVersion(b []byte, k config.Key, v *config.Version) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordConfigVersion))
+	value.WriteConfig(e, k, v.Gray, &v.Value)
+	e.Uint(15, v.Revision)
+	e.Uint(16, v.Number)
+	e.Uint(17, v.Replaces)
+	e.Uint(18, v.ID)
+	e.Int(19, v.Created)
+	e.Int(20, v.Time)
+	value.WriteOrigin(e, 21, &v.Author)
+	e.End(mark)
+	return e.Buf
+}
+
+func readConfigVersion(d *wire.Decoder) *ConfigVersion {
+	r := new(ConfigVersion)
+	v := &r.Version
+	r.Key, v.Gray, v.Value = value.ReadConfig(d)
+	v.Revision, v.Number, v.Replaces, v.ID = d.Uint64(15), d.Uint64(16), d.Uint64(17), d.Uint64(18)
+	v.Created, v.Time, v.Author = d.Int(19), d.Int(20), value.ReadOrigin(d, 21)
+	return r
+}

@@ -1,0 +1,94 @@
+package config
+
+import (
+	"cmp"
+	"net/netip"
+	"strings"
+)
+
+// Gray says which clients get a content in place of the formal one. The zero value stands for the
+// formal content. Name decides what Rule is; see Beta, Tag and Labels.
+type Gray struct{ Name, Rule string }
+
+// BetaName is the name of the gray content that goes by address.
+const BetaName = "beta"
+
+const tagPrefix = "tag_"
+
+// Beta is for clients at some IP addresses, which commas separate.
+func Beta(addresses string) Gray { return Gray{BetaName, addresses} }
+
+// Tag is for clients that send a tag.
+func Tag(tag string) Gray { return Gray{tagPrefix + tag, tag} }
+
+// Labels is for clients that have all of some labels: `key=value`, separated by commas.
+func Labels(name, labels string) Gray { return Gray{name, labels} }
+
+// GrayKind is what a gray content goes by.
+type GrayKind uint8
+
+// The kinds, in the order in which they are tried.
+const (
+	ByAddress GrayKind = iota
+	ByTag
+	ByLabels
+)
+
+// Kind is that of a Gray with a name.
+func (g Gray) Kind() GrayKind {
+	switch {
+	case g.Name == BetaName:
+		return ByAddress
+	case strings.HasPrefix(g.Name, tagPrefix):
+		return ByTag
+	}
+	return ByLabels
+}
+
+// compare puts the rule with more labels first, since it is the more specific.
+func (g Gray) compare(o Gray) int {
+	return cmp.Or(cmp.Compare(g.Kind(), o.Kind()),
+		cmp.Compare(strings.Count(o.Rule, "="), strings.Count(g.Rule, "=")), strings.Compare(g.Name, o.Name))
+}
+
+// Client is what gray rules know of a client.
+type Client struct {
+	// Address is an IP address without a port.
+	Address string
+	Tag     string
+	Labels  map[string]string
+}
+
+// Matches reports whether a client gets the gray content.
+func (g Gray) Matches(c *Client) bool {
+	switch g.Kind() {
+	case ByAddress:
+		return listsAddress(g.Rule, c.Address)
+	case ByTag:
+		return c.Tag == g.Rule
+	}
+	for label := range strings.SplitSeq(g.Rule, ",") {
+		if key, value := splitLabel(label); c.Labels[key] != value {
+			return false
+		}
+	}
+	return true
+}
+
+func listsAddress(list, address string) bool {
+	wanted, err := netip.ParseAddr(address)
+	if err != nil {
+		return false
+	}
+	for item := range strings.SplitSeq(list, ",") {
+		if listed, err := netip.ParseAddr(strings.Trim(item, " \t[]")); err == nil && listed.Unmap() == wanted.Unmap() {
+			return true
+		}
+	}
+	return false
+}
+
+func splitLabel(label string) (key, value string) {
+	key, value, _ = strings.Cut(label, "=")
+	return strings.Trim(key, " "), strings.Trim(value, " ")
+}

@@ -1,0 +1,71 @@
+package config
+
+import (
+	"cmp"
+	"slices"
+)
+
+// The bounds of one key's history. Its newest change is kept whatever its size.
+const (
+	MaxHistory = 100
+	// MaxHistoryBytes bounds the contents that were replaced or deleted.
+	MaxHistoryBytes = 8 << 20
+)
+
+// Change is one entry of a history.
+type Change struct {
+	// Before is nil for a creation. After is the version that the write made, also for a deletion.
+	Before, After *Version
+}
+
+// History lists the changes of a key without a gap, the newest first.
+func (c *Config) History() (changes []Change) {
+	if c == nil {
+		return nil
+	}
+	number := c.newest().Number
+	for _, v := range slices.Backward(c.Versions) {
+		before := c.Version(v.Replaces)
+		if v.Number != number || before == nil && v.Replaces != 0 {
+			break
+		}
+		changes, number = append(changes, Change{before, v}), number-1
+	}
+	return changes
+}
+
+// Version is the stored version of a revision, nil if there is none.
+func (c *Config) Version(revision uint64) *Version {
+	if c == nil {
+		return nil
+	}
+	i, found := slices.BinarySearchFunc(c.Versions, revision, func(v *Version, r uint64) int { return cmp.Compare(v.Revision, r) })
+	if !found {
+		return nil
+	}
+	return c.Versions[i]
+}
+
+// trimmed drops the versions that are neither present contents nor part of a change within the bounds.
+func (c *Config) trimmed() *Config {
+	if len(c.Versions) <= MaxHistory && c.Size() <= MaxHistoryBytes {
+		return c
+	}
+	var (
+		from   uint64   // the oldest change that stays
+		needed []uint64 // what the changes that stay have replaced
+		bytes  int
+	)
+	for i, change := range c.History() {
+		if change.Before != nil {
+			bytes += change.Before.Size()
+		}
+		if i == MaxHistory || i > 0 && bytes > MaxHistoryBytes {
+			break
+		}
+		from, needed = change.After.Revision, append(needed, change.After.Replaces)
+	}
+	return Assemble(c.Key, slices.DeleteFunc(slices.Clone(c.Versions), func(v *Version) bool {
+		return v.Revision < from && c.Content(v.Gray.Name) != v && !slices.Contains(needed, v.Revision)
+	}))
+}

@@ -1,0 +1,106 @@
+package config
+
+import (
+	"strings"
+
+	"github.com/tidwall/btree"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// The histories of deleted configurations end after a time, or earlier, the oldest first, when they
+// are too many or too large together.
+const (
+	DeletedTTLMs    = 30 * 24 * 60 * 60 * 1000
+	MaxDeleted      = 10_000
+	MaxDeletedBytes = 32 << 20
+)
+
+// Store holds the configurations while they change. It is not safe for concurrent use, but its
+// methods that only read may run at the same time.
+type Store struct {
+	View
+	// deleted holds the keys that are not live, by the revision of their deletion.
+	deleted      *btree.BTreeG[*Config]
+	deletedBytes int
+}
+
+// NewStore is an empty store.
+func NewStore() *Store {
+	unlocked := btree.Options{NoLocks: true, Degree: 16}
+	return &Store{
+		View:    View{keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
+		deleted: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.newest().Revision < b.newest().Revision }, unlocked),
+	}
+}
+
+// Freeze is a view that later changes do not reach. It takes constant time, and counts as a change.
+func (s *Store) Freeze() *View { return &View{keys: s.keys.Copy(), formal: s.formal} }
+
+// Replacement is a change of one key. Before is what the store holds; either may be nil.
+type Replacement struct {
+	Key           Key
+	Before, After *Config
+}
+
+// Plan works out what a write would do at a time, without doing it. New revisions lie above
+// lastRevision, and the highest is returned. Errors: *Violation and registry.ErrGuardFailed.
+func (s *Store) Plan(w Write, nowMs int64, lastRevision uint64) ([]Replacement, uint64, error) {
+	if err := w.Validate(); err != nil {
+		return nil, 0, err
+	}
+	a := w.Author.Clean()
+	shared := stamp{registry.Origin{User: strings.Clone(a.User), Addr: strings.Clone(a.Addr), Agent: strings.Clone(a.Agent)}, nowMs, lastRevision}
+	var plan []Replacement
+	planned := make(map[Key]int)
+	for i := range w.Ops {
+		op := &w.Ops[i]
+		at, found := planned[op.Key]
+		if !found {
+			c := s.Get(op.Key)
+			at, planned[op.Key] = len(plan), len(plan)
+			plan = append(plan, Replacement{op.Key, c, c})
+		}
+		next, err := plan[at].After.after(op, &shared)
+		if err != nil {
+			return nil, 0, err
+		}
+		plan[at].After = next
+	}
+	return plan, shared.revision, nil
+}
+
+// Replace carries out one replacement.
+func (s *Store) Replace(r Replacement) {
+	if c := r.Before; c != nil {
+		if c.Formal != nil {
+			s.formal--
+		}
+		if !c.Live() {
+			s.deleted.Delete(c)
+			s.deletedBytes -= c.Size()
+		}
+	}
+	c := r.After
+	if c == nil {
+		s.keys.Delete(&Config{Key: r.Key})
+		return
+	}
+	s.keys.Set(c)
+	if c.Formal != nil {
+		s.formal++
+	}
+	if !c.Live() {
+		s.deleted.Set(c)
+		s.deletedBytes += c.Size()
+	}
+}
+
+// Expired is the next deleted configuration whose history must go, nil if there is none.
+func (s *Store) Expired(nowMs int64) *Config {
+	oldest, found := s.deleted.Min()
+	if found && (nowMs-oldest.newest().Time >= DeletedTTLMs || s.deleted.Len() > MaxDeleted || s.deletedBytes > MaxDeletedBytes) {
+		return oldest
+	}
+	return nil
+}

@@ -1,0 +1,212 @@
+package configservice
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Limits bound the listeners of one node.
+type Limits struct {
+	// KeysPerListener bounds the keys of one connection or long poll, Keys those of all together.
+	KeysPerListener, Keys int
+}
+
+func (l Limits) orDefaults() Limits {
+	return Limits{KeysPerListener: cmp.Or(l.KeysPerListener, 10_000), Keys: cmp.Or(l.Keys, 1_000_000)}
+}
+
+// maxMD5 is as much of a client's checksum as is kept. One more than a real one has, so a longer one differs.
+const maxMD5 = 33
+
+// Name is a key as a client spells it. Clients look names up as text, so one that says `public` must be
+// told `public`, and one that says nothing must be told nothing.
+type Name struct{ Tenant, Group, DataID string }
+
+// Key is the key that the name stands for.
+func (n Name) Key() config.Key { return config.NewKey(n.Tenant, n.Group, n.DataID) }
+
+// Watch is a name and the checksum of what the client holds, "" for nothing.
+type Watch struct {
+	Name
+	MD5 string
+}
+
+// watch is a Watch that a listener has registered. Only notified changes, under the service's lock.
+type watch struct {
+	Watch
+	listener *Listener
+	// notified says that the client was sent to read the key, so what it holds is no longer known.
+	notified bool
+}
+
+// differs reports whether the client must read the key.
+func (w *watch) differs(v *config.View) bool {
+	var md5 string
+	if content := v.Get(w.Key()).For(&w.listener.client); content != nil {
+		md5 = content.MD5
+	}
+	return md5 != w.MD5
+}
+
+// Notifier is a client that listens.
+type Notifier interface {
+	// Notify says that a key has changed. It must not block. It may still be called just after the
+	// watch has ended.
+	Notify(Name)
+}
+
+// Listener is the watches of one long poll or one connection. It is safe for concurrent use.
+type Listener struct {
+	service  *Service
+	client   config.Client
+	notifier Notifier
+	watches  map[Name]*watch // under the service's lock; nil once closed
+}
+
+// Listen starts a listener without watches. The caller closes it, and must not change client.Labels.
+func (s *Service) Listen(client config.Client, n Notifier) *Listener {
+	client.Address, client.Tag = strings.Clone(client.Address), strings.Clone(client.Tag)
+	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch)}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.listeners[l] = struct{}{}
+	return l
+}
+
+// Watch adds watches or replaces their checksums, and returns those that have changed already. Later
+// changes go to the Notifier. Without a majority, below the feature level or with the service off it
+// returns none and no error: the Notifier hears of them once they can be confirmed.
+//
+// A bad name is a *config.Violation and a limit a registry.ErrTooManyInstances. Then nothing is added.
+func (l *Listener) Watch(ctx context.Context, watches []Watch) (changed []Name, err error) {
+	s := l.service
+	// Watches are registered before they are compared, so no change falls in between.
+	added, err := l.add(watches)
+	if err != nil {
+		return nil, err
+	}
+	view, err := s.applied()
+	if err != nil {
+		return nil, nil
+	}
+	var suspects []*watch
+	for _, w := range added {
+		if w.differs(view) {
+			suspects = append(suspects, w)
+		}
+	}
+	if len(suspects) == 0 {
+		return nil, nil
+	}
+	if view, err = s.Confirmed(ctx); err != nil {
+		s.changes.addWatches(suspects)
+		return nil, nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// Read under the lock, so that a later change finds the watches marked as notified.
+	view = cmp.Or(s.replica.Configs(), view)
+	for _, w := range suspects {
+		if w.differs(view) {
+			w.notified, changed = true, append(changed, w.Name)
+		}
+	}
+	return changed, nil
+}
+
+// add registers watches and returns them, each name once.
+func (l *Listener) add(watches []Watch) ([]*watch, error) {
+	s := l.service
+	if len(watches) > s.limits.KeysPerListener {
+		return nil, s.errKeysPerListener()
+	}
+	added, byName := make([]*watch, 0, len(watches)), make(map[Name]*watch, len(watches))
+	for _, w := range watches {
+		if err := w.Key().Validate(); err != nil {
+			return nil, err
+		}
+		if byName[w.Name] == nil {
+			name := Name{strings.Clone(w.Tenant), strings.Clone(w.Group), strings.Clone(w.DataID)}
+			byName[name] = &watch{Watch: Watch{Name: name}, listener: l}
+			added = append(added, byName[name])
+		}
+		byName[w.Name].MD5 = strings.Clone(w.MD5[:min(len(w.MD5), maxMD5)])
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if l.watches == nil {
+		return nil, nil
+	}
+	if err := l.admit(added); err != nil {
+		return nil, err
+	}
+	for _, w := range added {
+		l.remove(w.Name)
+		key := w.Key()
+		if s.watchers[key] == nil {
+			s.watchers[key] = make(map[*watch]struct{})
+		}
+		s.watchers[key][w], l.watches[w.Name] = struct{}{}, w
+		s.watches++
+	}
+	return added, nil
+}
+
+func (s *Service) errKeysPerListener() error {
+	return registry.ErrTooManyInstances.Because(fmt.Sprintf("a client may listen to at most %d configurations", s.limits.KeysPerListener))
+}
+
+// admit checks the limits, under the service's lock.
+func (l *Listener) admit(watches []*watch) error {
+	s, more := l.service, 0
+	for _, w := range watches {
+		if l.watches[w.Name] == nil {
+			more++
+		}
+	}
+	switch {
+	case len(l.watches)+more > s.limits.KeysPerListener:
+		return s.errKeysPerListener()
+	case s.watches+more > s.limits.Keys:
+		return registry.ErrTooManyInstances.Because(fmt.Sprintf("this node has reached its limit of %d configuration listeners", s.limits.Keys))
+	}
+	return nil
+}
+
+// remove ends a watch, under the service's lock.
+func (l *Listener) remove(n Name) {
+	s, w, key := l.service, l.watches[n], n.Key()
+	if w == nil {
+		return
+	}
+	delete(l.watches, n)
+	if delete(s.watchers[key], w); len(s.watchers[key]) == 0 {
+		delete(s.watchers, key)
+	}
+	s.watches--
+}
+
+// Unwatch ends the watches of some names.
+func (l *Listener) Unwatch(names []Name) {
+	l.service.mu.Lock()
+	defer l.service.mu.Unlock()
+	for _, n := range names {
+		l.remove(n)
+	}
+}
+
+// Close ends all watches. It may be called again.
+func (l *Listener) Close() {
+	l.service.mu.Lock()
+	defer l.service.mu.Unlock()
+	for n := range l.watches {
+		l.remove(n)
+	}
+	l.watches = nil
+	delete(l.service.listeners, l)
+}

@@ -1,0 +1,151 @@
+// Package configservice serves configurations on one node, for every protocol. It decides when this
+// node's state is good enough to tell: content is read locally, but "absent" makes a client delete its
+// last copy, and "changed" from a node that is behind takes it back to older content, so both wait for
+// a read index. Run is its only goroutine.
+package configservice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// confirmTimeout bounds the wait for a read index. SDKs give up on a call after 3 s.
+const confirmTimeout = 2 * time.Second
+
+// Replica is this node's part of the cluster. Its methods are safe for concurrent use.
+type Replica interface {
+	// Configs is the applied state, nil below command.LevelConfigs. It does not block.
+	Configs() *config.View
+	// CatchUp returns once this node has applied every write that was acknowledged before the call.
+	// Callers that wait at the same time share one round trip.
+	CatchUp(ctx context.Context) error
+	// AwaitCurrent may hold a read back for a moment after this node was paused.
+	AwaitCurrent(ctx context.Context)
+}
+
+// Options configure a Service.
+type Options struct {
+	Replica Replica
+	// Disabled refuses reads and writes and keeps listeners waiting.
+	Disabled bool
+	// Limits that are zero have their defaults.
+	Limits Limits
+	// Metrics may be nil.
+	Metrics prometheus.Registerer
+}
+
+// Service is safe for concurrent use.
+type Service struct {
+	replica  Replica
+	disabled bool
+	limits   Limits
+	metrics  metrics
+	changes  changes
+	// largeWrite is held while a large write is in flight.
+	largeWrite turnstile
+
+	mu        sync.Mutex
+	listeners map[*Listener]struct{}
+	watchers  map[config.Key]map[*watch]struct{}
+	watches   int
+	observers []Observer
+}
+
+// New makes a service. Listeners are notified while Run runs.
+func New(o Options) *Service {
+	s := &Service{
+		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(), largeWrite: newTurnstile(),
+		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
+	}
+	s.metrics = newMetrics(o.Metrics, s)
+	return s
+}
+
+// unavailable marks an error after which a client should use its snapshot.
+type unavailable struct{ cause *registry.Error }
+
+func (u unavailable) Error() string { return u.cause.Error() }
+func (u unavailable) Unwrap() error { return u.cause }
+
+func notNow(reason string) error { return unavailable{registry.ErrNotReady.Because(reason)} }
+
+// Unavailable reports whether an error says that this node cannot tell what a key holds. The response
+// must send the client to its snapshot: HTTP 503 or gRPC errorCode 400, never 404 or 300. Such an
+// error is also a registry.ErrNotReady.
+func Unavailable(err error) bool { return errors.As(err, new(unavailable)) }
+
+var (
+	errDisabled = notNow("the configuration service is off on this node (--config-service=false)")
+	errLevel    = notNow(fmt.Sprintf("the configuration service needs feature level %d: upgrade all members", command.LevelConfigs))
+)
+
+// applied is this node's state as it is.
+func (s *Service) applied() (*config.View, error) {
+	if s.disabled {
+		return nil, errDisabled
+	}
+	if v := s.replica.Configs(); v != nil {
+		return v, nil
+	}
+	return nil, errLevel
+}
+
+// Local is this node's state, which may be stale. It proves that something exists, but not that it is
+// absent. The error is Unavailable.
+func (s *Service) Local(ctx context.Context) (*config.View, error) {
+	s.replica.AwaitCurrent(ctx)
+	return s.applied()
+}
+
+// Confirmed is a state that holds every write acknowledged before the call. The error is Unavailable.
+func (s *Service) Confirmed(ctx context.Context) (*config.View, error) {
+	if _, err := s.applied(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	if err := s.replica.CatchUp(ctx); err != nil {
+		s.metrics.unconfirmed.Inc()
+		return nil, notNow("this node cannot confirm its configurations with a majority: " + err.Error())
+	}
+	return s.applied()
+}
+
+// Read is the content that a client gets for a key, and all that is stored there. A nil content
+// without an error says that it is absent for certain. Errors: *config.Violation and Unavailable.
+func (s *Service) Read(ctx context.Context, k config.Key, client *config.Client) (*config.Version, *config.Config, error) {
+	return s.read(ctx, k, func(c *config.Config) *config.Version { return c.For(client) })
+}
+
+// ReadNamed is Read for one gray content, or with "" for the formal one, whoever asks.
+func (s *Service) ReadNamed(ctx context.Context, k config.Key, grayName string) (*config.Version, *config.Config, error) {
+	return s.read(ctx, k, func(c *config.Config) *config.Version { return c.Content(grayName) })
+}
+
+func (s *Service) read(ctx context.Context, k config.Key, pick func(*config.Config) *config.Version) (*config.Version, *config.Config, error) {
+	if err := k.Validate(); err != nil {
+		return nil, nil, err
+	}
+	view, err := s.Local(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	c := view.Get(k)
+	if v := pick(c); v != nil {
+		return v, c, nil
+	}
+	if view, err = s.Confirmed(ctx); err != nil {
+		return nil, nil, err
+	}
+	c = view.Get(k)
+	return pick(c), c, nil
+}

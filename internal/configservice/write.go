@@ -1,0 +1,150 @@
+package configservice
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+const (
+	// largeWriteBytes is the size from which a node proposes one write at a time. The registry's writes
+	// share the log, and so never queue behind a burst of them.
+	largeWriteBytes = 32 << 10
+	// largeWriteWait bounds the wait for that turn.
+	largeWriteWait = 10 * time.Second
+	// batchBytes and batchOps are where WriteEach ends a log entry.
+	batchBytes, batchOps = 512 << 10, 256
+)
+
+// Proposer commits commands. Each protocol passes its own, which writes the audit log.
+type Proposer interface {
+	Propose(ctx context.Context, c command.Command) (command.Result, error)
+}
+
+// Write commits a write and returns when this node has applied it. A condition that does not hold is
+// a registry.ErrGuardFailed. Other errors: *config.Violation, Unavailable and those of the proposer;
+// Apply refuses the eleventh gray content with a registry.ErrInvalid of the field "grays".
+func (s *Service) Write(ctx context.Context, via Proposer, w config.Write) error {
+	if err := w.Validate(); err != nil {
+		return err
+	}
+	if _, err := s.applied(); err != nil {
+		return err
+	}
+	if w.Size() >= largeWriteBytes {
+		if err := s.largeWrite.enter(ctx); err != nil {
+			return err
+		}
+		defer s.largeWrite.leave()
+	}
+	w.Author = w.Author.Clean()
+	_, err := via.Propose(ctx, w)
+	return err
+}
+
+// turnstile lets callers pass one at a time, in the order in which they came.
+type turnstile chan struct{}
+
+func newTurnstile() turnstile { return make(turnstile, 1) }
+
+func (t turnstile) enter(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, largeWriteWait)
+	defer cancel()
+	select {
+	case t <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return registry.ErrOverloaded.Because("too many large configurations are being published; nothing was stored")
+	}
+}
+
+func (t turnstile) leave() { <-t }
+
+// Policy says what WriteEach does with a key that has a formal content.
+type Policy uint8
+
+// The policies.
+const (
+	// Abort stops at the first such key. What came before it stays written.
+	Abort Policy = iota
+	Skip
+	Overwrite
+)
+
+// Outcome says what became of the operations of WriteEach, in their order.
+type Outcome struct {
+	Written, Skipped []config.Key
+	// Conflict is the key at which Abort stopped, or nil. The operations behind it count as skipped.
+	Conflict *config.Key
+}
+
+// WriteEach commits any number of operations on formal contents, as an import, a clone or a batch
+// delete does, in as many log entries as it takes. Nothing is written unless all are valid. After any
+// other error of Write the outcome says how far it came.
+func (s *Service) WriteEach(ctx context.Context, via Proposer, author registry.Origin, ops []config.Op, p Policy) (out Outcome, err error) {
+	for i := range ops {
+		if err := ops[i].Validate(); err != nil {
+			return out, err
+		}
+	}
+	for len(ops) > 0 {
+		view, err := s.Confirmed(ctx)
+		if err != nil {
+			return out, err
+		}
+		b := nextBatch(view, ops, p)
+		if len(b.ops) > 0 {
+			err = s.Write(ctx, via, config.Write{Author: author, Ops: b.ops})
+		}
+		if p != Overwrite && errors.Is(err, registry.ErrGuardFailed) {
+			continue // someone created a key meanwhile, which the next view shows
+		}
+		if err != nil {
+			return out, err
+		}
+		out.Written, out.Skipped = appendKeys(out.Written, b.ops), append(out.Skipped, b.skipped...)
+		if ops = b.rest; b.aborted {
+			out.Conflict, out.Skipped = &ops[0].Key, appendKeys(out.Skipped, ops[1:])
+			break
+		}
+	}
+	return out, nil
+}
+
+// batch is the start of a list of operations. If it was aborted, rest begins with the conflict.
+type batch struct {
+	ops, rest []config.Op
+	skipped   []config.Key
+	aborted   bool
+}
+
+func nextBatch(view *config.View, ops []config.Op, p Policy) batch {
+	b, bytes, taken := batch{rest: ops}, 0, make(map[config.Key]bool)
+	for ; len(b.rest) > 0 && bytes < batchBytes && len(b.ops) < batchOps; b.rest = b.rest[1:] {
+		op := b.rest[0]
+		switch exists := taken[op.Key] || view.Get(op.Key).Content("") != nil; {
+		case p == Overwrite:
+		case !exists:
+			op.IfRevision, op.IfMD5, op.Gray = new(uint64), "", config.Gray{}
+		case p == Skip:
+			b.skipped = append(b.skipped, op.Key)
+			continue
+		default:
+			b.aborted = true
+			return b
+		}
+		b.ops, bytes, taken[op.Key] = append(b.ops, op), bytes+op.Size(), true
+	}
+	return b
+}
+
+func appendKeys(keys []config.Key, ops []config.Op) []config.Key {
+	for i := range ops {
+		keys = append(keys, ops[i].Key)
+	}
+	return keys
+}

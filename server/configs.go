@@ -1,0 +1,43 @@
+package server
+
+import (
+	"context"
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/server/gather"
+)
+
+// newConfigs builds the configuration service, which HTTP and gRPC share.
+func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service {
+	s := configservice.New(configservice.Options{Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Metrics: metrics})
+	n.state.ObserveConfigs(s)
+	return s
+}
+
+// configReplica is configservice.Replica.
+type configReplica struct{ n *Node }
+
+func (r configReplica) Configs() *config.View { return r.n.state.Configs() }
+
+func (r configReplica) AwaitCurrent(ctx context.Context) { r.n.catchUp.Await(ctx) }
+
+func (r configReplica) CatchUp(ctx context.Context) error {
+	index, err := r.n.raft.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return r.n.state.WaitApplied(ctx, index)
+}
+
+func (n *Node) configListenersTopic() gather.Topic[configservice.ListenerQuery, []configservice.Listening] {
+	return topicOf(n, "config-listeners", func(q configservice.ListenerQuery) []configservice.Listening { return n.configs.Listeners(q) })
+}
+
+// configListeners lists the listeners of all nodes that respond.
+func (n *Node) configListeners(ctx context.Context, q configservice.ListenerQuery) []configservice.Listening {
+	return slices.Concat(n.configListenersTopic().All(ctx, q)...)
+}

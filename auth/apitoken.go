@@ -75,30 +75,34 @@ func (a *Authority) bySignature(s account.Signature) (Identity, error) {
 	if t == nil || !t.Signs || len(s.Data) > maxToken {
 		return Identity{}, ErrSignatureInvalid
 	}
-	mac := hmac.New(sha1.New, []byte(secretKey(accounts, t)))
-	mac.Write([]byte(s.Data))
-	stamp, name, _ := strings.Cut(s.Data, "@@")
-	ms, err := strconv.ParseInt(stamp, 10, 64)
-	if err != nil || !hmac.Equal([]byte(s.MAC), base64.StdEncoding.AppendEncode(nil, mac.Sum(nil))) {
+	what, key := readSigned(s.Data), []byte(secretKey(accounts, t))
+	ms, err := strconv.ParseInt(what.stamp, 10, 64)
+	if err != nil || !slices.ContainsFunc(what.texts, func(text string) bool {
+		mac := hmac.New(sha1.New, key)
+		mac.Write([]byte(text))
+		return hmac.Equal([]byte(s.MAC), base64.StdEncoding.AppendEncode(nil, mac.Sum(nil)))
+	}) {
 		return Identity{}, ErrSignatureInvalid
 	}
 	if a.now().Sub(time.UnixMilli(ms)).Abs() > ReplayWindow {
 		return Identity{}, ErrSignatureExpired
 	}
 	id := machine(t)
-	id.scope = scopeOf(name)
+	id.scope = what.scope
 	return a.confirmed(id)
 }
 
 // scope is what a signature names. The zero value stands for no signature and limits nothing.
 type scope struct {
 	signed         bool
+	kind           Kind
+	namespace      string // of a configuration
 	group, service string // each "" when the client did not sign it
 }
 
 func scopeOf(name string) scope {
 	if group, service, grouped := strings.Cut(name, "@@"); grouped {
-		return scope{true, group, service}
+		return scope{signed: true, group: group, service: service}
 	}
 	return scope{signed: true, service: name}
 }
@@ -106,15 +110,26 @@ func scopeOf(name string) scope {
 // covers keeps a captured signature from being used for another service. Clients sign no service
 // when they list services, so such a signature only reads.
 func (s scope) covers(r Resource, action Action) bool {
-	if s.service == "" {
-		return !s.signed || action == Read
+	switch {
+	case !s.signed:
+		return true
+	case s.kind != r.Kind:
+		return false
+	case s.kind == KindConfig:
+		return s.coversConfig(r, action)
+	case s.service == "":
+		return action == Read
 	}
 	return s.service == r.Service && (s.group == "" || s.group == r.Group)
 }
 
-// tokenAllows grants services only: configurations hold secrets, and a token does not name a kind.
+// tokenAllows grants configurations only where the token names them: they hold secrets.
 func tokenAllows(t *account.APIToken, r Resource, action Action) bool {
-	return r.Kind == KindNaming && strings.IndexByte(t.Action, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
-		return id == account.AllNamespaces || plainNamespace(id) == plainNamespace(r.Namespace)
+	return strings.IndexByte(t.Action, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
+		if r.Kind == KindNaming {
+			return id == account.AllNamespaces || plainNamespace(id) == plainNamespace(r.Namespace)
+		}
+		id, named := strings.CutPrefix(id, account.ConfigsOf)
+		return named && id != "" && plainNamespace(id) == plainNamespace(r.Namespace)
 	})
 }

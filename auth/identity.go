@@ -116,6 +116,8 @@ func (a *Authority) permission(id Identity, action Action, r Resource) (by accou
 	switch {
 	case err != nil:
 		return by, err
+	case id.token != "" && r.Kind == KindConfig && !tokenAllows(accounts.Token(id.token), r, action):
+		return by, errNoConfigAccess
 	case !id.scope.covers(r, action):
 		return by, ErrSignatureInvalid
 	case id.token != "":

@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -176,20 +175,11 @@ func (c Calls) Namespace(p account.Proof, namespace string) (account.Grant, erro
 }
 
 func (c Calls) may(p account.Proof, action Action, r Resource) (account.Grant, error) {
-	shown := Credentials{Token: p.Token, Signature: p.Signature}
-	id, err := c.Authority.withoutPassword(shown)
-	var by account.Permission
-	if err == nil {
-		by, err = c.Authority.permission(id, action, r)
-	}
+	who, err := c.prove(p)
 	if err != nil {
-		if !shown.Empty() && !errors.Is(err, ErrDenied) {
-			c.Refused(c.Authority.Claimed(shown), p.Address, err)
-		}
 		return nil, err
 	}
-	id.scope = scope{} // all signatures of one key are one grant
-	return grant{c.Authority, id, by}, nil
+	return who.may(action, r)
 }
 
 // grant implements account.Grant. by is zero for an administrator and for an API token, whose

@@ -23,3 +23,27 @@ type Grant interface {
 	// Holds reports whether both still exist. It does not block and is safe for concurrent use.
 	Holds() bool
 }
+
+// Caller is somebody whose Proof was accepted. Its methods do not block and are safe for concurrent use.
+type Caller interface {
+	// Name is the user's, or `token:NAME`.
+	Name() string
+	// Config asks to read or write one configuration, as the accounts are now.
+	Config(namespace, group, dataID string, write bool) (Grant, error)
+}
+
+// ConfigsOf, before one of the namespaces of an APIToken, stands for the configurations of that
+// namespace and not for its services. AllNamespaces includes no configuration.
+const ConfigsOf = "config/"
+
+// ConfigSignature is the signature of a request about configurations, zero if it has none. header
+// looks a header up in any case, as http.Header.Get does. tenant and group are spelled as in the
+// request, and empty if it has none. Data is `tenant+group+milliseconds`. Such a request must not
+// fall back on naming's signature, whose Data the caller chooses.
+func ConfigSignature(header func(name string) string, tenant, group string) Signature {
+	key := header("Spas-AccessKey")
+	if key == "" {
+		return Signature{}
+	}
+	return Signature{AccessKey: key, Data: tenant + "+" + group + "+" + header("Timestamp"), MAC: header("Spas-Signature")}
+}

@@ -1,0 +1,59 @@
+package auth
+
+import (
+	"errors"
+
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// Caller proves who makes a call, for requests that name any number of resources.
+func (c Calls) Caller(p account.Proof) (account.Caller, error) {
+	who, err := c.prove(p)
+	if err != nil {
+		return nil, err
+	}
+	return who, nil
+}
+
+func (c Calls) prove(p account.Proof) (provenCaller, error) {
+	id, err := c.Authority.withoutPassword(Credentials{Token: p.Token, Signature: p.Signature})
+	who := provenCaller{c, p, id}
+	if err != nil {
+		who.report(err)
+	}
+	return who, err
+}
+
+// provenCaller implements account.Caller.
+type provenCaller struct {
+	calls Calls
+	proof account.Proof
+	id    Identity
+}
+
+func (c provenCaller) Name() string { return c.id.Name }
+
+func (c provenCaller) Config(namespace, group, dataID string, write bool) (account.Grant, error) {
+	action := Read
+	if write {
+		action = Write
+	}
+	return c.may(action, Config(namespace, group, dataID))
+}
+
+func (c provenCaller) may(action Action, r Resource) (account.Grant, error) {
+	by, err := c.calls.Authority.permission(c.id, action, r)
+	if err != nil {
+		c.report(err)
+		return nil, err
+	}
+	c.id.scope = scope{} // all signatures of one key are one grant
+	return grant{c.calls.Authority, c.id, by}, nil
+}
+
+// report passes on a credential that was not accepted.
+func (c provenCaller) report(err error) {
+	if shown := (Credentials{Token: c.proof.Token, Signature: c.proof.Signature}); !shown.Empty() && !errors.Is(err, ErrDenied) {
+		c.calls.Refused(c.calls.Authority.Claimed(shown), c.proof.Address, err)
+	}
+}

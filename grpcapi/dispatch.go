@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
@@ -52,6 +53,9 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 			answer = message.Error(message.ErrorServer, "internal error")
 		}
 	}()
+	if s.configs != nil && configmsg.IsRequest(p.Type) {
+		return s.configRequest(ctx, p)
+	}
 	handler, known := handlers[p.Type]
 	switch {
 	case p.Type != message.TypeServerCheck && !known:
@@ -71,6 +75,9 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 		return s.unregistered(p.Type, c)
 	}
 	c.Touch()
+	if oversized(p) {
+		return s.failure(p.Type, c, errOversized)
+	}
 	answer, err := handler(&call{s, ctx, c, p})
 	if err != nil {
 		return s.failure(p.Type, c, err)
@@ -144,9 +151,9 @@ func (c *call) decode(into any) error {
 }
 
 // token is what the caller shows: the header accessToken, or Authorization.
-func (c *call) token() string {
+func token(p *payload.Payload) string {
 	bearer := ""
-	for name, value := range c.in.Headers {
+	for name, value := range p.Headers {
 		switch {
 		case strings.EqualFold(name, "accessToken") && value != "":
 			return value
@@ -163,7 +170,7 @@ func (c *call) token() string {
 // proof collects the credentials of the call.
 func (c *call) proof() account.Proof {
 	h := c.in.Headers
-	return account.Proof{Token: c.token(), Address: c.conn.Addr().Addr().Unmap().String(),
+	return account.Proof{Token: token(c.in), Address: c.conn.Addr().Addr().Unmap().String(),
 		Signature: account.Signature{AccessKey: h["ak"], Data: h["data"], MAC: h["signature"]}}
 }
 

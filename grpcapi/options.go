@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -50,8 +51,11 @@ type Options struct {
 	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)
-	// Access is nil when everybody may do everything.
+	// Access is nil when everybody may do everything. See also ConfigAccess.
 	Access Access
+	// Configs serves configurations, and writes them through Writer. If it is nil their requests are
+	// of unknown types.
+	Configs *configservice.Service
 	// Node is the id of this node, Epoch the time of its start in milliseconds, never the
 	// same twice.
 	Node  string

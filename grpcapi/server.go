@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
@@ -32,6 +33,7 @@ type Server struct {
 	sessions *publish.Manager
 	lists    *render.Cache
 	watches  *fuzzy.Watches
+	configs  *configs.Handler // nil without Options.Configs
 	grpc     *grpc.Server
 	listener atomic.Pointer[transport.Listener] // nil before Listen
 
@@ -62,9 +64,11 @@ func New(o Options) (*Server, error) {
 		Bytes: o.ListCacheBytes, MaxMessage: cmp.Or(o.MaxListBytes, DefaultMaxListBytes),
 		State: o.State, Logger: o.Logger, Metrics: o.Metrics,
 	})
-	s := &Server{opts: o, lists: lists, fenceCh: make(chan struct{}, 1)}
+	s := &Server{opts: o, lists: lists, configs: newConfigs(o), fenceCh: make(chan struct{}, 1)}
 	s.assemble()
-	s.grpc = transport.NewServerWithPingTimeout(certs, o.Strict, s.conns, o.PingTimeout)
+	s.grpc = transport.NewServerWith(transport.ServerOptions{
+		Certs: certs, Strict: o.Strict, Watch: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
+	})
 	payload.Register(s.grpc, s)
 	return s, nil
 }

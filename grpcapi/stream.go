@@ -37,6 +37,10 @@ func (s *Server) Stream(stream payload.Stream) error {
 		c.Close(conn.Unregistered)
 		return status.Error(codes.InvalidArgument, "the first message must be a "+message.TypeConnectionSetup)
 	}
+	if oversized(first) {
+		c.Close(conn.Unregistered)
+		return status.Error(codes.ResourceExhausted, errOversized.Error())
+	}
 	if err := message.Decode(first.Body, &setup); err != nil {
 		c.Close(conn.Unregistered)
 		return status.Error(codes.InvalidArgument, err.Error())
@@ -46,6 +50,9 @@ func (s *Server) Stream(stream payload.Stream) error {
 		return status.Error(codes.Unavailable, starting)
 	}
 	info := conn.NewInfo(setup, first.ClientIP)
+	if s.configs != nil {
+		defer s.configs.Join(c, setup.Labels)()
+	}
 	begun := func() {}
 	if setup.AbilityTable != nil {
 		begun = func() { acknowledge(c, info) }
@@ -69,7 +76,7 @@ func acknowledge(c *conn.Conn, info conn.Info) {
 // took takes what a client sends after the first message: acknowledgements. Whatever it is,
 // it shows that the client is there; what cannot be read is nothing more.
 func (s *Server) took(c *conn.Conn, p *payload.Payload) {
-	if !strings.HasSuffix(p.Type, "Response") {
+	if !strings.HasSuffix(p.Type, "Response") || oversized(p) {
 		return
 	}
 	var ack message.Ack

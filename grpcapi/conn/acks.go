@@ -41,6 +41,7 @@ func (c *Conn) answered(w *awaited, now time.Time, taken bool) {
 		c.repeat(d, now.Add(min(opts.RetryFirst<<min(d.misses, 16), opts.RetryMost)))
 		d.misses++
 	}
+	c.retire(d)
 	c.queue(d)
 }
 

@@ -46,6 +46,7 @@ type Conn struct {
 	ready   coalesce.Queue[*delivery, struct{}] // for the writer
 	subs    subscriptions
 	views   int
+	notices map[Notice]*notice
 	acks    map[string]*awaited
 	later   map[*delivery]time.Time // those that are to be sent again
 }
@@ -81,6 +82,9 @@ func (c *Conn) Close(why Reason) {
 		for _, v := range s.views {
 			c.end(&v.delivery)
 		}
+	}
+	for _, n := range c.notices {
+		c.drop(n)
 	}
 	c.subs, c.acks, c.control, c.later, c.views = nil, nil, nil, nil, 0
 	c.mu.Unlock()

@@ -22,6 +22,7 @@ type rendered struct {
 	version  int64
 	shared   []byte
 	deflated []byte // shared as payload.Deflate returns it; nil to send it uncompressed
+	followUp int    // the cost of the calls that the message causes
 }
 
 // size is what sending takes, without the envelope.
@@ -34,7 +35,7 @@ func (r rendered) size() int {
 
 // cost is what the budget is charged. Sending a compressed message takes more CPU than its size
 // suggests, as its checksum covers the uncompressed bytes.
-func (r rendered) cost() int { return max(r.size(), len(r.shared)/4) }
+func (r rendered) cost() int { return max(r.size(), len(r.shared)/4) + r.followUp }
 
 // delivery keeps a client up to date with a source. Changes merge while it waits: for the end of
 // a hold, for the acknowledgement of its last message, for the budget or for the writer. A message

@@ -39,7 +39,7 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 	info, _ := v.conn.Info()
 	list, deflated, err := t.lists.Pushed(s, message.View{Clusters: v.clusters}, info.maxMessage(), v.conn.gzip)
 	// Of a list that is too large the client keeps what it has. The change after which it fits is pushed.
-	return rendered{s.Stamp, list, deflated}, err == nil
+	return rendered{version: s.Stamp, shared: list, deflated: deflated}, err == nil
 }
 
 // envelop implements source.

@@ -44,12 +44,28 @@ func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *g
 // NewServerWithPingTimeout is NewServer with the time that a client has to respond to a ping;
 // 0 means the default.
 func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch stats.Handler, timeout time.Duration) *grpc.Server {
+	return NewServerWith(ServerOptions{Certs: certs, Strict: strict, Watch: watch, PingTimeout: timeout})
+}
+
+// ServerOptions are the arguments of NewServerWithPingTimeout, and more.
+type ServerOptions struct {
+	Certs       *tlsconf.Certificates
+	Strict      bool
+	Watch       stats.Handler
+	PingTimeout time.Duration
+	// MaxMessage replaces the constant of that name unless it is 0. A connection may hold twice the
+	// constant in unfinished messages.
+	MaxMessage int
+}
+
+// NewServerWith is NewServer with options.
+func NewServerWith(o ServerOptions) *grpc.Server {
 	return grpc.NewServer(
-		grpc.Creds(sniffing{certs, strict}),
+		grpc.Creds(sniffing{o.Certs, o.Strict}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
-		grpc.StatsHandler(roomyCalls{watch}),
+		grpc.StatsHandler(roomyCalls{o.Watch}),
 		boundUnzipped(),
-		grpc.MaxRecvMsgSize(MaxMessage),
+		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),
 		grpc.HeaderTableSize(headerTable),
@@ -58,7 +74,7 @@ func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch st
 		grpc.StaticStreamWindowSize(window),
 		grpc.StaticConnWindowSize(4*window),
 		grpc.ConnectionTimeout(handshakeTimeout),
-		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingAfter, Timeout: cmp.Or(timeout, pingWait)}),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingAfter, Timeout: cmp.Or(o.PingTimeout, pingWait)}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: minPing, PermitWithoutStream: true}),
 		grpc.WaitForHandlers(true),
 	)

@@ -1,0 +1,84 @@
+package grpcapi
+
+import (
+	"context"
+	"errors"
+
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// ConfigAccess is what an Access may offer besides. Without it, configurations are denied to everybody.
+type ConfigAccess interface {
+	// Caller proves who makes a call. It does not block.
+	Caller(p account.Proof) (account.Caller, error)
+}
+
+type noConfigAccess struct{}
+
+func (noConfigAccess) Caller(account.Proof) (account.Caller, error) {
+	return nil, errors.New("this node has no permissions for configurations")
+}
+
+// newConfigs is nil without a configuration service.
+func newConfigs(o Options) *configs.Handler {
+	if o.Configs == nil {
+		return nil
+	}
+	access, offered := o.Access.(ConfigAccess)
+	if o.Access != nil && !offered {
+		access = noConfigAccess{}
+	}
+	return configs.New(configs.Options{Service: o.Configs, Writer: o.Writer, Access: access, WriteTimeout: o.Publish.Hold, Logger: o.Logger})
+}
+
+// maxMessage bounds what a client may send. Beyond transport.MaxMessage that is only a publish of a
+// configuration; see oversized.
+func (s *Server) maxMessage() int {
+	if s.configs == nil {
+		return transport.MaxMessage
+	}
+	return configs.MaxPublish
+}
+
+var errOversized = registry.ErrInvalid.Because("the message is larger than the limit of 10 MiB")
+
+func oversized(p *payload.Payload) bool {
+	return len(p.Body) > transport.MaxMessage && p.Type != configmsg.TypePublish
+}
+
+var configOutcomes = [...]string{configs.Refused: outcomeRefused, configs.Denied: outcomeDenied, configs.Failed: outcomeFailed}
+
+// configRequest responds to a request about configurations. A node that is not ready sends readers to
+// their snapshots and lets listeners wait; its health checks move the clients.
+func (s *Server) configRequest(ctx context.Context, p *payload.Payload) *payload.Payload {
+	c := conn.From(ctx)
+	var response *payload.Payload
+	var err error
+	switch {
+	case oversized(p):
+		err = errOversized
+	case !s.ready() && p.Type != configmsg.TypeListen:
+		err = registry.ErrNotReady.Because(starting)
+	case c == nil || !setUp(ctx, c, s.opts.SetupWait):
+		err = conn.ErrEnded
+	default:
+		c.Touch()
+		response, err = s.configs.Serve(ctx, c, p, token(p))
+	}
+	switch {
+	case err == nil:
+		s.metrics.count(p.Type, outcomeOK)
+		return response
+	case errors.Is(err, conn.ErrEnded):
+		return s.unregistered(p.Type, c)
+	}
+	response, outcome := configs.Failure(p.Type, err)
+	s.metrics.count(p.Type, configOutcomes[outcome])
+	return response
+}

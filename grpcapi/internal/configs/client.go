@@ -1,0 +1,98 @@
+package configs
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+)
+
+const (
+	// labelPrefix is what SDKs put before the labels that the user gives them.
+	labelPrefix = "app_"
+	tagLabel    = "Vipserver-Tag"
+	// maxLabels bounds the user's labels that a connection keeps, maxLabel the bytes of a key and its value.
+	maxLabels, maxLabel = 32, 512
+)
+
+// client is what a connection has to do with configurations.
+type client struct {
+	conn *conn.Conn
+	gray config.Client
+	// warned logs the first key that a listen leaves out.
+	warned sync.Once
+
+	mu       sync.Mutex
+	listener *configservice.Listener // nil before the first listen
+	left     bool
+}
+
+// Join makes a connection known, with the labels of its first message. leave ends its watches.
+func (h *Handler) Join(c *conn.Conn, labels map[string]message.Text) (leave func()) {
+	one := &client{conn: c, gray: grayClient(c.Addr().Addr().Unmap().WithZone("").String(), labels)}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.clients[c] != nil {
+		return func() {} // a second stream, which the connection refuses
+	}
+	h.clients[c] = one
+	return func() { h.leave(one) }
+}
+
+func (h *Handler) leave(c *client) {
+	h.mu.Lock()
+	delete(h.clients, c.conn)
+	h.mu.Unlock()
+	c.mu.Lock()
+	c.left = true
+	listener := c.listener
+	c.mu.Unlock()
+	if listener != nil {
+		listener.Close()
+	}
+}
+
+func (h *Handler) clientOf(c *conn.Conn) *client {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return h.clients[c]
+}
+
+// listenerAt returns the connection's listener, nil once it has left.
+func (c *client) listenerAt(s *configservice.Service) *configservice.Listener {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.left {
+		return nil
+	}
+	if c.listener == nil {
+		c.listener = s.Listen(c.gray, c)
+	}
+	return c.listener
+}
+
+// grayClient is what gray rules know of a connection. Of too many labels the first by name are kept,
+// so that a client matches the same rules on every connection.
+func grayClient(address string, labels map[string]message.Text) config.Client {
+	c := config.Client{Address: address}
+	for _, name := range slices.Sorted(maps.Keys(labels)) {
+		key, own := strings.CutPrefix(name, labelPrefix)
+		if !own || len(key)+len(labels[name]) > maxLabel || len(c.Labels) == maxLabels {
+			continue
+		}
+		if c.Labels == nil {
+			c.Labels = make(map[string]string)
+		}
+		c.Labels[key] = string(labels[name])
+	}
+	if tag := cmp.Or(string(labels[tagLabel]), c.Labels[tagLabel]); len(tag) <= maxLabel {
+		c.Tag = tag
+	}
+	return c
+}

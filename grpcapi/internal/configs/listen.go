@@ -1,0 +1,99 @@
+package configs
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+)
+
+// noticeCost is what a push and the three calls that follow it are charged besides the content, in bytes.
+const noticeCost = 2 << 10
+
+// listen adds watches to the connection, or ends some. Ending needs no permission.
+func (c *call) listen() (*payload.Payload, error) {
+	if !c.Stop {
+		if err := c.dropRefused(); err != nil {
+			return nil, err
+		}
+	}
+	listener := c.client.listenerAt(c.opts.Service)
+	if listener == nil {
+		return nil, conn.ErrEnded
+	}
+	if c.Stop {
+		c.unwatch(listener)
+		return configmsg.Changed(nil), nil
+	}
+	changed, err := listener.Watch(c.ctx, c.Watches)
+	if err != nil {
+		return nil, err
+	}
+	return configmsg.Changed(changed), nil
+}
+
+// dropRefused removes the forbidden and malformed names from a listen, and fails only if no other is
+// left. SDKs send all their keys in one request, so a failure would silence the rest; and to report
+// such a key as changed would make them read and listen in a loop.
+func (c *call) dropRefused() error {
+	if len(c.Watches) == 0 {
+		return nil
+	}
+	who, err := c.prove(c.Watches[0].Tenant, "")
+	if err != nil {
+		return err
+	}
+	var first error
+	var name configservice.Name
+	c.Watches = slices.DeleteFunc(c.Watches, func(w configservice.Watch) bool {
+		err := cmp.Or(who.may(w.Key(), false), w.Key().Validate())
+		if first == nil {
+			first, name = err, w.Name
+		}
+		return err != nil
+	})
+	if len(c.Watches) == 0 {
+		return first
+	}
+	if first != nil {
+		c.client.warned.Do(func() {
+			c.opts.Logger.Warn("a client listens to a configuration that it cannot read, and will not be notified of it",
+				"config", fmt.Sprintf("%.512q", name.Key().String()), "connection", c.client.conn.ID(), "err", first)
+		})
+	}
+	return nil
+}
+
+func (c *call) unwatch(listener *configservice.Listener) {
+	names := make([]configservice.Name, len(c.Watches))
+	for i, w := range c.Watches {
+		names[i] = w.Name
+	}
+	listener.Unwatch(names)
+	for _, n := range names {
+		c.client.conn.Withdraw(notice{n, listener})
+	}
+}
+
+// Notify implements configservice.Notifier.
+func (c *client) Notify(n configservice.Name) {
+	c.mu.Lock()
+	listener := c.listener
+	c.mu.Unlock()
+	c.conn.Notify(notice{n, listener}, n.Key())
+}
+
+// notice is the conn.Notice of a change.
+type notice struct {
+	name     configservice.Name
+	listener *configservice.Listener
+}
+
+func (n notice) Message(id string) *payload.Payload { return configmsg.Notify(id, n.name) }
+
+// Cost makes the budget pace the reads of a large content by many listeners.
+func (n notice) Cost() int { return noticeCost + n.listener.Size(n.name) }

@@ -1,0 +1,66 @@
+package configs
+
+import (
+	"sync"
+
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// sharedFrom is the size from which responses share a content's JSON. quotedBytes bounds what is kept.
+const sharedFrom, quotedBytes = 8 << 10, 32 << 20
+
+// quotes keeps the JSON of the large contents that were read last, so that a thousand readers of one
+// do not hold a thousand copies. It is safe for concurrent use.
+type quotes struct {
+	mu      sync.Mutex
+	entries map[*config.Version]*quote
+	order   []*config.Version // of the finished entries, the oldest first
+	bytes   int
+}
+
+type quote struct {
+	once sync.Once
+	json []byte
+}
+
+// of is configmsg.Quote of a content. The caller must not modify it.
+func (q *quotes) of(v *config.Version) []byte {
+	if len(v.Content) < sharedFrom {
+		return configmsg.Quote(v.Content)
+	}
+	e := q.entry(v)
+	e.once.Do(func() {
+		e.json = configmsg.Quote(v.Content)
+		q.finish(v)
+	})
+	return e.json
+}
+
+func (q *quotes) entry(v *config.Version) *quote {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.entries == nil {
+		q.entries = make(map[*config.Version]*quote)
+	}
+	if q.entries[v] == nil {
+		q.entries[v] = new(quote)
+	}
+	return q.entries[v]
+}
+
+// finish accounts for a new entry, and evicts the oldest ones beyond the limit.
+func (q *quotes) finish(v *config.Version) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.order, q.bytes = append(q.order, v), q.bytes+q.size(v)
+	for q.bytes > quotedBytes {
+		oldest := q.order[0]
+		q.order[0] = nil
+		q.order, q.bytes = q.order[1:], q.bytes-q.size(oldest)
+		delete(q.entries, oldest)
+	}
+}
+
+// size includes the version, which an entry may be the last to hold. It needs mu.
+func (q *quotes) size(v *config.Version) int { return v.Size() + cap(q.entries[v].json) }

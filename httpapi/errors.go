@@ -20,8 +20,8 @@ import (
 // 500, with the text of its framework, and an unknown one 404.
 func (s *Server) noRoute(r *request.Context) error {
 	path := r.Gin.Request.URL.Path
-	if isConfigPath(path) {
-		return noConfig(r, path)
+	if err := s.noConfigRoute(r, path); err != nil {
+		return err
 	}
 	if path == request.NamingPrefix || strings.HasPrefix(path, request.NamingPrefix+"/") {
 		return errorPage(r, http.StatusNotImplemented, "no such api:"+r.Gin.Request.Method+":"+path)

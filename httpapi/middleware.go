@@ -17,7 +17,10 @@ import (
 // adapt makes a route's handler one of gin's: it runs it and writes the error that it
 // returns. All requests pass here.
 func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
-	m := s.metrics.route(rt)
+	m, run := s.metrics.route(rt), s.run
+	if isConfigPath(rt.Path) {
+		run = s.runConfig
+	}
 	if s.opts.Audit != nil {
 		rt.Handler = audited(rt)
 	}
@@ -26,13 +29,14 @@ func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 		r.Begin(c, rt.Dialect == request.DialectV2)
 		r.V3, r.Native = rt.Dialect == request.DialectV3, rt.Dialect == request.DialectNative
 		defer s.finish(r, m)
-		if err := s.run(r, rt); err != nil && !failAuth(r, err) {
+		if err := run(r, rt); err != nil && !failAuth(r, err) {
 			s.fail(r, err)
 		}
 	}
 }
 
-func (s *Server) run(r *request.Context, rt request.Route) error {
+// admit is what every request passes before its handler. read reads its parameters.
+func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.Context) error) error {
 	if rt.Access.State != request.NeedNothing {
 		if err := s.ready(); err != nil {
 			return err
@@ -41,7 +45,7 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 	if s.origins.Check(r.Gin.Request) != nil {
 		return errCrossOrigin
 	}
-	if err := r.ReadParams(); err != nil {
+	if err := read(r); err != nil {
 		return err
 	}
 	if err := s.auth.authorize(r, rt.Access); err != nil {
@@ -52,9 +56,14 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 		if s.opts.AwaitCurrent != nil {
 			s.opts.AwaitCurrent(r.Context())
 		}
-		if err := s.reads.consistent(r); err != nil {
-			return err
-		}
+		return s.reads.consistent(r)
+	}
+	return nil
+}
+
+func (s *Server) run(r *request.Context, rt request.Route) error {
+	if err := s.admit(r, rt, (*request.Context).ReadParams); err != nil {
+		return err
 	}
 	if r.V3 && !request.AcceptsJSON(r) {
 		return notAcceptable(r)

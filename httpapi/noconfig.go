@@ -26,8 +26,19 @@ func isConfigPath(path string) bool {
 	return slices.ContainsFunc(configPrefixes, under) && !under("/nacos/v1/cs/ops/")
 }
 
-// noConfig responds in the error format of the API that the path belongs to.
-func noConfig(r *request.Context, path string) error {
+// resemblesConfigPath also takes the paths of a client whose context path is wrong.
+func resemblesConfigPath(path string) bool { return strings.Contains(path, "/cs/config") }
+
+// noConfigRoute is the error for a path of the configuration service that no route takes, in the format
+// of the API that the path belongs to. It is nil for any other path.
+func (s *Server) noConfigRoute(r *request.Context, path string) error {
+	if !isConfigPath(path) && (s.configs == nil || !resemblesConfigPath(path)) {
+		return nil
+	}
 	r.V2, r.V3 = strings.HasPrefix(path, request.V2Prefix), strings.HasPrefix(path, request.V3Prefix)
-	return errNoConfig
+	if s.configs == nil {
+		return errNoConfig
+	}
+	return &request.Error{Status: errNoConfig.Status, Bare: true,
+		Text: "the configuration service has no route " + request.Shorten(r.Gin.Request.Method+" "+path)}
 }

@@ -114,6 +114,9 @@ type Options struct {
 	// Balancer serves Nacos' loader routes and needs Connections. Nil leaves these routes out.
 	Balancer loader.Balancer
 
+	// Configs serves Nacos' configuration routes. Without its Service they respond 503.
+	Configs ConfigOptions
+
 	// Native are the endpoints of /api/v1. Status and watch are served without any.
 	Native []rest.Endpoint
 	// Audit is Record of the audit.Recorder that is the Writer; nil without an audit log.

@@ -8,6 +8,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/httpapi/clients"
+	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
@@ -22,7 +23,7 @@ import (
 
 // allRoutes are all routes there are.
 func (s *Server) allRoutes() []request.Route {
-	return slices.Concat(s.v1Routes(), s.v2Routes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
+	return slices.Concat(s.v1Routes(), s.v2Routes(), s.configRoutes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
 }
 
 // FastPaths are the paths that an SDK calls while it runs. Their handlers keep the rules of
@@ -30,6 +31,7 @@ func (s *Server) allRoutes() []request.Route {
 func FastPaths() []string {
 	paths := []string{request.AuthPrefix + "/login", request.AuthPrefix + "/users/login",
 		request.V3Prefix + "client/ns/instance", request.V3Prefix + "client/ns/instance/list"}
+	paths = append(paths, configapi.FastPaths()...)
 	for _, path := range []string{"/instance", "/instance/beat", "/instance/list", "/service/list", "/operator/metrics"} {
 		paths = append(paths, request.NamingPrefix+path, request.V2NamingPrefix+path)
 	}

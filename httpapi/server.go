@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -55,6 +56,7 @@ type Server struct {
 	timeouts *form.Warnings
 	reads    *consistency
 	auth     *authorizer
+	configs  *configapi.API // nil without a configuration service
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes; not changed after New
 
@@ -97,6 +99,7 @@ func New(opts Options) (*Server, error) {
 		r.V1Compat2, r.Catalog, r.CatchUp = opts.V1Compat2, opts.Reader, s.reads.catchUp
 		return r
 	}
+	s.configs = s.newConfigAPI()
 	s.routes = s.allRoutes()
 	s.engine = s.newEngine()
 	return s, nil
@@ -109,7 +112,7 @@ func (s *Server) Handler() http.Handler { return s.engine }
 // when it is cancelled, what waits inside a request ends. The caller serves a listener
 // with it and shuts it down.
 func (s *Server) HTTPServer(base context.Context) *http.Server {
-	return &http.Server{
+	server := &http.Server{
 		Handler:           s.engine,
 		MaxHeaderBytes:    s.opts.MaxHeader,
 		ReadHeaderTimeout: s.opts.HeaderTimeout,
@@ -119,6 +122,10 @@ func (s *Server) HTTPServer(base context.Context) *http.Server {
 		BaseContext:       func(net.Listener) context.Context { return base },
 		ErrorLog:          s.errorLog(),
 	}
+	if s.configs != nil {
+		server.RegisterOnShutdown(s.configs.EndPolls)
+	}
+	return server
 }
 
 // errorLog takes what net/http says of connections: clients' faults, so debug.

@@ -37,6 +37,8 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 		apiOpts.Writer, apiOpts.Audit = n.recorder, n.recorder.Record
 	}
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
+	// Long polls leave half of the connections to the registry's clients.
+	apiOpts.Configs = httpapi.ConfigOptions{Service: n.configs, Listeners: n.configListeners, MaxPolls: (n.share.Clients + 1) / 2}
 	apiOpts.Native = n.nativeEndpoints()
 	return httpapi.New(apiOpts)
 }

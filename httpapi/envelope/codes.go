@@ -14,6 +14,8 @@ const (
 	CodeInvalid          = 20002
 	CodeMediaType        = 20003
 	CodeNotFound         = 20004
+	CodeConflict         = 20005
+	CodeTooManyGrays     = 20010
 	CodeServiceName      = 21000
 	CodeWeight           = 21001
 	CodeMetadata         = 21002
@@ -38,6 +40,7 @@ var messages = map[int]string{
 	CodeNamespaceIllegal: "illegal namespace", CodeNamespaceExists: "namespace already exist",
 	CodeIllegalState:     "illegal state",
 	CodeNamespaceMissing: "namespace not exist", CodeServer: "server error",
+	CodeConflict: "resource conflict", CodeTooManyGrays: "config gray version version over max count",
 }
 
 // Fields gives the code for a refused value by the name of its parameter.

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// drainFactor times MaxBody is how much of a body that is too large is read before the
+// drainFactor times the limit is how much of a body that is too large is read before the
 // refusal, so that the client is there to read it instead of being cut off while sending.
 const drainFactor = 8
 
@@ -61,13 +61,15 @@ func (r *Context) readSources() error {
 // ReadBody is the whole body as a string, refused when it is over the limit. Memory is
 // taken as the body comes, whatever length was announced, and a share of it is counted
 // while the request lasts: many long bodies at once are refused as an overload.
-func (r *Context) ReadBody() (string, error) {
-	limit, body := r.env.maxBody, r.Gin.Request.Body
+func (r *Context) ReadBody() (string, error) { return r.readBody(r.env.maxBody) }
+
+func (r *Context) readBody(limit int64) (string, error) {
+	body := r.Gin.Request.Body
 	if n := r.Gin.Request.ContentLength; n > limit {
 		if strings.EqualFold(r.Gin.Request.Header.Get("Expect"), "100-continue") {
 			return "", tooLarge(limit) // reading would ask for the body first
 		}
-		return "", r.drained(tooLarge(limit))
+		return "", r.drained(limit)
 	}
 	content, err := r.unpacked(io.LimitReader(body, limit+1))
 	if err != nil {
@@ -88,7 +90,7 @@ func (r *Context) ReadBody() (string, error) {
 		r.Out = b
 		switch {
 		case int64(len(b)) > limit:
-			return "", r.drained(tooLarge(limit))
+			return "", r.drained(limit)
 		case err == io.EOF:
 			return string(b), nil
 		case err != nil:
@@ -116,10 +118,10 @@ func (r *Context) unpacked(body io.Reader) (io.Reader, error) {
 
 // drained is the refusal of a body, of which the rest has been read as far as drainFactor
 // goes.
-func (r *Context) drained(refusal error) error {
+func (r *Context) drained(limit int64) error {
 	// What is left unread is dropped with the connection; an error here changes nothing.
-	_, _ = io.CopyN(io.Discard, r.Gin.Request.Body, drainFactor*r.env.maxBody)
-	return refusal
+	_, _ = io.CopyN(io.Discard, r.Gin.Request.Body, drainFactor*limit)
+	return tooLarge(limit)
 }
 
 func tooLarge(limit int64) error {

@@ -1,0 +1,69 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+)
+
+// defaultMaxPolls is half of a node's default number of connections.
+const defaultMaxPolls = 10_000
+
+// ConfigOptions connect a Server to the node's configuration service.
+type ConfigOptions struct {
+	// Service is nil on a node without one.
+	Service *configservice.Service
+	// Listeners lists the listeners of all nodes and may wait for them. Nil lists those of this node.
+	Listeners func(context.Context, configservice.ListenerQuery) []configservice.Listening
+	// MaxPolls bounds the long polls that wait, each of which holds a connection; 0 means 10,000.
+	MaxPolls int
+}
+
+func (s *Server) newConfigAPI() *configapi.API {
+	o := s.opts.Configs
+	if o.Service == nil {
+		return nil
+	}
+	if o.Listeners == nil {
+		o.Listeners = func(_ context.Context, q configservice.ListenerQuery) []configservice.Listening {
+			return o.Service.Listeners(q)
+		}
+	}
+	return configapi.New(configapi.Options{
+		Service: o.Service, Listeners: o.Listeners, MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls),
+		Writer: s.opts.Writer, Namespaces: s.opts.Reader.Namespaces, Callers: configCallers{s.auth},
+	})
+}
+
+func (s *Server) configRoutes() []request.Route {
+	if s.configs == nil {
+		return nil
+	}
+	return s.configs.Routes()
+}
+
+// runConfig is run for the configuration routes, which take larger bodies and check their own parameters.
+func (s *Server) runConfig(r *request.Context, rt request.Route) error {
+	if err := s.admit(r, rt, configapi.ReadParams); err != nil {
+		return err
+	}
+	return rt.Handler(r)
+}
+
+// configCallers is configapi.Callers.
+type configCallers struct{ *authorizer }
+
+func (c configCallers) Address(r *request.Context) string { return c.clientAddress(r) }
+
+func (c configCallers) Refused(r *request.Context, err error) {
+	c.metrics.refused(err)
+	if !errors.Is(err, auth.ErrDenied) {
+		c.record(r, audit.ActionRefused, credentials(r), "", err)
+	}
+}

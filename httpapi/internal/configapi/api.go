@@ -1,0 +1,74 @@
+// Package configapi serves the HTTP routes of Nacos' configuration service: v1, v2 and v3. It only
+// translates; the rules are in packages config and configservice. It starts no goroutines: a long poll
+// waits in that of its request.
+//
+// Routes declare only that they need an account, since one path may act on one key or on many. A handler
+// of one key is given it by call.key, which checks the permission. The others check each key that they
+// touch with call.permit, or leave out what call.readable refuses.
+package configapi
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Limits of a request's body, in bytes.
+const (
+	// maxForm allows for content in which every byte is percent-encoded, and for the attributes.
+	maxForm = 3*config.MaxContent + 1<<20
+	// maxArchive bounds a zip, both ways.
+	maxArchive = 32 << 20
+	// maxUpload allows for the multipart form around a zip.
+	maxUpload = maxArchive + 64<<10
+)
+
+// Callers knows who sends requests. It is safe for concurrent use.
+type Callers interface {
+	// Address is the client's IP address, as far as proxies are trusted.
+	Address(*request.Context) string
+	// Refused counts and records that the caller was refused a key.
+	Refused(r *request.Context, err error)
+}
+
+// Options configure an API. All are required.
+type Options struct {
+	Service *configservice.Service
+	Writer  configservice.Proposer
+	Callers Callers
+	// Listeners lists the listeners of all nodes.
+	Listeners func(context.Context, configservice.ListenerQuery) []configservice.Listening
+	// Namespaces are the records of namespaces.
+	Namespaces func() []registry.Namespace
+	// MaxPolls bounds the long polls that wait.
+	MaxPolls int
+}
+
+// API is safe for concurrent use.
+type API struct {
+	Options
+	polls *waitingRoom
+}
+
+// New makes an API.
+func New(o Options) *API { return &API{Options: o, polls: newWaitingRoom(o.MaxPolls)} }
+
+// EndPolls ends all long polls, present and future, as if nothing had changed. It does not block.
+func (a *API) EndPolls() { a.polls.close() }
+
+// ReadParams reads the parameters of a request for one of the routes.
+func ReadParams(r *request.Context) error {
+	req := r.Gin.Request
+	if req.Method != http.MethodPost {
+		return r.ReadParams()
+	}
+	if strings.HasSuffix(req.URL.Path, "/import") || strings.Contains(req.URL.RawQuery, "import=true") {
+		return r.ReadLargeParams(maxForm, maxUpload)
+	}
+	return r.ReadLargeParams(maxForm, maxForm)
+}

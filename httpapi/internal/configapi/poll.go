@@ -1,0 +1,178 @@
+package configapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// A long poll ends pollEarly before the client's timeout, within these bounds.
+	minPollWait, maxPollWait = 10 * time.Second, 120 * time.Second
+	pollEarly                = 500 * time.Millisecond
+	// pollMargin is how long the client may take for the response.
+	pollMargin = 10 * time.Second
+	// maxNamesInHeaders bounds the response to a short poll. The next poll finds the others.
+	maxNamesInHeaders = 64
+
+	timeoutHeader = "Long-Pulling-Timeout"
+)
+
+// poll responds with the keys whose content differs from what the client holds, at once or when
+// there are any.
+func poll(c call) error {
+	timeout := c.header(timeoutHeader)
+	wait, err := pollWait(timeout)
+	if err != nil {
+		return err
+	}
+	news := &inbox{arrived: make(chan struct{})}
+	listener := c.api.Service.Listen(c.client(), news)
+	defer listener.Close()
+	changed, err := c.watch(listener)
+	if err != nil {
+		return err
+	}
+	if timeout == "" {
+		changed = changed[:min(len(changed), maxNamesInHeaders)]
+		h := c.Gin.Writer.Header()
+		h.Set("Probe-Modify-Response", formatChangedOld(changed))
+		h.Set("Probe-Modify-Response-New", formatChanged(changed))
+		return c.respondChanged(nil)
+	}
+	if len(changed) == 0 && !strings.EqualFold(c.header("Long-Pulling-Timeout-No-Hangup"), "true") {
+		if changed, err = c.await(news, c.Start.Add(wait)); err != nil {
+			return err
+		}
+	}
+	return c.respondChanged(changed)
+}
+
+// pollWait is how long a poll with a timeout in milliseconds waits.
+func pollWait(timeout string) (time.Duration, error) {
+	if timeout == "" {
+		return 0, nil
+	}
+	ms, err := strconv.ParseInt(timeout, 10, 64)
+	if err != nil {
+		return 0, registry.Invalid(timeoutHeader, request.Shorten(timeout), "must be a number of milliseconds")
+	}
+	asked := time.Duration(min(max(ms, 0), time.Hour.Milliseconds())) * time.Millisecond
+	return min(max(asked-pollEarly, minPollWait), maxPollWait), nil
+}
+
+// watch registers the request's keys and returns those that have changed already.
+func (c call) watch(listener *configservice.Listener) ([]configservice.Name, error) {
+	list, _ := c.Get("Listening-Configs")
+	watches, err := parseWatches(list)
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range watches {
+		if _, err := c.checked(w.Key(), auth.Read); err != nil {
+			return nil, err
+		}
+	}
+	return listener.Watch(c.Context(), watches)
+}
+
+// await returns the first changes, or none at the deadline, when the client leaves or the node stops.
+func (c call) await(news *inbox, deadline time.Time) ([]configservice.Name, error) {
+	room := c.api.polls
+	if err := room.enter(); err != nil {
+		return nil, err
+	}
+	defer room.leave()
+	c.DropBody()
+	c.Index = 0 // the response shows the state at its own time
+	// A writer without deadlines has none to move.
+	control := http.NewResponseController(c.Gin.Writer)
+	_, _ = control.SetReadDeadline(time.Time{}), control.SetWriteDeadline(deadline.Add(pollMargin))
+	timer := time.NewTimer(time.Until(deadline))
+	defer timer.Stop()
+	select {
+	case <-news.arrived:
+	case <-timer.C:
+	case <-room.closed:
+	case <-c.Context().Done():
+	}
+	changed := news.names()
+	for _, name := range changed {
+		if err := c.permit(auth.Read, name.Key()); err != nil {
+			return nil, err // revoked during the wait
+		}
+	}
+	return changed, nil
+}
+
+func (c call) respondChanged(changed []configservice.Name) error {
+	c.Out = c.Buffer()
+	if len(changed) > 0 {
+		c.Out = append(append(c.Out, formatChanged(changed)...), '\n')
+	}
+	return c.Write(http.StatusOK, typeText, c.Out)
+}
+
+// inbox is the configservice.Notifier of one long poll.
+type inbox struct {
+	arrived chan struct{} // closed at the first change
+
+	mu      sync.Mutex
+	changed []configservice.Name
+}
+
+func (b *inbox) Notify(name configservice.Name) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.changed = append(b.changed, name); len(b.changed) == 1 {
+		close(b.arrived)
+	}
+}
+
+// names are those that have changed so far, each once.
+func (b *inbox) names() []configservice.Name {
+	b.mu.Lock()
+	names := slices.Clone(b.changed)
+	b.mu.Unlock()
+	slices.SortFunc(names, func(a, b configservice.Name) int {
+		if order := a.Key().Compare(b.Key()); order != 0 {
+			return order
+		}
+		return strings.Compare(a.Tenant, b.Tenant)
+	})
+	return slices.Compact(names)
+}
+
+// waitingRoom bounds the long polls that wait, and ends them when the node stops.
+type waitingRoom struct {
+	places chan struct{}
+	closed chan struct{}
+	close  func()
+}
+
+func newWaitingRoom(size int) *waitingRoom {
+	closed := make(chan struct{})
+	return &waitingRoom{places: make(chan struct{}, size), closed: closed, close: sync.OnceFunc(func() { close(closed) })}
+}
+
+// enter does not wait. Its refusal ends the connection, which is what the limit is there to keep free.
+func (w *waitingRoom) enter() error {
+	select {
+	case w.places <- struct{}{}:
+		return nil
+	default:
+		return &request.Error{Status: http.StatusServiceUnavailable, Retry: true, Closing: true,
+			Text: fmt.Sprintf("this node has reached its limit of %d long polls (half of --max-connections)", cap(w.places))}
+	}
+}
+
+func (w *waitingRoom) leave() { <-w.places }

@@ -1,0 +1,92 @@
+package configapi
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+func publish(c call) error {
+	k, err := c.key(auth.Write)
+	if err != nil {
+		return err
+	}
+	if err := c.require("content"); err != nil {
+		return err
+	}
+	op := config.Op{Action: config.Put, Key: k, Gray: c.gray(), IfMD5: cmp.Or(c.header("Casmd5"), c.param("casMd5"))}
+	op.Value, op.Keep = c.value()
+	// As a parameter too: a publish that was meant for a few clients must not reach all.
+	if addresses := cmp.Or(c.header("Betaips"), c.param("betaIps")); addresses != "" {
+		op.Gray = config.Beta(addresses)
+	}
+	err = c.write(op)
+	v, violated := errors.AsType[*config.Violation](err)
+	switch {
+	case err == nil:
+		return c.respondTrue()
+	case violated && v.Field == "content" && v.Problem == config.Missing:
+		return request.Illegal("content is blank : " + request.Shorten(op.Content))
+	case !errors.Is(err, registry.ErrGuardFailed):
+		return err
+	case op.Gray.Name != "":
+		return errLostGraySwap
+	}
+	return errLostSwap
+}
+
+// value is what a publish stores, and the attributes that it leaves as they are.
+func (c call) value() (v config.Value, keep config.Fields) {
+	text := func(name string, keptIfOmitted config.Fields) string {
+		value, found := c.Get(name)
+		if !found {
+			keep |= keptIfOmitted
+		}
+		return config.RepairUTF8(value)
+	}
+	v = config.Value{Content: text("content", 0), EncryptedDataKey: config.RepairUTF8(c.param("encryptedDataKey"))}
+	v.Attributes = config.Attributes{
+		Type: config.TypeOf(c.param("type")), AppName: text("appName", config.FieldAppName), Tags: text(c.names().tags, config.FieldTags),
+		Desc: text("desc", 0), Use: text("use", 0), Effect: text("effect", 0), Schema: text("schema", 0),
+	}
+	return v, keep
+}
+
+// gray is the gray content that the request names by tag or by name, zero for the formal one.
+func (c call) gray() config.Gray {
+	if tag := c.param("tag"); tag != "" {
+		return config.Tag(tag)
+	}
+	return config.Labels(c.param("grayName"), strings.ReplaceAll(c.param("grayRuleExp"), "&&", ","))
+}
+
+func remove(c call) error {
+	if err := c.remove(c.gray()); err != nil {
+		return err
+	}
+	return c.respondTrue()
+}
+
+func stopBeta(c call) error {
+	if err := c.remove(config.Gray{Name: cmp.Or(c.gray().Name, config.BetaName)}); err != nil {
+		return err
+	}
+	return c.respondResult("stop beta ok", true)
+}
+
+func (c call) remove(gray config.Gray) error {
+	k, err := c.key(auth.Write)
+	if err != nil {
+		return err
+	}
+	return c.write(config.Op{Action: config.Delete, Key: k, Gray: gray})
+}
+
+func (c call) write(op config.Op) error {
+	return c.api.Service.Write(c.Context(), c.api.Writer, config.Write{Author: c.author(), Ops: []config.Op{op}})
+}

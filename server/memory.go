@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/memlimit"
 )
 
@@ -30,10 +31,10 @@ func cacheBytes(usual, parts int64) int64 { return memlimit.Detect().Cache(usual
 // largeListCacheBytes bounds the cache of HTTP lists, which grows with the registry.
 func largeListCacheBytes() int64 { return cacheBytes(math.MaxInt64, listCacheParts/2) }
 
-// appendEntries is how many entries go to a follower at once, or are applied at once. Raft bounds that
-// by number only, so a node with little memory allows for entries of the largest size.
+// appendEntries is how many entries Raft reads for a follower at once, or applies at once. Raft bounds that
+// by number only, so a node with little memory allows for entries with the largest configuration.
 func appendEntries(usual int) int {
-	const entryBytes, parts, least = 1 << 20, 8, 16
+	const entryBytes, parts, least = config.MaxContent, 8, 16
 	return max(int(cacheBytes(int64(usual)*entryBytes, parts)/entryBytes), least)
 }
 

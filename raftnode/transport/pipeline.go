@@ -55,6 +55,15 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	if err := p.transport.checkStall(); err != nil {
 		return nil, err
 	}
+	// Raft reads each response together with its request, so the parts need no joining.
+	if parts := splitAppend(args); parts != nil {
+		for _, part := range parts[:len(parts)-1] {
+			if _, err := p.AppendPipeline.AppendEntries(part, new(raft.AppendEntriesResponse)); err != nil {
+				return nil, err
+			}
+		}
+		args = parts[len(parts)-1]
+	}
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
 

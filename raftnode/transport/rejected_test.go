@@ -14,9 +14,16 @@ import (
 type fillableLog struct {
 	*raft.InmemStore
 	full *atomic.Bool
+	// largest is the size of the largest append.
+	largest *atomic.Int64
 }
 
 func (l fillableLog) StoreLogs(entries []*raft.Log) error {
+	bytes := 0
+	for _, e := range entries {
+		bytes += len(e.Data)
+	}
+	l.largest.Store(max(l.largest.Load(), int64(bytes)))
 	if l.full.Load() {
 		return errors.New("no space left on device")
 	}

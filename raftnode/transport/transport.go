@@ -132,6 +132,13 @@ func (t *Transport) checkStall() error {
 
 // AppendEntries sends entries or a heartbeat.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if parts := splitAppend(args); parts != nil {
+		return t.appendParts(id, target, args, resp, parts)
+	}
+	return t.appendWhole(id, target, args, resp)
+}
+
+func (t *Transport) appendWhole(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if err := t.checkStall(); err != nil {
 		return err
 	}

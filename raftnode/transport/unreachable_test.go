@@ -70,6 +70,7 @@ func (p *pipeEnd) Close() error {
 // pipeNode is a Raft on a pipeEnd.
 type pipeNode struct {
 	*pipeEnd
+	largest   atomic.Int64
 	raft      *raft.Raft
 	local     *member.Local
 	transport *Transport
@@ -95,7 +96,7 @@ func startPair(t *testing.T, electionTimeout time.Duration) (leader, follower *p
 		c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
 		n.transport = New(raft.NetworkTransportConfig{Stream: n.pipeEnd, MaxPool: MaxPool, Timeout: Timeout, Logger: c.Logger},
 			Options{Hanging: func() time.Duration { return 0 }, Local: n.local, SnapshotIndex: n.snapshot.Load})
-		log, snapshots := fillableLog{raft.NewInmemStore(), &n.full}, raft.NewInmemSnapshotStore()
+		log, snapshots := fillableLog{raft.NewInmemStore(), &n.full, &n.largest}, raft.NewInmemSnapshotStore()
 		err := raft.BootstrapCluster(c, log, log, snapshots, n.transport, members)
 		if err == nil {
 			n.raft, err = raft.NewRaft(c, &raft.MockFSM{}, log, log, snapshots, n.transport)

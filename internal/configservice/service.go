@@ -45,13 +45,12 @@ type Options struct {
 
 // Service is safe for concurrent use.
 type Service struct {
-	replica  Replica
-	disabled bool
-	limits   Limits
-	metrics  metrics
-	changes  changes
-	// largeWrite is held while a large write is in flight.
-	largeWrite turnstile
+	replica      Replica
+	disabled     bool
+	limits       Limits
+	metrics      metrics
+	changes      changes
+	small, large lane
 
 	mu        sync.Mutex
 	listeners map[*Listener]struct{}
@@ -63,7 +62,8 @@ type Service struct {
 // New makes a service. Listeners are notified while Run runs.
 func New(o Options) *Service {
 	s := &Service{
-		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(), largeWrite: newTurnstile(),
+		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
+		small: newLane(smallLaneBytes), large: newLane(largeLaneBytes),
 		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
 	}
 	s.metrics = newMetrics(o.Metrics, s)

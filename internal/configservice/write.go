@@ -5,17 +5,24 @@ import (
 	"errors"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
-	// largeWriteBytes is the size from which a node proposes one write at a time. The registry's writes
-	// share the log, and so never queue behind a burst of them.
-	largeWriteBytes = 32 << 10
-	// largeWriteWait bounds the wait for that turn.
-	largeWriteWait = 10 * time.Second
+	// largeWrite is the size from which a write takes the lane of the large ones, so that small ones
+	// pass a burst of them.
+	largeWrite = 32 << 10
+	// The bytes that each lane has in flight. The registry's writes share the log and the leader's queue,
+	// and never wait behind more than this from each node.
+	smallLaneBytes, largeLaneBytes = 512 << 10, 1 << 20
+	// leastWrite is what a write counts at least.
+	leastWrite = 1 << 10
+	// laneWait bounds the wait for room in a lane.
+	laneWait = 10 * time.Second
 	// batchBytes and batchOps are where WriteEach ends a log entry.
 	batchBytes, batchOps = 512 << 10, 256
 )
@@ -35,34 +42,39 @@ func (s *Service) Write(ctx context.Context, via Proposer, w config.Write) error
 	if _, err := s.applied(); err != nil {
 		return err
 	}
-	if w.Size() >= largeWriteBytes {
-		if err := s.largeWrite.enter(ctx); err != nil {
-			return err
-		}
-		defer s.largeWrite.leave()
+	way, size := s.small, int64(w.Size())
+	if size >= largeWrite {
+		way = s.large
 	}
+	room := min(max(size, leastWrite), way.bytes)
+	if err := way.enter(ctx, room); err != nil {
+		return err
+	}
+	defer way.Release(room)
 	w.Author = w.Author.Clean()
 	_, err := via.Propose(ctx, w)
 	return err
 }
 
-// turnstile lets callers pass one at a time, in the order in which they came.
-type turnstile chan struct{}
-
-func newTurnstile() turnstile { return make(turnstile, 1) }
-
-func (t turnstile) enter(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, largeWriteWait)
-	defer cancel()
-	select {
-	case t <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return registry.ErrOverloaded.Because("too many large configurations are being published; nothing was stored")
-	}
+// lane bounds the bytes of writes in flight. A write that is larger has it alone.
+type lane struct {
+	*semaphore.Weighted
+	bytes int64
 }
 
-func (t turnstile) leave() { <-t }
+func newLane(bytes int64) lane { return lane{semaphore.NewWeighted(bytes), bytes} }
+
+func (l lane) enter(ctx context.Context, room int64) error {
+	if l.TryAcquire(room) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, laneWait)
+	defer cancel()
+	if l.Acquire(ctx, room) != nil {
+		return registry.ErrOverloaded.Because("too many configurations are being published; nothing was stored")
+	}
+	return nil
+}
 
 // Policy says what WriteEach does with a key that has a formal content.
 type Policy uint8

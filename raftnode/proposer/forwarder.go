@@ -2,6 +2,7 @@ package proposer
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -42,10 +43,19 @@ type Forwarder struct {
 	opts  ForwarderOptions
 	m     *Metrics
 	queue *Queue
+	// configs carries writes of configurations in calls of their own. They may be large and are held
+	// longer for slow members, and no registration should wait for either. Its own configs is nil.
+	configs *Forwarder
 }
 
 // NewForwarder makes a forwarder.
 func NewForwarder(opts ForwarderOptions) *Forwarder {
+	f := newForwarder(opts)
+	f.configs = newForwarder(opts)
+	return f
+}
+
+func newForwarder(opts ForwarderOptions) *Forwarder {
 	return &Forwarder{opts: opts, m: opts.Metrics, queue: NewQueue(Limits{
 		Commands: queueCommands, Bytes: queueBytes, BatchCommands: entryCommands, BatchBytes: entryBytes,
 		Deepen: deepenAt, Gather: gatherMax,
@@ -53,16 +63,27 @@ func NewForwarder(opts ForwarderOptions) *Forwarder {
 }
 
 // Run carries what comes until ctx ends, and returns when the last call has ended.
-func (f *Forwarder) Run(ctx context.Context) { f.queue.Run(ctx, f.send) }
+func (f *Forwarder) Run(ctx context.Context) {
+	var configs sync.WaitGroup
+	defer configs.Wait()
+	configs.Go(func() { f.configs.queue.Run(ctx, f.configs.send) })
+	f.queue.Run(ctx, f.send)
+}
 
 // Waiting is how many commands wait to be carried.
-func (f *Forwarder) Waiting() int { return f.queue.Len(Client) }
+func (f *Forwarder) Waiting() int { return f.queue.Len(Client) + f.configs.queue.Len(Client) }
 
 // End refuses what waits and what comes for good.
-func (f *Forwarder) End() { f.queue.Close(registry.ErrShuttingDown) }
+func (f *Forwarder) End() {
+	f.queue.Close(registry.ErrShuttingDown)
+	f.configs.queue.Close(registry.ErrShuttingDown)
+}
 
 // Forward hands one command to the leader and waits for its outcome.
 func (f *Forwarder) Forward(ctx context.Context, p *Pending) peermsg.Outcome {
+	if p.writesConfigs() {
+		f = f.configs
+	}
 	return f.queue.submitOne(ctx, Client, Pending{Encoded: p.Encoded, Deadline: p.Deadline, Trace: p.Trace})
 }
 

@@ -23,6 +23,10 @@ type Pending struct {
 	ticket admission.Ticket // from its admission until it is queued
 }
 
+func (p Pending) writesConfigs() bool {
+	return p.Cmd != nil && p.Cmd.CommandKind() == command.KindConfigWrite
+}
+
 // LastDeadline is when the time of all commands is spent. There must be at least one.
 func LastDeadline(commands []Pending) time.Time {
 	return slices.MaxFunc(commands, func(a, b Pending) int { return a.Deadline.Compare(b.Deadline) }).Deadline
@@ -42,6 +46,9 @@ func (r *Router) ProposeHere(ctx context.Context, commands []Pending, sender *pe
 		last = max(last, outcomes[i].LogIndex())
 	}
 	r.opts.Visible(ctx, last)
+	if r.opts.VisibleConfig != nil && slices.ContainsFunc(commands, Pending.writesConfigs) {
+		r.opts.VisibleConfig(ctx, last)
+	}
 	if r.opts.Tracer != nil {
 		r.trace(tracing.Commit{Began: began, Applied: applied, Visible: time.Now()}, commands, outcomes, err)
 	}

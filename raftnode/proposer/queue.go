@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -84,16 +85,20 @@ func (q *Queue) Put(g *Group, class Class) {
 
 func (q *Queue) put(it *Item, class Class) *registry.Error {
 	l := &q.lines[class]
-	if len(l.items) >= q.limits.Commands || l.bytes+len(it.Encoded) > q.limits.Bytes {
+	if len(l.items) >= q.limits.Commands || l.bytes+roomFor(it) > q.limits.Bytes {
 		return registry.ErrOverloaded
 	}
 	l.items = append(l.items, it)
-	l.bytes += len(it.Encoded)
+	l.bytes += roomFor(it)
 	if it.HasKey {
 		q.keys[it.Key]++
 	}
 	return nil
 }
+
+// roomFor is what an item counts against Limits.Bytes. Only a write of configurations exceeds
+// codec.MaxCommand. Each node sends one such at a time, and they must not crowd out the registry's.
+func roomFor(it *Item) int { return min(len(it.Encoded), codec.MaxCommand) }
 
 // signal wakes one sender. A full channel means that all have been woken already.
 func (q *Queue) signal() {
@@ -177,7 +182,7 @@ func (q *Queue) cut(class Class, now time.Time) []*Item {
 		if len(batch) > 0 && bytes+len(it.Encoded) > q.limits.BatchBytes {
 			break
 		}
-		l.bytes -= len(it.Encoded)
+		l.bytes -= roomFor(it)
 		if !it.state.CompareAndSwap(queued, sent) {
 			q.untrack(it)
 			it.Complete(peermsg.Outcome{Err: registry.ErrTimeout})

@@ -22,7 +22,7 @@ type State interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// RouterOptions make a Router. All but IndexOffset, Unchanged, Gate and Tracer are needed.
+// RouterOptions make a Router. All but VisibleConfig, IndexOffset, Unchanged, Gate and Tracer are needed.
 type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
@@ -35,6 +35,8 @@ type RouterOptions struct {
 	Full func() bool
 	// Visible waits until all members in contact have applied an index of Raft's log, or for a moment.
 	Visible func(ctx context.Context, index uint64)
+	// VisibleConfig is the longer wait that follows for a write of configurations.
+	VisibleConfig func(ctx context.Context, index uint64)
 	// IndexOffset is what restores have added to Raft's indexes in State.
 	IndexOffset func() uint64
 	// Unchanged answers a registration that would change nothing; see ProposeHere.

@@ -38,6 +38,8 @@ type line struct {
 	applied   uint64 // as far as it told
 	late      int    // answers about the newest commit that came too late
 
+	responsive bool // see AwaitResponsive
+
 	votes bool
 	trips roundTrips
 	asked time.Time // when the notice on its way was sent, else zero
@@ -102,7 +104,7 @@ func (t *Tracker) lookAround(ctx context.Context, group *sync.WaitGroup, first b
 			continue
 		}
 		own, cancel := context.WithCancel(ctx)
-		l := &line{address: s.Address, votes: votes, cancel: cancel, wake: make(chan struct{}, 1), inContact: first}
+		l := &line{address: s.Address, votes: votes, cancel: cancel, wake: make(chan struct{}, 1), inContact: first, responsive: first}
 		t.lines[id] = l
 		group.Go(func() { defer cancel(); t.run(own, l) })
 	}
@@ -181,6 +183,7 @@ func (t *Tracker) answered(l *line, e transport.EntryID, applied uint64, took ti
 	if applied > l.applied {
 		l.applied, l.late = applied, 0
 	}
+	l.responsive = l.responsive || applied >= e.Index && took <= MaxWait
 	switch {
 	case l.inContact || applied < e.Index:
 	case t.inTime(took):
@@ -196,7 +199,7 @@ func (t *Tracker) answered(l *line, e transport.EntryID, applied uint64, took ti
 func (t *Tracker) lost(l *line) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	l.asked, l.trips = time.Time{}, roundTrips{}
+	l.asked, l.trips, l.responsive = time.Time{}, roundTrips{}, false
 	if l.inContact {
 		l.inContact = false
 		t.missed.Add(1)

@@ -50,6 +50,8 @@ type Tracker struct {
 	pending []commit // not yet applied by all in contact, the oldest first
 	waiters []*waiter
 	timer   *time.Timer // runs while there is something pending
+
+	longWaiters []*waiter // of AwaitResponsive
 }
 
 // commit is an entry and when it was known to be committed.
@@ -177,6 +179,7 @@ func (t *Tracker) expire() {
 
 // settle lets go whoever waits for what is visible now. The lock is held.
 func (t *Tracker) settle() {
+	t.releaseLongWaiters()
 	visible := t.visible()
 	done := 0
 	for done < len(t.pending) && t.pending[done].index <= visible {

@@ -1,7 +1,9 @@
 package fsm
 
 import (
+	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -38,6 +40,19 @@ func (f *FSM) publishConfigs() {
 			o.ConfigsReset()
 		default:
 			o.ConfigsChanged(changed)
+		}
+	}
+}
+
+// EachConfigDigest hashes all versions of each selected configuration and calls visit with the result.
+func (f *FSM) EachConfigDigest(selects func(config.Key) bool, visit func(*config.Config, registry.Digest)) {
+	view := f.Configs()
+	if view == nil {
+		return
+	}
+	for c := range view.Stored() {
+		if selects(c.Key) {
+			visit(c, state.ConfigSum(c).Digest())
 		}
 	}
 }

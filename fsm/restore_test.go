@@ -68,7 +68,7 @@ func withRestoreSteps(t *rapid.T, f *FSM, s *script, commands []command.Command)
 	if rapid.IntRange(0, 5).Draw(t, "restore") > 0 {
 		return commands
 	}
-	level := rapid.IntRange(1, Level-1).Draw(t, "backup")
+	level := rapid.IntRange(1, Level).Draw(t, "backup")
 	id := fmt.Sprint("r", level)
 	if staged := f.state.Staged.ID(); staged != "" && rapid.Bool().Draw(t, "go on") {
 		id, level = staged, int(staged[1]-'0')

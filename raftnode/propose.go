@@ -59,7 +59,7 @@ func allowed(have uint32, cmd command.Command) error {
 	if cmd == nil {
 		return nil // refused where it is encoded
 	}
-	if need := cmd.CommandKind().Level(); need > have {
+	if need := command.LevelOf(cmd); need > have {
 		return registry.ErrUnsupported.Because(fmt.Sprintf("needs feature level %d, the cluster's is %d", need, have))
 	}
 	return nil

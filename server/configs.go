@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -40,4 +41,17 @@ func (n *Node) configListenersTopic() gather.Topic[configservice.ListenerQuery, 
 // configListeners lists the listeners of all nodes that respond.
 func (n *Node) configListeners(ctx context.Context, q configservice.ListenerQuery) []configservice.Listening {
 	return slices.Concat(n.configListenersTopic().All(ctx, q)...)
+}
+
+// wideRoles are the roles with a permission that names no kind and so covers configurations too.
+func (n *Node) wideRoles() (roles []string) {
+	if !n.opts.Auth {
+		return nil
+	}
+	for _, p := range n.state.Accounts().Permissions {
+		if strings.Contains(p.Resource, "*") && !strings.Contains(p.Resource, "naming/") && !strings.Contains(p.Resource, "config/") {
+			roles = append(roles, p.Role)
+		}
+	}
+	return slices.Compact(roles)
 }

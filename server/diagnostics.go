@@ -13,7 +13,8 @@ import (
 func (n *Node) diagnoser() diagnostics.Node {
 	return diagnostics.Node{
 		Cluster: n.raft, State: n.state, ServiceDigests: n.state.Inspector().EachServiceDigest, Metrics: n.metrics,
-		Now: n.opts.wallClock, Settings: n.opts.effective(), Join: n.opts.Join, Ping: n.raft.PingPeer,
+		ConfigDigests: n.state.EachConfigDigest,
+		Now:           n.opts.wallClock, Settings: n.opts.effective(), Join: n.opts.Join, Ping: n.raft.PingPeer,
 		Describe: func() apiv1.NodeDiagnostics {
 			status := n.raft.Status()
 			_, port, _ := net.SplitHostPort(n.opts.grpcSettings().Address())
@@ -23,6 +24,7 @@ func (n *Node) diagnoser() diagnostics.Node {
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
+				ConfigServiceOff: n.opts.NoConfigService, WideRoles: n.wideRoles(),
 				OversizedLists: n.oversizedLists(),
 				FoundsAlone:    n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(),
 			}

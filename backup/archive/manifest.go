@@ -8,11 +8,14 @@ package archive
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -40,15 +43,22 @@ type (
 	Contents = apiv1.BackupContents
 )
 
-// CheckOrigin refuses the backup of another cluster for one that has services: the likely
-// cause is a wrong file or address. The error is a registry.ErrInvalid.
+// CheckOrigin refuses the backup of another cluster for one that has services or configurations to lose:
+// the likely cause is a wrong file or address. The error is a registry.ErrInvalid.
 func CheckOrigin(backup, live Contents) error {
-	if live.ClusterID == backup.ClusterID || live.Services == 0 {
+	var lost []string
+	if live.Services > 0 {
+		lost = append(lost, "services")
+	}
+	if live.Configs > 0 && backup.Level >= command.LevelConfigs {
+		lost = append(lost, "configurations")
+	}
+	if live.ClusterID == backup.ClusterID || len(lost) == 0 {
 		return nil
 	}
 	return registry.ErrInvalid.Because(fmt.Sprintf(
-		"the backup is of cluster %q, but this is cluster %q and it has services: --allow-foreign replaces them",
-		backup.ClusterID, live.ClusterID))
+		"the backup is of cluster %q, but this is cluster %q and it has %s: --allow-foreign replaces them",
+		backup.ClusterID, live.ClusterID, strings.Join(lost, " and ")))
 }
 
 // survey is what one pass over the records of a snapshot finds.
@@ -58,6 +68,9 @@ type survey struct {
 	globals codec.Globals
 	stamp   int64 // the highest change stamp
 	authKey bool
+	// configKey is the key whose versions are being read, contents the gray names that it holds so far.
+	configKey config.Key
+	contents  map[string]bool
 }
 
 func (s *survey) add(r record) error {
@@ -81,6 +94,12 @@ func (s *survey) add(r record) error {
 		s.Sessions++
 	case codec.RecordUser:
 		s.Users++
+	case codec.RecordConfigVersion:
+		decoded, err := r.decode()
+		if err != nil {
+			return err
+		}
+		s.addConfigVersion(decoded.Config)
 	case codec.RecordAuthKey:
 		s.authKey = true
 	}
@@ -88,6 +107,18 @@ func (s *survey) add(r record) error {
 		s.sum.Add(state.HashOf(r.bytes))
 	}
 	return nil
+}
+
+// addConfigVersion counts a key for as long as its versions leave it with a content.
+func (s *survey) addConfigVersion(r *codec.ConfigVersion) {
+	if s.contents == nil || r.Key != s.configKey {
+		s.configKey, s.contents = r.Key, make(map[string]bool)
+	}
+	s.Configs -= min(len(s.contents), 1)
+	if s.contents[r.Version.Gray.Name] = true; r.Version.Deleted() {
+		delete(s.contents, r.Version.Gray.Name)
+	}
+	s.Configs += min(len(s.contents), 1)
 }
 
 func (s *survey) finish(h codec.SnapshotHeader) {

@@ -77,6 +77,7 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 	p.KeepsAccounts = found.authKey && !f.found.authKey
 	p.Replaces, p.globals = found.Contents, found.globals
 	p.globals.IndexOffset = 0 // Raft's own index jumps
+	p.globals.ConfigRevision = max(p.globals.ConfigRevision, f.found.globals.ConfigRevision)
 	p.globals.LastTime = max(p.globals.LastTime, now.UnixMilli())
 	p.globals.DeletedStamp = max(p.globals.LastTime, found.stamp, f.found.stamp) + StampLead.Milliseconds()
 	return p, nil

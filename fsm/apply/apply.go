@@ -101,7 +101,7 @@ func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 		// The decoder makes no other types: going on would let replicas drift apart.
 		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
 	}
-	if need := max(logged.Level(), t.Kind.Level()); need > t.State.Globals.Level {
+	if need := max(logged.Level(), command.LevelOf(c)); need > t.State.Globals.Level {
 		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
 			codec.KindName(logged), need, t.State.Globals.Level)))
 	}

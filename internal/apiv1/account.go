@@ -64,11 +64,15 @@ const (
 
 // APITokenSpec names an API token and limits its rights.
 type APITokenSpec struct {
-	Name       string   `json:"name" example:"prometheus"`
-	Kind       string   `json:"kind,omitempty" enum:"bearer,access-key" doc:"Default bearer. An access key signs."`
-	Namespaces []string `json:"namespaces" doc:"Namespace ids, or * for all."`
-	Action     string   `json:"action" enum:"r,w,rw"`
+	Name         string   `json:"name" example:"prometheus"`
+	Kind         string   `json:"kind,omitempty" enum:"bearer,access-key" doc:"Default bearer. An access key signs."`
+	Namespaces   []string `json:"namespaces" doc:"Namespace ids, or * for all."`
+	Action       string   `json:"action" enum:"r,w,rw,none" doc:"On services. none needs a configAction."`
+	ConfigAction string   `json:"configAction,omitempty" enum:"r,w,rw" doc:"On configurations. Default no access."`
 }
+
+// NoAction is the Action of a token that is only for configurations.
+const NoAction = "none"
 
 // APITokenRequest is the body that creates an API token.
 type APITokenRequest struct {

@@ -21,6 +21,7 @@ type BackupContents struct {
 	Instances int    `json:"instances"`
 	Sessions  int    `json:"sessions"`
 	Users     int    `json:"users"`
+	Configs   int    `json:"configs,omitempty" doc:"Configurations with a formal or a gray content."`
 	Digest    string `json:"digest" doc:"Of what a restore keeps: not cluster id, members, revisions, change stamps."`
 }
 

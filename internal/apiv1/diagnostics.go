@@ -8,6 +8,7 @@ type Verification struct {
 	Equal    bool         `json:"equal" doc:"All members that have a digest have the same one."`
 	Nodes    []NodeDigest `json:"nodes"`
 	Services []ServiceKey `json:"differingServices" doc:"At most 100, without those that changed after the index."`
+	Configs  []ConfigKey  `json:"differingConfigs,omitempty" doc:"At most 100, without those that changed meanwhile."`
 }
 
 // NodeDigest is the part of one member in a Verification.
@@ -49,6 +50,9 @@ type NodeDiagnostics struct {
 	OversizedLists []OversizedList `json:"oversizedLists,omitempty" doc:"At most 100."`
 
 	OutOfContact []string `json:"outOfContact,omitempty" doc:"On the leader: the members that writes do not wait for."`
+
+	ConfigServiceOff bool     `json:"configServiceOff,omitempty"`
+	WideRoles        []string `json:"wideRoles,omitempty" doc:"Roles with a permission that covers configurations without naming them."`
 }
 
 // OversizedList is a service whose list was too large for a gRPC client, and still is.

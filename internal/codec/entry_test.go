@@ -21,6 +21,7 @@ import (
 var entryFiles = map[uint32]string{
 	1: "entry-v1.hex", command.LevelSessions: "entry-v1-level2.hex", command.LevelClaims: "entry-v1-level5.hex",
 	command.LevelRestore: "entry-v1-level6.hex", command.LevelQuotas: "entry-v1-level7.hex",
+	command.LevelConfigs: "entry-v1-level8.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -30,9 +31,9 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 	var encoded [][]byte
 	names := make([]string, 0, len(samples))
 	for name := range samples {
-		needs := samples[name].CommandKind().Level()
+		needs := command.LevelOf(samples[name])
 		if command.Version(samples[name]) == 2 {
-			needs = command.LevelClaims
+			needs = max(needs, command.LevelClaims)
 		}
 		if level == 0 || needs == level {
 			names = append(names, name)

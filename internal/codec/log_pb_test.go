@@ -152,6 +152,7 @@ type Command struct {
 	//	*Command_RestoreChunk
 	//	*Command_RestoreSwitch
 	//	*Command_QuotaSet
+	//	*Command_ConfigWrite
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -620,6 +621,15 @@ func (x *Command) GetQuotaSet() *Quota {
 	return nil
 }
 
+func (x *Command) GetConfigWrite() *ConfigWrite {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ConfigWrite); ok {
+			return x.ConfigWrite
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -804,6 +814,10 @@ type Command_QuotaSet struct {
 	QuotaSet *Quota `protobuf:"bytes,48,opt,name=quota_set,json=quotaSet,proto3,oneof"`
 }
 
+type Command_ConfigWrite struct {
+	ConfigWrite *ConfigWrite `protobuf:"bytes,49,opt,name=config_write,json=configWrite,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -893,6 +907,8 @@ func (*Command_RestoreChunk) isCommand_Kind() {}
 func (*Command_RestoreSwitch) isCommand_Kind() {}
 
 func (*Command_QuotaSet) isCommand_Kind() {}
+
+func (*Command_ConfigWrite) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4172,14 +4188,16 @@ func (x *SessionCloseEpochs) GetEpoch() uint64 {
 }
 
 type APIToken struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Signs         bool                   `protobuf:"varint,2,opt,name=signs,proto3" json:"signs,omitempty"`
-	Verifier      string                 `protobuf:"bytes,3,opt,name=verifier,proto3" json:"verifier,omitempty"`
-	Namespaces    []*Text                `protobuf:"bytes,4,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
-	Action        string                 `protobuf:"bytes,5,opt,name=action,proto3" json:"action,omitempty"`
-	CreatedMs     int64                  `protobuf:"varint,6,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"`
-	ExpiresMs     int64                  `protobuf:"varint,7,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Name       string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Signs      bool                   `protobuf:"varint,2,opt,name=signs,proto3" json:"signs,omitempty"`
+	Verifier   string                 `protobuf:"bytes,3,opt,name=verifier,proto3" json:"verifier,omitempty"`
+	Namespaces []*Text                `protobuf:"bytes,4,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
+	Action     string                 `protobuf:"bytes,5,opt,name=action,proto3" json:"action,omitempty"`
+	CreatedMs  int64                  `protobuf:"varint,6,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"`
+	ExpiresMs  int64                  `protobuf:"varint,7,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	// From feature level 8 on; version 2 of token_create.
+	ConfigAction  string `protobuf:"bytes,8,opt,name=config_action,json=configAction,proto3" json:"config_action,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4261,6 +4279,13 @@ func (x *APIToken) GetExpiresMs() int64 {
 		return x.ExpiresMs
 	}
 	return 0
+}
+
+func (x *APIToken) GetConfigAction() string {
+	if x != nil {
+		return x.ConfigAction
+	}
+	return ""
 }
 
 type Logout struct {
@@ -4512,6 +4537,256 @@ func (x *Quota) GetBytes() int64 {
 	return 0
 }
 
+type ConfigWrite struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Addr          string                 `protobuf:"bytes,2,opt,name=addr,proto3" json:"addr,omitempty"`
+	Agent         string                 `protobuf:"bytes,3,opt,name=agent,proto3" json:"agent,omitempty"`
+	Ops           []*ConfigOp            `protobuf:"bytes,4,rep,name=ops,proto3" json:"ops,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigWrite) Reset() {
+	*x = ConfigWrite{}
+	mi := &file_log_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigWrite) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigWrite) ProtoMessage() {}
+
+func (x *ConfigWrite) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigWrite.ProtoReflect.Descriptor instead.
+func (*ConfigWrite) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *ConfigWrite) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ConfigWrite) GetAddr() string {
+	if x != nil {
+		return x.Addr
+	}
+	return ""
+}
+
+func (x *ConfigWrite) GetAgent() string {
+	if x != nil {
+		return x.Agent
+	}
+	return ""
+}
+
+func (x *ConfigWrite) GetOps() []*ConfigOp {
+	if x != nil {
+		return x.Ops
+	}
+	return nil
+}
+
+type ConfigOp struct {
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Namespace        string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group            string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	DataId           string                 `protobuf:"bytes,3,opt,name=data_id,json=dataId,proto3" json:"data_id,omitempty"`
+	GrayName         string                 `protobuf:"bytes,4,opt,name=gray_name,json=grayName,proto3" json:"gray_name,omitempty"`
+	GrayRule         string                 `protobuf:"bytes,5,opt,name=gray_rule,json=grayRule,proto3" json:"gray_rule,omitempty"`
+	Content          string                 `protobuf:"bytes,6,opt,name=content,proto3" json:"content,omitempty"`
+	EncryptedDataKey string                 `protobuf:"bytes,7,opt,name=encrypted_data_key,json=encryptedDataKey,proto3" json:"encrypted_data_key,omitempty"`
+	Type             string                 `protobuf:"bytes,8,opt,name=type,proto3" json:"type,omitempty"`
+	AppName          string                 `protobuf:"bytes,9,opt,name=app_name,json=appName,proto3" json:"app_name,omitempty"`
+	Desc             string                 `protobuf:"bytes,10,opt,name=desc,proto3" json:"desc,omitempty"`
+	Use              string                 `protobuf:"bytes,11,opt,name=use,proto3" json:"use,omitempty"`
+	Effect           string                 `protobuf:"bytes,12,opt,name=effect,proto3" json:"effect,omitempty"`
+	Schema           string                 `protobuf:"bytes,13,opt,name=schema,proto3" json:"schema,omitempty"`
+	Tags             string                 `protobuf:"bytes,14,opt,name=tags,proto3" json:"tags,omitempty"`
+	// 1 put, 2 delete, 3 purge.
+	Action uint32 `protobuf:"varint,15,opt,name=action,proto3" json:"action,omitempty"`
+	// The attributes that stay: bit 0 for field 8, and so on.
+	Keep          uint32  `protobuf:"varint,16,opt,name=keep,proto3" json:"keep,omitempty"`
+	IfMd5         string  `protobuf:"bytes,17,opt,name=if_md5,json=ifMd5,proto3" json:"if_md5,omitempty"`
+	IfRevision    *Number `protobuf:"bytes,18,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigOp) Reset() {
+	*x = ConfigOp{}
+	mi := &file_log_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigOp) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigOp) ProtoMessage() {}
+
+func (x *ConfigOp) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigOp.ProtoReflect.Descriptor instead.
+func (*ConfigOp) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *ConfigOp) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetDataId() string {
+	if x != nil {
+		return x.DataId
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetGrayName() string {
+	if x != nil {
+		return x.GrayName
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetGrayRule() string {
+	if x != nil {
+		return x.GrayRule
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetContent() string {
+	if x != nil {
+		return x.Content
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetEncryptedDataKey() string {
+	if x != nil {
+		return x.EncryptedDataKey
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetAppName() string {
+	if x != nil {
+		return x.AppName
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetDesc() string {
+	if x != nil {
+		return x.Desc
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetUse() string {
+	if x != nil {
+		return x.Use
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetEffect() string {
+	if x != nil {
+		return x.Effect
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetSchema() string {
+	if x != nil {
+		return x.Schema
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetTags() string {
+	if x != nil {
+		return x.Tags
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetAction() uint32 {
+	if x != nil {
+		return x.Action
+	}
+	return 0
+}
+
+func (x *ConfigOp) GetKeep() uint32 {
+	if x != nil {
+		return x.Keep
+	}
+	return 0
+}
+
+func (x *ConfigOp) GetIfMd5() string {
+	if x != nil {
+		return x.IfMd5
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetIfRevision() *Number {
+	if x != nil {
+		return x.IfRevision
+	}
+	return nil
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -4522,7 +4797,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x89\x18\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcc\x18\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -4583,7 +4858,8 @@ const file_log_proto_rawDesc = "" +
 	"\x06logout\x18- \x01(\v2\x17.rollcall.log.v1.LogoutH\x00R\x06logout\x12D\n" +
 	"\rrestore_chunk\x18. \x01(\v2\x1d.rollcall.log.v1.RestoreChunkH\x00R\frestoreChunk\x12G\n" +
 	"\x0erestore_switch\x18/ \x01(\v2\x1e.rollcall.log.v1.RestoreSwitchH\x00R\rrestoreSwitch\x125\n" +
-	"\tquota_set\x180 \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\bquotaSetB\x06\n" +
+	"\tquota_set\x180 \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\bquotaSet\x12A\n" +
+	"\fconfig_write\x181 \x01(\v2\x1c.rollcall.log.v1.ConfigWriteH\x00R\vconfigWriteB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -4857,7 +5133,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04lost\x18\x03 \x01(\bR\x04lost\">\n" +
 	"\x12SessionCloseEpochs\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\"\xdd\x01\n" +
+	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\"\x82\x02\n" +
 	"\bAPIToken\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05signs\x18\x02 \x01(\bR\x05signs\x12\x1a\n" +
@@ -4869,7 +5145,8 @@ const file_log_proto_rawDesc = "" +
 	"\n" +
 	"created_ms\x18\x06 \x01(\x03R\tcreatedMs\x12\x1d\n" +
 	"\n" +
-	"expires_ms\x18\a \x01(\x03R\texpiresMs\"I\n" +
+	"expires_ms\x18\a \x01(\x03R\texpiresMs\x12#\n" +
+	"\rconfig_action\x18\b \x01(\tR\fconfigAction\"I\n" +
 	"\x06Logout\x12\x1b\n" +
 	"\texpires_s\x18\x01 \x01(\x03R\bexpiresS\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x12\n" +
@@ -4886,7 +5163,33 @@ const file_log_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1c\n" +
 	"\tinstances\x18\x02 \x01(\x03R\tinstances\x12\x1a\n" +
 	"\bservices\x18\x03 \x01(\x03R\bservices\x12\x14\n" +
-	"\x05bytes\x18\x04 \x01(\x03R\x05bytesb\x06proto3"
+	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\"x\n" +
+	"\vConfigWrite\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
+	"\x04addr\x18\x02 \x01(\tR\x04addr\x12\x14\n" +
+	"\x05agent\x18\x03 \x01(\tR\x05agent\x12+\n" +
+	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\"\xef\x03\n" +
+	"\bConfigOp\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
+	"\adata_id\x18\x03 \x01(\tR\x06dataId\x12\x1b\n" +
+	"\tgray_name\x18\x04 \x01(\tR\bgrayName\x12\x1b\n" +
+	"\tgray_rule\x18\x05 \x01(\tR\bgrayRule\x12\x18\n" +
+	"\acontent\x18\x06 \x01(\tR\acontent\x12,\n" +
+	"\x12encrypted_data_key\x18\a \x01(\tR\x10encryptedDataKey\x12\x12\n" +
+	"\x04type\x18\b \x01(\tR\x04type\x12\x19\n" +
+	"\bapp_name\x18\t \x01(\tR\aappName\x12\x12\n" +
+	"\x04desc\x18\n" +
+	" \x01(\tR\x04desc\x12\x10\n" +
+	"\x03use\x18\v \x01(\tR\x03use\x12\x16\n" +
+	"\x06effect\x18\f \x01(\tR\x06effect\x12\x16\n" +
+	"\x06schema\x18\r \x01(\tR\x06schema\x12\x12\n" +
+	"\x04tags\x18\x0e \x01(\tR\x04tags\x12\x16\n" +
+	"\x06action\x18\x0f \x01(\rR\x06action\x12\x12\n" +
+	"\x04keep\x18\x10 \x01(\rR\x04keep\x12\x15\n" +
+	"\x06if_md5\x18\x11 \x01(\tR\x05ifMd5\x128\n" +
+	"\vif_revision\x18\x12 \x01(\v2\x17.rollcall.log.v1.NumberR\n" +
+	"ifRevisionb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -4900,7 +5203,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 55)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -4957,6 +5260,8 @@ var file_log_proto_goTypes = []any{
 	(*RestoreChunk)(nil),       // 52: rollcall.log.v1.RestoreChunk
 	(*RestoreSwitch)(nil),      // 53: rollcall.log.v1.RestoreSwitch
 	(*Quota)(nil),              // 54: rollcall.log.v1.Quota
+	(*ConfigWrite)(nil),        // 55: rollcall.log.v1.ConfigWrite
+	(*ConfigOp)(nil),           // 56: rollcall.log.v1.ConfigOp
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -5005,35 +5310,38 @@ var file_log_proto_depIdxs = []int32{
 	52, // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
 	53, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
 	54, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
-	3,  // 46: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 47: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 48: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 49: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 50: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 51: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 52: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 53: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 54: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 55: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 56: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 57: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 58: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 59: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 60: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 61: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 62: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 63: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 64: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 65: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 66: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 67: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 68: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 69: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	70, // [70:70] is the sub-list for method output_type
-	70, // [70:70] is the sub-list for method input_type
-	70, // [70:70] is the sub-list for extension type_name
-	70, // [70:70] is the sub-list for extension extendee
-	0,  // [0:70] is the sub-list for field type_name
+	55, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
+	3,  // 47: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 48: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 49: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 50: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 51: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 52: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 53: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 54: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 55: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 56: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 57: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 58: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 59: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 60: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 61: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 62: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 63: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 64: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 65: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 66: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 67: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 68: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 69: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 70: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	56, // 71: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	8,  // 72: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	73, // [73:73] is the sub-list for method output_type
+	73, // [73:73] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -5087,6 +5395,7 @@ func file_log_proto_init() {
 		(*Command_RestoreChunk)(nil),
 		(*Command_RestoreSwitch)(nil),
 		(*Command_QuotaSet)(nil),
+		(*Command_ConfigWrite)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -5096,7 +5405,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   55,
+			NumMessages:   57,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

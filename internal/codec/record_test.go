@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -144,6 +145,14 @@ var records = map[string]struct {
 		codec.AppendChallenge(nil, registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}),
 		codec.Record{Kind: codec.RecordChallenge, Challenge: registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}},
 	},
+	"configuration": {
+		codec.AppendConfigVersion(nil, sampleVersion.Key, &sampleVersion.Version),
+		codec.Record{Kind: codec.RecordConfigVersion, Config: &sampleVersion},
+	},
+	"globals with configurations": {
+		codec.AppendGlobals(nil, codec.Globals{Level: 8, ConfigRevision: 9}),
+		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 8, ConfigRevision: 9}},
+	},
 	"quota":        {codec.AppendQuota(nil, sampleQuota), codec.Record{Kind: codec.RecordQuota, Quota: sampleQuota}},
 	"staged chunk": {codec.AppendStagedChunk(nil, sampleChunk), codec.Record{Kind: codec.RecordStagedChunk, Chunk: &sampleChunk}},
 	"globals after a restore": {
@@ -156,6 +165,14 @@ var records = map[string]struct {
 		codec.Record{Kind: codec.RecordTombstone, Tombstone: sampleKey, Until: 77},
 	},
 }
+
+var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.yaml"), Version: config.Version{
+	Revision: 300, Number: 3, Replaces: 200, ID: 100, Created: 8, Time: 9, Gray: config.Beta("10.0.0.1"),
+	Author: registry.Origin{User: "ann", Addr: "10.0.0.7", Agent: "cli"},
+	Value: config.Value{Content: "a: 订单\r\n", EncryptedDataKey: "k", Attributes: config.Attributes{
+		Type: "yaml", AppName: "app", Desc: "d", Use: "u", Effect: "e", Schema: "s", Tags: "x,y",
+	}},
+}}
 
 var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}
 

@@ -1,6 +1,7 @@
 package codec_test
 
 import (
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -93,6 +94,12 @@ var samples = map[string]command.Command{
 	"session-close":        command.SessionClose{Term: 7, Items: []registry.SessionRef{{ID: sampleSession.ID, Published: 300}, {}}, Lost: true},
 	"session-close-epochs": command.SessionCloseEpochs{Node: "n1", Epoch: 1_800_000_000_000},
 	"restore-chunk":        command.RestoreChunk{ID: "r1", Offset: 4096, Data: "\x00\xff\xfeROLLCALL"},
+	"config-write": config.Write{Author: registry.Origin{User: "ann", Addr: "10.0.0.7", Agent: "cli"}, Ops: []config.Op{
+		{Action: config.Put, Key: sampleVersion.Key, Gray: sampleVersion.Version.Gray, Value: sampleVersion.Version.Value,
+			Keep: config.FieldTags, IfMD5: "0", IfRevision: new(uint64(300))},
+		{Action: config.Delete, Key: sampleVersion.Key, IfRevision: new(uint64)}, {Action: config.Purge}, {},
+	}},
+	"token-create-configs": command.TokenCreate{Token: account.APIToken{Name: "deploy", ConfigAction: "rw"}},
 	"quota-set":            command.QuotaSet{Quota: sampleQuota},
 	"restore-switch":       command.RestoreSwitch{ID: "r1", Size: 4107, KeepAccounts: true},
 	"heartbeat-renew":      command.HeartbeatRenew{Key: sampleKey},

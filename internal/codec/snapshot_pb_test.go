@@ -181,6 +181,7 @@ type Record struct {
 	//	*Record_Challenge
 	//	*Record_StagedChunk
 	//	*Record_Quota
+	//	*Record_ConfigVersion
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -448,6 +449,15 @@ func (x *Record) GetQuota() *Quota {
 	return nil
 }
 
+func (x *Record) GetConfigVersion() *ConfigVersion {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_ConfigVersion); ok {
+			return x.ConfigVersion
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -552,6 +562,10 @@ type Record_Quota struct {
 	Quota *Quota `protobuf:"bytes,27,opt,name=quota,proto3,oneof"`
 }
 
+type Record_ConfigVersion struct {
+	ConfigVersion *ConfigVersion `protobuf:"bytes,28,opt,name=config_version,json=configVersion,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -602,6 +616,8 @@ func (*Record_StagedChunk) isRecord_Kind() {}
 
 func (*Record_Quota) isRecord_Kind() {}
 
+func (*Record_ConfigVersion) isRecord_Kind() {}
+
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
 	ClusterId    string                 `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
@@ -610,10 +626,12 @@ type Globals struct {
 	LastTimeMs   int64                  `protobuf:"varint,4,opt,name=last_time_ms,json=lastTimeMs,proto3" json:"last_time_ms,omitempty"`
 	DeletedStamp int64                  `protobuf:"varint,5,opt,name=deleted_stamp,json=deletedStamp,proto3" json:"deleted_stamp,omitempty"`
 	// From feature level 6 on.
-	IndexOffset   uint64 `protobuf:"varint,6,opt,name=index_offset,json=indexOffset,proto3" json:"index_offset,omitempty"`
-	LastRestore   string `protobuf:"bytes,7,opt,name=last_restore,json=lastRestore,proto3" json:"last_restore,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	IndexOffset uint64 `protobuf:"varint,6,opt,name=index_offset,json=indexOffset,proto3" json:"index_offset,omitempty"`
+	LastRestore string `protobuf:"bytes,7,opt,name=last_restore,json=lastRestore,proto3" json:"last_restore,omitempty"`
+	// From feature level 8 on.
+	ConfigRevision uint64 `protobuf:"varint,8,opt,name=config_revision,json=configRevision,proto3" json:"config_revision,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Globals) Reset() {
@@ -693,6 +711,13 @@ func (x *Globals) GetLastRestore() string {
 		return x.LastRestore
 	}
 	return ""
+}
+
+func (x *Globals) GetConfigRevision() uint64 {
+	if x != nil {
+		return x.ConfigRevision
+	}
+	return 0
 }
 
 type Service struct {
@@ -2213,6 +2238,227 @@ func (x *StagedChunk) GetTimeMs() int64 {
 	return 0
 }
 
+// A version without content is a deletion.
+type ConfigVersion struct {
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Namespace        string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group            string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	DataId           string                 `protobuf:"bytes,3,opt,name=data_id,json=dataId,proto3" json:"data_id,omitempty"`
+	GrayName         string                 `protobuf:"bytes,4,opt,name=gray_name,json=grayName,proto3" json:"gray_name,omitempty"`
+	GrayRule         string                 `protobuf:"bytes,5,opt,name=gray_rule,json=grayRule,proto3" json:"gray_rule,omitempty"`
+	Content          string                 `protobuf:"bytes,6,opt,name=content,proto3" json:"content,omitempty"`
+	EncryptedDataKey string                 `protobuf:"bytes,7,opt,name=encrypted_data_key,json=encryptedDataKey,proto3" json:"encrypted_data_key,omitempty"`
+	Type             string                 `protobuf:"bytes,8,opt,name=type,proto3" json:"type,omitempty"`
+	AppName          string                 `protobuf:"bytes,9,opt,name=app_name,json=appName,proto3" json:"app_name,omitempty"`
+	Desc             string                 `protobuf:"bytes,10,opt,name=desc,proto3" json:"desc,omitempty"`
+	Use              string                 `protobuf:"bytes,11,opt,name=use,proto3" json:"use,omitempty"`
+	Effect           string                 `protobuf:"bytes,12,opt,name=effect,proto3" json:"effect,omitempty"`
+	Schema           string                 `protobuf:"bytes,13,opt,name=schema,proto3" json:"schema,omitempty"`
+	Tags             string                 `protobuf:"bytes,14,opt,name=tags,proto3" json:"tags,omitempty"`
+	Revision         uint64                 `protobuf:"varint,15,opt,name=revision,proto3" json:"revision,omitempty"`
+	Number           uint64                 `protobuf:"varint,16,opt,name=number,proto3" json:"number,omitempty"`
+	Replaces         uint64                 `protobuf:"varint,17,opt,name=replaces,proto3" json:"replaces,omitempty"`
+	Id               uint64                 `protobuf:"varint,18,opt,name=id,proto3" json:"id,omitempty"`
+	CreatedMs        int64                  `protobuf:"varint,19,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"`
+	TimeMs           int64                  `protobuf:"varint,20,opt,name=time_ms,json=timeMs,proto3" json:"time_ms,omitempty"`
+	User             string                 `protobuf:"bytes,21,opt,name=user,proto3" json:"user,omitempty"`
+	Addr             string                 `protobuf:"bytes,22,opt,name=addr,proto3" json:"addr,omitempty"`
+	Agent            string                 `protobuf:"bytes,23,opt,name=agent,proto3" json:"agent,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *ConfigVersion) Reset() {
+	*x = ConfigVersion{}
+	mi := &file_snapshot_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigVersion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigVersion) ProtoMessage() {}
+
+func (x *ConfigVersion) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigVersion.ProtoReflect.Descriptor instead.
+func (*ConfigVersion) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ConfigVersion) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetDataId() string {
+	if x != nil {
+		return x.DataId
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetGrayName() string {
+	if x != nil {
+		return x.GrayName
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetGrayRule() string {
+	if x != nil {
+		return x.GrayRule
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetContent() string {
+	if x != nil {
+		return x.Content
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetEncryptedDataKey() string {
+	if x != nil {
+		return x.EncryptedDataKey
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetAppName() string {
+	if x != nil {
+		return x.AppName
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetDesc() string {
+	if x != nil {
+		return x.Desc
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetUse() string {
+	if x != nil {
+		return x.Use
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetEffect() string {
+	if x != nil {
+		return x.Effect
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetSchema() string {
+	if x != nil {
+		return x.Schema
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetTags() string {
+	if x != nil {
+		return x.Tags
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetReplaces() uint64 {
+	if x != nil {
+		return x.Replaces
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetCreatedMs() int64 {
+	if x != nil {
+		return x.CreatedMs
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetTimeMs() int64 {
+	if x != nil {
+		return x.TimeMs
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetAddr() string {
+	if x != nil {
+		return x.Addr
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetAgent() string {
+	if x != nil {
+		return x.Agent
+	}
+	return ""
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -2227,7 +2473,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe6\v\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xb4\f\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -2256,8 +2502,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x04edit\x18\x18 \x01(\v2\x1a.rollcall.snapshot.v1.EditH\x00R\x04edit\x12?\n" +
 	"\tchallenge\x18\x19 \x01(\v2\x1f.rollcall.snapshot.v1.ChallengeH\x00R\tchallenge\x12F\n" +
 	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunk\x12.\n" +
-	"\x05quota\x18\x1b \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\x05quotaB\x06\n" +
-	"\x04kind\"\xea\x01\n" +
+	"\x05quota\x18\x1b \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\x05quota\x12L\n" +
+	"\x0econfig_version\x18\x1c \x01(\v2#.rollcall.snapshot.v1.ConfigVersionH\x00R\rconfigVersionB\x06\n" +
+	"\x04kind\"\x93\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -2268,7 +2515,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"lastTimeMs\x12#\n" +
 	"\rdeleted_stamp\x18\x05 \x01(\x03R\fdeletedStamp\x12!\n" +
 	"\findex_offset\x18\x06 \x01(\x04R\vindexOffset\x12!\n" +
-	"\flast_restore\x18\a \x01(\tR\vlastRestore\"\xbb\x03\n" +
+	"\flast_restore\x18\a \x01(\tR\vlastRestore\x12'\n" +
+	"\x0fconfig_revision\x18\b \x01(\x04R\x0econfigRevision\"\xbb\x03\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
@@ -2425,7 +2673,33 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12\x17\n" +
-	"\atime_ms\x18\x04 \x01(\x03R\x06timeMsb\x06proto3"
+	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\xcd\x04\n" +
+	"\rConfigVersion\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
+	"\adata_id\x18\x03 \x01(\tR\x06dataId\x12\x1b\n" +
+	"\tgray_name\x18\x04 \x01(\tR\bgrayName\x12\x1b\n" +
+	"\tgray_rule\x18\x05 \x01(\tR\bgrayRule\x12\x18\n" +
+	"\acontent\x18\x06 \x01(\tR\acontent\x12,\n" +
+	"\x12encrypted_data_key\x18\a \x01(\tR\x10encryptedDataKey\x12\x12\n" +
+	"\x04type\x18\b \x01(\tR\x04type\x12\x19\n" +
+	"\bapp_name\x18\t \x01(\tR\aappName\x12\x12\n" +
+	"\x04desc\x18\n" +
+	" \x01(\tR\x04desc\x12\x10\n" +
+	"\x03use\x18\v \x01(\tR\x03use\x12\x16\n" +
+	"\x06effect\x18\f \x01(\tR\x06effect\x12\x16\n" +
+	"\x06schema\x18\r \x01(\tR\x06schema\x12\x12\n" +
+	"\x04tags\x18\x0e \x01(\tR\x04tags\x12\x1a\n" +
+	"\brevision\x18\x0f \x01(\x04R\brevision\x12\x16\n" +
+	"\x06number\x18\x10 \x01(\x04R\x06number\x12\x1a\n" +
+	"\breplaces\x18\x11 \x01(\x04R\breplaces\x12\x0e\n" +
+	"\x02id\x18\x12 \x01(\x04R\x02id\x12\x1d\n" +
+	"\n" +
+	"created_ms\x18\x13 \x01(\x03R\tcreatedMs\x12\x17\n" +
+	"\atime_ms\x18\x14 \x01(\x03R\x06timeMs\x12\x12\n" +
+	"\x04user\x18\x15 \x01(\tR\x04user\x12\x12\n" +
+	"\x04addr\x18\x16 \x01(\tR\x04addr\x12\x14\n" +
+	"\x05agent\x18\x17 \x01(\tR\x05agentb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -2439,85 +2713,87 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_snapshot_proto_goTypes = []any{
-	(*Header)(nil),       // 0: rollcall.snapshot.v1.Header
-	(*Trailer)(nil),      // 1: rollcall.snapshot.v1.Trailer
-	(*Record)(nil),       // 2: rollcall.snapshot.v1.Record
-	(*Globals)(nil),      // 3: rollcall.snapshot.v1.Globals
-	(*Service)(nil),      // 4: rollcall.snapshot.v1.Service
-	(*Instance)(nil),     // 5: rollcall.snapshot.v1.Instance
-	(*Event)(nil),        // 6: rollcall.snapshot.v1.Event
-	(*Minute)(nil),       // 7: rollcall.snapshot.v1.Minute
-	(*Tombstone)(nil),    // 8: rollcall.snapshot.v1.Tombstone
-	(*Session)(nil),      // 9: rollcall.snapshot.v1.Session
-	(*Publication)(nil),  // 10: rollcall.snapshot.v1.Publication
-	(*Covered)(nil),      // 11: rollcall.snapshot.v1.Covered
-	(*Claim)(nil),        // 12: rollcall.snapshot.v1.Claim
-	(*SessionMark)(nil),  // 13: rollcall.snapshot.v1.SessionMark
-	(*Logouts)(nil),      // 14: rollcall.snapshot.v1.Logouts
-	(*Login)(nil),        // 15: rollcall.snapshot.v1.Login
-	(*Edit)(nil),         // 16: rollcall.snapshot.v1.Edit
-	(*Challenge)(nil),    // 17: rollcall.snapshot.v1.Challenge
-	(*StagedChunk)(nil),  // 18: rollcall.snapshot.v1.StagedChunk
-	(*MetadataSet)(nil),  // 19: rollcall.log.v1.MetadataSet
-	(*Text)(nil),         // 20: rollcall.log.v1.Text
-	(*Namespace)(nil),    // 21: rollcall.log.v1.Namespace
-	(*User)(nil),         // 22: rollcall.log.v1.User
-	(*RoleBinding)(nil),  // 23: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),   // 24: rollcall.log.v1.Permission
-	(*Override)(nil),     // 25: rollcall.log.v1.Override
-	(*MemberRecord)(nil), // 26: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),     // 27: rollcall.log.v1.APIToken
-	(*Quota)(nil),        // 28: rollcall.log.v1.Quota
-	(*Pair)(nil),         // 29: rollcall.log.v1.Pair
-	(*Cluster)(nil),      // 30: rollcall.log.v1.Cluster
-	(*Spec)(nil),         // 31: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),     // 32: rollcall.log.v1.LeaseRef
-	(*Address)(nil),      // 33: rollcall.log.v1.Address
+	(*Header)(nil),        // 0: rollcall.snapshot.v1.Header
+	(*Trailer)(nil),       // 1: rollcall.snapshot.v1.Trailer
+	(*Record)(nil),        // 2: rollcall.snapshot.v1.Record
+	(*Globals)(nil),       // 3: rollcall.snapshot.v1.Globals
+	(*Service)(nil),       // 4: rollcall.snapshot.v1.Service
+	(*Instance)(nil),      // 5: rollcall.snapshot.v1.Instance
+	(*Event)(nil),         // 6: rollcall.snapshot.v1.Event
+	(*Minute)(nil),        // 7: rollcall.snapshot.v1.Minute
+	(*Tombstone)(nil),     // 8: rollcall.snapshot.v1.Tombstone
+	(*Session)(nil),       // 9: rollcall.snapshot.v1.Session
+	(*Publication)(nil),   // 10: rollcall.snapshot.v1.Publication
+	(*Covered)(nil),       // 11: rollcall.snapshot.v1.Covered
+	(*Claim)(nil),         // 12: rollcall.snapshot.v1.Claim
+	(*SessionMark)(nil),   // 13: rollcall.snapshot.v1.SessionMark
+	(*Logouts)(nil),       // 14: rollcall.snapshot.v1.Logouts
+	(*Login)(nil),         // 15: rollcall.snapshot.v1.Login
+	(*Edit)(nil),          // 16: rollcall.snapshot.v1.Edit
+	(*Challenge)(nil),     // 17: rollcall.snapshot.v1.Challenge
+	(*StagedChunk)(nil),   // 18: rollcall.snapshot.v1.StagedChunk
+	(*ConfigVersion)(nil), // 19: rollcall.snapshot.v1.ConfigVersion
+	(*MetadataSet)(nil),   // 20: rollcall.log.v1.MetadataSet
+	(*Text)(nil),          // 21: rollcall.log.v1.Text
+	(*Namespace)(nil),     // 22: rollcall.log.v1.Namespace
+	(*User)(nil),          // 23: rollcall.log.v1.User
+	(*RoleBinding)(nil),   // 24: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),    // 25: rollcall.log.v1.Permission
+	(*Override)(nil),      // 26: rollcall.log.v1.Override
+	(*MemberRecord)(nil),  // 27: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),      // 28: rollcall.log.v1.APIToken
+	(*Quota)(nil),         // 29: rollcall.log.v1.Quota
+	(*Pair)(nil),          // 30: rollcall.log.v1.Pair
+	(*Cluster)(nil),       // 31: rollcall.log.v1.Cluster
+	(*Spec)(nil),          // 32: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),      // 33: rollcall.log.v1.LeaseRef
+	(*Address)(nil),       // 34: rollcall.log.v1.Address
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	19, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	20, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	21, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	20, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	21, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	22, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	22, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	23, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	24, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	20, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	23, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	24, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	25, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	21, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	25, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	26, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	26, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	27, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	27, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	28, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
 	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
-	28, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
-	29, // 25: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	30, // 26: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	31, // 27: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	32, // 28: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	33, // 29: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 30: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	31, // 31: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 32: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	20, // 33: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	29, // 34: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	29, // 35: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	36, // [36:36] is the sub-list for method output_type
-	36, // [36:36] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	29, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
+	19, // 25: rollcall.snapshot.v1.Record.config_version:type_name -> rollcall.snapshot.v1.ConfigVersion
+	30, // 26: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	31, // 27: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	32, // 28: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	33, // 29: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	34, // 30: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 31: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	32, // 32: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 33: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	21, // 34: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	30, // 35: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	30, // 36: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	37, // [37:37] is the sub-list for method output_type
+	37, // [37:37] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -2552,6 +2828,7 @@ func file_snapshot_proto_init() {
 		(*Record_Challenge)(nil),
 		(*Record_StagedChunk)(nil),
 		(*Record_Quota)(nil),
+		(*Record_ConfigVersion)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
@@ -2560,7 +2837,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -18,15 +18,19 @@ type Change struct {
 	Before, After *Version
 }
 
-// History lists the changes of a key without a gap, the newest first.
+// History lists the changes of a key without a gap and within the bounds, the newest first.
 func (c *Config) History() (changes []Change) {
 	if c == nil {
 		return nil
 	}
-	number := c.newest().Number
+	number, bytes := c.newest().Number, 0
 	for _, v := range slices.Backward(c.Versions) {
 		before := c.Version(v.Replaces)
-		if v.Number != number || before == nil && v.Replaces != 0 {
+		if before != nil {
+			bytes += before.Size()
+		}
+		gap := v.Number != number || before == nil && v.Replaces != 0
+		if gap || len(changes) == MaxHistory || len(changes) > 0 && bytes > MaxHistoryBytes {
 			break
 		}
 		changes, number = append(changes, Change{before, v}), number-1
@@ -46,7 +50,7 @@ func (c *Config) Version(revision uint64) *Version {
 	return c.Versions[i]
 }
 
-// trimmed drops the versions that are neither present contents nor part of a change within the bounds.
+// trimmed drops the versions that are neither present contents nor part of the history.
 func (c *Config) trimmed() *Config {
 	if len(c.Versions) <= MaxHistory && c.Size() <= MaxHistoryBytes {
 		return c
@@ -54,15 +58,8 @@ func (c *Config) trimmed() *Config {
 	var (
 		from   uint64   // the oldest change that stays
 		needed []uint64 // what the changes that stay have replaced
-		bytes  int
 	)
-	for i, change := range c.History() {
-		if change.Before != nil {
-			bytes += change.Before.Size()
-		}
-		if i == MaxHistory || i > 0 && bytes > MaxHistoryBytes {
-			break
-		}
+	for _, change := range c.History() {
 		from, needed = change.After.Revision, append(needed, change.After.Replaces)
 	}
 	return Assemble(c.Key, slices.DeleteFunc(slices.Clone(c.Versions), func(v *Version) bool {

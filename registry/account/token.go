@@ -35,6 +35,8 @@ type APIToken struct {
 	Action     string
 	// Created and Expires are milliseconds since 1970.
 	Created, Expires int64
+	// ConfigAction is Action for configurations, empty for no access. With it Action may be empty.
+	ConfigAction string
 }
 
 // Compare orders tokens by name.
@@ -44,7 +46,7 @@ func (t *APIToken) Compare(o *APIToken) int { return strings.Compare(t.Name, o.N
 func (t *APIToken) Clone() *APIToken {
 	c := *t
 	c.Name, c.Verifier, c.Action = strings.Clone(t.Name), strings.Clone(t.Verifier), strings.Clone(t.Action)
-	c.Namespaces = nil
+	c.Namespaces, c.ConfigAction = nil, strings.Clone(t.ConfigAction)
 	for _, id := range t.Namespaces {
 		c.Namespaces = append(c.Namespaces, strings.Clone(id))
 	}
@@ -61,7 +63,13 @@ func (t *APIToken) Validate() error {
 	case t.Expires <= t.Created:
 		return registry.Invalid("expires", fmt.Sprint(t.Expires), "must be after the creation")
 	}
-	return cmp.Or(validateAction(t.Action), validateNamespaces(t.Namespaces))
+	if t.ConfigAction == "" {
+		return cmp.Or(validateAction(t.Action), validateNamespaces(t.Namespaces))
+	}
+	if validateAction(t.ConfigAction) != nil {
+		return registry.Invalid("configAction", t.ConfigAction, "must be r, w or rw")
+	}
+	return cmp.Or(validateAction(cmp.Or(t.Action, t.ConfigAction)), validateNamespaces(t.Namespaces))
 }
 
 func validateNamespaces(ids []string) error {

@@ -6,7 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// Version is the version of c's body in the log: 2 when it uses a field of LevelClaims, else 1.
+// Version is the version of c's body in the log: 2 when it uses a field that a later level added, else 1.
 func Version(c Command) uint64 {
 	newer := false
 	switch c := c.(type) {
@@ -20,6 +20,8 @@ func Version(c Command) uint64 {
 		newer = c.ByClient || c.ClientIP != ""
 	case ServiceCreate:
 		newer = c.Ephemeral
+	case TokenCreate:
+		newer = c.Token.ConfigAction != ""
 	case SessionPublish:
 		newer = c.Sequence != 0 || c.Deadline != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
 	}
@@ -27,6 +29,15 @@ func Version(c Command) uint64 {
 		return 2
 	}
 	return 1
+}
+
+// LevelOf is the feature level that a command needs: that of its kind, or of a field that AtLevel
+// cannot leave out.
+func LevelOf(c Command) uint32 {
+	if c, is := c.(TokenCreate); is && c.Token.ConfigAction != "" {
+		return LevelConfigs
+	}
+	return c.CommandKind().Level()
 }
 
 func hasID(s registry.Spec) bool { return s.InstanceID != "" }

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -50,6 +51,8 @@ type Node struct {
 	ServiceDigests func(visit func(*registry.Service, registry.Digest))
 	Metrics        prometheus.Gatherer
 	Now            func() time.Time
+	// ConfigDigests hashes the selected configurations; with nil none is named as differing.
+	ConfigDigests func(selects func(config.Key) bool, visit func(*config.Config, registry.Digest))
 	// Ping makes one call to a peer address; nil measures no round trips.
 	Ping func(ctx context.Context, address string) error
 	// Describe returns the fields that need no measurement.
@@ -65,11 +68,13 @@ const (
 	askReport   = "report"
 	askDigest   = "digest"
 	askServices = "services"
+	askConfigs  = "configs" // Index is the part
 )
 
 type question struct {
 	Kind    string `json:"kind"`
 	Index   uint64 `json:"index,omitempty"`
+	Parts   uint64 `json:"parts,omitempty"`
 	Details bool   `json:"details,omitempty"`
 }
 
@@ -90,6 +95,8 @@ func (n Node) Answer(ctx context.Context, payload []byte) ([]byte, error) {
 		return json.Marshal(n.digest(ctx, q.Index))
 	case askServices:
 		return json.Marshal(n.services())
+	case askConfigs:
+		return json.Marshal(n.configs(q.Index, q.Parts))
 	}
 	return nil, registry.Invalid("kind", q.Kind, "not known here")
 }

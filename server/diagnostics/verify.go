@@ -16,9 +16,10 @@ import (
 const maxDiffering = 100
 
 // Verify compares the digests of all members at the index that this node has applied. Only
-// if they differ does each member hash its services. It blocks for two rounds at most.
+// if they differ does each member hash its services and configurations.
 func (n Node) Verify(ctx context.Context) apiv1.Verification {
 	v := apiv1.Verification{Index: n.State.Applied(), Services: []apiv1.ServiceKey{}}
+	began := n.Now().UnixMilli()
 	digests := askAll[apiv1.NodeDigest](ctx, n, question{Kind: askDigest, Index: v.Index})
 	distinct := map[string]bool{}
 	for _, id := range n.memberIDs() {
@@ -34,6 +35,7 @@ func (n Node) Verify(ctx context.Context) apiv1.Verification {
 	for _, k := range differing(lists, v.Index) {
 		v.Services = append(v.Services, apiv1.ServiceKey{Namespace: k.Namespace, Group: k.Group(), Service: k.FullName()})
 	}
+	v.Configs = n.differingConfigs(ctx, digests, began)
 	return v
 }
 

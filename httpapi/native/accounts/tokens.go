@@ -36,6 +36,9 @@ func (a *API) createToken(c *rest.Call, in *struct{ Body apiv1.APITokenRequest }
 	t := account.APIToken{Name: spec.Name, Signs: spec.Kind == apiv1.KindAccessKey, Action: spec.Action,
 		Namespaces: slices.Compact(slices.Sorted(slices.Values(spec.Namespaces))),
 		Created:    now.UnixMilli(), Expires: now.Add(ttl).UnixMilli()}
+	if t.ConfigAction = spec.ConfigAction; t.ConfigAction != "" && t.Action == apiv1.NoAction {
+		t.Action = ""
+	}
 	secret := a.Auth.Mint(&t)
 	if err := t.Validate(); err != nil {
 		return out, err

@@ -1,6 +1,8 @@
 package view
 
 import (
+	"cmp"
+
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -40,7 +42,8 @@ func Permissions(a *account.Accounts, roles ...string) []apiv1.Permission {
 
 // APIToken describes an API token without its verifier.
 func APIToken(t *account.APIToken) apiv1.APIToken {
-	spec := apiv1.APITokenSpec{Name: t.Name, Kind: apiv1.KindBearer, Namespaces: t.Namespaces, Action: t.Action}
+	spec := apiv1.APITokenSpec{Name: t.Name, Kind: apiv1.KindBearer, Namespaces: t.Namespaces, Action: cmp.Or(t.Action, apiv1.NoAction)}
+	spec.ConfigAction = t.ConfigAction
 	if t.Signs {
 		spec.Kind = apiv1.KindAccessKey
 	}
@@ -52,7 +55,12 @@ func TokenPermissions(t *account.APIToken) []apiv1.Permission {
 	all := []apiv1.Permission{}
 	if t != nil {
 		for _, id := range t.Namespaces {
-			all = append(all, apiv1.Permission{Resource: id + ":*:*", Action: t.Action})
+			if t.Action != "" {
+				all = append(all, apiv1.Permission{Resource: id + ":*:*", Action: t.Action})
+			}
+			if t.ConfigAction != "" {
+				all = append(all, apiv1.Permission{Resource: id + ":*:config/*", Action: t.ConfigAction})
+			}
 		}
 	}
 	return all

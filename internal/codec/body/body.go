@@ -56,7 +56,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindRoleRemove:       row("role_remove", 1, writeRoleRemove, readRoleRemove),
 	command.KindPermissionAdd:    row("permission_add", 1, writePermissionAdd, readPermissionAdd),
 	command.KindPermissionRemove: row("permission_remove", 1, writePermissionRemove, readPermissionRemove),
-	command.KindTokenCreate:      row("token_create", 1, writeTokenCreate, readTokenCreate),
+	command.KindTokenCreate:      row("token_create", 2, writeTokenCreate, readTokenCreate),
 	command.KindTokenRevoke:      row("token_revoke", 1, writeTokenRevoke, readTokenRevoke),
 	command.KindLogout:           row("logout", 1, writeLogout, readLogout),
 

@@ -37,7 +37,7 @@ func ReadPermission(d *wire.Decoder) account.Permission {
 	return account.Permission{Role: d.Str(1), Resource: d.Str(2), Action: d.Str(3)}
 }
 
-// WriteAPIToken writes an API token in fields 1 to 7.
+// WriteAPIToken writes an API token in fields 1 to 8.
 func WriteAPIToken(e *wire.Encoder, t *account.APIToken) {
 	e.Str(1, t.Name)
 	e.Bool(2, t.Signs)
@@ -50,9 +50,10 @@ func WriteAPIToken(e *wire.Encoder, t *account.APIToken) {
 	e.Str(5, t.Action)
 	e.Int(6, t.Created)
 	e.Int(7, t.Expires)
+	e.Str(8, t.ConfigAction)
 }
 
-// ReadAPIToken reads an API token in fields 1 to 7.
+// ReadAPIToken reads an API token in fields 1 to 8.
 func ReadAPIToken(d *wire.Decoder) *account.APIToken {
 	t := &account.APIToken{Name: d.Str(1), Signs: d.Bool(2), Verifier: d.Str(3)}
 	for range d.Count(4) {
@@ -61,6 +62,7 @@ func ReadAPIToken(d *wire.Decoder) *account.APIToken {
 		d.Finish("Text", outer)
 	}
 	t.Action, t.Created, t.Expires = d.Str(5), d.Int(6), d.Int(7)
+	t.ConfigAction = d.Str(8)
 	return t
 }
 

@@ -26,9 +26,9 @@ func newTokens() *cobra.Command {
 	cmd.AddCommand(newTokenCreate(), newTokenRevoke())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		return cli.Listing[apiv1.APIToken]{
-			Header: []any{"NAME", "KIND", "NAMESPACES", "ACTION", "EXPIRED", "EXPIRES"},
+			Header: []any{"NAME", "KIND", "NAMESPACES", "ACTION", "EXPIRED", "EXPIRES", "CONFIGS"},
 			Row: func(t apiv1.APIToken) []any {
-				return []any{t.Name, t.Kind, t.Namespaces, t.Action, t.Expired, t.ExpiresAt}
+				return []any{t.Name, t.Kind, t.Namespaces, t.Action, t.Expired, t.ExpiresAt, t.ConfigAction}
 			},
 			Empty: "No API tokens. Create one with rollcall tokens create NAME NAMESPACES r.",
 		}.Fetch(ctx, s, "tokens", nil)
@@ -37,20 +37,24 @@ func newTokens() *cobra.Command {
 
 func newTokenCreate() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
-		Use:   "create NAME NAMESPACES r|w|rw",
+		Use:   "create NAME NAMESPACES r|w|rw|none",
 		Short: "Create an API token and print its secret, once",
 		Long: `Create an API token. NAMESPACES is a list with commas, or * for all. Only the secret goes to
 standard output. Use it as ROLLCALL_TOKEN, as a bearer token, or in a Nacos client as the
-password of the user NAME. With --access-key, NAME is a client's accessKey and the secret its secretKey.`,
+password of the user NAME. With --access-key, NAME is a client's accessKey and the secret its secretKey.
+The last argument is the access to services. Only --configs gives access to configurations.`,
 		Example: `  rollcall tokens create prometheus '*' r --ttl 365d > prometheus.token
-  rollcall tokens create shop prod rw --access-key`,
-		ValidArgsFunction: cli.Positional(cli.Words(), cli.CompleteNamespaces(), cli.Words("r", "w", "rw")),
+  rollcall tokens create shop prod rw --access-key --configs r
+  rollcall tokens create deploy prod none --configs rw`,
+		ValidArgsFunction: cli.Positional(cli.Words(), cli.CompleteNamespaces(), cli.Words("r", "w", "rw", apiv1.NoAction)),
 	})
 	ttl := cmd.Flags().String("ttl", "90d", "how long it is valid: a `duration` such as 12h or 30d")
+	configs := cmd.Flags().String("configs", "", "`access` to the configurations of the namespaces: r, w or rw")
 	signs := cmd.Flags().Bool("access-key", false, "create an AK/SK pair that signs requests")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) (err error) {
 		var body apiv1.APITokenRequest
 		body.Name, body.Namespaces, body.Action = args[0], strings.Split(args[1], ","), args[2]
+		body.ConfigAction = *configs
 		if *signs {
 			body.Kind = apiv1.KindAccessKey
 		}

@@ -146,6 +146,7 @@ func (i inspection) render(t *output.Text) {
 	t.Row("contents", i.summary())
 	t.Row("sessions", i.Sessions)
 	t.Row("users", i.Users)
+	t.Row("configurations", i.Configs)
 	t.Line("")
 	t.Row("NAMESPACE", "SERVICES", "INSTANCES", "HEALTHY", "PERSISTENT")
 	for _, n := range i.ByNamespace {

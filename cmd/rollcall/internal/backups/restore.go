@@ -107,6 +107,9 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	if now.Users > 0 && b.Users > 0 && !r.keepAccounts {
 		s.Note("accounts are replaced too, which undoes revocations since the backup; --keep-accounts avoids that")
 	}
+	if now.Configs > 0 && b.Level < command.LevelConfigs {
+		s.Note("the backup is older than the configuration service, so the cluster keeps its configurations")
+	}
 	return s.Confirm("Replace everything in the cluster by the backup?")
 }
 
@@ -117,6 +120,7 @@ func comparison(now, backup archive.Manifest) string {
 		t.Row("as of", now.Created, backup.Created)
 		t.Row("services", now.Services, backup.Services)
 		t.Row("instances", now.Instances, backup.Instances)
+		t.Row("configurations", now.Configs, backup.Configs)
 		t.Row("users", now.Users, backup.Users)
 		t.Row("digest", now.Digest, backup.Digest)
 	}))

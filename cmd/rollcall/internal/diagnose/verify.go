@@ -27,8 +27,8 @@ func newVerify() *cobra.Command {
 		GroupID: cli.GroupCluster,
 		Short:   "Check that all members hold the same state",
 		Long: `Compare the digest of the replicated state on all members at one log index, and name the
-services that differ. Writes go on meanwhile. The exit code is 7 if members differ, and 1 if
-a member could not be compared.`,
+services and configurations that differ. Writes go on meanwhile. The exit code is 7 if members
+differ, and 1 if a member could not be compared.`,
 		Example: "  rollcall verify",
 	}, func(ctx context.Context, s *cli.Session, _ []string) error {
 		var v apiv1.Verification
@@ -65,10 +65,13 @@ func renderVerification(t *output.Text, v apiv1.Verification, votes map[string]i
 	switch {
 	case v.Equal:
 		t.Line("%d of %d members hold the same state at index %d.", len(v.Nodes)-votes[""], len(v.Nodes), v.Index)
-	case len(v.Services) == 0:
-		t.Line("The difference at index %d is outside the services, or in one that has changed since.", v.Index)
+	case len(v.Services)+len(v.Configs) == 0:
+		t.Line("The difference at index %d is outside the services and configurations, or in one that has changed since.", v.Index)
 	}
 	for _, k := range v.Services {
 		t.Line("Differs at index %d: service %s@@%s in namespace %s", v.Index, k.Group, k.Service, k.Namespace)
+	}
+	for _, k := range v.Configs {
+		t.Line("Differs at index %d: configuration %s of group %s in namespace %s", v.Index, k.DataID, k.Group, k.Namespace)
 	}
 }

@@ -1,0 +1,29 @@
+package diagnose
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// checkConfigs warns of nodes that do not serve configurations, and of roles that may read them only
+// because a permission names no kind of resource.
+func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
+	var roles []string
+	for _, n := range nodes {
+		if n.ConfigServiceOff {
+			findings = append(findings, finding{"configurations", n.ID, warned,
+				"--config-service=false: clients of this node keep to their snapshots",
+				"restart without the flag once the configurations are imported or restored"})
+		}
+		roles = append(roles, n.WideRoles...)
+	}
+	slices.Sort(roles)
+	if roles = slices.Compact(roles); len(roles) > 0 {
+		findings = append(findings, finding{"configurations", "", warned,
+			"these roles have a wildcard permission that covers configurations as well as services: " + strings.Join(roles, ", "),
+			"replace it by NAMESPACE:*:naming/*, and add NAMESPACE:*:config/* for the roles that need configurations"})
+	}
+	return findings
+}

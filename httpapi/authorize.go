@@ -137,9 +137,13 @@ func credentials(r *request.Context) (c auth.Credentials) {
 	return c
 }
 
-// signature reads headers, as the Go SDK sends them, or else parameters.
+// signature reads headers, as the Go SDK sends them, or else parameters. Configurations have
+// headers of their own.
 func signature(r *request.Context) account.Signature {
 	get := r.Gin.Request.Header.Get
+	if isConfigPath(r.Gin.FullPath()) {
+		return account.ConfigSignature(get, r.Either("tenant", "namespaceId", ""), r.Either("group", "groupName", ""))
+	}
 	if get("ak") == "" {
 		get = func(name string) string { return r.Optional(name, "") }
 	}

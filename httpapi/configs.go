@@ -48,6 +48,24 @@ func (s *Server) configRoutes() []request.Route {
 	return s.configs.Routes()
 }
 
+// namespaceReader is the Reader of the routes that list namespaces.
+func (s *Server) namespaceReader() Reader {
+	if s.configs == nil {
+		return s.opts.Reader
+	}
+	return countingReader{s.opts.Reader, s.configs}
+}
+
+// countingReader is a form.ConfigCounter.
+type countingReader struct {
+	Reader
+	configs *configapi.API
+}
+
+func (c countingReader) ConfigCount(r *request.Context, namespace string) int {
+	return c.configs.Count(r, namespace)
+}
+
 // runConfig is run for the configuration routes, which take larger bodies and check their own parameters.
 func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 	if err := s.admit(r, rt, configapi.ReadParams); err != nil {

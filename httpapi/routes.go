@@ -50,7 +50,7 @@ func (s *Server) v1Routes() []request.Route {
 	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log,
 		CountClients: s.directory().Count}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
-	namespaces := &console.Namespaces{Reader: o.Reader, Writer: o.Writer}
+	namespaces := &console.Namespaces{Reader: s.namespaceReader(), Writer: o.Writer}
 	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login,
 		StrictPasswordChange: o.StrictPasswordChange}
 	return slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
@@ -64,7 +64,7 @@ func (s *Server) v2Routes() []request.Route {
 	services := &v2.Services{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
 	directory := s.directory()
 	clients := &v2.Clients{Directory: directory}
-	consoles := &v2.Console{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
+	consoles := &v2.Console{Reader: s.namespaceReader(), Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
 	operators := &v2.Operator{Reader: o.Reader, Writer: o.Writer, Clients: directory, CPU: s.cpu.Used}
 	return slices.Concat(
 		request.DialectV2.Routes(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes()),

@@ -64,7 +64,7 @@ func (h *Console) Routes() []request.Route {
 const maxNamespaceName = 256
 
 // appendNamespaceV2 appends a namespace; one without a description has a null there.
-func appendNamespaceV2(b []byte, n registry.Namespace) []byte {
+func (h *Console) appendNamespaceV2(r *request.Context, b []byte, n registry.Namespace) []byte {
 	b = encode.AppendString(append(b, `{"namespace":`...), n.ID)
 	b = encode.AppendString(append(b, `,"namespaceShowName":`...), n.Name)
 	b = append(b, `,"namespaceDesc":`...)
@@ -74,7 +74,8 @@ func appendNamespaceV2(b []byte, n registry.Namespace) []byte {
 		b = encode.AppendString(b, n.Description)
 	}
 	b = encode.AppendInt(append(b, `,"quota":`...), form.NamespaceQuota)
-	return append(encode.AppendInt(append(b, `,"configCount":0,"type":`...), form.NamespaceType(n)), '}')
+	b = encode.AppendInt(append(b, `,"configCount":`...), int64(form.ConfigCount(r, h.Reader, n.ID)))
+	return append(encode.AppendInt(append(b, `,"type":`...), form.NamespaceType(n)), '}')
 }
 
 func (h *Console) namespace(r *request.Context) error {
@@ -90,13 +91,13 @@ func (h *Console) namespace(r *request.Context) error {
 	if n.ID == "" {
 		n.Description = "Default Namespace"
 	}
-	return r.JSON(append(appendNamespaceV2(envelope.Begin(r), n), '}'))
+	return r.JSON(append(h.appendNamespaceV2(r, envelope.Begin(r), n), '}'))
 }
 
 func (h *Console) namespaces(r *request.Context) error {
-	b := appendNamespaceV2(append(envelope.Begin(r), '['), form.PublicNamespace)
+	b := h.appendNamespaceV2(r, append(envelope.Begin(r), '['), form.PublicNamespace)
 	for _, n := range h.Reader.Namespaces() {
-		b = appendNamespaceV2(append(b, ','), n)
+		b = h.appendNamespaceV2(r, append(b, ','), n)
 	}
 	return r.JSON(append(b, "]}"...))
 }

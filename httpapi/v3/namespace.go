@@ -69,14 +69,20 @@ func (h *Namespaces) detail(r *request.Context) error {
 		return envelope.Failure(http.StatusNotFound, envelope.CodeNamespaceMissing,
 			"namespaceId [ "+request.Shorten(id)+" ] not exist")
 	case n.ID == "":
-		return envelope.Data(r, publicNamespace(id))
+		return envelope.Data(r, h.counted(r, publicNamespace(id)))
 	}
-	return envelope.Data(r, customNamespace(n))
+	return envelope.Data(r, h.counted(r, customNamespace(n)))
 }
 
 func (h *Namespaces) list(r *request.Context) error {
 	all := envelope.Map(h.V2.Reader.Namespaces(), customNamespace)
-	return envelope.Data(r, slices.Insert(all, 0, publicNamespace(registry.DefaultNamespace)))
+	all = slices.Insert(all, 0, publicNamespace(registry.DefaultNamespace))
+	return envelope.Rows(r, all, func(n namespace) namespace { return h.counted(r, n) })
+}
+
+func (h *Namespaces) counted(r *request.Context, n namespace) namespace {
+	n.Configs = form.ConfigCount(r, h.V2.Reader, n.ID)
+	return n
 }
 
 // count is the number of records with an id: 0 or 1. The default namespace has none.

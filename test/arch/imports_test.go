@@ -70,7 +70,7 @@ var allowed = map[string][]string{
 	"console":                       {},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"registry"},
-	"httpapi":                       {"internal/config", "internal/configservice", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/config", "internal/configservice", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
 	"grpcapi":                       {"internal/config", "internal/configservice", "internal/quickio", "internal/jsonscan", "internal/usage", "internal/coalesce", "internal/fairshare", "internal/listsize", "internal/readyonce", "internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
@@ -130,6 +130,7 @@ var allowed = map[string][]string{
 	"cmd/rollcall/internal/systemd": {},
 
 	"internal/config":        {"registry"},
+	"internal/configzip":     {"internal/config"},
 	"internal/configservice": {"registry", "internal/config", "internal/clock"},
 
 	"test/internal/linear":           {},

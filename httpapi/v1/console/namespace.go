@@ -50,9 +50,9 @@ func (h *Namespaces) namespaces(r *request.Context) error {
 		_, found := form.NamespaceRecord(h.Reader.Namespaces(), id)
 		return r.JSON(strconv.AppendBool(r.Buffer(), found))
 	}
-	list := namespaceList{Code: 200, Data: []namespaceRow{rowOf(form.PublicNamespace)}}
+	list := namespaceList{Code: 200, Data: []namespaceRow{h.rowOf(r, form.PublicNamespace)}}
 	for _, n := range h.Reader.Namespaces() {
-		list.Data = append(list.Data, rowOf(n))
+		list.Data = append(list.Data, h.rowOf(r, n))
 	}
 	return request.Answer(r, list)
 }
@@ -64,7 +64,7 @@ type namespaceList struct {
 	Data    []namespaceRow `json:"data"`
 }
 
-// namespaceRow is a namespace as the console lists it. ConfigCount is always 0.
+// namespaceRow is a namespace as the console lists it.
 type namespaceRow struct {
 	ID          string `json:"namespace"`
 	Name        string `json:"namespaceShowName"`
@@ -73,8 +73,9 @@ type namespaceRow struct {
 	Type        int64  `json:"type"`
 }
 
-func rowOf(n registry.Namespace) namespaceRow {
-	return namespaceRow{ID: n.ID, Name: n.Name, Quota: form.NamespaceQuota, Type: form.NamespaceType(n)}
+func (h *Namespaces) rowOf(r *request.Context, n registry.Namespace) namespaceRow {
+	return namespaceRow{ID: n.ID, Name: n.Name, Quota: form.NamespaceQuota, Type: form.NamespaceType(n),
+		ConfigCount: form.ConfigCount(r, h.Reader, n.ID)}
 }
 
 func (h *Namespaces) namespaceDetail(r *request.Context) error {
@@ -92,7 +93,7 @@ func (h *Namespaces) namespaceDetail(r *request.Context) error {
 	return request.Answer(r, struct {
 		namespaceRow
 		Description string `json:"namespaceDesc"`
-	}{rowOf(n), n.Description})
+	}{h.rowOf(r, n), n.Description})
 }
 
 // createNamespace is POST /console/namespaces. An id that is illegal or taken is answered

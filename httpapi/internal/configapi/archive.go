@@ -1,0 +1,141 @@
+package configapi
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configzip"
+)
+
+// maxUnpacked allows for the metadata beside the contents, so that every export can be imported.
+const maxUnpacked = maxBatchBytes + maxBatch<<11
+
+var (
+	typeZip = []string{"application/octet-stream"}
+
+	errLargeExport = request.Illegal(fmt.Sprintf("an export may hold at most %d configurations, %d bytes of content and %d bytes when packed: "+
+		"select fewer by group, dataId or ids", maxBatch, maxBatchBytes, maxArchive))
+)
+
+func export(format configzip.Format) handler {
+	return func(c call) error {
+		selected, err := c.exported()
+		if err != nil {
+			return err
+		}
+		size := 0
+		for _, stored := range selected {
+			size += len(stored.Formal.Content)
+		}
+		if len(selected) > maxBatch || size > maxBatchBytes {
+			return errLargeExport
+		}
+		// In the order of their creation, as Nacos has them.
+		slices.SortFunc(selected, func(a, b *config.Config) int { return cmp.Compare(a.Formal.ID, b.Formal.ID) })
+		return c.Building(size+len(selected)*rowBytes, func() error { return c.sendZip(format, envelope.Map(selected, configzip.ItemOf)) })
+	}
+}
+
+// exported are the configurations that have the request's ids or, without any, that match its filters.
+func (c call) exported() ([]*config.Config, error) {
+	ids, badIDs := c.ids()
+	q, badQuery := c.query(filters{namespace: c.names().namespace, group: c.names().group}, true)
+	if err := cmp.Or(badIDs, badQuery); err != nil {
+		return nil, err
+	}
+	s, err := c.state()
+	if err != nil {
+		return nil, err
+	}
+	var selected []*config.Config
+	if len(ids) == 0 {
+		selected = slices.Collect(s.Search(q))
+	} else {
+		selected = slices.Collect(maps.Values(s.ByID(ids)))
+	}
+	for _, stored := range selected {
+		if err := c.permit(auth.Read, stored.Key); err != nil {
+			return nil, err
+		}
+	}
+	if len(selected) < max(1, len(ids)) {
+		return selected, s.unconfirmed
+	}
+	return selected, nil
+}
+
+func (c call) sendZip(format configzip.Format, items []configzip.Item) error {
+	var packed bytes.Buffer
+	if err := configzip.Write(&packed, format, items, c.Start); err != nil {
+		return request.Illegal(err.Error()) // ids of several namespaces
+	}
+	if packed.Len() > maxArchive {
+		return errLargeExport
+	}
+	h := c.Gin.Writer.Header()
+	h.Set("Content-Disposition", "attachment;filename=nacos_config_export_"+c.Start.Format("20060102150405")+".zip")
+	err := c.Write(http.StatusOK, typeZip, packed.Bytes())
+	if err != nil {
+		h.Del("Content-Disposition")
+	}
+	return err
+}
+
+// importZip stores the zip in the parameter `file` in the namespace that another names.
+func importZip(namespaceParam string) handler {
+	return func(c call) error {
+		file, found := c.Get("file")
+		if !found {
+			return c.refuseWith(noData, struct{}{})
+		}
+		t, err := c.target(namespaceParam)
+		if err != nil {
+			return err
+		}
+		if !t.exists {
+			return c.refuse(noNamespace)
+		}
+		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: maxUnpacked, Reserve: c.HoldMore})
+		switch {
+		case errors.Is(err, configzip.ErrNotZip), err == nil && len(archive.Items) == 0:
+			return c.refuse(noData)
+		case errors.Is(err, configzip.ErrMetadata):
+			return c.refuse(badMetadata)
+		case errors.Is(err, configzip.ErrDamaged):
+			return c.refuse(unreadable)
+		case errors.Is(err, configzip.ErrTooLarge), errors.Is(err, configzip.ErrDuplicate):
+			return request.Illegal("nothing was stored: " + err.Error())
+		case err != nil:
+			return err
+		}
+		return c.store(archive, t)
+	}
+}
+
+func (c call) store(archive *configzip.Archive, t target) error {
+	out, err := c.writeEach(envelope.Map(archive.Items, func(item configzip.Item) config.Op {
+		return item.Op(t.namespace, t.view.Get(config.NewKey(t.namespace, item.Group, item.DataID)).Content(""))
+	}), t.policy)
+	if err != nil {
+		return err
+	}
+	reasons := map[configzip.Reason]string{configzip.NotInMetadata: "未在元数据中找到: ", configzip.NoEntry: "未在文件中找到: "}
+	if c.V3 {
+		reasons = map[configzip.Reason]string{configzip.NotInMetadata: "Item not found in metadata: ", configzip.NoEntry: "Item not found in file: "}
+	}
+	outcome := tallyOf(out)
+	outcome.Ignored = len(archive.Ignored)
+	outcome.IgnoredNames = envelope.Map(archive.Ignored, func(i configzip.Ignored) nameRow {
+		return nameRow{reasons[i.Reason] + request.Shorten(i.Name)}
+	})
+	return c.respondResult("import success", outcome)
+}

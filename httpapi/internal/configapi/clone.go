@@ -1,0 +1,125 @@
+package configapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/envelope"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configzip"
+)
+
+var (
+	errCloneList  = request.Illegal("the body must be an application/json list of objects, each with the id of a configuration")
+	errCloneBytes = request.Illegal(fmt.Sprintf("a clone may copy at most %d bytes", maxBatchBytes))
+)
+
+// copyOrder is one element of a clone's list. An empty name stands for that of the source.
+type copyOrder struct {
+	id            uint64
+	group, dataID string
+}
+
+// parseCloneList takes the members of v1 and the console as well as those of the admin API, and an id
+// as a number or a string.
+func parseCloneList(body string) (orders []copyOrder, err error) {
+	if !json.Valid([]byte(body)) {
+		return nil, errCloneList
+	}
+	d := json.NewDecoder(strings.NewReader(body))
+	if start, _ := d.Token(); start != json.Delim('[') {
+		return nil, errCloneList
+	}
+	for d.More() {
+		var o *struct {
+			CfgID, ConfigID                              json.Number
+			Group, DataID, TargetGroupName, TargetDataID string
+		}
+		switch {
+		case d.Decode(&o) != nil:
+			return nil, errCloneList
+		case o == nil:
+			continue
+		case len(orders) == maxBatch:
+			return nil, errBatch
+		}
+		id, err := parseID("id", string(cmp.Or(o.CfgID, o.ConfigID)))
+		if err != nil {
+			return nil, errCloneList
+		}
+		orders = append(orders, copyOrder{id, strings.TrimSpace(cmp.Or(o.Group, o.TargetGroupName)), strings.TrimSpace(cmp.Or(o.DataID, o.TargetDataID))})
+	}
+	return orders, nil
+}
+
+// clone copies configurations into the namespace that a parameter names.
+func clone(namespaceParam string) handler {
+	return func(c call) error {
+		if _, found := c.Get(namespaceParam); !found {
+			return envelope.Unbound(namespaceParam)
+		}
+		body, err := c.ReadBodyUpTo(maxForm)
+		if err != nil {
+			return err
+		}
+		orders, err := parseCloneList(body)
+		if err != nil {
+			return err
+		}
+		if len(orders) == 0 {
+			return c.refuse(nothingSelected)
+		}
+		return c.clone(orders, namespaceParam)
+	}
+}
+
+func (c call) clone(orders []copyOrder, namespaceParam string) error {
+	t, err := c.target(namespaceParam)
+	if err != nil {
+		return err
+	}
+	if !t.exists {
+		return c.refuse(noNamespace)
+	}
+	ops, err := c.copies(orders, t)
+	if err != nil {
+		return err
+	}
+	if len(ops) == 0 {
+		return c.refuse(noData)
+	}
+	out, err := c.writeEach(ops, t.policy)
+	if err != nil {
+		return err
+	}
+	return c.respondResult("Clone Completed Successfully", tallyOf(out))
+}
+
+// copies carry what an export and an import would, and the encryptedDataKey. Unknown ids are passed over.
+func (c call) copies(orders []copyOrder, t target) (ops []config.Op, err error) {
+	sources := t.view.ByID(envelope.Map(orders, func(o copyOrder) uint64 { return o.id }))
+	bytes := 0
+	for _, o := range orders {
+		source := sources[o.id]
+		if source == nil {
+			continue
+		}
+		if err := c.permit(auth.Read, source.Key); err != nil {
+			return nil, err
+		}
+		item := configzip.ItemOf(source)
+		item.Group, item.DataID = cmp.Or(o.group, item.Group), cmp.Or(o.dataID, item.DataID)
+		if item.AppName == "" {
+			item.Omitted = config.FieldAppName
+		}
+		if bytes += len(item.Content); bytes > maxBatchBytes {
+			return nil, errCloneBytes
+		}
+		ops = append(ops, item.Op(t.namespace, source.Formal))
+	}
+	return ops, nil
+}

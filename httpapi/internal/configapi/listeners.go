@@ -1,0 +1,61 @@
+package configapi
+
+import (
+	"cmp"
+	"net/http"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// listenersOfKey lists the addresses that listen to a key, each with the checksum that it holds.
+func listenersOfKey(c call) error {
+	n := c.names()
+	if err := c.require("dataId", n.group); err != nil {
+		return err
+	}
+	k, err := c.checked(config.NewKey(c.param(n.namespace), cmp.Or(c.param(n.group), registry.DefaultGroup), c.param("dataId")), auth.Read)
+	if err != nil {
+		return err
+	}
+	return c.respondListeners("config", configservice.ListenerQuery{Key: k}, func(l configservice.Listening) string { return l.Address })
+}
+
+// listenersAtAddress lists the keys that an address listens to: as in Nacos those of the default namespace
+// and of the one named, or all.
+func listenersAtAddress(c call) error {
+	namespace, badNamespace := c.namespace(c.names().namespace)
+	all, badFlag := c.BoundFlag("all")
+	if err := cmp.Or(c.require("ip"), badNamespace, badFlag); err != nil {
+		return err
+	}
+	return c.respondListeners("ip", configservice.ListenerQuery{Address: c.Optional("ip", "")}, func(l configservice.Listening) string {
+		k, tenant := l.Key, tenantOf(l.Key)
+		switch {
+		case !all && tenant != "" && k.Namespace != namespace, !c.readable(k):
+			return ""
+		case tenant == "" && !c.V3:
+			return k.DataID + "+" + k.Group
+		}
+		return k.DataID + "+" + k.Group + "+" + k.Namespace
+	})
+}
+
+// respondListeners leaves out the listeners whose label is "".
+func (c call) respondListeners(queryType string, q configservice.ListenerQuery, label func(configservice.Listening) string) error {
+	if _, err := c.api.Service.Local(c.Context()); err != nil {
+		return err
+	}
+	md5s := make(map[string]string)
+	for _, l := range c.api.Listeners(c.Context(), q) {
+		if name := label(l); name != "" {
+			md5s[name] = l.MD5
+		}
+	}
+	if c.V3 {
+		return c.respond(map[string]any{"queryType": queryType, "listenersStatus": md5s})
+	}
+	return c.respond(map[string]any{"collectStatus": http.StatusOK, "lisentersGroupkeyStatus": md5s}) // so spelled
+}

@@ -1,5 +1,5 @@
-// Package linear is the porcupine model of one instance. Its state is the value that the instance
-// was registered with, 0 while it is absent.
+// Package linear is the porcupine model of one instance or configuration. Its state is the value that
+// was registered or published, 0 while it is absent.
 package linear
 
 import (
@@ -17,12 +17,17 @@ const (
 	Deregister Kind = "deregister"
 	Read       Kind = "read"
 	Restore    Kind = "restore"
+	// Swap is a compare-and-swap that succeeded, LostSwap one that did not. Any succeeds on what is absent.
+	Swap     Kind = "swap"
+	LostSwap Kind = "lost swap"
 )
 
 // Input is an operation. Value is what a Register writes, or what the backup of a Restore holds.
 type Input struct {
 	Kind  Kind
 	Value int
+	// Expect is what a swap compares with.
+	Expect int
 }
 
 // Model accepts the histories that a single copy of the instance could have given.
@@ -34,6 +39,10 @@ var Model = porcupine.Model{
 			return true, in.Value
 		case Deregister:
 			return true, 0
+		case Swap:
+			return state == 0 || state == in.Expect, in.Value
+		case LostSwap:
+			return state != 0 && state != in.Expect, state
 		}
 		return output == state, state
 	},

@@ -147,13 +147,19 @@ func put(state judge.State, service string, hosts []nodes.Host) {
 	}
 }
 
-// readState lists all judged services.
+// readState lists all judged services, and reads the configuration.
 func readState(ctx context.Context, n *nodes.Node, linearizable bool) (judge.State, error) {
 	state := judge.State{}
 	for _, service := range append([]string{entryService}, sharedServices...) {
 		if err := list(ctx, n, service, linearizable, state); err != nil {
 			return nil, err
 		}
+	}
+	switch value, err := readConfig(ctx, n, linearizable); {
+	case err != nil && !errors.Is(err, errNoConfigService):
+		return nil, err
+	case value != 0:
+		state[judge.ConfigKey] = value
 	}
 	return state, nil
 }

@@ -18,6 +18,8 @@ const (
 	// requestPause is between two requests of one client, and statusPause between two looks at a node.
 	requestPause = 40 * time.Millisecond
 	statusPause  = 400 * time.Millisecond
+	// swapPause is between two attempts of one client to replace the configuration.
+	swapPause = 100 * time.Millisecond
 )
 
 // traffic is what runs beside the schedule, for each node: a watcher, a monitor of its cluster id,
@@ -53,6 +55,7 @@ func (t *traffic) start(ctx context.Context, seed uint64, busy bool) {
 		if busy {
 			random := rand.New(rand.NewPCG(seed, uint64(i)))
 			t.repeat(ctx, requestPause, func() { t.request(ctx, n, random) })
+			t.repeat(ctx, swapPause, func() { t.swap(ctx, n) })
 		}
 	}
 }
@@ -103,6 +106,14 @@ func (t *traffic) request(ctx context.Context, n *nodes.Node, random *rand.Rand)
 		t.client.useShared(ctx, n, linear.Deregister, service)
 	default:
 		t.client.useShared(ctx, n, linear.Read, service)
+	}
+}
+
+func (t *traffic) swap(ctx context.Context, n *nodes.Node) {
+	t.gate.RLock()
+	defer t.gate.RUnlock()
+	if !t.avoids(n) {
+		t.client.swapConfig(ctx, n)
 	}
 }
 

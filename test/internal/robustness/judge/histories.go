@@ -18,7 +18,7 @@ const (
 	searchTimeout = time.Minute
 )
 
-func (q Request) writes() bool { return q.Kind != linear.Read }
+func (q Request) writes() bool { return q.Kind != linear.Read && q.Kind != linear.LostSwap }
 
 // checkHistories gives the requests of each instance to porcupine, with the restores as writes and
 // the checkpoints as reads.
@@ -45,16 +45,26 @@ func (v *Verdict) checkHistories(r Record, restores []switched) {
 }
 
 // operations leaves out what cannot have had a visible effect. That includes a registration of
-// unknown outcome whose value nobody read, which would only widen the search.
+// unknown outcome whose value nobody read, which would only widen the search, and the swaps that may
+// have lost to such a one.
 func operations(requests []Request) (ops []porcupine.Operation) {
 	read := map[int]bool{}
 	for _, q := range requests {
-		if !q.writes() && q.Outcome == OK {
+		if q.Kind == linear.Read && q.Outcome == OK {
 			read[q.Value] = true
 		}
 	}
+	unseenFrom := map[int]bool{}
 	for _, q := range requests {
-		op := porcupine.Operation{Input: linear.Input{Kind: q.Kind, Value: q.Value}, Output: q.Value, Call: int64(q.Call), Return: int64(q.Return)}
+		if q.Kind == linear.Swap && q.Outcome == Unknown && !read[q.Value] {
+			unseenFrom[q.Expect] = true
+		}
+	}
+	for _, q := range requests {
+		if q.Kind == linear.LostSwap && unseenFrom[q.Expect] {
+			continue
+		}
+		op := porcupine.Operation{Input: linear.Input{Kind: q.Kind, Value: q.Value, Expect: q.Expect}, Output: q.Value, Call: int64(q.Call), Return: int64(q.Return)}
 		if q.Outcome == Unknown && q.writes() && read[q.Value] {
 			op.Return = never
 		} else if q.Outcome != OK {

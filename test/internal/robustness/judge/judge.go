@@ -89,16 +89,18 @@ func Judge(r Record) Verdict {
 // Disagreements lists the members and watchers that do not hold the state of the cluster.
 func (c Checkpoint) Disagreements() []Finding {
 	var v Verdict
-	compare := func(class Class, lists map[string]State) {
+	compare := func(class Class, lists map[string]State, want State) {
 		for _, name := range slices.Sorted(maps.Keys(lists)) {
-			if keys := differences(lists[name], c.State); len(keys) > 0 {
+			if keys := differences(lists[name], want); len(keys) > 0 {
 				v.add(class, "at %s %s differs from the cluster in %d instances: %s is %d, not %d",
-					c.Call, name, len(keys), keys[0], lists[name][keys[0]], c.State[keys[0]])
+					c.Call, name, len(keys), keys[0], lists[name][keys[0]], want[keys[0]])
 			}
 		}
 	}
-	compare(Diverged, c.Lists)
-	compare(BrokenWatch, c.Watched)
+	instances := maps.Clone(c.State)
+	delete(instances, ConfigKey)
+	compare(Diverged, c.Lists, c.State)
+	compare(BrokenWatch, c.Watched, instances)
 	if digests := slices.Compact(slices.Sorted(maps.Values(c.Digests))); len(digests) != 1 || digests[0] == "" {
 		v.add(Diverged, "at %s the digests are %v", c.Call, c.Digests)
 	}

@@ -11,6 +11,9 @@ import (
 // State maps the key of each instance to its value, which is never 0.
 type State map[string]int
 
+// ConfigKey is, in a State and a Request, the configuration that all clients swap. Watchers do not follow it.
+const ConfigKey = "configuration"
+
 // Outcome is what a client was told about a request.
 type Outcome string
 
@@ -26,6 +29,7 @@ type Request struct {
 	Node, Key    string
 	Kind         linear.Kind
 	Value        int // written or read
+	Expect       int `json:",omitempty"` // by a swap
 	Call, Return time.Duration
 	Outcome      Outcome
 	Response     string `json:",omitempty"` // unless the outcome is OK

@@ -3,9 +3,7 @@ package auth
 import (
 	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha1"
 	"crypto/sha256"
-	"encoding/base64"
 	"encoding/hex"
 	"slices"
 	"strconv"
@@ -68,20 +66,16 @@ func (a *Authority) bySecret(secret string) (Identity, error) {
 	return a.confirmed(machine(t))
 }
 
-// bySignature checks the signature of a Nacos client. The protocol prescribes HMAC-SHA1.
+// bySignature checks the signature of a Nacos client.
 func (a *Authority) bySignature(s account.Signature) (Identity, error) {
 	accounts := a.accounts()
 	t := accounts.Token(s.AccessKey)
 	if t == nil || !t.Signs || len(s.Data) > maxToken {
 		return Identity{}, ErrSignatureInvalid
 	}
-	what, key := readSigned(s.Data), []byte(secretKey(accounts, t))
+	what := readSigned(s.Data)
 	ms, err := strconv.ParseInt(what.stamp, 10, 64)
-	if err != nil || !slices.ContainsFunc(what.texts, func(text string) bool {
-		mac := hmac.New(sha1.New, key)
-		mac.Write([]byte(text))
-		return hmac.Equal([]byte(s.MAC), base64.StdEncoding.AppendEncode(nil, mac.Sum(nil)))
-	}) {
+	if err != nil || !what.matches([]byte(secretKey(accounts, t)), s.MAC) {
 		return Identity{}, ErrSignatureInvalid
 	}
 	if a.now().Sub(time.UnixMilli(ms)).Abs() > ReplayWindow {
@@ -123,13 +117,13 @@ func (s scope) covers(r Resource, action Action) bool {
 	return s.service == r.Service && (s.group == "" || s.group == r.Group)
 }
 
-// tokenAllows grants configurations only where the token names them: they hold secrets.
+// tokenAllows grants configurations only to a token that was made for them: they hold secrets.
 func tokenAllows(t *account.APIToken, r Resource, action Action) bool {
-	return strings.IndexByte(t.Action, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
-		if r.Kind == KindNaming {
-			return id == account.AllNamespaces || plainNamespace(id) == plainNamespace(r.Namespace)
-		}
-		id, named := strings.CutPrefix(id, account.ConfigsOf)
-		return named && id != "" && plainNamespace(id) == plainNamespace(r.Namespace)
+	actions := t.Action
+	if r.Kind != KindNaming {
+		actions = t.ConfigAction
+	}
+	return strings.IndexByte(actions, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
+		return id == account.AllNamespaces || plainNamespace(id) == plainNamespace(r.Namespace)
 	})
 }

@@ -116,7 +116,7 @@ func (a *Authority) permission(id Identity, action Action, r Resource) (by accou
 	switch {
 	case err != nil:
 		return by, err
-	case id.token != "" && r.Kind == KindConfig && !tokenAllows(accounts.Token(id.token), r, action):
+	case id.token != "" && r.Kind == KindConfig && accounts.Token(id.token).ConfigAction == "":
 		return by, errNoConfigAccess
 	case !id.scope.covers(r, action):
 		return by, ErrSignatureInvalid

@@ -32,10 +32,6 @@ type Caller interface {
 	Config(namespace, group, dataID string, write bool) (Grant, error)
 }
 
-// ConfigsOf, before one of the namespaces of an APIToken, stands for the configurations of that
-// namespace and not for its services. AllNamespaces includes no configuration.
-const ConfigsOf = "config/"
-
 // ConfigSignature is the signature of a request about configurations, zero if it has none. header
 // looks a header up in any case, as http.Header.Get does. tenant and group are spelled as in the
 // request, and empty if it has none. Data is `tenant+group+milliseconds`. Such a request must not

@@ -1,14 +1,16 @@
 package auth
 
 import (
+	"crypto/hmac"
+	"crypto/sha1"
+	"encoding/base64"
+	"slices"
 	"strings"
-
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
-// errNoConfigAccess is the ErrDenied of an API token that asks for a configuration.
+// errNoConfigAccess is the ErrDenied of an API token that was not made for configurations.
 var errNoConfigAccess error = explained{ErrDenied,
-	"authorization failed! an API token or access key needs " + account.ConfigsOf + "NAMESPACE among its namespaces, and the action, to use configurations"}
+	"authorization failed! this API token or access key has no access to configurations: create one with --configs"}
 
 // explained is a refusal with a longer text.
 type explained struct {
@@ -45,6 +47,17 @@ func readSigned(data string) signedData {
 		s.texts = []string{data}
 	}
 	return s
+}
+
+func (s signedData) matches(key []byte, mac string) bool {
+	return slices.ContainsFunc(s.texts, func(text string) bool { return hmac.Equal([]byte(mac), []byte(macOf(key, text))) })
+}
+
+// macOf signs a text. The protocol prescribes HMAC-SHA1.
+func macOf(key []byte, text string) string {
+	mac := hmac.New(sha1.New, key)
+	mac.Write([]byte(text))
+	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
 // coversConfig keeps a captured signature from being used for another group. One without a group

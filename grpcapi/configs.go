@@ -34,7 +34,9 @@ func newConfigs(o Options) *configs.Handler {
 	if o.Access != nil && !offered {
 		access = noConfigAccess{}
 	}
-	return configs.New(configs.Options{Service: o.Configs, Writer: o.Writer, Access: access, WriteTimeout: o.Publish.Hold, Logger: o.Logger})
+	return configs.New(configs.Options{
+		Service: o.Configs, Writer: o.Writer, Access: access, WriteTimeout: o.Publish.Hold, Fuzzy: o.Fuzzy, Logger: o.Logger,
+	})
 }
 
 // maxMessage bounds what a client may send. Beyond transport.MaxMessage that is only a publish of a
@@ -63,7 +65,7 @@ func (s *Server) configRequest(ctx context.Context, p *payload.Payload) *payload
 	switch {
 	case oversized(p):
 		err = errOversized
-	case !s.ready() && p.Type != configmsg.TypeListen:
+	case !s.ready() && p.Type != configmsg.TypeListen && p.Type != configmsg.TypeFuzzyWatch:
 		err = registry.ErrNotReady.Because(starting)
 	case c == nil || !setUp(ctx, c, s.opts.SetupWait):
 		err = conn.ErrEnded

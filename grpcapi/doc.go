@@ -5,7 +5,8 @@
 // what publishes goes through the log. The parts are packages of their own: payload the
 // envelope and the two gRPC services, message the JSON in it, transport the port, conn the
 // connections with their subscriptions and pushes, publish what connections bring into the
-// registry, fuzzy the watches of 3.x, render the lists. This package puts them together
+// registry, fuzzy the watches of 3.x, render the lists, internal/configs the requests about
+// configurations. This package puts them together
 // and answers calls.
 //
 // How a failure is told is a part of the protocol. What trying again cannot help is told in

@@ -150,6 +150,9 @@ func (s *Server) Run(ctx context.Context) error {
 	})
 	group.Go(func() error { return s.conns.Run(ctx) })
 	group.Go(func() error { return s.watches.Run(ctx) })
+	if s.configs != nil {
+		group.Go(func() error { return s.configs.Run(ctx) })
+	}
 	group.Go(func() error { return s.runFence(ctx) })
 	group.Go(func() error { return s.sessions.Run(ctx) })
 	return group.Wait()

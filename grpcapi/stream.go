@@ -55,7 +55,7 @@ func (s *Server) Stream(stream payload.Stream) error {
 	}
 	begun := func() {}
 	if setup.AbilityTable != nil {
-		begun = func() { acknowledge(c, info) }
+		begun = func() { s.acknowledge(c, info) }
 	}
 	if err := c.Serve(stream, info, begun, func(p *payload.Payload) { s.took(c, p) }); err != nil {
 		return status.Error(codes.FailedPrecondition, err.Error())
@@ -64,10 +64,10 @@ func (s *Server) Stream(stream payload.Stream) error {
 }
 
 // acknowledge ends the negotiation with a client that began one. Watching by pattern is a
-// promise for configurations too, so clients of these are not told of it.
-func acknowledge(c *conn.Conn, info conn.Info) {
+// promise for configurations too, so their clients hear of it only if they are served.
+func (s *Server) acknowledge(c *conn.Conn, info conn.Info) {
 	abilities := map[string]bool{abilityPersistent: true}
-	if info.Module == conn.ModuleNaming {
+	if info.Module == conn.ModuleNaming || info.Module == conn.ModuleConfig && s.configs != nil {
 		abilities[abilityFuzzyWatch] = true
 	}
 	c.Send(func(id string) *payload.Payload { return message.SetupAck(id, abilities) }, nil)

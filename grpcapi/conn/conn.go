@@ -54,7 +54,7 @@ type Conn struct {
 // Proven notes that the client has shown an account. The connection ends when the grant is revoked.
 func (c *Conn) Proven(grant account.Grant) {
 	if !c.grants.add(grant) {
-		c.Close(Revoked)
+		c.CloseSoon(Revoked) // Close calls out, and the caller may hold a lock
 	}
 	if !c.proven.Swap(true) {
 		c.table.unnamed(c)

@@ -23,6 +23,9 @@ type Info struct {
 // ModuleNaming is the module of a connection that publishes and subscribes.
 const ModuleNaming = "naming"
 
+// ModuleConfig is the module of a connection that reads and listens to configurations.
+const ModuleConfig = "config"
+
 // NewInfo reads what a connection's first message says. Texts are cut at their limits and
 // freed of control characters.
 func NewInfo(m message.ConnectionSetup, clientIP string) Info {
@@ -79,7 +82,7 @@ func (i Info) Kind() string {
 // moduleLabel is the module out of a bounded set.
 func (i Info) moduleLabel() string {
 	switch i.Module {
-	case ModuleNaming, "config", "lock", "ai":
+	case ModuleNaming, ModuleConfig, "lock", "ai":
 		return i.Module
 	}
 	return "other"

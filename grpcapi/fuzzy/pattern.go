@@ -1,7 +1,8 @@
 // Package fuzzy tells clients of Nacos 3.x which services there are that match a pattern:
 // all at first, then each that comes or goes. A service is there while it has instances.
+// Configs does the same for configurations.
 //
-// Watches.Run is its one goroutine; it ends with its context.
+// Watches.Run and Configs.Run are its goroutines; they end with their contexts.
 package fuzzy
 
 import (

@@ -20,6 +20,9 @@ type Sender interface {
 type watch struct {
 	pattern *pattern
 	to      Sender
+	// visible, unless nil, hides keys from the client as if they did not exist.
+	visible func(key string) bool
+	stage   stage
 	// known is what the client knows to be there, by the names of messages.
 	known   map[string]bool
 	sending int  // messages that are not acknowledged
@@ -35,12 +38,16 @@ type item struct {
 	there bool
 }
 
+func (w *watch) sees(key string) bool {
+	return w.pattern.matched[key] && (w.visible == nil || w.visible(key))
+}
+
 // missing is what the client does not know yet, in order. With too many matches nothing is
 // told to be gone, since it may be among those left out.
 func (w *watch) missing() []item {
 	var items []item
 	for _, key := range slices.Sorted(maps.Keys(w.pattern.matched)) {
-		if !w.known[key] {
+		if !w.known[key] && w.sees(key) {
 			items = append(items, item{key, true})
 		}
 	}
@@ -48,7 +55,7 @@ func (w *watch) missing() []item {
 		return items
 	}
 	for _, key := range slices.Sorted(maps.Keys(w.known)) {
-		if !w.pattern.matched[key] {
+		if !w.sees(key) {
 			items = append(items, item{key, false})
 		}
 	}
@@ -58,33 +65,23 @@ func (w *watch) missing() []item {
 // messages are what tells the client of items: those that came, before the end of the first
 // list, in batches; all others one by one. Java takes what went, told in a batch, for
 // something that came.
-func (w *watch) messages(items []item) (out []outgoing) {
+func (w *watch) messages(d dialect, items []item) (out []outgoing) {
 	var came []item
 	for _, it := range items {
 		if it.there && w.first {
 			came = append(came, it)
 			continue
 		}
-		kind := message.AddService
-		if !it.there {
-			kind = message.DeleteService
-		}
-		c := message.FuzzyContext{ServiceKey: it.key, ChangedType: kind}
-		out = append(out, outgoing{[]item{it}, func(id string) *payload.Payload { return message.FuzzyChange(id, c) }})
+		out = append(out, outgoing{[]item{it}, func(id string) *payload.Payload { return d.change(id, it) }})
 	}
 	kind := message.SyncDiff
 	if w.initial {
 		kind = message.SyncInit
 	}
-	batches := (len(came) + batchSize - 1) / batchSize
-	for i, batch := range slices.Collect(slices.Chunk(came, batchSize)) {
-		contexts := make([]message.FuzzyContext, 0, len(batch))
-		for _, it := range batch {
-			contexts = append(contexts, message.FuzzyContext{ServiceKey: it.key, ChangedType: message.AddService})
-		}
-		text := w.pattern.Text
+	batches := slices.Collect(slices.Chunk(came, d.batchSize()))
+	for i, batch := range batches {
 		out = append(out, outgoing{batch, func(id string) *payload.Payload {
-			return message.FuzzySync(id, kind, text, contexts, i+1, batches)
+			return d.sync(id, kind, w.pattern.Text, batch, i+1, len(batches))
 		}})
 	}
 	return out

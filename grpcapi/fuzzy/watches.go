@@ -2,7 +2,9 @@ package fuzzy
 
 import (
 	"context"
+	"iter"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -13,8 +15,6 @@ import (
 )
 
 const (
-	// batchSize is how many services one message of the first list holds, as in Nacos.
-	batchSize = 10
 	// maxFlight bounds the messages of one watch that are not acknowledged.
 	maxFlight = 32
 	// maxKey is the length of the longest `namespace@@group@@name`.
@@ -69,8 +69,9 @@ type pattern struct {
 // Watches are all fuzzy watches of this node. All methods are safe for concurrent use and
 // none but Run waits.
 type Watches struct {
-	opts   Options
-	wakeCh chan struct{} // holds one
+	opts    Options
+	dialect dialect
+	wakeCh  chan struct{} // holds one
 
 	// mu guards all below. No other lock is taken under it but the state's.
 	mu       sync.Mutex
@@ -80,7 +81,10 @@ type Watches struct {
 
 // New makes Watches without a watch.
 func New(o Options) *Watches {
-	return &Watches{opts: o, wakeCh: make(chan struct{}, 1), patterns: make(map[string]*pattern), bySender: make(map[Sender]map[string]*watch)}
+	return &Watches{
+		opts: o, dialect: serviceDialect{}, wakeCh: make(chan struct{}, 1),
+		patterns: make(map[string]*pattern), bySender: make(map[Sender]map[string]*watch),
+	}
 }
 
 // Watch has a connection told of the services that match; known are those that it has
@@ -90,6 +94,11 @@ func New(o Options) *Watches {
 // The error is a *LimitError. With ErrorMatches the watch stands all the same, over the
 // services that fit.
 func (w *Watches) Watch(to Sender, p Pattern, known []string, initial bool) error {
+	return w.add(&watch{to: to, initial: initial}, p, known, w.servicesOf(p))
+}
+
+// add completes and registers a watch. keys are read, under mu, if its pattern is new.
+func (w *Watches) add(one *watch, p Pattern, known []string, keys iter.Seq[string]) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	pat := w.patterns[p.Text]
@@ -98,13 +107,14 @@ func (w *Watches) Watch(to Sender, p Pattern, known []string, initial bool) erro
 			return &LimitError{message.ErrorPatterns, "too many patterns are watched, the limit is " + strconv.Itoa(w.opts.MaxPatterns)}
 		}
 		pat = &pattern{Pattern: p, watches: make(map[Sender]*watch)}
-		w.match(pat)
+		pat.fill(keys, w.opts.MaxMatches)
 		w.patterns[p.Text] = pat
 	}
-	one := &watch{pattern: pat, to: to, initial: initial, first: true, known: make(map[string]bool)}
+	to := one.to
+	one.pattern, one.first, one.known = pat, true, make(map[string]bool)
 	for _, key := range known[:min(len(known), w.opts.MaxMatches)] {
 		if len(key) <= maxKey {
-			one.known[key] = true
+			one.known[strings.Clone(key)] = true
 		}
 	}
 	one.at = time.Now().Add(w.opts.FirstDelay)
@@ -115,23 +125,32 @@ func (w *Watches) Watch(to Sender, p Pattern, known []string, initial bool) erro
 	w.bySender[to][p.Text] = one
 	w.kick()
 	if pat.over {
-		return &LimitError{message.ErrorMatches, "the pattern matches too many services, the limit is " + strconv.Itoa(w.opts.MaxMatches)}
+		return &LimitError{message.ErrorMatches, "the pattern matches too many " + w.dialect.noun() + ", the limit is " + strconv.Itoa(w.opts.MaxMatches)}
 	}
 	return nil
 }
 
 // match finds the services of a pattern. It needs mu.
-func (w *Watches) match(pat *pattern) {
-	pat.matched, pat.over = make(map[string]bool), false
-	for _, s := range w.opts.State.Services(pat.Namespace) {
-		if s.Len() == 0 || !pat.Matches(s.Key) {
-			continue
+func (w *Watches) match(pat *pattern) { pat.fill(w.servicesOf(pat.Pattern), w.opts.MaxMatches) }
+
+func (w *Watches) servicesOf(p Pattern) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, s := range w.opts.State.Services(p.Namespace) {
+			if s.Len() > 0 && p.Matches(s.Key) && !yield(keyOf(s.Key)) {
+				return
+			}
 		}
-		if len(pat.matched) >= w.opts.MaxMatches {
-			pat.over = true
+	}
+}
+
+// fill replaces what the pattern matches.
+func (p *pattern) fill(keys iter.Seq[string], limit int) {
+	p.matched, p.over = make(map[string]bool), false
+	for key := range keys {
+		if p.over = len(p.matched) >= limit; p.over {
 			return
 		}
-		pat.matched[keyOf(s.Key)] = true
+		p.matched[key] = true
 	}
 }
 
@@ -256,8 +275,8 @@ func (w *Watches) send(now time.Time) (wait time.Duration) {
 // tell sends a watch what it does not know. It needs mu; a connection's lock is taken under
 // it, and never the other way round.
 func (w *Watches) tell(one *watch, now time.Time) {
-	if one.sending > 0 {
-		return // the acknowledgement comes back to it
+	if one.sending > 0 || one.stage != confirmed {
+		return // the acknowledgement or the confirmation comes back to it
 	}
 	items := one.missing()
 	if len(items) == 0 {
@@ -267,7 +286,7 @@ func (w *Watches) tell(one *watch, now time.Time) {
 		one.first = one.first && one.initial
 		return
 	}
-	out := one.messages(items)
+	out := one.messages(w.dialect, items)
 	for _, m := range out[:min(len(out), maxFlight)] {
 		if !one.to.Send(m.build, func(acked bool) { w.heard(one, m.items, acked) }) {
 			one.at = now.Add(w.opts.RetryDelay)
@@ -280,7 +299,7 @@ func (w *Watches) tell(one *watch, now time.Time) {
 // finish tells the end of the first list. It needs mu.
 func (w *Watches) finish(one *watch, now time.Time) {
 	text := one.pattern.Text
-	build := func(id string) *payload.Payload { return message.FuzzySync(id, message.SyncFinish, text, nil, 1, 1) }
+	build := func(id string) *payload.Payload { return w.dialect.sync(id, message.SyncFinish, text, nil, 1, 1) }
 	sent := one.to.Send(build, func(acked bool) {
 		w.mu.Lock()
 		one.first = one.first && !acked

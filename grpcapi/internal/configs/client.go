@@ -49,6 +49,7 @@ func (h *Handler) leave(c *client) {
 	h.mu.Lock()
 	delete(h.clients, c.conn)
 	h.mu.Unlock()
+	h.patterns.Leave(c.conn)
 	c.mu.Lock()
 	c.left = true
 	listener := c.listener

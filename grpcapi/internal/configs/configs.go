@@ -1,10 +1,9 @@
 // Package configs translates the gRPC requests about configurations for configservice, and its
-// notifications into pushes.
+// notifications into pushes. Handler.Run is its only goroutine.
 package configs
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -41,14 +41,16 @@ type Options struct {
 	Access Access
 	// WriteTimeout bounds the wait for the commit of a small write.
 	WriteTimeout time.Duration
+	Fuzzy        fuzzy.Options
 	Logger       hclog.Logger
 }
 
 // Handler serves the requests of all connections. It is safe for concurrent use.
 type Handler struct {
-	opts   Options
-	quotes quotes
-	held   *semaphore.Weighted
+	opts     Options
+	quotes   quotes
+	patterns *fuzzy.Configs
+	held     *semaphore.Weighted
 
 	mu      sync.RWMutex
 	clients map[*conn.Conn]*client
@@ -56,7 +58,10 @@ type Handler struct {
 
 // New makes a Handler without connections.
 func New(o Options) *Handler {
-	return &Handler{opts: o, held: semaphore.NewWeighted(heldBytes), clients: make(map[*conn.Conn]*client)}
+	return &Handler{
+		opts: o, patterns: fuzzy.NewConfigs(o.Fuzzy, o.Service),
+		held: semaphore.NewWeighted(heldBytes), clients: make(map[*conn.Conn]*client),
+	}
 }
 
 // call is one request.
@@ -95,7 +100,7 @@ func (h *Handler) Serve(ctx context.Context, from *conn.Conn, in *payload.Payloa
 	case configmsg.TypeListen:
 		return c.listen()
 	}
-	return nil, errors.ErrUnsupported
+	return c.fuzzyWatch()
 }
 
 func (c *call) query() (*payload.Payload, error) {

@@ -62,7 +62,7 @@ func (c *call) dropRefused() error {
 	if first != nil {
 		c.client.warned.Do(func() {
 			c.opts.Logger.Warn("a client listens to a configuration that it cannot read, and will not be notified of it",
-				"config", fmt.Sprintf("%.512q", name.Key().String()), "connection", c.client.conn.ID(), "err", first)
+				"config", fmt.Sprintf("%.512s", name.Key().String()), "connection", c.client.conn.ID(), "err", first)
 		})
 	}
 	return nil

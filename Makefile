@@ -83,6 +83,12 @@ bench-restart bench-kill bench-restore:
 	ROLLCALL_BINARY=$${ROLLCALL_BINARY:-$(CURDIR)/bin/rollcall} go test ./test/perf -bench '$(BENCH)$$' -benchtime 1x -timeout 30m \
 		-previous $(CURDIR)/bin/rollcall-baseline -instances $(INSTANCES) $(FLAGS)
 
+# The configuration service on three nodes; RNACOS=PATH adds three nodes of r-nacos, in turns.
+.PHONY: bench-configs
+RNACOS ?= $(ROLLCALL_TEST_RNACOS)
+bench-configs:
+	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-configs.sh $(FLAGS)
+
 # Needs r-nacos.
 .PHONY: rnacos-test
 rnacos-test:

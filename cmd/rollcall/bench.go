@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"strconv"
 	"strings"
@@ -39,8 +40,12 @@ grpc-idle    connects such clients and lets them rest for --duration, with a hea
              exact memory); then drops all connections and makes them again at once
 compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
              any server that speaks Nacos, in --turns of --duration; reports medians and ratios
+configs      measures the configuration service of any server that speaks Nacos, over HTTP and
+             gRPC with contents of 1 KiB: publishes and reads a second; stale reads on another
+             node after --samples publishes; the time from a publish to a listener on another
+             node, and to the last of --listeners; with --peer also that server, and ratios
 
-What a run registers is removed at its end, also when it is interrupted. With accounts on
+What a run registers or publishes is removed at its end, also when it is interrupted. With accounts on
 (serve --auth) name one with --user and put its password into the environment variable
 ROLLCALL_PASSWORD.`
 
@@ -48,7 +53,8 @@ const benchExamples = `  rollcall bench register --addr n1:8848,n2:8848,n3:8848
   rollcall bench live --instances 10000 --duration 5m
   rollcall bench grpc --addr n1:8848,n2:8848,n3:8848 -o json
   rollcall bench grpc-idle --instances 5000 --duration 5m
-  rollcall bench compare --addr n1:8848 --peer nacos1:8848`
+  rollcall bench compare --addr n1:8848 --peer nacos1:8848
+  rollcall bench configs --addr n1:8848,n2:8848,n3:8848 --duration 2s`
 
 func newBench() *cobra.Command {
 	var o loadgen.Options
@@ -64,9 +70,11 @@ func newBench() *cobra.Command {
 	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; unless it is set gRPC loads take 1000, compare 60000")
 	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between beats (live) or health checks (grpc-idle)")
 	f.IntVar(&o.Rate, "rate", 100, "changes a second (grpc)")
-	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare)")
+	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare, configs)")
 	f.StringSliceVar(&o.Peer.GRPCAddrs, "peer-grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
-	f.IntVar(&o.Turns, "turns", 3, "runs of each load on each server (compare)")
+	f.IntVar(&o.Turns, "turns", 3, "runs of each load on each server (compare, configs)")
+	f.IntVar(&o.Samples, "samples", 10_000, "reads after a publish, and ten times the timed notifications (configs)")
+	f.IntVar(&o.Listeners, "listeners", 5000, "gRPC connections that listen to one key (configs)")
 	f.StringVar(&o.User, "user", os.Getenv("ROLLCALL_USER"),
 		"account `name`, its password in ROLLCALL_PASSWORD (ROLLCALL_USER)")
 	return cli.Local(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
@@ -87,6 +95,13 @@ func newBench() *cobra.Command {
 			}
 			return s.Print(rows, func(t *output.Text) { showComparison(t, rows) })
 		}
+		if o.Op == loadgen.OpConfigs {
+			figures, err := loadgen.Configs(ctx, o, cmd.ErrOrStderr())
+			if err != nil {
+				return err
+			}
+			return s.Print(figures, func(t *output.Text) { showFigures(t, figures) })
+		}
 		report, err := loadgen.Run(ctx, o, cmd.ErrOrStderr())
 		if err != nil {
 			return err
@@ -99,6 +114,22 @@ func showComparison(t *output.Text, rows []loadgen.Comparison) {
 	t.Row("LOAD", "ROLLCALL/S", "PEER/S", "RATIO")
 	for _, r := range rows {
 		t.Row(r.Load, fmt.Sprintf("%.0f", r.Rollcall), fmt.Sprintf("%.0f", r.Peer), fmt.Sprintf("%.2f", r.Ratio))
+	}
+}
+
+func showFigures(t *output.Text, figures []loadgen.Figure) {
+	number := func(n *float64) string {
+		switch {
+		case n == nil:
+			return "-"
+		case *n >= 100 || *n == math.Trunc(*n):
+			return fmt.Sprintf("%.0f", *n)
+		}
+		return fmt.Sprintf("%.2f", *n)
+	}
+	t.Row("LOAD", "UNIT", "VALUE", "PEER", "RATIO")
+	for _, f := range figures {
+		t.Row(f.Load, f.Unit, number(&f.Value), number(f.Peer), number(f.Ratio))
 	}
 }
 

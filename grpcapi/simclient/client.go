@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
@@ -44,6 +45,8 @@ type Options struct {
 	Timeout time.Duration
 	// Pushed, unless nil, is called with each pushed list by the client's goroutine.
 	Pushed func(hosts []Instance)
+	// ConfigChanged, unless nil, makes it a configuration client. The client's goroutine calls it with each notification.
+	ConfigChanged func(dataID string)
 }
 
 // Client is one connection. Its methods are safe for concurrent use.
@@ -61,6 +64,9 @@ type reply struct {
 	ResultCode, ErrorCode int
 	Message, RequestID    string
 	ServiceInfo           struct{ Hosts []Instance }
+	DataID, Content       string
+	ChangedConfigs        []struct{}
+	kind                  string // the type of a response
 }
 
 // Dial connects and sets the connection up. It fails when the node is down or turns clients
@@ -89,9 +95,13 @@ func (c *Client) setUp(ctx context.Context) (payload.Stream, error) {
 	if _, err := c.call(ctx, message.TypeServerCheck, object{}); err != nil {
 		return nil, err
 	}
+	module := "naming"
+	if c.opts.ConfigChanged != nil {
+		module = "config"
+	}
 	stream, err := payload.Client{Conn: c.conn}.Stream(ctx)
 	if err == nil {
-		err = stream.Send(encode(message.TypeConnectionSetup, object{"clientVersion": "rollcall-bench", "labels": object{"source": "sdk", "module": "naming"}}))
+		err = stream.Send(encode(message.TypeConnectionSetup, object{"clientVersion": "rollcall-bench", "labels": object{"source": "sdk", "module": module}}))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open the stream to %s: %w", c.opts.Addr, err)
@@ -109,6 +119,9 @@ func (c *Client) receive(stream payload.Stream) {
 		}
 		if push.ServiceInfo.Hosts != nil && c.opts.Pushed != nil {
 			c.opts.Pushed(push.ServiceInfo.Hosts)
+		}
+		if p.Type == configmsg.TypeNotify && c.opts.ConfigChanged != nil {
+			c.opts.ConfigChanged(push.DataID)
 		}
 		if p.Type == message.TypeConnectReset && len(c.move) == 0 {
 			c.move <- struct{}{}
@@ -161,6 +174,7 @@ func (c *Client) call(ctx context.Context, kind string, body object) (r reply, e
 	}
 	answer, err := payload.Client{Conn: c.conn}.Request(ctx, request)
 	if err == nil {
+		r.kind = answer.Type
 		err = json.Unmarshal(answer.Body, &r)
 	}
 	switch {

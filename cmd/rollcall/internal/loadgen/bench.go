@@ -14,7 +14,7 @@ import (
 )
 
 // Ops are the kinds of load, in the order in which help lists them.
-var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle, OpCompare}
+var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle, OpCompare, OpConfigs}
 
 // The loads of gRPC clients, each with a connection and an instance of its own.
 const (
@@ -44,9 +44,12 @@ type Options struct {
 	User, Password string
 	// Prefix of the services' names, which the run must have for itself.
 	Prefix string
-	// Peer is the other server of OpCompare, and Turns how often each gets each load.
+	// Peer is the other server of OpCompare and OpConfigs, and Turns how often each gets each load.
 	Peer  Peer
 	Turns int
+	// Samples is the number of reads after a publish in OpConfigs, which times a tenth as many
+	// notifications. Listeners is the number of connections that listen to one key.
+	Samples, Listeners int
 }
 
 // instancesPerService is the size of the services that a run makes.
@@ -114,6 +117,9 @@ func (o Options) Validate() error {
 	}
 	if o.Op == OpCompare {
 		bad = append(bad, o.validateComparison())
+	}
+	if o.Op == OpConfigs {
+		bad = append(bad, o.validateConfigs())
 	}
 	return errors.Join(bad...)
 }

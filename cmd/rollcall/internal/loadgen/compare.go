@@ -53,10 +53,15 @@ func (o Options) sides() [2]Options {
 }
 
 func (o Options) validateComparison() error {
-	var bad []error
 	if len(o.Peer.Addrs) == 0 {
-		bad = append(bad, errors.New("--peer: name at least one node of the other server"))
-	} else if _, err := o.sides()[1].grpcAddrs(); err != nil {
+		return errors.Join(errors.New("--peer: name at least one node of the other server"), o.validateTurns())
+	}
+	return o.validateTurns()
+}
+
+func (o Options) validateTurns() error {
+	var bad []error
+	if _, err := o.sides()[1].grpcAddrs(); err != nil {
 		bad = append(bad, fmt.Errorf("the peer's %w", err))
 	}
 	if o.Turns < 1 || o.Turns > 99 {

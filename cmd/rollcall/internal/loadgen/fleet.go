@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -77,10 +78,23 @@ func (f *fleet) call(ctx context.Context, method string, node int, path string) 
 }
 
 func (f *fleet) send(ctx context.Context, method string, node int, path string) (int, string, http.Header, error) {
+	return f.sendForm(ctx, method, node, path, "", nil)
+}
+
+// sendForm is send with a body, unless form is empty, and further headers.
+func (f *fleet) sendForm(ctx context.Context, method string, node int, path, form string, header http.Header) (int, string, http.Header, error) {
+	var sent io.Reader
+	if form != "" {
+		sent = strings.NewReader(form)
+	}
 	target := "http://" + f.opts.Addrs[node%len(f.opts.Addrs)] + path
-	req, err := http.NewRequestWithContext(ctx, method, target, nil)
+	req, err := http.NewRequestWithContext(ctx, method, target, sent)
 	if err != nil {
 		return 0, "", nil, err
+	}
+	maps.Copy(req.Header, header)
+	if form != "" {
+		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}
 	if f.token != "" {
 		req.Header.Set("Authorization", "Bearer "+f.token)

@@ -1,0 +1,64 @@
+package loadgen
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func TestConfigs_MakesEachLoadAndLeavesNothing(t *testing.T) {
+	c := cluster.StartCalm(t, 1, nil)
+	node := c.Leader().Node
+	c.Until("the feature level", func() bool { return node.State().Configs() != nil })
+	o := Options{
+		Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()}, Prefix: "bench",
+		Conns: 3, Instances: 5, Duration: 100 * time.Millisecond, Turns: 1, Samples: 20, Listeners: 4,
+	}
+	for _, load := range o.configLoads() {
+		samples, err := load.inTurns(t.Context(), o, io.Discard)
+		if err != nil || len(samples[0]) < max(load.samples, 1) || len(samples[1]) > 0 {
+			t.Fatalf("%s: %v, %v", load, samples, err)
+		}
+		if load.name == "stale reads" && total(samples[0]) != 0 {
+			t.Errorf("%s: %v on one node", load, samples[0])
+		}
+		if left := node.State().Configs().Len(); left > 0 {
+			t.Errorf("%s left %d configurations", load, left)
+		}
+	}
+}
+
+func TestConfigs_CountsTheStaleReadsOfEachSide(t *testing.T) {
+	frozen := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body := "true"
+		if r.Method == http.MethodGet {
+			body = contentOf(0)
+		}
+		_, _ = io.WriteString(w, body)
+	}))
+	defer frozen.Close()
+	addrs := []string{strings.TrimPrefix(frozen.URL, "http://")}
+	load := configLoad{configsByHTTP, "stale reads", (*configRun).staleReads, 10, []statistic{{"", total}}}
+	samples, err := load.inTurns(t.Context(), Options{Addrs: addrs, Peer: Peer{Addrs: addrs}, Conns: 1, Turns: 3}, io.Discard)
+	if err != nil || total(samples[0]) != 10 || total(samples[1]) != 10 {
+		t.Errorf("%v, %v", samples, err)
+	}
+}
+
+func TestConfigs_RoutesCoverEveryPairOfNodes(t *testing.T) {
+	r := configRun{run: &run{opts: Options{Addrs: make([]string, 3)}}}
+	seen := map[[2]int]bool{}
+	for i := range 6 {
+		if writer, reader := r.route(i); writer != reader {
+			seen[[2]int{writer, reader}] = true
+		}
+	}
+	if len(seen) != 6 {
+		t.Errorf("pairs: %v", seen)
+	}
+}

@@ -64,9 +64,8 @@ type reply struct {
 	ResultCode, ErrorCode int
 	Message, RequestID    string
 	ServiceInfo           struct{ Hosts []Instance }
-	DataID, Content       string
+	DataID                string
 	ChangedConfigs        []struct{}
-	kind                  string // the type of a response
 }
 
 // Dial connects and sets the connection up. It fails when the node is down or turns clients
@@ -76,9 +75,13 @@ func Dial(ctx context.Context, o Options) (*Client, error) {
 	if o.TLS != nil {
 		security = credentials.NewTLS(o.TLS)
 	}
-	conn, err := grpc.NewClient("passthrough:///"+o.Addr, grpc.WithTransportCredentials(security),
+	options := []grpc.DialOption{grpc.WithTransportCredentials(security),
 		grpc.WithNoProxy(), grpc.WithReadBufferSize(bufferSize), grpc.WithWriteBufferSize(bufferSize),
-		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(transport.MaxMessage)))
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(transport.MaxMessage))}
+	if o.ConfigChanged != nil { // fixed windows, as in the Go SDK, save a ping for each response
+		options = append(options, grpc.WithStaticStreamWindowSize(transport.MaxMessage), grpc.WithStaticConnWindowSize(transport.MaxMessage))
+	}
+	conn, err := grpc.NewClient("passthrough:///"+o.Addr, options...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", o.Addr, err)
 	}
@@ -165,16 +168,18 @@ func (c *Client) Close() {
 	<-c.done
 }
 
-func (c *Client) call(ctx context.Context, kind string, body object) (r reply, err error) {
+func (c *Client) request(ctx context.Context, request *payload.Payload) (*payload.Payload, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.opts.Timeout)
 	defer cancel()
-	request := encode(kind, body)
 	if c.opts.Token != "" {
 		request.Headers = map[string]string{"accessToken": c.opts.Token}
 	}
-	answer, err := payload.Client{Conn: c.conn}.Request(ctx, request)
+	return payload.Client{Conn: c.conn}.Request(ctx, request)
+}
+
+func (c *Client) call(ctx context.Context, kind string, body object) (r reply, err error) {
+	answer, err := c.request(ctx, encode(kind, body))
 	if err == nil {
-		r.kind = answer.Type
 		err = json.Unmarshal(answer.Body, &r)
 	}
 	switch {

@@ -2,10 +2,13 @@ package simclient
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -27,13 +30,30 @@ func (c *Client) RemoveConfig(ctx context.Context, dataID string) error {
 	return err
 }
 
-// QueryConfig returns a content, "" if the server says that there is none.
+// QueryConfig returns a content, "" if the server says that there is none. It uses no reflection, which
+// would take more CPU than the server does.
 func (c *Client) QueryConfig(ctx context.Context, dataID string) (string, error) {
-	r, err := c.call(ctx, configmsg.TypeQuery, aboutConfig(dataID, object{"module": "config"}))
-	if r.ErrorCode == configmsg.ErrorAbsent && r.kind != message.TypeError {
-		return "", nil
+	body := message.AppendString([]byte(`{"module":"config","tenant":"","group":"`+registry.DefaultGroup+`","dataId":`), dataID)
+	response, err := c.request(ctx, &payload.Payload{Type: configmsg.TypeQuery, Body: append(body, '}')})
+	if err != nil {
+		return "", fmt.Errorf("%s to %s: %w", configmsg.TypeQuery, c.opts.Addr, err)
 	}
-	return r.Content, err
+	var result, code, content string
+	_, ok := jsonscan.ReadObject(string(response.Body), func(name string, v jsonscan.Value) bool {
+		switch name {
+		case "resultCode":
+			result = v.Raw
+		case "errorCode":
+			code = v.Raw
+		case "content":
+			content, _ = v.Scalar()
+		}
+		return true
+	})
+	if !ok || response.Type == message.TypeError || result != "200" && code != "300" {
+		return "", fmt.Errorf("%s to %s: %s %.200s", configmsg.TypeQuery, c.opts.Addr, response.Type, response.Body)
+	}
+	return content, nil
 }
 
 // ListenConfig has Options.ConfigChanged called when a configuration differs from the content that

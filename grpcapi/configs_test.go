@@ -51,7 +51,8 @@ func ignoreConfigs(c *grpcclient.Client) {
 
 func TestConfigNotify_MergesAndRepeatsUntilAcknowledged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startConfigs(t, nil).dialConfigs()
+		w := startConfigs(t, nil)
+		c := w.dialConfigs()
 		c.ListenConfigs(shopConfig.Holding(""))
 		ignoreConfigs(c)
 		for i := range 5 {
@@ -68,6 +69,8 @@ func TestConfigNotify_MergesAndRepeatsUntilAcknowledged(t *testing.T) {
 		equal(t, "pushes for equal content", len(pushedWithin(c, time.Second)), 0)
 		c.PublishConfig(shopConfig, "v5", nil)
 		equal(t, "pushes for the next change", len(pushedWithin(c, time.Second)), 1)
+		equal(t, "counted as acknowledged", w.sample("rollcall_grpc_config_pushes_total", "acked"), 2)
+		equal(t, "counted as lists", w.sample("rollcall_grpc_pushes_total", "sent"), 0)
 	})
 }
 

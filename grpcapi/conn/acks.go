@@ -34,9 +34,9 @@ func (c *Conn) answered(w *awaited, now time.Time, taken bool) {
 	d.id = ""
 	if taken {
 		d.misses = 0
-		c.table.metrics.acked(w.sent, now)
+		d.tally.acked(w.sent, now)
 	} else {
-		c.table.metrics.unacked.Inc()
+		d.tally.missed()
 		opts := &c.table.opts
 		c.repeat(d, now.Add(min(opts.RetryFirst<<min(d.misses, 16), opts.RetryMost)))
 		d.misses++

@@ -44,6 +44,7 @@ type delivery struct {
 	conn   *Conn
 	source source
 	share  *fairshare.Share
+	tally  tally
 
 	told    int64     // the newest version that the client was given
 	since   time.Time // the oldest change that waits
@@ -62,7 +63,7 @@ type delivery struct {
 
 // begin sets a delivery up. Those of one topic draw on one share of the budget. It needs mu.
 func (c *Conn) begin(d *delivery, s source, topic any) {
-	*d = delivery{conn: c, source: s, share: c.table.budget.Join(topic)}
+	*d = delivery{conn: c, source: s, share: c.table.budget.Join(topic), tally: c.table.metrics}
 }
 
 // end stops a delivery. It needs mu.
@@ -177,7 +178,7 @@ func (d *delivery) admit(m rendered, now time.Time) bool {
 // dispatch records that a message goes out. It needs mu.
 func (c *Conn) dispatch(d *delivery, m rendered, now time.Time) (id string, wait *awaited) {
 	if d.again && d.misses > 0 {
-		c.table.metrics.retries.Inc()
+		d.tally.repeated()
 	}
 	d.id, d.again, d.told = c.newID(), false, max(d.told, m.version)
 	wait = &awaited{delivery: d}

@@ -20,7 +20,24 @@ type metrics struct {
 	plainBytes, gzipBytes          prometheus.Counter
 	commitToSent, sentToAcked      prometheus.Histogram
 	totals                         totals
+	notices                        noticeTally
 }
+
+// tally counts what becomes of the messages of a delivery. That of lists is metrics itself.
+type tally interface {
+	pushed(since, now time.Time)
+	acked(sent, now time.Time)
+	missed()
+	repeated()
+}
+
+// noticeTally keeps notices out of the figures of lists.
+type noticeTally struct{ sent, acks, unacked prometheus.Counter }
+
+func (t *noticeTally) pushed(_, _ time.Time) { t.sent.Inc() }
+func (t *noticeTally) acked(_, _ time.Time)  { t.acks.Inc() }
+func (t *noticeTally) missed()               { t.unacked.Inc() }
+func (*noticeTally) repeated()               {} // each follows a miss
 
 // totals are the counters that a node's status shows.
 type totals struct {
@@ -55,7 +72,12 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 	bytes := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_grpc_pushed_bytes_total", Help: "Bytes of the lists pushed over gRPC, as sent, by encoding: identity or gzip.",
 	}, []string{"encoding"})
+	notices := f.NewCounterVec(prometheus.CounterOpts{
+		Name: "rollcall_grpc_config_pushes_total",
+		Help: "Changes of configurations pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time.",
+	}, []string{"outcome"})
 	return &metrics{
+		notices:    noticeTally{notices.WithLabelValues("sent"), notices.WithLabelValues("acked"), notices.WithLabelValues("unacked")},
 		plainBytes: bytes.WithLabelValues("identity"), gzipBytes: bytes.WithLabelValues("gzip"),
 		totals: totals{ended: make(map[string]uint64)},
 		open: f.NewGaugeVec(prometheus.GaugeOpts{Name: "rollcall_grpc_connections", Help: "Connections of clients, by module and kind of client."},
@@ -85,6 +107,9 @@ func (m *metrics) pushed(since, now time.Time) {
 		m.commitToSent.Observe(now.Sub(since).Seconds())
 	}
 }
+
+func (m *metrics) missed()   { m.unacked.Inc() }
+func (m *metrics) repeated() { m.retries.Inc() }
 
 func (m *metrics) countBytes(r rendered) {
 	counter := m.plainBytes

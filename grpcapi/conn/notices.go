@@ -53,7 +53,7 @@ func (c *Conn) Notify(what Notice, topic any) {
 		}
 		n = &notice{Notice: what}
 		c.begin(&n.delivery, n, topic)
-		c.notices[what] = n
+		n.tally, c.notices[what] = &c.table.metrics.notices, n
 	}
 	n.raised++
 	c.changed(&n.delivery, time.Time{})

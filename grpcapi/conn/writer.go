@@ -131,6 +131,6 @@ func (c *Conn) sent(wait *awaited, since time.Time) {
 	}
 	c.mu.Unlock()
 	if wait != nil && wait.delivery != nil {
-		c.table.metrics.pushed(since, now)
+		wait.delivery.tally.pushed(since, now)
 	}
 }

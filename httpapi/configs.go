@@ -37,7 +37,7 @@ func (s *Server) newConfigAPI() *configapi.API {
 	}
 	return configapi.New(configapi.Options{
 		Service: o.Service, Listeners: o.Listeners, MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls),
-		Writer: s.opts.Writer, Namespaces: s.opts.Reader.Namespaces, Callers: configCallers{s.auth},
+		Writer: s.opts.Writer, Namespaces: s.opts.Reader.Namespaces, Callers: configCallers{s.auth}, Ready: s.ready,
 	})
 }
 

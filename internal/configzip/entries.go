@@ -42,7 +42,7 @@ func entriesOf(data string, limits Limits) ([]entry, error) {
 	var entries []entry
 	for _, f := range r.File {
 		name := strings.TrimPrefix(strings.ReplaceAll(config.RepairUTF8(f.Name), `\`, "/"), "./")
-		if name != "" && !strings.HasSuffix(name, "/") && !f.Mode().IsDir() && !strings.HasPrefix(name, "__MACOSX/") {
+		if name != "" && !strings.HasSuffix(name, "/") && !f.Mode().IsDir() && !isResourceFork(name) {
 			entries = append(entries, entry{name, f})
 		}
 	}
@@ -52,6 +52,11 @@ func entriesOf(data string, limits Limits) ([]entry, error) {
 		}
 	}
 	return entries, nil
+}
+
+// isResourceFork reports whether macOS made a file for the attributes of another.
+func isResourceFork(name string) bool {
+	return strings.HasPrefix(name, "__MACOSX/") && strings.HasPrefix(path.Base(name), "._")
 }
 
 // isLitter reports whether a file manager made a file.

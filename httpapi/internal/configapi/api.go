@@ -45,6 +45,8 @@ type Options struct {
 	Listeners func(context.Context, configservice.ListenerQuery) []configservice.Listening
 	// Namespaces are the records of namespaces.
 	Namespaces func() []registry.Namespace
+	// Ready is nil while this node serves clients.
+	Ready func() error
 	// MaxPolls bounds the long polls that wait.
 	MaxPolls int
 }

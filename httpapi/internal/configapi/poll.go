@@ -1,6 +1,8 @@
 package configapi
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -21,6 +23,8 @@ const (
 	pollEarly                = 500 * time.Millisecond
 	// pollMargin is how long the client may take for the response.
 	pollMargin = 10 * time.Second
+	// readyCheck is how often a long poll looks whether this node still serves.
+	readyCheck = 2 * time.Second
 	// maxNamesInHeaders bounds the response to a short poll. The next poll finds the others.
 	maxNamesInHeaders = 64
 
@@ -82,7 +86,11 @@ func (c call) watch(listener *configservice.Listener) ([]configservice.Name, err
 			return nil, err
 		}
 	}
-	return listener.Watch(c.Context(), watches)
+	changed, err := listener.Watch(c.Context(), watches)
+	if errors.Is(err, registry.ErrTooManyInstances) { // after a 400 a client would ask this node again at once
+		return nil, &request.Error{Status: http.StatusServiceUnavailable, Retry: true, Text: err.Error()}
+	}
+	return changed, err
 }
 
 // await returns the first changes, or none at the deadline, when the client leaves or the node stops.
@@ -97,14 +105,7 @@ func (c call) await(news *inbox, deadline time.Time) ([]configservice.Name, erro
 	// A writer without deadlines has none to move.
 	control := http.NewResponseController(c.Gin.Writer)
 	_, _ = control.SetReadDeadline(time.Time{}), control.SetWriteDeadline(deadline.Add(pollMargin))
-	timer := time.NewTimer(time.Until(deadline))
-	defer timer.Stop()
-	select {
-	case <-news.arrived:
-	case <-timer.C:
-	case <-room.closed:
-	case <-c.Context().Done():
-	}
+	c.sleep(news.arrived, deadline)
 	changed := news.names()
 	for _, name := range changed {
 		if err := c.permit(auth.Read, name.Key()); err != nil {
@@ -112,6 +113,24 @@ func (c call) await(news *inbox, deadline time.Time) ([]configservice.Name, erro
 		}
 	}
 	return changed, nil
+}
+
+// sleep also ends when this node has stopped serving, since it may hear of no change any more. The
+// client's next poll gets a 503 and goes to another node.
+func (c call) sleep(woken <-chan struct{}, deadline time.Time) {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for left := time.Until(deadline); left > 0 && c.api.Ready() == nil; left = time.Until(deadline) {
+		timer.Reset(min(left, readyCheck))
+		select {
+		case <-timer.C:
+			continue
+		case <-woken:
+		case <-c.api.polls.closed:
+		case <-c.Context().Done():
+		}
+		return
+	}
 }
 
 func (c call) respondChanged(changed []configservice.Name) error {
@@ -144,10 +163,7 @@ func (b *inbox) names() []configservice.Name {
 	names := slices.Clone(b.changed)
 	b.mu.Unlock()
 	slices.SortFunc(names, func(a, b configservice.Name) int {
-		if order := a.Key().Compare(b.Key()); order != 0 {
-			return order
-		}
-		return strings.Compare(a.Tenant, b.Tenant)
+		return cmp.Or(a.Key().Compare(b.Key()), strings.Compare(a.Tenant, b.Tenant))
 	})
 	return slices.Compact(names)
 }

@@ -38,7 +38,7 @@ func (a *API) v1Routes() []request.Route {
 			variant{"export", "true", export(configzip.V1)},
 			variant{"exportV2", "true", export(configzip.V2)})),
 		a.post(configs, byParam(publish, variant{"import", "true", importZip("namespace")}, variant{"clone", "true", clone("tenant")})),
-		a.delete(configs, byParam(remove, variant{"beta", "true", stopBeta}, variant{"delType", "ids", removeByIDs})),
+		a.delete(configs, byParam(remove, variant{"delType", "ids", removeByIDs})),
 		a.get(configs+"/catalog", formal(showCatalog)),
 		request.Post(configs+"/listener", request.Shared, a.serve(poll)),
 		a.get(configs+"/listener", listenersOfKey),

@@ -66,6 +66,14 @@ func (c call) gray() config.Gray {
 }
 
 func remove(c call) error {
+	// Nacos knows only `beta=true`, in v1, and deletes the formal content for any other spelling.
+	onlyBeta, err := c.BoundFlag("beta")
+	if err != nil {
+		return err
+	}
+	if onlyBeta {
+		return stopBeta(c)
+	}
 	if err := c.remove(c.gray()); err != nil {
 		return err
 	}

@@ -116,6 +116,7 @@ var allowed = map[string][]string{
 	"test/integration/api":          {},
 	"test/integration/consensus":    {},
 	"test/integration/grpc":         {},
+	"test/integration/configs":      {},
 	"test/integration/configsgrpc":  {},
 	"test/integration/leases":       {},
 	"test/integration/push":         {},

@@ -1,0 +1,171 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/budget"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+const configsPath = "/nacos/v1/cs/configs"
+
+// fixedConfigs is a configservice.Replica whose state does not change.
+type fixedConfigs struct{ view *config.View }
+
+func (f fixedConfigs) Configs() *config.View       { return f.view }
+func (fixedConfigs) CatchUp(context.Context) error { return nil }
+func (fixedConfigs) AwaitCurrent(context.Context)  {}
+
+// configServer has the configurations 0 to n-1 in the group g, all with one content. Writes do nothing.
+func configServer(t testing.TB, n int, content string, change func(*Options)) *Server {
+	store, versions := config.NewStore(), make([]config.Version, n)
+	for i := range versions {
+		k := config.NewKey("", "g", fmt.Sprint(i))
+		versions[i] = config.Version{Revision: uint64(i + 1), ID: uint64(i + 1), Number: 1, Value: config.Value{Content: content}, MD5: "md5"}
+		store.Replace(config.Replacement{Key: k, After: config.Assemble(k, []*config.Version{&versions[i]})})
+	}
+	s, _ := newTestServer(t, func(o *Options) {
+		o.Writer = nothing{}
+		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{store.Freeze()}, Limits: configservice.Limits{Keys: 5000}})
+		if change != nil {
+			change(o)
+		}
+	})
+	return s
+}
+
+// longPoll asks for keys that are absent and stay so.
+func longPoll(base string, keys int) *http.Request {
+	var list strings.Builder
+	for i := range keys {
+		fmt.Fprintf(&list, "absent-%d\x02g\x02\x01", i)
+	}
+	req, _ := http.NewRequest(http.MethodPost, base+configsPath+"/listener", strings.NewReader("Listening-Configs="+url.QueryEscape(list.String())))
+	req.Header.Set("Long-Pulling-Timeout", "30000")
+	return req
+}
+
+func TestLongPoll_EndsJustBeforeItsTimeoutAndHoldsNoBodyMeanwhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, w, begin := configServer(t, 0, "", nil), httptest.NewRecorder(), time.Now()
+		done := make(chan struct{})
+		go func() { s.Handler().ServeHTTP(w, longPoll("", 3000)); close(done) }()
+		synctest.Wait()
+		if held := s.bodies.InUse(); held != 0 {
+			t.Errorf("a waiting poll holds %d bytes of the bodies' memory", held)
+		}
+		beyond := httptest.NewRecorder()
+		s.Handler().ServeHTTP(beyond, longPoll("", 3000))
+		wantAnswer(t, beyond, http.StatusServiceUnavailable, "caused: this node has reached its limit of 5000 configuration listeners;")
+		<-done
+		wantAnswer(t, w, http.StatusOK, "")
+		if took := time.Since(begin); took != 29500*time.Millisecond {
+			t.Errorf("it ended after %v", took)
+		}
+	})
+}
+
+// The node stops serving after the poll has begun to wait, which the poll notices long after the
+// server's deadlines for ordinary requests.
+func TestLongPoll_OutlivesTheDeadlinesAndEndsWhenTheNodeStopsServing(t *testing.T) {
+	var asked atomic.Int64
+	s := configServer(t, 0, "", func(o *Options) {
+		o.AnswerTimeout = time.Millisecond
+		o.Condition = func() roster.Condition {
+			if asked.Add(1) > 2 {
+				return roster.LeftBehind
+			}
+			return roster.Serving
+		}
+	})
+	server := httptest.NewUnstartedServer(nil)
+	server.Config = s.HTTPServer(t.Context())
+	server.Start()
+	defer server.Close()
+	resp, err := server.Client().Do(longPoll(server.URL, 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if body, err := io.ReadAll(resp.Body); resp.StatusCode != http.StatusOK || len(body) != 0 || err != nil || asked.Load() != 3 {
+		t.Errorf("got %s %q, %v after %d looks at the condition", resp.Status, body, err, asked.Load())
+	}
+}
+
+func TestConfigLists_NameTheirLimits(t *testing.T) {
+	many, large := configServer(t, 10_001, "x", nil), configServer(t, 33, strings.Repeat("x", config.MaxContent), nil)
+	const search = configsPath + "?search=blur&dataId=&group=&pageNo=1&pageSize="
+	for _, c := range []struct {
+		server       *Server
+		target, text string
+	}{
+		{many, search + "99999", "at most 10000 configurations"},
+		{large, search + "17", "33554432 bytes of content"},
+		{many, configsPath + "?exportV2=true", "at most 10000 configurations"},
+		{large, configsPath + "?export=true", "67108864 bytes of content"},
+	} {
+		if w := do(c.server, http.MethodGet, c.target); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), c.text) {
+			t.Errorf("%s: %d %.200s", c.target, w.Code, w.Body)
+		}
+	}
+}
+
+// A plain read needs no copy of the content, so SDKs are served when the memory is used up.
+func TestConfigResponses_CountInTheMemoryOfResponses(t *testing.T) {
+	content := strings.Repeat("x", 4*budget.Free)
+	s := configServer(t, 1, content, func(o *Options) { o.MaxAnswers = budget.Free })
+	const key = "?dataId=0&group=g&groupName=g"
+	wantAnswer(t, do(s, http.MethodGet, configsPath+key), http.StatusOK, content)
+	for _, target := range []string{configsPath + key + "&show=all", configsPath + key + "&export=true", "/nacos/v2/cs/config" + key,
+		configsPath + key + "&search=blur&pageNo=1&pageSize=1", "/nacos/v3/client/cs/config" + key, "/nacos/v1/cs/history" + key + "&nid=1"} {
+		if w := do(s, http.MethodGet, target); w.Code != http.StatusServiceUnavailable || s.answers.InUse() != 0 {
+			t.Errorf("%s: %d, and %d bytes stay counted", target, w.Code, s.answers.InUse())
+		}
+	}
+}
+
+// FuzzConfigRoutes sends any query and body to every configuration route.
+func FuzzConfigRoutes(f *testing.F) {
+	f.Add("dataId=0&group=g&groupName=g&nid=1&id=1&ids=1,2&ip=1&tenant=&namespaceId=", "content=x&tag=t", "")
+	f.Add("search=blur&dataId=*&group=&pageNo=1&pageSize=2&config_detail=*x", "Listening-Configs=0%02g%02%01", "")
+	f.Add("clone=true&tenant=&policy=SKIP", `[{"cfgId":1,"dataId":"b"}]`, "application/json")
+	f.Add("import=true&exportV2=true", "--e\r\nContent-Disposition: form-data; name=file\r\n\r\nPK\r\n--e--", "multipart/form-data; boundary=e")
+	s := configServer(f, 3, "x", nil)
+	f.Fuzz(func(t *testing.T, query, body, contentType string) {
+		for _, rt := range s.configRoutes() {
+			req, w := httptest.NewRequest(rt.Method, rt.Path, strings.NewReader(body)), httptest.NewRecorder()
+			req.URL.RawQuery, req.Header["Content-Type"] = query, []string{contentType}
+			if s.Handler().ServeHTTP(w, req); w.Code == http.StatusInternalServerError {
+				t.Fatalf("%s %s: %s", rt.Method, rt.Path, w.Body)
+			}
+		}
+	})
+}
+
+func BenchmarkConfig(b *testing.B) {
+	content := strings.Repeat("key=value\n", 102)
+	s, w := configServer(b, 1000, content, nil), &discard{header: make(http.Header)}
+	for method, form := range map[string]string{http.MethodGet: "", http.MethodPost: "content=" + url.QueryEscape(content)} {
+		b.Run(method, func(b *testing.B) {
+			body := strings.NewReader(form)
+			req := httptest.NewRequest(method, configsPath+"?dataId=7&group=g", body)
+			b.ReportAllocs()
+			for b.Loop() {
+				body.Reset(form)
+				s.Handler().ServeHTTP(w, req)
+			}
+		})
+	}
+}

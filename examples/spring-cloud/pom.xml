@@ -18,7 +18,12 @@
     <dependency>
       <groupId>com.alibaba.cloud</groupId>
       <artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId>
-      <version>2023.0.1.0</version>
+      <version>2023.0.3.3</version>
+    </dependency>
+    <dependency>
+      <groupId>com.alibaba.cloud</groupId>
+      <artifactId>spring-cloud-starter-alibaba-nacos-config</artifactId>
+      <version>2023.0.3.3</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>

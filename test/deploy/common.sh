@@ -47,6 +47,25 @@ register() { # host:port, query
     'metadata={"preserved.heart.beat.timeout":"3600000","preserved.ip.delete.timeout":"7200000"}'
 }
 
+# serves_configs succeeds when a node calls a key absent, which takes a leader and the feature level.
+serves_configs() { # host:port
+  [ "$(curl -s -o /dev/null -w '%{http_code}' --max-time 5 "$1/nacos/v1/cs/configs?group=none&dataId=none")" = 404 ]
+}
+
+publish_config() { # host:port, data ID, content
+  [ "$(curl -sS --max-time 60 "$1/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=$2" --data-urlencode "content=$3" | tee /dev/stderr)" = true ]
+}
+
+# logs_no_errors succeeds when Java logs gain no error line and no stack trace in six seconds. A Nacos client
+# repeats a listen that failed after five seconds at most.
+logs_no_errors() { # files and folders...
+  ls "$@" >/dev/null || return 1
+  error_lines "$@" >"$work/errors"
+  sleep 6
+  error_lines "$@" | diff "$work/errors" -
+}
+error_lines() { grep -rE '\b(ERROR|SEVERE)\b|^\s+at [a-z]' "$@" | sort || true; }
+
 # shows succeeds when the answer of a URL holds a text.
 shows() { [[ $(curl -gfsS --max-time 5 "$1") == *"$2"* ]]; }
 

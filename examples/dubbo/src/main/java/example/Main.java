@@ -19,9 +19,6 @@ public class Main {
 
   static DubboBootstrap application(String name) {
     var registry = new RegistryConfig("nacos://" + System.getenv().getOrDefault("REGISTRY", "127.0.0.1:8848"));
-    // rollcall is a registry only; Dubbo would also keep configuration and metadata in Nacos.
-    registry.setUseAsConfigCenter(false);
-    registry.setUseAsMetadataCenter(false);
     var application = new ApplicationConfig(name);
     application.setQosEnable(false);
     return DubboBootstrap.getInstance().application(application).registry(registry);
@@ -37,7 +34,6 @@ public class Main {
   static void consume() {
     var reference = new ReferenceConfig<Greeter>();
     reference.setInterface(Greeter.class);
-    reference.setProvidedBy("dubbo-greeter"); // without a metadata center, nothing maps interfaces to applications
     reference.setTimeout(10_000);
     application("dubbo-caller").reference(reference).start();
     System.out.println(reference.get().greet("world"));

@@ -11,6 +11,9 @@ need() { # packages...
 need_java() {
   command -v javac >/dev/null && command -v mvn >/dev/null || need default-jdk-headless maven
 }
+need_node() {
+  command -v node >/dev/null && command -v npm >/dev/null || need nodejs npm
+}
 need_python() {
   python3 -c 'import ensurepip, venv' 2>/dev/null || need python3 python3-venv
 }
@@ -54,4 +57,16 @@ python_agent() { # version
   local venv
   venv=$(once "python-$1" "python/requirements-$1.txt" python_venv "$1") || return 1
   echo "$venv/bin/python"
+}
+
+node_modules() { # folder
+  cp node/{package.json,package-lock.json,.npmrc} "$1" && (cd "$1" && npm ci --loglevel=error)
+}
+
+# node_agent prints the script of the agent, beside the client.
+node_agent() {
+  local modules
+  modules=$(once node node/package-lock.json node_modules) || return 1
+  mkdir -p "$work/node" && cp node/*.js "$work/node" && ln -s "$modules/node_modules" "$work/node/" || return 1
+  echo "$work/node/agent.js"
 }

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -107,14 +108,14 @@ func (a *Agent) read(out io.Reader, ready chan<- []string) {
 				c <- l
 			}
 		default:
-			a.feed(l.Event, l.Client, l.Group, l.Service).add(l)
+			a.feed(l.Event, l.Client, l.Group, cmp.Or(l.Service, l.DataID)).add(l)
 		}
 	}
 	_ = a.cmd.Wait()
 }
 
 // Has tells whether the client can do something beyond what all of them can: "batch",
-// "unbatch", "persistent", "fuzzy" or "supervise".
+// "unbatch", "persistent", "fuzzy", "swap" or "supervise".
 func (a *Agent) Has(ability string) bool { return slices.Contains(a.abilities, ability) }
 
 // call is callOnce with Retries.
@@ -138,7 +139,7 @@ func (a *Agent) callOnce(ctx context.Context, r Request) (Line, error) {
 	select {
 	case l := <-answer:
 		if l.Error != "" {
-			return l, fmt.Errorf("%s: %s %s: %s", a.kind, r.Do, r.Service, l.Error)
+			return l, fmt.Errorf("%s: %s %s: %s", a.kind, r.Do, cmp.Or(r.Service, r.DataID), l.Error)
 		}
 		return l, nil
 	case <-a.ended:
@@ -147,7 +148,7 @@ func (a *Agent) callOnce(ctx context.Context, r Request) (Line, error) {
 		a.mu.Lock()
 		delete(a.waiting, r.ID)
 		a.mu.Unlock()
-		return Line{}, fmt.Errorf("%s: %s %s: no answer: %w", a.kind, r.Do, r.Service, ctx.Err())
+		return Line{}, fmt.Errorf("%s: %s %s: no answer: %w", a.kind, r.Do, cmp.Or(r.Service, r.DataID), ctx.Err())
 	}
 }
 

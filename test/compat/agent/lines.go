@@ -26,6 +26,11 @@ type Request struct {
 	Hosts     []Host `json:"hosts,omitempty"`
 	Page      int    `json:"page,omitempty"`
 	Size      int    `json:"size,omitempty"`
+	DataID    string `json:"dataId,omitempty"`
+	Content   string `json:"content,omitempty"`
+	MD5       string `json:"md5,omitempty"`
+	User      string `json:"user,omitempty"`
+	Password  string `json:"password,omitempty"`
 }
 
 // Line is an answer, which has the id of its request, or an event.
@@ -36,6 +41,8 @@ type Line struct {
 	Client  string   `json:"client"`
 	Group   string   `json:"group"`
 	Service string   `json:"service"`
+	DataID  string   `json:"dataId"`
+	Content string   `json:"content"`
 	Change  string   `json:"change"`
 	Sync    string   `json:"sync"`
 	Hosts   []Host   `json:"hosts"`

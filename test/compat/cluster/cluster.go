@@ -33,6 +33,7 @@ const grpcOffset = 1000
 type Node struct {
 	ID, HTTP  string // HTTP is host:port; the gRPC port is 1000 above
 	DNS       string // host:port, or empty for none; see ServeDNS
+	Binary    string // what Start runs
 	peer, dir string
 	advertise string // peer, unless a Relay stands before it
 	cmd       *exec.Cmd
@@ -54,7 +55,7 @@ func New(binary, dir string) (*Cluster, error) {
 	c := &Cluster{binary: binary, Dir: dir}
 	taken := make(map[int]bool)
 	for i := range nodeCount {
-		n := &Node{ID: fmt.Sprintf("n%d", i+1), dir: filepath.Join(dir, fmt.Sprintf("n%d", i+1))}
+		n := &Node{Binary: binary, ID: fmt.Sprintf("n%d", i+1), dir: filepath.Join(dir, fmt.Sprintf("n%d", i+1))}
 		var err error
 		if n.HTTP, err = freeAddress(taken, 0, grpcOffset); err != nil {
 			return nil, err

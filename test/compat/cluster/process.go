@@ -28,7 +28,7 @@ func (c *Cluster) Start(n *Node) error {
 		return err
 	}
 	defer logFile.Close()
-	cmd := exec.Command(c.binary, "serve", "--node-id", n.ID, "--data-dir", n.dir,
+	cmd := exec.Command(n.Binary, "serve", "--node-id", n.ID, "--data-dir", n.dir,
 		"--http-addr", n.HTTP, "--peer-addr", n.peer, "--advertise", n.advertise,
 		"--bootstrap-expect", fmt.Sprint(nodeCount), "--join", strings.Join(peers, ","),
 		"--cluster-secret-file", filepath.Join(c.Dir, "secret"))
@@ -49,6 +49,9 @@ func (c *Cluster) Start(n *Node) error {
 	}()
 	return nil
 }
+
+// Wipe deletes the data of a node that does not run.
+func (n *Node) Wipe() error { return os.RemoveAll(n.dir) }
 
 // Ready waits until a node answers its readiness probe.
 func (c *Cluster) Ready(n *Node) error {

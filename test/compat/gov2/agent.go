@@ -77,25 +77,32 @@ func (a *agent) do(r request) (line, error) {
 	return line{}, fmt.Errorf("do %q: unknown", r.Do)
 }
 
-func (a *agent) open(r request) error {
+func clientParams(r request) (vo.NacosClientParam, error) {
 	var servers []constant.ServerConfig
 	for at := range strings.SplitSeq(r.Servers, ",") {
 		ip, text, err := net.SplitHostPort(at)
 		if err != nil {
-			return err
+			return vo.NacosClientParam{}, err
 		}
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil {
-			return err
+			return vo.NacosClientParam{}, err
 		}
 		servers = append(servers, constant.ServerConfig{IpAddr: ip, Port: port, ContextPath: "/nacos", Scheme: "http"})
 	}
-	params := vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &constant.ClientConfig{
+	return vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &constant.ClientConfig{
 		NamespaceId: r.Namespace, TimeoutMs: callTimeout, UpdateCacheWhenEmpty: true, NotLoadCacheAtStart: true,
-		AccessKey: os.Getenv("AGENT_ACCESS_KEY"), SecretKey: os.Getenv("AGENT_SECRET_KEY"),
+		AccessKey: os.Getenv("AGENT_ACCESS_KEY"), SecretKey: os.Getenv("AGENT_SECRET_KEY"), Username: r.User, Password: r.Password,
 		CacheDir: filepath.Join("cache", r.Client), LogDir: "log", LogLevel: "warn",
 		TLSCfg: constant.TLSConfig{Appointed: true, Enable: r.TLS != "", CaFile: filepath.Join(r.TLS, "ca.pem")},
-	}}
+	}}, nil
+}
+
+func (a *agent) open(r request) error {
+	params, err := clientParams(r)
+	if err != nil {
+		return err
+	}
 	naming, err := clients.NewNamingClient(params)
 	if err != nil {
 		return err

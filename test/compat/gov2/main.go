@@ -9,8 +9,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"time"
+
+	"github.com/nacos-group/nacos-sdk-go/v2/clients/config_client"
 )
 
 // maxLine bounds a request.
@@ -40,6 +43,11 @@ type request struct {
 	Hosts     []host `json:"hosts"`
 	Page      int    `json:"page"`
 	Size      int    `json:"size"`
+	DataID    string `json:"dataId"`
+	Content   string `json:"content"`
+	MD5       string `json:"md5"`
+	User      string `json:"user"`
+	Password  string `json:"password"`
 }
 
 // line is an answer, which repeats the id of its request, or an event. Began and Ended
@@ -51,6 +59,8 @@ type line struct {
 	Client  string   `json:"client,omitempty"`
 	Group   string   `json:"group,omitempty"`
 	Service string   `json:"service,omitempty"`
+	DataID  string   `json:"dataId,omitempty"`
+	Content string   `json:"content,omitempty"`
 	Hosts   []host   `json:"hosts,omitempty"`
 	Names   []string `json:"names,omitempty"`
 	Count   int64    `json:"count,omitempty"`
@@ -76,7 +86,8 @@ func (p *printer) print(l line) {
 func main() {
 	out := &printer{enc: json.NewEncoder(os.Stdout)}
 	a := &agent{out: out, clients: make(map[string]*client)}
-	out.print(line{Event: "ready", Names: []string{"batch", "http-persistent"}})
+	c := &configs{out: out, clients: make(map[string]config_client.IConfigClient)}
+	out.print(line{Event: "ready", Names: []string{"batch", "http-persistent", "swap"}})
 	var running sync.WaitGroup
 	lines := bufio.NewScanner(os.Stdin)
 	lines.Buffer(nil, maxLine)
@@ -86,9 +97,13 @@ func main() {
 			fmt.Fprintln(os.Stderr, "gov2: a request:", err)
 			os.Exit(1)
 		}
+		do := a.do
+		if strings.HasPrefix(r.Do, "config-") {
+			do = c.do
+		}
 		running.Go(func() {
 			began := time.Now().UnixMicro()
-			l, err := a.do(r)
+			l, err := do(r)
 			if err != nil {
 				l.Error = err.Error()
 			}

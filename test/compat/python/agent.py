@@ -11,6 +11,7 @@ import os
 import sys
 import time
 
+from configs import Configs
 from v2.nacos import (
     BatchRegisterInstanceParam,
     ClientConfigBuilder,
@@ -24,7 +25,7 @@ from v2.nacos import (
 )
 
 MAX_LINE = 1 << 20
-ABILITIES = ["batch", "unbatch", "persistent", "supervise"]
+ABILITIES = ["batch", "unbatch", "persistent", "supervise", "swap"]
 
 
 def micros():
@@ -70,16 +71,45 @@ def to_params(request):
     ]
 
 
+def settings(request):
+    config = (
+        ClientConfigBuilder()
+        .server_address(request["servers"])
+        .access_key(os.getenv("AGENT_ACCESS_KEY", ""))
+        .secret_key(os.getenv("AGENT_SECRET_KEY", ""))
+        .username(request.get("user"))
+        .password(request.get("password"))
+        .namespace_id(request.get("namespace") or "")
+        .log_dir(os.path.join(os.getcwd(), "log"))
+        .cache_dir(os.path.join(os.getcwd(), "cache", request["client"]))
+        .log_level(logging.WARNING)
+        .load_cache_at_start(False)
+        .build()
+    )
+    if folder := request.get("tls"):
+        config.tls_config = TLSConfig(
+            enabled=True,
+            ca_file=f"{folder}/ca.pem",
+            cert_file=f"{folder}/localhost.pem",
+            key_file=f"{folder}/localhost-key.pem",
+        )
+    config.set_update_cache_when_empty(True)
+    return config
+
+
 class Agent:
     """The naming clients of this process by name, and what they have subscribed to."""
 
     def __init__(self):
         self.clients = {}
         self.callbacks = {}
+        self.configs = Configs(settings, write)
 
     async def call(self, request):
         """Carries one request out; waits as long as the client does."""
         do = request["do"]
+        if do.startswith("config-"):
+            return await self.configs.call(request)
         if do == "open":
             return await self.open(request)
         if do not in self.ACTIONS:
@@ -87,27 +117,7 @@ class Agent:
         return await self.ACTIONS[do](self, self.clients[request["client"]], request)
 
     async def open(self, request):
-        config = (
-            ClientConfigBuilder()
-            .server_address(request["servers"])
-            .access_key(os.getenv("AGENT_ACCESS_KEY", ""))
-            .secret_key(os.getenv("AGENT_SECRET_KEY", ""))
-            .namespace_id(request.get("namespace") or "")
-            .log_dir(os.path.join(os.getcwd(), "log"))
-            .cache_dir(os.path.join(os.getcwd(), "cache", request["client"]))
-            .log_level(logging.WARNING)
-            .load_cache_at_start(False)
-            .build()
-        )
-        if folder := request.get("tls"):
-            config.tls_config = TLSConfig(
-                enabled=True,
-                ca_file=f"{folder}/ca.pem",
-                cert_file=f"{folder}/localhost.pem",
-                key_file=f"{folder}/localhost-key.pem",
-            )
-        config.set_update_cache_when_empty(True)
-        self.clients[request["client"]] = await NacosNamingService.create_naming_service(config)
+        self.clients[request["client"]] = await NacosNamingService.create_naming_service(settings(request))
         return {}
 
     async def close(self, naming, _):

@@ -38,12 +38,20 @@ func (o *operator) put(ctx context.Context, in plan.Instance, c judge.Change) er
 		text, _ := json.Marshal(c.Metadata) // a map of strings
 		query.Set("metadata", string(text))
 	}
-	for range o.nodes {
-		if node := int(o.turn.Add(1)) % len(o.nodes); o.log.working(node) {
-			return o.send(ctx, "http://"+o.nodes[node].HTTP+"/nacos/v1/ns/instance?"+query.Encode())
-		}
+	if node := o.nextNode(); node != nil {
+		return o.send(ctx, "http://"+node.HTTP+"/nacos/v1/ns/instance?"+query.Encode())
 	}
 	return errors.New("no node works")
+}
+
+// nextNode takes the working nodes in turn. It is nil if none works.
+func (o *operator) nextNode() *cluster.Node {
+	for range o.nodes {
+		if node := int(o.turn.Add(1)) % len(o.nodes); o.log.working(node) {
+			return o.nodes[node]
+		}
+	}
+	return nil
 }
 
 func (o *operator) send(ctx context.Context, address string) error {

@@ -23,7 +23,7 @@ func (r *result) print() {
 	took := time.Duration(0)
 	if r.history != nil {
 		took = r.history.End.Sub(r.history.Start).Round(time.Second)
-		fmt.Printf("      %s\n", r.coverage)
+		fmt.Printf("      %s\n      %s\n", r.coverage, r.history.Configs)
 		for i, group := range r.byInstance() {
 			if i < shownInstances {
 				fmt.Printf("      %s (and %d more findings about it)\n", r.history.describe(group[0]), len(group)-1)

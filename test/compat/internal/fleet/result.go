@@ -33,6 +33,7 @@ func (r *result) assess(h *history, err error) {
 	}
 	r.faults = sdkFaultsOf(h, r.verdict)
 	r.problems = append(r.problems, r.faults.excessive()...)
+	r.problems = append(r.problems, h.Configs.Problems(h.Start)...)
 	for _, c := range h.Consumers {
 		if strings.HasSuffix(c.Name, " cache") { // an SDK is two consumers
 			r.timedOut += len(slices.Concat(slices.Collect(maps.Values(c.Unsubscribed))...))

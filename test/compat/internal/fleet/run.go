@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/versions"
 )
 
 const (
@@ -31,6 +32,7 @@ type history struct {
 	Restarts   map[string][]agent.Line // of SDK tasks, by client
 	Instances  []judge.Instance
 	Consumers  []judge.Consumer
+	Configs    versions.History
 }
 
 // fleet is one run.
@@ -42,28 +44,30 @@ type fleet struct {
 	log       *faultLog
 	providers *providers
 	consumers *consumers
+	configs   *configs
 }
 
 // run carries out the plan of a seed. The history is nil if it failed before the first fault.
 func run(ctx context.Context, s settings, dir string) (*history, error) {
 	var sdks []plan.SDK
-	for _, k := range s.sdks {
+	for _, k := range s.namingSDKs() {
 		sdks = append(sdks, plan.SDK{Name: k.name, Heartbeats: k.heartbeats})
 	}
-	f := &fleet{settings: s, start: time.Now(), plan: plan.New(s.seed, sdks), world: &world{}, log: &faultLog{}, consumers: &consumers{}}
+	f := &fleet{settings: s, start: time.Now(), plan: plan.New(s.seed, sdks), world: &world{}, log: &faultLog{}, consumers: &consumers{}, configs: &configs{}}
 	defer f.world.close()
 	if err := f.world.start(ctx, s, dir); err != nil {
 		return nil, err
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	f.providers = newProviders(f.world, f.plan, f.log, fail)
+	defer f.configs.wait()
 	defer f.consumers.wait()
 	defer f.providers.close()
 	defer fail(nil)
 	if err := f.setUp(ctx, fail); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	err := f.episodes(ctx)
+	err := f.configs.during(ctx, func() error { return f.episodes(ctx) })
 	if err == nil {
 		err = f.lastSteps(ctx)
 	}
@@ -74,20 +78,26 @@ func run(ctx context.Context, s settings, dir string) (*history, error) {
 }
 
 func (f *fleet) setUp(ctx context.Context, fail context.CancelCauseFunc) error {
-	if err := f.providers.open(ctx, f.sdks, plan.Steady, plan.Flaky, plan.Leaver); err != nil {
+	if err := f.configs.start(ctx, f.world, f.sdks, f.log, f.plan.Episodes[0].Node); err != nil {
+		return err
+	}
+	if err := f.providers.open(ctx, f.namingSDKs(), plan.Steady, plan.Flaky, plan.Leaver); err != nil {
 		return err
 	}
 	f.providers.schedule(f.plan.Setup)
 	f.providers.wait()
-	err := f.consumers.start(ctx, f.world, f.plan, f.sdks, f.log, fail)
+	err := f.consumers.start(ctx, f.world, f.plan, f.namingSDKs(), f.log, fail)
+	if err == nil {
+		err = f.configs.follow(ctx)
+	}
 	f.world.release()
 	sleep(ctx, sampleEvery) // the pushes that follow the subscriptions arrive before the first fault
 	return err
 }
 
 func (f *fleet) episodes(ctx context.Context) error {
-	j := &injector{world: f.world, log: f.log, pollers: f.consumers.pollers(),
-		cuts: slices.Concat(f.consumers.gates(), f.providers.gates(plan.Flaky))}
+	j := &injector{world: f.world, log: f.log, pollers: slices.Concat(f.consumers.pollers(), f.configs.pollers()),
+		cuts: slices.Concat(f.consumers.gates(), f.configs.gates(), f.providers.gates(plan.Flaky))}
 	for _, e := range f.plan.Episodes {
 		node, err := j.target(e)
 		if err != nil {
@@ -109,21 +119,24 @@ func (f *fleet) episodes(ctx context.Context) error {
 // lastSteps lets the doomed hosts die, finishes all calls and waits out the quiet time.
 func (f *fleet) lastSteps(ctx context.Context) error {
 	start := time.Now()
-	if err := f.providers.open(ctx, f.sdks, plan.Doomed); err != nil {
+	if err := f.providers.open(ctx, f.namingSDKs(), plan.Doomed); err != nil {
 		return err
 	}
 	f.providers.schedule(slices.Concat(f.plan.LastSetup, f.plan.Deaths))
 	f.providers.wait()
+	// The last version comes alone: Go and Python can overlook a change that is pushed while they handle the one before.
+	sleep(ctx, time.Until(start.Add(quietFor-sampleEvery)))
+	err := f.configs.finish(ctx)
 	sleep(ctx, time.Until(start.Add(quietFor)))
-	return nil
+	return err
 }
 
-// converge returns the history as soon as every consumer's last list is exact, or the time is up.
+// converge returns the history as soon as every consumer's last list is exact and every listener has the last version, or the time is up.
 func (f *fleet) converge(ctx context.Context) *history {
 	for end := time.Now().Add(convergeWithin - quietFor); ; {
 		h := f.history()
 		exact := !slices.ContainsFunc(judge.Judge(h.Instances, h.Consumers).Findings, func(f judge.Finding) bool { return f.Final })
-		if exact || time.Now().After(end) || !sleep(ctx, sampleEvery) {
+		if exact && len(h.Configs.Behind()) == 0 || time.Now().After(end) || !sleep(ctx, sampleEvery) {
 			return h
 		}
 	}
@@ -131,7 +144,7 @@ func (f *fleet) converge(ctx context.Context) *history {
 
 func (f *fleet) history() *history {
 	h := &history{Start: f.start, Plan: f.plan, Consumers: f.consumers.views(), Instances: f.providers.histories(),
-		Links: f.providers.links(), Restarts: f.world.restarts(), Faults: f.log.all(), End: time.Now()}
+		Links: f.providers.links(), Restarts: f.world.restarts(), Faults: f.log.all(), Configs: f.configs.history(), End: time.Now()}
 	for _, s := range f.consumers.subscribers {
 		h.Links[s.sdk.name+"-consumer"] = s.gate.Links()
 	}

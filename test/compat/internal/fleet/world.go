@@ -138,14 +138,14 @@ func (w *world) release() {
 	}
 }
 
-// busiest returns the node with the most open gRPC connections.
+// busiest returns the node with the most open gRPC connections of providers and subscribers.
 func (w *world) busiest() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	open := make([]int, len(w.nodes))
 	for _, g := range w.gates {
 		for _, l := range g.Links() {
-			if l.EndedBy == "" {
+			if l.EndedBy == "" && len(l.Sent)+len(l.Subscriptions) > 0 {
 				open[l.Node]++
 			}
 		}

@@ -46,13 +46,18 @@ public final class Agent {
         public List<Host> hosts = new ArrayList<>();
         public int page;
         public int size;
+        public String dataId;
+        public String content;
+        public String md5;
+        public String user;
+        public String password;
     }
 
     private static final ObjectMapper JSON =
             new ObjectMapper().configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
 
     // The client may print to the standard output; the lines must not be mixed with that.
-    private static final PrintStream OUT = System.out;
+    private static final PrintStream OUT = new PrintStream(System.out, false, StandardCharsets.UTF_8);
 
     private Agent() {
     }
@@ -60,21 +65,22 @@ public final class Agent {
     public static void main(String[] args) throws Exception {
         System.setOut(System.err);
         Clients clients = new Clients();
+        Configs configs = new Configs();
         print(line("event", "ready", "names", clients.abilities()));
         ExecutorService running = Executors.newCachedThreadPool();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String text = in.readLine(); text != null; text = in.readLine()) {
             Request request = JSON.readValue(text, Request.class);
-            running.submit(() -> answer(clients, request));
+            running.submit(() -> answer(clients, configs, request));
         }
         System.exit(0); // nobody asks any more; the client has threads that go on for ever
     }
 
-    private static void answer(Clients clients, Request request) {
+    private static void answer(Clients clients, Configs configs, Request request) {
         long began = micros();
         Map<String, Object> line;
         try {
-            line = clients.call(request);
+            line = request.doing.startsWith("config-") ? configs.call(request) : clients.call(request);
         } catch (Exception | LinkageError e) {
             line = line("error", e.toString());
         }
@@ -140,6 +146,16 @@ public final class Agent {
             list.add(host);
         }
         return list;
+    }
+
+    /** A class that is compiled only beside a client that has its feature, or null. */
+    @SuppressWarnings("unchecked")
+    static <T> T optional(String name) {
+        try {
+            return (T) Class.forName(name).getDeclaredConstructor().newInstance();
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
     }
 
     private static long micros() {

@@ -16,12 +16,15 @@ import java.util.function.BiConsumer;
 final class Clients {
     private final Map<String, NamingService> open = new ConcurrentHashMap<>();
     private final Map<String, EventListener> listeners = new ConcurrentHashMap<>();
-    private final BiConsumer<NamingService, Agent.Request> fuzzy = fuzzy();
+    private final BiConsumer<NamingService, Agent.Request> fuzzy = Agent.optional("FuzzyWatch");
 
     List<String> abilities() {
         List<String> names = new ArrayList<>(List.of("batch", "unbatch", "persistent"));
         if (fuzzy != null) {
             names.add("fuzzy");
+        }
+        if (Configs.canSwap()) {
+            names.add("swap");
         }
         return names;
     }
@@ -29,7 +32,7 @@ final class Clients {
     /** Carries one request out; blocks as long as the client does. */
     Map<String, Object> call(Agent.Request r) throws Exception {
         if (r.doing.equals("open")) {
-            open.put(r.client, connect(r));
+            open.put(r.client, NamingFactory.createNamingService(properties(r)));
             return Agent.line();
         }
         NamingService naming = open.get(r.client);
@@ -81,7 +84,7 @@ final class Clients {
         }
     }
 
-    private static NamingService connect(Agent.Request r) throws Exception {
+    static Properties properties(Agent.Request r) {
         Properties p = new Properties();
         if (System.getenv("AGENT_ACCESS_KEY") != null) {
             p.put(PropertyKeyConst.ACCESS_KEY, System.getenv("AGENT_ACCESS_KEY"));
@@ -91,12 +94,16 @@ final class Clients {
         if (r.namespace != null) {
             p.put(PropertyKeyConst.NAMESPACE, r.namespace);
         }
+        if (r.user != null) {
+            p.put(PropertyKeyConst.USERNAME, r.user);
+            p.put(PropertyKeyConst.PASSWORD, r.password);
+        }
         if (r.tls != null) {
             p.put("nacos.remote.client.rpc.tls.enable", "true");
             p.put("nacos.remote.client.rpc.tls.provider", "JDK");
             p.put("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:" + r.tls + "/ca.pem");
         }
-        return NamingFactory.createNamingService(p);
+        return p;
     }
 
     private EventListener listener(Agent.Request r) {
@@ -111,15 +118,5 @@ final class Clients {
             list.add(Agent.instance(host));
         }
         return list;
-    }
-
-    /** The fuzzy watch is compiled only beside a client that has one. */
-    @SuppressWarnings("unchecked")
-    private static BiConsumer<NamingService, Agent.Request> fuzzy() {
-        try {
-            return (BiConsumer<NamingService, Agent.Request>) Class.forName("FuzzyWatch").getDeclaredConstructor().newInstance();
-        } catch (ReflectiveOperationException e) {
-            return null;
-        }
     }
 }

@@ -1,0 +1,40 @@
+package versions
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func seen(contents ...string) (all []Sighting) {
+	for _, c := range contents {
+		all = append(all, Sighting{Content: c})
+	}
+	return all
+}
+
+func TestProblems_EachFaultIsFound(t *testing.T) {
+	v2, v9, v10 := Content(2), Content(9), Content(10)
+	for name, tc := range map[string]struct {
+		spoil func(*Client)
+		want  string
+	}{
+		"skipped and repeated versions": {func(*Client) {}, ""},
+		"an older version":              {func(c *Client) { c.Callbacks = seen(v9, v2, v10) }, `"version=2" after version 9`},
+		"a deletion":                    {func(c *Client) { c.Callbacks = seen("", v10) }, `called back with ""`},
+		"a foreign content":             {func(c *Client) { c.Callbacks = seen(v2, "3", v10) }, `called back with "3"`},
+		"no callback":                   {func(c *Client) { c.Callbacks = nil }, `ends on ""`},
+		"a missed last version":         {func(c *Client) { c.Callbacks = seen(v9) }, `ends on "version=9"`},
+		"an old snapshot":               {func(c *Client) { c.Snapshot = v9 }, `the snapshot "version=9"`},
+		"an absent read":                {func(c *Client) { c.Reads = seen(v2, "", v2) }, `read ""`},
+		"no read":                       {func(c *Client) { c.Reads = nil }, "no read"},
+		"a lost snapshot":               {func(c *Client) { c.SnapshotLost = []time.Time{{}} }, "file is missing"},
+	} {
+		c := Client{Name: "sdk", Callbacks: seen(v2, v9, v9, v10), Reads: seen(v2), Snapshot: v10}
+		tc.spoil(&c)
+		got := strings.Join(History{Last: 10, Clients: []Client{c}}.Problems(time.Time{}), "\n")
+		if !strings.Contains(got, tc.want) || tc.want == "" && got != "" || strings.Contains(got, "\n") {
+			t.Errorf("%s: %q, want one problem with %q", name, got, tc.want)
+		}
+	}
+}

@@ -115,7 +115,7 @@ generate:
 
 # A rolling upgrade and downgrade under load, from the commit in .ci/baseline and from feature level 1.
 upgrade-test:
-	test/upgrade/run
+	ROLLCALL_E2E=long test/upgrade/run
 	test/upgrade/run oldest
 
 # The exported Go API against that commit, and linters on the scripts added since.

@@ -116,7 +116,7 @@ func (l configLoad) inTurns(ctx context.Context, o Options, progress io.Writer) 
 			if err != nil {
 				return samples, fmt.Errorf("%s at %s: %w", l, opts.Addrs[0], err)
 			}
-			fmt.Fprintf(progress, "%s at %s, turn %d: %.1f %s\n", l, opts.Addrs[0], turn+1, l.figures[0].of(got), l.figures[0].unit)
+			fmt.Fprintf(progress, "%s at %s, turn %d of %d: %.1f (%s)\n", l, opts.Addrs[0], turn+1, o.Turns, l.figures[0].of(got), l.figures[0].unit)
 			samples[side] = append(samples[side], got...)
 		}
 	}

@@ -51,7 +51,7 @@ func (s *Server) Stream(stream payload.Stream) error {
 	}
 	info := conn.NewInfo(setup, first.ClientIP)
 	if s.configs != nil {
-		defer s.configs.Join(c, setup.Labels)()
+		defer s.configs.Join(c, info.ClientIP, setup.Labels)()
 	}
 	begun := func() {}
 	if setup.AbilityTable != nil {

@@ -68,9 +68,13 @@ type survey struct {
 	globals codec.Globals
 	stamp   int64 // the highest change stamp
 	authKey bool
-	// configKey is the key whose versions are being read, contents the gray names that it holds so far.
-	configKey config.Key
-	contents  map[string]bool
+	config  *keySurvey // whose versions are being read
+}
+
+// keySurvey is the names of the contents that a configuration has so far.
+type keySurvey struct {
+	key      config.Key
+	contents map[string]bool
 }
 
 func (s *survey) add(r record) error {
@@ -111,14 +115,15 @@ func (s *survey) add(r record) error {
 
 // addConfigVersion counts a key for as long as its versions leave it with a content.
 func (s *survey) addConfigVersion(r *codec.ConfigVersion) {
-	if s.contents == nil || r.Key != s.configKey {
-		s.configKey, s.contents = r.Key, make(map[string]bool)
+	if s.config == nil || s.config.key != r.Key {
+		s.config = &keySurvey{r.Key, make(map[string]bool)}
 	}
-	s.Configs -= min(len(s.contents), 1)
-	if s.contents[r.Version.Gray.Name] = true; r.Version.Deleted() {
-		delete(s.contents, r.Version.Gray.Name)
+	contents := s.config.contents
+	s.Configs -= min(len(contents), 1)
+	if contents[r.Version.Gray.Name] = true; r.Version.Deleted() {
+		delete(contents, r.Version.Gray.Name)
 	}
-	s.Configs += min(len(s.contents), 1)
+	s.Configs += min(len(contents), 1)
 }
 
 func (s *survey) finish(h codec.SnapshotHeader) {

@@ -55,6 +55,9 @@ func (g Gray) compare(o Gray) int {
 type Client struct {
 	// Address is an IP address without a port.
 	Address string
+	// Claimed is the address that a gRPC client gives as its own. Behind NAT or a proxy only this tells
+	// clients apart, and Nacos goes by it.
+	Claimed string
 	Tag     string
 	Labels  map[string]string
 }
@@ -63,7 +66,7 @@ type Client struct {
 func (g Gray) Matches(c *Client) bool {
 	switch g.Kind() {
 	case ByAddress:
-		return listsAddress(g.Rule, c.Address)
+		return listsAddress(g.Rule, c.Address) || listsAddress(g.Rule, c.Claimed)
 	case ByTag:
 		return c.Tag == g.Rule
 	}
@@ -76,6 +79,9 @@ func (g Gray) Matches(c *Client) bool {
 }
 
 func listsAddress(list, address string) bool {
+	if address == "" {
+		return false
+	}
 	wanted, err := netip.ParseAddr(address)
 	if err != nil {
 		return false

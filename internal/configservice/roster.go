@@ -1,6 +1,10 @@
 package configservice
 
-import "github.com/rollcall-io/rollcall/internal/config"
+import (
+	"cmp"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
 
 // ListenerQuery selects the watches of one key, or if Key is zero those of one client address.
 type ListenerQuery struct {
@@ -21,12 +25,12 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	defer s.mu.Unlock()
 	if q.Key != (config.Key{}) {
 		for w := range s.watchers[q.Key] {
-			found = append(found, Listening{w.listener.client.Address, q.Key, w.MD5})
+			found = append(found, Listening{cmp.Or(w.listener.client.Claimed, w.listener.client.Address), q.Key, w.MD5})
 		}
 		return found
 	}
 	for l := range s.listeners {
-		if l.client.Address != q.Address {
+		if l.client.Address != q.Address && (l.client.Claimed == "" || l.client.Claimed != q.Address) {
 			continue
 		}
 		for _, w := range l.watches {

@@ -33,9 +33,10 @@ type client struct {
 	left     bool
 }
 
-// Join makes a connection known, with the labels of its first message. leave ends its watches.
-func (h *Handler) Join(c *conn.Conn, labels map[string]message.Text) (leave func()) {
+// Join makes a connection known, with the address and labels of its first message. leave ends its watches.
+func (h *Handler) Join(c *conn.Conn, claimed string, labels map[string]message.Text) (leave func()) {
 	one := &client{conn: c, gray: grayClient(c.Addr().Addr().Unmap().WithZone("").String(), labels)}
+	one.gray.Claimed = claimed
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.clients[c] != nil {

@@ -154,7 +154,9 @@ func TestGray_ReadsAndListensAgree(t *testing.T) {
 	writer.PublishConfig(shop, "by labels", object{"grayName": "canary", "grayRuleExp": "zone=a && tier=web"})
 	settle(map[*grpcclient.Client]string{labelled: "by labels"})
 	writer.PublishConfig(shop, "claimed", object{"betaIps": "10.1.2.3"}) // what these clients say their address is
-	settle(nil)
+	expect(t, "content for the claimed address", plain.QueryConfig(shop), "claimed")
+	writer.PublishConfig(shop, "others", object{"betaIps": "10.1.2.4"})
+	expect(t, "content for another address", plain.QueryConfig(shop), "formal")
 	writer.OK(remove, shop.With(object{"tag": "blue"}))
 	settle(map[*grpcclient.Client]string{tagged: "formal"})
 }

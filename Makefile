@@ -94,6 +94,11 @@ bench-configs:
 rnacos-test:
 	go test -tags rnacos -count 1 -v -run TestRNacos ./cmd/rollcall/internal/migrate
 
+# Needs haproxy.
+.PHONY: dns-haproxy
+dns-haproxy:
+	test/deploy/dns-haproxy
+
 # Need rclone and sslscan.
 .PHONY: s3-test tls-scan
 s3-test:

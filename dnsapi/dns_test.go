@@ -217,7 +217,7 @@ func FuzzQuery(f *testing.F) {
 		if query.Unpack(packet) != nil {
 			return
 		}
-		reply, limit := s.reply(context.Background(), &query, "udp"), sizeLimit(&query, "udp")
+		reply, limit := s.reply(context.Background(), &query, "udp"), s.sizeLimit(&query, "udp")
 		fit(reply, limit)
 		if out, err := reply.Pack(); err != nil || len(out) > limit {
 			t.Errorf("%d bytes of %d: %v", len(out), limit, err)

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// maxDatagram is the largest answer over UDP: it passes any IPv6 link unfragmented.
-	maxDatagram = 1232
+	// defaultUDPSize passes any IPv6 link unfragmented; maxUDPSize is all that an IPv4 datagram holds.
+	defaultUDPSize, maxUDPSize = 1232, 65507
 	// maxForwards bounds the queries that wait for a recursor, forwardTimeout each try.
 	maxForwards    = 64
 	forwardTimeout = 2 * time.Second
@@ -27,7 +27,7 @@ func (s *Server) handle(ctx context.Context, w dns.ResponseWriter, query *dns.Ms
 	defer s.queries.Release(1)
 	network := w.LocalAddr().Network()
 	reply := s.reply(ctx, query, network)
-	fit(reply, sizeLimit(query, network))
+	fit(reply, s.sizeLimit(query, network))
 	outcome := dns.RcodeToString[reply.Rcode]
 	if w.WriteMsg(reply) != nil {
 		outcome = "dropped"
@@ -39,8 +39,8 @@ func (s *Server) handle(ctx context.Context, w dns.ResponseWriter, query *dns.Ms
 func (s *Server) reply(ctx context.Context, query *dns.Msg, network string) *dns.Msg {
 	reply := new(dns.Msg).SetReply(query)
 	reply.RecursionAvailable = len(s.opts.Recursors) > 0
-	if query.IsEdns0() != nil {
-		reply.SetEdns0(maxDatagram, false)
+	if edns := query.IsEdns0(); edns != nil {
+		reply.SetEdns0(uint16(s.opts.UDPSize), edns.Do()) // RFC 3225, 3
 	}
 	if reply.Rcode = check(query); reply.Rcode != dns.RcodeSuccess {
 		return reply
@@ -54,6 +54,7 @@ func (s *Server) reply(ctx context.Context, query *dns.Msg, network string) *dns
 			s.opts.AwaitCurrent(ctx)
 		}
 		s.zone.answer(reply, q, name)
+		s.followAlias(ctx, reply, query, network)
 	case reply.RecursionAvailable && query.RecursionDesired:
 		if answer := s.forward(ctx, query, network); answer != nil {
 			return answer
@@ -84,18 +85,24 @@ func check(query *dns.Msg) int {
 	switch edns := query.IsEdns0(); {
 	case query.Opcode != dns.OpcodeQuery:
 		return dns.RcodeNotImplemented
-	case len(query.Question) != 1:
+	case len(query.Question) != 1, countOPT(query) > 1: // RFC 6891, 6.1.1
 		return dns.RcodeFormatError
 	case edns != nil && edns.Version() != 0:
 		return dns.RcodeBadVers // RFC 6891, 6.1.3
 	}
-	switch q := query.Question[0]; {
-	case q.Qclass != dns.ClassINET, q.Qtype == dns.TypeAXFR, q.Qtype == dns.TypeIXFR:
+	if q := query.Question[0]; q.Qclass != dns.ClassINET || q.Qtype == dns.TypeAXFR || q.Qtype == dns.TypeIXFR {
 		return dns.RcodeRefused
-	case q.Qtype == dns.TypeANY:
-		return dns.RcodeNotImplemented
 	}
 	return dns.RcodeSuccess
+}
+
+func countOPT(query *dns.Msg) (n int) {
+	for _, rr := range query.Extra {
+		if rr.Header().Rrtype == dns.TypeOPT {
+			n++
+		}
+	}
+	return n
 }
 
 // forward returns the answer of the first recursor that has one, else nil.
@@ -123,12 +130,12 @@ func fail(reply *dns.Msg, code uint16, reason string) {
 }
 
 // sizeLimit is the longest answer that the sender of a query takes, in bytes.
-func sizeLimit(query *dns.Msg, network string) int {
+func (s *Server) sizeLimit(query *dns.Msg, network string) int {
 	if network == "tcp" {
 		return dns.MaxMsgSize
 	}
 	if edns := query.IsEdns0(); edns != nil {
-		return min(max(int(edns.UDPSize()), dns.MinMsgSize), maxDatagram)
+		return min(max(int(edns.UDPSize()), dns.MinMsgSize), s.opts.UDPSize)
 	}
 	return dns.MinMsgSize
 }

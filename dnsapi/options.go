@@ -11,9 +11,11 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/miekg/dns"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -35,11 +37,13 @@ type Settings struct {
 	// Recursors are the ip:port of resolvers that get queries outside Domain, tried in
 	// turn. Without any, such queries are refused.
 	Recursors []string
+	// UDPSize bounds a response over UDP in bytes, whatever the client offers; 0 is 1,232.
+	UDPSize int
 }
 
 // DefaultSettings have DNS off.
 func DefaultSettings() Settings {
-	return Settings{Domain: "rollcall", Namespaces: []string{registry.DefaultNamespace}, TTL: 5 * time.Second}
+	return Settings{Domain: "rollcall", Namespaces: []string{registry.DefaultNamespace}, TTL: 5 * time.Second, UDPSize: defaultUDPSize}
 }
 
 // maxDomain leaves room for the longest name made here, an IPv6 address under "addr".
@@ -68,6 +72,9 @@ func (s Settings) Validate() error {
 	if s.TTL < 0 || s.TTL > time.Hour || s.TTL%time.Second != 0 {
 		refuse("ttl", s.TTL, "whole seconds from 0s to 1h")
 	}
+	if s.UDPSize != 0 && (s.UDPSize < dns.MinMsgSize || s.UDPSize > maxUDPSize) {
+		refuse("udp-size", strconv.Itoa(s.UDPSize), fmt.Sprintf("from %d to %d bytes", dns.MinMsgSize, maxUDPSize))
+	}
 	for _, recursor := range s.Recursors {
 		if _, err := netip.ParseAddrPort(recursor); err != nil {
 			refuse("recursors", recursor, "ip:port")
@@ -90,6 +97,8 @@ type State interface {
 type Options struct {
 	Settings
 	State State
+	// Host is this node's name or address for the NS record. It counts if Addr names no IP address.
+	Host string
 	// Ready returns an error until the node has caught up with its cluster.
 	Ready func() error
 	// Condition decides whether clients are served. If it is nil they are once Ready has passed.

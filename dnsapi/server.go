@@ -1,10 +1,12 @@
 package dnsapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"sync/atomic"
 	"time"
 
@@ -59,16 +61,28 @@ func newServer(o Options) *Server {
 	if o.Condition == nil {
 		o.Condition = readyonce.Condition(o.Ready)
 	}
+	o.UDPSize = cmp.Or(o.UDPSize, defaultUDPSize)
 	return &Server{
 		opts: o,
 		zone: zone{origin: dns.CanonicalName(o.Domain), ttl: uint32(o.TTL / time.Second), state: o.State,
-			names: &names{state: o.State, namespaces: o.Namespaces}},
+			server: ownHost(o), names: &names{state: o.State, namespaces: o.Namespaces}},
 		queries:  semaphore.NewWeighted(maxQueries),
 		forwards: semaphore.NewWeighted(maxForwards),
 		answers: promauto.With(o.Metrics).NewCounterVec(prometheus.CounterOpts{
 			Name: "rollcall_dns_queries_total", Help: "DNS queries by response code, or dropped.",
 		}, []string{"outcome"}),
 	}
+}
+
+// ownHost is where other resolvers reach this node.
+func ownHost(o Options) string {
+	if listen, err := netip.ParseAddrPort(o.Addr); err == nil && !listen.Addr().IsUnspecified() {
+		return listen.Addr().String()
+	}
+	if ip, _ := ipOf(o.Host); o.Host == "" || ip.IsUnspecified() {
+		return "127.0.0.1"
+	}
+	return o.Host
 }
 
 // ServiceChanged takes a task of the change feed. It is safe for concurrent use.
@@ -79,7 +93,7 @@ func (s *Server) ServiceChanged(task notify.ChangeTask) { s.zone.names.follow(ta
 func (s *Server) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for _, server := range []*dns.Server{
-		{PacketConn: s.udp, UDPSize: maxDatagram},
+		{PacketConn: s.udp, UDPSize: defaultUDPSize},
 		{Listener: netutil.LimitListener(deadlineListener{s.tcp}, maxConnections)},
 	} {
 		server.Handler = dns.HandlerFunc(func(w dns.ResponseWriter, query *dns.Msg) { s.handle(ctx, w, query) })

@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/miekg/dns"
@@ -25,6 +26,7 @@ const (
 type zone struct {
 	origin string // in lower case, with the final dot
 	ttl    uint32
+	server string // this node's host name or IP address
 	state  State
 	names  *names
 }
@@ -39,7 +41,14 @@ func (z *zone) relative(name string) (string, bool) {
 
 // answer fills in the reply to a question for a relative name.
 func (z *zone) answer(reply *dns.Msg, q dns.Question, name string) {
+	if q.Qtype == dns.TypeANY {
+		z.answerAny(reply, q, name)
+		return
+	}
 	keys, exists := z.names.lookup(name)
+	if len(keys) > 1 {
+		keys = slices.DeleteFunc(slices.Clone(keys), z.empty)
+	}
 	switch ip, isAddress := parseAddressName(name); {
 	case len(keys) > 1:
 		fail(reply, dns.ExtendedErrorCodeOther, "several services have this name when case is ignored: rename one")
@@ -52,6 +61,10 @@ func (z *zone) answer(reply *dns.Msg, q dns.Question, name string) {
 		reply.Answer = []dns.RR{z.address(q.Name, ip)}
 	case name == "" && q.Qtype == dns.TypeSOA:
 		reply.Answer = []dns.RR{z.soa()}
+	case name == "" && q.Qtype == dns.TypeNS:
+		if target, ok := z.target(reply, z.server); ok {
+			reply.Answer = []dns.RR{&dns.NS{Hdr: z.header(q.Name, dns.TypeNS), Ns: target}}
+		}
 	case !exists && !isAddress && name != "" && name != addrLabel:
 		reply.Rcode = dns.RcodeNameError
 	}
@@ -59,6 +72,21 @@ func (z *zone) answer(reply *dns.Msg, q dns.Question, name string) {
 	if len(reply.Answer) == 0 { // the SOA says how long that may be cached (RFC 2308, 3)
 		reply.Ns = []dns.RR{z.soa()}
 	}
+}
+
+// answerAny gives the first set of records that the name has (RFC 8482, 4.1).
+func (z *zone) answerAny(reply *dns.Msg, q dns.Question, name string) {
+	for _, q.Qtype = range []uint16{dns.TypeA, dns.TypeAAAA, dns.TypeSOA} {
+		reply.Ns = nil
+		if z.answer(reply, q, name); len(reply.Answer) > 0 || reply.Rcode != dns.RcodeSuccess {
+			return
+		}
+	}
+}
+
+func (z *zone) empty(key registry.ServiceKey) bool {
+	service := z.state.Service(key)
+	return service == nil || service.Len() == 0
 }
 
 // serving returns, shuffled, the instances that are healthy, enabled and have a weight.
@@ -78,14 +106,19 @@ func (z *zone) serving(key registry.ServiceKey) []*registry.Instance {
 	return instances
 }
 
-// addAddresses names each address of the family asked for once (RFC 2181, 5).
+// addAddresses names each address of the family asked for once (RFC 2181, 5). If all instances have
+// host names, the name is an alias of one.
 func (z *zone) addAddresses(reply *dns.Msg, q dns.Question, instances []*registry.Instance) {
+	if !slices.ContainsFunc(instances, func(in *registry.Instance) bool { _, ok := ipOf(in.IP); return ok }) {
+		z.addAlias(reply, q, instances)
+		return
+	}
 	seen := map[netip.Addr]bool{}
 	for _, in := range instances {
 		if len(seen) == maxRecords {
 			return
 		}
-		if ip, ok := ipOf(in); ok && typeOf(ip) == q.Qtype && !seen[ip] {
+		if ip, ok := ipOf(in.IP); ok && typeOf(ip) == q.Qtype && !seen[ip] {
 			seen[ip] = true
 			reply.Answer = append(reply.Answer, z.address(q.Name, ip))
 		}
@@ -100,17 +133,37 @@ func (z *zone) addServices(reply *dns.Msg, q dns.Question, instances []*registry
 		heaviest = max(heaviest, in.Weight)
 	}
 	for _, in := range instances {
-		target := dns.Fqdn(in.IP)
-		if ip, ok := ipOf(in); ok {
-			target = hex.EncodeToString(ip.AsSlice()) + "." + addrLabel + "." + z.origin
-			reply.Extra = append(reply.Extra, z.address(target, ip))
-		} else if _, valid := dns.IsDomainName(target); !valid {
+		target, ok := z.target(reply, in.IP)
+		if !ok {
 			continue
 		}
 		reply.Answer = append(reply.Answer, &dns.SRV{Hdr: z.header(q.Name, dns.TypeSRV), Priority: 1,
 			Weight: uint16(math.Ceil(in.Weight / heaviest * topWeight)), Port: in.Port, Target: target})
 	}
 	reply.Answer, reply.Extra = dns.Dedup(reply.Answer, nil), dns.Dedup(reply.Extra, nil)
+}
+
+func (z *zone) addAlias(reply *dns.Msg, q dns.Question, instances []*registry.Instance) {
+	if q.Qtype != dns.TypeA && q.Qtype != dns.TypeAAAA && q.Qtype != dns.TypeCNAME {
+		return
+	}
+	for _, in := range instances {
+		if target, ok := z.target(reply, in.IP); ok {
+			reply.Answer = []dns.RR{&dns.CNAME{Hdr: z.header(q.Name, dns.TypeCNAME), Target: target}}
+			return
+		}
+	}
+}
+
+// target is the domain name of a host, if it can have one. For an IP address it adds the additional record.
+func (z *zone) target(reply *dns.Msg, host string) (name string, ok bool) {
+	if ip, isIP := ipOf(host); isIP {
+		name = hex.EncodeToString(ip.AsSlice()) + "." + addrLabel + "." + z.origin
+		reply.Extra = append(reply.Extra, z.address(name, ip))
+		return name, true
+	}
+	_, ok = dns.IsDomainName(dns.Fqdn(host))
+	return dns.Fqdn(host), ok
 }
 
 func (z *zone) address(name string, ip netip.Addr) dns.RR {
@@ -131,9 +184,9 @@ func (z *zone) header(name string, kind uint16) dns.RR_Header {
 	return dns.RR_Header{Name: name, Rrtype: kind, Class: dns.ClassINET, Ttl: z.ttl}
 }
 
-// ipOf is false for an instance that registered with a host name.
-func ipOf(in *registry.Instance) (netip.Addr, bool) {
-	ip, err := netip.ParseAddr(registry.BareIP(in.IP))
+// ipOf is false for a host name.
+func ipOf(host string) (netip.Addr, bool) {
+	ip, err := netip.ParseAddr(registry.BareIP(host))
 	return ip.Unmap().WithZone(""), err == nil
 }
 

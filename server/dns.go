@@ -1,15 +1,20 @@
 package server
 
-import "github.com/rollcall-io/rollcall/dnsapi"
+import (
+	"net"
+
+	"github.com/rollcall-io/rollcall/dnsapi"
+)
 
 // startDNS opens the DNS port and runs its face in the node's group, when it is asked for.
 func (n *Node) startDNS() error {
 	if n.opts.DNS.Addr == "" {
 		return nil
 	}
+	host, _, _ := net.SplitHostPort(n.opts.clientAddress())
 	face, err := dnsapi.Listen(dnsapi.Options{
 		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Condition: n.raft.Condition,
-		AwaitCurrent: n.catchUp.Await, Metrics: n.metrics,
+		AwaitCurrent: n.catchUp.Await, Metrics: n.metrics, Host: host,
 	})
 	if err != nil {
 		return err

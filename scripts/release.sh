@@ -56,8 +56,10 @@ for arch; do
   echo "building linux/$arch"
   name=$out/rollcall_${version}_linux_$arch
   GOOS=linux GOARCH=$arch scripts/build.sh "$root/rollcall"
-  archive README.md CHANGELOG.md deploy/systemd -C "$root" rollcall | gzip -n >"$name.tar.gz"
-  ARCH=$arch BINARY=$root/rollcall "$work/nfpm" package -f deploy/package/nfpm.yaml -t "$name.deb" >/dev/null
+  scripts/notices.sh "$root/rollcall" >"$root/THIRD_PARTY_NOTICES"
+  archive README.md CHANGELOG.md deploy/systemd -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz"
+  ARCH=$arch BINARY=$root/rollcall NOTICES=$root/THIRD_PARTY_NOTICES \
+    "$work/nfpm" package -f deploy/package/nfpm.yaml -t "$name.deb" >/dev/null
   "$work/cyclonedx-gomod" bin -json -std -noserial -notimestamp -version "v$version" \
     -output "$name.cdx.json" "$root/rollcall"
   add_image "$arch"

@@ -26,10 +26,12 @@ type Settings struct {
 	Interval time.Duration
 	// Keep is how many backups of this cluster each target keeps, at least 1.
 	Keep int
+	// S3Addressing is as for target.NewS3With.
+	S3Addressing string
 }
 
 // DefaultSettings keep hourly backups of two days, once they have a target.
-func DefaultSettings() Settings { return Settings{Interval: time.Hour, Keep: 48} }
+func DefaultSettings() Settings { return Settings{Interval: time.Hour, Keep: 48, S3Addressing: "auto"} }
 
 // Validate reports all settings that cannot work, by their flags. It touches no target.
 func (s Settings) Validate() error {
@@ -50,7 +52,7 @@ func (s Settings) Targets() (map[string]Target, error) {
 		targets["dir"] = target.Dir(s.Dir)
 	}
 	if s.S3URL != "" {
-		s3, err := target.NewS3(s.S3URL)
+		s3, err := target.NewS3With(s.S3URL, s.S3Addressing)
 		if err != nil {
 			return nil, fmt.Errorf("--backup-s3-url: %w", err)
 		}

@@ -127,6 +127,8 @@ func addBackupFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&b.Dir, "backup-dir", b.Dir, "`directory` to which the leader saves scheduled backups; off when empty")
 	f.StringVar(&b.S3URL, "backup-s3-url", b.S3URL,
 		"`https://HOST/BUCKET/PREFIX` for scheduled backups; credentials come from AWS_* variables; off when empty")
+	f.StringVar(&b.S3Addressing, "backup-s3-addressing", b.S3Addressing,
+		"`style` of S3 requests: path, virtual-host, or auto, which is virtual-host for Amazon, Google and Aliyun only")
 	f.DurationVar(&b.Interval, "backup-interval", b.Interval, "time between two scheduled backups")
 	f.IntVar(&b.Keep, "backup-keep", b.Keep, "`number` of scheduled backups to keep")
 }
@@ -161,6 +163,7 @@ func addDNSFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&d.Addr, "dns-addr", d.Addr, "`host:port` for DNS over UDP and TCP; off when empty")
 	f.StringVar(&d.Domain, "dns-domain", d.Domain, "the `zone` of service.group.namespace.zone")
 	f.StringSliceVar(&d.Namespaces, "dns-namespaces", d.Namespaces, "`namespaces` that DNS shows to everybody, comma separated")
+	f.IntVar(&d.UDPSize, "dns-udp-size", d.UDPSize, "`bytes` up to which a response over UDP follows the size that the client offers; HAProxy needs 8192")
 	f.DurationVar(&d.TTL, "dns-ttl", d.TTL, "how long resolvers may keep an answer")
 	f.StringSliceVar(&d.Recursors, "dns-recursors", d.Recursors, "`ip:port` of resolvers for other names, comma separated")
 }

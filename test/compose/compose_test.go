@@ -52,6 +52,7 @@ func TestCompose_SurvivesWhatHappensToContainers(t *testing.T) {
 	s.disconnectLeader()
 	s.killLeader()
 	s.moveAll()
+	s.backUpAndRestore()
 }
 
 // image checks what the containers are made of.

@@ -25,8 +25,14 @@ backup:
   keep: 48
   # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
-  # A ConfigMap of PEM files with the CA of the S3 server. Required with https: the image has no root certificates.
+  # A ConfigMap of PEM files with the CA of a private S3 server. They replace the public roots.
   caConfigMap: ""
+  # path or virtual-host. Empty is virtual-host for Amazon, Google and Aliyun, and path for all others.
+  addressing: ""
+  region: ""
+
+# An existing service account, for a pod's role that may write the backups in place of backup.credentialsSecret.
+serviceAccountName: ""
 
 storage:
   size: 10Gi

@@ -52,10 +52,11 @@ func saveCommand() *cobra.Command {
 		Long: `Save a backup of the running cluster, from any node. It holds every write that was
 acknowledged before; with --stale it holds what the node has, and needs no leader.
 If FILE exists the command asks, and replaces it only by a complete, verified backup.
-Keep it secret: it holds the accounts.`,
-		Example: "  rollcall backup save monday.rcbak\n  rollcall backup save --stale --addr survivor last.rcbak",
+FILE may be - for the standard output, as in all backup commands for the standard input.
+Keep it secret: it holds the accounts and the configurations.`,
+		Example: "  rollcall backup save monday.rcbak\n  rollcall backup save --stale --addr survivor last.rcbak\n  rollcall backup save - | age -R recipients > monday.rcbak.age",
 	}, func(ctx context.Context, s *cli.Session, args []string) error {
-		if info, err := os.Lstat(args[0]); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+		if info, err := os.Lstat(args[0]); err == nil && args[0] != standard && info.Mode().IsRegular() && info.Size() > 0 {
 			if err := s.Confirm(args[0] + " exists. Replace it?"); err != nil {
 				return err
 			}
@@ -67,7 +68,7 @@ Keep it secret: it holds the accounts.`,
 		if err != nil {
 			return err
 		}
-		return s.Done(saved, "saved %s: %s", saved.File, saved.summary())
+		return done(s, args[0], saved, "saved %s: %s", saved.File, saved.summary())
 	})
 	cli.AddYes(cmd)
 	return cmd
@@ -78,29 +79,50 @@ func reachable(ctx context.Context, s *cli.Session) error {
 	return s.API.Get(ctx, api.Path("namespaces"), nil, nil)
 }
 
-func save(ctx context.Context, s *cli.Session, path string) (described, error) {
-	saved := described{File: path}
+func save(ctx context.Context, s *cli.Session, path string) (saved described, err error) {
+	if isStream(path) {
+		return saveToStream(ctx, s, path)
+	}
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return saved, cli.Usagef("%s is not a regular file: name the file to write", path)
 	}
-	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
-	defer cancel()
-	err := atomicfile.Write(path, 0o600, func(f *os.File) error {
-		resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout})
-		if err != nil {
-			return err
+	err = atomicfile.Write(path, 0o600, func(f *os.File) error {
+		size, err := download(ctx, s, f)
+		if err == nil {
+			saved, err = verifyDownload(path, f, size)
 		}
-		defer resp.Body.Close()
-		body := withProgress(s, "saving", io.LimitReader(resp.Body, archive.MaxSize), resp.ContentLength)
-		if saved.Bytes, err = io.Copy(f, body); err != nil {
-			return fmt.Errorf("download the backup: %w", err)
-		}
-		file, err := archive.Open(f, saved.Bytes)
-		if err != nil {
-			return fmt.Errorf("verify the download: %w", err)
-		}
-		saved.Manifest = file.Manifest
-		return nil
+		return err
 	})
 	return saved, err
+}
+
+func download(ctx context.Context, s *cli.Session, to io.Writer) (size int64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout})
+	if err != nil {
+		return 0, err
+	}
+	defer resp.Body.Close()
+	if size, err = io.Copy(to, withProgress(s, "saving", io.LimitReader(resp.Body, archive.MaxSize), resp.ContentLength)); err != nil {
+		return 0, fmt.Errorf("download the backup: %w", err)
+	}
+	return size, nil
+}
+
+func verifyDownload(path string, from io.ReaderAt, size int64) (described, error) {
+	file, err := archive.Open(from, size)
+	if err != nil {
+		return described{}, fmt.Errorf("verify the download: %w", err)
+	}
+	return described{path, size, file.Manifest}, nil
+}
+
+// done is Session.Done, but leaves the standard output alone if a backup went there.
+func done(s *cli.Session, wroteTo string, result any, format string, args ...any) error {
+	if isStandardOutput(wroteTo) {
+		s.Note(format, args...)
+		return nil
+	}
+	return s.Done(result, format, args...)
 }

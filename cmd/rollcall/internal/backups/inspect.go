@@ -3,7 +3,7 @@ package backups
 import (
 	"context"
 	"fmt"
-	"os"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -22,14 +22,14 @@ type loaded struct {
 
 // withFile makes an action that is given the verified backup of its first argument, and the
 // open file, so that it cannot be replaced meanwhile.
-func withFile(action func(context.Context, *cli.Session, loaded, *os.File) error) cli.Action {
+func withFile(action func(context.Context, *cli.Session, loaded, io.ReaderAt) error) cli.Action {
 	return func(ctx context.Context, s *cli.Session, args []string) error {
-		f, err := os.Open(args[0])
+		f, closeFile, err := openBackup(ctx, s, args[0])
 		if err != nil {
-			return cli.Usagef("%v", err)
+			return err
 		}
-		defer f.Close()
-		b, err := load(f)
+		defer closeFile()
+		b, err := load(args[0], f)
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
@@ -37,17 +37,13 @@ func withFile(action func(context.Context, *cli.Session, loaded, *os.File) error
 	}
 }
 
-func load(f *os.File) (loaded, error) {
-	info, err := f.Stat()
-	if err != nil {
-		return loaded{}, err
-	}
-	file, err := archive.Open(f, info.Size())
+func load(path string, f *io.SectionReader) (loaded, error) {
+	file, err := archive.Open(f, f.Size())
 	if err != nil {
 		return loaded{}, err
 	}
 	state, err := file.Load()
-	return loaded{described{f.Name(), info.Size(), file.Manifest}, state}, err
+	return loaded{described{path, f.Size(), file.Manifest}, state}, err
 }
 
 // liveManifest describes what the cluster holds now.
@@ -65,7 +61,7 @@ func verifyCommand() *cobra.Command {
 		Use: "verify FILE", Short: "Check that a backup is intact and can be restored",
 		Long:    "Check the checksums, the manifest and every record of a backup. Only --live needs a cluster.",
 		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak",
-	}, withFile(func(ctx context.Context, s *cli.Session, b loaded, _ *os.File) error {
+	}, withFile(func(ctx context.Context, s *cli.Session, b loaded, _ io.ReaderAt) error {
 		if !live {
 			return s.Done(b.described, "%s is intact: %s", b.File, b.summary())
 		}
@@ -119,7 +115,7 @@ func inspectCommand() *cobra.Command {
 	cmd := cli.Local(&cobra.Command{
 		Use: "inspect FILE", Short: "Show what a backup holds, without a cluster",
 		Example: "  rollcall backup inspect monday.rcbak\n  rollcall backup inspect monday.rcbak --services -o json",
-	}, withFile(func(_ context.Context, s *cli.Session, b loaded, _ *os.File) error {
+	}, withFile(func(_ context.Context, s *cli.Session, b loaded, _ io.ReaderAt) error {
 		found := inspection{described: b.described, ByNamespace: []tally{}}
 		for _, id := range b.state.Namespaces() {
 			all := b.state.Services(id)

@@ -30,7 +30,7 @@ func restoreCommand() *cobra.Command {
 	var r restorer
 	cmd := cli.Remote(&cobra.Command{
 		Use: "restore FILE", Short: "Replace everything in the cluster by a backup",
-		Long: `Replace all services, instances, overrides, settings and accounts by those of a backup.
+		Long: `Replace all services, instances, configurations, overrides, settings and accounts by those of a backup.
 The cluster keeps its id and members, and every lease starts afresh. Accounts, passwords and tokens
 that were removed or changed since the backup work again, and are listed afterwards;
 --keep-accounts keeps the present ones instead.
@@ -41,16 +41,19 @@ an undo file before it changes anything.`,
 	}, withFile(r.run))
 	cli.AddYes(cmd)
 	f := cmd.Flags()
-	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services")
+	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services or configurations")
 	f.BoolVar(&r.keepAccounts, "keep-accounts", false, "keep the cluster's users, permissions, tokens and revocations")
-	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state (default: before-restore-TIME.rcbak)")
+	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state, - for the standard output (default: before-restore-TIME.rcbak)")
 	f.StringVar(&r.reason, "reason", "", "why, for the audit log")
 	return cmd
 }
 
-func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *os.File) error {
+func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file io.ReaderAt) error {
 	undo := cmp.Or(r.undoFile, "before-restore-"+time.Now().UTC().Format("20060102T150405.000Z")+archive.Extension)
-	if _, err := os.Lstat(undo); err == nil {
+	if yes, _ := s.Cmd.Flags().GetBool("yes"); !yes && (b.File == standard || b.File == "/dev/stdin") {
+		return cli.Usagef("the standard input holds the backup, so nobody can confirm: pass --yes")
+	}
+	if _, err := os.Lstat(undo); err == nil && !isStream(undo) {
 		return cli.Usagef("--undo-file %s exists: name a new file", undo)
 	}
 	if err := r.confirm(ctx, s, b); err != nil {
@@ -89,7 +92,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *os.F
 	if result.Revived != nil {
 		fmt.Fprintln(s.Cmd.ErrOrStderr(), revivals(result.Revived))
 	}
-	return s.Done(result, "restored %s: %s", b.File, b.summary())
+	return done(s, undo, result, "restored %s: %s", b.File, b.summary())
 }
 
 func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error {

@@ -1,9 +1,6 @@
 {{- include "rollcall.checkUpgrade" . }}
 {{- /* --reuse-values does not bring the default of a newer chart. */}}
 {{- $stopDelay := int (ternary .Values.stopDelaySeconds 5 (hasKey .Values "stopDelaySeconds")) }}
-{{- if and (hasPrefix "https:" .Values.backup.s3URL) (not .Values.backup.caConfigMap) }}
-{{- fail "backup.caConfigMap: required with an https backup.s3URL, because the image has no root certificates" }}
-{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -23,6 +20,9 @@ spec:
     spec:
       terminationGracePeriodSeconds: {{ add 25 $stopDelay }}
       automountServiceAccountToken: false
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ . }}
+      {{- end }}
       # Service links would be ROLLCALL_* variables, which are read as settings.
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
@@ -45,6 +45,9 @@ spec:
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- with .Values.backup.region }}
+            - {name: AWS_REGION, value: {{ quote . }}}
+            {{- end }}
           {{- with .Values.backup.credentialsSecret }}
           envFrom: [{secretRef: {name: {{ . }}}}]
           {{- end }}
@@ -65,6 +68,9 @@ spec:
             - --backup-s3-url={{ .Values.backup.s3URL }}
             - --backup-interval={{ .Values.backup.interval }}
             - --backup-keep={{ int .Values.backup.keep }}
+            {{- with .Values.backup.addressing }}
+            - --backup-s3-addressing={{ . }}
+            {{- end }}
             {{- end }}
             {{- range .Values.args }}
             - {{ quote . }}

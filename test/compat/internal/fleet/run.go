@@ -81,15 +81,16 @@ func (f *fleet) setUp(ctx context.Context, fail context.CancelCauseFunc) error {
 	if err := f.configs.start(ctx, f.world, f.sdks, f.log, f.plan.Episodes[0].Node); err != nil {
 		return err
 	}
+	// Before the providers open: a wait after that would shift Python's redo timer against the faults.
+	if err := f.configs.follow(ctx); err != nil {
+		return err
+	}
 	if err := f.providers.open(ctx, f.namingSDKs(), plan.Steady, plan.Flaky, plan.Leaver); err != nil {
 		return err
 	}
 	f.providers.schedule(f.plan.Setup)
 	f.providers.wait()
 	err := f.consumers.start(ctx, f.world, f.plan, f.namingSDKs(), f.log, fail)
-	if err == nil {
-		err = f.configs.follow(ctx)
-	}
 	f.world.release()
 	sleep(ctx, sampleEvery) // the pushes that follow the subscriptions arrive before the first fault
 	return err

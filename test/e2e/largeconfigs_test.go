@@ -71,7 +71,7 @@ func TestLargeConfigurations_EvictNobodyAndAFollowerCatchesUpWithoutAnElection(t
 		t.Logf("%d publishes took %s", missed, time.Since(began))
 		began = time.Now()
 		behind.Start()
-		c.WaitReady(behind)
+		c.Within(5*time.Minute, "the follower to be ready", behind.Ready) // it may have to load 600 MiB
 		t.Logf("the follower was ready after %s", time.Since(began))
 	}
 	for i := range published {

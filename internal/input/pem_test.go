@@ -1,0 +1,65 @@
+package input
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"math/big"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func newPair(t *testing.T) (cert, key string) {
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{SerialNumber: big.NewInt(1)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pkcs8, _ := x509.MarshalPKCS8PrivateKey(private)
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})),
+		string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8}))
+}
+
+func fileOf(t *testing.T, content string) string {
+	path := filepath.Join(t.TempDir(), "file.pem")
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestKeyPair_ReadsWhatEditorsSave(t *testing.T) {
+	cert, key := newPair(t)
+	issuer, _ := newPair(t)
+	chains := append(saved(cert+issuer), Mark+cert+Mark+issuer, strings.TrimSpace(cert)+issuer,
+		"subject=M\xfcller\n"+cert+issuer, "  "+strings.ReplaceAll(cert+issuer, "\n", " \n  "))
+	for i, chain := range chains {
+		keys := saved(key)
+		if pair, err := KeyPair(fileOf(t, chain), fileOf(t, keys[i%len(keys)])); err != nil || len(pair.Certificate) != 2 {
+			t.Errorf("%.40q: %d certificates, %v", chain, len(pair.Certificate), err)
+		}
+	}
+}
+
+func TestKeyPair_NamesTheCause(t *testing.T) {
+	cert, key := newPair(t)
+	issuer, otherKey := newPair(t)
+	der, _ := pem.Decode([]byte(cert))
+	for _, c := range []struct{ cert, key, says string }{
+		{cert, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "the key is encrypted"},
+		{cert, "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n", "the key is encrypted"},
+		{"\x30\x10\x02\x01\x03\x30\x0b\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x01", key, "PKCS #12"},
+		{string(der.Bytes), key, "is DER"},
+		{issuer + cert, key, "wrong order: certificate 2"},
+		{cert, otherKey, "does not match"},
+		{"", key, "holds no PEM"},
+	} {
+		if _, err := KeyPair(fileOf(t, c.cert), fileOf(t, c.key)); err == nil || !strings.Contains(err.Error(), c.says) {
+			t.Errorf("%v, want %q", err, c.says)
+		}
+	}
+}

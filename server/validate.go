@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -63,7 +64,7 @@ func (o Options) validateAddresses(add complain) {
 		if err == nil {
 			_, err = net.LookupPort("tcp", port)
 		}
-		if err != nil || host == "" && want == "host:port" {
+		if err != nil || strings.ContainsFunc(host, unicode.IsSpace) || host == "" && want == "host:port" {
 			add("--%s %q: must be %s", flag, address, want)
 		}
 	}

@@ -10,11 +10,11 @@ import (
 	"encoding/pem"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 // template starts an hour ago, for machines whose clocks lag.
@@ -48,7 +48,7 @@ func (d Dir) writeCA(old []*x509.Certificate) error {
 }
 
 func (d Dir) signer() (*tls.Certificate, error) {
-	ca, err := tls.LoadX509KeyPair(d.CA(), d.Key(caName))
+	ca, err := input.KeyPair(d.CA(), d.Key(caName))
 	if err != nil {
 		return nil, fmt.Errorf("read the CA (rollcall tls init makes one): %w", err)
 	}
@@ -92,7 +92,7 @@ func writeCertificates(path string, first []byte, more []*x509.Certificate) erro
 
 // Read returns the certificates of a PEM file, at least one.
 func Read(path string) ([]*x509.Certificate, error) {
-	text, err := os.ReadFile(path)
+	text, err := input.PEM(path)
 	if err != nil {
 		return nil, err
 	}

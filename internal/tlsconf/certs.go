@@ -2,9 +2,9 @@ package tlsconf
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
-	"os"
+
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 // Files name what a server's TLS is made of, PEM files all. Without ClientCA clients need no
@@ -60,7 +60,7 @@ func (f Files) Read(protocols ...string) (*tls.Config, error) {
 }
 
 func (f Files) parse(protocols []string) (*tls.Config, error) {
-	cert, err := tls.LoadX509KeyPair(f.Cert, f.Key)
+	cert, err := input.KeyPair(f.Cert, f.Key)
 	if err != nil {
 		return nil, fmt.Errorf("certificate %s and key %s: %w", f.Cert, f.Key, err)
 	}
@@ -70,13 +70,8 @@ func (f Files) parse(protocols []string) (*tls.Config, error) {
 	if f.ClientCA == "" {
 		return conf, nil
 	}
-	pem, err := os.ReadFile(f.ClientCA)
-	if err != nil {
+	if conf.ClientCAs, err = input.CertPool(f.ClientCA); err != nil {
 		return nil, fmt.Errorf("CA: %w", err)
-	}
-	conf.ClientCAs = x509.NewCertPool()
-	if !conf.ClientCAs.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("CA %s: holds no PEM certificate", f.ClientCA)
 	}
 	conf.ClientAuth = tls.RequireAndVerifyClientCert
 	return conf, nil

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"os"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 // flaws are the reasons for which the other side would refuse a handshake, by check.
@@ -62,7 +63,7 @@ func examine(f Files, conf *tls.Config, port Port) (*material, error) {
 	}
 	offered = slices.DeleteFunc(offered, func(c *x509.Certificate) bool { return c == nil })
 	if f.ClientCA != "" {
-		text, err := os.ReadFile(f.ClientCA)
+		text, err := input.PEM(f.ClientCA)
 		if err != nil {
 			return nil, fmt.Errorf("CA: %w", err)
 		}

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/rollcall-io/rollcall/internal/input"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
@@ -36,7 +37,9 @@ func read(secretFile string, certs tlsconf.Files) (c mux.Credentials, err error)
 		if c.Secret, err = secret(secretFile); err != nil {
 			return c, err
 		}
-		if c.AltSecret, err = secret(secretFile + altSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if c.AltSecret, err = secret(secretFile + altSuffix); errors.Is(err, fs.ErrNotExist) {
+			c.AltSecret = otherSpelling(c.Secret)
+		} else if err != nil {
 			return c, err
 		}
 	}
@@ -61,4 +64,42 @@ func secret(path string) ([]byte, error) {
 			"(head -c 32 /dev/urandom | base64 > %s)", path, len(secret), MinSecret, path)
 	}
 	return secret, nil
+}
+
+// otherSpelling is the secret as a peer has it whose file another editor saved. A node dials
+// with the bytes of its file, which is all that a member of an earlier release accepts. So the
+// accepting side makes up for it: one with a plain file also takes the secret behind a byte
+// order mark, and the others also take the plain one.
+func otherSpelling(secret []byte) []byte {
+	if plain := plainSpelling(secret); !bytes.Equal(plain, secret) {
+		return plain
+	}
+	return append([]byte(input.Mark), secret...)
+}
+
+// plainSpelling leaves random bytes, which are no text, as they are.
+func plainSpelling(secret []byte) []byte {
+	if len(secret)%2 == 1 && bytes.HasPrefix(secret, []byte("\xfe\xff")) {
+		secret = append(bytes.Clone(secret), '\n') // half of a last line end in UTF-16 was trimmed
+	}
+	text, err := input.Text(secret)
+	if text = bytes.TrimSpace(text); err != nil || len(text) < MinSecret {
+		return bytes.TrimSpace(secret)
+	}
+	return text
+}
+
+// CheckSpelling returns an error if the secret file is text that not every peer reads as the same
+// secret. A file that Load refuses gives none.
+func CheckSpelling(secretFile string) error {
+	own, err := secret(secretFile)
+	if err != nil || bytes.Equal(own, plainSpelling(own)) {
+		return nil
+	}
+	fault, peers := "is UTF-16 or has CRLF between its lines", "nodes whose file has the same bytes"
+	if string(own) == input.Mark+string(plainSpelling(own)) {
+		fault, peers = "begins with a byte order mark", peers+", or that run this release and have no "+altSuffix+" file"
+	}
+	return fmt.Errorf("--cluster-secret-file %s %s, so this node reaches only %s: use plain UTF-8 with LF on all nodes",
+		secretFile, fault, peers)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 const (
@@ -97,7 +98,7 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if err != nil {
 			return err
 		}
-		if err := want.checkNewAddresses(l); err != nil {
+		if err := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l)); err != nil {
 			return cli.Usagef("%s: %w", *file, err)
 		}
 		return run(ctx, s, plan(want, l, *prune))
@@ -112,12 +113,11 @@ func load(ctx context.Context, s *cli.Session, file, scope string) (m manifest, 
 		}
 	}
 	defer in.Close()
-	text, err := cli.Interruptible(ctx, func() ([]byte, error) { return io.ReadAll(io.LimitReader(in, maxFile+1)) })
-	if err != nil {
-		return m, err
-	}
-	if len(text) > maxFile {
+	text, err := cli.Interruptible(ctx, func() ([]byte, error) { return input.ReadAll(in, maxFile) })
+	if errors.Is(err, input.ErrTooLarge) {
 		return m, fmt.Errorf("is larger than %s: split it by namespace", output.Bytes(maxFile))
+	} else if err != nil {
+		return m, err
 	}
 	if m, err = parse(text); err != nil {
 		return m, err
@@ -126,6 +126,7 @@ func load(ctx context.Context, s *cli.Session, file, scope string) (m manifest, 
 	m.Overrides = slices.DeleteFunc(m.Overrides, func(o override) bool {
 		expired := !o.Until.IsZero() && o.Until.Before(time.Now())
 		if expired {
+			m.lines["overrides"] = nil // the entries behind it move
 			s.Note("Skipping the override of %s: it ended at %s.", instanceName(o.InstanceKey), output.Cell(o.Until))
 		}
 		return expired

@@ -29,9 +29,9 @@ func (known addresses) check(key apiv1.InstanceKey) error {
 // checkNewAddresses applies today's rule for an ip to the entries that the cluster does not have.
 func (m *manifest) checkNewAddresses(l *live) error {
 	known := l.instanceAddresses()
-	err := each("instances", m.Instances, "", func(in *instance, _ string) error { return known.check(in.InstanceKey) })
+	err := each(m.lines, "instances", m.Instances, "", func(in *instance, _ string) error { return known.check(in.InstanceKey) })
 	for _, o := range l.Overrides {
 		known[o.InstanceKey] = true
 	}
-	return errors.Join(err, each("overrides", m.Overrides, "", func(o *override, _ string) error { return known.check(o.InstanceKey) }))
+	return errors.Join(err, each(m.lines, "overrides", m.Overrides, "", func(o *override, _ string) error { return known.check(o.InstanceKey) }))
 }

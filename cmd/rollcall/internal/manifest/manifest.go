@@ -3,19 +3,11 @@
 package manifest
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"reflect"
-	"regexp"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
 )
 
 // version is the format of a manifest.
@@ -31,6 +23,8 @@ type manifest struct {
 	Overrides   []override   `json:"overrides,omitzero"`
 	Users       []user       `json:"users,omitzero"`
 	Permissions []permission `json:"permissions,omitzero"`
+
+	lines entryLines
 }
 
 type namespace struct {
@@ -65,44 +59,43 @@ type user struct {
 
 type permission apiv1.Permission
 
-// parse reads one YAML or JSON document. It goes by way of JSON, which refuses unknown fields
-// and a number in place of a string: YAML would turn the version 1.10 into "1.1".
-func parse(text []byte) (m manifest, err error) {
-	var tree any
-	documents := yaml.NewDecoder(bytes.NewReader(text))
-	if err := documents.Decode(&tree); err != nil && !errors.Is(err, io.EOF) {
-		return m, err
-	}
-	if err := documents.Decode(new(any)); !errors.Is(err, io.EOF) {
-		return m, errors.New("holds more than one YAML document: merge them")
-	}
-	raw, err := json.Marshal(tree)
+// RequiredFields keeps a forgotten port from becoming port 0, which is valid.
+func (instance) RequiredFields() []string { return []string{"port"} }
+
+// RequiredFields is that of an instance.
+func (override) RequiredFields() []string { return []string{"port"} }
+
+// parse reads one YAML or JSON document.
+func parse(raw []byte) (m manifest, err error) {
+	document, err := yamldoc.Parse(raw)
 	if err != nil {
 		return m, err
 	}
-	strict := json.NewDecoder(bytes.NewReader(raw))
-	strict.DisallowUnknownFields()
-	if err := strict.Decode(&m); err != nil {
-		return m, decodeError(err)
+	if err := document.Decode(&m); err != nil {
+		return m, err
 	}
 	if m.APIVersion != version {
 		return m, fmt.Errorf("apiVersion %q: must be %s; rollcall export shows the format", m.APIVersion, version)
 	}
-	return m, nil
+	sections, err := document.Fields()
+	m.lines = entryLines{}
+	for _, section := range sections {
+		entries, _ := section.Value.Items()
+		name := strings.ToLower(section.Key)
+		for _, entry := range entries {
+			m.lines[name] = append(m.lines[name], entry.Line())
+		}
+	}
+	return m, err
 }
 
-// embedded matches the names of embedded Go types in the path of a field.
-var embedded = regexp.MustCompile(`\.[A-Z]\w*`)
+// entryLines are the lines on which the entries of each section begin.
+type entryLines map[string][]int
 
-func decodeError(err error) error {
-	wrong, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	if !ok {
-		return errors.New(strings.TrimPrefix(err.Error(), "json: "))
+// place names an entry, with its line if that is known.
+func (l entryLines) place(section string, i int) string {
+	if i < len(l[section]) {
+		return fmt.Sprintf("line %d: %s[%d]", l[section][i], section, i)
 	}
-	advice := "rollcall export shows the format"
-	if wrong.Type.Kind() == reflect.String {
-		advice = "put the value in quotes"
-	}
-	return fmt.Errorf("%s: unexpected %s: %s", cmp.Or(embedded.ReplaceAllString(wrong.Field, ""), "top level"),
-		wrong.Value, advice)
+	return fmt.Sprintf("%s[%d]", section, i)
 }

@@ -23,15 +23,15 @@ func (m *manifest) normalize(scope string) error {
 		return errors.New("users and permissions belong to no namespace: leave out --namespace")
 	}
 	err := errors.Join(
-		each("namespaces", m.Namespaces, scope, (*namespace).normalize),
-		each("services", m.Services, scope, (*service).normalize),
-		each("instances", m.Instances, scope, (*instance).normalize),
-		each("overrides", m.Overrides, scope, (*override).normalize),
-		each("users", m.Users, scope, (*user).normalize),
-		each("permissions", m.Permissions, scope, (*permission).normalize),
+		each(m.lines, "namespaces", m.Namespaces, scope, (*namespace).normalize),
+		each(m.lines, "services", m.Services, scope, (*service).normalize),
+		each(m.lines, "instances", m.Instances, scope, (*instance).normalize),
+		each(m.lines, "overrides", m.Overrides, scope, (*override).normalize),
+		each(m.lines, "users", m.Users, scope, (*user).normalize),
+		each(m.lines, "permissions", m.Permissions, scope, (*permission).normalize),
 	)
 	seen := map[string]bool{}
-	for _, r := range m.resources(&live{}) {
+	for r := range m.resources(&live{}) {
 		if seen[r.id()] {
 			err = errors.Join(err, fmt.Errorf("%s %s is listed twice", r.kind, r.name))
 		}
@@ -40,11 +40,11 @@ func (m *manifest) normalize(scope string) error {
 	return err
 }
 
-func each[T any](section string, entries []T, scope string, normalize func(*T, string) error) error {
+func each[T any](lines entryLines, section string, entries []T, scope string, normalize func(*T, string) error) error {
 	var all []error
 	for i := range entries {
 		if err := normalize(&entries[i], scope); err != nil {
-			all = append(all, fmt.Errorf("%s[%d]: %w", section, i, err))
+			all = append(all, fmt.Errorf("%s: %w", lines.place(section, i), err))
 		}
 	}
 	return errors.Join(all...)
@@ -84,16 +84,18 @@ func (n *namespace) normalize(scope string) error {
 func (s *service) normalize(scope string) error {
 	_, err := serviceKey(&s.ServiceKey, scope)
 	return cmp.Or(err, registry.ValidateProtectThreshold(s.ProtectThreshold),
-		registry.ValidateMetadata(metadataOf(s.Metadata)), each("clusters", s.Clusters, scope, normalizeCluster))
+		registry.ValidateMetadata(metadataOf(s.Metadata)), each(nil, "clusters", s.Clusters, scope, normalizeCluster))
 }
 
 func normalizeCluster(c *apiv1.ServiceCluster, _ string) error {
 	k := &c.Checker
-	c.Name, k.Type = cmp.Or(c.Name, registry.DefaultCluster), cmp.Or(k.Type, registry.CheckTCP)
+	c.Name, k.Type = cmp.Or(c.Name, registry.DefaultCluster), cmp.Or(strings.ToUpper(k.Type), registry.CheckTCP)
 	if k.Type == registry.CheckHTTP {
 		k.ExpectedCode = cmp.Or(k.ExpectedCode, http.StatusOK)
 	}
 	switch {
+	case !slices.Contains([]string{registry.CheckTCP, registry.CheckHTTP, registry.CheckMySQL, registry.CheckNone}, k.Type):
+		return registry.Invalid("type", k.Type, "must be TCP, HTTP, MYSQL or NONE")
 	case k.Password != nil || k.Headers != nil:
 		return errors.New("a manifest holds no password and no headers: set them through the API, apply keeps them")
 	case k.Type != registry.CheckHTTP && (k.Path != "" || k.ExpectedCode != 0):

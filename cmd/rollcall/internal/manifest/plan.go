@@ -43,25 +43,29 @@ func plan(want manifest, l *live, prune bool) []change {
 		want = withSurvivors(want, l)
 		restore = orphanedOverrides(want, l)
 	}
-	existing := l.resources(l)
-	unlisted := map[string]resource{}
-	for _, r := range existing {
-		unlisted[r.id()] = r
+	unlisted := map[string]any{} // the specs of what exists, by id
+	for r := range l.resources(l) {
+		unlisted[r.id()] = r.spec
 	}
 	changes := []change{}
-	for _, r := range want.resources(l) {
-		old, found := unlisted[r.id()]
-		delete(unlisted, r.id())
-		if fields := compare(old.values, r.values); !found && !r.implicit {
+	for r := range want.resources(l) {
+		id := r.id()
+		old, found := unlisted[id]
+		delete(unlisted, id)
+		if fields := compare(flatten(old), flatten(r.spec)); !found && !r.implicit {
 			changes = append(changes, change{create, r.kind, r.name, fields, r.put})
 		} else if found && len(fields) > 0 {
 			changes = append(changes, change{update, r.kind, r.name, fields, r.put})
 		}
 	}
-	for _, r := range slices.Backward(existing) {
-		if _, found := unlisted[r.id()]; found && prune {
-			changes = append(changes, change{remove, r.kind, r.name, nil, r.remove})
+	if prune {
+		writes := len(changes)
+		for r := range l.resources(l) {
+			if _, found := unlisted[r.id()]; found {
+				changes = append(changes, change{remove, r.kind, r.name, nil, r.remove})
+			}
 		}
+		slices.Reverse(changes[writes:])
 	}
 	return append(changes, restore...)
 }
@@ -146,7 +150,7 @@ func orphanedOverrides(want manifest, l *live) (changes []change) {
 	for _, o := range want.Overrides {
 		if pruned[o.InstanceKey] && !registry.LegacyIP(o.IP) {
 			r := o.resource()
-			changes = append(changes, change{create, r.kind, r.name, compare(nil, r.values), r.put})
+			changes = append(changes, change{create, r.kind, r.name, compare(nil, flatten(r.spec)), r.put})
 		}
 	}
 	return changes

@@ -3,6 +3,7 @@ package manifest
 import (
 	"crypto/rand"
 	"encoding/json"
+	"iter"
 	"net"
 	"net/http"
 	"net/url"
@@ -16,8 +17,8 @@ import (
 // resource is the unit of comparison: something that one request writes.
 type resource struct {
 	kind, name string
-	// values are the fields that count in a comparison, by dotted path.
-	values      map[string]any
+	// spec has the fields that count in a comparison.
+	spec        any
 	put, remove api.Request
 	// implicit marks values that hold without a record, such as a cluster's defaults.
 	implicit bool
@@ -28,7 +29,7 @@ func (r resource) id() string { return r.kind + "?" + r.remove.Query.Encode() }
 // newResource describes what PUT and DELETE of /api/v1/KIND write.
 func newResource(kind, name string, selector url.Values, spec any) resource {
 	return resource{
-		kind: kind, name: name, values: flatten(spec),
+		kind: kind, name: name, spec: spec,
 		put:    api.Request{Method: http.MethodPut, Path: api.Path(kind), Query: selector, Body: spec},
 		remove: api.Request{Method: http.MethodDelete, Path: api.Path(kind), Query: selector},
 	}
@@ -54,27 +55,34 @@ func flatten(spec any) map[string]any {
 
 // resources lists what m describes, each after what it depends on. An override precedes its
 // instance, so that a drained instance never takes traffic.
-func (m *manifest) resources(l *live) (all []resource) {
-	for _, n := range m.Namespaces {
-		all = append(all, newResource("namespace", n.ID, api.Query("namespace", n.ID), n.NamespaceSpec))
+func (m *manifest) resources(l *live) iter.Seq[resource] {
+	return func(yield func(resource) bool) {
+		more := true
+		add := func(resources ...resource) {
+			for _, r := range resources {
+				more = more && yield(r)
+			}
+		}
+		for _, n := range m.Namespaces {
+			add(newResource("namespace", n.ID, api.Query("namespace", n.ID), n.NamespaceSpec))
+		}
+		for _, s := range m.Services {
+			add(s.resources()...)
+		}
+		for _, o := range m.Overrides {
+			add(o.resource())
+		}
+		for _, in := range m.Instances {
+			add(in.resource(!l.unhealthy[in.InstanceKey]))
+		}
+		for _, u := range m.Users {
+			add(u.resources()...)
+		}
+		for _, p := range m.Permissions {
+			selector := api.Query("role", p.Role, "resource", p.Resource, "action", p.Action)
+			add(newResource("permission", p.Action+" on "+p.Resource+" for "+p.Role, selector, nil))
+		}
 	}
-	for _, s := range m.Services {
-		all = append(all, s.resources()...)
-	}
-	for _, o := range m.Overrides {
-		all = append(all, o.resource())
-	}
-	for _, in := range m.Instances {
-		all = append(all, in.resource(!l.unhealthy[in.InstanceKey]))
-	}
-	for _, u := range m.Users {
-		all = append(all, u.resources()...)
-	}
-	for _, p := range m.Permissions {
-		selector := api.Query("role", p.Role, "resource", p.Resource, "action", p.Action)
-		all = append(all, newResource("permission", p.Action+" on "+p.Resource+" for "+p.Role, selector, nil))
-	}
-	return all
 }
 
 func serviceName(k apiv1.ServiceKey) string { return k.Namespace + "/" + k.Group + "@@" + k.Service }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,7 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 const healthTimeout = 3 * time.Second
@@ -40,12 +43,24 @@ func newHealth() *cobra.Command {
 	return cmd
 }
 
-func askReady(ctx context.Context, addr string) (string, error) {
+func askReady(ctx context.Context, addr string) (answer string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
+	addr, _, _ = strings.Cut(input.Word(addr), "#")
 	if !strings.Contains(addr, "://") {
 		addr = "http://" + addr
 	}
+	for _, root := range api.Roots(strings.TrimRight(addr, "/")) {
+		if answer, err = askRoot(ctx, root); !errors.Is(err, errNoNode) {
+			break
+		}
+	}
+	return answer, err
+}
+
+var errNoNode = errors.New("is it a rollcall node?")
+
+func askRoot(ctx context.Context, addr string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, addr+"/readyz", nil)
 	if err != nil {
 		return "", cli.Usagef("--addr %q: %w", addr, err)
@@ -60,12 +75,12 @@ func askReady(ctx context.Context, addr string) (string, error) {
 		return "", fmt.Errorf("read the answer of %s: %w", addr, err)
 	}
 	text := strings.TrimSpace(string(body))
-	switch resp.StatusCode {
-	case http.StatusOK:
+	switch page := strings.HasPrefix(resp.Header.Get("Content-Type"), "text/html"); {
+	case resp.StatusCode == http.StatusOK && !page:
 		return text, nil
-	case http.StatusServiceUnavailable:
+	case resp.StatusCode == http.StatusServiceUnavailable:
 		return "", fmt.Errorf("%s is not ready (%d): %s", addr, resp.StatusCode, text)
 	default:
-		return "", fmt.Errorf("%s answered %d to /readyz: is it a rollcall node?", addr, resp.StatusCode)
+		return "", fmt.Errorf("%s answered %d to /readyz: %w", addr, resp.StatusCode, errNoNode)
 	}
 }

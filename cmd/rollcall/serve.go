@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/gin-gonic/gin"
+	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -24,6 +25,7 @@ const stopTimeout = 10 * time.Second
 func newServe() *cobra.Command {
 	opts := server.DefaultOptions()
 	var configFile string
+	var check bool
 	cmd := &cobra.Command{
 		Use:     "serve",
 		GroupID: cli.GroupCluster,
@@ -33,7 +35,7 @@ func newServe() *cobra.Command {
 
 Every flag can also come from the environment (--data-dir is ROLLCALL_DATA_DIR) and from
 the YAML file named by --config (data-dir: ...). A flag wins over the environment, the
-environment over the file.`,
+environment over the file. --check shows the result.`,
 		Example: `  rollcall serve
   rollcall serve --node-id n1 --data-dir /var/lib/rollcall --advertise n1:7848 \
     --bootstrap-expect 3 --join n1:7848,n2:7848,n3:7848 --cluster-secret-file secret`,
@@ -45,10 +47,22 @@ environment over the file.`,
 			if err := opts.Validate(); err != nil {
 				return cli.Usagef("%w", err)
 			}
+			warnings, err := keepEarlierNode(cmd.Flags(), &opts)
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			warnings = append(warnings, settingWarnings(cmd.Flags(), opts)...)
 			for _, name := range strayEnv(cmd.Flags(), os.Environ()) {
 				cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)
 			}
-			return serve(cmd.Context(), opts)
+			if check {
+				return checkSettings(cmd.OutOrStdout(), cmd.ErrOrStderr(), cmd.Flags(), opts, warnings)
+			}
+			log := newAnnouncer(cmd.ErrOrStderr(), opts)
+			for _, warning := range warnings {
+				log.Warn(warning)
+			}
+			return serve(cmd.Context(), opts, log)
 		},
 	}
 	addServeFlags(cmd.Flags(), &opts)
@@ -58,6 +72,7 @@ environment over the file.`,
 	addTraceFlags(cmd.Flags(), &opts)
 	addConfigServiceFlag(cmd.Flags(), &opts)
 	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
+	cmd.Flags().BoolVar(&check, "check", false, "check the settings, print them with their sources and exit; safe beside a running node")
 	return cmd
 }
 
@@ -169,7 +184,7 @@ func addDNSFlags(f *pflag.FlagSet, o *server.Options) {
 }
 
 // serve runs a node until the context ends, then stops it in order.
-func serve(ctx context.Context, opts server.Options) error {
+func serve(ctx context.Context, opts server.Options, log hclog.Logger) error {
 	// A log whose reader has gone away is lost; by default the runtime ends the process.
 	signal.Ignore(syscall.SIGPIPE)
 	memlimit.Detect().Enforce()
@@ -186,7 +201,9 @@ func serve(ctx context.Context, opts server.Options) error {
 	err = node.Start(ctx)
 	if err == nil {
 		stopping := systemd.Notify(node.Raft().Ready)
+		silence := announceReady(log, node.Raft().Ready, consoleURL(opts, node.HTTPAddr()))
 		err = node.Wait(ctx)
+		silence()
 		stopping()
 	}
 	stopCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)

@@ -3,16 +3,15 @@ package main
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/spf13/pflag"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 const envPrefix = "ROLLCALL_"
@@ -24,40 +23,91 @@ func envOr(name, otherwise string) string {
 	return otherwise
 }
 
+// sourceKey is the annotation of a flag with the place that its value came from.
+const sourceKey = "source"
+
+func annotate(f *pflag.Flag, key, value string) {
+	if f.Annotations == nil {
+		f.Annotations = map[string][]string{}
+	}
+	f.Annotations[key] = []string{value}
+}
+
+func sourceOf(f *pflag.Flag) string {
+	if source := f.Annotations[sourceKey]; source != nil {
+		return source[0]
+	} else if f.Changed {
+		return "flag"
+	}
+	return "default"
+}
+
+// isSetting is false for the flags that only the command line can give.
+func isSetting(f *pflag.Flag) bool {
+	return f != nil && f.Name != "config" && f.Name != "help" && f.Name != "check"
+}
+
 // fillIn gives every flag that the command line left alone the value of its environment
 // variable or else of its key in the settings file. It reports all bad values joined.
-func fillIn(flags *pflag.FlagSet, configFile string) error {
-	if !flags.Changed("config") {
-		configFile = envOr(cli.EnvName("config"), configFile)
+func fillIn(flags *pflag.FlagSet, configFile string) (err error) {
+	cli.AcceptForms(flags)
+	if name := cli.EnvName("config"); !flags.Changed("config") {
+		if configFile, err = input.Path(envOr(name, configFile)); err != nil {
+			return fmt.Errorf("environment %s: %w", name, err)
+		}
 	}
 	file, err := readSettings(configFile)
 	if err != nil {
 		return err
 	}
 	var bad []error
+	set := func(f *pflag.Flag, text, source, named string) {
+		if err := f.Value.Set(text); err != nil {
+			bad = append(bad, fmt.Errorf("%s%.200q: %w", named, text, err))
+		}
+		f.Changed = true
+		annotate(f, sourceKey, source)
+	}
 	flags.VisitAll(func(f *pflag.Flag) {
-		if f.Name == "config" || f.Name == "help" {
-			return // in the file they would do nothing, so they are unknown there
-		}
-		fromFile, inFile := file[f.Name]
-		delete(file, f.Name)
-		if f.Changed {
-			return
-		}
-		if v, found := os.LookupEnv(cli.EnvName(f.Name)); found {
-			if err := flags.Set(f.Name, v); err != nil {
-				bad = append(bad, fmt.Errorf("environment %s=%q: %w", cli.EnvName(f.Name), v, err))
-			}
-		} else if inFile {
-			if err := flags.Set(f.Name, fromFile); err != nil {
-				bad = append(bad, fmt.Errorf("%s: %s: %w", configFile, f.Name, err))
-			}
+		name := cli.EnvName(f.Name)
+		if text, found := os.LookupEnv(name); found && isSetting(f) && !f.Changed {
+			set(f, text, name, "environment "+name+"=")
 		}
 	})
-	for _, key := range slices.Sorted(maps.Keys(file)) {
-		bad = append(bad, fmt.Errorf("%s: unknown key %q: keys are named like the flags of rollcall serve", configFile, key))
+	for _, s := range file.settings {
+		if f := flags.Lookup(s.key); !isSetting(f) {
+			bad = append(bad, fmt.Errorf("%s: unknown key %.80q: %s", file.place(s), s.key, keyAdvice(flags, s.key)))
+		} else if !f.Changed {
+			set(f, s.text, file.place(s), file.place(s)+": "+s.key+": ")
+		}
 	}
-	return errors.Join(bad...)
+	if len(bad) > 0 {
+		return errors.Join(bad...)
+	}
+	noteEarlierReading(flags, file)
+	return trimWords(flags)
+}
+
+// trimWords cleans the settings that are addresses, ids and keywords; none is free text.
+func trimWords(flags *pflag.FlagSet) (err error) {
+	flags.VisitAll(func(f *pflag.Flag) {
+		text := f.Value.String()
+		if f.Value.Type() == "string" && !cli.IsPath(f) && input.Word(text) != text {
+			err = errors.Join(err, f.Value.Set(input.Word(text)))
+		}
+	})
+	return err
+}
+
+func keyAdvice(flags *pflag.FlagSet, key string) string {
+	advice := "keys are named like the flags of rollcall serve"
+	letters := strings.NewReplacer("-", "", "_", "", ".", "", " ", "")
+	flags.VisitAll(func(f *pflag.Flag) {
+		if isSetting(f) && strings.EqualFold(letters.Replace(key), letters.Replace(f.Name)) {
+			advice = "write " + f.Name
+		}
+	})
+	return advice
 }
 
 // foreignEnv are variables with the prefix that something else than serve reads.
@@ -77,53 +127,10 @@ func strayEnv(flags *pflag.FlagSet, environ []string) []string {
 			continue
 		}
 		flag := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, envPrefix), "_", "-"))
-		if flags.Lookup(flag) == nil || cli.EnvName(flag) != name {
+		if flags.Lookup(flag) == nil || flag == "check" || cli.EnvName(flag) != name {
 			stray = append(stray, name)
 		}
 	}
 	slices.Sort(stray)
 	return stray
-}
-
-// readSettings reads a YAML mapping of flag names to scalars or lists of scalars.
-func readSettings(path string) (map[string]string, error) {
-	if path == "" {
-		return nil, nil
-	}
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("--config: %w", err)
-	}
-	var raw map[string]any
-	if err := yaml.Unmarshal(text, &raw); err != nil {
-		return nil, fmt.Errorf("--config %s: %w", path, err)
-	}
-	settings := make(map[string]string, len(raw))
-	for key, value := range raw {
-		if settings[key], err = scalar(value); err != nil {
-			return nil, fmt.Errorf("--config %s: %s: %w", path, key, err)
-		}
-	}
-	return settings, nil
-}
-
-func scalar(value any) (string, error) {
-	switch v := value.(type) {
-	case nil:
-		return "", nil
-	case map[string]any:
-		return "", errors.New("must be a single value or a list, not a mapping")
-	case []any:
-		parts := make([]string, len(v))
-		for i, item := range v {
-			part, err := scalar(item)
-			if err != nil {
-				return "", err
-			}
-			parts[i] = part
-		}
-		return strings.Join(parts, ","), nil
-	default:
-		return fmt.Sprint(v), nil
-	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 const defaultContext = "default"
@@ -103,7 +104,13 @@ func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.
 			return t, err
 		}
 	}
-	err = c.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("login"), Body: who, Repeatable: true}, &t)
+	post := api.Request{Method: http.MethodPost, Path: api.Path("login"), Body: who, Repeatable: true}
+	err = c.Do(ctx, post, &t)
+	if api.Status(err) == http.StatusUnauthorized && s.AnswerWasMarked() {
+		// Earlier releases made the mark a part of a password that was set from this file.
+		post.Body = apiv1.Credentials{User: who.User, Password: input.Mark + who.Password}
+		err = c.Do(ctx, post, &t)
+	}
 	if api.Status(err) == http.StatusUnauthorized {
 		err = cli.Exitf(cli.ExitDenied, "log in as %q: %w", who.User, err)
 	}

@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 func newTokens() *cobra.Command {
@@ -53,7 +51,7 @@ The last argument is the access to services. Only --configs gives access to conf
 	signs := cmd.Flags().Bool("access-key", false, "create an AK/SK pair that signs requests")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) (err error) {
 		var body apiv1.APITokenRequest
-		body.Name, body.Namespaces, body.Action = args[0], strings.Split(args[1], ","), args[2]
+		body.Name, body.Namespaces, body.Action = args[0], input.List(args[1]), args[2]
 		body.ConfigAction = *configs
 		if *signs {
 			body.Kind = apiv1.KindAccessKey
@@ -77,17 +75,12 @@ func createToken(ctx context.Context, s *cli.Session, body apiv1.APITokenRequest
 	return s.Print(made, func(t *output.Text) { t.Line("%s", made.Secret) })
 }
 
-// parseTTL reads a Go duration or a number of days.
-func parseTTL(text string) (ttl apiv1.Duration, err error) {
-	if count, found := strings.CutSuffix(text, "d"); found {
-		if days, err := strconv.ParseUint(count, 10, 16); err == nil {
-			return apiv1.Duration(time.Duration(days) * 24 * time.Hour), nil
-		}
-	}
-	if ttl.UnmarshalText([]byte(text)) != nil {
+func parseTTL(text string) (apiv1.Duration, error) {
+	ttl, err := input.Duration(text)
+	if err != nil {
 		return 0, cli.Usagef("--ttl %q: must be a duration such as 12h or 30d", text)
 	}
-	return ttl, nil
+	return apiv1.Duration(ttl), nil
 }
 
 func newTokenRevoke() *cobra.Command {

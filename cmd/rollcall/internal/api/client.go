@@ -5,16 +5,18 @@ package api
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
+	"unicode"
+
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 const defaultPort = "8848"
@@ -40,12 +42,16 @@ type Client struct {
 	bases []string
 	http  *http.Client
 	first atomic.Int64 // index of the node that answered last
+	roots sync.Map     // by base, what root has found
 }
 
 // New checks the configuration and reads the certificate files. It does not connect.
 func New(cfg Config) (*Client, error) {
 	if len(cfg.Addrs) == 0 {
 		return nil, errors.New("--addr: name at least one node")
+	}
+	if cfg.Token = input.Word(cfg.Token); strings.ContainsFunc(cfg.Token, unicode.IsControl) {
+		return nil, errors.New("the token has several lines or control characters: it must be the secret alone")
 	}
 	c := &Client{cfg: cfg}
 	for _, addr := range cfg.Addrs {
@@ -74,6 +80,7 @@ func New(cfg Config) (*Client, error) {
 // BaseURL completes an address to a URL without a trailing slash. secure selects the scheme
 // of an address that has none.
 func BaseURL(addr string, secure bool) (string, error) {
+	addr, _, _ = strings.Cut(input.Word(addr), "#") // the page, in an address copied from a browser
 	full, bare := addr, !strings.Contains(addr, "://")
 	if bare && secure {
 		full = "https://" + addr
@@ -87,22 +94,19 @@ func BaseURL(addr string, secure bool) (string, error) {
 	if bare && u.Port() == "" {
 		u.Host = net.JoinHostPort(u.Hostname(), defaultPort)
 	}
-	return strings.TrimSuffix(u.String(), "/"), nil
+	return strings.TrimRight(u.String(), "/"), nil
 }
 
 func (cfg Config) tls() (*tls.Config, error) {
 	t := &tls.Config{MinVersion: tls.VersionTLS12}
 	if cfg.CAFile != "" {
-		pem, err := os.ReadFile(cfg.CAFile)
-		if err != nil {
+		var err error
+		if t.RootCAs, err = input.CertPool(cfg.CAFile); err != nil {
 			return nil, fmt.Errorf("--ca-file: %w", err)
-		}
-		if t.RootCAs = x509.NewCertPool(); !t.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("--ca-file %s: holds no PEM certificate", cfg.CAFile)
 		}
 	}
 	if cfg.CertFile != "" || cfg.KeyFile != "" {
-		pair, err := tls.LoadX509KeyPair(cfg.CertFile, cfg.KeyFile)
+		pair, err := input.KeyPair(cfg.CertFile, cfg.KeyFile)
 		if err != nil {
 			return nil, fmt.Errorf("--cert-file %q and --key-file %q: %w", cfg.CertFile, cfg.KeyFile, err)
 		}

@@ -76,12 +76,18 @@ func (c *Client) attempt(ctx context.Context, base string, r Request, timeout ti
 ) (resp *http.Response, sent bool, err error) {
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
-	ctx, cancel := context.WithCancelCause(httptrace.WithClientTrace(ctx, trace))
+	ctx, cancel := context.WithCancelCause(ctx)
 	timer := time.AfterFunc(timeout, func() {
 		cancel(fmt.Errorf("no answer within %s", timeout.Round(time.Millisecond)))
 	})
 	defer timer.Stop()
-	req, err := c.build(ctx, base, r)
+	root, err := c.root(ctx, base)
+	if err != nil {
+		cancel(nil)
+		_, reached := errors.AsType[*Error](err)
+		return nil, reached && r.reads(), withoutURL(err)
+	}
+	req, err := c.build(httptrace.WithClientTrace(ctx, trace), root, r)
 	if err == nil {
 		resp, err = c.http.Do(req)
 	}

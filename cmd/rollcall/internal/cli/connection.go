@@ -14,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 const (
@@ -34,6 +35,19 @@ const (
 func EnvName(flag string) string {
 	return "ROLLCALL_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
+
+// cleanEnvironment removes the byte order mark and the line end of the file that a variable came
+// from, for the variables that commands read without a flag.
+func cleanEnvironment() {
+	for _, pair := range os.Environ() {
+		name, value, _ := strings.Cut(pair, "=")
+		if line := input.Line(value); line != value && flaglessEnv.MatchString(name) {
+			_ = os.Setenv(name, line) // fails only for names that the environment cannot hold
+		}
+	}
+}
+
+var flaglessEnv = regexp.MustCompile(`^(ROLLCALL|NACOS)_(\w*PASSWORD|NAMESPACE|USER|CONTEXT)$`)
 
 // Environment lists the variables that remote commands read.
 func Environment() []string {
@@ -65,7 +79,7 @@ func fromEnvironment(flags *pflag.FlagSet) (err error) {
 	named := flags.Changed("context")
 	flags.VisitAll(func(f *pflag.Flag) {
 		value := os.Getenv(EnvName(f.Name))
-		if f.Annotations[connectionFlag] == nil || f.Changed || value == "" || named && f.Name == "addr" {
+		if f.Annotations[connectionFlag] == nil || f.Changed || input.Trim(value) == "" || named && f.Name == "addr" {
 			return
 		}
 		if bad := f.Value.Set(value); bad != nil {
@@ -97,7 +111,7 @@ func resolve(flags *pflag.FlagSet) (cfg api.Config, saved contexts.Context, err 
 	cfg.CertFile, cfg.KeyFile = cmp.Or(text("cert-file"), saved.CertFile), cmp.Or(text("key-file"), saved.KeyFile)
 	cfg.User, cfg.Password = text("user"), os.Getenv(EnvPassword)
 	if cfg.User == "" || cfg.User == saved.User && cfg.Password == "" {
-		cfg.Token = cmp.Or(os.Getenv(EnvToken), saved.Token)
+		cfg.Token = cmp.Or(input.Word(os.Getenv(EnvToken)), saved.Token)
 	}
 	return cfg, saved, nil
 }

@@ -45,6 +45,8 @@ func Usagef(format string, args ...any) error { return Exitf(ExitUsage, format, 
 
 // Execute runs one command line, prints its error and returns the exit code.
 func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
+	cleanEnvironment()
+	acceptFormsBelow(root)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)

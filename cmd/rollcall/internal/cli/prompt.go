@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
@@ -12,10 +11,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
-
-// maxLine bounds an answer to a prompt, in bytes.
-const maxLine = 4096
 
 // AddYes gives cmd the flag --yes, which answers Confirm and ConfirmName.
 func AddYes(cmd *cobra.Command) { cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation") }
@@ -58,9 +55,20 @@ func (s *Session) Ask(prompt string) (string, error) {
 	if !IsTerminal(in) {
 		defer s.Note("") // nothing echoes the newline
 	}
-	line, err := Interruptible(s.Cmd.Context(), func() ([]byte, error) { return readLine(in) })
-	return strings.TrimSuffix(string(line), "\r"), err
+	line, err := Interruptible(s.Cmd.Context(), func() ([]byte, error) {
+		line, err := s.answers.Next(in)
+		if errors.Is(err, input.ErrLine) {
+			return nil, Usagef("%w", err)
+		} else if err != nil {
+			return nil, fmt.Errorf("read standard input: %w", err)
+		}
+		return []byte(line), nil
+	})
+	return string(line), err
 }
+
+// AnswerWasMarked reports whether the last answer began with a byte order mark, which Ask removes.
+func (s *Session) AnswerWasMarked() bool { return s.answers.Marked() }
 
 // AskSecret is Ask without echo.
 func (s *Session) AskSecret(prompt string) (string, error) {
@@ -102,17 +110,4 @@ func Interruptible(ctx context.Context, read func() ([]byte, error)) ([]byte, er
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-}
-
-// readLine does not buffer, so the next prompt finds the next line.
-func readLine(in io.Reader) ([]byte, error) {
-	var line []byte
-	for b := make([]byte, 1); len(line) < maxLine; line = append(line, b[0]) {
-		if _, err := io.ReadFull(in, b); errors.Is(err, io.EOF) || b[0] == '\n' {
-			return line, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("read standard input: %w", err)
-		}
-	}
-	return nil, Usagef("the answer is longer than %d bytes", maxLine)
 }

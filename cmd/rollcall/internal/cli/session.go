@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 // Session is one run of a command. Results go through the Printer to standard output;
@@ -21,6 +22,8 @@ type Session struct {
 	// API and Saved, the context in use, are set for Remote commands only.
 	API   *api.Client
 	Saved contexts.Context
+
+	answers input.Lines
 }
 
 // Action is the body of a command.

@@ -3,6 +3,8 @@
 package contexts
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +14,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/input"
 )
 
 // EnvFile is the environment variable that moves the file.
@@ -39,8 +43,11 @@ type File struct {
 // Path is $ROLLCALL_CONTEXTS_FILE, or rollcall/contexts.json in the user's configuration
 // directory. It is empty for a user without one, as in a container.
 func Path() string {
-	if path := os.Getenv(EnvFile); path != "" {
-		return path
+	if path := os.Getenv(EnvFile); input.Trim(path) != "" {
+		if meant, err := input.Path(path); err == nil {
+			return meant
+		}
+		return path // Load says why
 	}
 	dir, err := os.UserConfigDir()
 	if err != nil {
@@ -52,9 +59,12 @@ func Path() string {
 // Load reads the file. A missing file has no contexts.
 func Load() (File, error) {
 	var f File
+	if _, err := input.Path(os.Getenv(EnvFile)); err != nil {
+		return f, fmt.Errorf("environment %s: %w", EnvFile, err)
+	}
 	raw, err := os.ReadFile(Path())
 	if err == nil {
-		err = json.Unmarshal(raw, &f)
+		err = f.parse(raw)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return File{}, fmt.Errorf("read %s: %w: repair or remove the file, or set %s", Path(), err, EnvFile)
@@ -63,6 +73,25 @@ func Load() (File, error) {
 		f.Contexts = map[string]Context{}
 	}
 	return f, nil
+}
+
+// parse ignores unknown fields, which a later release may have written.
+func (f *File) parse(raw []byte) error {
+	text, err := input.Text(raw)
+	if err != nil || len(bytes.TrimSpace(text)) == 0 {
+		return err
+	}
+	err = json.Unmarshal(text, f)
+	line := func(offset int64) int { return 1 + bytes.Count(text[:min(int(offset), len(text))], []byte("\n")) }
+	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf("line %d: %w", line(bad.Offset), err)
+	} else if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("line %d: %s: unexpected %s", line(bad.Offset), cmp.Or(bad.Field, "top level"), bad.Value)
+	} else if bad, ok := errors.AsType[*time.ParseError](err); ok {
+		return fmt.Errorf("line %d: expiresAt %q: must be a time such as 2030-01-02T15:04:05Z",
+			line(int64(max(bytes.Index(text, []byte(bad.Value)), 0))), bad.Value)
+	}
+	return err
 }
 
 // Names returns the names of the contexts, sorted.

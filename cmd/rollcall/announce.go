@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/console"
+	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/server/peerauth"
+)
+
+// readyPoll is the time between two looks at a node that is not ready yet.
+const readyPoll = 50 * time.Millisecond
+
+// newAnnouncer writes like the node's log, so that its readers can parse the lines, but at every
+// level except off. Standard output stays for the first password alone.
+func newAnnouncer(stderr io.Writer, o server.Options) hclog.Logger {
+	level := hclog.Info
+	if hclog.LevelFromString(o.LogLevel) == hclog.Off {
+		level = hclog.Off
+	}
+	return hclog.New(&hclog.LoggerOptions{Name: "rollcall", Level: level, JSONFormat: o.LogFormat == "json", Output: stderr})
+}
+
+// announceReady says once that the node is ready. The returned function gives that up and waits.
+func announceReady(log hclog.Logger, ready func() error, url string) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var waiter sync.WaitGroup
+	waiter.Go(func() {
+		for ready() != nil {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(readyPoll):
+			}
+		}
+		log.Info("node is ready", "console", url)
+	})
+	return func() { cancel(); waiter.Wait() }
+}
+
+// consoleURL is the console of a node that listens on bound.
+func consoleURL(o server.Options, bound string) string {
+	host, _, _ := net.SplitHostPort(o.HTTPAddr) // both are valid
+	_, port, _ := net.SplitHostPort(bound)
+	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
+		host = "localhost"
+	}
+	scheme := "http://"
+	if o.HTTPS.Cert != "" {
+		scheme = "https://"
+	}
+	return scheme + net.JoinHostPort(host, port) + console.Path
+}
+
+// settingWarnings lists what is valid and probably not meant.
+func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string) {
+	open := func(flag, address, clientCA string) {
+		if !o.Auth && clientCA == "" && !isLoopback(address) {
+			warnings = append(warnings, fmt.Sprintf("%s %s listens beyond loopback without accounts: "+
+				"whoever reaches it can change the registry; set --auth", flag, address))
+		}
+	}
+	open("--http-addr", o.HTTPAddr, o.HTTPS.ClientCA)
+	if len(warnings) == 0 && o.GRPCAddr == "" {
+		open("gRPC beside --http-addr", o.HTTPAddr, o.GRPCTLSClientCAFile)
+	} else if len(warnings) == 0 && o.GRPCAddr != "off" {
+		open("--grpc-addr", o.GRPCAddr, o.GRPCTLSClientCAFile)
+	}
+	flags.VisitAll(func(f *pflag.Flag) {
+		path := f.Value.String()
+		if meant, _ := input.ExpandPath(path); cli.IsPath(f) && f.Name != "data-dir" && meant != path {
+			warnings = append(warnings, fmt.Sprintf("--%s: %q exists under exactly this name, so it is not trimmed or expanded", f.Name, path))
+		}
+	})
+	if err := peerauth.CheckSpelling(o.ClusterSecretFile); err != nil {
+		warnings = append(warnings, err.Error())
+	}
+	return warnings
+}
+
+func isLoopback(address string) bool {
+	host, _, _ := net.SplitHostPort(address)
+	ip, err := netip.ParseAddr(host)
+	return host == "localhost" || err == nil && ip.IsLoopback()
+}

@@ -1,0 +1,26 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestServe_SaysReadyInTheLogsFormatAndLeavesStandardOutputAlone(t *testing.T) {
+	dir := t.TempDir()
+	read := func(name string) string { text, _ := os.ReadFile(filepath.Join(dir, name)); return string(text) }
+	p := startProcess(t, "export ROLLCALL_LOG_FORMAT=json ROLLCALL_LOG_LEVEL=error; cd '"+dir+"'; exec >out 2>err; ", nil)
+	p.until(t, "said that it is ready", func() bool { return strings.Contains(read("err"), `"console":"http://`+p.http+`/ui/"`) })
+	for line := range strings.Lines(read("err")) {
+		if !json.Valid([]byte(line)) {
+			t.Errorf("not JSON: %q", line)
+		}
+	}
+	if out := read("out"); out != "" {
+		t.Errorf("standard output: %q", out)
+	}
+}

@@ -1,0 +1,84 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/server/peerauth"
+)
+
+// checkSettings is serve --check for valid options: it prints them and reads the files that a
+// start would read. It writes and locks no file and opens no port.
+func checkSettings(stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.Options, warnings []string) error {
+	table := output.Render(func(t *output.Text) {
+		t.Row("SETTING", "VALUE", "SOURCE")
+		flags.VisitAll(func(f *pflag.Flag) {
+			if isSetting(f) {
+				t.Row(f.Name, shownValue(f), sourceOf(f))
+			}
+			if f.Annotations[ignoredKey] != nil {
+				warnings = append(warnings, fmt.Sprintf("%s: %s takes effect; earlier releases ignored it", sourceOf(f), f.Name))
+			}
+		})
+	})
+	if _, err := io.WriteString(stdout, table); err != nil {
+		return err
+	}
+	for _, warning := range warnings {
+		fmt.Fprintln(stderr, "rollcall: warning:", output.Escape(warning))
+	}
+	if err := checkFiles(opts); err != nil {
+		return err
+	}
+	fmt.Fprintln(stderr, "The settings are valid.")
+	return nil
+}
+
+var (
+	secretName = regexp.MustCompile(`(secret|password|token|key)$`)
+	// urlSecrets matches the parts of a URL that may hold credentials.
+	urlSecrets = regexp.MustCompile(`(://).*(@)|(\?).+`)
+)
+
+func shownValue(f *pflag.Flag) string {
+	value := f.Value.String()
+	switch list, isList := f.Value.(pflag.SliceValue); {
+	case isList:
+		return strings.Join(list.GetSlice(), ",")
+	case value != "" && f.Value.Type() == "string" && secretName.MatchString(f.Name):
+		return "(hidden)"
+	case strings.Contains(value, "://"):
+		return urlSecrets.ReplaceAllString(value, "$1$3(hidden)$2")
+	}
+	return value
+}
+
+func checkFiles(o server.Options) error {
+	peer := tlsconf.Files{Cert: o.TLSCertFile, Key: o.TLSKeyFile, ClientCA: o.TLSCAFile}
+	_, peerErr := peerauth.Load(o.ClusterSecretFile, peer, func(error) {})
+	grpc := tlsconf.Files{Cert: o.GRPCTLSCertFile, Key: o.GRPCTLSKeyFile, ClientCA: o.GRPCTLSClientCAFile}
+	id, found, idErr := identity.Load(o.DataDir)
+	if found && o.NodeID != "" && o.NodeID != id.Node {
+		idErr = fmt.Errorf("data directory %s belongs to node %s, not to %s", o.DataDir, id.Node, o.NodeID)
+	}
+	return errors.Join(peerErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc), idErr)
+}
+
+func checkTLS(prefix string, files tlsconf.Files) error {
+	if files.Cert == "" {
+		return nil
+	}
+	if _, err := files.Read(); err != nil {
+		return fmt.Errorf("%s-*-file: %w", prefix, err)
+	}
+	return nil
+}

@@ -1,0 +1,148 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/server"
+)
+
+// checkCase is one run of serve --check in an empty directory, whose subdirectory home is $HOME.
+type checkCase struct {
+	file  string
+	env   map[string]string
+	args  []string
+	nodes map[string]string // id by data directory
+	code  int
+	says  []string
+}
+
+func (c checkCase) run(t *testing.T) string {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	t.Setenv("HOME", "home")
+	for name, value := range c.env {
+		t.Setenv(name, value)
+	}
+	for dir, id := range c.nodes {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := identity.Save(dir, identity.Identity{Format: identity.Format, Node: id, Incarnation: "1"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, content := range map[string]string{"rc.yaml": c.file, "secret": "a secret for tests only"} {
+		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var out bytes.Buffer
+	code := run(t.Context(), append([]string{"serve", "--check", "--config", "rc.yaml"}, c.args...), &out, &out)
+	text := regexp.MustCompile(` +`).ReplaceAllString(out.String(), " ")
+	if code != c.code {
+		t.Errorf("exit %d, want %d:\n%s", code, c.code, text)
+	}
+	for _, want := range c.says {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in:\n%s", want, text)
+		}
+	}
+	return text
+}
+
+func TestCheck_ReadsWhatPeopleType(t *testing.T) {
+	type env = map[string]string
+	cluster := []string{"--cluster-secret-file", "secret\r", "--advertise", "a:1 "}
+	for name, c := range map[string]checkCase{
+		"sources": {file: "log-level: warn\nlog-format: text", env: env{"ROLLCALL_LOG_FORMAT": "json\r"}, args: []string{"--auth=on"},
+			says: []string{"log-level warn rc.yaml: line 1", "log-format json ROLLCALL_LOG_FORMAT", "auth true flag", "log-store wal default"}},
+		"empty document":  {file: "---\n# note\n---\nauth: true\n", says: []string{"auth true", "auth takes effect; earlier releases ignored it"}},
+		"second document": {file: "log-level: warn\n---\nauth: true\n", code: 2, says: []string{"rc.yaml: line 3: holds more than one"}},
+		"numbers as text": {file: "node-id: 010\ndata-dir: 2026.10\nbackup-keep: 010", says: []string{"node-id 010", "data-dir 2026.10", "backup-keep 10"}},
+		"mark and words":  {file: "\ufeffauth: yes\r\nauth-token-ttl: 7d\r\nconfig-service: off", says: []string{"auth true", "auth-token-ttl 168h", "config-service false"}},
+		"GBK":             {file: "auth: true\ndata-dir: \xca\xfd\xbe\xdd", code: 2, says: []string{"line 2", "UTF-8"}},
+		"home":            {file: "data-dir: ~/rc\nbackup-dir: ${HOME}/b", says: []string{"data-dir home/rc", "backup-dir home/b"}},
+		"unset variable":  {file: "data-dir: ${NO_SUCH_VARIABLE}/rc", code: 2, says: []string{"line 1: data-dir", "has no value"}},
+		"list flag":       {args: append(cluster, "--join", "a:1, b:1, c:1,"), says: []string{"join a:1,b:1,c:1 flag"}},
+		"list variable":   {args: cluster, env: env{"ROLLCALL_JOIN": "a:1\nb:1\nc:1\n"}, says: []string{"join a:1,b:1,c:1 ROLLCALL_JOIN"}},
+		"only separators": {args: []string{"--join", ","}, code: 2, says: []string{"no item"}},
+		"folded list":     {args: cluster, file: "join:\n  a:1\n  b:1\n", says: []string{"join a:1,b:1 rc.yaml"}},
+		"empty boolean":   {env: env{"ROLLCALL_AUTH": ""}, code: 2, says: []string{"ROLLCALL_AUTH", "true or false"}},
+		"no unit":         {file: "\nsession-ttl: 30", code: 2, says: []string{"line 2: session-ttl", "such as 30s"}},
+		"misspelt key":    {file: "data_dir: x\ncheck: true", code: 2, says: []string{"write data-dir", `line 2: unknown key "check"`}},
+		"missing key":     {file: "http-tls-cert-file: secret\nhttp-tls-key-file: secret", code: 1, says: []string{"secret: holds no PEM"}},
+		"other node":      {file: "node-id: n2\ndata-dir: d", nodes: env{"d": "n1"}, code: 1, says: []string{"belongs to node n1"}},
+	} {
+		t.Run(name, func(t *testing.T) { c.run(t) })
+	}
+}
+
+func TestCheck_NodeKeepsTheDirectoryAndIDThatItRanWith(t *testing.T) {
+	type m = map[string]string
+	for name, c := range map[string]checkCase{
+		"numbers":      {file: "node-id: 010\ndata-dir: 2026.10", nodes: m{"2026.1": "8"}, says: []string{"data-dir 2026.1 ", "node-id 8 ", `move the directory`}},
+		"tilde":        {file: "data-dir: ~/rc", nodes: m{"~/rc": "n"}, says: []string{"data-dir ~/rc ", `to use "home/rc"`}},
+		"variable":     {file: "data-dir: ${NO_SUCH_VARIABLE}/rc", nodes: m{"${NO_SUCH_VARIABLE}/rc": "n"}, says: []string{"data-dir ${NO_SUCH_VARIABLE}/rc "}},
+		"line end":     {env: m{"ROLLCALL_DATA_DIR": "data\r"}, nodes: m{"data\r": "n"}, says: []string{`stays in "data\r"`}},
+		"ignored file": {file: "---\n#\n---\nnode-id: n1\ndata-dir: d", nodes: m{"rollcall-data": "node-1f"}, says: []string{"data-dir ./rollcall-data ", "node-id node-1f "}},
+		"moved":        {file: "node-id: 010\ndata-dir: 2026.10", nodes: m{"2026.10": "8"}, says: []string{"data-dir 2026.10 ", "node-id 8 "}},
+		"made anew":    {file: "node-id: 010\ndata-dir: d", nodes: m{"d": "010", "rollcall-data": "n"}, says: []string{"data-dir d ", "node-id 010 "}},
+		"quoted":       {file: `data-dir: "2026.10"`, nodes: m{"2026.1": "n"}, says: []string{"data-dir 2026.10 "}},
+		"both":         {file: "data-dir: 2026.10", nodes: m{"2026.1": "a", "2026.10": "b"}, code: 2, says: []string{`both "2026.10" and "2026.1"`}},
+	} {
+		t.Run(name, func(t *testing.T) { c.run(t) })
+	}
+}
+
+func TestCheck_NeedsNoPortAndMakesNoFile(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	checkCase{file: fmt.Sprintf("http-addr: %s\ngrpc-addr: off\nbackup-dir: b", taken.Addr()), says: []string{"valid"}}.run(t)
+	if entries, err := os.ReadDir("."); len(entries) != 2 {
+		t.Errorf("%v, %v", entries, err)
+	}
+}
+
+func TestCheck_WarnsOfAnOpenPortWithoutAccounts(t *testing.T) {
+	for file, warns := range map[string]bool{
+		"": true, "auth: true": false, "http-addr: 127.0.0.1:8848": false, "http-addr: '[::1]:8848'\ngrpc-addr: :9848": true,
+	} {
+		if text := (checkCase{file: file}).run(t); strings.Contains(text, "beyond loopback") != warns {
+			t.Errorf("%q:\n%s", file, text)
+		}
+	}
+}
+
+func TestConsoleURL_CanBeOpened(t *testing.T) {
+	for addr, want := range map[string]string{":0": "localhost", "0.0.0.0:0": "localhost", "[::1]:0": "[::1]", "n1:0": "n1"} {
+		if got := consoleURL(server.Options{HTTPAddr: addr}, "[::]:81"); got != "http://"+want+":81/ui/" {
+			t.Errorf("%s: %s", addr, got)
+		}
+	}
+}
+
+func TestShownValue_HidesSecrets(t *testing.T) {
+	for _, c := range [][3]string{
+		{"url", "https://ann:p@ss@host/b?sig=x", "https://(hidden)@host/b?(hidden)"},
+		{"access-key", "x", "(hidden)"},
+		{"tls-key-file", "key.pem", "key.pem"},
+	} {
+		var flags pflag.FlagSet
+		flags.String(c[0], c[1], "")
+		if got := shownValue(flags.Lookup(c[0])); got != c[2] {
+			t.Errorf("%s: %s", c[0], got)
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
+)
+
+// maxSettings bounds the settings file, in bytes.
+const maxSettings = 256 << 10
+
+// settingsFile is the content of --config. The zero value stands for none.
+type settingsFile struct {
+	path     string
+	raw      []byte
+	settings []setting
+}
+
+// setting is a key with its value as it is spelled; the items of a list are joined by commas.
+type setting struct {
+	key, text string
+	line      int
+}
+
+func (f settingsFile) place(s setting) string { return fmt.Sprintf("%s: line %d", f.path, s.line) }
+
+func readSettings(path string) (file settingsFile, err error) {
+	if file.path = path; path == "" {
+		return file, nil
+	}
+	if file.raw, err = input.ReadFile(path, maxSettings); err != nil {
+		return file, fmt.Errorf("--config: %w", err)
+	}
+	if file.settings, err = parseSettings(file.raw); err != nil {
+		return file, fmt.Errorf("--config %s: %w", path, err)
+	}
+	return file, nil
+}
+
+func parseSettings(raw []byte) (settings []setting, err error) {
+	document, err := yamldoc.Parse(raw)
+	if err != nil {
+		return nil, err
+	}
+	fields, err := document.Fields()
+	for _, f := range fields {
+		text, err := settingText(f.Value)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %.80s: %w", f.Line, f.Key, err)
+		}
+		settings = append(settings, setting{f.Key, text, f.Line})
+	}
+	return settings, err
+}
+
+func settingText(v yamldoc.Value) (string, error) {
+	items, isList := v.Items()
+	if !isList {
+		text, err := v.Text()
+		if err != nil {
+			return "", errors.New("must be a single value or a list, not a mapping")
+		}
+		return text, nil
+	}
+	texts := make([]string, len(items))
+	for i, item := range items {
+		var err error
+		if texts[i], err = settingText(item); err != nil {
+			return "", err
+		}
+	}
+	return strings.Join(texts, ","), nil
+}

@@ -105,12 +105,15 @@ func TestConfigNotify_LargeContentIsPacedAndDelaysNoList(t *testing.T) {
 			listeners[i] = w.dialConfigs()
 			listeners[i].ListenConfigs(shopConfig.Holding(""))
 		}
-		notified := func(within time.Duration) (n int) {
+		heard := map[*grpcclient.Client]bool{}
+		notified := func(within time.Duration) int {
 			time.Sleep(within)
 			for _, c := range listeners {
-				n += len(pushedWithin(c, 0))
+				if len(pushedWithin(c, 0)) > 0 {
+					heard[c] = true
+				}
 			}
-			return n
+			return len(heard)
 		}
 		listeners[0].PublishConfig(shopConfig, strings.Repeat("x", 512<<10), nil)
 		w.changed(key("orders"), put("10.0.0.1", 80))
@@ -119,7 +122,7 @@ func TestConfigNotify_LargeContentIsPacedAndDelaysNoList(t *testing.T) {
 		if early > len(listeners)/2 {
 			t.Errorf("%d listeners were notified before the list was pushed", early)
 		}
-		equal(t, "notified", early+notified(10*time.Second), len(listeners))
+		equal(t, "notified", notified(10*time.Second), len(listeners))
 	})
 }
 

@@ -3,7 +3,7 @@
 #
 #   scripts/notices.sh BINARY     built from this tree; fails if a module has no licence file
 set -euo pipefail
-[ $# = 1 ] && [ -f "$1" ] || { sed -n '2,4p' "$0" | cut -c3- >&2; exit 2; }
+[[ $# = 1 && -f $1 ]] || { sed -n '2,4p' "$0" | cut -c3- >&2; exit 2; }
 modules=$(go version -m "$1" | awk '$1 == "dep" {print $2}')
 cd "$(dirname "$0")/.."
 export LC_ALL=C

@@ -36,13 +36,18 @@ type Watch struct {
 	MD5 string
 }
 
-// watch is a Watch that a listener has registered. Only notified changes, under the service's lock.
+// watch is a Watch that a listener has registered. Only notified and reminders change, under the service's lock.
 type watch struct {
 	Watch
 	listener *Listener
 	// notified says that the client was sent to read the key, so what it holds is no longer known.
 	notified bool
+	// reminders is how many are still to come.
+	reminders uint8
 }
+
+// registered reports whether the watch has neither ended nor been replaced. It needs the service's lock.
+func (w *watch) registered() bool { return w.listener.watches[w.Name] == w }
 
 // differs reports whether the client must read the key.
 func (w *watch) differs(v *config.View) bool {
@@ -113,7 +118,8 @@ func (l *Listener) Watch(ctx context.Context, watches []Watch) (changed []Name, 
 	view = cmp.Or(s.replica.Configs(), view)
 	for _, w := range suspects {
 		if w.differs(view) {
-			w.notified, changed = true, append(changed, w.Name)
+			s.markNotified(w)
+			changed = append(changed, w.Name)
 		}
 	}
 	return changed, nil

@@ -85,10 +85,15 @@ func (c *changes) take() (keys []config.Key, all bool) {
 
 // Run notifies listeners and observers until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
+	tick := time.NewTicker(reminderTick)
+	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-tick.C:
+			s.send(s.dueReminders())
+			continue
 		case <-s.changes.due:
 		}
 		if keys, all := s.changes.take(); !s.notify(ctx, keys, all) {
@@ -112,15 +117,18 @@ func (s *Service) notify(ctx context.Context, keys []config.Key, all bool) bool 
 	if view, err = s.Confirmed(ctx); err != nil {
 		return false
 	}
-	due := s.markNotified(view, suspects)
-	for _, w := range due {
-		w.listener.notifier.Notify(w.Name)
-	}
-	s.metrics.notifications.Add(float64(len(due)))
+	s.send(s.outOfDate(view, suspects))
 	for _, o := range observers {
 		o.KeysChanged(view, keys, all)
 	}
 	return true
+}
+
+func (s *Service) send(due []*watch) {
+	for _, w := range due {
+		w.listener.notifier.Notify(w.Name)
+	}
+	s.metrics.notifications.Add(float64(len(due)))
 }
 
 // suspects are the watches of some keys that look out of date.
@@ -140,13 +148,14 @@ func (s *Service) suspects(view *config.View, keys []config.Key, all bool) (foun
 	return found, slices.Clone(s.observers)
 }
 
-// markNotified returns the suspects that are still registered and out of date.
-func (s *Service) markNotified(view *config.View, suspects []*watch) (due []*watch) {
+// outOfDate returns the suspects that are still registered and have to be notified, and marks them.
+func (s *Service) outOfDate(view *config.View, suspects []*watch) (due []*watch) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range suspects {
-		if w.listener.watches[w.Name] == w && (w.notified || w.differs(view)) {
-			w.notified, due = true, append(due, w)
+		if w.registered() && (w.notified || w.differs(view)) {
+			s.markNotified(w)
+			due = append(due, w)
 		}
 	}
 	return due

@@ -57,6 +57,7 @@ type Service struct {
 	watchers  map[config.Key]map[*watch]struct{}
 	watches   int
 	observers []Observer
+	reminders reminders
 }
 
 // New makes a service. Listeners are notified while Run runs.

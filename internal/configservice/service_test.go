@@ -142,7 +142,7 @@ func (i inbox) want(t *testing.T, want ...Name) {
 	for len(i) > 0 {
 		got = append(got, <-i)
 	}
-	if !slices.Equal(got, want) {
+	if !slices.Equal(slices.Compact(got), want) { // without the reminders
 		t.Fatalf("notified of %v, want %v", got, want)
 	}
 }
@@ -245,7 +245,24 @@ func TestListener_HearsOfARollbackToTheChecksumThatItReported(t *testing.T) {
 		f.publish(t, 2, "1", "2")
 		heard := listen(t, s, nameA, "1", nameA)
 		f.publish(t, 1, "1")
-		heard.want(t, nameA)
+		if len(heard) != 1 {
+			t.Errorf("%d notifications, want 1", len(heard))
+		}
+	})
+}
+
+func TestListener_IsRemindedAFewTimesUnlessItListensAgain(t *testing.T) {
+	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
+		forgetful, attentive := listen(t, s, nameA, ""), make(inbox, 100)
+		l := s.Listen(config.Client{}, attentive)
+		_, before := l.Watch(t.Context(), []Watch{{nameA, ""}})
+		f.publish(t, 1, "1")
+		time.Sleep(reminderTick * 3 / 4)
+		_, after := l.Watch(t.Context(), []Watch{{nameA, config.MD5("1")}})
+		time.Sleep(time.Hour)
+		if len(forgetful) != 1+maxReminders || len(attentive) != 1 || before != nil || after != nil {
+			t.Errorf("%d and %d notifications; %v, %v", len(forgetful), len(attentive), before, after)
+		}
 	})
 }
 

@@ -22,6 +22,8 @@ type configClient interface {
 	read(ctx context.Context, dataID string) (string, error)
 	// listen waits for one change of the content that the client holds. Call it once at a time.
 	listen(ctx context.Context, dataID, held string) (<-chan notification, error)
+	// report says what the client holds after a notification, as SDKs do. Otherwise it is reminded.
+	report(ctx context.Context, dataID, held string) error
 	close()
 }
 
@@ -108,6 +110,8 @@ func (c *httpConfigs) listen(ctx context.Context, dataID, held string) (<-chan n
 	return heard, nil
 }
 
+func (*httpConfigs) report(context.Context, string, string) error { return nil } // the poll has ended
+
 func (c *httpConfigs) close() { c.polls.Wait() }
 
 type grpcConfigs struct {
@@ -167,6 +171,11 @@ func (c *grpcConfigs) listen(ctx context.Context, dataID, held string) (<-chan n
 	default:
 	}
 	return c.heard, err
+}
+
+func (c *grpcConfigs) report(ctx context.Context, dataID, held string) error {
+	_, err := c.listen(ctx, dataID, held)
+	return err
 }
 
 func (c *grpcConfigs) close() { c.client.Close() }

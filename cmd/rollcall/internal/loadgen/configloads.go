@@ -209,7 +209,12 @@ func (r *configRun) notify(ctx context.Context, writer int, listeners []configCl
 	if err != nil {
 		return 0, err
 	}
-	return last.Seconds() * 1000, r.everywhere(ctx, key, held+1)
+	if err := r.everywhere(ctx, key, held+1); err != nil {
+		return 0, err
+	}
+	return last.Seconds() * 1000, r.forEach(ctx, len(listeners), func(_ context.Context, i int) error {
+		return listeners[i].report(ctx, r.dataID(key), contentOf(held+1))
+	})
 }
 
 func lastNotification(ctx context.Context, heard []<-chan notification, began time.Time) (last time.Duration, err error) {

@@ -70,11 +70,12 @@ func (c *configs) during(ctx context.Context, do func() error) error {
 	return do()
 }
 
-// finish publishes the last version.
+// finish publishes the last two versions at once: Go and Python can overlook a change that is pushed while
+// they handle the one before.
 func (c *configs) finish(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	return c.publisher.insist(ctx, changingID)
+	return errors.Join(c.publisher.insist(ctx, changingID), c.publisher.insist(ctx, changingID))
 }
 
 // wait returns when the clients have stopped.

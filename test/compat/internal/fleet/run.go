@@ -125,8 +125,6 @@ func (f *fleet) lastSteps(ctx context.Context) error {
 	}
 	f.providers.schedule(slices.Concat(f.plan.LastSetup, f.plan.Deaths))
 	f.providers.wait()
-	// The last version comes alone: Go and Python can overlook a change that is pushed while they handle the one before.
-	sleep(ctx, time.Until(start.Add(quietFor-sampleEvery)))
 	err := f.configs.finish(ctx)
 	sleep(ctx, time.Until(start.Add(quietFor)))
 	return err

@@ -1,0 +1,40 @@
+package configservice
+
+import "time"
+
+// The Go and Python SDKs acknowledge a notification that arrives while they handle the response to a listen,
+// and then forget it for five minutes. A client that took one in listens again, which replaces its watch.
+// So a watch that stays is notified again, a few times.
+const (
+	reminderTick = time.Second
+	maxReminders = 3
+)
+
+// reminders are the notified watches of this tick and of the one before. The service's lock guards them.
+type reminders struct{ fresh, aged []*watch }
+
+// markNotified notes that a client is being sent to read a key. Call it under the service's lock.
+func (s *Service) markNotified(w *watch) {
+	if w.reminders == 0 {
+		s.reminders.fresh = append(s.reminders.fresh, w)
+	}
+	w.notified, w.reminders = true, maxReminders
+}
+
+// dueReminders returns the watches that have waited for a whole tick. They need no read index: each had one.
+func (s *Service) dueReminders() (due []*watch) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	aged := s.reminders.aged
+	s.reminders = reminders{aged: s.reminders.fresh}
+	for _, w := range aged {
+		if !w.registered() {
+			continue
+		}
+		due = append(due, w)
+		if w.reminders--; w.reminders > 0 {
+			s.reminders.fresh = append(s.reminders.fresh, w)
+		}
+	}
+	return due
+}

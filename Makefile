@@ -59,6 +59,11 @@ ROUND_TRIP ?= 20ms
 bench-distance:
 	go test ./test/perf -run '^$$' -bench Distance -benchtime 1x -round-trip $(ROUND_TRIP)
 
+# Time and memory for hostile YAML, and for manifests of 10,000 and 100,000 instances.
+.PHONY: bench-input
+bench-input:
+	go test ./test/perf -run '^$$' -bench 'Input$$' -benchtime 3x
+
 .PHONY: bench-flood
 bench-flood:
 	go test ./test/perf -run '^$$' -bench Flood -benchtime 1x $(FLAGS)

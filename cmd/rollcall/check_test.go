@@ -75,6 +75,7 @@ func TestCheck_ReadsWhatPeopleType(t *testing.T) {
 		"list flag":       {args: append(cluster, "--join", "a:1, b:1, c:1,"), says: []string{"join a:1,b:1,c:1 flag"}},
 		"list variable":   {args: cluster, env: env{"ROLLCALL_JOIN": "a:1\nb:1\nc:1\n"}, says: []string{"join a:1,b:1,c:1 ROLLCALL_JOIN"}},
 		"only separators": {args: []string{"--join", ","}, code: 2, says: []string{"no item"}},
+		"repeated list":   {file: "join: [&a " + strings.Repeat("x", 1000) + strings.Repeat(", *a", 100) + "]", code: 2, says: []string{"longer than 64 KiB"}},
 		"folded list":     {args: cluster, file: "join:\n  a:1\n  b:1\n", says: []string{"join a:1,b:1 rc.yaml"}},
 		"empty boolean":   {env: env{"ROLLCALL_AUTH": ""}, code: 2, says: []string{"ROLLCALL_AUTH", "true or false"}},
 		"no unit":         {file: "\nsession-ttl: 30", code: 2, says: []string{"line 2: session-ttl", "such as 30s"}},
@@ -97,6 +98,7 @@ func TestCheck_NodeKeepsTheDirectoryAndIDThatItRanWith(t *testing.T) {
 		"moved":        {file: "node-id: 010\ndata-dir: 2026.10", nodes: m{"2026.10": "8"}, says: []string{"data-dir 2026.10 ", "node-id 8 "}},
 		"made anew":    {file: "node-id: 010\ndata-dir: d", nodes: m{"d": "010", "rollcall-data": "n"}, says: []string{"data-dir d ", "node-id 010 "}},
 		"quoted":       {file: `data-dir: "2026.10"`, nodes: m{"2026.1": "n"}, says: []string{"data-dir 2026.10 "}},
+		"no node":      {file: "data-dir: ~/rc", nodes: m{"~/rc/other": "n"}, says: []string{"data-dir home/rc ", `"~/rc", which earlier`}},
 		"both":         {file: "data-dir: 2026.10", nodes: m{"2026.1": "a", "2026.10": "b"}, code: 2, says: []string{`both "2026.10" and "2026.1"`}},
 	} {
 		t.Run(name, func(t *testing.T) { c.run(t) })

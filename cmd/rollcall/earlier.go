@@ -65,16 +65,20 @@ func keepEarlierNode(flags *pflag.FlagSet, opts *server.Options) (warnings []str
 	earlier := cmp.Or(earlierValue(f), opts.DataDir)
 	meant, _ := input.ExpandPath(cli.Typed(f)) // without a reading, the typed name exists
 	meant = cmp.Or(meant, opts.DataDir)
-	switch inEarlier, inMeant := holdsNode(earlier), holdsNode(meant); {
-	case inEarlier && inMeant && !sameFile(earlier, meant):
-		return nil, fmt.Errorf("--data-dir: both %q and %q, which earlier releases took the setting for, hold a node: "+
-			"move away the one that is not this node's", meant, earlier)
-	case inMeant:
-		opts.DataDir = meant
-	case inEarlier:
-		opts.DataDir = earlier
-		warnings = append(warnings, fmt.Sprintf("--data-dir: the node stays in %q, which earlier releases took the setting for; "+
-			"to use %q, stop the node and move the directory there", earlier, meant))
+	if info, err := os.Stat(earlier); err == nil && info.IsDir() && !sameFile(earlier, meant) {
+		switch inEarlier := holdsNode(earlier); {
+		case inEarlier && holdsNode(meant):
+			return nil, fmt.Errorf("--data-dir: both %q and %q, which earlier releases took the setting for, hold a node: "+
+				"move away the one that is not this node's", meant, earlier)
+		case inEarlier:
+			opts.DataDir = earlier
+			warnings = append(warnings, fmt.Sprintf("--data-dir: the node stays in %q, which earlier releases took the setting for; "+
+				"to use %q, stop the node and move the directory there", earlier, meant))
+		default:
+			opts.DataDir = meant
+			warnings = append(warnings, fmt.Sprintf("--data-dir: using %q; %q, which earlier releases took the setting for, holds no node",
+				meant, earlier))
+		}
 	}
 	id, found, _ := identity.Load(opts.DataDir) // the start reports a damaged file
 	earlierID := earlierValue(flags.Lookup("node-id"))
@@ -88,10 +92,6 @@ func keepEarlierNode(flags *pflag.FlagSet, opts *server.Options) (warnings []str
 
 // holdsNode also counts a directory whose identity is damaged.
 func holdsNode(dir string) bool {
-	info, err := os.Stat(dir)
-	if err != nil || !info.IsDir() {
-		return false
-	}
 	_, found, err := identity.Load(dir)
 	return found || err != nil
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
 )
 
-// maxSettings bounds the settings file, in bytes.
-const maxSettings = 256 << 10
+// The limits of the settings file and of one list in it, with aliases expanded, in bytes.
+const maxSettings, maxList = 256 << 10, 64 << 10
 
 // settingsFile is the content of --config. The zero value stands for none.
 type settingsFile struct {
@@ -65,11 +65,14 @@ func settingText(v yamldoc.Value) (string, error) {
 		}
 		return text, nil
 	}
-	texts := make([]string, len(items))
+	texts, size := make([]string, len(items)), 0
 	for i, item := range items {
 		var err error
 		if texts[i], err = settingText(item); err != nil {
 			return "", err
+		}
+		if size += len(texts[i]) + 1; size > maxList {
+			return "", fmt.Errorf("is longer than %d KiB", maxList>>10)
 		}
 	}
 	return strings.Join(texts, ","), nil

@@ -12,7 +12,7 @@ import (
 )
 
 // Earlier releases read some forms that the parser refuses or reads otherwise: {ip: 2001:db8::},
-// {a: -}, {zone:eu}, surrogate pairs, Unicode line separators and a %YAML 1.2 line. mask hides the
+// {a: -}, a: %b, {zone:eu}, surrogate pairs, Unicode line separators and a %YAML 1.2 line. mask hides the
 // characters at fault behind a marker that the text does not use, and restore puts them back.
 
 // masks undoes mask. The zero value stands for a text that needed none.
@@ -48,7 +48,8 @@ func mask(text string) (string, masks) {
 		return text, masks{}
 	}
 	source := strings.NewReplacer("::,", ":"+m+"c,", "::}", ":"+m+"c}", "::]", ":"+m+"c]",
-		" -,", " "+m+"d,", " -}", " "+m+"d}", " -]", " "+m+"d]", "\u0085", m+"n", "\u2028", m+"l", "\u2029", m+"p").Replace(text)
+		" -,", " "+m+"d,", " -}", " "+m+"d}", " -]", " "+m+"d]", ": %", ": "+m+"s",
+		"\u0085", m+"n", "\u2028", m+"l", "\u2029", m+"p").Replace(text)
 	if strings.Contains(source, `\ud`) || strings.Contains(source, `\uD`) {
 		source = escapes.ReplaceAllStringFunc(source, func(escape string) string {
 			if escape == `\\` {
@@ -59,7 +60,7 @@ func mask(text string) (string, masks) {
 	}
 	return source, masks{
 		marker: m, pair: regexp.MustCompile(`(` + m + `bu[[:xdigit:]]{4}){2}`),
-		undo: strings.NewReplacer(m+"c", ":", m+"d", "-", m+"n", "\u0085", m+"l", "\u2028", m+"p", "\u2029", m+"b", `\`),
+		undo: strings.NewReplacer(m+"c", ":", m+"d", "-", m+"s", "%", m+"n", "\u0085", m+"l", "\u2028", m+"p", "\u2029", m+"b", `\`),
 	}
 }
 
@@ -80,10 +81,10 @@ func (m masks) restore(n *yaml.Node) string {
 
 // splitPair reads {zone:eu} as a key and a value. The parser's nodes do not tell it from
 // {zone:eu: }, a key without a value, so it looks for that colon in the source.
-func (b *builder) splitPair(written *yaml.Node, key, value *Value) {
+func (b *builder) splitPair(written *yaml.Node, key, value *Value) error {
 	name, text, found := strings.Cut(key.text, ":")
 	if !found || !key.plain || !value.Null() || value.text != "" {
-		return
+		return nil
 	}
 	if b.lines == nil {
 		for line := range strings.SplitSeq(b.source, "\n") {
@@ -92,7 +93,12 @@ func (b *builder) splitPair(written *yaml.Node, key, value *Value) {
 	}
 	line := b.lines[min(written.Line, len(b.lines))-1]
 	rest := line[min(written.Column-1+utf8.RuneCountInString(written.Value), len(line)):]
-	if next := slices.IndexFunc(rest, func(r rune) bool { return r != ' ' }); next < 0 || rest[next] != ':' {
-		key.text, value.text, value.kind, value.plain = name, text, single, true
+	if next := slices.IndexFunc(rest, func(r rune) bool { return r != ' ' }); next >= 0 && rest[next] == ':' {
+		return nil
 	}
+	key.text, value.text, value.kind, value.plain = name, text, single, !strings.HasPrefix(text, `"`) && !strings.HasPrefix(text, "'")
+	if !value.plain && yaml.Unmarshal([]byte(text), &value.text) != nil {
+		return fmt.Errorf("line %d: put a space after the colon of %.80q", key.Line(), name)
+	}
+	return nil
 }

@@ -104,7 +104,9 @@ func (b *builder) value(n *yaml.Node, depth int) (Value, error) {
 			return v, err
 		}
 		if v.kind == mapping && n.Style&yaml.FlowStyle != 0 && i%2 == 1 {
-			b.splitPair(n.Content[i-1], &v.content[i-1], &v.content[i])
+			if err := b.splitPair(n.Content[i-1], &v.content[i-1], &v.content[i]); err != nil {
+				return v, err
+			}
 		}
 	}
 	if n.Anchor != "" {
@@ -135,8 +137,6 @@ func kindOf(n *yaml.Node) kind {
 		return list
 	case n.ShortTag() == "!!null":
 		return null
-	case n.Tag == "!!binary":
-		return base64Text
 	}
 	return single
 }

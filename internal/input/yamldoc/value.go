@@ -1,12 +1,9 @@
 package yamldoc
 
 import (
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
-	"unicode/utf8"
 )
 
 type kind uint8
@@ -14,7 +11,6 @@ type kind uint8
 const (
 	null kind = iota
 	single
-	base64Text
 	list
 	mapping
 )
@@ -50,12 +46,6 @@ func (v Value) Text() (string, error) {
 		return "", nil
 	case single:
 		return v.text, nil
-	case base64Text:
-		raw, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(v.text), ""))
-		if err != nil || !utf8.Valid(raw) {
-			return "", errors.New("must be UTF-8 text")
-		}
-		return string(raw), nil
 	}
 	return "", errors.New("must be a single value, not a list or a mapping")
 }

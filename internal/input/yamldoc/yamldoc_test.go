@@ -14,6 +14,7 @@ func TestDecode_TextKeepsItsSpelling(t *testing.T) {
 		"---\n# header\n---\na: 010\n---\n# end\n":    {"a": "010"},
 		"{1.10: a, v: !!str 1.10, w: 1e3, x: True}":   {"1.10": "a", "v": "1.10", "w": "1e3", "x": "True"},
 		"a: \"x\r\n  y\"\r\nb: |\r\n  x\r\n  y\r\n":   {"a": "x y", "b": "x\ny\n"},
+		`{a:"b c", b: %d}`:                            {"a": "b c", "b": "%d"},
 		"a: own\n<<: [{a: 1, b: 1}, {b: 2, c: 2}]":    {"a": "own", "b": "1", "c": "2"},
 		"{a: ::1, b: 2001:db8::, c: /h?x=1, d: -}":    {"a": "::1", "b": "2001:db8::", "c": "/h?x=1", "d": "-"},
 		"{zone:eu, a:b: , c:d: null, port:80}":        {"zone": "eu", "a:b": "", "c:d": "", "port": "80"},
@@ -50,6 +51,7 @@ func TestParse_RefusalsNameTheLine(t *testing.T) {
 		"a:\n\tb: 1":         "tab",
 		"a:\u00a01\nb: 2":    "no-break",
 		"```yaml\na: 1\n```": "Markdown",
+		`{a:"b,c"}`:          "put a space after the colon",
 		"a: 1\na: 2":         `line 2: key "a" is already set on line 1`,
 	} {
 		v, err := Parse([]byte(text))

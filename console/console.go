@@ -5,17 +5,24 @@ package console
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	_ "embed"
+	"html"
 	"net/http"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 )
 
 // Path is the URL path of the console on every node.
 const Path = "/ui/"
 
-// noncePlaceholder marks the place in the page that gets the nonce of the response.
-const noncePlaceholder = "STYLE_NONCE"
+// Placeholders in the page.
+const (
+	noncePlaceholder   = "STYLE_NONCE"  // the nonce of the response
+	contextPlaceholder = "CONTEXT_PATH" // the context path of the node
+)
 
 //go:embed dist/index.html
 var page []byte
@@ -23,14 +30,28 @@ var page []byte
 // Mount returns a handler that serves the console under Path, redirects browsers from / and
 // /nacos/ to it, and passes every other request to api. The files hold no registry data and
 // need no account. The handler is safe for concurrent use.
-func Mount(api http.Handler) http.Handler {
+//
+// Every URL that the console sends is relative, so a proxy may serve the node under any prefix.
+func Mount(api http.Handler) http.Handler { return MountWith(api, Options{}) }
+
+// Options describe the node that serves the console.
+type Options struct {
+	// ContextPath is where the node serves Nacos' routes, such as "/registry". Empty means "/nacos", and "/" none.
+	ContextPath string
+}
+
+// MountWith is Mount with options. Browsers are redirected from the context path too.
+func MountWith(api http.Handler, o Options) http.Handler {
+	contextPath := strings.TrimSuffix(cmp.Or(o.ContextPath, contextpath.Default), "/")
+	page := bytes.ReplaceAll(page, []byte(contextPlaceholder), []byte(html.EscapeString(contextPath)))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {
-		case strings.HasPrefix(path, Path):
-			serve(w, r, path[len(Path):])
-		case path == "/ui", isEntrance(path) && isBrowser(r):
+		case strings.HasPrefix(path, Path) && !contextpath.IsConfigRoute(path):
+			serve(w, r, path[len(Path):], page)
+		case path == "/ui", isEntrance(path, contextPath) && isBrowser(r):
 			w.Header().Set("Cache-Control", "no-store")
-			http.Redirect(w, r, Path, http.StatusFound)
+			w.Header().Set("Location", relative(r, Path)) // http.Redirect would make it absolute
+			w.WriteHeader(http.StatusFound)
 		default:
 			api.ServeHTTP(w, withCookieToken(r))
 		}
@@ -38,8 +59,15 @@ func Mount(api http.Handler) http.Handler {
 }
 
 // isEntrance reports whether people look for a console at path.
-func isEntrance(path string) bool {
-	return path == "/" || path == "/nacos" || path == "/nacos/" || path == "/nacos/index.html"
+func isEntrance(path, contextPath string) bool {
+	path = strings.TrimSuffix(strings.TrimSuffix(path, "/index.html"), "/")
+	return path == "" || path == contextPath || path == contextpath.Default
+}
+
+// relative returns target, a path of this node, as a reference from the URL of r.
+func relative(r *http.Request, target string) string {
+	depth := max(0, strings.Count(r.URL.EscapedPath(), "/")-1)
+	return strings.Repeat("../", depth) + target[1:]
 }
 
 // isBrowser reports whether r is a navigation. Accept alone does not tell: Java's
@@ -49,11 +77,11 @@ func isBrowser(r *http.Request) bool {
 		strings.Contains(r.Header.Get("Accept"), "text/html")
 }
 
-func serve(w http.ResponseWriter, r *http.Request, name string) {
+func serve(w http.ResponseWriter, r *http.Request, name string, page []byte) {
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cross-Origin-Resource-Policy", "same-origin")
 	switch {
-	case name == "cookie" && r.Method == http.MethodPut:
+	case name == "cookie" && (r.Method == http.MethodPut || r.Method == http.MethodDelete):
 		serveCookie(w, r)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		w.Header().Set("Allow", "GET, HEAD")
@@ -61,13 +89,13 @@ func serve(w http.ResponseWriter, r *http.Request, name string) {
 	case strings.HasPrefix(name, "assets/"):
 		serveAsset(w, r, name)
 	default:
-		servePage(w)
+		servePage(w, r, page)
 	}
 }
 
 // servePage answers every deep link; the application routes it. The nonce admits the style
 // elements that the component library creates, and no script.
-func servePage(w http.ResponseWriter) {
+func servePage(w http.ResponseWriter, r *http.Request, page []byte) {
 	nonce := rand.Text()
 	h := w.Header()
 	h.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-"+nonce+"'; "+
@@ -75,5 +103,6 @@ func servePage(w http.ResponseWriter) {
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Cache-Control", "no-store")
 	h.Set("Referrer-Policy", "same-origin")
+	page = bytes.ReplaceAll(page, []byte(`"`+Path), []byte(`"`+relative(r, Path)))
 	_, _ = w.Write(bytes.ReplaceAll(page, []byte(noncePlaceholder), []byte(nonce))) // fails when the client left
 }

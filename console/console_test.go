@@ -43,7 +43,7 @@ func TestMount_RedirectsBrowsersOnly(t *testing.T) {
 		{"GET", "/ui/assets/../../console.go", nil, http.StatusNotFound},
 	} {
 		w := ask(c.method, c.target, c.header)
-		if w.Code != c.want || w.Code == http.StatusFound && w.Header().Get("Location") != Path {
+		if w.Code != c.want || w.Code == http.StatusFound && resolve(t, c.target, w.Header().Get("Location")) != Path {
 			t.Errorf("%s %s %v: %d %v, want %d", c.method, c.target, c.header, w.Code, w.Header(), c.want)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -40,6 +41,7 @@ type authorizer struct {
 	enforce   bool
 	authority authority
 	proxies   auth.Proxies
+	root      contextpath.Path
 	metrics   *metrics
 	audit     func(ctx context.Context, action, target string, before, after any, err error) // nil when off
 	log       hclog.Logger
@@ -61,7 +63,7 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	}
 	err := a.check(r, want)
 	if err != nil && auth.Refused(err) && !errors.Is(err, auth.ErrDenied) {
-		a.record(r, audit.ActionRefused, credentials(r), "", err)
+		a.record(r, audit.ActionRefused, a.credentials(r), "", err)
 	}
 	if recorded {
 		r.Origin.User = r.Caller.Name
@@ -74,7 +76,7 @@ func (a *authorizer) check(r *request.Context, want request.Access) error {
 	if !a.enforce {
 		return nil
 	}
-	caller, err := a.prove(r, credentials(r))
+	caller, err := a.prove(r, a.credentials(r))
 	if err != nil {
 		return err
 	}
@@ -110,38 +112,42 @@ func (a *authorizer) clientAddress(r *request.Context) string {
 	return a.proxies.Client(r.PeerHost(), r.Gin.Request.Header["X-Forwarded-For"])
 }
 
-// credentials are what a request shows: a token or a password in the header Authorization,
-// a token as parameter, username and password as parameters, or a signature.
-func credentials(r *request.Context) (c auth.Credentials) {
-	if text := r.Gin.Request.Header.Get("Authorization"); text != "" {
+// credentials are what a request shows. A token counts first, then a password, then a signature.
+// A Basic header may be meant for a proxy, so it counts last. Only the parameters username and
+// password yield to it: the account routes use them for another user.
+func (a *authorizer) credentials(r *request.Context) (c auth.Credentials) {
+	header := r.Gin.Request.Header
+	for _, text := range header["Authorization"] {
 		if token, found := cutPrefixFold(text, "Bearer "); found {
-			c.Token = request.JavaTrim(token)
-			return c
-		}
-		var found bool
-		if c.User, c.Password, found = r.Gin.Request.BasicAuth(); found {
-			return c
+			return auth.Credentials{Token: request.JavaTrim(token)}
 		}
 	}
-	if c.Token = r.Optional("accessToken", ""); c.Token == "" {
+	if c.Token = r.Optional("accessToken", ""); c.Token != "" {
+		return c
+	}
+	user, password, basic := r.Gin.Request.BasicAuth()
+	if !basic {
 		c.User, _ = r.Params.Get("username")
 		c.Password, _ = r.Params.Get("password")
 	}
-	if header := r.Gin.Request.Header; r.V3 && c.Token == "" && c.User == "" {
+	if r.V3 && c.User == "" {
 		// The maintainer client of Nacos 3 sends these as headers.
 		c.Token, c.User, c.Password = header.Get("accessToken"), header.Get("username"), header.Get("password")
 	}
 	if c.Empty() {
-		c.Signature = signature(r)
+		c.Signature = a.signature(r)
+	}
+	if c.Empty() && basic {
+		c.User, c.Password = user, password
 	}
 	return c
 }
 
 // signature reads headers, as the Go SDK sends them, or else parameters. Configurations have
 // headers of their own.
-func signature(r *request.Context) account.Signature {
+func (a *authorizer) signature(r *request.Context) account.Signature {
 	get := r.Gin.Request.Header.Get
-	if isConfigPath(r.Gin.FullPath()) {
+	if isConfigPath(a.root.Declared(r.Gin.FullPath())) {
 		return account.ConfigSignature(get, r.Either("tenant", "namespaceId", ""), r.Either("group", "groupName", ""))
 	}
 	if get("ak") == "" {

@@ -82,6 +82,6 @@ func (c configCallers) Address(r *request.Context) string { return c.clientAddre
 func (c configCallers) Refused(r *request.Context, err error) {
 	c.metrics.refused(err)
 	if !errors.Is(err, auth.ErrDenied) {
-		c.record(r, audit.ActionRefused, credentials(r), "", err)
+		c.record(r, audit.ActionRefused, c.credentials(r), "", err)
 	}
 }

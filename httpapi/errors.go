@@ -19,12 +19,15 @@ import (
 // does for unknown paths and verbs alike. Elsewhere a known path with another verb is
 // 500, with the text of its framework, and an unknown one 404.
 func (s *Server) noRoute(r *request.Context) error {
-	path := r.Gin.Request.URL.Path
-	if err := s.noConfigRoute(r, path); err != nil {
+	path, advice := s.root.Declared(r.Gin.Request.URL.Path), s.wrongContextPath(r)
+	if err := s.noConfigRoute(r, path, advice); err != nil {
 		return err
 	}
+	if advice != "" {
+		return errorPage(r, http.StatusNotFound, advice)
+	}
 	if path == request.NamingPrefix || strings.HasPrefix(path, request.NamingPrefix+"/") {
-		return errorPage(r, http.StatusNotImplemented, "no such api:"+r.Gin.Request.Method+":"+path)
+		return errorPage(r, http.StatusNotImplemented, "no such api:"+r.Gin.Request.Method+":"+r.Gin.Request.URL.Path)
 	}
 	if strings.HasPrefix(path+"/", request.V3Prefix) {
 		return noV3Route(r, s.paths[path])

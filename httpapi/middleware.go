@@ -22,7 +22,7 @@ func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 		run = s.runConfig
 	}
 	if s.opts.Audit != nil {
-		rt.Handler = audited(rt)
+		rt.Handler = s.audited(rt)
 	}
 	return func(c *gin.Context) {
 		r := s.pool.Get().(*request.Context)

@@ -15,7 +15,8 @@ import (
 // errCrossOrigin refuses a change that a page of another site makes a browser send. With accounts
 // off, nothing else would keep such a page from changing the registry.
 var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
-	Text: "changes from a page of another origin are refused; a reverse proxy must pass the Host header on"}
+	Text: "changes from a page of another origin are refused; a reverse proxy must pass the Host header on " +
+		"with its port (nginx: proxy_set_header Host $http_host)"}
 
 // nativeRoutes are the routes of /api/v1, watch apart.
 func (s *Server) nativeRoutes() []request.Route {
@@ -59,12 +60,13 @@ func (s *Server) failNative(r *request.Context, err error) {
 }
 
 // audited tells the audit log who sends the requests of a route. Beats and plain reads skip that.
-func audited(rt request.Route) func(*request.Context) error {
+func (s *Server) audited(rt request.Route) func(*request.Context) error {
 	if rt.Audit == request.AuditNothing || !rt.Access.Writes && rt.Access.Right != request.RightAdmin {
 		return rt.Handler
 	}
+	path := s.root.Served(rt.Path)
 	return func(r *request.Context) error {
-		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: rt.Path, Reason: r.Optional("reason", ""), Policy: rt.Audit}
+		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: path, Reason: r.Optional("reason", ""), Policy: rt.Audit}
 		r.Base = audit.WithRequest(r.Base, who)
 		return rt.Handler(r)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 )
 
 // configPrefixes are the paths of Nacos' configuration service.
@@ -26,19 +27,22 @@ func isConfigPath(path string) bool {
 	return slices.ContainsFunc(configPrefixes, under) && !under("/nacos/v1/cs/ops/")
 }
 
-// resemblesConfigPath also takes the paths of a client whose context path is wrong.
-func resemblesConfigPath(path string) bool { return strings.Contains(path, "/cs/config") }
-
 // noConfigRoute is the error for a path of the configuration service that no route takes, in the format
-// of the API that the path belongs to. It is nil for any other path.
-func (s *Server) noConfigRoute(r *request.Context, path string) error {
-	if !isConfigPath(path) && (s.configs == nil || !resemblesConfigPath(path)) {
+// of the API that the path belongs to. It is nil for any other path. path is as routes are declared,
+// and advice is that of wrongContextPath.
+func (s *Server) noConfigRoute(r *request.Context, path, advice string) error {
+	sent := r.Gin.Request.URL.Path
+	resembles := contextpath.IsConfigRoute(sent) && (s.configs != nil || nacosRoute.MatchString(sent))
+	if !isConfigPath(path) && !resembles {
 		return nil
 	}
 	r.V2, r.V3 = strings.HasPrefix(path, request.V2Prefix), strings.HasPrefix(path, request.V3Prefix)
 	if s.configs == nil {
 		return errNoConfig
 	}
-	return &request.Error{Status: errNoConfig.Status, Bare: true,
-		Text: "the configuration service has no route " + request.Shorten(r.Gin.Request.Method+" "+path)}
+	text := "the configuration service has no route " + request.Shorten(r.Gin.Request.Method+" "+sent)
+	if advice != "" {
+		text += "; " + advice
+	}
+	return &request.Error{Status: errNoConfig.Status, Bare: true, Text: text}
 }

@@ -128,6 +128,10 @@ type Options struct {
 	// while this node catches up.
 	AwaitCurrent func(context.Context)
 
+	// ContextPath is the URL path under which Nacos' routes are served. Empty means "/nacos", and "/" none.
+	// Metrics name a route under /nacos regardless.
+	ContextPath string
+
 	// V1Compat2 makes the v1 routes and UDP pushes behave as those of Nacos 2, not 1.4.
 	V1Compat2 bool
 

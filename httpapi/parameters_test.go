@@ -214,7 +214,7 @@ func TestParameters_EveryRouteIsListed(t *testing.T) {
 		"/v1/ns/api/beat", "/v1/ns/instance/beat", "/v1/ns/api/metadata", "/v1/ns/instance/metadata", "/auth/users", "/auth",
 		"/statuses/:key", "/statuses/DEFAULT_GROUP%40%40svc")
 	for _, rt := range s.routes {
-		path := rt.Path
+		path := strings.NewReplacer(":namespace", "public", "/service/:key", "/service/svc").Replace(rt.Path)
 		if !strings.HasPrefix(path, "/nacos/") || rt.Method == http.MethodHead {
 			continue
 		}

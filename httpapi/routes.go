@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/clients"
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
+	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
 	"github.com/rollcall-io/rollcall/httpapi/v1/console"
@@ -19,11 +20,13 @@ import (
 	v3 "github.com/rollcall-io/rollcall/httpapi/v3"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 )
 
 // allRoutes are all routes there are.
 func (s *Server) allRoutes() []request.Route {
-	return slices.Concat(s.v1Routes(), s.v2Routes(), s.configRoutes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes())
+	return slices.Concat(s.v1Routes(), s.v2Routes(), s.configRoutes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes(),
+		promsd.Routes(s.opts.Reader))
 }
 
 // FastPaths are the paths that an SDK calls while it runs. Their handlers keep the rules of
@@ -112,11 +115,11 @@ func (s *Server) newEngine() *gin.Engine {
 	for _, rt := range s.routes {
 		h := s.adapt(rt)
 		s.paths[rt.Path] = strings.HasPrefix(rt.Path, "/nacos/")
-		handle(e, rt, h)
+		s.handle(e, rt, h)
 		if rt.Method == http.MethodGet { // net/http leaves out the body
 			rt.Method = http.MethodHead
 			h := s.adapt(rt)
-			handle(e, rt, h)
+			s.handle(e, rt, h)
 		}
 	}
 	e.NoRoute(s.unrouted())
@@ -128,17 +131,18 @@ func (s *Server) unrouted() gin.HandlerFunc {
 	nacos := s.adapt(request.Route{Path: "other", Access: request.Probe, Handler: s.noRoute})
 	native := s.adapt(request.Route{Path: "other", Access: request.Probe, Handler: s.noNativeRoute, Dialect: request.DialectNative})
 	return func(c *gin.Context) {
-		if strings.HasPrefix(c.Request.URL.Path, apiv1.Prefix+"/") {
+		if path := c.Request.URL.Path; strings.HasPrefix(path, apiv1.Prefix+"/") && !contextpath.IsConfigRoute(path) {
 			native(c)
-		} else {
+		} else if !s.rerouted(c) {
 			nacos(c)
 		}
 	}
 }
 
-// handle adds a route with and without a slash at its end, since some clients send one and
-// none may be redirected. Nacos 3 knows its paths without the slash only.
-func handle(e *gin.Engine, rt request.Route, h gin.HandlerFunc) {
+// handle adds a route under the context path, with and without a slash at its end, since some clients
+// send one and none may be redirected. Nacos 3 knows its paths without the slash only.
+func (s *Server) handle(e *gin.Engine, rt request.Route, h gin.HandlerFunc) {
+	rt.Path = s.root.Served(rt.Path)
 	if prefix, found := strings.CutSuffix(rt.Path, "/:key"); found { // see form.PathKey
 		e.Handle(rt.Method, prefix+"/*key", h)
 		return

@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 	"github.com/rollcall-io/rollcall/internal/readyonce"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
@@ -57,8 +58,9 @@ type Server struct {
 	reads    *consistency
 	auth     *authorizer
 	configs  *configapi.API // nil without a configuration service
+	root     contextpath.Path
 	routes   []request.Route
-	paths    map[string]bool // of Nacos' routes; not changed after New
+	paths    map[string]bool // of Nacos' routes, as declared; not changed after New
 
 	requests atomic.Uint64 // counted for the access log's sampling
 }
@@ -68,6 +70,10 @@ type Server struct {
 func New(opts Options) (*Server, error) {
 	if err := opts.validate(); err != nil {
 		return nil, fmt.Errorf("http api options: %w", err)
+	}
+	root, err := contextpath.Parse(opts.ContextPath)
+	if err != nil {
+		return nil, fmt.Errorf("http api options: ContextPath %q: %w", opts.ContextPath, err)
 	}
 	if opts.Status == nil {
 		opts.Status = func() report.NodeStatus {
@@ -87,12 +93,12 @@ func New(opts Options) (*Server, error) {
 	if opts.Auth == nil {
 		opts.Auth = auth.New(auth.Options{Accounts: opts.Reader.Accounts})
 	}
-	s := &Server{opts: opts, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
+	s := &Server{opts: opts, root: root, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
 		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
 	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
 	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
-		audit: opts.Audit}
+		audit: opts.Audit, root: root}
 	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
 	s.pool.New = func() any {
 		r := request.New(s.env)

@@ -29,7 +29,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
-	apiOpts.StrictPasswordChange = n.opts.AuthStrictPasswordChange
+	apiOpts.StrictPasswordChange, apiOpts.ContextPath = n.opts.AuthStrictPasswordChange, n.opts.ContextPath
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
 	}

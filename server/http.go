@@ -8,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/console"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 )
 
@@ -22,9 +23,14 @@ func (n *Node) listenHTTP() error {
 	}
 	n.listener = connlimit.New(listener, connlimit.Options{Max: n.share.Clients, Probes: n.api.Handler(),
 		ProbePaths: probePaths, Metrics: n.metrics})
+	n.listener = proxyhint.New(n.log.Named("http")).Listener(n.listener)
 	general := n.api.HTTPServer(n.base)
-	general.Handler = console.Mount(general.Handler)
-	n.server = fastpath.New(general, n.opts.fastPaths(), n.metrics)
+	general.Handler = console.MountWith(general.Handler, console.Options{ContextPath: n.api.ContextPath()})
+	var fastPaths []string
+	if n.opts.HTTPFastPath {
+		fastPaths = n.api.FastPaths()
+	}
+	n.server = fastpath.New(general, fastPaths, n.metrics)
 	secure := n.opts.HTTPS
 	secure.Files = n.certs.http
 	n.listener, err = secure.Secure(n.listener, general, probePaths, n.log)

@@ -13,8 +13,8 @@ import (
 	"github.com/rollcall-io/rollcall/dnsapi"
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/health/session"
-	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server/https"
@@ -35,6 +35,8 @@ type Options struct {
 	HTTPS https.Settings
 	// HTTPFastPath serves registrations, beats and lists without net/http; see package fastpath.
 	HTTPFastPath bool
+	// ContextPath is the URL path of Nacos' routes. Empty means "/nacos", and "/" none.
+	ContextPath string
 	// V1Compat is the Nacos release whose v1 API the node follows where releases differ: "1.4"
 	// or "2". Empty means "1.4".
 	V1Compat string
@@ -153,7 +155,7 @@ const MinSecret = peerauth.MinSecret
 // DefaultOptions is one node, alone, with its data in ./rollcall-data.
 func DefaultOptions() Options {
 	return Options{
-		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, V1Compat: "1.4", StateBudget: "auto",
+		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, ContextPath: contextpath.Default, V1Compat: "1.4", StateBudget: "auto",
 
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
@@ -192,13 +194,6 @@ func (o Options) clientAddress() string {
 }
 
 func (o Options) v1Compat2() bool { return o.V1Compat == "2" }
-
-func (o Options) fastPaths() []string {
-	if !o.HTTPFastPath {
-		return nil
-	}
-	return httpapi.FastPaths()
-}
 
 func (o Options) wallClock() time.Time {
 	if o.WallClock != nil {

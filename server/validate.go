@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/internal/contextpath"
 	"github.com/rollcall-io/rollcall/internal/memlimit"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 )
@@ -45,6 +46,9 @@ func (o Options) Validate() error {
 	}
 	if _, err := auth.ParseProxies(o.TrustedProxies); err != nil {
 		add("--trusted-proxies: %w", err)
+	}
+	if _, err := contextpath.Parse(o.ContextPath); err != nil {
+		add("--context-path %q: %w", o.ContextPath, err)
 	}
 	if o.V1Compat != "" && o.V1Compat != "1.4" && !o.v1Compat2() {
 		add("--v1-compat %q: must be 1.4 or 2", o.V1Compat)

@@ -85,6 +85,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.GRPCTLSKeyFile, "grpc-tls-key-file", o.GRPCTLSKeyFile, "PEM `file` with its key")
 	f.StringVar(&o.GRPCTLSClientCAFile, "grpc-tls-client-ca-file", o.GRPCTLSClientCAFile, "PEM `file` with the CA that signed gRPC clients' certificates; they must show one then, and plain text is refused")
 	f.BoolVar(&o.HTTPFastPath, "http-fast-path", o.HTTPFastPath, "serve registrations, beats and lists with less CPU; false leaves them to Go's HTTP server")
+	f.StringVar(&o.ContextPath, "context-path", o.ContextPath, "URL `path` of the Nacos routes, as the clients' contextPath; / for none; the same on all nodes")
 	f.StringVar(&o.V1Compat, "v1-compat", o.V1Compat, "Nacos `release` whose v1 API to follow where they differ: 1.4 or 2; the same on all nodes")
 	f.IntVar(&o.MaxConnections, "max-connections", o.MaxConnections, "client `connections` at a time, of HTTP and of gRPC each; more are refused")
 	f.StringVar(&o.PeerAddr, "peer-addr", o.PeerAddr, "`host:port` for the other nodes")

@@ -17,6 +17,8 @@ const precompress = {
 
 export default defineConfig({
   base: '/ui/',
+  // A proxy may serve the node under any prefix. The node makes the links of the page relative itself.
+  experimental: { renderBuiltUrl: (_, { hostType }) => ({ relative: hostType !== 'html' }) },
   plugins: [precompress],
   build: {
     assetsInlineLimit: 0, // the content security policy admits no data: URL

@@ -4,6 +4,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
 )
 
 // gRPC buffers a message until it is complete, and the token is inside the message. Without
@@ -77,7 +79,8 @@ const (
 // above TLS, and one goroutine reads it.
 type metered struct {
 	net.Conn
-	socket *Socket
+	socket  *Socket
+	opening proxyhint.Opening
 
 	header [frameHeaderSize]byte
 	filled int  // bytes of the next frame's header that have come
@@ -88,6 +91,7 @@ type metered struct {
 // Read is net.Conn.Read.
 func (m *metered) Read(b []byte) (int, error) {
 	n, err := m.Conn.Read(b)
+	m.opening.Saw(m.Conn, b[:n])
 	if data := m.scan(b[:n]); data > 0 {
 		m.socket.addBacklog(int64(data))
 	}

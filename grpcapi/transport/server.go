@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/stats"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 )
 
@@ -56,14 +58,17 @@ type ServerOptions struct {
 	// MaxMessage replaces the constant of that name unless it is 0. A connection may hold twice the
 	// constant in unfinished messages.
 	MaxMessage int
+	// Logger gets hints about proxies that are set up wrongly. It may be nil.
+	Logger hclog.Logger
 }
 
 // NewServerWith is NewServer with options.
 func NewServerWith(o ServerOptions) *grpc.Server {
+	hints := proxyhint.New(o.Logger)
 	return grpc.NewServer(
-		grpc.Creds(sniffing{o.Certs, o.Strict}),
+		grpc.Creds(sniffing{o.Certs, o.Strict, hints}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
-		grpc.StatsHandler(roomyCalls{o.Watch}),
+		grpc.StatsHandler(roomyCalls{o.Watch, hints}),
 		boundUnzipped(),
 		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
 		grpc.MaxConcurrentStreams(maxStreams),

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/grpc/stats"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
 )
 
 // callStack makes the runtime choose a stack of 16 KiB, which a call does not outgrow.
@@ -16,12 +17,17 @@ const callStack = 10 << 10
 //
 // gRPC's stream workers would keep their stacks, but each client's stream would hold a worker for
 // as long as it is connected.
-type roomyCalls struct{ stats.Handler }
+type roomyCalls struct {
+	stats.Handler
+	hints *proxyhint.Log
+}
 
 // TagRPC is that of stats.Handler.
 func (r roomyCalls) TagRPC(ctx context.Context, info *stats.RPCTagInfo) context.Context {
 	if info.FullMethodName == payload.MethodRequest {
 		growStack(false)
+	} else { // a client opens one stream
+		hintAtCallProxy(ctx, r.hints)
 	}
 	return r.Handler.TagRPC(ctx, info)
 }

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc/credentials"
 
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 )
 
@@ -17,6 +18,7 @@ import (
 type sniffing struct {
 	certs  *tlsconf.Certificates // nil: plain text only
 	strict bool
+	hints  *proxyhint.Log
 }
 
 var errPlain = errors.New("plain text on a port that takes TLS only")
@@ -26,7 +28,7 @@ var errPlain = errors.New("plain text on a port that takes TLS only")
 func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	conn, info, err := s.handshake(raw)
 	if socket, ok := raw.(*Socket); ok && err == nil {
-		conn = &metered{Conn: conn, socket: socket, left: prefaceSize}
+		conn = &metered{Conn: conn, socket: socket, left: prefaceSize, opening: s.hints.GRPCOpening()}
 	}
 	return conn, info, err
 }
@@ -41,6 +43,7 @@ func (s sniffing) handshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error
 	}
 	if !isTLS {
 		if s.strict {
+			hintAtRefused(begun, s.hints)
 			return nil, nil, errPlain
 		}
 		return begun, plainInfo(), nil

@@ -24,7 +24,7 @@ func (h instances) endpoints() []rest.Endpoint {
 		rest.JSON(rest.Put("/instance", "registerInstance", "Register or replace an instance", write), h.register),
 		rest.JSON(rest.Delete("/instance", "deregisterInstance", "Deregister an instance", write), h.deregister),
 		rest.JSON(rest.Post("/instance/beat", "beat", "Renew the lease of an instance", write), h.beat),
-		rest.Array(rest.Get("/sd", "listTargets", "List instances for Prometheus' http_sd", read), h.targets),
+		rest.RefusableArray(rest.Get("/sd", "listTargets", "List instances for Prometheus' http_sd", read), h.targets),
 	)
 }
 

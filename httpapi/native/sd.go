@@ -4,10 +4,8 @@ import (
 	"iter"
 	"net"
 	"strconv"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -18,14 +16,22 @@ const labelPrefix = "__meta_rollcall_"
 
 // targets answers in the format of Prometheus' HTTP service discovery, which has no paging.
 // Unhealthy and disabled instances are included: a target that vanished could not raise an alert.
-func (h instances) targets(c *rest.Call, f *InstanceFilter) iter.Seq[apiv1.TargetGroup] {
+func (h instances) targets(c *rest.Call, f *InstanceFilter) (iter.Seq[apiv1.TargetGroup], error) {
+	scope := promsd.Scope{Namespace: f.Namespace, Group: f.Group, Service: f.Service}
+	if f.grouped() != "" {
+		key := registry.NewServiceKey(f.Namespace, f.Group, f.Service)
+		scope.Group, scope.Service = key.Group(), key.FullName()
+	}
+	if len(h.servicesIn(c, f.Scope)) == 0 && !promsd.MayReadSome(c.Request, h.State.Accounts(), scope) {
+		return nil, rest.Errorf(apiv1.CodeForbidden, "%s may read none of these services: ask an administrator", c.Request.Caller.Name)
+	}
 	return func(yield func(apiv1.TargetGroup) bool) {
 		for p := range h.instancesIn(c, f) {
 			if !yield(targetOf(p)) {
 				return
 			}
 		}
-	}
+	}, nil
 }
 
 func targetOf(p placed) apiv1.TargetGroup {
@@ -41,15 +47,7 @@ func targetOf(p placed) apiv1.TargetGroup {
 		labelPrefix + "enabled":   strconv.FormatBool(p.Enabled),
 	}
 	for _, pair := range p.Metadata {
-		labels[labelPrefix+"metadata_"+strings.Map(labelRune, pair.Key)] = pair.Value
+		labels[labelPrefix+"metadata_"+promsd.LabelPart(pair.Key)] = pair.Value
 	}
 	return apiv1.TargetGroup{Targets: []string{net.JoinHostPort(ip, port)}, Labels: labels}
-}
-
-// labelRune replaces what a label name must not hold; one bad name makes Prometheus drop the answer.
-func labelRune(r rune) rune {
-	if r < utf8.RuneSelf && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
-		return r
-	}
-	return '_'
 }

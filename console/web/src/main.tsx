@@ -6,6 +6,7 @@ import { QueryClientProvider } from '@tanstack/react-query';
 import { setNonce } from 'get-nonce';
 import { createRoot } from 'react-dom/client';
 import { Router } from 'wouter';
+import { prefix } from './api/paths';
 import { queryClient } from './api/queries';
 import { App } from './app/App';
 import { theme, variables } from './app/theme';
@@ -17,7 +18,7 @@ setNonce(nonce);
 createRoot(document.getElementById('root')!).render(
   <MantineProvider theme={theme} cssVariablesResolver={variables} defaultColorScheme="auto" getStyleNonce={() => nonce}>
     <QueryClientProvider client={queryClient}>
-      <Router base="/ui">
+      <Router base={`${prefix}/ui`}>
         <App />
       </Router>
     </QueryClientProvider>

@@ -5,9 +5,7 @@
 package rest
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
 	"iter"
 	"net/http"
 	"reflect"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/jsonarray"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
@@ -79,20 +78,17 @@ func JSON[I, O any](op Op, h func(*Call, *I) (O, error)) Endpoint {
 // Array makes an endpoint that answers a JSON array item by item, for a list that cannot be paged:
 // its memory does not grow with its length.
 func Array[I, O any](op Op, h func(*Call, *I) iter.Seq[O]) Endpoint {
+	return RefusableArray(op, func(c *Call, in *I) (iter.Seq[O], error) { return h(c, in), nil })
+}
+
+// RefusableArray is Array for a handler that may fail before the first item.
+func RefusableArray[I, O any](op Op, h func(*Call, *I) (iter.Seq[O], error)) Endpoint {
 	e := Stream(op, func(c *Call, in *I) error {
-		c.Request.Head(http.StatusOK, request.TypeJSON)
-		out := bufio.NewWriterSize(c.Request.Gin.Writer, 32<<10) // it keeps its first error
-		encoder, separator := json.NewEncoder(out), ""
-		out.WriteString("[")
-		for item := range h(c, in) {
-			out.WriteString(separator)
-			if err := encoder.Encode(item); err != nil {
-				return err
-			}
-			separator = ","
+		items, err := h(c, in)
+		if err != nil {
+			return err
 		}
-		out.WriteString("]\n")
-		return out.Flush()
+		return jsonarray.Write(c.Request, items)
 	})
 	e.answer = reflect.TypeFor[[]O]()
 	return e

@@ -16,10 +16,7 @@ func (h *Accounts) provePresentPassword(r *request.Context, user string) error {
 	}
 	password, _ := r.Params.Get("oldPassword")
 	if password == "" {
-		_, password, _ = r.Gin.Request.BasicAuth()
-	}
-	if password == "" {
-		password, _ = r.Params.Get("password")
+		password = credentialPassword(r)
 	}
 	if password == "" {
 		return &request.Error{Status: http.StatusForbidden, Bare: true,
@@ -30,4 +27,15 @@ func (h *Accounts) provePresentPassword(r *request.Context, user string) error {
 		return &request.Error{Status: http.StatusForbidden, Bare: true, Text: "the old password is wrong"}
 	}
 	return err
+}
+
+// credentialPassword is the caller's password among the credentials of a request, "" if there is none.
+// Beside a token, a Basic header may be meant for a proxy.
+func credentialPassword(r *request.Context) string {
+	parameter, _ := r.Params.Get("password")
+	_, byToken := r.Caller.Login()
+	if user, password, _ := r.Gin.Request.BasicAuth(); user == r.Caller.Name && (!byToken || parameter == "") {
+		return password
+	}
+	return parameter
 }

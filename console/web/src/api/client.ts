@@ -1,5 +1,6 @@
 import createClient from 'openapi-fetch';
 import { t } from '../i18n';
+import { prefix } from './paths';
 import type { components, paths } from './schema';
 
 /** The types of the API, generated from docs/openapi.json. */
@@ -30,7 +31,7 @@ let clockOffset = 0;
 /** The time in milliseconds, corrected when the browser's clock is far from the server's. */
 export const serverNow = () => Date.now() + clockOffset;
 
-export const api = createClient<Routes>({ baseUrl: '/api/v1', headers: consoleHeader, cache: 'no-store' });
+export const api = createClient<Routes>({ baseUrl: `${prefix}/api/v1`, headers: consoleHeader, cache: 'no-store' });
 
 api.use({
   onError: () => new Error(t('This node does not answer.')),

@@ -1,6 +1,7 @@
 import { createContext, use } from 'react';
 import { t } from '../i18n';
 import { api, bodyOf, consoleHeader, hasStatus, type Schemas } from './client';
+import { prefix } from './paths';
 
 export const CallerContext = createContext<Pick<Schemas['Identity'], 'auth' | 'user' | 'admin'>>({
   auth: true,
@@ -15,10 +16,11 @@ export function useIsAdmin() {
   return admin || !auth;
 }
 
-/** Stores the token in the HttpOnly cookie, or deletes the cookie. */
+/** Stores the token in the HttpOnly cookie, or deletes the cookie. Authorization belongs to a proxy. */
 async function setCookie(token?: string) {
-  const headers = { ...consoleHeader, ...(token && { Authorization: `Bearer ${token}` }) };
-  const response = await fetch('/ui/cookie', { method: 'PUT', headers });
+  const headers = { ...consoleHeader, ...(token && { 'X-Rollcall-Token': token }) };
+  const url = `${prefix}/ui/cookie?${new URLSearchParams({ prefix })}`;
+  const response = await fetch(url, { method: token ? 'PUT' : 'DELETE', headers });
   if (!response.ok) throw new Error(await response.text());
 }
 

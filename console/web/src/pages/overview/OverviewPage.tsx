@@ -1,6 +1,7 @@
 import { Box, Group, SimpleGrid } from '@mantine/core';
 import type { Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
+import { contextPath, prefix } from '../../api/paths';
 import { useCaller } from '../../api/session';
 import { serviceLink } from '../../app/location';
 import { t } from '../../i18n';
@@ -100,7 +101,7 @@ function WorstServices() {
 function FirstSteps() {
   const { auth, user } = useCaller();
   const instance = `serviceName=demo&ip=127.0.0.1&port=${location.port || 8848}&ephemeral=false`;
-  const command = `curl ${auth ? `-u ${user} ` : ''}-X POST '${location.origin}/nacos/v1/ns/instance?${instance}'`;
+  const command = `curl ${auth ? `-u ${user} ` : ''}-X POST '${location.origin}${prefix}${contextPath}/v1/ns/instance?${instance}'`;
   return (
     <Empty>
       <p>{t('No services yet. Point a Nacos client at this address, or try:')}</p>

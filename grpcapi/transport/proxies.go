@@ -1,0 +1,35 @@
+package transport
+
+import (
+	"context"
+	"io"
+	"net"
+
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
+)
+
+// forwardingHeaders are added by proxies that read HTTP/2, and by no SDK.
+var forwardingHeaders = []string{"x-forwarded-for", "x-forwarded-proto", "x-real-ip", "forwarded", "via"}
+
+// hintAtCallProxy logs a hint if the stream of ctx came through a proxy that reads its headers.
+func hintAtCallProxy(ctx context.Context, hints *proxyhint.Log) {
+	for _, name := range forwardingHeaders {
+		if len(metadata.ValueFromIncomingContext(ctx, name)) > 0 {
+			if from, known := peer.FromContext(ctx); known {
+				hints.Warn(proxyhint.CallProxy, from.Addr)
+			}
+			return
+		}
+	}
+}
+
+// hintAtRefused looks at a connection that is refused for not being TLS: the PROXY protocol comes before TLS.
+func hintAtRefused(c net.Conn, hints *proxyhint.Log) {
+	var first [proxyhint.ProxyHeaderSize]byte
+	n, _ := io.ReadFull(c, first[:]) // the connection ends either way
+	opening := hints.GRPCOpening()
+	opening.Saw(c, first[:n])
+}

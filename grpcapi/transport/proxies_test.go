@@ -1,0 +1,52 @@
+package transport
+
+import (
+	"bytes"
+	"io"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/go-hclog"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+
+	"github.com/rollcall-io/rollcall/internal/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/tlsconf"
+)
+
+func TestHandshake_HintsAtTheProxyProtocol(t *testing.T) {
+	for name, s := range map[string]sniffing{
+		"plain": {}, "with TLS": {certs: new(tlsconf.Certificates)}, "TLS only": {certs: new(tlsconf.Certificates), strict: true},
+	} {
+		var log bytes.Buffer
+		s.hints = proxyhint.New(hclog.New(&hclog.LoggerOptions{Output: &log}))
+		sent := &replayed{from: strings.NewReader("PROXY TCP4 127.0.0.1 127.0.0.1 1 2\r\n")}
+		if conn, _, err := s.ServerHandshake(&Socket{Conn: sent}); err == nil {
+			io.ReadFull(conn, make([]byte, prefaceSize))
+		}
+		if !strings.Contains(log.String(), "send-proxy") {
+			t.Errorf("%s: log %q", name, &log)
+		}
+	}
+}
+
+// replayed is a connection that can only be read.
+type replayed struct {
+	net.Conn
+	from io.Reader
+}
+
+func (r *replayed) Read(b []byte) (int, error) { return r.from.Read(b) }
+func (*replayed) RemoteAddr() net.Addr         { return &net.TCPAddr{} }
+
+func TestStream_HintsAtAProxyThatAddsHeaders(t *testing.T) {
+	for header, want := range map[string]bool{"x-forwarded-for": true, "user-agent": false} {
+		var log bytes.Buffer
+		ctx := peer.NewContext(metadata.NewIncomingContext(t.Context(), metadata.Pairs(header, "x")), &peer.Peer{Addr: &net.TCPAddr{}})
+		hintAtCallProxy(ctx, proxyhint.New(hclog.New(&hclog.LoggerOptions{Output: &log})))
+		if strings.Contains(log.String(), "mode tcp") != want {
+			t.Errorf("%s: log %q", header, &log)
+		}
+	}
+}

@@ -1,0 +1,59 @@
+// Package proxyhint recognizes connections from a proxy that is set up in a way that cannot work, and
+// logs what to change. It only looks: no connection is treated differently. It starts no goroutines.
+package proxyhint
+
+import (
+	"net"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"golang.org/x/time/rate"
+)
+
+// Hint is one mistake in the setup of a proxy.
+type Hint uint8
+
+// The mistakes.
+const (
+	ProxyProtocol Hint = iota
+	CallProxy
+	HTTP2OnHTTPPort
+	HTTP1OnGRPCPort
+)
+
+var texts = [...]string{
+	ProxyProtocol: "a connection began with the PROXY protocol, which rollcall does not read; " +
+		"remove send-proxy (HAProxy) or proxy_protocol (nginx)",
+	CallProxy: "a proxy forwards gRPC call by call, but all calls of a client must share one connection; " +
+		"use a stream section instead of grpc_pass (nginx), or mode tcp (HAProxy)",
+	HTTP2OnHTTPPort: "a connection began with HTTP/2, but this port takes HTTP/1.1; " +
+		"forward gRPC as TCP to the gRPC port, by default 1000 above this one",
+	HTTP1OnGRPCPort: "a connection began with HTTP/1, but this port takes gRPC; " +
+		"forward it as TCP with a stream section (nginx) or mode tcp (HAProxy), and send HTTP to the HTTP port",
+}
+
+// interval is the least time between two lines with the same hint.
+const interval = time.Minute
+
+// Log writes the hints of one port. It is safe for concurrent use.
+type Log struct {
+	log    hclog.Logger
+	limits [len(texts)]rate.Sometimes
+}
+
+// New returns a Log that writes to log, or nowhere if that is nil.
+func New(log hclog.Logger) *Log {
+	if log == nil {
+		log = hclog.NewNullLogger()
+	}
+	l := &Log{log: log}
+	for i := range l.limits {
+		l.limits[i].Interval = interval
+	}
+	return l
+}
+
+// Warn logs a hint about a connection from peer, unless the same hint was logged within a minute.
+func (l *Log) Warn(h Hint, peer net.Addr) {
+	l.limits[h].Do(func() { l.log.Warn(texts[h], "peer", peer.String(), "see", "docs/proxies.md") })
+}

@@ -142,13 +142,15 @@ func (c *Client) ClusterID(ctx context.Context) string {
 		return ""
 	}
 	token, _ := c.login.token.Load().(string)
-	root := strings.TrimSuffix(c.cfg.Bases[c.first.Load()], "/nacos")
-	_, body, err := c.attempt(ctx, http.MethodGet, root+api.Path("status"), nil, token)
-	var status apiv1.Status
-	if err != nil || json.Unmarshal(body, &status) != nil {
-		return ""
+	// The path of the base is a proxy's prefix and the context path; either may have any length.
+	for root := c.cfg.Bases[c.first.Load()]; strings.Contains(root, "://"); root = root[:strings.LastIndex(root, "/")] {
+		_, body, err := c.attempt(ctx, http.MethodGet, root+api.Path("status"), nil, token)
+		var status apiv1.Status
+		if err == nil && json.Unmarshal(body, &status) == nil && status.ClusterID != "" {
+			return status.ClusterID
+		}
 	}
-	return status.ClusterID
+	return ""
 }
 
 // route selects the path of a call.

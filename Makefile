@@ -176,3 +176,9 @@ oversized-test:
 # Spring Cloud calls through a rollout of the providers and a restart of every node.
 rollout-test:
 	test/deploy/spring-cloud-rollout
+
+# The Java SDKs and the console through nginx and HAProxy, set up as in docs/proxies.md.
+.PHONY: proxy-test
+proxy-test:
+	test/console/run prepare
+	test/console/run proxies

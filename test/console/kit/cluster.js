@@ -7,18 +7,23 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Ports below those of test/freeport and of outgoing connections, so that a killed node finds its own again. */
-async function freeAddresses(count) {
+/**
+ * Ports below those of test/freeport and of outgoing connections, so that a killed node finds its own again.
+ * Each of the count ports comes with those at the given offsets from it.
+ */
+export async function freeAddresses(count, offsets = [0]) {
   const servers = [];
-  while (servers.length < count) {
-    const server = createServer().listen(randomInt(10_100, 12_000), '127.0.0.1');
-    await once(server, 'listening').then(
-      () => servers.push(server),
-      (error) => expect(error.code).toBe('EADDRINUSE'),
-    );
+  const close = (some) => Promise.all(some.map((server) => once(server.close(), 'close')));
+  while (servers.length < count * offsets.length) {
+    const port = randomInt(10_100, 12_000 - Math.max(...offsets));
+    const group = offsets.map((offset) => createServer().listen(port + offset, '127.0.0.1'));
+    const taken = (error) => expect(error.code).toBe('EADDRINUSE');
+    await Promise.all(group.map((server) => once(server, 'listening').catch(taken)));
+    if (group.every((server) => server.listening)) servers.push(...group);
+    else await close(group);
   }
   const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  await close(servers);
   return addresses;
 }
 
@@ -61,7 +66,8 @@ export class Cluster {
   nodes = [];
   dir = mkdtempSync(join(tmpdir(), 'rollcall-console-'));
 
-  async start({ size, auth }) {
+  async start({ size, auth, contextPath = '/nacos' }) {
+    this.contextPath = contextPath;
     const addresses = await freeAddresses(3 * size);
     const peers = addresses.splice(0, size);
     const secret = join(this.dir, 'secret');
@@ -79,6 +85,7 @@ export class Cluster {
           'bootstrap-expect': size,
           'cluster-secret-file': secret,
           'election-timeout': '5s', // longer than any pause that the browser causes
+          'context-path': contextPath,
           auth,
         }),
     );

@@ -1,5 +1,6 @@
 import { test as base, expect } from '@playwright/test';
 import { Cluster } from './cluster.js';
+import { Proxy } from './proxies.js';
 
 export { expect };
 
@@ -57,21 +58,32 @@ class Console {
   }
 }
 
-const clusterFixture =
-  (options) =>
-  async ({}, use) => {
-    const cluster = new Cluster();
-    try {
-      await cluster.start(options);
-      await use(cluster);
-    } finally {
-      await cluster.stop();
-    }
-  };
+async function withCluster(options, use) {
+  const cluster = new Cluster();
+  try {
+    await cluster.start(options);
+    await use(cluster);
+  } finally {
+    await cluster.stop();
+  }
+}
 
 export const test = base.extend({
-  cluster: [clusterFixture({ size: 3, auth: true }), { scope: 'worker' }],
-  openCluster: clusterFixture({ size: 1, auth: false }),
+  contextPath: ['/nacos', { option: true, scope: 'worker' }],
+  cluster: [({ contextPath }, use) => withCluster({ size: 3, auth: true, contextPath }, use), { scope: 'worker' }],
+  openCluster: ({}, use) => withCluster({ size: 1, auth: false }, use),
+
+  // Starts "nginx" or "haproxy" as docs/proxies.md sets it up.
+  async startProxy({ cluster }, use) {
+    const started = [];
+    await use(async (name, edit, behind = cluster) => {
+      const proxy = new Proxy(name);
+      started.push(proxy);
+      await proxy.start(behind, edit);
+      return proxy;
+    });
+    await Promise.all(started.map((proxy) => proxy.stop()));
+  },
 
   // Every scenario also fails on an exception, a violation of the content security policy, or a foreign request.
   async ui({ page, cluster }, use) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/http"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
@@ -68,10 +69,16 @@ func (c countingReader) ConfigCount(r *request.Context, namespace string) int {
 
 // runConfig is run for the configuration routes, which take larger bodies and check their own parameters.
 func (s *Server) runConfig(r *request.Context, rt request.Route) error {
-	if err := s.admit(r, rt, configapi.ReadParams); err != nil {
-		return err
+	err := s.admit(r, rt, configapi.ReadParams)
+	if err == nil {
+		return rt.Handler(r)
 	}
-	return rt.Handler(r)
+	if auth.Refused(err) {
+		if off := s.opts.Configs.Service.Available(); off != nil {
+			return &request.Error{Status: http.StatusServiceUnavailable, Text: off.Error()}
+		}
+	}
+	return err
 }
 
 // configCallers is configapi.Callers.

@@ -95,7 +95,7 @@ func TestPut_KeepsOnlyTheNamedAttributesAndTheID(t *testing.T) {
 func TestFor_TriesAddressThenTagThenTheMostLabels(t *testing.T) {
 	w := newWorld()
 	w.do(t, put("formal", Gray{}), put("zone", Labels("a", "zone=east")), put("both", Labels("b", "zone=east, v=2")),
-		put("tag", Tag("canary")), put("beta", Beta("127.0.0.8, 0:0:0:0:0:0:0:1")))
+		put("tag", Tag("canary")), put("beta", Beta("127.0.0.8, 0:0:0:0:0:0:0:1,")))
 	both := map[string]string{"zone": "east", "v": "2"}
 	for _, c := range []struct {
 		client Client
@@ -139,6 +139,7 @@ func TestValidate_NamesTheFieldAndNeverQuotesContent(t *testing.T) {
 		{put(secret+strings.Repeat("x", MaxContent), Gray{}), "content", TooLong},
 		{put("x", Tag("a b")), "tag", Malformed},
 		{put("x", Beta(",")), "betaIps", Missing},
+		{put("x", Beta("127.0.0.1,10.0.0.0/24")), "betaIps", Malformed},
 		{put("x", Labels("l", "zone")), "grayRuleExp", Malformed},
 		{put("x", Labels("tag_l", "zone=a")), "grayName", Malformed},
 	} {

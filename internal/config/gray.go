@@ -87,11 +87,15 @@ func listsAddress(list, address string) bool {
 		return false
 	}
 	for item := range strings.SplitSeq(list, ",") {
-		if listed, err := netip.ParseAddr(strings.Trim(item, " \t[]")); err == nil && listed.Unmap() == wanted.Unmap() {
+		if listed, err := listedAddress(item); err == nil && listed.Unmap() == wanted.Unmap() {
 			return true
 		}
 	}
 	return false
+}
+
+func listedAddress(item string) (netip.Addr, error) {
+	return netip.ParseAddr(strings.Trim(item, " \t[]"))
 }
 
 func splitLabel(label string) (key, value string) {

@@ -146,10 +146,10 @@ func (g Gray) validate(needsRule bool) error {
 	}
 	switch g.Kind() {
 	case ByAddress:
-		if needsRule && strings.Trim(g.Rule, " ,") == "" {
-			return &Violation{Field: "betaIps", Problem: Missing}
+		if err := text("betaIps", g.Rule, maxGrayRule); err != nil || !needsRule {
+			return err
 		}
-		return text("betaIps", g.Rule, maxGrayRule)
+		return validateAddresses(g.Rule)
 	case ByTag:
 		tag := g.Name[len(tagPrefix):]
 		if g.Rule != tag && (needsRule || g.Rule != "") {
@@ -163,6 +163,19 @@ func (g Gray) validate(needsRule bool) error {
 	for label := range strings.SplitSeq(g.Rule, ",") {
 		if key, value := splitLabel(label); key == "" || value == "" || strings.Contains(value, "=") {
 			return &Violation{Field: "grayRuleExp", Value: g.Rule, Problem: Malformed, Form: "labels as key=value, separated by commas"}
+		}
+	}
+	return nil
+}
+
+// validateAddresses refuses what could match no client, such as a network or a host name.
+func validateAddresses(list string) error {
+	if strings.Trim(list, " \t,") == "" {
+		return &Violation{Field: "betaIps", Problem: Missing}
+	}
+	for item := range strings.SplitSeq(list, ",") {
+		if _, err := listedAddress(item); err != nil && strings.Trim(item, " \t") != "" {
+			return &Violation{Field: "betaIps", Value: item, Problem: Malformed, Form: "IP addresses, separated by commas"}
 		}
 	}
 	return nil

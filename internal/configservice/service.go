@@ -89,6 +89,13 @@ var (
 	errLevel    = notNow(fmt.Sprintf("the configuration service needs feature level %d: upgrade all members", command.LevelConfigs))
 )
 
+// Available is nil unless the service is off or below its feature level. Protocols put its error before
+// a refusal of credentials: a cluster that waits for its restore does not know its clients' accounts.
+func (s *Service) Available() error {
+	_, err := s.applied()
+	return err
+}
+
 // applied is this node's state as it is.
 func (s *Service) applied() (*config.View, error) {
 	if s.disabled {

@@ -3,6 +3,7 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -105,7 +106,7 @@ func (h *Handler) Serve(ctx context.Context, from *conn.Conn, in *payload.Payloa
 
 func (c *call) query() (*payload.Payload, error) {
 	if _, err := c.authorize(false); err != nil {
-		return nil, err
+		return nil, cmp.Or(c.opts.Service.Available(), err)
 	}
 	reader := c.client.gray
 	if c.Tag != "" {

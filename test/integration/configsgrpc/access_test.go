@@ -163,3 +163,9 @@ func TestAccess_ByAccessKey(t *testing.T) {
 	s.commit(command.TokenRevoke{Name: "configs"})
 	wait.Until(t, "the end of the connection", c.Gone)
 }
+
+// A cluster that waits for its restore knows no account of its clients, and after a 403 they use no snapshot.
+func TestAccess_WhileOffUnknownCallersAreSentToTheirSnapshots(t *testing.T) {
+	m := start(t, 1, func(o *server.Options) { o.NoConfigService, o.Auth, o.Stdout = true, true, io.Discard }).Leader()
+	expect(t, "query", dial(t, m, nil).QueryConfig(shop), "error 400")
+}

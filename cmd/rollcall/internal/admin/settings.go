@@ -37,7 +37,7 @@ func newNamespaces() *cobra.Command {
 	}
 	cmd.AddCommand(newNamespaceSet(), cli.Remote(cli.AddReason(&cobra.Command{
 		Use:               "delete ID",
-		Short:             "Delete a namespace that has no services",
+		Short:             "Delete a namespace that has no services and no configurations",
 		Example:           "  rollcall namespaces delete staging",
 		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {

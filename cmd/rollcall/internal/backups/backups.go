@@ -42,8 +42,11 @@ type described struct {
 }
 
 func (d described) summary() string {
-	return fmt.Sprintf("%s in %s, %s, digest %s", output.Count(d.Instances, "instance"),
-		output.Count(d.Services, "service"), output.Bytes(uint64(d.Bytes)), d.Digest)
+	held := output.Count(d.Instances, "instance") + " in " + output.Count(d.Services, "service")
+	if d.Configs > 0 {
+		held += ", " + output.Count(d.Configs, "configuration")
+	}
+	return fmt.Sprintf("%s, %s, digest %s", held, output.Bytes(uint64(d.Bytes)), d.Digest)
 }
 
 func saveCommand() *cobra.Command {

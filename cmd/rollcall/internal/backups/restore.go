@@ -62,7 +62,11 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file io.Re
 	if _, err := save(ctx, s, undo); err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be saved (--undo-file): %w", err)
 	}
-	s.Note("to undo: %s", s.CommandLine("backup", "restore", undo))
+	if isStream(undo) {
+		s.Note("to undo, restore the backup that went into the pipe")
+	} else {
+		s.Note("to undo: %s", s.CommandLine("backup", "restore", undo))
+	}
 	result := struct {
 		apiv1.RestoreResult
 		UndoFile string `json:"undoFile"`

@@ -3,6 +3,7 @@ package mux
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"time"
@@ -11,16 +12,26 @@ import (
 )
 
 // Dial connects to a peer and runs the handshake, in the time of ctx, or within two
-// seconds if that is less. target, unless empty, is the node (and incarnation) that
+// seconds for each secret if that is less. target, unless empty, is the node (and incarnation) that
 // must answer there. The error of a peer that refuses is a *RefusedError.
 func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identity) (*Conn, error) {
+	own := m.opts.credentials()
+	conn, err := m.dialWith(ctx, own, kind, address, target)
+	if errors.Is(err, errNotProven) && len(own.Fallback) > 0 {
+		own.Secret = own.Fallback
+		return m.dialWith(ctx, own, kind, address, target)
+	}
+	return conn, err
+}
+
+func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address string, target Identity) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*proofTimeout)
 	defer cancel()
 	raw, err := m.opts.Dial(ctx, address)
 	if err != nil {
 		return nil, fmt.Errorf("dial peer %s: %w", address, err)
 	}
-	conn, err := m.introduce(ctx, raw, kind, address, target)
+	conn, err := m.introduce(ctx, raw, own, kind, address, target)
 	if err != nil {
 		raw.Close()
 		return nil, fmt.Errorf("greet peer %s: %w", address, err)
@@ -28,13 +39,13 @@ func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identi
 	return conn, nil
 }
 
-func (m *Mux) introduce(ctx context.Context, raw net.Conn, kind Kind, address string, target Identity) (*Conn, error) {
+func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind Kind, address string, target Identity) (*Conn, error) {
 	deadline, _ := ctx.Deadline()
 	raw.SetDeadline(deadline)
 	// A cancelled dial must not wait for a peer that never answers.
 	stop := context.AfterFunc(ctx, func() { raw.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
-	c, own := raw, m.opts.credentials()
+	c := raw
 	if own.TLS != nil {
 		secured := tls.Client(raw, clientTLS(own.TLS, address))
 		if err := secured.Handshake(); err != nil {

@@ -30,6 +30,8 @@ var magic = [4]byte{'r', 'c', 'p', '1'}
 var (
 	errMagic  = errors.New("not a peer of this protocol")
 	errSecret = errors.New("wrong cluster secret")
+	// errNotProven is what the dialling side sees of errSecret.
+	errNotProven = errors.New("closed by peer, perhaps another cluster secret")
 )
 
 // RefusedError is the other node's refusal of a connection that proved itself.
@@ -41,7 +43,7 @@ func (e *RefusedError) Error() string { return "peer refuses the connection: " +
 // transcript is what both sides have seen of one handshake.
 type transcript struct {
 	secret []byte
-	alt    []byte // replaces secret when the other side does not prove that
+	others [][]byte // replace secret in turn when the other side does not prove that
 	seen   []byte
 }
 
@@ -81,7 +83,7 @@ func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, err
 	theirs, err := t.receive(c, sideAccept)
 	if err != nil {
 		if errors.Is(err, io.EOF) {
-			err = fmt.Errorf("closed by peer, perhaps another cluster secret: %w", err)
+			err = fmt.Errorf("%w: %w", errNotProven, err)
 		}
 		return greeting{}, err
 	}
@@ -94,7 +96,7 @@ func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, err
 // acceptHandshake runs the accepting side. judge looks at the proven greeting and
 // makes the answer; an answer with a refusal is sent and then returned as an error.
 func acceptHandshake(c io.ReadWriter, own Credentials, judge func(greeting) greeting) (greeting, error) {
-	t := &transcript{secret: own.Secret, alt: own.AltSecret}
+	t := &transcript{secret: own.Secret, others: append([][]byte{own.AltSecret}, own.AlsoAccepted...)}
 	hello := make([]byte, len(magic)+nonceSize)
 	if _, err := io.ReadFull(c, hello[:len(magic)]); err != nil {
 		return greeting{}, err
@@ -152,8 +154,10 @@ func (t *transcript) receive(c io.Reader, side byte) (greeting, error) {
 	}
 	t.seen = append(append(t.seen, length[:]...), b[:n]...)
 	// The proof is checked before the greeting is looked at.
-	if len(t.alt) > 0 && !hmac.Equal(b[n:], t.proof(side)) {
-		t.secret = t.alt
+	for _, other := range t.others {
+		if len(other) > 0 && !hmac.Equal(b[n:], t.proof(side)) {
+			t.secret = other
+		}
 	}
 	if !hmac.Equal(b[n:], t.proof(side)) {
 		return greeting{}, errSecret

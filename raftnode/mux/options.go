@@ -45,6 +45,10 @@ type Credentials struct {
 	// AltSecret, unless empty, is accepted too while the secret is rotated. It is never dialled with.
 	AltSecret []byte
 	TLS       *tls.Config
+	// Fallback, unless empty, is dialled with when a peer refuses Secret. AlsoAccepted are accepted like
+	// AltSecret. Both are for the same secrets as other editors save them.
+	Fallback     []byte
+	AlsoAccepted [][]byte
 }
 
 func (o *Options) credentials() Credentials {

@@ -37,11 +37,10 @@ func read(secretFile string, certs tlsconf.Files) (c mux.Credentials, err error)
 		if c.Secret, err = secret(secretFile); err != nil {
 			return c, err
 		}
-		if c.AltSecret, err = secret(secretFile + altSuffix); errors.Is(err, fs.ErrNotExist) {
-			c.AltSecret = otherSpelling(c.Secret)
-		} else if err != nil {
+		if c.AltSecret, err = secret(secretFile + altSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return c, err
 		}
+		addSpellings(&c)
 	}
 	if certs.Cert != "" {
 		if c.TLS, err = certs.Read(); err != nil {
@@ -66,15 +65,18 @@ func secret(path string) ([]byte, error) {
 	return secret, nil
 }
 
-// otherSpelling is the secret as a peer has it whose file another editor saved. A node dials
-// with the bytes of its file, which is all that a member of an earlier release accepts. So the
-// accepting side makes up for it: one with a plain file also takes the secret behind a byte
-// order mark, and the others also take the plain one.
-func otherSpelling(secret []byte) []byte {
-	if plain := plainSpelling(secret); !bytes.Equal(plain, secret) {
-		return plain
+// addSpellings lets nodes whose files different editors saved reach each other. A node first dials with
+// the bytes of its file, which is all that a member of an earlier release accepts, and then with the
+// plain text. The marked form is accepted so that this usual case needs no second attempt.
+func addSpellings(c *mux.Credentials) {
+	if plain := plainSpelling(c.Secret); !bytes.Equal(plain, c.Secret) {
+		c.Fallback = plain
 	}
-	return append([]byte(input.Mark), secret...)
+	for _, secret := range [][]byte{c.Secret, c.AltSecret} {
+		if plain := plainSpelling(secret); len(plain) > 0 {
+			c.AlsoAccepted = append(c.AlsoAccepted, plain, append([]byte(input.Mark), plain...))
+		}
+	}
 }
 
 // plainSpelling leaves random bytes, which are no text, as they are.
@@ -89,17 +91,17 @@ func plainSpelling(secret []byte) []byte {
 	return text
 }
 
-// CheckSpelling returns an error if the secret file is text that not every peer reads as the same
+// CheckSpelling returns an error if the secret file is text that earlier releases read as another
 // secret. A file that Load refuses gives none.
 func CheckSpelling(secretFile string) error {
 	own, err := secret(secretFile)
 	if err != nil || bytes.Equal(own, plainSpelling(own)) {
 		return nil
 	}
-	fault, peers := "is UTF-16 or has CRLF between its lines", "nodes whose file has the same bytes"
+	fault := "is UTF-16 or has CRLF between its lines"
 	if string(own) == input.Mark+string(plainSpelling(own)) {
-		fault, peers = "begins with a byte order mark", peers+", or that run this release and have no "+altSuffix+" file"
+		fault = "begins with a byte order mark"
 	}
-	return fmt.Errorf("--cluster-secret-file %s %s, so this node reaches only %s: use plain UTF-8 with LF on all nodes",
-		secretFile, fault, peers)
+	return fmt.Errorf("--cluster-secret-file %s %s, so nodes of earlier releases reach this one only if their file has the same bytes: "+
+		"once all are upgraded, save it as plain UTF-8 with LF", secretFile, fault)
 }

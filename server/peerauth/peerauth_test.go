@@ -1,7 +1,7 @@
 package peerauth
 
 import (
-	"bytes"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -30,14 +30,34 @@ func credentialsOf(t *testing.T, content string) mux.Credentials {
 	return c
 }
 
-func accepts(listener, dialer mux.Credentials) bool {
-	return bytes.Equal(dialer.Secret, listener.Secret) || bytes.Equal(dialer.Secret, listener.AltSecret)
+func open(t *testing.T, content string) (m *mux.Mux, address string) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, self := credentialsOf(t, content), mux.Identity{Node: l.Addr().String(), Incarnation: "1"}
+	m = mux.New(mux.Options{Listener: l, Advertise: self.Node, Secret: own.Secret,
+		Reload: func() mux.Credentials { return own }, Self: func() mux.Identity { return self }})
+	t.Cleanup(func() { m.Close() })
+	return m, self.Node
 }
 
-func TestSecret_MarkedAndPlainFilesAcceptEachOther(t *testing.T) {
-	a, b := credentialsOf(t, plain+"\n"), credentialsOf(t, input.Mark+plain+"\r\n")
-	if other := credentialsOf(t, input.Mark+plain+"!"); !accepts(a, b) || !accepts(b, a) || accepts(a, other) || accepts(other, a) {
-		t.Errorf("plain %q, marked %q, other %q", a.Secret, b.Secret, other.Secret)
+func TestSecret_EverySpellingReachesEveryOtherAndNoOtherSecret(t *testing.T) {
+	const text = plain + "\nsecond line\n"
+	wide := "\x00" + strings.Join(strings.Split(text, ""), "\x00")
+	spellings := []string{text, input.Mark + text, strings.ReplaceAll(text, "\n", "\r\n"), "\xfe\xff" + wide, "\xff\xfe" + wide[1:] + "\x00"}
+	for _, dials := range spellings {
+		from, _ := open(t, dials)
+		for _, listens := range append(spellings, input.Mark+text+"!") {
+			_, address := open(t, listens)
+			conn, err := from.Dial(t.Context(), mux.RPC, address, mux.Identity{})
+			if (err == nil) == strings.HasSuffix(listens, "!") {
+				t.Errorf("%q dials %q: %v", dials, listens, err)
+			}
+			if err == nil {
+				conn.Close()
+			}
+		}
 	}
 }
 

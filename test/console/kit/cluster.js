@@ -84,7 +84,7 @@ export class Cluster {
           join: peers.join(),
           'bootstrap-expect': size,
           'cluster-secret-file': secret,
-          'election-timeout': '5s', // longer than any pause that the browser causes
+          'election-timeout': size > 1 ? '5s' : '500ms', // longer than any pause that the browser causes, if there is a rival
           'context-path': contextPath,
           auth,
         }),

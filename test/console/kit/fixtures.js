@@ -69,17 +69,20 @@ async function withCluster(options, use) {
 }
 
 export const test = base.extend({
-  contextPath: ['/nacos', { option: true, scope: 'worker' }],
-  cluster: [({ contextPath }, use) => withCluster({ size: 3, auth: true, contextPath }, use), { scope: 'worker' }],
+  clusterOptions: [{}, { option: true, scope: 'worker' }],
+  cluster: [
+    ({ clusterOptions }, use) => withCluster({ size: 3, auth: true, ...clusterOptions }, use),
+    { scope: 'worker' },
+  ],
   openCluster: ({}, use) => withCluster({ size: 1, auth: false }, use),
 
   // Starts "nginx" or "haproxy" as docs/proxies.md sets it up.
   async startProxy({ cluster }, use) {
     const started = [];
-    await use(async (name, edit, behind = cluster) => {
+    await use(async (name, edit) => {
       const proxy = new Proxy(name);
       started.push(proxy);
-      await proxy.start(behind, edit);
+      await proxy.start(cluster, edit);
       return proxy;
     });
     await Promise.all(started.map((proxy) => proxy.stop()));

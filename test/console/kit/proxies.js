@@ -26,7 +26,7 @@ const programs = {
   haproxy: { args: (_, file) => ['-db', '-f', file], complete: (section) => `global\n  maxconn 200\n${section}` },
 };
 
-/** A proxy in front of three nodes. It runs its section of docs/proxies.md, with addresses on loopback. */
+/** A proxy in front of a cluster. It runs its section of docs/proxies.md, with addresses on loopback. */
 export class Proxy {
   output = '';
   dir = mkdtempSync(join(tmpdir(), 'rollcall-proxy-'));
@@ -41,7 +41,10 @@ export class Proxy {
     Object.assign(this, { address: http, url: `http://${http}`, toolsUrl: `http://${tools}` });
     this.flags = { 'http-addr': http, 'grpc-addr': grpc }; // as a node's
     const section = edit(page.match(new RegExp('```' + this.name + '\\n(.*?)```', 's'))[1])
-      .replace(/node(\d):(\d+)/g, (_, n, port) => nodes[n - 1].flags[{ 8848: 'http-addr', 9848: 'grpc-addr' }[port]])
+      .replace(
+        /node(\d):(\d+)/g,
+        (_, n, port) => nodes[(n - 1) % nodes.length].flags[{ 8848: 'http-addr', 9848: 'grpc-addr' }[port]],
+      )
       .replace(/(listen|bind) :?(\d+)/g, (_, word, port) => `${word} ${{ 8848: http, 9848: grpc, 8080: tools }[port]}`);
     expect(section).not.toContain('undefined');
     const { args, complete } = programs[this.name];

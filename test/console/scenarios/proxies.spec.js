@@ -2,7 +2,7 @@ import { grpcConnection } from '../kit/clients.js';
 import { expect, test } from '../kit/fixtures.js';
 import { gate } from '../kit/proxies.js';
 
-test.use({ httpCredentials: gate, contextPath: '/registry' });
+test.use({ httpCredentials: gate, clusterOptions: { size: 1, contextPath: '/registry' } });
 
 test('behind nginx, with a prefix and a password', async ({ ui, page, cluster, startProxy }) => {
   const base = `${(await startProxy('nginx')).toolsUrl}/tools/rollcall`;

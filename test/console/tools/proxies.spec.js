@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '../kit/fixtures.js';
 
-test.use({ contextPath: '/registry' });
+test.use({ clusterOptions: { contextPath: '/registry' } });
 
 /** Longer than two long polls, and than the timeouts of 60 s and less that proxies usually have. */
 const idleMs = 70_000;
@@ -62,11 +62,9 @@ test('Java SDKs hear of changes through both proxies, also after a quiet time', 
 });
 
 for (const option of ['send-proxy', 'send-proxy-v2']) {
-  test(`${option} gets a hint in the log`, async ({ openCluster, startProxy }) => {
-    const [node] = openCluster.nodes;
-    await startProxy('haproxy', (text) => text.replaceAll(' check\n', ` ${option} check\n`), {
-      nodes: [node, node, node],
-    });
-    await expect.poll(() => node.output).toMatch(/http: .*PROXY protocol/);
+  test(`${option} gets a hint in the log`, async ({ cluster, startProxy }) => {
+    const name = option === 'send-proxy' ? 'n1' : 'n2'; // a node logs a hint once a minute
+    await startProxy('haproxy', (text) => text.replace(new RegExp(`server ${name} .* check`), `$& ${option}`));
+    await expect.poll(() => cluster.nodes.find(({ id }) => id === name).output).toMatch(/http: .*PROXY protocol/);
   });
 }

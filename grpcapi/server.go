@@ -68,6 +68,7 @@ func New(o Options) (*Server, error) {
 	s.assemble()
 	s.grpc = transport.NewServerWith(transport.ServerOptions{
 		Certs: certs, Strict: o.Strict, Watch: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
+		Logger: o.Logger,
 	})
 	payload.Register(s.grpc, s)
 	return s, nil

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { grpcConnection } from '../kit/clients.js';
 import { expect, test } from '../kit/fixtures.js';
 
 test.use({ clusterOptions: { contextPath: '/registry' } });
@@ -68,3 +69,11 @@ for (const option of ['send-proxy', 'send-proxy-v2']) {
     await expect.poll(() => cluster.nodes.find(({ id }) => id === name).output).toMatch(/http: .*PROXY protocol/);
   });
 }
+
+test('grpc_pass gets a hint in the log', async ({ cluster, startProxy }) => {
+  const server = 'server { listen 9848 http2; location / { grpc_pass node1:9848; } }';
+  const front = await startProxy('nginx', (text) => text.replace(/^}\n\nstream .*/ms, `${server} }`));
+  const connection = grpcConnection(front, 'behind-grpc-pass');
+  await expect.poll(() => cluster.nodes[0].output).toMatch(/grpc: .*grpc_pass/);
+  connection.destroy();
+});

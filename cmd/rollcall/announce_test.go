@@ -11,6 +11,10 @@ import (
 )
 
 func TestServe_SaysReadyInTheLogsFormatAndLeavesStandardOutputAlone(t *testing.T) {
+	for _, name := range strayEnv(newServe().Flags(), os.Environ()) { // those of CI, each of which is a line of text
+		t.Setenv(name, "")
+		os.Unsetenv(name)
+	}
 	dir := t.TempDir()
 	read := func(name string) string { text, _ := os.ReadFile(filepath.Join(dir, name)); return string(text) }
 	p := startProcess(t, "export ROLLCALL_LOG_FORMAT=json ROLLCALL_LOG_LEVEL=error; cd '"+dir+"'; exec >out 2>err; ", nil)

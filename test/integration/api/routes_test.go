@@ -82,7 +82,7 @@ var (
 	openToAnybody = []string{"POST /login", "GET /openapi.json"}
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
-		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/sd",
+		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers",
 	}
 )
 

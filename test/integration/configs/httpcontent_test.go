@@ -155,9 +155,11 @@ func refusedIsNotStored(c client) {
 }
 
 func noRouteIs404(c client) {
-	for _, path := range []string{"/v1/cs/config", "/v1/cs/capacity", "/v2/cs/configs", v3Client + "/", "/v3/admin/cs/metrics/ip", "/nacos" + v1, "/" + v1} {
+	for _, path := range []string{"/v1/cs/config", "/v1/cs/capacity", "/v2/cs/configs", v3Client + "/", "/v3/admin/cs/metrics/ip", "/nacos" + v1} {
 		c.get(path+c.key("a")).has(503, "has no route")
 	}
+	c.put("a", "x")
+	c.get("/"+v1+c.key("a")).is(200, "x") // a surplus slash is ignored
 	c.do("PUT", v1+c.key("a"), "content=x").has(503, "has no route PUT")
 	c.get("/v1/cs/ops/derby").has(404, "")
 	c.get("/v1/cs/health").is(200, "UP")

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/rollcall-io/rollcall/internal/wildcard"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -28,8 +29,8 @@ func FuzzGlob(f *testing.F) {
 		if err != nil {
 			return // not UTF-8
 		}
-		if got := glob(pattern, text); got != want.MatchString(text) {
-			t.Errorf("glob(%q, %q) is %t", pattern, text, got)
+		if got := wildcard.Match(pattern, text); got != want.MatchString(text) {
+			t.Errorf("wildcard.Match(%q, %q) is %t", pattern, text, got)
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/wildcard"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -103,7 +104,7 @@ func Covers(pattern string, r Resource) bool {
 	}
 	namespace, rest, found := strings.Cut(pattern, ":")
 	if !found {
-		return glob(pattern, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
+		return wildcard.Match(pattern, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
 	}
 	namespace = plainNamespace(namespace)
 	at := strings.Index(rest, ":"+kind)
@@ -113,13 +114,13 @@ func Covers(pattern string, r Resource) bool {
 	switch {
 	case config && strings.HasSuffix(namespace, "*") && strings.HasPrefix(rest, kind) && strings.Contains(r.Service, ":"):
 		// The star of `*:config/a` also stands for the group. Dubbo's dataIds have colons.
-		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest, kind+r.Service)
+		return wildcard.Match(namespace, plainNamespace(r.Namespace)) && wildcard.Match(rest, kind+r.Service)
 	case at >= 0:
-		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest[:at], r.Group) && glob(rest[at+1:], kind+r.Service)
+		return wildcard.Match(namespace, plainNamespace(r.Namespace)) && wildcard.Match(rest[:at], r.Group) && wildcard.Match(rest[at+1:], kind+r.Service)
 	case strings.Contains(r.Namespace+r.Group+r.Service, ":"):
-		return glob(namespace, plainNamespace(r.Namespace)) && glob(rest, r.Group+":"+kind+r.Service)
+		return wildcard.Match(namespace, plainNamespace(r.Namespace)) && wildcard.Match(rest, r.Group+":"+kind+r.Service)
 	}
-	return glob(namespace+":"+rest, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
+	return wildcard.Match(namespace+":"+rest, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
 }
 
 func plainNamespace(id string) string {
@@ -127,30 +128,6 @@ func plainNamespace(id string) string {
 		return ""
 	}
 	return id
-}
-
-// glob matches a text with a pattern in which `*` is any text, in time linear in both for
-// each star.
-func glob(pattern, text string) bool {
-	first, rest, star := strings.Cut(pattern, "*")
-	if !star {
-		return pattern == text
-	}
-	text, ok := strings.CutPrefix(text, first)
-	if !ok {
-		return false
-	}
-	for {
-		part, after, more := strings.Cut(rest, "*")
-		if !more {
-			return strings.HasSuffix(text, part)
-		}
-		at := strings.Index(text, part)
-		if at < 0 {
-			return false
-		}
-		text, rest = text[at+len(part):], after
-	}
 }
 
 // Calls checks callers who show a token or a signature with each call, as over gRPC. Its methods do

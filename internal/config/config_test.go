@@ -3,7 +3,6 @@ package config
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -243,19 +242,4 @@ func TestSearch_YieldsAllowedMatchesOfOneNamespaceInOrder(t *testing.T) {
 	if want := []string{"dev/g/a", "dev/g/b"}; !slices.Equal(got, want) {
 		t.Errorf("found %q, want %q", got, want)
 	}
-}
-
-func FuzzMatch(f *testing.F) {
-	for _, seed := range [][2]string{{"a*a", "a"}, {"*", ""}, {"a**b*", "ab"}, {"*ab*ab", "abab"}, {"a_b", "a-b"}} {
-		f.Add(seed[0], seed[1])
-	}
-	f.Fuzz(func(t *testing.T, pattern, text string) {
-		oracle, err := regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$")
-		if err != nil || strings.ContainsAny(pattern, "\\\uFFFD") {
-			return
-		}
-		if got := Match(pattern, text); got != oracle.MatchString(text) {
-			t.Errorf("Match(%q, %q) = %t", pattern, text, got)
-		}
-	})
 }

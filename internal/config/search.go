@@ -4,6 +4,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/wildcard"
 )
 
 // Query selects formal contents in one namespace. Fields that are empty select everything.
@@ -34,14 +36,14 @@ func (v *View) Search(q Query) iter.Seq[*Config] {
 
 func (q *Query) selects(c *Config) bool {
 	name := func(pattern, name string) bool {
-		return pattern == "" || pattern == name || q.Wildcards && Match(pattern, name)
+		return pattern == "" || pattern == name || q.Wildcards && wildcard.Match(pattern, name)
 	}
 	return name(q.Group, c.Key.Group) && name(q.DataID, c.Key.DataID) &&
 		(q.AppName == "" || q.AppName == c.Formal.AppName) &&
 		(len(q.Types) == 0 || slices.Contains(q.Types, c.Formal.Type)) &&
 		(len(q.Tags) == 0 || hasAnyTag(c.Formal.Tags, q.Tags)) &&
 		(q.Allowed == nil || q.Allowed(c.Key)) &&
-		(q.Content == "" || Match(q.Content, c.Formal.Content))
+		(q.Content == "" || wildcard.Match(q.Content, c.Formal.Content))
 }
 
 func hasAnyTag(tags string, wanted []string) bool {
@@ -49,23 +51,6 @@ func hasAnyTag(tags string, wanted []string) bool {
 		if tag != "" && slices.Contains(wanted, tag) {
 			return true
 		}
-	}
-	return false
-}
-
-// Match reports whether a whole text matches a pattern in which `*` stands for any text.
-func Match(pattern, text string) bool {
-	first, rest, star := strings.Cut(pattern, "*")
-	if !star {
-		return pattern == text
-	}
-	text, ok := strings.CutPrefix(text, first)
-	for ok {
-		var part string
-		if part, rest, star = strings.Cut(rest, "*"); !star {
-			return strings.HasSuffix(text, part)
-		}
-		_, text, ok = strings.Cut(text, part)
 	}
 	return false
 }

@@ -71,7 +71,7 @@ var allowed = map[string][]string{
 	"test/integration/backup":       {},
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
-	"auth":                          {"registry"},
+	"auth":                          {"internal/wildcard", "registry"},
 	"httpapi":                       {"internal/contextpath", "internal/config", "internal/configservice", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
@@ -135,7 +135,8 @@ var allowed = map[string][]string{
 	"internal/input":         {},
 	"internal/input/yamldoc": {"internal/input"},
 
-	"internal/config":        {"registry"},
+	"internal/wildcard":      {},
+	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configzip":     {"internal/config"},
 	"internal/configservice": {"registry", "internal/config", "internal/clock"},
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
 
@@ -44,11 +45,15 @@ func (n *Node) configListeners(ctx context.Context, q configservice.ListenerQuer
 }
 
 // wideRoles are the roles with a permission that names no kind and so covers configurations too.
-func (n *Node) wideRoles() (roles []string) {
+func (n *Node) wideRoles() []string {
 	if !n.opts.Auth {
 		return nil
 	}
-	for _, p := range n.state.Accounts().Permissions {
+	return wideRolesOf(n.state.Accounts().Permissions)
+}
+
+func wideRolesOf(permissions []account.Permission) (roles []string) {
+	for _, p := range permissions {
 		if strings.Contains(p.Resource, "*") && !strings.Contains(p.Resource, "naming/") && !strings.Contains(p.Resource, "config/") {
 			roles = append(roles, p.Role)
 		}

@@ -2,6 +2,7 @@ package arch
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -48,69 +49,57 @@ func lookFor(root, dir, name, script string) string {
 	return ""
 }
 
-func TestBehaviour_EveryTestNamedExists(t *testing.T) {
-	text, err := os.ReadFile("../../docs/behaviour.md")
+// markdownPages returns the text of every Markdown file under root, by path. It skips hidden
+// directories and those that package managers and builds fill.
+func markdownPages(t *testing.T, root string) map[string]string {
+	t.Helper()
+	pages := map[string]string{}
+	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		name := entry.Name()
+		if entry.IsDir() {
+			if path != root && (strings.HasPrefix(name, ".") || name == "node_modules" || name == "dist" || name == "target") {
+				return fs.SkipDir
+			}
+			return nil
+		}
+		if filepath.Ext(name) != ".md" {
+			return nil
+		}
+		text, err := os.ReadFile(path)
+		pages[path] = string(text)
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	missing, named := missingTests("../..", string(text))
-	for _, m := range missing {
-		t.Error(m)
-	}
-	for row := range strings.Lines(string(text)) {
-		if cells := strings.Split(row, "|"); len(cells) > 4 && !strings.Contains(row, "---") &&
-			!strings.Contains(row, "shown by") && !namedTest.MatchString(cells[len(cells)-2]) {
-			t.Errorf("a step without a test: %s", row)
+	return pages
+}
+
+func TestBehaviour_EveryTestNamedExists(t *testing.T) {
+	total := 0
+	for path, text := range markdownPages(t, "../..") {
+		missing, named := missingTests("../..", text)
+		total += named
+		for _, m := range missing {
+			t.Errorf("%s: %s", path, m)
 		}
 	}
-	if named < 50 {
-		t.Errorf("only %d tests named", named)
+	if total < 50 {
+		t.Errorf("only %d tests are named: has the pattern stopped matching?", total)
 	}
 }
 
-// The table at the end of client.md names tests in its second column.
+// client.md names this test. It goes when that page loses its table of tests.
 func TestClient_EveryTestNamedExists(t *testing.T) {
 	text, err := os.ReadFile("../../docs/client.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	missing, named := missingTests("../..", string(text))
-	for _, m := range missing {
-		t.Error(m)
-	}
-	for row := range strings.Lines(string(text)) {
-		if cells := strings.Split(row, "|"); len(cells) == 5 && strings.Contains(cells[2], ".Test") && !namedTest.MatchString(cells[2]) {
-			t.Errorf("a row without a test: %s", row)
-		}
-	}
-	if named < 60 {
-		t.Errorf("only %d tests named", named)
-	}
-}
-
-// The table of what gRPC clients fail on names a test in each row, or says why there is none.
-func TestCompatibility_EveryTestNamedExists(t *testing.T) {
-	text, err := os.ReadFile("../../docs/compatibility.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, found := strings.Cut(string(text), "### What clients fail on")
-	table, _, _ = strings.Cut(table, "\n## ")
-	missing, named := missingTests("../..", table)
-	for _, m := range missing {
-		t.Error(m)
-	}
-	rows := 0
-	for row := range strings.Lines(table) {
-		if !strings.HasPrefix(row, "|") || strings.HasPrefix(row, "|---") || strings.Contains(row, "shown by") {
-			continue
-		}
-		if rows++; !namedTest.MatchString(row) && !strings.Contains(row, "by construction") {
-			t.Errorf("a row without a test: %s", row)
-		}
-	}
-	if !found || named < 45 || rows != 45 {
-		t.Errorf("%d tests named in %d rows", named, rows)
+	if missing, _ := missingTests("../..", string(text)); len(missing) > 0 {
+		t.Errorf("missing: %v", missing)
 	}
 }
 

@@ -20,8 +20,7 @@ func TestCompatibilityPage_NamesEveryRoute(t *testing.T) {
 		path := strings.Replace(rt.Path, request.NamingPrefix+"/ops/", request.NamingPrefix+"/operator/", 1) // one row for both
 		named := false
 		for _, line := range strings.Split(string(text), "\n") {
-			named = named || strings.Contains(line, "`"+path+"`") &&
-				(strings.Contains(line, rt.Method) || strings.Contains(line, "as under"))
+			named = named || strings.Contains(line, "`"+path+"`") && strings.Contains(line, rt.Method)
 		}
 		if !named {
 			t.Errorf("no row has %s %s", rt.Method, rt.Path)

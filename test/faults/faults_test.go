@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -65,22 +64,23 @@ func TestLongForm_EveryTestHasOneOrIsRepeated(t *testing.T) {
 	}
 }
 
-// TestMatrix_NamesEveryRow: each fault and each invariant is tried, or docs/faults.md says
-// why not.
+// docs/faults.md names every row id of the matrix, and no other.
 func TestMatrix_NamesEveryRow(t *testing.T) {
 	text, err := os.ReadFile("../../docs/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(text), "## Not covered")
-	excused, _, _ := strings.Cut(rest, "\n## ")
-	for letter, n := range map[string]int{"M": 20, "I": 18} {
-		for i := 1; i <= n; i++ {
-			id := fmt.Sprint(letter, i)
-			tried := slices.ContainsFunc(matrix, func(e entry) bool { return e.ID == id })
-			if !tried && !strings.Contains(excused, "| "+id+",") {
-				t.Errorf("%s is neither tried nor excused", id)
-			}
+	named := map[string]bool{}
+	for _, m := range regexp.MustCompile("`([MGXI][0-9]+)`").FindAllStringSubmatch(string(text), -1) {
+		id := m[1]
+		named[id] = true
+		if !slices.ContainsFunc(matrix, func(e entry) bool { return e.ID == id }) {
+			t.Errorf("the page names %s, which is not in the matrix", id)
+		}
+	}
+	for _, e := range matrix {
+		if !named[e.ID] {
+			t.Errorf("the page does not name %s (%s)", e.ID, e.Fault)
 		}
 	}
 }

@@ -78,7 +78,7 @@ func markdownPages(t *testing.T, root string) map[string]string {
 	return pages
 }
 
-func TestBehaviour_EveryTestNamedExists(t *testing.T) {
+func TestDocs_EveryTestNamedExists(t *testing.T) {
 	total := 0
 	for path, text := range markdownPages(t, "../..") {
 		missing, named := missingTests("../..", text)

@@ -9,6 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
+	"github.com/rollcall-io/rollcall/httpapi/internal/nativeconfigs"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 )
@@ -20,10 +22,31 @@ const defaultMaxPolls = 10_000
 type ConfigOptions struct {
 	// Service is nil on a node without one.
 	Service *configservice.Service
-	// Listeners lists the listeners of all nodes and may wait for them. Nil lists those of this node.
-	Listeners func(context.Context, configservice.ListenerQuery) []configservice.Listening
+	// Roster lists the listeners of all nodes. Nil lists those of this node.
+	Roster configservice.Roster
 	// MaxPolls bounds the long polls that wait, each of which holds a connection; 0 means 10,000.
 	MaxPolls int
+}
+
+func (o ConfigOptions) roster() configservice.Roster {
+	if o.Roster == nil {
+		return localRoster{o.Service}
+	}
+	return o.Roster
+}
+
+type localRoster struct{ service *configservice.Service }
+
+func (r localRoster) Listeners(_ context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
+	return r.service.Listeners(q), nil
+}
+
+// configEndpoints are the configurations' part of /api/v1, on a server that has both.
+func (s *Server) configEndpoints() []rest.Endpoint {
+	if s.opts.Configs.Service == nil || len(s.opts.Native) == 0 {
+		return nil
+	}
+	return nativeconfigs.Endpoints(s.opts.Configs.Service, s.opts.Configs.roster())
 }
 
 func (s *Server) newConfigAPI() *configapi.API {
@@ -31,13 +54,8 @@ func (s *Server) newConfigAPI() *configapi.API {
 	if o.Service == nil {
 		return nil
 	}
-	if o.Listeners == nil {
-		o.Listeners = func(_ context.Context, q configservice.ListenerQuery) []configservice.Listening {
-			return o.Service.Listeners(q)
-		}
-	}
 	return configapi.New(configapi.Options{
-		Service: o.Service, Listeners: o.Listeners, MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls),
+		Service: o.Service, Roster: o.roster(), MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls),
 		Writer: s.opts.Writer, Namespaces: s.opts.Reader.Namespaces, Callers: configCallers{s.auth}, Ready: s.ready,
 	})
 }

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -22,7 +23,8 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 func (s *Server) nativeRoutes() []request.Route {
 	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.opts.Writer,
 		Audit: s.opts.Audit}
-	return append(rest.Routes(env, s.opts.Native), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))
+	endpoints := slices.Concat(s.opts.Native, s.configEndpoints())
+	return append(rest.Routes(env, endpoints), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))
 }
 
 // status is GET /api/v1/status: this node as it sees itself and the others. It is

@@ -38,7 +38,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	}
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	// Long polls leave half of the connections to the registry's clients.
-	apiOpts.Configs = httpapi.ConfigOptions{Service: n.configs, Listeners: n.configListeners, MaxPolls: (n.share.Clients + 1) / 2}
+	apiOpts.Configs = httpapi.ConfigOptions{Service: n.configs, Roster: configRoster{n}, MaxPolls: (n.share.Clients + 1) / 2}
 	apiOpts.Native = n.nativeEndpoints()
 	return httpapi.New(apiOpts)
 }

@@ -48,14 +48,18 @@ func (w recordedWriter) Propose(ctx context.Context, c command.Command) (command
 
 func (n *Node) auditEndpoints() []rest.Endpoint {
 	return audit.Endpoints(func(ctx context.Context, q audit.Query) ([][]apiv1.AuditRecord, []string) {
-		var others []string
-		for _, m := range (cluster{n.raft}).Members() {
-			if m.ID != n.raft.ID() {
-				others = append(others, m.ID)
-			}
-		}
-		return n.auditTopic().From(ctx, q, others)
+		return n.auditTopic().From(ctx, q, n.otherMembers())
 	})
+}
+
+// otherMembers are the ids of the members that a query to all should hear from.
+func (n *Node) otherMembers() (ids []string) {
+	for _, m := range (cluster{n.raft}).Members() {
+		if m.ID != n.raft.ID() {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
 }
 
 func (n *Node) auditTopic() gather.Topic[audit.Query, []apiv1.AuditRecord] {

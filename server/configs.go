@@ -36,12 +36,21 @@ func (r configReplica) CatchUp(ctx context.Context) error {
 }
 
 func (n *Node) configListenersTopic() gather.Topic[configservice.ListenerQuery, []configservice.Listening] {
-	return topicOf(n, "config-listeners", func(q configservice.ListenerQuery) []configservice.Listening { return n.configs.Listeners(q) })
+	return topicOf(n, "config-listeners", func(q configservice.ListenerQuery) []configservice.Listening {
+		found := n.configs.Listeners(q)
+		for i := range found {
+			found[i].Node = n.raft.ID()
+		}
+		return found
+	})
 }
 
-// configListeners lists the listeners of all nodes that respond.
-func (n *Node) configListeners(ctx context.Context, q configservice.ListenerQuery) []configservice.Listening {
-	return slices.Concat(n.configListenersTopic().All(ctx, q)...)
+// configRoster is configservice.Roster.
+type configRoster struct{ n *Node }
+
+func (r configRoster) Listeners(ctx context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
+	byNode, unanswered := r.n.configListenersTopic().From(ctx, q, r.n.otherMembers())
+	return slices.Concat(byNode...), unanswered
 }
 
 // wideRoles are the roles with a permission that names no kind and so covers configurations too.

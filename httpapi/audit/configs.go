@@ -25,8 +25,11 @@ func (w *Recorder) configSubjects(c config.Write) []subject {
 	for i := range c.Ops {
 		op := &c.Ops[i]
 		s := subject{action: "config.publish", target: op.Key.String(), value: func() any { return w.configValue(op) }}
-		if op.Action != config.Put {
+		switch op.Action {
+		case config.Delete:
 			s.action = "config.delete"
+		case config.Purge:
+			s.action = "config.purge"
 		}
 		if op.Gray.Name != "" {
 			s.target = fmt.Sprintf("%s (gray %s)", s.target, op.Gray.Name)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -23,7 +24,7 @@ func (h namespaces) endpoints() []rest.Endpoint {
 	return rest.Tagged("namespaces",
 		rest.JSON(rest.Get("/namespaces", "listNamespaces", "List namespaces", request.Shared), h.list),
 		rest.JSON(rest.Put("/namespace", "putNamespace", "Create or rename a namespace", write), h.put),
-		rest.JSON(rest.Delete("/namespace", "deleteNamespace", "Delete a namespace without services", write), h.delete),
+		rest.JSON(rest.Delete("/namespace", "deleteNamespace", "Delete a namespace without services or configurations", write), h.delete),
 	)
 }
 
@@ -46,10 +47,31 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 		n.Services++
 		view.Count(&n.Counts, s)
 	}
+	for id, count := range h.configCounts(c) {
+		entry(id).Configs = count
+	}
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(id string) bool {
-		return all[id].Services == 0 && !c.May(auth.Read, auth.Namespace(id))
+		return all[id].Services+all[id].Configs == 0 &&
+			!c.May(auth.Read, auth.Namespace(id)) && !c.May(auth.Read, auth.Config(id, auth.Any, auth.Any))
 	})
 	return rest.Paginate(*paging, slices.Values(ids), rest.ByName, func(id string) apiv1.Namespace { return *all[id] })
+}
+
+// configCounts counts, by namespace, the configurations that the caller may read. A State need not have any.
+func (h namespaces) configCounts(c *rest.Call) map[string]int {
+	state, has := h.State.(interface{ Configs() *config.View })
+	if !has {
+		return nil
+	}
+	counts := map[string]int{}
+	if all := state.Configs(); all != nil {
+		for stored := range all.Stored() {
+			if k := stored.Key; stored.Live() && c.May(auth.Read, auth.Config(k.Namespace, k.Group, k.DataID)) {
+				counts[k.Namespace]++
+			}
+		}
+	}
+	return counts
 }
 
 // NamespaceRef selects a namespace other than the default one.

@@ -70,6 +70,8 @@ type Error struct {
 	Code    string `json:"code" doc:"Stable name of the failure, such as not_found."`
 	Message string `json:"message" doc:"Explanation for people."`
 	Field   string `json:"field,omitempty" doc:"The parameter or body field at fault."`
+	Line    int    `json:"line,omitempty" doc:"Of a syntax error, from 1."`
+	Column  int    `json:"column,omitempty" doc:"Of a syntax error, from 1, in characters."`
 }
 
 // Error returns the message.
@@ -87,6 +89,7 @@ func (e *Error) Retryable() bool {
 // The values of Error.Code, each with its HTTP status.
 const (
 	CodeInvalid            = "invalid"                // 400
+	CodeSyntax             = "syntax"                 // 400: a configuration does not parse
 	CodeUnauthenticated    = "unauthenticated"        // 401
 	CodeForbidden          = "forbidden"              // 403
 	CodeNotFound           = "not_found"              // 404

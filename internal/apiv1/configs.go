@@ -1,8 +1,158 @@
 package apiv1
 
+import "time"
+
 // ConfigKey names a configuration.
 type ConfigKey struct {
 	Namespace string `json:"namespace"`
 	Group     string `json:"group"`
 	DataID    string `json:"dataId"`
+}
+
+func (k ConfigKey) String() string { return k.Namespace + "/" + k.Group + "/" + k.DataID }
+
+// ConfigAttributes describe a configuration. Only the type reaches the clients that read it.
+type ConfigAttributes struct {
+	Type        string `json:"type,omitempty" doc:"text, properties, yaml, json, xml, html or toml."`
+	AppName     string `json:"appName,omitempty"`
+	Description string `json:"description,omitempty"`
+	Tags        string `json:"tags,omitempty" doc:"Labels for searches, separated by commas."`
+	Use         string `json:"use,omitempty"`
+	Effect      string `json:"effect,omitempty"`
+	Schema      string `json:"schema,omitempty"`
+}
+
+// ConfigGray names a gray content and says which clients get it.
+type ConfigGray struct {
+	Name string `json:"name" example:"beta" doc:"beta goes by address, tag_TAG by tag, any other name by labels."`
+	Rule string `json:"rule,omitempty" doc:"IP addresses, the tag, or key=value labels; lists are separated by commas."`
+}
+
+// ConfigVersion is what one write made of the formal content or of a gray one, without the text.
+type ConfigVersion struct {
+	Revision uint64      `json:"revision" doc:"Unique among all configurations; grows with every write."`
+	Replaces uint64      `json:"replaces,omitempty" doc:"The revision before; absent for a creation."`
+	Deleted  bool        `json:"deleted,omitempty"`
+	Gray     *ConfigGray `json:"gray,omitempty" doc:"Absent for the formal content."`
+	MD5      string      `json:"md5,omitempty"`
+	Bytes    int         `json:"bytes"`
+	ConfigAttributes
+	Time   time.Time `json:"time"`
+	Author Origin    `json:"author"`
+}
+
+// GrayName is empty for the formal content.
+func (v ConfigVersion) GrayName() string {
+	if v.Gray == nil {
+		return ""
+	}
+	return v.Gray.Name
+}
+
+// ConfigSummary is a configuration without its texts.
+type ConfigSummary struct {
+	ConfigKey
+	Formal    *ConfigVersion  `json:"formal,omitempty" doc:"Absent if it is deleted or has only gray contents."`
+	Grays     []ConfigVersion `json:"grays,omitempty" doc:"In the order in which they are tried."`
+	Encrypted bool            `json:"encrypted,omitempty" doc:"The dataId starts with cipher-, so a client's plug-in encrypts the content."`
+	Writable  bool            `json:"writable" doc:"The caller may change it."`
+}
+
+// Config is one version with its text, and the present state of its configuration.
+type Config struct {
+	ConfigSummary
+	Version          ConfigVersion `json:"version"`
+	Content          string        `json:"content"`
+	EncryptedDataKey string        `json:"encryptedDataKey,omitempty"`
+}
+
+// The values of ConfigChange.Action.
+const (
+	ConfigPublish  = "publish"
+	ConfigDelete   = "delete"
+	ConfigPromote  = "promote"
+	ConfigRollback = "rollback"
+	ConfigPurge    = "purge"
+)
+
+// ConfigChange is one change of one configuration. A publish keeps the attributes that it omits.
+type ConfigChange struct {
+	Action    string `json:"action" enum:"publish,delete,promote,rollback,purge" doc:"Deleting the formal content ends the gray ones. promote makes a gray content the formal one. purge, for administrators, also erases the history."`
+	Namespace string `json:"namespace,omitempty" doc:"public by default."`
+	Group     string `json:"group,omitempty" doc:"DEFAULT_GROUP by default."`
+	DataID    string `json:"dataId" example:"shop.yaml"`
+
+	Gray       *ConfigGray `json:"gray,omitempty" doc:"The gray content to publish, delete or promote. Only a publish needs its rule."`
+	Revision   uint64      `json:"revision,omitempty" doc:"For rollback the version to publish again. For promote the revision that the gray content must have."`
+	IfRevision *uint64     `json:"ifRevision,omitempty" doc:"The revision that the content to be replaced or deleted must have; 0 means that it must not exist."`
+
+	Content          string  `json:"content,omitempty"`
+	EncryptedDataKey *string `json:"encryptedDataKey,omitempty" doc:"Required, even if empty, to publish a cipher- configuration: the caller has encrypted the content."`
+	Type             *string `json:"type,omitempty" enum:"text,properties,yaml,json,xml,html,toml" doc:"For a new configuration the default follows the dataId's extension."`
+	AppName          *string `json:"appName,omitempty"`
+	Description      *string `json:"description,omitempty"`
+	Tags             *string `json:"tags,omitempty"`
+	Use              *string `json:"use,omitempty"`
+	Effect           *string `json:"effect,omitempty"`
+	Schema           *string `json:"schema,omitempty"`
+}
+
+// ConfigChanges take effect together, in one log entry, or not at all.
+type ConfigChanges struct {
+	Changes []ConfigChange `json:"changes" minItems:"1" maxItems:"4096" doc:"At most 5 MiB together."`
+	Force   bool           `json:"force,omitempty" doc:"Publish YAML, JSON or XML that does not parse."`
+}
+
+// ConfigResult is the response to ConfigChanges.
+type ConfigResult struct {
+	Result
+	Revisions []uint64 `json:"revisions" doc:"For each change the revision that holds its content; 0 for a deletion."`
+}
+
+// CountHeader holds the number of configurations in an export.
+const CountHeader = "X-Rollcall-Count"
+
+// The values of ConfigImportItem.Outcome.
+const (
+	ImportCreated   = "created"
+	ImportUpdated   = "updated"
+	ImportUnchanged = "unchanged"
+	ImportSkipped   = "skipped"
+)
+
+// ConfigImportItem is what becomes of one name in a zip.
+type ConfigImportItem struct {
+	Name    string `json:"name" doc:"GROUP/DATAID."`
+	Outcome string `json:"outcome" enum:"created,updated,unchanged,skipped"`
+	Reason  string `json:"reason,omitempty" doc:"Why it is skipped."`
+}
+
+// ConfigImport is the plan or the result of an import.
+type ConfigImport struct {
+	Items   []ConfigImportItem `json:"items"`
+	Entries int                `json:"entries" doc:"Log entries that it takes. With one it is all or nothing."`
+}
+
+// ConfigListener is one client that listens to a configuration.
+type ConfigListener struct {
+	Node    string            `json:"node"`
+	Address string            `json:"address" doc:"As the client gives it, or else that of its connection."`
+	Via     string            `json:"via,omitempty" doc:"The address of the connection, if it differs."`
+	Tag     string            `json:"tag,omitempty"`
+	Labels  map[string]string `json:"labels,omitempty"`
+
+	MD5      string      `json:"md5,omitempty" doc:"Of the content that it holds; absent if it holds none."`
+	Holds    uint64      `json:"holds,omitempty" doc:"The revision with that content; absent if the history has none."`
+	Gets     uint64      `json:"gets,omitempty" doc:"The revision that it is served now; absent if there is none."`
+	Gray     *ConfigGray `json:"gray,omitempty" doc:"The rule by which it is served a gray content."`
+	Current  bool        `json:"current" doc:"It holds what it is served."`
+	Returned bool        `json:"betweenPolls,omitempty" doc:"Its long poll has returned and the next has not arrived."`
+}
+
+// ConfigRollout says which clients hold which revision of a configuration.
+type ConfigRollout struct {
+	Total      int              `json:"total"`
+	Current    int              `json:"current"`
+	Listeners  []ConfigListener `json:"listeners" doc:"Those that are behind first, up to the limit."`
+	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
 }

@@ -8,12 +8,13 @@ type NamespaceSpec struct {
 	Description string `json:"description,omitempty"`
 }
 
-// Namespace is a namespace with the totals of the services that the caller may read.
+// Namespace is a namespace with the totals of the services and configurations that the caller may read.
 type Namespace struct {
 	ID string `json:"id"`
 	NamespaceSpec
 	Manual   bool `json:"manual" doc:"An operator created it, so it stays when empty."`
 	Services int  `json:"services"`
+	Configs  int  `json:"configs"`
 	Counts
 }
 

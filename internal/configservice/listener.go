@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
@@ -71,12 +72,18 @@ type Listener struct {
 	client   config.Client
 	notifier Notifier
 	watches  map[Name]*watch // under the service's lock; nil once closed
+	// pollBegan is zero for a connection.
+	pollBegan time.Time
 }
 
 // Listen starts a listener without watches. The caller closes it, and must not change client.Labels.
 func (s *Service) Listen(client config.Client, n Notifier) *Listener {
+	return s.listen(client, n, time.Time{})
+}
+
+func (s *Service) listen(client config.Client, n Notifier, pollBegan time.Time) *Listener {
 	client.Address, client.Tag = strings.Clone(client.Address), strings.Clone(client.Tag)
-	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch)}
+	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), pollBegan: pollBegan}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.listeners[l] = struct{}{}
@@ -210,6 +217,11 @@ func (l *Listener) Unwatch(names []Name) {
 func (l *Listener) Close() {
 	l.service.mu.Lock()
 	defer l.service.mu.Unlock()
+	l.close()
+}
+
+// close needs the service's lock.
+func (l *Listener) close() {
 	for n := range l.watches {
 		l.remove(n)
 	}

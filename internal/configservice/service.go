@@ -58,6 +58,7 @@ type Service struct {
 	watches   int
 	observers []Observer
 	reminders reminders
+	ended     endedPolls
 }
 
 // New makes a service. Listeners are notified while Run runs.

@@ -5,7 +5,6 @@ package configzip
 
 import (
 	"errors"
-	"path"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -24,6 +23,15 @@ const (
 
 const metadataV2, metadataV1 = ".metadata.yml", ".meta.yml"
 
+// The limits of one export or import, in configurations and bytes.
+const (
+	MaxItems    = 10_000
+	MaxContents = 64 << 20
+	MaxPacked   = 32 << 20
+	// MaxUnpacked allows for the metadata beside the contents, so that every export can be imported.
+	MaxUnpacked = MaxContents + MaxItems<<11
+)
+
 // Errors wrap one of these. They name entries, never their content.
 var (
 	ErrNotZip    = errors.New("not a zip file")
@@ -39,6 +47,8 @@ type Item struct {
 	Type, AppName, Desc    string
 	// Omitted are those of the three attributes that the zip says nothing about. Write ignores it.
 	Omitted config.Fields
+	// Repaired says that the file was not UTF-8, so Content has U+FFFD in place of some bytes.
+	Repaired bool
 }
 
 // ItemOf is the item of a configuration that has a formal content.
@@ -64,23 +74,6 @@ func (i *Item) Op(namespace string, present *config.Version) config.Op {
 	}
 	return op
 }
-
-// typeOf is the type that a word or a file extension stands for, "" for none.
-func typeOf(word string) string {
-	switch word = strings.ToLower(word); word {
-	case "yml":
-		return "yaml"
-	case "htm":
-		return "html"
-	case "txt":
-		return config.TypeText
-	case config.TypeOf(word):
-		return word
-	}
-	return ""
-}
-
-func typeOfName(dataID string) string { return typeOf(strings.TrimPrefix(path.Ext(dataID), ".")) }
 
 // escapeName keeps the valid names `.` and `..` from leaving the folder into which a zip is unpacked.
 // No valid name has a percent sign.

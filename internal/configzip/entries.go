@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -125,13 +126,15 @@ func (e entry) text() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%w: entry %.400q: %w", ErrDamaged, e.name, err)
 	}
-	return config.RepairUTF8(b.String()), nil
+	return b.String(), nil
 }
 
-// content is text for a configuration.
-func (e entry) content() (string, error) {
+// fill gives an item the text of an entry.
+func (e entry) fill(item *Item) error {
 	if e.file.UncompressedSize64 > config.MaxContent {
-		return "", fmt.Errorf("%w: entry %.400q has more than %d bytes", ErrTooLarge, e.name, config.MaxContent)
+		return fmt.Errorf("%w: entry %.400q has more than %d bytes", ErrTooLarge, e.name, config.MaxContent)
 	}
-	return e.text()
+	text, err := e.text()
+	item.Content, item.Repaired = config.RepairUTF8(text), !utf8.ValidString(text)
+	return err
 }

@@ -24,7 +24,7 @@ func describeV1(items []Item, metadata string) error {
 	for i := range items {
 		item := &items[i]
 		item.Omitted, byKey[appKey(item.Group, item.DataID)] = config.FieldAppName|config.FieldDesc, item
-		if item.Type = typeOfName(item.DataID); item.Type == "" {
+		if item.Type = config.TypeOfName(item.DataID); item.Type == "" {
 			item.Omitted |= config.FieldType
 		}
 	}
@@ -87,7 +87,7 @@ func itemOfNode(node *yaml.Node) (item Item, complete bool) {
 	item.Group, item.DataID = text("group", 0), text("dataId", 0)
 	item.AppName, item.Desc = text("appName", config.FieldAppName), text("desc", config.FieldDesc)
 	word := strings.TrimSpace(text("type", 0))
-	item.Type = cmp.Or(typeOf(word), config.TypeText)
+	item.Type = cmp.Or(config.TypeOfWord(word), config.TypeText)
 	// Longer names are invalid anyway, and aliases could repeat a huge one.
 	named := func(name string) bool { return len(name) <= 4*config.MaxDataID && strings.TrimSpace(name) != "" }
 	return item, named(item.Group) && named(item.DataID) && word != ""

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/config"
 )
 
 // Limits bound what Read takes.
@@ -79,7 +81,7 @@ func metadataOf(entries []entry) (Format, string, error) {
 	for format, name := range [...]string{V2: metadataV2, V1: metadataV1} {
 		if i := slices.IndexFunc(entries, func(e entry) bool { return e.name == name }); i >= 0 {
 			text, err := entries[i].text()
-			return Format(format), strings.TrimPrefix(text, "\ufeff"), err
+			return Format(format), strings.TrimPrefix(config.RepairUTF8(text), "\ufeff"), err
 		}
 	}
 	return V1, "", nil
@@ -110,11 +112,11 @@ func readV1(entries []entry, metadata string) (*Archive, error) {
 		case !ok:
 			a.Ignored = append(a.Ignored, Ignored{e.name, NotGroupAndDataID})
 		default:
-			content, err := e.content()
-			if err != nil {
+			item := Item{Group: group, DataID: dataID}
+			if err := e.fill(&item); err != nil {
 				return nil, err
 			}
-			a.Items = append(a.Items, Item{Group: group, DataID: dataID, Content: content})
+			a.Items = append(a.Items, item)
 		}
 	}
 	if err := describeV1(a.Items, metadata); err != nil {
@@ -153,7 +155,7 @@ func readV2(entries []entry, metadata string, limits Limits) (*Archive, error) {
 			a.Ignored = append(a.Ignored, Ignored{item.Name(), NoEntry})
 			continue
 		}
-		if item.Content, err = e.content(); err != nil {
+		if err := e.fill(&item); err != nil {
 			return nil, err
 		}
 		a.Items = append(a.Items, item)

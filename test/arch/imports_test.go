@@ -72,7 +72,7 @@ var allowed = map[string][]string{
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"internal/wildcard", "registry"},
-	"httpapi":                       {"internal/contextpath", "internal/config", "internal/configservice", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/contextpath", "internal/config", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
 	"grpcapi":                       {"internal/proxyhint", "internal/config", "internal/configservice", "internal/quickio", "internal/jsonscan", "internal/usage", "internal/coalesce", "internal/fairshare", "internal/listsize", "internal/readyonce", "internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
@@ -137,6 +137,7 @@ var allowed = map[string][]string{
 
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
+	"internal/configsyntax":  {"internal/config"},
 	"internal/configzip":     {"internal/config"},
 	"internal/configservice": {"registry", "internal/config", "internal/clock"},
 

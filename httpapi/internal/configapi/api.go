@@ -8,13 +8,13 @@
 package configapi
 
 import (
-	"context"
 	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -23,7 +23,7 @@ const (
 	// maxForm allows for content in which every byte is percent-encoded, and for the attributes.
 	maxForm = 3*config.MaxContent + 1<<20
 	// maxArchive bounds a zip, both ways.
-	maxArchive = 32 << 20
+	maxArchive = configzip.MaxPacked
 	// maxUpload allows for the multipart form around a zip.
 	maxUpload = maxArchive + 64<<10
 )
@@ -41,8 +41,7 @@ type Options struct {
 	Service *configservice.Service
 	Writer  configservice.Proposer
 	Callers Callers
-	// Listeners lists the listeners of all nodes.
-	Listeners func(context.Context, configservice.ListenerQuery) []configservice.Listening
+	Roster  configservice.Roster
 	// Namespaces are the records of namespaces.
 	Namespaces func() []registry.Namespace
 	// Ready is nil while this node serves clients.

@@ -16,9 +16,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/configzip"
 )
 
-// maxUnpacked allows for the metadata beside the contents, so that every export can be imported.
-const maxUnpacked = maxBatchBytes + maxBatch<<11
-
 var (
 	typeZip = []string{"application/octet-stream"}
 
@@ -104,7 +101,7 @@ func importZip(namespaceParam string) handler {
 		if !t.exists {
 			return c.refuse(noNamespace)
 		}
-		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: maxUnpacked, Reserve: c.HoldMore})
+		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: configzip.MaxUnpacked, Reserve: c.HoldMore})
 		switch {
 		case errors.Is(err, configzip.ErrNotZip), err == nil && len(archive.Items) == 0:
 			return c.refuse(noData)

@@ -13,11 +13,12 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // maxBatchBytes bounds the contents of one export, import or clone.
-const maxBatchBytes = 64 << 20
+const maxBatchBytes = configzip.MaxContents
 
 // refusal is a failure of an import or a clone that Nacos reports with status 200.
 type refusal struct {

@@ -9,11 +9,12 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // maxBatch bounds the configurations of one export, import, clone, batch delete or page.
-const maxBatch = 10_000
+const maxBatch = configzip.MaxItems
 
 var (
 	errBatch = request.Illegal(fmt.Sprintf("a request may name at most %d configurations", maxBatch))

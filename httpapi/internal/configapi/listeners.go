@@ -49,7 +49,8 @@ func (c call) respondListeners(queryType string, q configservice.ListenerQuery, 
 		return err
 	}
 	md5s := make(map[string]string)
-	for _, l := range c.api.Listeners(c.Context(), q) {
+	found, _ := c.api.Roster.Listeners(c.Context(), q) // Nacos' response has no place for missing members
+	for _, l := range found {
 		if name := label(l); name != "" {
 			md5s[name] = l.MD5
 		}

@@ -40,8 +40,8 @@ func poll(c call) error {
 		return err
 	}
 	news := &inbox{arrived: make(chan struct{})}
-	listener := c.api.Service.Listen(c.client(), news)
-	defer listener.Close()
+	listener := c.api.Service.ListenPoll(c.client(), news)
+	defer func() { listener.EndPoll(c.Context().Err() != nil) }()
 	changed, err := c.watch(listener)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -31,10 +32,11 @@ type decoder struct {
 	run          func(huma.Context)
 	params       []string
 	conditional  bool
+	maxBody      int64
 }
 
 func newDecoder(e Endpoint) *decoder {
-	d := &decoder{}
+	d := &decoder{maxBody: e.MaxBody}
 	api := huma.NewAPI(huma.Config{
 		OpenAPI:      &huma.OpenAPI{},
 		Formats:      huma.DefaultFormats,
@@ -67,7 +69,7 @@ func (d *decoder) decode(r *request.Context) (input any, err error) {
 		return nil, registry.Invalid("If-Match", condition, "this route takes no condition")
 	}
 	if d.op.RequestBody != nil {
-		body, err := jsonBody(r)
+		body, err := jsonBody(r, d.maxBody)
 		if err != nil {
 			return nil, err
 		}
@@ -98,14 +100,21 @@ func (d *decoder) checkQuery(raw string) error {
 }
 
 // jsonBody reads the body. It insists on the media type, which no HTML form can send.
-func jsonBody(r *request.Context) (string, error) {
+func jsonBody(r *request.Context, limit int64) (string, error) {
 	if r.Gin.Request.ContentLength == 0 {
 		return "", nil
 	}
 	if media, _, _ := mime.ParseMediaType(r.Gin.GetHeader("Content-Type")); media != typeJSON {
 		return "", Errorf(apiv1.CodeMediaType, "send the body with Content-Type: application/json")
 	}
-	return r.ReadBody()
+	if limit == 0 {
+		return r.ReadBody()
+	}
+	body, err := r.ReadBodyUpTo(limit)
+	if err == nil && !utf8.ValidString(body) { // the decoder would replace such bytes without a word
+		return "", Errorf(apiv1.CodeInvalid, "the body is not UTF-8")
+	}
+	return body, err
 }
 
 // decoding receives what huma made of one request.

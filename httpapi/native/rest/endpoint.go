@@ -31,6 +31,8 @@ type Op struct {
 	Produces string
 	// Consumes is the media type of a body that the handler reads, and bounds, itself.
 	Consumes string
+	// MaxBody, unless 0, replaces the server's limit of a JSON body, for one that holds documents.
+	MaxBody int64
 }
 
 // Get describes a GET operation.

@@ -16,6 +16,7 @@ import (
 
 var statusOfCode = map[string]int{
 	apiv1.CodeInvalid:            http.StatusBadRequest,
+	apiv1.CodeSyntax:             http.StatusBadRequest,
 	apiv1.CodeUnauthenticated:    http.StatusUnauthorized,
 	apiv1.CodeForbidden:          http.StatusForbidden,
 	apiv1.CodeNotFound:           http.StatusNotFound,

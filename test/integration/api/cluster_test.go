@@ -19,7 +19,7 @@ import (
 
 // needsCluster reports whether a change needs more than a script offers, and has a test of its own.
 func needsCluster(op operation) bool {
-	return strings.HasPrefix(op.path, "/members/") || op.path == "/backup/restore"
+	return strings.HasPrefix(op.path, "/members/") || op.path == "/backup/restore" || op.path == "/configs/import"
 }
 
 func get(target string) call { return call{method: "GET", target: target} }

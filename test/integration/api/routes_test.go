@@ -66,6 +66,7 @@ func exampleOf(s *openapi3.Schema) any {
 // seed makes the instance that examples name, with an override and a subscriber.
 func seed(c *client) {
 	for _, r := range []call{
+		{method: "POST", target: "/configs/changes", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},
 		{method: "PUT", target: "/switch?name=check", body: `{"value":"false"}`},
 		{method: "PUT", target: "/instance?service=orders&ip=10.0.0.1&port=8080"},
 		{method: "PUT", target: "/override?service=orders&ip=10.0.0.1&port=8080", body: `{"weight":2}`},
@@ -82,7 +83,7 @@ var (
 	openToAnybody = []string{"POST /login", "GET /openapi.json"}
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
-		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers",
+		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/configs",
 	}
 )
 
@@ -104,6 +105,12 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 		want := map[string]int{"": 401, "forger": 401, "bob": 403}
 		if op.method == "GET" && slices.Contains(openToUsers, op.path) {
 			want["bob"] = 200
+		}
+		switch op.path {
+		case "/configs/export":
+			want["bob"] = 404 // he may read none
+		case "/configs/import":
+			want["bob"] = 415 // permissions go by what the zip holds, see TestNativeImport
 		}
 		if op.path == "/logout" {
 			delete(want, "bob") // every user may, and he needs his token

@@ -1,0 +1,171 @@
+package nativeconfigs
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// Filter selects among the configurations that the caller may read.
+type Filter struct {
+	Group   string `query:"group"`
+	Search  string `query:"search" maxLength:"1024" doc:"Part of the dataId, the group or the application's name, in any case."`
+	Content string `query:"content" maxLength:"1024" doc:"Part of the formal content or of a gray one, in this case."`
+}
+
+// selected lists what the filter selects in a namespace, or in all, in the order of keys.
+func (f Filter) selected(c *rest.Call, state *config.View, namespace string, deleted bool) (found []*config.Config) {
+	all, search := state.Stored(), strings.ToLower(f.Search)
+	if namespace != "" {
+		all = state.StoredIn(namespace)
+	}
+	named := func(name string) bool { return strings.Contains(strings.ToLower(name), search) }
+	holds := func(v *config.Version) bool { return v != nil && strings.Contains(v.Content, f.Content) }
+	for stored := range all {
+		k := stored.Key
+		switch {
+		case stored.Live() == deleted, f.Group != "" && f.Group != k.Group:
+		case search != "" && !named(k.DataID) && !named(k.Group) && (stored.Formal == nil || !named(stored.Formal.AppName)):
+		case !may(c, auth.Read, k):
+		case f.Content == "" || holds(stored.Formal) || slices.ContainsFunc(stored.Grays, holds):
+			found = append(found, stored)
+		}
+	}
+	return found
+}
+
+type listInput struct {
+	Namespace string `query:"namespace" doc:"All namespaces by default."`
+	Filter
+	Deleted bool `query:"deleted" doc:"List instead the deleted configurations that still have a history."`
+	rest.Paging
+}
+
+func (h handlers) list(c *rest.Call, in *listInput) (apiv1.Page[apiv1.ConfigSummary], error) {
+	state, err := h.service.Local(c)
+	if err != nil {
+		return apiv1.Page[apiv1.ConfigSummary]{}, err
+	}
+	return rest.Paginate(in.Paging, slices.Values(in.selected(c, state, in.Namespace, in.Deleted)),
+		func(key []byte, s *config.Config) []byte {
+			return rest.AppendKey(key, s.Key.Namespace, s.Key.Group, s.Key.DataID)
+		},
+		func(s *config.Config) apiv1.ConfigSummary { return summary(c, s) })
+}
+
+type getInput struct {
+	Ref
+	Gray     string `query:"gray" doc:"The name of a gray content."`
+	Revision uint64 `query:"revision" doc:"A revision from the history."`
+}
+
+func (h handlers) get(c *rest.Call, in *getInput) (apiv1.Config, error) {
+	stored, err := h.stored(c, in.Ref)
+	if err != nil {
+		return apiv1.Config{}, err
+	}
+	k := config.NewKey(in.Namespace, in.Group, in.DataID)
+	v, err := content(k, stored, in.Gray)
+	if in.Revision != 0 {
+		v, err = earlier(k, stored, in.Revision)
+	}
+	if err != nil {
+		return apiv1.Config{}, err
+	}
+	c.SetETag(v.Revision)
+	return apiv1.Config{ConfigSummary: summary(c, stored), Version: version(v), Content: v.Content, EncryptedDataKey: v.EncryptedDataKey}, nil
+}
+
+// stored is nil for a key that holds nothing.
+func (h handlers) stored(c *rest.Call, ref Ref) (*config.Config, error) {
+	k, err := ref.key(c, auth.Read)
+	if err != nil {
+		return nil, err
+	}
+	state, err := h.service.Local(c)
+	if err != nil {
+		return nil, err
+	}
+	return state.Get(k), nil
+}
+
+// content is the present gray content of a name, or for "" the formal one.
+func content(k config.Key, stored *config.Config, gray string) (*config.Version, error) {
+	switch v := stored.Content(gray); {
+	case v != nil:
+		return v, nil
+	case gray != "":
+		return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s has no gray content %.70q", k, gray)
+	case stored.Live():
+		return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s has only gray contents, such as %s", k, stored.Grays[0].Gray.Name)
+	case stored != nil:
+		return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s was deleted; its history is kept", k)
+	}
+	return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s does not exist", k)
+}
+
+// earlier is a stored version that has a content.
+func earlier(k config.Key, stored *config.Config, revision uint64) (*config.Version, error) {
+	switch v := stored.Version(revision); {
+	case v == nil:
+		return nil, rest.Errorf(apiv1.CodeNotFound, "the history of configuration %s has no revision %d", k, revision)
+	case v.Deleted():
+		return nil, rest.Errorf(apiv1.CodeNotFound, "revision %d deleted configuration %s; the content is in revision %d", revision, k, v.Replaces)
+	default:
+		return v, nil
+	}
+}
+
+type historyInput struct {
+	Ref
+	rest.Paging
+}
+
+// history lists every stored version, so also a present content that is older than the last 100 changes.
+func (h handlers) history(c *rest.Call, in *historyInput) (apiv1.Feed[apiv1.ConfigVersion], error) {
+	var versions []apiv1.ConfigVersion
+	stored, err := h.stored(c, in.Ref)
+	if err != nil {
+		return apiv1.Feed[apiv1.ConfigVersion]{}, err
+	}
+	before, err := in.Before()
+	if stored != nil {
+		for _, v := range slices.Backward(stored.Versions) {
+			if before == 0 || v.Revision < before {
+				versions = append(versions, version(v))
+			}
+		}
+	}
+	return rest.Feed(in.Paging, versions, func(v apiv1.ConfigVersion) uint64 { return v.Revision }), err
+}
+
+func summary(c *rest.Call, stored *config.Config) apiv1.ConfigSummary {
+	k := stored.Key
+	s := apiv1.ConfigSummary{ConfigKey: apiv1.ConfigKey(k), Grays: rest.Map(stored.Grays, version),
+		Encrypted: config.Encrypted(k.DataID), Writable: may(c, auth.Write, k)}
+	if stored.Formal != nil {
+		s.Formal = new(version(stored.Formal))
+	}
+	return s
+}
+
+func version(v *config.Version) apiv1.ConfigVersion {
+	return apiv1.ConfigVersion{
+		Revision: v.Revision, Replaces: v.Replaces, Deleted: v.Deleted(), Gray: gray(v), MD5: v.MD5, Bytes: len(v.Content),
+		ConfigAttributes: apiv1.ConfigAttributes{
+			Type: v.Type, AppName: v.AppName, Description: v.Desc, Tags: v.Tags, Use: v.Use, Effect: v.Effect, Schema: v.Schema},
+		Time: apiv1.Time(v.Time), Author: *view.Origin(&v.Author),
+	}
+}
+
+func gray(v *config.Version) *apiv1.ConfigGray {
+	if v.Gray.Name == "" {
+		return nil
+	}
+	return new(apiv1.ConfigGray(v.Gray))
+}

@@ -1,0 +1,67 @@
+package nativeconfigs
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+)
+
+type rolloutInput struct {
+	Ref
+	Limit int `query:"limit" default:"1000" minimum:"1" maximum:"100000"`
+}
+
+func (h handlers) rollout(c *rest.Call, in *rolloutInput) (apiv1.ConfigRollout, error) {
+	stored, err := h.stored(c, in.Ref)
+	if err != nil {
+		return apiv1.ConfigRollout{}, err
+	}
+	watches, unanswered := h.roster.Listeners(c, configservice.ListenerQuery{Key: config.NewKey(in.Namespace, in.Group, in.DataID), Ended: true})
+	all := rest.Map(configservice.Clients(watches), func(w configservice.Listening) apiv1.ConfigListener { return listener(stored, w) })
+	slices.SortFunc(all, func(a, b apiv1.ConfigListener) int {
+		if a.Current != b.Current {
+			return cmp.Compare(number(a.Current), number(b.Current))
+		}
+		first, _ := netip.ParseAddr(a.Address) // what a client claims may be no address; it then sorts as text
+		second, _ := netip.ParseAddr(b.Address)
+		return cmp.Or(first.Compare(second), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Gets, b.Gets))
+	})
+	out := apiv1.ConfigRollout{Total: len(all), Listeners: all[:min(len(all), in.Limit)], Unanswered: unanswered}
+	for _, l := range all {
+		out.Current += number(l.Current)
+	}
+	return out, nil
+}
+
+func number(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+func listener(stored *config.Config, w configservice.Listening) apiv1.ConfigListener {
+	l := apiv1.ConfigListener{Node: w.Node, Address: w.Address, Tag: w.Client.Tag, Labels: w.Client.Labels, MD5: w.MD5,
+		Current: w.MD5 == "", Returned: w.Poll != nil && w.Poll.Ended > 0}
+	if w.Client.Address != w.Address {
+		l.Via = w.Client.Address
+	}
+	if served := stored.For(&w.Client); served != nil {
+		l.Gets, l.Gray, l.Current = served.Revision, gray(served), served.MD5 == w.MD5
+	}
+	if l.Current {
+		l.Holds = l.Gets
+	} else if stored != nil && w.MD5 != "" {
+		for _, v := range stored.Versions { // the newest wins
+			if v.MD5 == w.MD5 {
+				l.Holds = v.Revision
+			}
+		}
+	}
+	return l
+}

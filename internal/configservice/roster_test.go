@@ -1,0 +1,45 @@
+package configservice
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestClients_CountsEachPollingClientOnce(t *testing.T) {
+	poll := func(address, name string, began, ended time.Duration) Listening {
+		return Listening{Address: address, MD5: name, Poll: &Poll{Began: began, Ended: ended, Left: strings.HasSuffix(name, "left")}}
+	}
+	for want, watches := range map[string][]Listening{
+		"third":             {poll("a", "first", 30, 20), poll("a", "second", 19, 10), poll("a", "third", 9, 0)},
+		"second":            {poll("a", "first", 30, 20), poll("a", "second", 19, 10)},
+		"":                  {poll("a", "first", 30, 20), poll("a", "second, left", 19, 10)},
+		"first other":       {poll("a", "first", 30, 20), poll("b", "other", 19, 0)},
+		"first neighbour":   {poll("a", "first", 30, 20), poll("a", "neighbour", 25, 0)},
+		"quick2 slow":       {poll("a", "slow", 40, 21), poll("a", "quick1", 30, 20), poll("a", "quick2", 19, 0)},
+		"connection polled": {poll("a", "polled", 30, 20), {Address: "a", MD5: "connection"}},
+	} {
+		var got []string
+		for _, w := range Clients(watches) {
+			got = append(got, w.MD5)
+		}
+		if slices.Sort(got); strings.Join(got, " ") != want {
+			t.Errorf("clients %q, want %q", got, want)
+		}
+	}
+}
+
+func TestEndedPolls_AreBoundedInNumberAndAge(t *testing.T) {
+	var e endedPolls
+	now := time.Now()
+	for range 5 {
+		e.add(endedPoll{watches: make([]Watch, maxEndedWatches/3), ended: now})
+	}
+	if len(e.polls) != 3 {
+		t.Errorf("%d polls are kept, want 3", len(e.polls))
+	}
+	if e.expire(now.Add(pollMemory + 1)); len(e.polls) != 0 || e.watches != 0 {
+		t.Errorf("%d polls and %d watches outlive their time", len(e.polls), e.watches)
+	}
+}

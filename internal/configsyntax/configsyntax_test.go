@@ -1,0 +1,56 @@
+package configsyntax
+
+import (
+	"errors"
+	"strings"
+	"testing"
+)
+
+func TestCheck_NamesLineAndColumn(t *testing.T) {
+	for _, c := range []struct {
+		dataID, kind, content string
+		line, column          int
+		problem               string
+	}{
+		{"a", "yaml", "a: 1\nb: [1, 2\nc: 3\n", 3, 2, "line 2"},
+		{"a.yml", "text", "a:\n\tb: 1\n", 2, 1, "cannot start any token"},
+		{"a.YAML", "", "a: 1\n---\nb:\n  c: 1\n  c: 2\n", 5, 3, `"c" is already at line 4`},
+		{"a", "yaml", "a: 1\nb: \x01\n", 2, 4, "control"},
+		{"a", "yaml", "a: *nowhere\n", 1, 4, "nowhere"},
+		{"a", "json", "{\n  \"名字\": 1,\n  \"名\": ,\n}", 3, 8, "invalid character ','"},
+		{"a.json", "text", "{\"a\": 1}\r\n{}", 2, 1, "after top-level value"},
+		{"a", "json", "{\"a\": ", 1, 6, "unexpected end"},
+		{"a", "xml", "<a>\n  <b></c>\n</a>", 2, 9, "closed by </c>"},
+		{"a", "xml", "<a/>\n<b/>", 2, 1, "second root"},
+		{"a", "xml", "<a/>\n oops", 2, 2, "outside the root"},
+		{"a", "xml", "<a>x &y z</a>", 1, 7, "entity"},
+		{"a", "xml", "<!-- nothing -->", 1, 17, "no root"},
+	} {
+		bad, ok := errors.AsType[*Error](Check(c.dataID, c.kind, c.content))
+		if !ok || bad.Line != c.line || bad.Column != c.column || !strings.Contains(bad.Problem, c.problem) {
+			t.Errorf("%q: %v, want %d:%d %s", c.content, bad, c.line, c.column, c.problem)
+		}
+	}
+}
+
+func TestCheck_AcceptsWhatFrameworksRead(t *testing.T) {
+	laughs := "a0: &a0 [x, x]\n"
+	for i := 'a'; i < 'z'; i++ {
+		laughs += strings.NewReplacer("N", string(i+1), "P", string(i)).Replace("N0: &N0 [*P0, *P0, *P0, *P0, *P0, *P0]\n")
+	}
+	for _, c := range [][3]string{
+		{"a.yaml", "yaml", "\ufeffserver:\r\n  port: ${PORT:8080}\r\n---\r\nserver:\r\n  port: 1\r\n"},
+		{"a.yaml", "yaml", "# only a comment\n"},
+		{"a.yaml", "yaml", "rules:\n- !SHARDING\n  tables: {}\n"},
+		{"a.yaml", "yaml", "a: &a {x: 1}\nb: &b {y: 1}\nc:\n  <<: *a\n  <<: *b\n  1: a\n  '1': b\n"},
+		{"a.yaml", "yaml", laughs},
+		{"a.json", "json", "\ufeff[1e400, {\"a\": null}]\n"},
+		{"a.xml", "xml", "<?xml version=\"1.0\" encoding=\"GBK\"?>\n<!DOCTYPE a [<!ENTITY me \"x\">]>\n<a>&me;中&amp;</a>\n"},
+		{"a.yaml", "properties", "a=[\n"},
+		{"a.properties", "text", "{ <"},
+	} {
+		if err := Check(c[0], c[1], c[2]); err != nil {
+			t.Errorf("%.60q: %v", c[2], err)
+		}
+	}
+}

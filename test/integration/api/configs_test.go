@@ -1,0 +1,64 @@
+package api
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// pack makes a zip of names, each followed by its content.
+func pack(files ...string) string {
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for i := 0; i < len(files); i += 2 {
+		must(must(z.Create(files[i])).Write([]byte(files[i+1])))
+	}
+	must(0, z.Close())
+	return b.String()
+}
+
+func TestNativeImport(t *testing.T) {
+	c := withAccounts(t)
+	upload := func(user, query, file string) call {
+		return call{user, "POST", "/configs/import?" + query, file, []string{"Content-Type: application/octet-stream"}}
+	}
+	read := func(target string) call { return call{user: "admin", method: "GET", target: target} }
+	c.await(read("/configs"), 200, `{"total":0}`)
+	file := pack("G/a.yaml", "a: 1\r\n", "G/cipher-b", "x", "loose.txt", "x")
+
+	c.await(upload("bob", "", file), 403, "")
+	c.await(upload("admin", "dryRun=true", file), 200,
+		`{"entries":1,"items":[{"name":"G/a.yaml","outcome":"created"},{"outcome":"skipped"},{"name":"loose.txt","outcome":"skipped"}]}`)
+	for bad, want := range map[string]string{
+		pack("G/a.yaml", "a: 1", "G/gbk.txt", "\xd6\xd0"): "G/gbk.txt: the text is not UTF-8",
+		pack("G/a.yaml", "a: 1", "G/b.xml", "<a>"):        "G/b.xml: not valid XML at line 1",
+		pack("G/a.yaml", "a: 1", "G/b c", "x"):            "G/b c: ",
+		"a: 1":                                            "not a zip",
+	} {
+		if a := c.await(upload("admin", "", bad), 400, ""); !strings.Contains(a.Body, want) {
+			t.Errorf("%s, want %q", a.Body, want)
+		}
+	}
+	c.await(read("/configs"), 200, `{"total":0}`)
+
+	c.await(upload("admin", "", file), 200, "")
+	exported := c.await(read("/configs/export"), 200, "").Body
+	c.await(upload("admin", "", exported), 200, `{"entries":0,"items":[{"outcome":"unchanged"}]}`)
+	c.await(upload("admin", "namespace=dev", exported), 200, `{"entries":1}`)
+	c.await(read("/config?namespace=dev&group=G&dataId=a.yaml"), 200, `{"content":"a: 1\r\n","version":{"type":"yaml"}}`)
+
+	changed := pack("G/a.yaml", "a: [")
+	c.await(upload("admin", "", changed), 200, `{"items":[{"outcome":"skipped"}]}`)
+	c.await(upload("admin", "overwrite=true&force=true", changed), 200, `{"items":[{"outcome":"updated"}]}`)
+	c.await(read("/config?group=G&dataId=a.yaml"), 200, `{"content":"a: ["}`)
+
+	var large []string
+	for i := range 6 {
+		large = append(large, fmt.Sprint("L/", i), strings.Repeat("x", 900<<10))
+	}
+	c.await(upload("admin", "dryRun=true", pack(large[:10]...)), 200, `{"entries":1}`)
+	c.await(upload("admin", "", pack(large...)), 200, `{"entries":6}`)
+	c.await(read("/configs?group=L"), 200, `{"total":6}`)
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/certs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
@@ -43,6 +44,6 @@ func commands() []*cobra.Command {
 		members.Commands(),
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newSecret(), newVersion()},
 		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(), migrate.Commands(),
-		[]*cobra.Command{backups.Command(), certs.Command()},
+		[]*cobra.Command{configs.Command(), backups.Command(), certs.Command()},
 	)
 }

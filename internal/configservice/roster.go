@@ -143,7 +143,7 @@ func (s *Service) listenersAt(address string) (found []Listening) {
 }
 
 // Clients reduces the watches of one key, from all nodes, to one for each client. Polls have no identity,
-// so a poll counts as the successor of the one from the same address and tag that ended last before it.
+// so a poll counts as the successor of one from the same address and tag that ended before it.
 func Clients(watches []Listening) (clients []Listening) {
 	type source struct{ address, tag string }
 	polls := make(map[source][]Listening)
@@ -178,7 +178,20 @@ func lastPolls(polls []Listening) (last []Listening) {
 				open = append(open, ended[0])
 			}
 		}
-		open = open[:max(len(open)-1, 0)]
+		if len(open) > 0 {
+			i := predecessor(open, p)
+			open = slices.Delete(open, i, i+1)
+		}
 	}
 	return slices.Concat(last, open, slices.DeleteFunc(ended, func(p Listening) bool { return p.Poll.Left }))
+}
+
+// predecessor is the index of the poll that ended last on the node of p, or else on any.
+func predecessor(ended []Listening, p Listening) int {
+	for i, candidate := range slices.Backward(ended) {
+		if candidate.Node == p.Node {
+			return i
+		}
+	}
+	return len(ended) - 1
 }

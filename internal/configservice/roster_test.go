@@ -18,6 +18,7 @@ func TestClients_CountsEachPollingClientOnce(t *testing.T) {
 		"first other":       {poll("a", "first", 30, 20), poll("b", "other", 19, 0)},
 		"first neighbour":   {poll("a", "first", 30, 20), poll("a", "neighbour", 25, 0)},
 		"quick2 slow":       {poll("a", "slow", 40, 21), poll("a", "quick1", 30, 20), poll("a", "quick2", 19, 0)},
+		"here2 there":       {poll("a", "here1", 40, 21), {Address: "a", MD5: "there", Node: "n2", Poll: &Poll{Began: 30, Ended: 20}}, poll("a", "here2", 19, 0)},
 		"connection polled": {poll("a", "polled", 30, 20), {Address: "a", MD5: "connection"}},
 	} {
 		var got []string

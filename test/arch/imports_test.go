@@ -148,6 +148,7 @@ var allowed = map[string][]string{
 
 	cliTree + "admin":    commandsMay("internal/input", cliTree+"contexts"),
 	cliTree + "catalog":  commandsMay("registry"),
+	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configsyntax", "internal/configzip", "internal/input"),
 	cliTree + "diagnose": commandsMay(),
 	cliTree + "manifest": commandsMay("registry", "internal/input", "internal/input/yamldoc"),
 	cliTree + "api":      {"internal/input", "internal/apiv1"},

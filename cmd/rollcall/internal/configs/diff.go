@@ -1,0 +1,145 @@
+package configs
+
+import (
+	"context"
+	"fmt"
+	"maps"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newDiff() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "diff [NAME] [REVISION] [REVISION]", Short: "Compare revisions, namespaces, or the cluster with files",
+		Long: "Print the differences of contents as a unified diff. The exit code is 7 if there are any.",
+		Example: `  rollcall configs diff shop.yaml                      # its last change
+  rollcall configs diff shop.yaml 120                  # revision 120 to the present one
+  rollcall configs diff shop.yaml 120 135
+  rollcall configs diff shop.yaml -f shop.yaml
+  rollcall configs diff -f ./configs                   # what apply --prune would do
+  rollcall configs diff -n staging --to-namespace prod`,
+		ValidArgsFunction: cli.Positional(cli.Complete(completeNames)),
+	}
+	path := cmd.Flags().StringP("file", "f", "", "compare with this file, or without NAME with this folder")
+	other := cmd.Flags().String("to-namespace", "", "compare with the namespace of this `id`")
+	cmd.PreRunE = exclusive("file", "to-namespace")
+	cli.CompleteFlag(cmd, "to-namespace", cli.CompleteNamespaces())
+	return scoped(cmd, func(ctx context.Context, s session, args []string) (err error) {
+		var (
+			k           apiv1.ConfigKey
+			differences []difference
+		)
+		if len(args) > 0 {
+			if k, err = s.key(args[0]); err != nil {
+				return err
+			}
+		}
+		switch {
+		case len(args) > 1 && *path+*other != "", len(args) == 0 && *path+*other == "":
+			return cli.Usagef("diff needs NAME with up to two revisions, or -f, or --to-namespace: see %s --help", cmd.CommandPath())
+		case *other != "":
+			differences, err = s.compareNamespaces(ctx, *other, k)
+		case *path == "":
+			differences, err = s.compareRevisions(ctx, k, args[1:])
+		case len(args) == 0:
+			differences, err = s.compareFolder(ctx, *path, true)
+		default:
+			differences, err = s.compareFile(ctx, k, *path)
+		}
+		if err != nil {
+			return err
+		}
+		if err := s.addDiffs(ctx, differences); err != nil {
+			return err
+		}
+		return s.printDiffs(differences)
+	})
+}
+
+func (s session) printDiffs(differences []difference) error {
+	if s.Format != output.Table {
+		if err := s.Print(differences, nil); err != nil {
+			return err
+		}
+	} else if err := s.writeDiffs(differences); err != nil {
+		return err
+	}
+	if len(differences) > 0 {
+		return cli.Exitf(cli.ExitDiffers, "differences in %s", output.Count(len(differences), "configuration"))
+	}
+	s.Note("No differences.")
+	return nil
+}
+
+func (s session) writeDiffs(differences []difference) error {
+	for _, d := range differences {
+		if err := writeText(s.W, d.Diff); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// compareNamespaces compares only one key unless that is zero.
+func (s session) compareNamespaces(ctx context.Context, other string, only apiv1.ConfigKey) ([]difference, error) {
+	var both [2]sides
+	for i, namespace := range []string{s.namespace, other} {
+		all, err := s.storedSides(ctx, namespace)
+		if err != nil {
+			return nil, err
+		}
+		if len(all) == 0 {
+			s.Note("Namespace %s has no configurations that you may read.", namespace)
+		}
+		maps.DeleteFunc(all, func(k apiv1.ConfigKey, _ side) bool { return only.DataID != "" && k != only })
+		both[i] = all
+	}
+	if only.DataID != "" && len(both[0])+len(both[1]) == 0 {
+		return nil, cli.Exitf(cli.ExitNotFound, "%s exists in neither namespace", name(only))
+	}
+	return compare(both[0], both[1]), nil
+}
+
+func (s session) compareFile(ctx context.Context, k apiv1.ConfigKey, path string) ([]difference, error) {
+	content, err := s.readContent(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	now, err := s.get(ctx, k)
+	return compare(sides{k: storedSide(k, now.Version)}, sides{k: fileSide(file{fileName(path), content})}), err
+}
+
+// compareRevisions takes the last change for no revision, and the present formal content as the second of one.
+func (s session) compareRevisions(ctx context.Context, k apiv1.ConfigKey, typed []string) ([]difference, error) {
+	history, err := s.history(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	if len(typed) == 0 {
+		replaced, err := lastReplaced(k, history)
+		if err != nil {
+			return nil, err
+		}
+		typed = []string{fmt.Sprint(replaced)}
+	}
+	var both [2]side
+	if now, exists := present(history)[""]; exists {
+		both[1] = storedSide(k, now)
+	}
+	for i, text := range typed {
+		revision, err := parseRevision(text)
+		if err != nil {
+			return nil, err
+		}
+		v, found := versionOf(history, revision)
+		if !found {
+			return nil, cli.Exitf(cli.ExitNotFound, "the history of configuration %s has no revision %d", k, revision)
+		}
+		both[i] = storedSide(k, v)
+	}
+	return compare(sides{k: both[0]}, sides{k: both[1]}), nil
+}

@@ -1,0 +1,105 @@
+package configs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newEdit() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use: "edit NAME", Short: "Change a configuration in $VISUAL or $EDITOR",
+		Long: "Open the content in your editor, show the difference and publish it. If someone else has published\n" +
+			"meanwhile, or anything else fails, nothing is published and your text stays in a file.",
+	})
+	gray := cmd.Flags().String("gray", "", "edit the gray content of this `name`")
+	addForce(cmd)
+	addWait(cmd)
+	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+		before, err := s.get(ctx, k, "gray", *gray)
+		switch {
+		case err != nil:
+			return err
+		case before.Encrypted:
+			return errEncrypted(k)
+		case !before.Writable:
+			return cli.Exitf(cli.ExitDenied, "you may read %s but not change it: ask an administrator", k)
+		}
+		path, err := draft(before)
+		if err != nil {
+			return err
+		}
+		result, err := s.editDraft(ctx, before, path)
+		if text, _ := os.ReadFile(path); err != nil && string(text) != before.Content {
+			return fmt.Errorf("%w\nYour text is in %s", err, path)
+		}
+		if err := errors.Join(err, os.Remove(path)); err != nil {
+			return err
+		}
+		return s.published(ctx, k, before.Version.Gray, result, "Published")
+	})
+}
+
+// draft writes a content to a file that only the user can read. Its name ends as the dataId, for the editor's sake.
+func draft(c apiv1.Config) (path string, err error) {
+	end := c.DataID[max(len(c.DataID)-100, 0):]
+	f, err := os.CreateTemp("", "rollcall-*-"+strings.ReplaceAll(end, ":", "_"))
+	if err != nil {
+		return "", err
+	}
+	_, err = f.WriteString(c.Content)
+	return f.Name(), errors.Join(err, f.Close())
+}
+
+func (s session) editDraft(ctx context.Context, before apiv1.Config, path string) (result apiv1.ConfigResult, err error) {
+	k, c := before.ConfigKey, change(apiv1.ConfigPublish, before.ConfigKey)
+	c.Gray, c.IfRevision = before.Version.Gray, &before.Version.Revision
+	for {
+		if err := s.runEditor(path); err != nil {
+			return result, err
+		}
+		if c.Content, err = s.readContent(ctx, path); err != nil || c.Content == before.Content {
+			return apiv1.ConfigResult{Revisions: []uint64{before.Version.Revision}}, err
+		}
+		switch result, err = s.commit(ctx, c); {
+		case err == nil:
+			return result, writeText(s.Cmd.ErrOrStderr(), unified(label(k, before.Version.Revision), label(k, result.Revisions[0]), before.Content, c.Content))
+		case api.Status(err) == http.StatusPreconditionFailed:
+			return result, cli.Exitf(cli.ExitFailure, "someone else has changed %s since revision %d, so nothing was published.\n"+
+				"rollcall configs diff %[1]s %[2]d shows their change", name(k), before.Version.Revision)
+		case !isSyntaxError(err) || !cli.IsTerminal(s.Cmd.InOrStdin()):
+			return result, err
+		}
+		s.Note("%v", errors.Unwrap(err))
+		if s.Confirm("Edit it again?") != nil {
+			return result, err
+		}
+	}
+}
+
+// runEditor lets the shell read the variable, as Git does. The path is an argument, never part of the command.
+func (s session) runEditor(path string) error {
+	editor := cmp.Or(strings.TrimSpace(os.Getenv("VISUAL")), strings.TrimSpace(os.Getenv("EDITOR")))
+	cmd := exec.Command("sh", "-c", cmp.Or(editor, "vi")+` "$1"`, "sh", path)
+	if runtime.GOOS == "windows" {
+		words := strings.Fields(cmp.Or(editor, "notepad"))
+		cmd = exec.Command(words[0], append(words[1:], path)...)
+	}
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = s.Cmd.InOrStdin(), s.Cmd.ErrOrStderr(), s.Cmd.ErrOrStderr()
+	if err := cmd.Run(); err != nil {
+		return cli.Exitf(cli.ExitFailure, "the editor %q failed (%v), so nothing was published; $EDITOR names another", cmp.Or(editor, "vi"), err)
+	}
+	return nil
+}

@@ -1,0 +1,179 @@
+package configs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+const (
+	// rolloutInterval lies between two looks at the listeners.
+	rolloutInterval = 200 * time.Millisecond
+	// memberTimeout is how long a wait goes on for a member that does not respond. One that is down or
+	// partitioned keeps no clients, and must not fail every deployment.
+	memberTimeout = 5 * time.Second
+	// maxNamed bounds the listeners that a message names.
+	maxNamed = 20
+)
+
+func (s session) rollout(ctx context.Context, k apiv1.ConfigKey, limit int) (r apiv1.ConfigRollout, err error) {
+	err = s.API.Get(ctx, api.Path("config", "rollout"), query(k, "limit", fmt.Sprint(limit)), &r)
+	return r, err
+}
+
+func newListeners() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "listeners NAME", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
+		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
+			"and the rule by which it gets a gray content. A client that only reads is not listed.",
+	}
+	addWait(cmd)
+	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+		if err := s.await(ctx, k); err != nil {
+			return err
+		}
+		r, err := s.rollout(ctx, k, 100_000)
+		if err != nil {
+			return err
+		}
+		s.noteUnanswered(r.Unanswered)
+		return s.Print(r, func(t *output.Text) {
+			if r.Total == 0 {
+				t.Line("No client listens to %s.", k)
+				return
+			}
+			t.Row("ADDRESS", "NODE", "HOLDS", "SERVED", "CURRENT", "GRAY")
+			for _, l := range r.Listeners {
+				served, why := "nothing", ""
+				if l.Gets != 0 {
+					served = fmt.Sprint(l.Gets)
+				}
+				if l.Gray != nil {
+					why = l.Gray.Name + ": " + audience(*l.Gray)
+				}
+				t.Row(address(l), l.Node, holds(l), served, l.Current, why)
+			}
+			t.Line("%d of %s up to date.", r.Current, output.Count(r.Total, "listener"))
+		})
+	})
+}
+
+func address(l apiv1.ConfigListener) string {
+	if l.Via != "" {
+		return l.Address + " via " + l.Via
+	}
+	return l.Address
+}
+
+func holds(l apiv1.ConfigListener) string {
+	switch {
+	case l.Holds != 0:
+		return fmt.Sprint(l.Holds)
+	case l.MD5 != "":
+		return "md5 " + l.MD5
+	}
+	return "nothing"
+}
+
+func (s session) noteUnanswered(members []string) {
+	if len(members) > 0 {
+		s.Note("No response from %s: listeners there are not counted.", strings.Join(members, ", "))
+	}
+}
+
+// noteUse names the listeners that would lose a configuration, or its gray content of a name. It reports
+// whether there are any, or may be.
+func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) (used bool, err error) {
+	r, err := s.rollout(ctx, k, 100_000)
+	var users []string
+	for _, l := range r.Listeners {
+		if gray == "" || l.Gray != nil && l.Gray.Name == gray {
+			users = append(users, address(l)+" on "+l.Node)
+		}
+	}
+	if len(users) > 0 {
+		s.Note("%s is in use by %s: %s.", name(k), output.Count(len(users), "listener"), someOf(users, len(users), ", "))
+	}
+	s.noteUnanswered(r.Unanswered)
+	return len(users)+len(r.Unanswered) > 0, err
+}
+
+// someOf joins the first names of a total.
+func someOf(names []string, total int, separator string) string {
+	shown := min(len(names), maxNamed)
+	text := strings.Join(names[:shown], separator)
+	if total > shown {
+		text += fmt.Sprintf("%sand %d more", separator, total-shown)
+	}
+	return text
+}
+
+func addWait(cmd *cobra.Command) {
+	cmd.Flags().Bool("wait", false, "return when every listener holds the new content; otherwise name those that do not, with exit code 7")
+	cmd.Flags().Duration("wait-timeout", 30*time.Second, "how long --wait waits; it implies --wait")
+}
+
+// await does what --wait asks for.
+func (s session) await(ctx context.Context, keys ...apiv1.ConfigKey) error {
+	wait, _ := s.Cmd.Flags().GetBool("wait")
+	timeout, _ := s.Cmd.Flags().GetDuration("wait-timeout")
+	if !wait && !s.Cmd.Flags().Changed("wait-timeout") {
+		return nil
+	}
+	start := time.Now()
+	rollouts := make([]apiv1.ConfigRollout, len(keys))
+	err := api.Each(ctx, keys, func(ctx context.Context, i int, k apiv1.ConfigKey) error {
+		for {
+			r, err := s.rollout(ctx, k, maxNamed)
+			arrived := r.Current == r.Total && (len(r.Unanswered) == 0 || time.Since(start) > memberTimeout)
+			if rollouts[i] = r; err != nil || arrived || time.Since(start) > timeout {
+				return err
+			}
+			if !api.Pause(ctx, rolloutInterval) {
+				return ctx.Err()
+			}
+		}
+	})
+	if errors.Is(err, api.ErrUnavailable) { // whose exit code would say that nothing was changed
+		return cli.Exitf(cli.ExitDiffers, "cannot tell which listeners hold the content: %v", err)
+	} else if err != nil {
+		return err
+	}
+	return s.reportArrival(keys, rollouts, timeout)
+}
+
+func (s session) reportArrival(keys []apiv1.ConfigKey, rollouts []apiv1.ConfigRollout, timeout time.Duration) error {
+	var behind, unanswered []string
+	total, current := 0, 0
+	for i, r := range rollouts {
+		total, current = total+r.Total, current+r.Current
+		if len(r.Unanswered) > 0 {
+			unanswered = r.Unanswered
+		}
+		for _, l := range r.Listeners {
+			if !l.Current {
+				behind = append(behind, fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(keys[i])))
+			}
+		}
+	}
+	s.noteUnanswered(unanswered)
+	switch {
+	case current < total:
+		return cli.Exitf(cli.ExitDiffers, "after %s the content has not reached %d of %s:\n  %s",
+			timeout, total-current, output.Count(total, "listener"), someOf(behind, total-current, "\n  "))
+	case total == 0:
+		s.Note("No client listens.")
+	default:
+		s.Note("%d of %s up to date.", current, output.Count(total, "listener"))
+	}
+	return nil
+}

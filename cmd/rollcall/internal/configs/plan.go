@@ -1,0 +1,129 @@
+package configs
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/aymanbagabas/go-udiff"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// side is one of two things that are compared: a stored revision, a file, or with the zero value nothing.
+type side struct {
+	label, md5 string
+	// A revision of key is read when its text is needed. A file has revision 0 and its content.
+	key      apiv1.ConfigKey
+	revision uint64
+	content  string
+	kind     string
+}
+
+func label(k apiv1.ConfigKey, revision uint64) string { return fmt.Sprintf("%s@%d", k, revision) }
+
+func storedSide(k apiv1.ConfigKey, v apiv1.ConfigVersion) side {
+	if v.Deleted {
+		return side{}
+	}
+	return side{label: label(k, v.Revision), md5: v.MD5, key: k, revision: v.Revision, kind: v.Type}
+}
+
+func fileSide(f file) side {
+	return side{label: f.path, md5: config.MD5(f.content), content: f.content}
+}
+
+// sides are keyed within one namespace, whichever they come from.
+type sides map[apiv1.ConfigKey]side
+
+// storedSides are the formal contents of a namespace.
+func (s session) storedSides(ctx context.Context, namespace string) (sides, error) {
+	stored, err := s.list(ctx, namespace)
+	all := sides{}
+	for _, c := range stored {
+		if c.Formal != nil {
+			all[apiv1.ConfigKey{Namespace: s.namespace, Group: c.Group, DataID: c.DataID}] = storedSide(c.ConfigKey, *c.Formal)
+		}
+	}
+	return all, err
+}
+
+// The values of difference.Action.
+const (
+	actionCreate = "create"
+	actionUpdate = "update"
+	actionDelete = "delete"
+)
+
+// difference is what it takes to get from one side to the other.
+type difference struct {
+	apiv1.ConfigKey
+	Action string `json:"action"`
+	// Diff is filled by addDiffs.
+	Diff     string `json:"diff,omitempty"`
+	from, to side
+}
+
+// compare lists the keys whose contents differ, in order. The result is not nil.
+func compare(from, to sides) []difference {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(from)), maps.Keys(to))
+	slices.SortFunc(keys, func(a, b apiv1.ConfigKey) int { return config.Key(a).Compare(config.Key(b)) })
+	differences := []difference{}
+	for _, k := range slices.Compact(keys) {
+		d := difference{ConfigKey: k, Action: actionUpdate, from: from[k], to: to[k]}
+		switch {
+		case d.from.md5 == d.to.md5:
+			continue
+		case d.from.md5 == "":
+			d.Action = actionCreate
+		case d.to.md5 == "":
+			d.Action = actionDelete
+		}
+		differences = append(differences, d)
+	}
+	return differences
+}
+
+// compareFolder lists what apply would do. It deletes only with prune, and only in the folder's groups:
+// frameworks such as Dubbo keep configurations of their own in other groups.
+func (s session) compareFolder(ctx context.Context, dir string, prune bool) ([]difference, error) {
+	f, err := s.readFolder(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := s.storedSides(ctx, s.namespace)
+	if err != nil {
+		return nil, err
+	}
+	wanted := sides{}
+	for k, one := range f.files {
+		wanted[k] = fileSide(one)
+	}
+	maps.DeleteFunc(stored, func(k apiv1.ConfigKey, _ side) bool { return wanted[k].md5 == "" && (!prune || !f.groups[k.Group]) })
+	return compare(stored, wanted), nil
+}
+
+func (s session) addDiffs(ctx context.Context, differences []difference) error {
+	return api.Each(ctx, differences, func(ctx context.Context, i int, d difference) error {
+		for _, one := range []*side{&d.from, &d.to} {
+			if one.md5 == "" {
+				one.label = "/dev/null"
+			} else if one.revision != 0 {
+				c, err := s.get(ctx, one.key, "revision", fmt.Sprint(one.revision))
+				if one.content = c.Content; err != nil {
+					return err
+				}
+			}
+		}
+		differences[i].Diff = unified(d.from.label, d.to.label, d.from.content, d.to.content)
+		return nil
+	})
+}
+
+func unified(fromLabel, toLabel, from, to string) string {
+	return udiff.Unified(output.Escape(fromLabel), output.Escape(toLabel), from, to)
+}

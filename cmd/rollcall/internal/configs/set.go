@@ -1,0 +1,126 @@
+package configs
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/input"
+)
+
+func newSet() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use: "set NAME", Short: "Publish a file, for all clients or as a gray release",
+		Long: "Publish the exact bytes of a UTF-8 file. Attributes that you do not name stay as they are.\n" +
+			"YAML, JSON and XML must parse. A gray content reaches only some clients, until promote or delete --gray ends it.",
+		Example: `  rollcall configs set shop.yaml -f shop.yaml --wait
+  rollcall configs set shop.yaml -f next.yaml --gray-ips 10.0.0.7,10.0.0.8
+  rollcall configs set shop.yaml -f next.yaml --gray east --gray-labels zone=east`,
+	})
+	f := cmd.Flags()
+	file := f.StringP("file", "f", "", "the content; - reads standard input")
+	f.String("type", "", "text, properties, yaml, json, xml, html or toml; default for a new one: by the name's extension")
+	f.String("description", "", "a description")
+	f.String("app", "", "the application's `name`")
+	f.String("tags", "", "labels for searches, separated by commas")
+	f.String("gray-ips", "", "only for clients at these IP `addresses`; the gray content is named beta")
+	f.String("gray-tag", "", "only for clients with this `tag`; the gray content is named tag_TAG")
+	f.String("gray-labels", "", "only for clients with all these `key=value` labels; needs --gray")
+	f.String("gray", "", "the `name` of the gray content of --gray-labels")
+	ifRevision := f.Uint64("if-revision", 0, "publish only over this `revision`; 0 only creates")
+	addForce(cmd)
+	addWait(cmd)
+	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+		c, err := publishOf(f, k)
+		if err != nil {
+			return err
+		}
+		if *file == "" {
+			return cli.Usagef("set needs -f FILE, or -f - for standard input")
+		}
+		if f.Changed("if-revision") {
+			c.IfRevision = ifRevision
+		}
+		if c.Content, err = s.readContent(ctx, *file); err != nil {
+			return err
+		}
+		result, err := s.commit(ctx, c)
+		if err != nil {
+			return err
+		}
+		return s.published(ctx, k, c.Gray, result, "Published")
+	})
+}
+
+// publishOf is the publish that the flags describe, without its content.
+func publishOf(f *pflag.FlagSet, k apiv1.ConfigKey) (c apiv1.ConfigChange, err error) {
+	given := func(flag string) *string {
+		if !f.Changed(flag) {
+			return nil
+		}
+		return new(f.Lookup(flag).Value.String())
+	}
+	c = change(apiv1.ConfigPublish, k)
+	c.Description, c.AppName, c.Tags = given("description"), given("app"), given("tags")
+	if word := given("type"); word != nil {
+		if c.Type = new(config.TypeOfWord(*word)); *c.Type == "" {
+			return c, cli.Usagef("--type %q: must be text, properties, yaml, json, xml, html or toml", *word)
+		}
+	}
+	if config.Encrypted(k.DataID) {
+		return c, errEncrypted(k)
+	}
+	c.Gray, err = grayOf(given("gray-ips"), given("gray-tag"), given("gray-labels"), given("gray"))
+	return c, err
+}
+
+// grayOf is nil only if no flag is given: an empty shell variable must not publish to all clients.
+func grayOf(ips, tag, labels, grayName *string) (*apiv1.ConfigGray, error) {
+	var grays []config.Gray
+	if ips != nil {
+		grays = append(grays, config.Beta(strings.Join(input.Addresses(*ips), ",")))
+	}
+	if tag != nil {
+		grays = append(grays, config.Tag(*tag))
+	}
+	if labels != nil && grayName != nil {
+		grays = append(grays, config.Labels(*grayName, strings.Join(input.List(*labels), ",")))
+	}
+	switch {
+	case (labels == nil) != (grayName == nil):
+		return nil, cli.Usagef("--gray NAME and --gray-labels go together; --gray-ips and --gray-tag need no name")
+	case len(grays) > 1:
+		return nil, cli.Usagef("a gray content has one rule: --gray-ips, --gray-tag or --gray-labels")
+	case len(grays) == 0:
+		return nil, nil
+	case grays[0].Rule == "" || grays[0].Name == "":
+		return nil, cli.Usagef("the gray rule or its name is empty; nothing was published")
+	}
+	return new(apiv1.ConfigGray(grays[0])), nil
+}
+
+// published reports a write that made one content, and then waits if asked to.
+func (s session) published(ctx context.Context, k apiv1.ConfigKey, gray *apiv1.ConfigGray, result apiv1.ConfigResult, verb string) error {
+	format, whom := "%s %s%s: revision %d", ""
+	if gray != nil {
+		whom = " as gray content " + gray.Name + " (" + audience(*gray) + ")"
+	}
+	if !result.Changed {
+		format += " (no change)"
+	}
+	if err := s.Done(result, format, verb, name(k), whom, result.Revisions[0]); err != nil {
+		return err
+	}
+	if gray == nil {
+		now, _ := s.get(ctx, k) // only for the note; the caller may lack the permission
+		for _, v := range now.Grays {
+			s.Note("The gray content %s stays: its clients (%s) do not get this revision.", v.Gray.Name, audience(*v.Gray))
+		}
+	}
+	return s.await(ctx, k)
+}

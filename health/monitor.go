@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/health/lease"
+	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/report"
@@ -70,6 +71,35 @@ func (m *Monitor) LastBeats(refs []registry.LeaseRef) (ages []time.Duration, lea
 		return nil, false
 	}
 	return lease.Ages(t.table, refs, t.table.Now()), true
+}
+
+// Unheard is true for each lease whose age in LastBeats counts from a take-over or another extension by the leader,
+// not from a heartbeat. leads is as for LastBeats. It does not block.
+func (m *Monitor) Unheard(refs []registry.LeaseRef) (unheard []bool, leads bool) {
+	t := m.term.Load()
+	if t == nil {
+		return nil, false
+	}
+	for _, ref := range refs {
+		unheard = append(unheard, t.table.Unheard(ref))
+	}
+	return unheard, true
+}
+
+// LastProbes are the latest probes of instances, nil for one that is not probed. leads is as for LastBeats. It does
+// not block.
+func (m *Monitor) LastProbes(keys []registry.InstanceKey) (results []*probe.Result, leads bool) {
+	t := m.term.Load()
+	if t == nil {
+		return nil, false
+	}
+	results = make([]*probe.Result, len(keys))
+	for i, key := range keys {
+		if r, probed := t.prober.Last(key); probed {
+			results[i] = &r
+		}
+	}
+	return results, true
 }
 
 // ProbeTimes are how long the probes of a service take, by cluster; nil on a node that does not lead.

@@ -57,3 +57,10 @@ func Ages(t *Table, refs []registry.LeaseRef, now time.Duration) []time.Duration
 	}
 	return ages
 }
+
+// Unheard reports whether a lease is in force and was last renewed by the leader itself, not by a heartbeat or a
+// registration. It takes no lock.
+func (t *Table) Unheard(ref registry.LeaseRef) bool {
+	s := t.slots.at(ref.Number)
+	return s.holds(ref.Grant) && s.state.Load()&flagUsed != 0 && s.seen.Load() <= t.extended.Load()
+}

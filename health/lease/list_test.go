@@ -143,3 +143,31 @@ func TestAges_OfLeasesInForce(t *testing.T) {
 		t.Errorf("a lease that was released: %v", got)
 	}
 }
+
+func TestUnheard_HoldsFromAnExtensionByTheLeaderToTheNextHeartbeat(t *testing.T) {
+	now := time.Minute
+	table := NewTable(Options{Clock: NewClock(func() time.Duration { return now }), Recover: func(registry.LeaseRef) {}})
+	grant := func() {
+		table.LeaseGranted(registry.Lease{LeaseRef: noted, Timeouts: registry.DefaultTimeouts(), Healthy: true})
+	}
+	beat := func() { table.Beat(noted, table.Now()) }
+	for _, step := range []struct {
+		name    string
+		do      func()
+		unheard bool
+	}{
+		{"take-over", func() { grant(); table.Complete() }, true},
+		{"heartbeat", beat, false},
+		{"restart", table.Restart, true},
+		{"heartbeat", beat, false},
+		{"restore", func() { table.LeasesReset(); grant() }, true},
+		{"scan", func() { table.Scan(table.Now(), &Findings{}) }, true},
+		{"registration", grant, false},
+	} {
+		now += time.Second
+		step.do()
+		if got := table.Unheard(noted); got != step.unheard {
+			t.Errorf("after the %s: unheard is %t", step.name, got)
+		}
+	}
+}

@@ -80,6 +80,7 @@ func (f *Findings) below(n uint64) uint64 {
 // Scan judges every lease at lease time now. It changes nothing.
 func (t *Table) Scan(now time.Duration, f *Findings) {
 	f.reset(now)
+	t.refilling.Store(false)
 	left := t.slots.top.Load()
 	for i, p := range t.slots.all() {
 		n := min(left, pageSize)

@@ -31,6 +31,11 @@ type Table struct {
 
 	counts counts
 
+	// extended is the latest lease time at which leases were renewed without their clients: by the take-over, a
+	// restart or a reset. refilling holds from a reset to the next scan, while the state grants all leases again.
+	extended  atomic.Int64
+	refilling atomic.Bool
+
 	mu sync.Mutex
 }
 
@@ -49,10 +54,12 @@ type Options struct {
 
 // NewTable makes an empty table that starts now.
 func NewTable(o Options) *Table {
-	return &Table{
+	t := &Table{
 		clock: o.Clock, rules: rules{start: o.Clock.Now(), restored: o.Restored}, making: true,
 		recover: o.Recover, renewed: o.Renewed,
 	}
+	t.extended.Store(int64(t.rules.start))
+	return t
 }
 
 // Now is the present lease time.
@@ -76,6 +83,9 @@ func (t *Table) LeaseGranted(l registry.Lease) {
 		if seen = t.rules.start - was.Age; known {
 			state |= flagListed
 		}
+	}
+	if t.refilling.Load() {
+		t.extended.Store(int64(seen))
 	}
 	if l.Healthy {
 		state |= flagHealthy
@@ -126,6 +136,7 @@ func (t *Table) LeasesReset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.making = false
+	t.refilling.Store(true)
 	t.slots.each(func(s slot) { s.state.Store(0) })
 	t.counts.leases.Store(0)
 	t.counts.unhealthy.Store(0)
@@ -143,6 +154,7 @@ func (t *Table) Restart() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := int64(t.clock.Now())
+	t.extended.Store(now)
 	t.slots.each(func(s slot) { s.seen.Store(now) })
 }
 

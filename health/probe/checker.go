@@ -28,12 +28,17 @@ type Checker interface {
 type TCP struct{}
 
 // Check connects to address, host:port, and closes the connection at once.
-func (TCP) Check(ctx context.Context, address string, _ registry.Checker) Outcome {
+func (c TCP) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
+	outcome, _ := c.probe(ctx, address, settings)
+	return outcome
+}
+
+func (TCP) probe(ctx context.Context, address string, _ registry.Checker) (Outcome, string) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return failure(err)
 	}
 	_ = conn.Close() // nothing was sent, so nothing can be lost
-	return Up
+	return Up, ""
 }

@@ -2,12 +2,11 @@ package probe
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/url"
 	"strings"
-	"syscall"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -38,9 +37,14 @@ func NewHTTP() *HTTP {
 
 // Check asks address, host:port, for the settings' path with their headers.
 func (h *HTTP) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
+	outcome, _ := h.probe(ctx, address, settings)
+	return outcome
+}
+
+func (h *HTTP) probe(ctx context.Context, address string, settings registry.Checker) (Outcome, string) {
 	req, err := request(ctx, address, settings)
 	if err != nil {
-		return Down // settings that make no request: only an operator can change that
+		return Down, "the address or the path makes no valid URL" // only an operator can change that
 	}
 	resp, err := h.client.Do(req)
 	if err != nil {
@@ -51,13 +55,14 @@ func (h *HTTP) Check(ctx context.Context, address string, settings registry.Chec
 	if want == 0 {
 		want = http.StatusOK
 	}
-	switch resp.StatusCode {
-	case want:
-		return Up
-	case http.StatusFound, http.StatusServiceUnavailable:
-		return Down
+	if resp.StatusCode == want {
+		return Up, ""
 	}
-	return Refused
+	cause := fmt.Sprintf("status %d, expected %d", resp.StatusCode, want)
+	if resp.StatusCode == http.StatusFound || resp.StatusCode == http.StatusServiceUnavailable {
+		return Down, cause
+	}
+	return Refused, cause
 }
 
 // request makes the GET. The path may hold a query; headers are `name:value|name:value`,
@@ -84,13 +89,4 @@ func request(ctx context.Context, address string, settings registry.Checker) (*h
 		}
 	}
 	return req, nil
-}
-
-// failure is the outcome of a connection that failed: refused counts at once, all else
-// (timeouts, resets, names that are not found) only in a row.
-func failure(err error) Outcome {
-	if errors.Is(err, syscall.ECONNREFUSED) {
-		return Refused
-	}
-	return Down
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -28,7 +29,12 @@ const (
 type MySQL struct{}
 
 // Check connects to address, host:port, and closes the connection at once.
-func (MySQL) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
+func (c MySQL) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
+	outcome, _ := c.probe(ctx, address, settings)
+	return outcome
+}
+
+func (MySQL) probe(ctx context.Context, address string, settings registry.Checker) (Outcome, string) {
 	cfg := mysql.NewConfig()
 	cfg.Net, cfg.Addr = "tcp", address
 	cfg.User, cfg.Passwd = settings.User, settings.Password
@@ -36,7 +42,7 @@ func (MySQL) Check(ctx context.Context, address string, settings registry.Checke
 	cfg.Logger = &mysql.NopLogger{} // the outcome says it
 	connector, err := mysql.NewConnector(cfg)
 	if err != nil {
-		return Down
+		return Down, "the settings of the checker are not valid"
 	}
 	conn, err := connector.Connect(ctx)
 	if err != nil {
@@ -44,16 +50,16 @@ func (MySQL) Check(ctx context.Context, address string, settings registry.Checke
 	}
 	defer conn.Close()
 	if strings.TrimSpace(settings.Command) == "" {
-		return Up
+		return Up, ""
 	}
 	readOnly, err := ask(ctx, conn, settings.Command)
 	if err != nil {
 		return mysqlFailure(err)
 	}
 	if readOnly {
-		return Down
+		return Down, "read_only is ON"
 	}
-	return Up
+	return Up, ""
 }
 
 // ask runs a command and tells whether its first row says that read_only is ON.
@@ -87,10 +93,10 @@ func text(v driver.Value) string {
 	return ""
 }
 
-func mysqlFailure(err error) Outcome {
+func mysqlFailure(err error) (Outcome, string) {
 	var said *mysql.MySQLError
 	if errors.As(err, &said) {
-		return Refused
+		return Refused, fmt.Sprintf("MySQL error %d", said.Number)
 	}
 	return failure(err)
 }

@@ -44,8 +44,11 @@ type Prober struct {
 	metrics  *Metrics
 	times    times
 
+	// The loop alone writes targets, under the lock, and reads them without it.
+	targetsMu sync.RWMutex
+	targets   map[registry.ServiceKey]map[registry.Address]*target
+
 	// The loop's own.
-	targets map[registry.ServiceKey]map[registry.Address]*target
 	total   int
 	ready   []*target // due, waiting for room
 	running int
@@ -63,6 +66,7 @@ type Prober struct {
 type result struct {
 	target  *target
 	outcome Outcome
+	cause   string
 	took    time.Duration
 }
 
@@ -181,6 +185,8 @@ func (p *Prober) load(key registry.ServiceKey, s *registry.Service) {
 		}
 	}
 	p.total += len(after) - len(before)
+	p.targetsMu.Lock()
+	defer p.targetsMu.Unlock()
 	if after == nil {
 		delete(p.targets, key)
 		p.times.forget(key)

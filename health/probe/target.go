@@ -4,17 +4,20 @@ import (
 	"math/rand/v2"
 	"net"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// target is an instance that is probed. The prober's loop alone touches it.
+// target is an instance that is probed. The prober's loop alone changes it.
 type target struct {
 	key        registry.InstanceKey
 	generation registry.Position
 	address    string
 	settings   registry.Checker
+
+	last atomic.Pointer[finding]
 
 	due      time.Time
 	interval time.Duration

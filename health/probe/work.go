@@ -41,9 +41,9 @@ func (p *Prober) check(ctx context.Context, t *target) {
 	limited, cancel := context.WithTimeout(ctx, p.settings.timeout(kind))
 	defer cancel()
 	began := time.Now()
-	outcome := p.settings.Checkers[kind].Check(limited, t.address, t.settings)
+	outcome, cause := explained(limited, p.settings.Checkers[kind], t.address, t.settings)
 	select {
-	case p.results <- result{t, outcome, time.Since(began)}:
+	case p.results <- result{t, outcome, cause, time.Since(began)}:
 	case <-ctx.Done(): // the result of a probe that was cut short says nothing
 	}
 }
@@ -58,6 +58,7 @@ func (p *Prober) take(r result) {
 	if p.targets[t.key.Service][t.key.Address()] != t {
 		return
 	}
+	t.last.Store(&finding{now, r.cause})
 	p.times.note(t.key, r.took)
 	healthy, certain := t.count(r.outcome, p.services.Switches().CheckTimes)
 	if !certain || t.proposed {

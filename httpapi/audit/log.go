@@ -20,6 +20,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/printable"
 )
 
 // recentBytes bounds the records that stay in memory for queries, by their length in the file.
@@ -140,6 +141,7 @@ func (l *Log) append(r apiv1.AuditRecord) (line []byte, err error) {
 	if line, err = json.Marshal(r); err != nil {
 		return nil, err
 	}
+	line = printable.JSON(line) // people read the file with tail and grep
 	j.remember(r, len(line))
 	if j.file == nil {
 		return line, fs.ErrClosed

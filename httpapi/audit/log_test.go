@@ -120,3 +120,15 @@ func TestLog_FloodOfLoginsIsBoundedAndDisplacesNoChange(t *testing.T) {
 		t.Errorf("the file of changes: %s, %v", changes, err)
 	}
 }
+
+func TestLog_EscapesWhatATerminalWouldInterpret(t *testing.T) {
+	const reason = "订单\u009b31m\u202e\x7f\U000e0001"
+	path := filepath.Join(t.TempDir(), "audit.log")
+	open(t, path, io.Discard).write(apiv1.AuditRecord{Reason: reason})
+	if line, _ := os.ReadFile(path); !strings.Contains(string(line), `订单\u009b31m\u202e\u007f\udb40\udc01`) {
+		t.Errorf("the file has %q", line)
+	}
+	if got := open(t, path, io.Discard).Recent(Query{Limit: 1}); len(got) != 1 || got[0].Reason != reason {
+		t.Errorf("read back as %+v", got)
+	}
+}

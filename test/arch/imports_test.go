@@ -72,7 +72,8 @@ var allowed = map[string][]string{
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"internal/wildcard", "registry"},
-	"httpapi":                       {"internal/contextpath", "internal/config", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/printable", "internal/contextpath", "internal/config", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"server/internal/checks":        {"registry", "internal/apiv1", "health/probe"},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
 	"grpcapi":                       {"internal/proxyhint", "internal/config", "internal/configservice", "internal/quickio", "internal/jsonscan", "internal/usage", "internal/coalesce", "internal/fairshare", "internal/listsize", "internal/readyonce", "internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
@@ -135,6 +136,7 @@ var allowed = map[string][]string{
 	"internal/input":         {},
 	"internal/input/yamldoc": {"internal/input"},
 
+	"internal/printable":     {},
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configsyntax":  {"internal/config"},
@@ -157,7 +159,7 @@ var allowed = map[string][]string{
 	cliTree + "certs":    commandsMay("internal/pki"),
 	cliTree + "contexts": {"internal/input"},
 	cliTree + "members":  commandsMay("server/offline"),
-	cliTree + "output":   {},
+	cliTree + "output":   {"internal/printable"},
 	cliTree + "cli":      {"internal/input", "internal/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
 

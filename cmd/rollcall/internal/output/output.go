@@ -10,9 +10,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
-	"unicode"
-	"unicode/utf16"
+
+	"github.com/rollcall-io/rollcall/internal/printable"
 )
 
 // Format is the value of the -o flag. It implements pflag.Value.
@@ -90,15 +89,5 @@ func encodeJSON(v any, indent string) (string, error) {
 	if err := enc.Encode(v); err != nil {
 		return "", err
 	}
-	var b strings.Builder
-	for _, r := range raw.String() {
-		if r == '\n' || unicode.IsGraphic(r) {
-			b.WriteRune(r)
-			continue
-		}
-		for _, unit := range utf16.AppendRune(nil, r) {
-			fmt.Fprintf(&b, `\u%04x`, unit)
-		}
-	}
-	return b.String(), nil
+	return string(printable.JSON(raw.Bytes())), nil
 }

@@ -73,3 +73,17 @@ orders  yes  2d2h  a=1,b=2
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
+
+func TestRender_PadsByDisplayWidth(t *testing.T) {
+	got := Render(func(t *Text) {
+		t.Row("NAME", "N")
+		t.Row("生产环境", 1)
+		t.Row("cafe\u0301", 2)
+		t.Row("Ａ🚀", 3)
+		t.Line("")
+		t.Row("a", "new table")
+	})
+	if want := "NAME      N\n生产环境  1\ncafe\u0301      2\nＡ🚀      3\n\na  new table\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}

@@ -7,36 +7,33 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 	"unicode"
 )
 
 // Text collects output for people. Consecutive rows form one table with aligned columns; a
 // line ends the table. Everything passes through Escape.
-type Text struct{ w *tabwriter.Writer }
+type Text struct{ rows [][]string }
 
 // Render returns what render writes.
 func Render(render func(*Text)) string {
-	var b strings.Builder
-	t := &Text{w: tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)}
-	render(t)
-	t.w.Flush() // a strings.Builder does not fail
-	return b.String()
+	var t Text
+	render(&t)
+	return align(t.rows)
 }
 
 // Line adds one line; Line("") adds an empty one.
 func (t *Text) Line(format string, args ...any) {
-	fmt.Fprintln(t.w, Escape(fmt.Sprintf(format, args...)))
+	t.rows = append(t.rows, []string{Escape(fmt.Sprintf(format, args...))})
 }
 
 // Row adds a row of cells, each formatted by Cell.
 func (t *Text) Row(cells ...any) {
-	texts := make([]string, len(cells))
+	texts := make([]string, max(1, len(cells)))
 	for i, c := range cells {
 		texts[i] = Escape(Cell(c))
 	}
-	fmt.Fprintln(t.w, strings.Join(texts, "\t"))
+	t.rows = append(t.rows, texts)
 }
 
 // Cell formats a value for a table: booleans as yes or no, durations in at most two units,

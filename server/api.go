@@ -58,7 +58,7 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 // registryEndpoints serve what the registry stores.
 func (n *Node) registryEndpoints() []rest.Endpoint {
 	resources := &native.API{
-		State: n.state, Inspector: n.state.Inspector(), Roster: n.clientRoster(), Beat: n.monitor.Beat,
+		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Beat: n.monitor.Beat,
 		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(),
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
+	"github.com/rollcall-io/rollcall/httpapi/native"
+	"github.com/rollcall-io/rollcall/server/internal/checks"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
 )
@@ -37,4 +39,14 @@ var (
 // lastBeats tells when instances last beat, on every node.
 func (n *Node) lastBeats() lastbeats.Source {
 	return lastbeats.Source{Ages: n.monitor.LastBeats, Ask: n.raft.QueryPeers, Now: n.opts.wallClock}
+}
+
+func (n *Node) checks() checks.Source { return checks.Source{Monitor: n.monitor, Leader: n.raft} }
+
+// inspector adds what the leader knows of health checks to the state's overrides and timeline.
+func (n *Node) inspector() native.HealthInspector {
+	return struct {
+		fsm.Inspector
+		checks.Source
+	}{n.state.Inspector(), n.checks()}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/diagnostics"
 	"github.com/rollcall-io/rollcall/server/gather"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
+	"github.com/rollcall-io/rollcall/server/internal/checks"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
@@ -23,6 +24,9 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		n.auditTopic().Name:  n.auditTopic().Answer,
 
 		n.configListenersTopic().Name: n.configListenersTopic().Answer,
+
+		checks.TopicUnheard: func(_ context.Context, q []byte) ([]byte, error) { return n.checks().ServeUnheard(q) },
+		checks.TopicProbes:  func(_ context.Context, q []byte) ([]byte, error) { return n.checks().ServeProbes(q) },
 
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },

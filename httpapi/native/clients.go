@@ -26,14 +26,15 @@ type clientQuery struct {
 	rest.Paging
 	Client string `query:"client" doc:"A connection id."`
 	Node   string `query:"node"`
-	IP     string `query:"ip" doc:"Of the connection, or as the client reports it."`
+	IP     string `query:"ip" doc:"The IP or IP:PORT of the connection, or the IP that the client reports."`
 	App    string `query:"app"`
 }
 
 func (h clients) list(c *rest.Call, q *clientQuery) (apiv1.Page[apiv1.Client], error) {
 	all := h.Roster.Connections(c, report.ConnectionQuery{ID: q.Client})
 	all = slices.DeleteFunc(all, func(n report.Connection) bool {
-		return !fits(q.Node, n.Node) || !fits(q.App, n.App) || !fitsIP(q.IP, n.ClientIP) && !fitsIP(q.IP, n.Addr.Addr().String())
+		return !fits(q.Node, n.Node) || !fits(q.App, n.App) || !fitsIP(q.IP, n.ClientIP) &&
+			!fitsAddress(q.IP, n.Addr.Addr().String(), n.Addr.Port())
 	})
 	key := func(b []byte, n report.Connection) []byte { return rest.ByName(b, n.ID) }
 	return rest.Paginate(q.Paging, slices.Values(all), key, h.client)
@@ -63,7 +64,7 @@ func (h clients) subscribers(c *rest.Call, q *subscriberQuery) (apiv1.Page[apiv1
 		Name: registry.NewServiceKey(q.Namespace, q.Group, q.Service).Name()}
 	visible, byKey := q.visible(c), map[string]notify.Subscriber{}
 	for _, s := range h.Roster.Subscribers(c, ask, true) {
-		if visible(s.Service) && fitsIP(q.IP, s.Addr.Addr().String()) && fits(q.Client, s.Connection) {
+		if visible(s.Service) && fitsAddress(q.IP, s.Addr.Addr().String(), s.Addr.Port()) && fits(q.Client, s.Connection) {
 			key := rest.AppendKey(nil, s.Service.Namespace, s.Service.Grouped, s.Addr.String(), s.Connection)
 			byKey[string(rest.AppendKey(key, s.Agent, s.Clusters))] = s
 		}

@@ -39,6 +39,7 @@ func (h events) list(c *rest.Call, q *eventQuery) (apiv1.Feed[apiv1.Event], erro
 	if err := cmp.Or(kindErr, sinceErr, cursorErr); err != nil {
 		return apiv1.Feed[apiv1.Event]{}, err
 	}
+	q.AddressFilter = q.split()
 	found := h.Inspector.Events(timeline.Query{
 		Namespace: q.Namespace, Grouped: q.grouped(), Cluster: q.Cluster, IP: q.IP, Port: q.Port, Kind: kind,
 		Since: since, After: q.After, Before: before, Limit: q.Limit + 1, MayRead: q.visible(c),
@@ -78,20 +79,25 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 	if err := cmp.Or(err, registry.ValidateServiceKey(key)); err != nil {
 		return apiv1.Explanation{}, err
 	}
+	q.AddressFilter = q.split()
 	answer := h.Inspector.Explain(explain.Question{
 		Service: key, Cluster: q.Cluster, IP: q.IP, Port: q.Port, V2: q.Protocol == "v2" || h.V1Compat2, MayRead: mayRead,
 		Query: registry.Query{Clusters: q.Clusters, HealthyOnly: q.HealthyOnly}, Now: h.Now().UnixMilli(),
 	})
+	var instance *apiv1.Instance
+	if answer.Instance != nil {
+		instance = &h.describe(c, placed{key, answer.Instance})[0]
+		if p := instance.Probe; p != nil {
+			answer.AddProbe(explain.Probe{Type: p.Type, Target: p.Target, At: max(0, p.At.UnixMilli()), Error: p.Error}, h.Now().UnixMilli())
+		}
+	}
 	out := apiv1.Explanation{
-		Returned: answer.Returned, Verdict: string(answer.Verdict), Summary: answer.Summary,
+		Returned: answer.Returned, Verdict: string(answer.Verdict), Summary: answer.Summary, Instance: instance,
 		Facts:  rest.Map(answer.Facts, func(f explain.Fact) apiv1.Fact { return apiv1.Fact(f) }),
 		Events: rest.Map(answer.Events, view.Event),
 		NearMisses: rest.Map(answer.NearMisses, func(m explain.NearMiss) apiv1.NearMiss {
 			return apiv1.NearMiss{InstanceKey: view.InstanceKey(m.Key), Differs: m.Differs}
 		}),
-	}
-	if answer.Instance != nil {
-		out.Instance = &h.describe(c, placed{key, answer.Instance})[0]
 	}
 	if answer.Override != nil {
 		out.Override = new(view.Override(answer.Override))

@@ -56,7 +56,7 @@ func (a *API) servicesIn(c *rest.Call, scope Scope) []*registry.Service {
 // AddressFilter narrows a list to some addresses.
 type AddressFilter struct {
 	Cluster string `query:"cluster"`
-	IP      string `query:"ip"`
+	IP      string `query:"ip" doc:"An IP, or IP:PORT."`
 	Port    uint16 `query:"port" maximum:"65535"`
 }
 
@@ -71,12 +71,9 @@ type InstanceFilter struct {
 }
 
 func (f *InstanceFilter) matches(in *registry.Instance) bool {
-	return fits(f.Cluster, in.Cluster) && fitsIP(f.IP, in.IP) && fits(f.Port, in.Port) && fits(f.Owner, view.Owner(in)) &&
+	return fits(f.Cluster, in.Cluster) && fitsAddress(f.IP, in.IP, in.Port) && fits(f.Port, in.Port) && fits(f.Owner, view.Owner(in)) &&
 		hasMetadata(in.Metadata, f.Metadata) && hasHealth(in, f.Health) && hasClient(in, f.Client)
 }
-
-// fitsIP is fits for addresses, with or without brackets on either side.
-func fitsIP(want, have string) bool { return fits(registry.BareIP(want), registry.BareIP(have)) }
 
 // placed is an instance with the key of its service.
 type placed struct {

@@ -1,12 +1,10 @@
 package native
 
 import (
-	"context"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -37,24 +35,6 @@ func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instan
 	key := func(b []byte, p placed) []byte { return appendInstanceKey(b, p.In(p.service)) }
 	page, err := rest.Paginate(q.Paging, h.instancesIn(c, &q.InstanceFilter), key, func(p placed) placed { return p })
 	return apiv1.Page[apiv1.Instance]{Items: h.describe(c, page.Items...), Total: page.Total, Next: page.Next}, err
-}
-
-// describe converts instances, and asks the leader for the last beats of those with a lease.
-func (a *API) describe(ctx context.Context, all ...placed) []apiv1.Instance {
-	var leases []registry.LeaseRef
-	for _, p := range all {
-		if p.Lease != 0 {
-			leases = append(leases, p.LeaseRef())
-		}
-	}
-	beats, now := a.LastBeats(ctx, leases), a.Now().UnixMilli()
-	return rest.Map(all, func(p placed) apiv1.Instance {
-		var last int64
-		if p.Lease != 0 {
-			last, beats = beats[0], beats[1:]
-		}
-		return view.Instance(p.service, p.Instance, last, now)
-	})
 }
 
 func (h instances) get(c *rest.Call, ref *rest.InstanceRef) (apiv1.Instance, error) {

@@ -1,8 +1,10 @@
 package native
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/form"
@@ -11,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 type overview struct{ *API }
@@ -39,7 +42,12 @@ func (h overview) cluster(c *rest.Call, _ *struct{}) (apiv1.Cluster, error) {
 			out.Unreachable = append(out.Unreachable, m.ID)
 		}
 	}
-	for _, s := range h.servicesIn(c, Scope{}) {
+	services := h.servicesIn(c, Scope{})
+	if out.Partial = !c.May(auth.Read, auth.Namespace(auth.Any)); out.Partial {
+		out.Leases.Total, out.Leases.Unhealthy = countLeases(services)
+		out.Activity = view.Activity(h.readableActivity(c), h.Now())
+	}
+	for _, s := range services {
 		before := out.Unhealthy
 		view.Count(&out.Counts, s)
 		out.Services++
@@ -48,6 +56,37 @@ func (h overview) cluster(c *rest.Call, _ *struct{}) (apiv1.Cluster, error) {
 		}
 	}
 	return out, nil
+}
+
+func countLeases(services []*registry.Service) (total, unhealthy int) {
+	for _, s := range services {
+		for _, in := range s.Instances() {
+			if in.Lease != 0 {
+				total++
+				if !in.Healthy {
+					unhealthy++
+				}
+			}
+		}
+	}
+	return total, unhealthy
+}
+
+// readableActivity counts the events that the timeline still has and the caller may read, oldest minute first. The
+// timeline's own counts cover all services.
+func (h overview) readableActivity(c *rest.Call) []timeline.Minute {
+	var minutes []timeline.Minute
+	for _, e := range h.Inspector.Events(timeline.Query{Since: h.Now().Add(-time.Hour).UnixMilli(), MayRead: c.MayRead}) {
+		start := e.Time - e.Time%timeline.MinuteMs
+		i, found := slices.BinarySearchFunc(minutes, start, func(m timeline.Minute, start int64) int { return cmp.Compare(m.Start, start) })
+		if !found {
+			minutes = slices.Insert(minutes, i, timeline.Minute{Start: start})
+		}
+		if e.Kind < timeline.KindEnd {
+			minutes[i].Counts[e.Kind]++
+		}
+	}
+	return minutes
 }
 
 // statuses leaves out the storm groups, which name services, unless the caller may read everything.

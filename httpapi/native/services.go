@@ -32,8 +32,8 @@ func (h services) endpoints() []rest.Endpoint {
 type serviceQuery struct {
 	Scope
 	rest.Paging
-	Q        string   `query:"q" doc:"Part of a name or group in any case, the start of an ip, or metadata key=value."`
-	IP       string   `query:"ip" doc:"Of any instance."`
+	Q        string   `query:"q" doc:"Part of a name or group in any case, the start of an ip, IP:PORT, or metadata key=value."`
+	IP       string   `query:"ip" doc:"The IP, or IP:PORT, of any instance."`
 	Metadata []string `query:"metadata,explode" maxItems:"16" doc:"key=value or key, of the service or an instance."`
 	Health   string   `query:"health" enum:"healthy,unhealthy,empty" doc:"One unhealthy instance makes it unhealthy."`
 	Sort     string   `query:"sort" enum:"name,unhealthy" default:"name" doc:"unhealthy puts those services first."`
@@ -42,7 +42,7 @@ type serviceQuery struct {
 
 func (q *serviceQuery) matches(s *registry.Service) bool {
 	return (q.Health == "" || q.Health == healthOf(s)) && carries(s, q.Metadata) && (q.Q == "" || found(s, q.Q)) &&
-		(q.IP == "" || slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return fitsIP(q.IP, in.IP) }))
+		(q.IP == "" || slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return fitsAddress(q.IP, in.IP, in.Port) }))
 }
 
 // found is the free-text search. It ignores the default group, whose name would match most services.
@@ -50,7 +50,7 @@ func found(s *registry.Service, text string) bool {
 	name := strings.TrimPrefix(s.Key.Grouped, registry.DefaultGroup+"@@")
 	return s.Key.Grouped == text || strings.Contains(strings.ToLower(name), strings.ToLower(text)) ||
 		strings.Contains(text, "=") && carries(s, []string{text}) ||
-		slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return strings.HasPrefix(in.IP, text) })
+		slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return startsAddress(text, in.IP, in.Port) })
 }
 
 // carries reports whether the service, or one of its instances, has all the metadata.

@@ -13,6 +13,7 @@ type Cluster struct {
 	Unreachable []string `json:"unreachable" doc:"Ids of the members that did not answer."`
 	Leases      Leases   `json:"leases" doc:"From the leader; leading is false when it did not answer."`
 	Activity    []Minute `json:"activity" doc:"Events per minute in the last hour, oldest first."`
+	Partial     bool     `json:"partial,omitempty" doc:"The caller may not read all services. Totals, leases and activity cover those that it may read."`
 }
 
 // Switch is a replicated setting.

@@ -47,6 +47,7 @@ type Instance struct {
 	RegisteredAt time.Time `json:"registeredAt,omitzero"`
 	Age          Duration  `json:"age,omitempty"`
 	Lease        *Lease    `json:"lease,omitempty"`
+	Probe        *Probe    `json:"probe,omitempty" doc:"Of a persistent instance; absent when it is not probed or the leader cannot be asked."`
 	Edited       []string  `json:"edited,omitempty" doc:"Fields that v1 or v2 requests changed on a gRPC client's instance."`
 	Override     *Override `json:"override,omitempty"`
 	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override, v1 and v2 edits included; present with an override."`
@@ -58,8 +59,16 @@ type Lease struct {
 	Interval      Duration  `json:"interval"`
 	BeatTimeout   Duration  `json:"beatTimeout" doc:"Silence after which the instance is unhealthy."`
 	DeleteTimeout Duration  `json:"deleteTimeout" doc:"Silence after which the instance is evicted."`
-	LastBeat      time.Time `json:"lastBeat,omitzero" doc:"Absent when the leader cannot be asked."`
-	TimeLeft      *Duration `json:"timeLeft,omitempty" doc:"Until deleteTimeout passes; present with lastBeat."`
+	LastBeat      time.Time `json:"lastBeat,omitzero" doc:"Absent when the leader cannot be asked, or has had no heartbeat since it renewed all leases."`
+	TimeLeft      *Duration `json:"timeLeft,omitempty" doc:"Until deleteTimeout passes; absent when the leader cannot be asked."`
+}
+
+// Probe is the leader's latest probe of a persistent instance.
+type Probe struct {
+	Type   string    `json:"type" example:"TCP"`
+	Target string    `json:"target" doc:"host:port, and the path of an HTTP probe."`
+	At     time.Time `json:"at,omitzero" doc:"Absent before this leader's first probe."`
+	Error  string    `json:"error,omitempty" doc:"Why it failed; absent after a success."`
 }
 
 // Origin tells who sent a request.

@@ -56,7 +56,7 @@ func TokenPermissions(t *account.APIToken) []apiv1.Permission {
 	if t != nil {
 		for _, id := range t.Namespaces {
 			if t.Action != "" {
-				all = append(all, apiv1.Permission{Resource: id + ":*:*", Action: t.Action})
+				all = append(all, apiv1.Permission{Resource: id + ":*:naming/*", Action: t.Action})
 			}
 			if t.ConfigAction != "" {
 				all = append(all, apiv1.Permission{Resource: id + ":*:config/*", Action: t.ConfigAction})

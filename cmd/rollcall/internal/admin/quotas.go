@@ -62,6 +62,9 @@ func newQuotaSet() *cobra.Command {
 		if !f.Changed("instances") && !f.Changed("services") && !f.Changed("bytes") {
 			return cli.Usagef("give at least one of --instances, --services and --bytes")
 		}
+		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
+			return err
+		}
 		q, err := quotaOf(ctx, s, args[0])
 		if err != nil {
 			return err
@@ -97,6 +100,9 @@ func newQuotaDelete() *cobra.Command {
 		Example:           "  rollcall quotas delete staging",
 		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
+			return err
+		}
 		return s.Change(ctx, write(http.MethodDelete, "quota", nil, "namespace", args[0]), "Removed the quota of namespace %s", args[0])
 	})
 }

@@ -41,6 +41,9 @@ func newNamespaces() *cobra.Command {
 		Example:           "  rollcall namespaces delete staging",
 		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
+			return err
+		}
 		return s.Change(ctx, write(http.MethodDelete, "namespace", nil, "namespace", args[0]),
 			"Deleted namespace %s", args[0])
 	}))

@@ -52,6 +52,9 @@ The last argument is the access to services. Only --configs gives access to conf
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) (err error) {
 		var body apiv1.APITokenRequest
 		body.Name, body.Namespaces, body.Action = args[0], input.List(args[1]), args[2]
+		if err := s.NoteNamespaceNames(ctx, body.Namespaces...); err != nil {
+			return err
+		}
 		body.ConfigAction = *configs
 		if *signs {
 			body.Kind = apiv1.KindAccessKey

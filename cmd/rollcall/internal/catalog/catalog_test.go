@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,8 +28,40 @@ func TestCommands(t *testing.T) {
 		connections(s, c.Members()[0])
 		mistakes(s)
 		nameWithTwoSeparatorsKeepsItsGroup(s)
+		namespaceNameLeadsToItsID(s, c)
+		addressesAreInNumericOrder(s)
 		withoutLeader(s, c)
 	})
+}
+
+func namespaceNameLeadsToItsID(s *clitest.Shell, c *cluster.Cluster) {
+	const id = "7f3c1b52-9a4e-4c1d-b6f0-2d8e5a91c370"
+	if a, err := c.Leader().Call("PUT", "/api/v1/namespace?namespace="+id, `{"name":"Staging"}`, "Content-Type: application/json"); err != nil || a.Status != 200 {
+		s.T.Fatal(a, err)
+	}
+	c.Sync()
+	for _, line := range []string{"services -n Staging", "service orders -n staging", "explain orders -n Staging -o json"} {
+		if r := s.Exec(line); !strings.Contains(r.Stderr, "the id "+id) {
+			s.T.Errorf("%s does not name the id: %+v", line, r)
+		}
+	}
+	if r := s.Exec("services -n " + id); strings.Contains(r.Stderr, "the id") {
+		s.T.Errorf("a hint beside the right id: %+v", r)
+	}
+}
+
+func addressesAreInNumericOrder(s *clitest.Shell) {
+	sorted := []string{"10.0.0.8:80", "10.0.0.8:443", "10.0.0.10:80", "[fd00::9]:80", "[fd00::10]:80", "db:80"}
+	for _, address := range sorted {
+		s.Must("register sorted -n order " + address + lasting)
+	}
+	var got []string
+	for line := range strings.Lines(s.Must("instances sorted -n order")) {
+		got = append(got, strings.Fields(line)[0])
+	}
+	if !slices.Equal(got[1:], sorted) {
+		s.T.Errorf("order %v, want %v", got[1:], sorted)
+	}
 }
 
 func registering(s *clitest.Shell) {

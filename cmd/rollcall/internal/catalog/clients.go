@@ -56,6 +56,15 @@ func newSubscribers() *cobra.Command {
 	cmd.Flags().String("ip", "", "only subscribers at this `address`")
 	cmd.Flags().String("client", "", "only the gRPC connection with this `id`")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		filter := withFlags(s, api.ServiceQuery(key.ServiceKey), "ip", "client")
+		all, err := api.List[apiv1.Subscriber](ctx, s.API, api.Path("subscribers"), filter)
+		if err != nil {
+			return err
+		}
+		sortByInstance(all, func(v apiv1.Subscriber) apiv1.InstanceKey {
+			ip, port, _ := parseAddress(v.Address) // the server wrote it
+			return apiv1.InstanceKey{ServiceKey: v.ServiceKey, IP: ip, Port: port}
+		})
 		return within(key.ServiceKey, cli.Listing[apiv1.Subscriber]{
 			Header: []any{"ADDRESS", "PROTOCOL", "CLUSTERS", "APP", "AGENT", "CLIENT"},
 			Row: func(v apiv1.Subscriber) []any {
@@ -63,6 +72,6 @@ func newSubscribers() *cobra.Command {
 			},
 			Empty: "No subscribers found",
 		}, func(v apiv1.Subscriber) apiv1.ServiceKey { return v.ServiceKey }).
-			Fetch(ctx, s, "subscribers", withFlags(s, api.ServiceQuery(key.ServiceKey), "ip", "client"))
+			Print(s, all)
 	})
 }

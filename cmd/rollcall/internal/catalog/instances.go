@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,7 @@ func newInstances() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "List instances with their health, last beat, client and override",
 		Long: `List instances as consumers see them. LEFT is the time until a silent instance is evicted.
+LAST BEAT is empty after an election, until the new leader gets a heartbeat.
 OWNER is what keeps it registered: a lease (beats), a session (a gRPC connection) or nothing
 (persistent). OVERRIDE shows an operator's values beside the client's own.`,
 		Example: `  rollcall instances orders
@@ -41,8 +43,17 @@ OWNER is what keeps it registered: a lease (beats), a session (a gRPC connection
 	cli.CompleteFlag(cmd, "owner", cli.Words(apiv1.OwnerLease, apiv1.OwnerSession, apiv1.OwnerPersistent))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		filter := withFlags(s, api.InstanceQuery(key), "ip", "port", "health", "owner", "client", "metadata")
-		return instanceListing(key.ServiceKey, *metadata).Fetch(ctx, s, "instances", filter)
+		instances, err := listInstances(ctx, s, filter)
+		if err != nil {
+			return err
+		}
+		return instanceListing(key.ServiceKey, *metadata).Print(s, instances)
 	})
+}
+
+func listInstances(ctx context.Context, s *cli.Session, filter url.Values) ([]apiv1.Instance, error) {
+	all, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), filter)
+	return sortByInstance(all, func(in apiv1.Instance) apiv1.InstanceKey { return in.InstanceKey }), err
 }
 
 func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.Instance] {

@@ -26,6 +26,10 @@ func newOverrides() *cobra.Command {
 		Short:   "List what operators have set or drained",
 		Example: "  rollcall overrides -A",
 	}, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		all, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
+		if err != nil {
+			return err
+		}
 		return within(key.ServiceKey, cli.Listing[apiv1.Override]{
 			Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
 			Row: func(o apiv1.Override) []any {
@@ -34,7 +38,7 @@ func newOverrides() *cobra.Command {
 			},
 			Empty: "No overrides found",
 		}, func(o apiv1.Override) apiv1.ServiceKey { return o.ServiceKey }).
-			Fetch(ctx, s, "overrides", api.ServiceQuery(key.ServiceKey))
+			Print(s, sortByInstance(all, func(o apiv1.Override) apiv1.InstanceKey { return o.InstanceKey }))
 	})
 }
 

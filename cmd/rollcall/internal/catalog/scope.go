@@ -56,6 +56,9 @@ func scoped(cmd *cobra.Command, run action) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if err := s.NoteNamespaceNames(ctx, key.Namespace); err != nil {
+			return err
+		}
 		return run(ctx, s, key)
 	})
 }

@@ -68,7 +68,7 @@ func newService() *cobra.Command {
 		} else if err != nil {
 			return err
 		}
-		if d.Instances, err = api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), query); err != nil {
+		if d.Instances, err = listInstances(ctx, s, query); err != nil {
 			return err
 		}
 		if d.Events, err = readEvents(ctx, s, query, recentEvents); err != nil {

@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// NoteNamespaceNames tells the user the id that was meant when one of ids is the name of another namespace. The
+// command goes on with what was typed, since clients can use any id. It fails only if no node can be reached.
+func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
+	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		return id == "" || id == "*" || id == "public"
+	})
+	if len(ids) == 0 {
+		return nil
+	}
+	all, err := api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
+	if refusal := (*apiv1.Error)(nil); err != nil && !errors.As(err, &refusal) {
+		return err
+	}
+	for _, id := range ids {
+		if slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id && n.Manual }) {
+			continue
+		}
+		for _, n := range all {
+			if n.ID != id && strings.EqualFold(n.Name, id) {
+				s.Note("%q is the name of the namespace with the id %s. Commands and clients take the id.", n.Name, n.ID)
+			}
+		}
+	}
+	return nil
+}

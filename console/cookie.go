@@ -14,6 +14,8 @@ const (
 	consoleHeader = "X-Rollcall-Console"
 	// tokenHeader carries the token of a login. Authorization is left to a proxy that asks for a password.
 	tokenHeader = "X-Rollcall-Token"
+	// agent stands in the timeline for the browser's User-Agent, which a script cannot set.
+	agent = "console"
 )
 
 // serveCookie moves the token of the request into a cookie that scripts cannot read, so that a login
@@ -51,16 +53,17 @@ func tokenOf(r *http.Request) string {
 }
 
 // withCookieToken turns the cookie of a console request into its bearer token. It drops a Basic header, which the
-// browser sends for a proxy: here it would count as a wrong password. It returns any other request as is.
+// browser sends for a proxy: here it would count as a wrong password. It names the console as the client.
+// It returns any other request as is.
 func withCookieToken(r *http.Request) *http.Request {
 	if !strings.HasPrefix(r.URL.Path, cookiePath) || r.Header.Get(consoleHeader) == "" {
 		return r
 	}
+	r = r.Clone(r.Context())
+	r.Header.Set("User-Agent", agent)
 	if cookie, err := r.Cookie(cookieName); err == nil {
-		r = r.Clone(r.Context())
 		r.Header.Set("Authorization", "Bearer "+cookie.Value)
 	} else if _, _, basic := r.BasicAuth(); basic {
-		r = r.Clone(r.Context())
 		r.Header.Del("Authorization")
 	}
 	return r

@@ -15,7 +15,7 @@ export default defineConfig({
   use: {
     actionTimeout: patience,
     locale: 'en-US',
-    viewport: { width: 1360, height: 860 },
+    viewport: { width: 1366, height: 860 },
     screenshot: 'only-on-failure',
     contextOptions: { reducedMotion: 'reduce' },
     launchOptions: { executablePath: process.env.ROLLCALL_CHROMIUM, args: ['--disable-gpu', '--disable-quic'] },

@@ -33,6 +33,7 @@ async function inspect(page, name) {
   const desktop = page.viewportSize();
   await expect(page.locator('body script, img[src=x]'), name).toHaveCount(0);
   expect(await page.locator('body').innerText(), name).not.toContain('\u202e');
+  expect((await page.locator('option').allTextContents()).join(), name).not.toContain('\u202e');
   await expect.poll(() => page.evaluate(overflowing), name).toEqual([]);
   await expectAccessible(page, name);
 
@@ -49,6 +50,7 @@ test('with hostile text, every page passes axe and keeps its layout', async ({ u
   await cluster.register(key, { metadata: { [hostile]: hostile + 'W'.repeat(16_000) } });
   await cluster.register({ ...key, ip: '10.5.0.2' }, { healthy: false });
   await cluster.call('PUT /namespace', { namespace: 'hostile' }, { description: hostile });
+  await cluster.register({ namespace: 'evil\u202e', service: 'disguised', ip: '10.5.0.3' });
   await page.goto(cluster.nodes[0].url);
   await ui.loaded();
   await inspect(page, 'login');

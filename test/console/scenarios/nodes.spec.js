@@ -34,6 +34,13 @@ test('the page goes on when the leader is killed, marks an outage, and reconnect
   await expect(ui.row('10.6.0.1')).toBeVisible();
   await third.kill();
   await expect(ui.connection).toHaveText('No leader');
+  await ui.link('Overview').click();
+  const cards = ui.panel('Cluster').getByRole('listitem');
+  await expect(cards).toHaveCount(3);
+  const lefts = await cards.evaluateAll((all) => all.map((card) => card.getBoundingClientRect().left));
+  expect(new Set(lefts).size, 'the members stand in one column').toBe(1);
+  await page.goBack();
+  await expect(ui.row('10.6.0.1')).toBeVisible();
   await own.kill();
   await expect(ui.connection).toHaveText('Reconnecting');
   await expect(ui.row('10.6.0.1')).toBeVisible();

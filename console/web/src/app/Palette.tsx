@@ -1,4 +1,4 @@
-import { Box, Button, Combobox, Group, Kbd, Modal, TextInput, useCombobox } from '@mantine/core';
+import { Box, Button, Combobox, Kbd, Modal, TextInput, useCombobox } from '@mantine/core';
 import { useDisclosure, useHotkeys, useInputState } from '@mantine/hooks';
 import { Search } from 'lucide-react';
 import { useEffect } from 'react';
@@ -6,9 +6,10 @@ import { useLocation } from 'wouter';
 import { useApi } from '../api/queries';
 import { t } from '../i18n';
 import { Empty } from '../ui/layout';
-import { UserText } from '../ui/text';
+import { maxName, UserText } from '../ui/text';
 import { IconButton } from './controls';
 import { serviceLink } from './location';
+import { useNamespaceLabel } from './namespaces';
 import { useSections } from './routes';
 
 /** The command palette: goes to a page, or to a service of any namespace. */
@@ -54,9 +55,10 @@ export function Palette() {
 
 function useMatches(text: string) {
   const services = useApi('/services', { q: text, limit: 8 }).data?.items ?? [];
+  const label = useNamespaceLabel();
   const pages = useSections().filter(({ title }) => text && t(title).toLowerCase().includes(text.toLowerCase()));
   return [
-    ...services.map((s) => ({ href: serviceLink(s), name: s.service, place: `${s.namespace} / ${s.group}` })),
+    ...services.map((s) => ({ href: serviceLink(s), name: s.service, place: `${label(s.namespace)} / ${s.group}` })),
     ...pages.map(({ href, title }) => ({ href, name: t(title), place: t('Page') })),
   ];
 }
@@ -77,7 +79,7 @@ function Finder({ onDone }: { onDone: () => void }) {
         <TextInput
           data-autofocus
           aria-label={t('Search')}
-          placeholder={t('Name, group, IP or key=value')}
+          placeholder={t('Name, group, IP:port or key=value')}
           value={text}
           onChange={setText}
           onKeyUp={({ key }) => key === 'Escape' && onDone()}
@@ -86,10 +88,10 @@ function Finder({ onDone }: { onDone: () => void }) {
       <Combobox.Options mt="xs" aria-label={t('Services')}>
         {matches.map(({ href, name, place }) => (
           <Combobox.Option key={href} value={href}>
-            <Group justify="space-between">
-              <UserText text={name} max={60} />
-              <UserText text={place} max={50} />
-            </Group>
+            <UserText text={name} max={maxName} />
+            <Box fz="xs">
+              <UserText text={place} max={maxName} />
+            </Box>
           </Combobox.Option>
         ))}
       </Combobox.Options>

@@ -10,6 +10,7 @@ import { ServicePage } from '../pages/service/ServicePage';
 import { Empty, Page } from '../ui/layout';
 import { ConnectionMark, ConnectionWarning } from './connection';
 import { AccountControls, Brand } from './controls';
+import { useReadableNamespace } from './namespaces';
 import { Palette } from './Palette';
 import { useSections } from './routes';
 
@@ -50,7 +51,8 @@ export function Shell() {
         <Routes />
       </AppShell.Main>
       <DialogOutlet />
-      <Notifications zIndex={150} />
+      {/* Not in the corner, where an offer to undo would cover the buttons of the last rows. */}
+      <Notifications zIndex={150} position="bottom-center" />
     </AppShell>
   );
 }
@@ -82,6 +84,7 @@ function Navigation({ onNavigate }: { onNavigate: () => void }) {
 }
 
 function Routes() {
+  useReadableNamespace();
   return (
     <Switch>
       {useSections().map(({ path, View }) => (

@@ -1,12 +1,14 @@
 import { ActionIcon, Group, Stack, Text, useComputedColorScheme, useMantineColorScheme } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import { Languages, LogOut, Moon, Sun } from 'lucide-react';
+import { KeyRound, Languages, LogOut, Moon, Sun } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { logOut, useCaller } from '../api/session';
+import { openDialog } from '../change/ChangeDialog';
 import { t, toggleLanguage } from '../i18n';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
 import logo from './logo.svg';
+import { PasswordDialog } from './PasswordDialog';
 
 export function Brand() {
   return (
@@ -47,12 +49,17 @@ export function AccountControls() {
       <Hint>
         <UserText text={auth ? t('Logged in as {user}', { user: user ?? '' }) : t('Authentication is off')} />
       </Hint>
-      <Group justify="space-between">
+      <Group justify="space-between" gap={6}>
         <Preferences />
         {auth && (
-          <IconButton label={t('Log out')} onClick={() => logout.mutate()}>
-            <LogOut size={16} />
-          </IconButton>
+          <Group gap={6}>
+            <IconButton label={t('Change password')} onClick={() => openDialog(<PasswordDialog />)}>
+              <KeyRound size={16} />
+            </IconButton>
+            <IconButton label={t('Log out')} onClick={() => logout.mutate()}>
+              <LogOut size={16} />
+            </IconButton>
+          </Group>
         )}
       </Group>
     </Stack>

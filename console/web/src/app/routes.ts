@@ -11,13 +11,13 @@ import {
   type LucideIcon,
 } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { useIsAdmin } from '../api/session';
+import { useIsAdmin, useMayUseServices } from '../api/session';
 import type { Message } from '../i18n';
 import { AccessPage } from '../pages/access/AccessPage';
 import { AuditPage } from '../pages/AuditPage';
 import { ClientsPage } from '../pages/ClientsPage';
 import { ExplainPage } from '../pages/ExplainPage';
-import { NamespacesPage } from '../pages/NamespacesPage';
+import { NamespacesPage } from '../pages/namespaces/NamespacesPage';
 import { NodesPage } from '../pages/NodesPage';
 import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicesPage } from '../pages/services/ServicesPage';
@@ -30,13 +30,15 @@ interface Section {
   Icon: LucideIcon;
   View: () => ReactNode;
   adminOnly?: boolean;
+  /** The page needs the permission to read every namespace. */
+  clusterWide?: boolean;
 }
 
 const sections: Section[] = [
   { path: '/', title: 'Overview', Icon: LayoutDashboard, View: OverviewPage },
   { path: '/services', title: 'Services', Icon: Boxes, View: ServicesPage },
   { path: '/explain', title: 'Explain', Icon: ScanSearch, View: ExplainPage },
-  { path: '/clients', title: 'Clients', Icon: Cable, View: ClientsPage },
+  { path: '/clients', title: 'Clients', Icon: Cable, View: ClientsPage, clusterWide: true },
   { path: '/namespaces', title: 'Namespaces', Icon: FolderTree, View: NamespacesPage },
   { path: '/nodes', title: 'Nodes', Icon: Server, View: NodesPage },
   { path: '/access', title: 'Access', Icon: Users, View: AccessPage, adminOnly: true },
@@ -47,8 +49,9 @@ const sections: Section[] = [
 /** The sections that the caller may open, with links that stay in the present namespace. */
 export function useSections() {
   const admin = useIsAdmin();
+  const readsAll = useMayUseServices('r', '*');
   const [namespace] = useParam('namespace');
   return sections
-    .filter(({ adminOnly }) => admin || !adminOnly)
+    .filter(({ adminOnly, clusterWide }) => (admin || !adminOnly) && (readsAll || !clusterWide))
     .map((section) => ({ ...section, href: link(section.path, { namespace }) }));
 }

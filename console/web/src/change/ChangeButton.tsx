@@ -5,7 +5,7 @@ import { ChangeDialog, openDialog } from './ChangeDialog';
 /** A button that opens the dialog which is its child. */
 export function ChangeButton({ label, children }: { label: string; children: ReactNode }) {
   return (
-    <Button size="xs" variant="default" aria-haspopup="dialog" onClick={() => openDialog(children)}>
+    <Button size="xs" className="change" variant="default" aria-haspopup="dialog" onClick={() => openDialog(children)}>
       {label}
     </Button>
   );

@@ -37,24 +37,29 @@ interface Props<Result> {
   invalid?: boolean;
   apply: (reason: string) => Promise<Result>;
   undo?: (result: Result) => ReturnType<Undo>;
+  /** The dialog that shows the result, in place of a notification. */
+  next?: (result: Result) => ReactNode;
+  /** For a change that concerns only the caller. */
+  withoutReason?: boolean;
   children?: ReactNode;
 }
 
 /** Every change passes through this dialog: it asks for the reason and shows a refusal in place. */
 export function ChangeDialog<Result>(props: Props<Result>) {
-  const { action, subject, effect, danger, invalid, apply, undo, children } = props;
+  const { action, subject, effect, danger, invalid, apply, undo, next, withoutReason, children } = props;
   const [reason, setReason] = useState('');
   const change = useMutation({
     mutationFn: () => apply(reason.trim()),
     onSuccess: async (result) => {
       await refresh();
+      if (next) return current.set(next(result));
       closeDialog();
       announce(action, subject, undo && (() => undo(result)));
     },
   });
   const title = (
     <b>
-      {action} <UserText text={subject} max={60} />
+      {action} <UserText text={subject} max={200} />
     </b>
   );
   return (
@@ -68,7 +73,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
       >
         {effect && <Box c="dimmed">{effect}</Box>}
         {children}
-        <ReasonField value={reason} onChange={setReason} />
+        {!withoutReason && <ReasonField value={reason} onChange={setReason} />}
         <ErrorNotice error={change.error} />
         <Group justify="end" gap="xs">
           <Button variant="default" onClick={closeDialog}>

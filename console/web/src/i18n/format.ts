@@ -24,6 +24,15 @@ export function parseDuration(text = ''): number {
 export const formatAddress = ({ ip, port }: { ip: string; port: number }) =>
   ip.includes(':') && !ip.startsWith('[') ? `[${ip}]:${port}` : `${ip}:${port}`;
 
-/** Spells out direction controls, with which one name could pose as another. */
+/** Formats a size in binary units. */
+export function formatBytes(bytes: number): string {
+  const unit = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${formatCount(Number((bytes / 1024 ** unit).toFixed(1)))} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][unit]}`;
+}
+
+/** Spells out control characters and invisible spaces, with which one name could pose as another. */
 export const revealControls = (text: string) =>
-  text.replace(/\p{Bidi_Control}/gu, (c) => `‹U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}›`);
+  text.replace(
+    /(?![\t\n\r])[\p{Bidi_Control}\p{Cc}\u200b\u2028\u2029\u2060\ufeff]/gu,
+    (c) => `‹U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}›`,
+  );

@@ -35,12 +35,13 @@ export function ClientsPage() {
         <Stat label={t('Sessions')} value={sessions ? formatCount(sessions.total) : '–'} />
       </SimpleGrid>
       <Group>
-        <SearchFilter name="ip" label={t('Exact IP')} />
+        <SearchFilter name="ip" label={t('IP or IP:port')} />
       </Group>
       <ListPanel
         title={t('Connections')}
         query={clients}
         columns={columns}
+        addressOf={({ address }) => address}
         rowKey={({ node, id }) => node + id}
         empty="No connections. Nacos 1.x clients use HTTP and appear with their services."
       />

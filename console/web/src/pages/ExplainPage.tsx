@@ -9,8 +9,10 @@ import { useFields } from '../change/fields';
 import { t, term } from '../i18n';
 import { formatAddress } from '../i18n/format';
 import { DataTable, type Column } from '../ui/DataTable';
+import { NamespaceSelect } from '../ui/filters';
 import { Page, Panel } from '../ui/layout';
-import { ServiceAnchor, Timeline } from '../ui/registry';
+import { metadataEntries } from '../ui/Metadata';
+import { Place, ServiceAnchor, Timeline } from '../ui/registry';
 import { Loaded, Notice } from '../ui/status';
 import { Captioned, Hint, UserText } from '../ui/text';
 
@@ -62,10 +64,10 @@ function QuestionForm(question: Question) {
       style={{ alignItems: 'end' }}
       onSubmit={submit}
     >
-      <TextInput label={t('Service')} required {...bind('service')} />
+      <TextInput label={t('Service')} style={{ gridColumn: '1 / -1' }} required {...bind('service')} />
       <TextInput label="IP" {...bind('ip')} />
       <TextInput label={t('Port')} type="number" {...bind('port')} />
-      <TextInput label={t('Namespace')} {...bind('namespace')} />
+      <NamespaceSelect label={t('Namespace')} style={{ gridColumn: 'span 2' }} {...bind('namespace')} />
       <TextInput label={t('Group')} {...bind('group')} />
       <TextInput label={t('Cluster')} {...bind('cluster')} />
       <NativeSelect label={t('Consumer')} data={protocols} {...bind('protocol')} />
@@ -86,9 +88,9 @@ function Answer({ port, healthyOnly, protocol, clusters, ...key }: Question) {
   });
   return (
     <Loaded query={query}>
-      {({ returned, summary, facts, nearMisses, events, instance }) => (
+      {({ returned, verdict, summary, facts, nearMisses, events, instance }) => (
         <>
-          <Notice tone={returned ? 'good' : 'warn'}>
+          <Notice tone={verdict === 'returned' ? 'good' : 'warn'}>
             <Text fw={600}>{returned ? t('Returned') : t('Not returned')}</Text>
             <UserText text={summary} max={1000} />
           </Notice>
@@ -141,7 +143,7 @@ const nearMissColumns: Column<Schemas['NearMiss']>[] = [
       <div>
         <ServiceAnchor of={miss} />
         <Hint>
-          <UserText text={`${miss.namespace} / ${miss.group}`} />
+          <Place of={miss} />
         </Hint>
       </div>
     ),
@@ -158,7 +160,7 @@ const metadataColumns: Column<[string, string]>[] = [
 function FullMetadata({ metadata }: Schemas['Instance']) {
   return (
     <Panel title={t('Metadata')}>
-      <DataTable rows={Object.entries(metadata)} columns={metadataColumns} rowKey={([key]) => key} />
+      <DataTable rows={metadataEntries(metadata)} columns={metadataColumns} rowKey={([key]) => key} />
     </Panel>
   );
 }

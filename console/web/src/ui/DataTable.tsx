@@ -1,6 +1,7 @@
 import { Box, Button, Group, Table } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
 import { t, type Message } from '../i18n';
+import { sortByAddress } from './addresses';
 import { Empty } from './layout';
 import { Hint } from './text';
 
@@ -16,12 +17,14 @@ interface Props<Row> {
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
   empty?: Message;
+  /** Sorts the rows by this ip:port. */
+  addressOf?: (row: Row) => string;
 }
 
 const pageSize = 25;
 
 /** A table in pages, which turns into cards on a phone. */
-export function DataTable<Row>({ rows, columns, rowKey, empty = 'Nothing here yet.' }: Props<Row>) {
+export function DataTable<Row>({ rows, columns, rowKey, addressOf, empty = 'Nothing here yet.' }: Props<Row>) {
   const [wanted, setPage] = useState(0);
   if (rows.length === 0) return <Empty>{t(empty)}</Empty>;
   const pages = Math.ceil(rows.length / pageSize);
@@ -29,7 +32,7 @@ export function DataTable<Row>({ rows, columns, rowKey, empty = 'Nothing here ye
   const shown = columns.filter((column) => !column.hidden);
   return (
     <Box style={{ overflowX: 'auto' }}>
-      <Table className="data-table" horizontalSpacing="md" verticalSpacing="xs">
+      <Table className="data-table" horizontalSpacing="xs" verticalSpacing={5}>
         <Table.Thead>
           <Table.Tr>
             {shown.map(({ title, width }) => (
@@ -40,15 +43,17 @@ export function DataTable<Row>({ rows, columns, rowKey, empty = 'Nothing here ye
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {rows.slice(page * pageSize, (page + 1) * pageSize).map((row) => (
-            <Table.Tr key={rowKey(row)}>
-              {shown.map(({ title, cell }) => (
-                <Table.Td key={title} data-title={t(title)}>
-                  {cell(row)}
-                </Table.Td>
-              ))}
-            </Table.Tr>
-          ))}
+          {(addressOf ? sortByAddress(rows, addressOf) : rows)
+            .slice(page * pageSize, (page + 1) * pageSize)
+            .map((row) => (
+              <Table.Tr key={rowKey(row)}>
+                {shown.map(({ title, cell }) => (
+                  <Table.Td key={title} data-title={t(title)}>
+                    {cell(row)}
+                  </Table.Td>
+                ))}
+              </Table.Tr>
+            ))}
         </Table.Tbody>
       </Table>
       {pages > 1 && <Pager page={page} pages={pages} onChange={setPage} />}

@@ -18,6 +18,7 @@ interface Props<Row> {
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
   empty?: Message;
+  addressOf?: (row: Row) => string;
 }
 
 /** A panel with a list of the API as a table. */

@@ -1,9 +1,10 @@
-import { NativeSelect, TextInput } from '@mantine/core';
+import { NativeSelect, TextInput, type NativeSelectProps } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { Search } from 'lucide-react';
-import { maxRows, useApi } from '../api/queries';
-import { useParam } from '../app/location';
+import { defaultNamespace, useParam } from '../app/location';
+import { useNamespaceLabel, useNamespaces } from '../app/namespaces';
 import { t, type Message } from '../i18n';
+import { revealControls } from '../i18n/format';
 
 /** A search field whose text is a parameter of the URL. */
 export function SearchFilter({ name, label }: { name: string; label: string }) {
@@ -43,14 +44,26 @@ export function useHealth<Choice>(choices: readonly Choice[]) {
   return choices.find((choice) => choice === health);
 }
 
+/** A choice among the namespaces that the caller may read, by name. The value is an id. */
+export function NamespaceSelect({ value, ...rest }: NativeSelectProps & { value: string }) {
+  const label = useNamespaceLabel();
+  const ids = new Set([...(useNamespaces() ?? []).map(({ id }) => id), value]);
+  const data = [...ids]
+    .map((id) => ({ value: id, label: revealControls(label(id)) }))
+    .sort(
+      (a, b) =>
+        Number(b.value === defaultNamespace) - Number(a.value === defaultNamespace) || a.label.localeCompare(b.label),
+    );
+  return <NativeSelect data={data} value={value} {...rest} />;
+}
+
 export function NamespaceFilter() {
   const [namespace, setNamespace] = useParam('namespace');
-  const known = useApi('/namespaces', { limit: maxRows }).data?.items.map(({ id }) => id) ?? [];
   return (
-    <NativeSelect
-      w={170}
+    <NamespaceSelect
+      miw={170}
+      maw="min(100%, 440px)"
       aria-label={t('Namespace')}
-      data={[...new Set([...known, namespace])]}
       value={namespace}
       onChange={(event) => setNamespace(event.target.value)}
     />

@@ -2,7 +2,7 @@ import { Box, Group, Stack, Text, Title } from '@mantine/core';
 import { useDocumentTitle } from '@mantine/hooks';
 import { useId, type ReactNode } from 'react';
 import { revealControls } from '../i18n/format';
-import { UserText } from './text';
+import { maxName, UserText } from './text';
 
 interface Frame {
   title: string;
@@ -10,20 +10,23 @@ interface Frame {
   children: ReactNode;
 }
 
+/** A title of more characters is set smaller. */
+const longTitle = 48;
+
 /** A page with its heading, which also names the browser tab. */
 export function Page({ title, subtitle, actions, children }: Frame & { subtitle?: ReactNode }) {
   useDocumentTitle(`${revealControls(title)} · rollcall`);
   return (
     <Stack maw={1400} mx="auto">
       <Group justify="space-between">
-        <div>
-          <Title>
-            <UserText text={title} />
+        <Box flex="1 1 320px">
+          <Title fz={title.length > longTitle ? 'lg' : undefined}>
+            <UserText text={title} max={maxName} />
           </Title>
           <Box c="dimmed" mt={2}>
             {subtitle}
           </Box>
-        </div>
+        </Box>
         <Group gap="xs">{actions}</Group>
       </Group>
       {children}

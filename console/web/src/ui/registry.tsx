@@ -2,18 +2,24 @@ import { Anchor, Box, Group } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
 import { serviceLink, type ServiceKey } from '../app/location';
+import { useNamespaceLabel } from '../app/namespaces';
 import { t, term } from '../i18n';
 import { formatAddress } from '../i18n/format';
 import { Empty } from './layout';
 import { Status, type Tone } from './status';
-import { Ago, Hint, UserText } from './text';
+import { Ago, Hint, maxName, UserText } from './text';
 
 export function ServiceAnchor({ of }: { of: ServiceKey }) {
   return (
     <Anchor component={Link} href={serviceLink(of)} fw={500}>
-      <UserText text={of.service} max={80} />
+      <UserText text={of.service} max={maxName} />
     </Anchor>
   );
+}
+
+/** The namespace and the group of a service. */
+export function Place({ of }: { of: ServiceKey }) {
+  return <UserText text={`${useNamespaceLabel()(of.namespace)} / ${of.group}`} max={maxName} />;
 }
 
 type Counts = Pick<Schemas['Service'], 'instances' | 'healthy' | 'unhealthy' | 'disabled'>;
@@ -36,7 +42,6 @@ export function Timeline({ events, named }: { events: Schemas['Event'][]; named?
         <li key={event.seq}>
           <Group gap="xs" mb={3}>
             <Status tone={eventTones[event.kind] ?? 'plain'}>{term(event.kind)}</Status>
-            {named && <ServiceAnchor of={event} />}
             {ip && <UserText text={formatAddress({ ip, port })} />}
             <Box ml="auto">
               <Hint>
@@ -44,6 +49,7 @@ export function Timeline({ events, named }: { events: Schemas['Event'][]; named?
               </Hint>
             </Box>
           </Group>
+          {named && <ServiceAnchor of={event} />}
           <Hint>
             <UserText text={event.summary} max={500} />
           </Hint>

@@ -1,15 +1,18 @@
-import { Group, Text } from '@mantine/core';
+import { Text } from '@mantine/core';
 import { useForceUpdate, useInterval } from '@mantine/hooks';
 import type { ReactNode } from 'react';
 import { serverNow } from '../api/client';
 import { t } from '../i18n';
 import { formatDuration, formatTime, revealControls } from '../i18n/format';
 
+/** The max of a UserText that shows a name whole. Dubbo's names differ at their end. */
+export const maxName = 512;
+
 /** Text that a client or another user chose: isolated from its neighbors, wrapped, and cut after max characters. */
 export function UserText({ text = '', max = 120 }: { text?: string; max?: number }) {
   const cut = text.length > max;
   return (
-    <bdi className="user-text" title={cut ? text : undefined}>
+    <bdi className="user-text" title={cut ? revealControls(text) : undefined}>
       {revealControls(cut ? `${text.slice(0, max)}…` : text)}
     </bdi>
   );
@@ -20,24 +23,6 @@ export function Hint({ children }: { children: ReactNode }) {
     <Text component="div" size="xs" c="dimmed">
       {children}
     </Text>
-  );
-}
-
-const maxChips = 4;
-
-export function MetadataChips({ metadata }: { metadata?: Record<string, string> | null }) {
-  const entries = Object.entries(metadata ?? {});
-  return (
-    entries.length > 0 && (
-      <Group gap={4}>
-        {entries.slice(0, maxChips).map(([key, value]) => (
-          <span key={key} className="chip">
-            <UserText text={key} max={32} />=<UserText text={value} max={40} />
-          </span>
-        ))}
-        {entries.length > maxChips && <Hint>+{entries.length - maxChips}</Hint>}
-      </Group>
-    )
   );
 }
 
@@ -63,7 +48,7 @@ export function Captioned({ text, caption }: { text?: string; caption?: string }
     <div>
       <UserText text={text} />
       <Hint>
-        <UserText text={caption} max={200} />
+        <UserText text={caption} max={maxName} />
       </Hint>
     </div>
   );

@@ -2,6 +2,8 @@ import { Group } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { useCaller } from '../../api/session';
+import { useNamespaceLabel } from '../../app/namespaces';
+import { PasswordDialog } from '../../app/PasswordDialog';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
 import { DataTable, type Column } from '../../ui/DataTable';
@@ -10,6 +12,15 @@ import { ListPanel, Truncation } from '../../ui/ListPanel';
 import { Loaded, Notice } from '../../ui/status';
 import { Captioned, UserText } from '../../ui/text';
 import { actionNames, PermissionDialog, RoleDialog, UserDialog } from './dialogs';
+import { Tokens } from './Tokens';
+
+/** The server wants the current password of those who change their own. */
+function PasswordButton({ user }: { user: string }) {
+  const own = useCaller().user === user;
+  return (
+    <ChangeButton label={t('Set password')}>{own ? <PasswordDialog /> : <UserDialog existing={user} />}</ChangeButton>
+  );
+}
 
 const userColumns: Column<Schemas['User']>[] = [
   { title: 'User', cell: ({ name }) => <Captioned text={name} /> },
@@ -19,9 +30,7 @@ const userColumns: Column<Schemas['User']>[] = [
     width: 240,
     cell: ({ name: user }) => (
       <Group gap={6}>
-        <ChangeButton label={t('Set password')}>
-          <UserDialog existing={user} />
-        </ChangeButton>
+        <PasswordButton user={user} />
         <ConfirmButton
           action={t('Delete')}
           subject={user}
@@ -50,9 +59,15 @@ const bindingColumns: Column<{ role: string; user: string }>[] = [
   },
 ];
 
+function Resource({ resource }: { resource: string }) {
+  const [id = ''] = resource.split(':');
+  const label = useNamespaceLabel()(id);
+  return <Captioned text={resource} caption={label === id ? undefined : label} />;
+}
+
 const permissionColumns: Column<Schemas['Permission']>[] = [
   { title: 'Role', cell: ({ role }) => <Captioned text={role} /> },
-  { title: 'Resource', cell: ({ resource }) => <UserText text={resource} /> },
+  { title: 'Resource', cell: ({ resource }) => <Resource resource={resource} /> },
   { title: 'Allows', cell: ({ action }) => t(actionNames[action]) },
   {
     title: 'Actions',
@@ -94,6 +109,7 @@ export function AccessPage() {
           </>
         )}
       </Loaded>
+      <Tokens />
     </Page>
   );
 }

@@ -8,9 +8,11 @@ import { Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import './overview.css';
 
-/** The leader above the members to which it replicates. */
+/** The leader beside a column of the members to which it replicates. */
 export function ClusterPicture({ leader, nodes, unreachable, leases }: Schemas['Cluster']) {
-  const others = [...nodes.map(({ id }) => id), ...unreachable].filter((id) => id !== leader).sort();
+  const others = [...nodes.map(({ id }) => id), ...unreachable]
+    .filter((id) => id !== leader)
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const card = (id: string) => <NodeCard id={id} node={nodes.find((node) => node.id === id)} />;
   const guard = (
     <Status tone={leases.storm ? 'warn' : 'plain'}>
@@ -19,7 +21,7 @@ export function ClusterPicture({ leader, nodes, unreachable, leases }: Schemas['
   );
   return (
     <Panel title={t('Cluster')} actions={leases.leading && guard}>
-      <div className="topology">
+      <div className="topology" data-led={leader ? '' : undefined}>
         {leader ? card(leader) : <Status tone="bad">{t('No leader')}</Status>}
         {others.length > 0 && (
           <ul>
@@ -38,9 +40,9 @@ function NodeCard({ id, node }: { id: string; node?: Schemas['Status'] }) {
   const Icon = leads ? Crown : Server;
   return (
     <div className="node" role="group" aria-label={id}>
-      <Group gap={8} justify="center" fw={600} mb={4}>
+      <Group gap={8} justify="center" fw={600}>
         {node ? <Icon size={16} /> : <ServerOff size={16} />}
-        <UserText text={id} max={24} />
+        <UserText text={id} max={64} />
         <NodeState node={node} />
       </Group>
       {node && (

@@ -7,9 +7,9 @@ import { serviceLink } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { Empty, Page, Panel, Stat } from '../../ui/layout';
-import { HealthStatus, ServiceAnchor, Timeline } from '../../ui/registry';
+import { HealthStatus, Place, ServiceAnchor, Timeline } from '../../ui/registry';
 import { Loaded, Notice } from '../../ui/status';
-import { Hint, UserText } from '../../ui/text';
+import { Hint } from '../../ui/text';
 import { ActivityChart } from './ActivityChart';
 import { ClusterPicture } from './ClusterPicture';
 
@@ -19,7 +19,10 @@ export function OverviewPage() {
   const overview = useApi('/cluster');
   const events = useApi('/events', { limit: 6 });
   return (
-    <Page title={t('Overview')}>
+    <Page
+      title={t('Overview')}
+      subtitle={overview.data?.partial && t('Figures cover the services that your account may read.')}
+    >
       <Loaded query={overview}>
         {(cluster) => (
           <>
@@ -82,7 +85,7 @@ function WorstServices() {
                   <Box flex={1}>
                     <ServiceAnchor of={service} />
                     <Hint>
-                      <UserText text={`${service.namespace} / ${service.group}`} />
+                      <Place of={service} />
                     </Hint>
                   </Box>
                   <Hint>{`${service.healthy} / ${service.instances}`}</Hint>

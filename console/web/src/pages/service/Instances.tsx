@@ -1,17 +1,18 @@
 import { Anchor, Box, Group, Progress, Stack } from '@mantine/core';
 import { Link } from 'wouter';
-import type { Schemas } from '../../api/client';
+import { api, withQuery, type Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { link, serviceKey } from '../../app/location';
-import { ChangeButton } from '../../change/ChangeButton';
-import { t } from '../../i18n';
-import { formatAddress, formatDuration, formatTime, parseDuration } from '../../i18n/format';
+import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { t, term } from '../../i18n';
+import { formatAddress, formatCount, formatDuration, formatTime, parseDuration } from '../../i18n/format';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { HealthFilter, SearchFilter, useHealth, useSearchText } from '../../ui/filters';
 import { Panel } from '../../ui/layout';
 import { Truncation } from '../../ui/ListPanel';
+import { MetadataChips } from '../../ui/Metadata';
 import { Loaded, Status } from '../../ui/status';
-import { Ago, Hint, MetadataChips, UserText } from '../../ui/text';
+import { Ago, Hint, UserText } from '../../ui/text';
 import { instanceKey } from './override';
 import { OverrideButtons } from './OverrideButtons';
 import { CheckerDialog } from './settings';
@@ -34,7 +35,8 @@ export function Instances({ service }: { service: Service }) {
   return (
     <>
       <Group gap="xs">
-        <SearchFilter name="q" label={t('Exact IP or key=value')} />
+        <Totals {...service} />
+        <SearchFilter name="q" label={t('IP, IP:port or key=value')} />
         <HealthFilter choices={healthChoices} />
       </Group>
       <Loaded query={query}>
@@ -56,6 +58,23 @@ export function Instances({ service }: { service: Service }) {
   );
 }
 
+function Totals({ instances, unhealthy, disabled, protectThreshold = 0 }: Service) {
+  const figures = [
+    { label: t('Instances'), value: instances },
+    { label: t('Unhealthy'), value: unhealthy, alarm: unhealthy > 0 },
+    { label: t('Disabled'), value: disabled },
+    { label: t('Protect threshold'), value: protectThreshold },
+  ];
+  return figures.map(({ label, value, alarm }) => (
+    <Group key={label} className="panel" role="group" aria-label={label} gap={8} h={36} px="sm" bdrs="md">
+      <Hint>{label}</Hint>
+      <Box fw={600} c={alarm ? 'var(--bad)' : undefined}>
+        {formatCount(value)}
+      </Box>
+    </Group>
+  ));
+}
+
 function ClusterPanel({
   service,
   cluster,
@@ -67,12 +86,17 @@ function ClusterPanel({
 }) {
   const checker = t('Checker: {type}', { type: cluster.checker.type });
   const columns: Column<Instance>[] = [
-    { title: 'Instance', cell: (instance) => <Address {...instance} /> },
-    { title: 'Status', width: 210, cell: (instance) => <InstanceState {...instance} /> },
-    { title: 'Last beat', width: 180, cell: (instance) => <LeaseBar {...instance} /> },
-    { title: 'Registered', width: 110, cell: ({ registeredAt }) => <Ago time={registeredAt} /> },
-    { title: 'Weight', width: 80, cell: ({ weight }) => weight },
-    { title: 'Actions', width: 220, cell: (instance) => <Actions instance={instance} writable={service.writable} /> },
+    { title: 'Instance', width: 150, cell: (instance) => <Address {...instance} /> },
+    { title: 'Metadata', cell: ({ metadata }) => <MetadataChips metadata={metadata} /> },
+    { title: 'Status', width: 100, cell: (instance) => <InstanceState {...instance} /> },
+    {
+      title: rows.every(({ ephemeral }) => !ephemeral) ? 'Last probe' : 'Last heartbeat',
+      width: 150,
+      cell: (instance) => <Liveness {...instance} />,
+    },
+    { title: 'Registered', width: 90, cell: ({ registeredAt }) => <Ago time={registeredAt} /> },
+    { title: 'Weight', width: 60, cell: ({ weight }) => weight },
+    { title: 'Actions', width: 60, cell: (instance) => <Actions instance={instance} writable={service.writable} /> },
   ];
   return (
     <Panel
@@ -87,26 +111,29 @@ function ClusterPanel({
         )
       }
     >
-      <DataTable rows={rows} columns={columns} rowKey={formatAddress} empty="Nothing matches." />
+      <DataTable
+        rows={rows}
+        columns={columns}
+        rowKey={formatAddress}
+        addressOf={formatAddress}
+        empty="Nothing matches."
+      />
     </Panel>
   );
 }
 
 function Address(instance: Instance) {
   return (
-    <Stack gap={4}>
-      <Box fw={500}>
-        <UserText text={formatAddress(instance)} />
-      </Box>
-      <MetadataChips metadata={instance.metadata} />
-    </Stack>
+    <Box className="one-line" fw={500}>
+      <UserText text={formatAddress(instance)} />
+    </Box>
   );
 }
 
 function InstanceState({ healthy, enabled, override }: Instance) {
   return (
-    <Stack gap={4}>
-      <Group gap={4}>
+    <Stack gap={0}>
+      <Group className="one-line" gap={4}>
         <Status tone={healthy ? 'good' : 'bad'}>{healthy ? t('healthy') : t('unhealthy')}</Status>
         {!enabled && <Status tone="warn">{override?.enabled === false ? t('drained') : t('disabled')}</Status>}
         {enabled && override && <Status tone="plain">{t('overridden')}</Status>}
@@ -121,17 +148,43 @@ function InstanceState({ healthy, enabled, override }: Instance) {
   );
 }
 
-/** The time until eviction, as the server last reported it: a stale page must not show a lease running out. */
-function LeaseBar({ lease, owner, healthy }: Instance) {
-  if (!lease?.timeLeft) return <Hint>{owner === 'lease' ? '–' : t(owner)}</Hint>;
-  const left = parseDuration(lease.timeLeft);
+/** What decides the health of an instance: probes, a connection or heartbeats. */
+function Liveness(instance: Instance) {
+  const { owner, probe } = instance;
+  if (owner === 'lease') return <LeaseBar {...instance} />;
+  if (!probe) return <Hint>{t(owner)}</Hint>;
   return (
-    <Stack gap={5}>
+    <Hint>
+      <div className="one-line">
+        <UserText text={t('{type} probe of {target}', { type: probe.type, target: probe.target })} />
+      </div>
+      {probe.error && (
+        <Box c="var(--bad)">
+          <UserText text={term(probe.error)} />
+        </Box>
+      )}
+    </Hint>
+  );
+}
+
+/** The time until eviction, as the server last reported it: a stale page must not show a lease running out. */
+function LeaseBar({ lease, healthy }: Instance) {
+  if (!lease?.timeLeft) return <Hint>–</Hint>;
+  const left = parseDuration(lease.timeLeft);
+  const none = (
+    <span title={t('No heartbeat since the leader renewed all leases, as it does after an election.')}>
+      {t('none seen')}
+    </span>
+  );
+  return (
+    <Stack gap={2}>
       <Hint>
-        <Ago time={lease.lastBeat} /> · {t('{time} left', { time: formatDuration(left) })}
+        <div className="one-line">
+          {lease.lastBeat ? <Ago time={lease.lastBeat} /> : none} · {t('{time} left', { time: formatDuration(left) })}
+        </div>
       </Hint>
       <Progress
-        size={4}
+        size={3}
         aria-label={t('Time until eviction')}
         color={healthy ? 'teal.6' : 'red.6'}
         value={Math.round((100 * left) / parseDuration(lease.deleteTimeout))}
@@ -142,8 +195,17 @@ function LeaseBar({ lease, owner, healthy }: Instance) {
 
 function Actions({ instance, writable }: { instance: Instance; writable: boolean }) {
   return (
-    <Group gap={6}>
+    <Group className="one-line" gap={4}>
       {writable && <OverrideButtons instance={instance} />}
+      {writable && instance.owner === 'persistent' && (
+        <ConfirmButton
+          action={t('Remove')}
+          subject={formatAddress(instance)}
+          effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
+          danger
+          apply={(reason) => api.DELETE('/instance', withQuery({ ...instanceKey(instance), reason }))}
+        />
+      )}
       <Anchor component={Link} href={link('/explain', instanceKey(instance))} fz="xs" p={4}>
         {t('Why?')}
       </Anchor>

@@ -1,21 +1,19 @@
 import { Button, SimpleGrid } from '@mantine/core';
-import { Link } from 'wouter';
-import type { Schemas } from '../../api/client';
+import { Link, useLocation } from 'wouter';
+import { api, withQuery, type Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { link, serviceLink, useServiceKey, type ServiceKey } from '../../app/location';
-import { ChangeButton } from '../../change/ChangeButton';
+import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
-import { formatCount } from '../../i18n/format';
 import type { Column } from '../../ui/DataTable';
-import { Page, Panel, Stat } from '../../ui/layout';
+import { Page, Panel } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
-import { Timeline } from '../../ui/registry';
+import { MetadataChips } from '../../ui/Metadata';
+import { Place, Timeline } from '../../ui/registry';
 import { Loaded } from '../../ui/status';
-import { Captioned, MetadataChips, UserText } from '../../ui/text';
+import { Captioned, UserText } from '../../ui/text';
 import { Instances } from './Instances';
 import { ServiceDialog } from './settings';
-
-type Service = Schemas['Service'];
 
 export function ServicePage() {
   const key = useServiceKey();
@@ -35,14 +33,15 @@ function ServiceView({ name }: { name: ServiceKey }) {
           <ServiceDialog service={query.data} />
         </ChangeButton>
       )}
+      {query.data?.writable && <DeleteButton name={name} />}
     </>
   );
   return (
-    <Page title={name.service} subtitle={<UserText text={`${name.namespace} / ${name.group}`} />} actions={actions}>
+    <Page title={name.service} subtitle={<Place of={name} />} actions={actions}>
       <Loaded query={query}>
         {(service) => (
           <>
-            <Summary {...service} />
+            <MetadataChips metadata={service.metadata} />
             <Instances service={service} />
           </>
         )}
@@ -57,17 +56,20 @@ function ServiceView({ name }: { name: ServiceKey }) {
   );
 }
 
-function Summary({ instances, unhealthy, disabled, protectThreshold = 0, metadata }: Service) {
+function DeleteButton({ name }: { name: ServiceKey }) {
+  const [, navigate] = useLocation();
+  const remove = async (reason: string) => {
+    await api.DELETE('/service', withQuery({ ...name, reason }));
+    navigate(link('/services', { namespace: name.namespace }));
+  };
   return (
-    <>
-      <MetadataChips metadata={metadata} />
-      <SimpleGrid cols={{ base: 2, sm: 4 }}>
-        <Stat label={t('Instances')} value={formatCount(instances)} />
-        <Stat label={t('Unhealthy')} value={formatCount(unhealthy)} alarm={unhealthy > 0} />
-        <Stat label={t('Disabled')} value={formatCount(disabled)} />
-        <Stat label={t('Protect threshold')} value={formatCount(protectThreshold)} />
-      </SimpleGrid>
-    </>
+    <ConfirmButton
+      action={t('Delete')}
+      subject={name.service}
+      effect={t('Only a service without instances can be deleted. Its settings are lost.')}
+      danger
+      apply={remove}
+    />
   );
 }
 
@@ -85,6 +87,7 @@ function Subscribers({ name }: { name: ServiceKey }) {
       query={query}
       columns={subscriberColumns}
       rowKey={JSON.stringify}
+      addressOf={({ address }) => address}
       empty="No client subscribes to this service."
     />
   );

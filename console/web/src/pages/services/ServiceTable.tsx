@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'react';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { requestDeadline, useOutcome, type QueryOf } from '../../api/queries';
 import { t } from '../../i18n';
-import { formatCount } from '../../i18n/format';
+import { formatCount, revealControls } from '../../i18n/format';
 import { Empty } from '../../ui/layout';
 import { HealthStatus, ServiceAnchor } from '../../ui/registry';
 import { Loaded } from '../../ui/status';
@@ -89,7 +89,7 @@ const ServiceRow = memo(
   ({ index, service }: { index: number; service?: Schemas['Service'] }) =>
     service && (
       <div role="row" aria-rowindex={index + 2} style={{ top: index * rowHeight, height: rowHeight }}>
-        <div role="cell">
+        <div role="cell" title={revealControls(service.service)}>
           <ServiceAnchor of={service} />
         </div>
         <div role="cell">

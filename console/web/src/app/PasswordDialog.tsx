@@ -1,0 +1,38 @@
+import { TextInput } from '@mantine/core';
+import { changePassword, useCaller } from '../api/session';
+import { ChangeDialog } from '../change/ChangeDialog';
+import { useFields } from '../change/fields';
+import { t } from '../i18n';
+
+/** Changes the caller's own password. */
+export function PasswordDialog() {
+  const { user = '' } = useCaller();
+  const [{ repeated, ...change }, bind] = useFields({ oldPassword: '', password: '', repeated: '' });
+  const differs = repeated !== change.password;
+  const secret = { required: true, type: 'password', autoComplete: 'new-password' };
+  return (
+    <ChangeDialog
+      action={t('Change password')}
+      subject={user}
+      effect={t('Your other logins end. Applications that use this account need the new password.')}
+      withoutReason
+      invalid={differs}
+      apply={() => changePassword(user, change)}
+    >
+      <TextInput
+        label={t('Current password')}
+        {...secret}
+        autoComplete="current-password"
+        data-autofocus
+        {...bind('oldPassword')}
+      />
+      <TextInput label={t('New password')} {...secret} {...bind('password')} />
+      <TextInput
+        label={t('Repeat the new password')}
+        error={repeated && differs && t('The passwords differ.')}
+        {...secret}
+        {...bind('repeated')}
+      />
+    </ChangeDialog>
+  );
+}

@@ -1,0 +1,30 @@
+import { useEffect } from 'react';
+import { maxRows, useApi } from '../api/queries';
+import { defaultNamespace, useParam } from './location';
+
+/** The namespaces that the caller may read, wholly or in part; undefined while they load. */
+export const useNamespaces = () => useApi('/namespaces', { limit: maxRows }).data?.items;
+
+/** Returns the function that spells a namespace for people: its name with the id beside it. */
+export function useNamespaceLabel() {
+  const namespaces = useNamespaces();
+  return (id: string) => {
+    const name = namespaces?.find((namespace) => namespace.id === id)?.name;
+    return name && name !== id ? `${name} (${id})` : id;
+  };
+}
+
+/**
+ * Moves an account that may not read the default namespace to one that it may read. A link to a service stays as it
+ * is: the same name in another namespace is another service.
+ */
+export function useReadableNamespace() {
+  const [namespace, setNamespace] = useParam('namespace');
+  const [service] = useParam('service');
+  const readable = useNamespaces() ?? [];
+  const lost = namespace === defaultNamespace && !service && !readable.some(({ id }) => id === namespace);
+  const home = lost ? (readable.find(({ services }) => services > 0) ?? readable[0])?.id : undefined;
+  useEffect(() => {
+    if (home) setNamespace(home);
+  });
+}

@@ -1,0 +1,173 @@
+import {
+  Button,
+  Checkbox,
+  Code,
+  CopyButton,
+  Group,
+  Modal,
+  NativeSelect,
+  SimpleGrid,
+  Stack,
+  TextInput,
+} from '@mantine/core';
+import { useState } from 'react';
+import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
+import { maxRows, useApi } from '../../api/queries';
+import { useNamespaceLabel, useNamespaces } from '../../app/namespaces';
+import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { ChangeDialog, closeDialog } from '../../change/ChangeDialog';
+import { useFields } from '../../change/fields';
+import { t } from '../../i18n';
+import { formatTime } from '../../i18n/format';
+import type { Column } from '../../ui/DataTable';
+import { ListPanel } from '../../ui/ListPanel';
+import { Notice, Status } from '../../ui/status';
+import { Captioned, UserText } from '../../ui/text';
+import { actionNames } from './dialogs';
+
+type Token = Schemas['APIToken'];
+
+const accessNames = { none: 'No access', ...actionNames } as const;
+const kindNames = { bearer: 'Bearer token', 'access-key': 'Access key (AK/SK)' } as const;
+const allNamespaces = '*';
+const maxDays = 3650;
+
+export function Tokens() {
+  const tokens = useApi('/tokens', { limit: maxRows });
+  const label = useNamespaceLabel();
+  const scope = (ids: string[]) => (ids.includes(allNamespaces) ? t('All namespaces') : ids.map(label).join(', '));
+  const columns: Column<Token>[] = [
+    { title: 'Name', cell: ({ name, kind = 'bearer' }) => <Captioned text={name} caption={t(kindNames[kind])} /> },
+    { title: 'Namespaces', cell: ({ namespaces }) => <UserText text={scope(namespaces)} max={500} /> },
+    { title: 'Services', cell: ({ action }) => t(accessNames[action]) },
+    { title: 'Configurations', cell: ({ configAction }) => t(accessNames[configAction ?? 'none']) },
+    {
+      title: 'Expires',
+      cell: ({ expired, expiresAt }) => (expired ? <Status tone="bad">{t('expired')}</Status> : formatTime(expiresAt)),
+    },
+    {
+      title: 'Actions',
+      width: 240,
+      cell: ({ name }) => (
+        <ConfirmButton
+          action={t('Revoke')}
+          subject={name}
+          effect={t('Programs that use this token lose their access at once.')}
+          danger
+          apply={(reason) => api.DELETE('/token', withQuery({ name, reason }))}
+        />
+      ),
+    },
+  ];
+  const create = (
+    <ChangeButton label={t('New token')}>
+      <TokenDialog />
+    </ChangeButton>
+  );
+  return (
+    <ListPanel title={t('API tokens')} actions={create} query={tokens} columns={columns} rowKey={({ name }) => name} />
+  );
+}
+
+type Fields = {
+  name: string;
+  days: string;
+  kind: keyof typeof kindNames;
+  action: Token['action'];
+  configs: Token['action'];
+};
+
+function TokenDialog() {
+  const [{ days, configs, ...spec }, bind] = useFields<Fields>({
+    name: '',
+    days: '90',
+    kind: 'bearer',
+    action: 'r',
+    configs: 'none',
+  });
+  const [namespaces, setNamespaces] = useState<string[]>([]);
+  const body = {
+    ...spec,
+    namespaces,
+    configAction: configs === 'none' ? undefined : configs,
+    ttl: `${Number(days) * 24}h`,
+  };
+  const access = Object.entries(accessNames).map(([value, name]) => ({ value, label: t(name) }));
+  const kinds = Object.entries(kindNames).map(([value, name]) => ({ value, label: t(name) }));
+  const useless = spec.action === 'none' && configs === 'none';
+  return (
+    <ChangeDialog
+      action={t('Create token')}
+      subject={spec.name}
+      invalid={useless || namespaces.length === 0}
+      apply={(reason) => bodyOf(api.POST('/tokens', { ...withQuery({ reason }), body }))}
+      next={(token) => <SecretDialog {...token} />}
+    >
+      <TextInput label={t('Name')} required data-autofocus autoComplete="off" {...bind('name')} />
+      <NamespaceChoice value={namespaces} onChange={setNamespaces} />
+      <SimpleGrid cols={2}>
+        <NativeSelect
+          label={t('Services')}
+          data={access}
+          error={useless && t('Allow services or configurations.')}
+          {...bind('action')}
+        />
+        <NativeSelect label={t('Configurations')} data={access} {...bind('configs')} />
+        <NativeSelect label={t('Kind')} data={kinds} {...bind('kind')} />
+        <TextInput label={t('Valid for days')} required type="number" min={1} max={maxDays} {...bind('days')} />
+      </SimpleGrid>
+    </ChangeDialog>
+  );
+}
+
+function NamespaceChoice(props: { value: string[]; onChange: (ids: string[]) => void }) {
+  const label = useNamespaceLabel();
+  return (
+    <Checkbox.Group label={t('Namespaces')} withAsterisk {...props}>
+      <Stack gap={6} p={4} mah={170} style={{ overflowY: 'auto' }}>
+        <Checkbox radius="sm" value={allNamespaces} label={t('All namespaces')} />
+        {useNamespaces()?.map(({ id }) => (
+          <Checkbox radius="sm" key={id} value={id} label={<UserText text={label(id)} max={300} />} />
+        ))}
+      </Stack>
+    </Checkbox.Group>
+  );
+}
+
+/** A click beside the dialog does not close it: the secret cannot be shown again. */
+function SecretDialog({ name, kind, secret }: Schemas['NewAPIToken']) {
+  return (
+    <Modal
+      opened
+      onClose={closeDialog}
+      closeOnClickOutside={false}
+      withCloseButton={false}
+      size={520}
+      title={
+        <b>
+          <UserText text={name} />
+        </b>
+      }
+    >
+      <Stack>
+        <Notice tone="warn">{t('Copy the secret now. It is not shown again.')}</Notice>
+        {kind === 'access-key' && t('The name is the access key (AK), and this is the secret key (SK).')}
+        <Code className="user-text" p="sm" style={{ userSelect: 'all' }}>
+          {secret}
+        </Code>
+        <Group justify="end" gap="xs">
+          {isSecureContext && ( // browsers have no clipboard for plain HTTP
+            <CopyButton value={secret}>
+              {({ copied, copy }) => (
+                <Button variant="default" onClick={copy}>
+                  {copied ? t('Copied') : t('Copy')}
+                </Button>
+              )}
+            </CopyButton>
+          )}
+          <Button onClick={closeDialog}>{t('Close')}</Button>
+        </Group>
+      </Stack>
+    </Modal>
+  );
+}

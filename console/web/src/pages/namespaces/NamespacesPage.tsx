@@ -1,0 +1,113 @@
+import { Anchor, Group, TextInput } from '@mantine/core';
+import { Link } from 'wouter';
+import { api, withQuery, type Schemas } from '../../api/client';
+import { maxRows, useApi } from '../../api/queries';
+import { useIsAdmin } from '../../api/session';
+import { defaultNamespace, link } from '../../app/location';
+import { useNamespaceLabel } from '../../app/namespaces';
+import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { ChangeDialog } from '../../change/ChangeDialog';
+import { useFields } from '../../change/fields';
+import { t } from '../../i18n';
+import { formatBytes } from '../../i18n/format';
+import type { Column } from '../../ui/DataTable';
+import { Page } from '../../ui/layout';
+import { ListPanel } from '../../ui/ListPanel';
+import { HealthStatus } from '../../ui/registry';
+import { Hint, maxName, UserText } from '../../ui/text';
+import { QuotaDialog, Usage } from './quotas';
+
+type Namespace = Schemas['Namespace'];
+
+export function NamespacesPage() {
+  const admin = useIsAdmin();
+  const namespaces = useApi('/namespaces', { limit: maxRows });
+  const quotas = useApi('/quotas', { limit: maxRows }).data?.items;
+  const quotaOf = ({ id }: Namespace) => quotas?.find(({ namespace }) => namespace === id);
+  const columns: Column<Namespace>[] = [
+    { title: 'Name', cell: (namespace) => <Name {...namespace} /> },
+    { title: 'ID', cell: ({ id }) => <UserText text={id} max={maxName} /> },
+    { title: 'Services', cell: (row) => <Usage used={row.services} limit={quotaOf(row)?.quota.services} /> },
+    { title: 'Instances', cell: (row) => <Usage used={row.instances} limit={quotaOf(row)?.quota.instances} /> },
+    {
+      title: 'Memory',
+      cell: (row) => {
+        const known = quotaOf(row);
+        return known ? <Usage used={known.used.bytes} limit={known.quota.bytes} format={formatBytes} /> : '–';
+      },
+    },
+    { title: 'Status', cell: (namespace) => <HealthStatus {...namespace} /> },
+    {
+      title: 'Actions',
+      width: 190,
+      hidden: !admin,
+      // Not before the quotas have loaded: the dialog would offer to replace them with none.
+      cell: (row) => quotas && <Actions namespace={row} quota={quotaOf(row)?.quota} />,
+    },
+  ];
+  return (
+    <Page title={t('Namespaces')}>
+      <ListPanel
+        title={t('All namespaces')}
+        actions={
+          admin && (
+            <ChangeButton label={t('New namespace')}>
+              <NamespaceDialog />
+            </ChangeButton>
+          )
+        }
+        query={namespaces}
+        columns={columns}
+        rowKey={({ id }) => id}
+      />
+    </Page>
+  );
+}
+
+function Name({ id, name, description }: Namespace) {
+  return (
+    <div>
+      <Anchor component={Link} href={link('/services', { namespace: id })} fw={500}>
+        <UserText text={name || id} />
+      </Anchor>
+      <Hint>
+        <UserText text={description} max={200} />
+      </Hint>
+    </div>
+  );
+}
+
+function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['Quota'] }) {
+  const label = useNamespaceLabel()(namespace.id);
+  const remove = (reason: string) => api.DELETE('/namespace', withQuery({ namespace: namespace.id, reason }));
+  return (
+    <Group className="one-line" gap={6}>
+      <ChangeButton label={t('Quota')}>
+        <QuotaDialog namespace={namespace.id} label={label} quota={quota} />
+      </ChangeButton>
+      {namespace.id !== defaultNamespace && (
+        <>
+          <ChangeButton label={t('Edit')}>
+            <NamespaceDialog {...namespace} />
+          </ChangeButton>
+          <ConfirmButton action={t('Delete')} subject={label} danger apply={remove} />
+        </>
+      )}
+    </Group>
+  );
+}
+
+function NamespaceDialog({ id = '', name = '', description = '' }: Partial<Namespace>) {
+  const [{ namespace, ...body }, bind] = useFields({ namespace: id, name, description });
+  return (
+    <ChangeDialog
+      action={t('Save')}
+      subject={namespace}
+      apply={(reason) => api.PUT('/namespace', { ...withQuery({ namespace, reason }), body })}
+    >
+      {!id && <TextInput label="ID" required data-autofocus {...bind('namespace')} />}
+      <TextInput label={t('Name')} {...bind('name')} />
+      <TextInput label={t('Description')} {...bind('description')} />
+    </ChangeDialog>
+  );
+}

@@ -193,7 +193,7 @@ func (a *authorizer) permits(r *request.Context, caller auth.Identity, want requ
 		}
 		return a.authority.Administer(caller)
 	}
-	touched, found := resource(r, want)
+	touched, found := resource(r, want.Right)
 	if !found {
 		return a.authority.Administer(caller)
 	}
@@ -206,10 +206,8 @@ func (a *authorizer) permits(r *request.Context, caller auth.Identity, want requ
 
 // resource is what a request touches; found is false for what only administrators may.
 // It is read as the handlers read it: what is checked here is what they act on.
-func resource(r *request.Context, want request.Access) (resource auth.Resource, found bool) {
-	switch want.Right {
-	case request.RightResource:
-		return want.Resource(r)
+func resource(r *request.Context, needed request.Right) (resource auth.Resource, found bool) {
+	switch needed {
 	case request.RightService:
 		if form.RawServiceName(r) == "" {
 			return auth.Namespace(form.Namespace(r)), true

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/jsonwrite"
 	"github.com/rollcall-io/rollcall/internal/listsize"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -102,32 +103,5 @@ func appendDouble(b []byte, v float64) []byte {
 	return b
 }
 
-const hexDigits = "0123456789abcdef"
-
 // AppendString appends a text as JSON. What is no UTF-8 is replaced.
-func AppendString(b []byte, s string) []byte {
-	s = strings.ToValidUTF8(s, "\uFFFD")
-	b = append(b, '"')
-	from := 0
-	for i := 0; i < len(s); i++ {
-		c := s[i]
-		if c >= ' ' && c != '"' && c != '\\' {
-			continue
-		}
-		b = append(b, s[from:i]...)
-		from = i + 1
-		switch c {
-		case '"', '\\':
-			b = append(b, '\\', c)
-		case '\n':
-			b = append(b, `\n`...)
-		case '\r':
-			b = append(b, `\r`...)
-		case '\t':
-			b = append(b, `\t`...)
-		default:
-			b = append(b, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
-		}
-	}
-	return append(append(b, s[from:]...), '"')
-}
+func AppendString(b []byte, s string) []byte { return jsonwrite.String(b, s) }

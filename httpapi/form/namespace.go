@@ -1,9 +1,7 @@
 package form
 
 import (
-	"crypto/rand"
-	"encoding/hex"
-	"strings"
+	"github.com/google/uuid"
 
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -49,13 +47,7 @@ func NamespaceID(id string, limit int) bool {
 }
 
 // RandomUUID is a version 4 UUID.
-func RandomUUID() string {
-	var u [16]byte
-	_, _ = rand.Read(u[:]) // never fails
-	u[6], u[8] = u[6]&0x0f|0x40, u[8]&0x3f|0x80
-	text := hex.EncodeToString(u[:])
-	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
-}
+func RandomUUID() string { return uuid.NewString() }
 
 // DeleteNamespace is the command that removes a namespace, which must not be the default one.
 func DeleteNamespace(id string) (command.NamespaceDelete, error) {

@@ -1,11 +1,10 @@
 package node
 
 import (
-	"os"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 // cpuPause is the least time between two looks at the processors: a share over less says
@@ -17,7 +16,7 @@ const cpuPause = time.Second
 type CPU struct {
 	mu          sync.Mutex
 	at          time.Time
-	busy, total uint64
+	busy, total float64
 	used        float64
 }
 
@@ -28,37 +27,21 @@ func (c *CPU) Used() float64 {
 	defer c.mu.Unlock()
 	if now := time.Now(); c.at.IsZero() || now.Sub(c.at) >= cpuPause {
 		c.at = now
-		text, err := os.ReadFile("/proc/stat")
-		if err != nil {
+		if stat, ok := fromProc(procfs.FS.Stat); ok {
+			c.look(stat.CPUTotal)
+		} else {
 			c.used = -1
-			return c.used
 		}
-		c.look(string(text))
 	}
 	return c.used
 }
 
-// look takes the first line of /proc/stat: `cpu user nice system idle iowait …`.
-func (c *CPU) look(text string) {
-	line, _, _ := strings.Cut(text, "\n")
-	fields := strings.Fields(line)
-	if len(fields) < 5 || fields[0] != "cpu" {
-		c.used = -1
-		return
-	}
-	var busy, total uint64
-	for i, f := range fields[1:min(len(fields), 9)] { // what follows is counted among these
-		n, err := strconv.ParseUint(f, 10, 64)
-		if err != nil {
-			c.used = -1
-			return
-		}
-		if total += n; i != 3 && i != 4 { // idle, iowait
-			busy += n
-		}
-	}
+// look takes the seconds that all processors have spent. Those of guests are part of User and Nice.
+func (c *CPU) look(s procfs.CPUStat) {
+	busy := s.User + s.Nice + s.System + s.IRQ + s.SoftIRQ + s.Steal
+	total := busy + s.Idle + s.Iowait
 	if total > c.total && busy >= c.busy {
-		c.used = float64(busy-c.busy) / float64(total-c.total)
+		c.used = min((busy-c.busy)/(total-c.total), 1)
 	}
 	c.busy, c.total = busy, total
 }

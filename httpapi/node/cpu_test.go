@@ -1,22 +1,25 @@
 package node
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/prometheus/procfs"
+)
 
 func TestCPU_SharesOfTime(t *testing.T) {
 	t.Parallel()
 	var c CPU
 	for _, step := range []struct {
-		text string
-		want float64
+		spent procfs.CPUStat
+		want  float64
 	}{
-		{"cpu  10 0 10 80 0 0 0 0 0 0\ncpu0 1 1 1 1\n", .2},
-		{"cpu  60 0 10 130 0 0 0 0 0 0\n", .5},
-		{"cpu  60 0 10 130 0 0 0 0 0 0\n", .5}, // no time has passed
-		{"cpu  60 0 10 180 50 0 0 0 0 0\n", 0},
-		{"intr 5\n", -1}, {"", -1}, {"cpu a b c d\n", -1},
+		{procfs.CPUStat{User: 10, System: 10, Idle: 80}, .2},
+		{procfs.CPUStat{User: 60, System: 10, Idle: 130}, .5},
+		{procfs.CPUStat{User: 60, System: 10, Idle: 130}, .5}, // no time has passed
+		{procfs.CPUStat{User: 60, System: 10, Idle: 180, Iowait: 50}, 0},
 	} {
-		if c.look(step.text); c.used != step.want {
-			t.Errorf("after %q: %v, want %v", step.text, c.used, step.want)
+		if c.look(step.spent); c.used != step.want {
+			t.Errorf("after %v: %v, want %v", step.spent, c.used, step.want)
 		}
 	}
 	if used := new(CPU).Used(); used != -1 && (used < 0 || used > 1) {

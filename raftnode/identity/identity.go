@@ -73,13 +73,10 @@ func Save(dir string, id Identity) error {
 	if err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
-	path := filepath.Join(dir, fileName)
-	if err := writeSynced(path+".tmp", append(b, '\n')); err != nil {
+	if err := atomicfile.WriteBytes(filepath.Join(dir, fileName), 0o600, append(b, '\n')); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
-	if err := os.Rename(path+".tmp", path); err != nil {
-		return fmt.Errorf("write identity: %w", err)
-	}
+	// WriteBytes tolerates a directory that cannot be synced, and a data directory must not be one.
 	if err := atomicfile.SyncDir(dir); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
@@ -99,18 +96,4 @@ func randomHex(n int) string {
 	b := make([]byte, n)
 	rand.Read(b)
 	return hex.EncodeToString(b)
-}
-
-func writeSynced(path string, b []byte) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	if _, err := f.Write(b); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	if err := f.Sync(); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	return f.Close()
 }

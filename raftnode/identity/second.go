@@ -54,7 +54,7 @@ func (k *Keeper) Meet(peer, target mux.Identity) {
 		return
 	}
 	k.opts.Log.Error("this node stops serving", "caller", peer.Node, "reason", reason)
-	err := writeSynced(filepath.Join(k.opts.Dir, secondFile), []byte(own.Cluster+" "+peer.Cluster+"\n"))
+	err := atomicfile.WriteBytes(filepath.Join(k.opts.Dir, secondFile), 0o600, []byte(own.Cluster+" "+peer.Cluster+"\n"))
 	if err = errors.Join(err, atomicfile.SyncDir(k.opts.Dir)); err != nil {
 		k.opts.Log.Error("after a restart this node will serve until the older cluster calls again", "err", err)
 	}

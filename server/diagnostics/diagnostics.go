@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // Topic is the topic of all questions between nodes in this package.
@@ -104,23 +105,18 @@ func (n Node) Answer(ctx context.Context, payload []byte) ([]byte, error) {
 // askAll returns the answers of this node and the other members by id. A member without a
 // usable answer is missing.
 func askAll[T any](ctx context.Context, n Node, q question) map[string]T {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	payload, _ := json.Marshal(q) // plain fields always encode
+	return gather.Others[T](ctx, n.askEveryone, Topic, q, askTimeout)
+}
+
+// askEveryone is Cluster.QueryPeers with this node's own response, which may take as long as the others.
+func (n Node) askEveryone(ctx context.Context, topic string, payload []byte) map[string][]byte {
 	var own []byte
 	var self sync.WaitGroup
 	self.Go(func() { own, _ = n.Answer(ctx, payload) })
-	raw := n.Cluster.QueryPeers(ctx, Topic, payload)
+	raw := n.Cluster.QueryPeers(ctx, topic, payload)
 	self.Wait()
 	raw[n.Cluster.ID()] = own
-	answers := map[string]T{}
-	for id, b := range raw {
-		var answer T
-		if json.Unmarshal(b, &answer) == nil {
-			answers[id] = answer
-		}
-	}
-	return answers
+	return raw
 }
 
 // memberIDs returns the sorted ids of all members, and of this node even if it is none yet.

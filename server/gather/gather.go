@@ -30,20 +30,32 @@ func (t Topic[Q, A]) All(ctx context.Context, q Q) []A {
 // From is All, and also returns those of the expected members that gave no readable answer.
 func (t Topic[Q, A]) From(ctx context.Context, q Q, expected []string) (answers []A, unanswered []string) {
 	answers, unanswered = []A{t.Local(q)}, slices.Clone(expected)
-	question, err := json.Marshal(q)
-	if err != nil {
-		return answers, unanswered
-	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	for id, text := range t.Ask(ctx, t.Name, question) {
-		var answer A
-		if json.Unmarshal(text, &answer) == nil {
-			answers = append(answers, answer)
-			unanswered = slices.DeleteFunc(unanswered, func(other string) bool { return other == id })
-		}
+	for id, answer := range Others[A](ctx, t.Ask, t.Name, q, patience) {
+		answers = append(answers, answer)
+		unanswered = slices.DeleteFunc(unanswered, func(other string) bool { return other == id })
 	}
 	return answers, unanswered
+}
+
+// Others sends q through ask, which is as Topic.Ask, and returns by member the responses that arrive within
+// the timeout and can be decoded.
+func Others[A any](
+	ctx context.Context, ask func(context.Context, string, []byte) map[string][]byte, topic string, q any, timeout time.Duration,
+) map[string]A {
+	responses := map[string]A{}
+	query, err := json.Marshal(q)
+	if err != nil {
+		return responses
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for id, text := range ask(ctx, topic, query) {
+		var response A
+		if json.Unmarshal(text, &response) == nil {
+			responses[id] = response
+		}
+	}
+	return responses
 }
 
 // Answer answers another member's question. It fails for one that cannot be read.

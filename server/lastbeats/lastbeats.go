@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // Topic is what nodes ask each other under.
@@ -74,15 +75,8 @@ func (s Source) asked(ctx context.Context, refs []registry.LeaseRef) []time.Dura
 	for _, r := range refs {
 		q.Leases = append(q.Leases, [3]uint64{uint64(r.Number), r.Grant.Index, uint64(r.Grant.Seq)})
 	}
-	text, err := json.Marshal(q)
-	if err != nil {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	for _, answer := range s.Ask(ctx, Topic, text) {
-		var r reply
-		if json.Unmarshal(answer, &r) != nil || len(r.Ages) != len(refs) {
+	for _, r := range gather.Others[reply](ctx, s.Ask, Topic, q, patience) {
+		if len(r.Ages) != len(refs) {
 			continue
 		}
 		ages := make([]time.Duration, 0, len(refs))

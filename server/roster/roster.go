@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 const (
@@ -96,15 +97,9 @@ func (r Roster) gather(ctx context.Context, q question, everywhere bool) answer 
 	if !everywhere {
 		return all
 	}
-	text, _ := json.Marshal(q) // strings and booleans cannot fail
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
-	defer cancel()
-	for _, reply := range r.Ask(ctx, Topic, text) {
-		var a answer
-		if json.Unmarshal(reply, &a) == nil {
-			all.Connections = append(all.Connections, a.Connections...)
-			all.Subscribers = append(all.Subscribers, a.Subscribers...)
-		}
+	for _, a := range gather.Others[answer](ctx, r.Ask, Topic, q, peerTimeout) {
+		all.Connections = append(all.Connections, a.Connections...)
+		all.Subscribers = append(all.Subscribers, a.Subscribers...)
 	}
 	return all
 }

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 	"github.com/rollcall-io/rollcall/internal/input"
 )
 
@@ -131,15 +132,9 @@ func (f File) save(path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(path), ".contexts-*") // mode 0600
-	if err != nil {
-		return err
-	}
-	defer os.Remove(tmp.Name())
-	enc := json.NewEncoder(tmp)
-	enc.SetIndent("", "  ")
-	if err := errors.Join(enc.Encode(f), tmp.Sync(), tmp.Close()); err != nil {
-		return err
-	}
-	return os.Rename(tmp.Name(), path)
+	return atomicfile.Write(path, 0o600, func(tmp *os.File) error {
+		enc := json.NewEncoder(tmp)
+		enc.SetIndent("", "  ")
+		return enc.Encode(f)
+	})
 }

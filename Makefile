@@ -13,7 +13,7 @@ ci:
 # All tests with their full sizes and rounds, two packages at a time.
 .PHONY: test-long
 test-long:
-	ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh
+	ROLLCALL_RACE=1 ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh
 
 # Every fuzzer; CI runs six of them for two seconds each.
 .PHONY: fuzz

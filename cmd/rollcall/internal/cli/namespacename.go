@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -20,7 +19,7 @@ func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
 		return nil
 	}
 	all, err := api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
-	if refusal := (*apiv1.Error)(nil); err != nil && !errors.As(err, &refusal) {
+	if err != nil && api.Status(err) == 0 {
 		return err
 	}
 	for _, id := range ids {

@@ -44,7 +44,11 @@ func scoped(cmd *cobra.Command, run func(ctx context.Context, s session, args []
 	cmd.Flags().StringP("group", "g", "", "group `name`; a named configuration is in DEFAULT_GROUP unless it is written GROUP/DATAID")
 	cli.CompleteFlag(cmd, "namespace", cli.CompleteNamespaces())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		return run(ctx, scopeOf(s), args)
+		scope := scopeOf(s)
+		if err := s.NoteNamespaceNames(ctx, scope.namespace); err != nil {
+			return err
+		}
+		return run(ctx, scope, args)
 	})
 }
 

@@ -86,6 +86,9 @@ func (s session) writeDiffs(differences []difference) error {
 
 // compareNamespaces compares only one key unless that is zero.
 func (s session) compareNamespaces(ctx context.Context, other string, only apiv1.ConfigKey) ([]difference, error) {
+	if err := s.NoteNamespaceNames(ctx, other); err != nil {
+		return nil, err
+	}
 	var both [2]sides
 	for i, namespace := range []string{s.namespace, other} {
 		all, err := s.storedSides(ctx, namespace)

@@ -18,6 +18,7 @@ func (n *Node) newBackups(metrics prometheus.Registerer) (err error) {
 	})
 	n.schedule, err = schedule.New(schedule.Options{
 		Settings: n.opts.Backup, Take: n.backups.Take, ClusterID: n.state.ClusterID, Log: log, Metrics: metrics,
+		Recipients: n.opts.BackupRecipients,
 	})
 	return err
 }

@@ -62,7 +62,7 @@ func (o Options) effective() []any {
 		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "auth_strict_password_change", o.AuthStrictPasswordChange,
 		"trusted_proxies", strings.Join(o.TrustedProxies, ","),
 		"backup_dir", o.Backup.Dir, "backup_s3_url", o.Backup.S3URL,
-		"backup_interval", o.Backup.Interval, "backup_keep", o.Backup.Keep,
+		"backup_interval", o.Backup.Interval, "backup_keep", o.Backup.Keep, "backup_recipients", len(o.BackupRecipients),
 		"trace_endpoint", o.Trace.Endpoint, "trace_sample", o.Trace.Sample,
 		"dns_addr", o.DNS.Addr, "debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,
 	}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"time"
 
+	"filippo.io/age"
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -117,6 +118,8 @@ type Options struct {
 
 	// Backup schedules backups, once it has a target.
 	Backup schedule.Settings
+	// BackupRecipients are the keys to which scheduled backups are encrypted; without any they are plain.
+	BackupRecipients []age.Recipient
 
 	// DNS is off unless it has an address.
 	DNS dnsapi.Settings

@@ -6,16 +6,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"filippo.io/age"
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/internal/agefile"
 	"github.com/rollcall-io/rollcall/internal/atomicfile"
 	"github.com/rollcall-io/rollcall/internal/clock"
 )
@@ -30,7 +33,7 @@ const (
 	closeWait = time.Second
 )
 
-// Options make a Scheduler. All but Metrics are required.
+// Options make a Scheduler. All but Metrics and Recipients are required.
 type Options struct {
 	Settings
 	Take func(context.Context) (*archive.Backup, error)
@@ -38,6 +41,8 @@ type Options struct {
 	ClusterID func() string
 	Log       hclog.Logger
 	Metrics   prometheus.Registerer
+	// Recipients, X25519 or hybrid ones, make the backups age files whose names end in .age.
+	Recipients []age.Recipient
 }
 
 // Scheduler takes the scheduled backups.
@@ -55,6 +60,9 @@ func New(o Options) (*Scheduler, error) {
 	targets, err := o.Targets()
 	if err != nil {
 		return nil, err
+	}
+	if _, err := agefile.Recipients(o.Recipients).Size(0); err != nil {
+		return nil, fmt.Errorf("recipients of backups: %w", err)
 	}
 	metrics, labels := promauto.With(o.Metrics), []string{"target"}
 	s := &Scheduler{
@@ -155,11 +163,19 @@ func (s *Scheduler) save(ctx context.Context, label string, t Target, name strin
 	if err != nil {
 		return fmt.Errorf("take a backup: %w", err)
 	}
-	if err := t.Put(ctx, name, b.Size(), b.Write); err != nil {
+	recipients := agefile.Recipients(s.opts.Recipients)
+	if len(recipients) > 0 {
+		name += agefile.Extension
+	}
+	size, err := recipients.Size(b.Size())
+	if err != nil {
+		return fmt.Errorf("encrypt %s: %w", name, err)
+	}
+	if err := t.Put(ctx, name, size, func(w io.Writer) error { return recipients.Encrypt(w, b.Write) }); err != nil {
 		return fmt.Errorf("store %s: %w", name, err)
 	}
-	s.size.WithLabelValues(label).Set(float64(b.Size()))
-	s.opts.Log.Info("backup saved", "target", label, "name", name, "bytes", b.Size(), "instances", b.Manifest.Instances)
+	s.size.WithLabelValues(label).Set(float64(size))
+	s.opts.Log.Info("backup saved", "target", label, "name", name, "bytes", size, "instances", b.Manifest.Instances)
 	return nil
 }
 
@@ -176,7 +192,7 @@ func inventoryOf(names []string, prefix string, now time.Time) (have inventory) 
 	slices.Sort(names)
 	for _, name := range names {
 		rest, ours := strings.CutPrefix(name, prefix)
-		taken, err := time.Parse(timeLayout+archive.Extension, rest)
+		taken, err := time.Parse(timeLayout+archive.Extension, strings.TrimSuffix(rest, agefile.Extension))
 		switch {
 		case ours && strings.HasSuffix(name, atomicfile.Partial):
 			have.partial = append(have.partial, name)

@@ -61,6 +61,7 @@ func (c checkCase) run(t *testing.T) string {
 
 func TestCheck_ReadsWhatPeopleType(t *testing.T) {
 	type env = map[string]string
+	const recipient = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
 	cluster := []string{"--cluster-secret-file", "secret\r", "--advertise", "a:1 "}
 	for name, c := range map[string]checkCase{
 		"sources": {file: "log-level: warn\nlog-format: text", env: env{"ROLLCALL_LOG_FORMAT": "json\r"}, args: []string{"--auth=on"},
@@ -71,6 +72,9 @@ func TestCheck_ReadsWhatPeopleType(t *testing.T) {
 		"mark and words":  {file: "\ufeffauth: yes\r\nauth-token-ttl: 7d\r\nconfig-service: off", says: []string{"auth true", "auth-token-ttl 168h", "config-service false"}},
 		"GBK":             {file: "auth: true\ndata-dir: \xca\xfd\xbe\xdd", code: 2, says: []string{"line 2", "UTF-8"}},
 		"home":            {file: "data-dir: ~/rc\nbackup-dir: ${HOME}/b", says: []string{"data-dir home/rc", "backup-dir home/b"}},
+		"recipient":       {env: env{"ROLLCALL_BACKUP_RECIPIENT": recipient + "\r"}, says: []string{"backup-recipient " + recipient}},
+		"bad recipient":   {file: "backup-recipient: [" + recipient + ", age1typo]", code: 2, says: []string{"--backup-recipient: value 2 is not"}},
+		"bad recipients":  {file: "backup-recipients-file: secret", code: 2, says: []string{"--backup-recipients-file: secret: line 1 is not"}},
 		"unset variable":  {file: "data-dir: ${NO_SUCH_VARIABLE}/rc", code: 2, says: []string{"line 1: data-dir", "has no value"}},
 		"list flag":       {args: append(cluster, "--join", "a:1, b:1, c:1,"), says: []string{"join a:1,b:1,c:1 flag"}},
 		"list variable":   {args: cluster, env: env{"ROLLCALL_JOIN": "a:1\nb:1\nc:1\n"}, says: []string{"join a:1,b:1,c:1 ROLLCALL_JOIN"}},

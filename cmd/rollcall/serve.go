@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/signal"
 	"strconv"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/systemd"
+	"github.com/rollcall-io/rollcall/internal/agefile"
 	"github.com/rollcall-io/rollcall/internal/memlimit"
 	"github.com/rollcall-io/rollcall/server"
 )
@@ -44,7 +46,7 @@ environment over the file. --check shows the result.`,
 			if err := fillIn(cmd.Flags(), configFile); err != nil {
 				return cli.Usagef("%w", err)
 			}
-			if err := opts.Validate(); err != nil {
+			if err := errors.Join(readBackupRecipients(cmd.Flags(), &opts), opts.Validate()); err != nil {
 				return cli.Usagef("%w", err)
 			}
 			warnings, err := keepEarlierNode(cmd.Flags(), &opts)
@@ -147,6 +149,15 @@ func addBackupFlags(f *pflag.FlagSet, o *server.Options) {
 		"`style` of S3 requests: path, virtual-host, or auto, which is virtual-host for Amazon, Google and Aliyun only")
 	f.DurationVar(&b.Interval, "backup-interval", b.Interval, "time between two scheduled backups")
 	f.IntVar(&b.Keep, "backup-keep", b.Keep, "`number` of scheduled backups to keep")
+	f.StringSlice("backup-recipient", nil, "age public `keys` to which scheduled backups are encrypted, comma separated")
+	f.String("backup-recipients-file", "", "`file` with such keys, one on each line; read at the start")
+}
+
+func readBackupRecipients(f *pflag.FlagSet, o *server.Options) (err error) {
+	keys, _ := f.GetStringSlice("backup-recipient") // the getters fail only for unknown flags
+	path, _ := f.GetString("backup-recipients-file")
+	o.BackupRecipients, err = agefile.ReadRecipients("backup-", keys, path)
+	return err
 }
 
 func addConfigServiceFlag(f *pflag.FlagSet, o *server.Options) {

@@ -23,6 +23,8 @@ backup:
   s3URL: ""
   interval: 1h
   keep: 48
+  # age public keys (age1...) to which the backups are encrypted. Without any they are plain.
+  recipients: []
   # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
   # A ConfigMap of PEM files with the CA of a private S3 server. They replace the public roots.

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/agefile"
 	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
@@ -36,8 +37,9 @@ func Command() *cobra.Command {
 
 // described is a backup file as the commands print it.
 type described struct {
-	File  string `json:"file"`
-	Bytes int64  `json:"bytes"`
+	File      string `json:"file"`
+	Bytes     int64  `json:"bytes"`
+	Encrypted bool   `json:"encrypted,omitempty"`
 	archive.Manifest
 }
 
@@ -46,7 +48,11 @@ func (d described) summary() string {
 	if d.Configs > 0 {
 		held += ", " + output.Count(d.Configs, "configuration")
 	}
-	return fmt.Sprintf("%s, %s, digest %s", held, output.Bytes(uint64(d.Bytes)), d.Digest)
+	size := output.Bytes(uint64(d.Bytes))
+	if d.Encrypted {
+		size += " encrypted"
+	}
+	return fmt.Sprintf("%s, %s, digest %s", held, size, d.Digest)
 }
 
 func saveCommand() *cobra.Command {
@@ -56,9 +62,13 @@ func saveCommand() *cobra.Command {
 acknowledged before; with --stale it holds what the node has, and needs no leader.
 If FILE exists the command asks, and replaces it only by a complete, verified backup.
 FILE may be - for the standard output, as in all backup commands for the standard input.
-Keep it secret: it holds the accounts and the configurations.`,
-		Example: "  rollcall backup save monday.rcbak\n  rollcall backup save --stale --addr survivor last.rcbak\n  rollcall backup save - | age -R recipients > monday.rcbak.age",
+It holds the accounts and the configurations: keep it secret, or encrypt it with --recipient.`,
+		Example: "  rollcall backup save monday.rcbak\n  rollcall backup save --stale --addr survivor last.rcbak\n  rollcall backup save monday.rcbak.age --recipients-file recipients.txt",
 	}, func(ctx context.Context, s *cli.Session, args []string) error {
+		recipients, err := recipientsOf(s)
+		if err != nil {
+			return err
+		}
 		if info, err := os.Lstat(args[0]); err == nil && args[0] != standard && info.Mode().IsRegular() && info.Size() > 0 {
 			if err := s.Confirm(args[0] + " exists. Replace it?"); err != nil {
 				return err
@@ -67,13 +77,14 @@ Keep it secret: it holds the accounts and the configurations.`,
 		if err := reachable(ctx, s); err != nil {
 			return err
 		}
-		saved, err := save(ctx, s, args[0])
+		saved, err := save(ctx, s, args[0], recipients)
 		if err != nil {
 			return err
 		}
 		return done(s, args[0], saved, "saved %s: %s", saved.File, saved.summary())
 	})
 	cli.AddYes(cmd)
+	addRecipientFlags(cmd, "the backup")
 	return cmd
 }
 
@@ -82,14 +93,18 @@ func reachable(ctx context.Context, s *cli.Session) error {
 	return s.API.Get(ctx, api.Path("namespaces"), nil, nil)
 }
 
-func save(ctx context.Context, s *cli.Session, path string) (saved described, err error) {
+func save(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
 	if isStream(path) {
-		return saveToStream(ctx, s, path)
+		return saveToStream(ctx, s, path, recipients)
 	}
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return saved, cli.Usagef("%s is not a regular file: name the file to write", path)
 	}
 	err = atomicfile.Write(path, 0o600, func(f *os.File) error {
+		if len(recipients) > 0 {
+			saved, err = saveThroughMemory(ctx, s, path, recipients, f)
+			return err
+		}
 		size, err := download(ctx, s, f)
 		if err == nil {
 			saved, err = verifyDownload(path, f, size)
@@ -118,7 +133,7 @@ func verifyDownload(path string, from io.ReaderAt, size int64) (described, error
 	if err != nil {
 		return described{}, fmt.Errorf("verify the download: %w", err)
 	}
-	return described{path, size, file.Manifest}, nil
+	return described{File: path, Bytes: size, Manifest: file.Manifest}, nil
 }
 
 // done is Session.Done, but leaves the standard output alone if a backup went there.

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/agefile"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -18,32 +19,39 @@ import (
 type loaded struct {
 	described
 	state *registry.State
+	// opener is the recipient whose key decrypted the file; none for a plain one.
+	opener agefile.Recipients
 }
 
 // withFile makes an action that is given the verified backup of its first argument, and the
-// open file, so that it cannot be replaced meanwhile.
-func withFile(action func(context.Context, *cli.Session, loaded, io.ReaderAt) error) cli.Action {
+// plain text of the open file, so that it cannot be replaced meanwhile.
+func withFile(action func(context.Context, *cli.Session, loaded, *io.SectionReader) error) cli.Action {
 	return func(ctx context.Context, s *cli.Session, args []string) error {
 		f, closeFile, err := openBackup(ctx, s, args[0])
 		if err != nil {
 			return err
 		}
 		defer closeFile()
-		b, err := load(args[0], f)
+		plain, opener, err := decrypt(s, args[0], f)
+		if err != nil {
+			return err
+		}
+		b, err := load(plain)
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
-		return action(ctx, s, b, f)
+		b.File, b.Bytes, b.Encrypted, b.opener = args[0], f.Size(), len(opener) > 0, opener
+		return action(ctx, s, b, plain)
 	}
 }
 
-func load(path string, f *io.SectionReader) (loaded, error) {
+func load(f *io.SectionReader) (loaded, error) {
 	file, err := archive.Open(f, f.Size())
 	if err != nil {
 		return loaded{}, err
 	}
 	state, err := file.Load()
-	return loaded{described{path, f.Size(), file.Manifest}, state}, err
+	return loaded{described: described{Manifest: file.Manifest}, state: state}, err
 }
 
 // liveManifest describes what the cluster holds now.
@@ -60,8 +68,8 @@ func verifyCommand() *cobra.Command {
 	cmd := cli.Remote(&cobra.Command{
 		Use: "verify FILE", Short: "Check that a backup is intact and can be restored",
 		Long:    "Check the checksums, the manifest and every record of a backup. Only --live needs a cluster.",
-		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak",
-	}, withFile(func(ctx context.Context, s *cli.Session, b loaded, _ io.ReaderAt) error {
+		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak\n  rollcall backup verify monday.rcbak.age --identity key.txt",
+	}, withFile(func(ctx context.Context, s *cli.Session, b loaded, _ *io.SectionReader) error {
 		if !live {
 			return s.Done(b.described, "%s is intact: %s", b.File, b.summary())
 		}
@@ -75,6 +83,7 @@ func verifyCommand() *cobra.Command {
 		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
 	}))
 	cmd.Flags().BoolVar(&live, "live", false, "also compare the digest with the cluster's; exit 7 if they differ")
+	addIdentityFlag(cmd)
 	return cmd
 }
 
@@ -115,7 +124,7 @@ func inspectCommand() *cobra.Command {
 	cmd := cli.Local(&cobra.Command{
 		Use: "inspect FILE", Short: "Show what a backup holds, without a cluster",
 		Example: "  rollcall backup inspect monday.rcbak\n  rollcall backup inspect monday.rcbak --services -o json",
-	}, withFile(func(_ context.Context, s *cli.Session, b loaded, _ io.ReaderAt) error {
+	}, withFile(func(_ context.Context, s *cli.Session, b loaded, _ *io.SectionReader) error {
 		found := inspection{described: b.described, ByNamespace: []tally{}}
 		for _, id := range b.state.Namespaces() {
 			all := b.state.Services(id)
@@ -130,6 +139,7 @@ func inspectCommand() *cobra.Command {
 		return s.Print(found, found.render)
 	}))
 	cmd.Flags().BoolVar(&services, "services", false, "list every service too")
+	addIdentityFlag(cmd)
 	return cmd
 }
 

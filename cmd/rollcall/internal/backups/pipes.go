@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/agefile"
 )
 
 // standard names the standard input or output in place of a file.
@@ -61,8 +62,7 @@ func isStream(path string) bool {
 	return err == nil && info.Mode()&os.ModeNamedPipe != 0
 }
 
-// saveToStream writes nothing until the whole backup is verified, since a pipe cannot take bytes back.
-func saveToStream(ctx context.Context, s *cli.Session, path string) (saved described, err error) {
+func saveToStream(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
 	to := s.Cmd.OutOrStdout()
 	if !isStandardOutput(path) {
 		pipe, err := os.OpenFile(path, os.O_WRONLY, 0)
@@ -75,6 +75,12 @@ func saveToStream(ctx context.Context, s *cli.Session, path string) (saved descr
 	if cli.IsTerminal(to) {
 		return saved, cli.Usagef("the standard output is a terminal: pipe the backup on, or name a file")
 	}
+	return saveThroughMemory(ctx, s, path, recipients, to)
+}
+
+// saveThroughMemory writes nothing until the whole backup is verified: a pipe cannot take bytes
+// back, and what is encrypted cannot be verified without the identity.
+func saveThroughMemory(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients, to io.Writer) (saved described, err error) {
 	var held bytes.Buffer
 	size, err := download(ctx, s, &held)
 	if err != nil {
@@ -83,7 +89,15 @@ func saveToStream(ctx context.Context, s *cli.Session, path string) (saved descr
 	if saved, err = verifyDownload(path, bytes.NewReader(held.Bytes()), size); err != nil {
 		return saved, err
 	}
-	if _, err := held.WriteTo(to); err != nil {
+	saved.Encrypted = len(recipients) > 0
+	if saved.Bytes, err = recipients.Size(size); err != nil {
+		return saved, err
+	}
+	err = recipients.Encrypt(to, func(w io.Writer) error {
+		_, err := held.WriteTo(w)
+		return err
+	})
+	if err != nil {
 		return saved, fmt.Errorf("write the backup: %w", err)
 	}
 	return saved, nil

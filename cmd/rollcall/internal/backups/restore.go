@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/agefile"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -36,10 +37,13 @@ that were removed or changed since the backup work again, and are listed afterwa
 --keep-accounts keeps the present ones instead.
 
 The command verifies the file, shows what it replaces, asks, and saves the present state to
-an undo file before it changes anything.`,
+an undo file before it changes anything. The undo file of an encrypted backup is encrypted to
+the key that opened the backup, unless --recipient names others.`,
 		Example: "  rollcall backup restore monday.rcbak\n  rollcall backup restore monday.rcbak --allow-foreign --yes",
 	}, withFile(r.run))
 	cli.AddYes(cmd)
+	addIdentityFlag(cmd)
+	addRecipientFlags(cmd, "the undo file")
 	f := cmd.Flags()
 	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services or configurations")
 	f.BoolVar(&r.keepAccounts, "keep-accounts", false, "keep the cluster's users, permissions, tokens and revocations")
@@ -48,24 +52,44 @@ an undo file before it changes anything.`,
 	return cmd
 }
 
-func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file io.ReaderAt) error {
-	undo := cmp.Or(r.undoFile, "before-restore-"+time.Now().UTC().Format("20060102T150405.000Z")+archive.Extension)
-	if yes, _ := s.Cmd.Flags().GetBool("yes"); !yes && (b.File == standard || b.File == "/dev/stdin") {
-		return cli.Usagef("the standard input holds the backup, so nobody can confirm: pass --yes")
+// saveUndo asks for confirmation and saves the present state. It returns the name of that file.
+func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (string, error) {
+	recipients, err := recipientsOf(s)
+	if err != nil {
+		return "", err
 	}
+	extension, keyArgs := archive.Extension, []string(nil)
+	if len(recipients) > 0 {
+		extension, keyArgs = extension+agefile.Extension, []string{"--" + identityFlag, "KEY-FILE"}
+	} else if b.Encrypted {
+		identity, _ := s.Cmd.Flags().GetString(identityFlag)
+		recipients, extension, keyArgs = b.opener, extension+agefile.Extension, []string{"--" + identityFlag, identity}
+	}
+	undo := cmp.Or(r.undoFile, "before-restore-"+time.Now().UTC().Format("20060102T150405.000Z")+extension)
 	if _, err := os.Lstat(undo); err == nil && !isStream(undo) {
-		return cli.Usagef("--undo-file %s exists: name a new file", undo)
+		return "", cli.Usagef("--undo-file %s exists: name a new file", undo)
 	}
 	if err := r.confirm(ctx, s, b); err != nil {
-		return err
+		return "", err
 	}
-	if _, err := save(ctx, s, undo); err != nil {
-		return fmt.Errorf("nothing was restored, because the present state could not be saved (--undo-file): %w", err)
+	if _, err := save(ctx, s, undo, recipients); err != nil {
+		return "", fmt.Errorf("nothing was restored, because the present state could not be saved (--undo-file): %w", err)
 	}
 	if isStream(undo) {
 		s.Note("to undo, restore the backup that went into the pipe")
 	} else {
-		s.Note("to undo: %s", s.CommandLine("backup", "restore", undo))
+		s.Note("to undo: %s", s.CommandLine(append([]string{"backup", "restore", undo}, keyArgs...)...))
+	}
+	return undo, nil
+}
+
+func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
+	if yes, _ := s.Cmd.Flags().GetBool("yes"); !yes && (b.File == standard || b.File == "/dev/stdin") {
+		return cli.Usagef("the standard input holds the backup, so nobody can confirm: pass --yes")
+	}
+	undo, err := r.saveUndo(ctx, s, b)
+	if err != nil {
+		return err
 	}
 	result := struct {
 		apiv1.RestoreResult
@@ -75,11 +99,11 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file io.Re
 	if r.keepAccounts { // only then: older nodes refuse the parameter
 		query.Set("keepAccounts", "true")
 	}
-	err := s.API.Do(ctx, api.Request{
+	err = s.API.Do(ctx, api.Request{
 		Method: http.MethodPost, Path: api.Path("backup", "restore"), Timeout: transferTimeout,
 		Query: query,
 		Upload: func() (io.ReadCloser, error) {
-			return io.NopCloser(withProgress(s, "restoring", io.NewSectionReader(file, 0, b.Bytes), b.Bytes)), nil
+			return io.NopCloser(withProgress(s, "restoring", io.NewSectionReader(file, 0, file.Size()), file.Size())), nil
 		},
 	}, &result)
 	if err != nil {

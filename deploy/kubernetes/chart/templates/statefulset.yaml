@@ -68,6 +68,9 @@ spec:
             - --backup-s3-url={{ .Values.backup.s3URL }}
             - --backup-interval={{ .Values.backup.interval }}
             - --backup-keep={{ int .Values.backup.keep }}
+            {{- with .Values.backup.recipients }}
+            - {{ printf "--backup-recipient=%s" (join "," .) | quote }}
+            {{- end }}
             {{- with .Values.backup.addressing }}
             - --backup-s3-addressing={{ . }}
             {{- end }}

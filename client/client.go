@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/client/internal/configs"
 	"github.com/rollcall-io/rollcall/client/internal/disk"
 	"github.com/rollcall-io/rollcall/client/internal/nacosapi"
 	"github.com/rollcall-io/rollcall/client/internal/registrations"
@@ -15,16 +16,17 @@ import (
 )
 
 // Client is what a process shares with a registry: registrations and their beats, followed
-// services, connections. Make one with New for the whole process, end it with Close. It is
+// services, watched configurations, connections. Make one with New for the whole process, end it with Close. It is
 // safe for concurrent use; its zero value is not usable.
 type Client struct {
 	opts          Options
 	api           *nacosapi.API
-	session       *session.Session // nil with Protocol HTTP
+	sessions      []*session.Session // for naming and for configurations; none with Protocol HTTP
 	servers       servers
 	metrics       *metrics
 	registrations *registrations.Registrations
 	subscriptions *subscription.Set
+	configs       *configs.Set
 	pushes        *udp.Receiver // nil with Options.NoPush
 	failover      *disk.Failover
 
@@ -50,8 +52,8 @@ func New(o Options) (*Client, error) {
 		return nil, err
 	}
 	c.registrations.Start(c.ctx)
-	if c.session != nil {
-		c.spawn(func() { c.session.Run(c.ctx) })
+	for _, s := range c.sessions {
+		c.spawn(func() { s.Run(c.ctx) })
 	}
 	if o.Endpoint != "" {
 		failed := func(err error) { o.Logger.Warn("the server list stays as it is", "error", err) }
@@ -135,7 +137,7 @@ const (
 //
 // It blocks on the deregistrations: no longer than ctx, nor than Options.Timeout when no
 // server answers, nor than three times that in any case. Then, whatever ctx says, on
-// functions of subscribers, 5 s at most; so it must not be called from one. A second
+// functions of subscribers and watchers, 5 s at most; so it must not be called from one. A second
 // call waits for the first and returns nil.
 //
 // The error joins those of the deregistrations, as Deregister gives them, and says
@@ -145,6 +147,7 @@ func (c *Client) Close(ctx context.Context) error {
 	var err error
 	c.close.Do(func() {
 		c.subscriptions.Close()
+		c.configs.Close()
 		c.registrations.End()
 		ctx, cancel := context.WithTimeout(ctx, closeRounds*c.opts.Timeout)
 		defer cancel()

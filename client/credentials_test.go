@@ -44,6 +44,7 @@ func TestCredentials_OverTLSOnBothProtocols(t *testing.T) {
 		o.Auth, o.Stdout, o.HTTPS.Files = true, out, tlsconf.Files{Cert: files.Cert, Key: files.Key}
 		o.GRPCTLSCertFile, o.GRPCTLSKeyFile, o.GRPCTLSClientCAFile = files.Cert, files.Key, files.ClientCA
 	})
+	awaitConfigService(nodes)
 	key, token := issueCredentials(t, nodes.Members()[0], out)
 	at := targetOf(nodes)
 	at.servers[0] = strings.Replace(at.servers[0], "http:", "https:", 1)
@@ -75,7 +76,7 @@ func issueCredentials(t *testing.T, m *cluster.Member, out *standardOutput) (key
 	})
 	issue := func(kind string) credential {
 		return obtain(t, m, "/api/v1/tokens", func(n int) string {
-			return fmt.Sprintf(`{"name":"%s%d","kind":%[1]q,"namespaces":["http","grpc"],"action":"rw","ttl":"1h"}`, kind, n)
+			return fmt.Sprintf(`{"name":"%s%d","kind":%[1]q,"namespaces":["http","grpc"],"action":"rw","configAction":"rw","ttl":"1h"}`, kind, n)
 		}, "Authorization: Bearer "+admin.AccessToken, "Content-Type: application/json")
 	}
 	return issue("access-key"), issue("bearer")
@@ -88,8 +89,13 @@ func checkAccess(t *testing.T, service string, granted bool, c *client.Client) {
 		if e, ok := errors.AsType[*client.ServerError](err); !ok || e.Status != http.StatusForbidden {
 			t.Errorf("want a 403, got %v", err)
 		}
+		_, err = c.WatchConfig(t.Context(), shop, func(client.Config) {})
+		if e, ok := errors.AsType[*client.ServerError](err); !ok || e.Status != http.StatusForbidden {
+			t.Errorf("want a 403 for a configuration, got %v", err)
+		}
 		return
 	}
+	checkConfigs(t, c, client.ConfigName{DataID: service})
 	s := followed(t, c, service)
 	for n, r := range all {
 		must(t, c.Register(t.Context(), r))

@@ -1,6 +1,6 @@
 // Package client joins a Go service to a registry that speaks Nacos over gRPC or HTTP: rollcall,
 // or a stock Nacos 1.x or 2.x server. It registers instances and keeps them alive, finds
-// instances of other services, and tells of changes.
+// instances of other services, reads and publishes configurations, and tells of changes.
 //
 //	c, err := client.New(client.Options{Servers: []string{"10.0.0.1:8848", "10.0.0.2:8848"}})
 //	err = c.Register(ctx, client.Registration{Service: "orders", IP: "10.1.0.7", Port: 8080})
@@ -23,6 +23,11 @@
 // Stream and push are hints only: what counts is a list that was asked for, so a lost,
 // repeated, late or forged one costs a request and nothing else.
 //
+// # Configurations
+//
+// GetConfig, PublishConfig, SwapConfig, DeleteConfig and WatchConfig work on texts named by a
+// ConfigName. With Options.CacheDir a process starts from its last contents while no server responds.
+//
 // # Blocking
 //
 // What takes a context may block: until a server has answered, at most as long as
@@ -34,7 +39,7 @@
 // # Errors
 //
 // They are matched with errors.Is against ErrClosed, ErrNoInstance, ErrUnavailable,
-// ErrPending and ErrUnknown, and with errors.As against *InvalidError, a value that was
+// ErrPending, ErrUnknown, ErrAbsent and ErrConflict, and with errors.As against *InvalidError, a value that was
 // refused before anything was sent, and *ServerError, the answer of a server. An error
 // may match several: ErrPending with ErrUnavailable, ErrUnavailable with the context's.
 //

@@ -21,6 +21,11 @@ var (
 	ErrPending = naming.ErrPending
 	// ErrUnknown: the instance is not registered by this client.
 	ErrUnknown = naming.ErrUnknown
+	// ErrAbsent: a server has said that the configuration does not exist. An outage is never
+	// reported as this.
+	ErrAbsent = naming.ErrAbsent
+	// ErrConflict: SwapConfig found another content, and changed nothing.
+	ErrConflict = naming.ErrConflict
 )
 
 // InvalidError is a value that the client refuses before it asks a server, with the Field,
@@ -29,7 +34,8 @@ type InvalidError = naming.InvalidError
 
 // ServerError is an answer that is no success: any status but 200, and whatever is not
 // "ok" where that is the only good answer, for which Status is 502. It has the Op
-// (register, deregister, beat, list, watch, names, status or login), the Server's URL, the
+// (register, deregister, beat, list, watch, names, status, login, config_read,
+// config_publish, config_delete or config_listen), the Server's URL, the
 // Status of HTTP and the beginning of the Text. Its method Refused tells whether asking
 // again gives the same. It comes as a pointer, for errors.As.
 type ServerError = nacosapi.ServerError

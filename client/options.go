@@ -90,7 +90,8 @@ type Options struct {
 	// server answers. It is made when it is not there. Files are readable by their owner
 	// alone, and replaced as a whole, so processes of one user may share it; each at most
 	// once a second, the newest by Close. One that cannot be read counts as missing, one
-	// that cannot be written is logged.
+	// that cannot be written is logged. Configurations that were read or watched are kept in
+	// CacheDir/NAMESPACE/configs, unencrypted.
 	CacheDir string
 	// FailoverDir, if not empty, holds lists like those of CacheDir, written by an
 	// operator. While the file FailoverDir/switch says 1 they are what is used; it is

@@ -44,31 +44,38 @@ func (c *Client) Protocol() Protocol {
 	if c.opts.Protocol != Auto {
 		return c.opts.Protocol
 	}
-	switch conn, err := c.session.Last(); {
-	case conn != nil:
-		return GRPC
-	case errors.Is(err, session.ErrNotOffered):
-		return HTTP
+	for _, s := range c.sessions {
+		switch conn, err := s.Last(); {
+		case conn != nil:
+			return GRPC
+		case errors.Is(err, session.ErrNotOffered):
+			return HTTP
+		}
 	}
 	return Auto
 }
 
-// openProtocol sets c.servers, and c.session unless the protocol is HTTP.
+// openProtocol sets c.servers and c.configs, and c.sessions unless the protocol is HTTP.
 func (c *Client) openProtocol() {
 	o := c.opts
 	if o.Protocol == HTTP {
-		c.servers = c.api
+		c.servers, c.configs = c.api, c.newConfigs(c.api)
 		return
 	}
 	app, _, _ := strings.Cut(strings.Fields(o.UserAgent)[0], "/")
-	c.session = session.New(session.Options{
+	options := session.Options{
 		API: c.api, Optional: o.Protocol == Auto, Logger: o.Logger,
 		Conn: rpc.Options{
 			Namespace: o.Namespace, App: app, Version: Version, Addr: o.GRPCAddr, TLS: o.TLS,
 			Timeout: o.AttemptTimeout, Credentials: c.api, Count: c.metrics.request,
 		},
-	})
-	c.servers = &router.Router{HTTP: c.api, GRPC: c.session, Auto: o.Protocol == Auto, Timeout: o.Timeout}
+	}
+	forNaming := session.New(options)
+	options.Conn.Module = "config"
+	forConfigs := session.New(options)
+	c.sessions = []*session.Session{forNaming, forConfigs}
+	c.configs = c.newConfigs(router.Configs{HTTP: c.api, GRPC: &session.Configs{Session: forConfigs}})
+	c.servers = &router.Router{HTTP: c.api, GRPC: forNaming, Auto: o.Protocol == Auto, Timeout: o.Timeout}
 }
 
 func defaultGRPCAddr(hostPort string) string {

@@ -1,5 +1,5 @@
 // Package fake is a registry in memory for tests of services that use package client. It
-// speaks as much of Nacos' HTTP naming API as that package needs, with beats, UDP pushes,
+// speaks as much of Nacos' HTTP API as that package needs, with beats, UDP pushes, configurations,
 // rollcall's watch and accounts, and fails on demand. It never expires an instance by
 // itself: tests say when, with Expire.
 //
@@ -48,6 +48,7 @@ type Server struct {
 	http        *http.Server
 	done        chan struct{} // closed when http has ended
 	services    map[string]*service
+	configs     map[configKey]config
 	index       uint64
 	changed     chan struct{}              // closed and replaced at each change
 	subscribers map[string]map[string]bool // service to addresses
@@ -85,6 +86,7 @@ func Start() (*Server, error) {
 	s := &Server{
 		addr: addr, release: release, udp: udp, services: map[string]*service{}, changed: make(chan struct{}), light: true,
 		interval: 5 * time.Second, requests: map[string]int{}, subscribers: map[string]map[string]bool{},
+		configs: map[configKey]config{},
 	}
 	if err := s.Restart(); err != nil {
 		return nil, errors.Join(err, udp.Close(), release())

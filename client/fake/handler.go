@@ -26,6 +26,10 @@ func (s routes) handler() http.Handler {
 	mux.HandleFunc("GET /nacos/v1/ns/operator/metrics", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, map[string]any{"status": "UP"}) })
 	mux.HandleFunc("POST /nacos/v1/auth/users/login", s.login)
 	mux.HandleFunc("GET /api/v1/watch", s.watch)
+	mux.HandleFunc("GET "+configsPath, s.readConfig)
+	mux.HandleFunc("POST "+configsPath, s.publishConfig)
+	mux.HandleFunc("DELETE "+configsPath, s.deleteConfig)
+	mux.HandleFunc("POST "+configsPath+"/listener", s.listenConfigs)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.admit(w, r) {
 			mux.ServeHTTP(w, r)
@@ -35,7 +39,7 @@ func (s routes) handler() http.Handler {
 
 // admit counts the request and refuses it when a test wants that.
 func (s routes) admit(w http.ResponseWriter, r *http.Request) bool {
-	body := http.MaxBytesReader(w, r.Body, 1<<20)
+	body := http.MaxBytesReader(w, r.Body, 7<<20)
 	r.Body = body
 	if err := r.ParseForm(); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

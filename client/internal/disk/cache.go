@@ -1,16 +1,16 @@
-// Package disk keeps lists of services in files: the cache directory, from which a client
+// Package disk keeps lists of services and configurations in files: the cache directory, from which a client
 // starts while no server answers, and the fail-over directory, with which an operator
 // overrules the servers.
 package disk
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/rollcall-io/rollcall/client/internal/snapshot"
+	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
 // Cache is the cache directory of one namespace. It is safe for concurrent use.
@@ -37,23 +37,10 @@ func (d *Cache) Load(k snapshot.ListKey) (snapshot.List, bool) {
 }
 
 // Save replaces the file as a whole: whoever reads it sees the old or the new list.
-func (d *Cache) Save(k snapshot.ListKey, l snapshot.List) (err error) {
+func (d *Cache) Save(k snapshot.ListKey, l snapshot.List) error {
 	b, err := json.Marshal(l)
 	if err != nil {
 		return err
 	}
-	tmp, err := os.CreateTemp(d.dir, ".new-*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, os.Remove(tmp.Name()))
-		}
-	}()
-	_, err = tmp.Write(b)
-	if err = errors.Join(err, tmp.Close()); err != nil {
-		return err
-	}
-	return os.Rename(tmp.Name(), filepath.Join(d.dir, listFile(k)))
+	return atomicfile.WriteBytes(filepath.Join(d.dir, listFile(k)), fileMode, b)
 }

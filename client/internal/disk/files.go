@@ -18,6 +18,8 @@ const (
 	maxFile  = 64 << 20
 	// maxFileName is below what file systems allow.
 	maxFileName = 200
+	// fileMode is for the owner alone: configurations and metadata may hold passwords.
+	fileMode = 0o600
 )
 
 func namespaceDir(root, namespace string) string { return filepath.Join(root, fileName(namespace)) }

@@ -1,4 +1,4 @@
-// Package nacosapi asks servers of Nacos' naming API: which server is asked when, how often
+// Package nacosapi asks servers of Nacos' HTTP API: which server is asked when, how often
 // a call is repeated, tokens, and what each request says. It keeps nothing of what the
 // answers say but the token and which server failed lately.
 package nacosapi

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -38,11 +39,27 @@ func (a *API) Signature(service string) map[string]string {
 	if service != "" {
 		data += "@@" + service
 	}
+	return map[string]string{"ak": a.opts.AccessKey, "data": data, "signature": a.sign(data)}
+}
+
+// ConfigSignature is Signature for a request about configurations, as headers. A listen has no group
+// and signs the time alone.
+func (a *API) ConfigSignature(tenant, group string) map[string]string {
+	if a.opts.AccessKey == "" {
+		return map[string]string{}
+	}
+	now := strconv.FormatInt(time.Now().UnixMilli(), 10)
+	data := now
+	if group != "" {
+		data = strings.TrimPrefix(tenant+"+"+group+"+"+now, "+")
+	}
+	return map[string]string{"Spas-AccessKey": a.opts.AccessKey, "Timestamp": now, "Spas-Signature": a.sign(data)}
+}
+
+func (a *API) sign(data string) string {
 	mac := hmac.New(sha1.New, []byte(a.opts.SecretKey))
 	mac.Write([]byte(data))
-	return map[string]string{
-		"ak": a.opts.AccessKey, "data": data, "signature": base64.StdEncoding.EncodeToString(mac.Sum(nil)),
-	}
+	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
 // signed encodes a query together with a signature.

@@ -9,7 +9,7 @@ import (
 // "ok" where that is the only good answer, for which Status is 502. It comes as a pointer,
 // for errors.As.
 type ServerError struct {
-	Op     string // register, deregister, beat, list, watch, names, status or login
+	Op     string // register, deregister, beat, list, watch, names, status, login, or config_ and read, publish, delete or listen
 	Server string // base URL without credentials
 	Status int    // of HTTP, or the nearest to a gRPC error code
 	Text   string // the beginning of the body, 512 bytes at most

@@ -29,7 +29,7 @@ const (
 	longestPause = time.Second
 )
 
-// call is one request as any server may answer it. All naming calls may be repeated.
+// call is one request as any server may answer it. All calls may be repeated.
 type call struct {
 	op     string
 	method string
@@ -39,13 +39,22 @@ type call struct {
 	agent  string     // User-Agent other than the client's own
 	once   bool       // one round over the servers instead of rounds until the deadline
 	open   bool       // goes without a token
+
+	header map[string]string
+	config bool          // about configurations, which have a signature of their own
+	hold   time.Duration // how long the server may wait before it responds
+	// status, if not nil, returns the status that a response stands for.
+	status func(resp *http.Response, body []byte) int
+	// failed, if not nil, gets the error of each request.
+	failed func(error)
 }
 
 // reply is a success.
 type reply struct {
-	body  []byte
-	index uint64 // X-Rollcall-Index; 0 where the server is another
-	from  *server
+	body   []byte
+	index  uint64 // X-Rollcall-Index; 0 where the server is another
+	from   *server
+	header http.Header
 }
 
 // do asks servers in turn until one answers; see Retry.
@@ -112,7 +121,9 @@ func (a *API) ask(ctx context.Context, at *server, q call) (r reply, err error) 
 		return a.send(ctx, at, q, "")
 	}
 	err = a.Authorized(ctx, func(token string) (err error) {
-		r, err = a.send(ctx, at, q, token)
+		if r, err = a.send(ctx, at, q, token); err != nil && q.failed != nil {
+			q.failed(err)
+		}
 		return err
 	})
 	return r, err
@@ -120,7 +131,7 @@ func (a *API) ask(ctx context.Context, at *server, q call) (r reply, err error) 
 
 // send is one request to one server; it keeps the server's mark and the metrics.
 func (a *API) send(ctx context.Context, at *server, q call, token string) (reply, error) {
-	ctx, cancel := context.WithTimeout(ctx, a.opts.AttemptTimeout)
+	ctx, cancel := context.WithTimeout(ctx, q.hold+a.opts.AttemptTimeout)
 	defer cancel()
 	req, err := a.request(ctx, at, q, token)
 	if err != nil {
@@ -135,8 +146,16 @@ func (a *API) send(ctx context.Context, at *server, q call, token string) (reply
 		return reply{}, fmt.Errorf("%s at %s: %w", q.op, at.base, withoutURL(err))
 	}
 	defer resp.Body.Close()
+	return a.receive(at, q, resp)
+}
+
+// receive reads a response.
+func (a *API) receive(at *server, q call, resp *http.Response) (reply, error) {
 	a.opts.Count(q.op, strconv.Itoa(resp.StatusCode))
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
+	if q.status != nil {
+		resp.StatusCode = q.status(resp, body)
+	}
 	switch {
 	case resp.StatusCode != http.StatusOK:
 		if resp.StatusCode >= 500 && resp.StatusCode != http.StatusGatewayTimeout {
@@ -151,12 +170,18 @@ func (a *API) send(ctx context.Context, at *server, q call, token string) (reply
 	}
 	at.works()
 	index, _ := strconv.ParseUint(resp.Header.Get("X-Rollcall-Index"), 10, 64)
-	return reply{body: body, index: index, from: at}, nil
+	return reply{body: body, index: index, from: at, header: resp.Header}, nil
 }
 
 func (a *API) request(ctx context.Context, at *server, q call, token string) (*http.Request, error) {
 	target := at.base + a.opts.ContextPath + q.path
-	query, form := signed(q.query, a.Signature(q.query.Get("serviceName"))), q.form.Encode()
+	var inQuery, inHeader map[string]string
+	if q.config {
+		inHeader = a.ConfigSignature(q.query.Get("tenant"), q.query.Get("group"))
+	} else {
+		inQuery = a.Signature(q.query.Get("serviceName"))
+	}
+	query, form := signed(q.query, inQuery), q.form.Encode()
 	if (q.method == http.MethodPost || q.method == http.MethodPut) && len(query) > maxQuery {
 		query, form = "", strings.Trim(query+"&"+form, "&")
 	}
@@ -173,6 +198,11 @@ func (a *API) request(ctx context.Context, at *server, q call, token string) (*h
 	}
 	if form != "" {
 		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	}
+	for _, header := range []map[string]string{q.header, inHeader} {
+		for name, value := range header {
+			req.Header.Set(name, value)
+		}
 	}
 	a.headers(req, q.agent, token)
 	return req, nil

@@ -35,6 +35,8 @@ type message struct {
 	AbilityTable              map[string]bool
 	Count                     int
 	ServiceNames              []string
+	Content, ContentType, MD5 string
+	ChangedConfigs            []naming.ConfigName
 	ServiceInfo               struct {
 		snapshot.List
 		GroupName string
@@ -70,16 +72,21 @@ func (c *Conn) Check(ctx context.Context) {
 }
 
 // call sends an authenticated request about a service, or about a group when the name is empty.
-// It retires the connection when the server has forgotten it.
-func (c *Conn) call(ctx context.Context, name naming.ServiceName, r request) (m message, err error) {
+func (c *Conn) call(ctx context.Context, name naming.ServiceName, r request) (message, error) {
 	r.body["module"], r.body["namespace"] = "naming", c.opts.Namespace
 	r.body["groupName"], r.body["serviceName"] = name.Group, name.Name
 	resource := ""
 	if name.Name != "" {
 		resource = name.String()
 	}
+	return c.authorized(ctx, r, func() map[string]string { return c.opts.Credentials.Signature(resource) })
+}
+
+// authorized sends a request with the token or a signature. It retires the connection when the server
+// has forgotten it.
+func (c *Conn) authorized(ctx context.Context, r request, signature func() map[string]string) (m message, err error) {
 	err = c.opts.Credentials.Authorized(ctx, func(token string) error {
-		headers := c.opts.Credentials.Signature(resource)
+		headers := signature()
 		headers["app"] = c.opts.App
 		if token != "" {
 			headers["accessToken"] = token
@@ -113,7 +120,7 @@ func (c *Conn) invoke(
 		c.opts.Count(r.op, "200")
 		return m, nil
 	case err == nil:
-		return m, c.serverError(r.op, httpStatus(m.ErrorCode), m.Message)
+		return m, c.serverError(r.op, statusOf(answer.kind, m), m.Message)
 	case status.Code(err) == codes.ResourceExhausted:
 		return m, c.serverError(r.op, http.StatusRequestEntityTooLarge, err.Error())
 	case ctx.Err() != nil:

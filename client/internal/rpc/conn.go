@@ -3,6 +3,7 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -37,11 +38,13 @@ var errReset = errors.New("the server asked for a new connection")
 type Credentials interface {
 	Authorized(ctx context.Context, send func(token string) error) error
 	Signature(service string) map[string]string
+	ConfigSignature(tenant, group string) map[string]string
 }
 
-// Options configure connections. All fields but TLS and App are required.
+// Options configure connections. All fields but TLS, App and Module are required.
 type Options struct {
 	Namespace, App, Version string
+	Module                  string                       // what the connection is for; "naming" when empty
 	Addr                    func(hostPort string) string // maps a server's HTTP address to its gRPC address
 	TLS                     *tls.Config                  // for https servers
 	Timeout                 time.Duration                // of the handshake and of each request
@@ -62,6 +65,8 @@ type Conn struct {
 	receiver sync.WaitGroup
 	usable   context.Context
 	retire   context.CancelCauseFunc
+
+	configChanged chan struct{}
 }
 
 // Dial connects to the gRPC port of a server, given by its HTTP base URL. It blocks until the server
@@ -78,7 +83,7 @@ func Dial(ctx context.Context, server string, o Options) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Conn{Server: server, opts: o, addr: addr, channel: channel}
+	c := &Conn{Server: server, opts: o, addr: addr, channel: channel, configChanged: make(chan struct{}, 1)}
 	c.usable, c.retire = context.WithCancelCause(context.Background())
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
@@ -142,7 +147,7 @@ func (c *Conn) setUp(negotiate bool) (grpc.ClientStream, error) {
 	}
 	err = stream.SendMsg(c.envelope("ConnectionSetupRequest", nil, object{
 		"clientVersion": "rollcall-go:v" + c.opts.Version, "tenant": c.opts.Namespace, "abilityTable": object{},
-		"labels": object{"source": "sdk", "module": "naming", "AppName": c.opts.App},
+		"labels": object{"source": "sdk", "module": cmp.Or(c.opts.Module, "naming"), "AppName": c.opts.App},
 	}))
 	if err != nil || !negotiate {
 		return stream, err
@@ -163,6 +168,11 @@ func (c *Conn) receive(stream grpc.ClientStream) error {
 		case "NotifySubscriberRequest":
 			info := m.ServiceInfo
 			c.opts.Pushed(naming.ServiceName{Group: info.GroupName, Name: info.Name}, info.LastRefTime)
+		case "ConfigChangeNotifyRequest":
+			select {
+			case c.configChanged <- struct{}{}:
+			default:
+			}
 		case "ConnectResetRequest":
 			c.retire(errReset)
 		case "ClientDetectionRequest":

@@ -1,0 +1,163 @@
+package nacosapi
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/client/internal/naming"
+)
+
+// Operations on configurations, in errors and metrics. naming.ConfigWrite names the writes.
+const (
+	OpConfigRead   = "config_read"
+	OpConfigListen = "config_listen"
+)
+
+const (
+	pathConfigs = "/v1/cs/configs"
+	// pollHold is the shortest long poll that servers offer: it bounds how long a silent node goes unnoticed.
+	pollHold = 10500 * time.Millisecond
+	// wordEnd and lineEnd separate the fields and the keys of a long poll.
+	wordEnd, lineEnd = "\x02", "\x01"
+)
+
+// LostSwap reports whether the text of a server error is that of a failed compare-and-swap.
+// Neither protocol has a code for it.
+func LostSwap(text string) bool { return strings.Contains(text, "Cas publish fail") }
+
+// HasStatus reports whether an error is a *ServerError with this status.
+func HasStatus(err error, status int) bool {
+	e, ok := errors.AsType[*ServerError](err)
+	return ok && e.Status == status && e.Op != opLogin
+}
+
+func (a *API) configCall(op, method string, name naming.ConfigName) call {
+	tenant := naming.Tenant(a.opts.Namespace)
+	return call{
+		op: op, method: method, path: pathConfigs, config: true,
+		query: url.Values{"dataId": {name.DataID}, "group": {name.Group}, "tenant": {tenant}},
+	}
+}
+
+func (a *API) readCall(name naming.ConfigName) call {
+	q := a.configCall(OpConfigRead, http.MethodGet, name)
+	q.status = func(resp *http.Response, body []byte) int {
+		switch status := resp.StatusCode; {
+		case status == http.StatusOK && resp.Header.Get("Content-MD5") == "",
+			status == http.StatusNotFound && !bytes.Contains(body, []byte("config data not exist")):
+			return http.StatusBadGateway // a proxy's page is neither a content nor proof of absence
+		case status == http.StatusConflict: // Nacos is writing it
+			return http.StatusServiceUnavailable
+		}
+		return resp.StatusCode
+	}
+	return q
+}
+
+func configOf(name naming.ConfigName, r reply, err error) (naming.Config, error) {
+	if HasStatus(err, http.StatusNotFound) {
+		return naming.Config{Name: name, Absent: true}, nil
+	}
+	return naming.Config{Name: name, Content: string(r.body), Type: r.header.Get("Config-Type"), MD5: r.header.Get("Content-MD5")}, err
+}
+
+// ReadConfig returns a configuration as any server has it. One that does not exist is Absent and no
+// error. With once it makes one round over the servers.
+func (a *API) ReadConfig(ctx context.Context, name naming.ConfigName, once bool) (naming.Config, error) {
+	q := a.readCall(name)
+	q.once = once
+	r, err := a.do(ctx, q)
+	return configOf(name, r, err)
+}
+
+// WriteConfig publishes or deletes. A lost compare-and-swap has the status 409.
+func (a *API) WriteConfig(ctx context.Context, w *naming.ConfigWrite) error {
+	q := a.configCall(w.Op(), http.MethodDelete, w.Name)
+	if !w.Absent {
+		q.method, q.form = http.MethodPost, url.Values{"content": {w.Content}, "type": {w.Type}}
+	}
+	if w.IfMD5 != "" {
+		q.header = map[string]string{"casMd5": w.IfMD5}
+	}
+	q.status = func(resp *http.Response, body []byte) int {
+		switch {
+		case resp.StatusCode == http.StatusInternalServerError && LostSwap(string(body)):
+			return http.StatusConflict
+		case resp.StatusCode == http.StatusOK && string(bytes.TrimSpace(body)) != "true":
+			return http.StatusBadGateway
+		}
+		return resp.StatusCode
+	}
+	q.failed = func(err error) { w.Uncertain = w.Uncertain || MayHaveApplied(err) }
+	_, err := a.do(ctx, q)
+	return err
+}
+
+// MayHaveApplied reports whether a write can have taken effect although it ended with this error.
+func MayHaveApplied(err error) bool {
+	if e, ok := errors.AsType[*ServerError](err); ok {
+		return e.Status >= 500
+	}
+	e, ok := errors.AsType[*net.OpError](err)
+	return err != nil && !(ok && e.Op == "dial")
+}
+
+// AwaitConfigs holds one long poll at one server, for the checksums in held, until wait ends at the
+// latest. It returns the configurations that have changed, which may be some beside an error.
+func (a *API) AwaitConfigs(ctx, wait context.Context, held map[naming.ConfigName]string) (changed []naming.Config, err error) {
+	if len(held) == 0 {
+		return nil, nil
+	}
+	if err := a.awaitServers(wait); err != nil {
+		return nil, err
+	}
+	at := a.servers.order()[0]
+	r, err := a.ask(wait, at, a.pollCall(held))
+	if err != nil {
+		return nil, err
+	}
+	text, _ := url.QueryUnescape(strings.TrimSpace(string(r.body))) // what cannot be read names no key
+	for line := range strings.SplitSeq(text, lineEnd) {
+		dataID, rest, _ := strings.Cut(line, wordEnd)
+		group, _, _ := strings.Cut(rest, wordEnd)
+		name := naming.ConfigName{Group: group, DataID: dataID}
+		if _, asked := held[name]; !asked {
+			continue
+		}
+		// The node that reported the change is up to date, but a load balancer may choose another.
+		q := a.readCall(name)
+		q.query.Set("consistency", "linearizable")
+		r, err := a.ask(ctx, at, q)
+		config, err := configOf(name, r, err)
+		if err != nil {
+			return changed, err
+		}
+		changed = append(changed, config)
+	}
+	return changed, nil
+}
+
+func (a *API) pollCall(held map[naming.ConfigName]string) call {
+	tenant := naming.Tenant(a.opts.Namespace)
+	var list strings.Builder
+	for name, md5 := range held {
+		list.WriteString(name.DataID + wordEnd + name.Group + wordEnd + md5)
+		if tenant != "" {
+			list.WriteString(wordEnd + tenant)
+		}
+		list.WriteString(lineEnd)
+	}
+	return call{
+		op: OpConfigListen, method: http.MethodPost, path: pathConfigs + "/listener", config: true, hold: pollHold,
+		query:  url.Values{"tenant": {tenant}}, // Nacos checks permissions by it
+		form:   url.Values{"Listening-Configs": {list.String()}},
+		header: map[string]string{"Long-Pulling-Timeout": strconv.FormatInt(pollHold.Milliseconds(), 10)},
+	}
+}

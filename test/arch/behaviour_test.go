@@ -92,17 +92,6 @@ func TestDocs_EveryTestNamedExists(t *testing.T) {
 	}
 }
 
-// client.md names this test. It goes when that page loses its table of tests.
-func TestClient_EveryTestNamedExists(t *testing.T) {
-	text, err := os.ReadFile("../../docs/client.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if missing, _ := missingTests("../..", string(text)); len(missing) > 0 {
-		t.Errorf("missing: %v", missing)
-	}
-}
-
 func TestRunbooksAndSecurity_EveryTestNamedExists(t *testing.T) {
 	for _, page := range []string{"backup.md", "security.md"} {
 		text, err := os.ReadFile("../../docs/" + page)

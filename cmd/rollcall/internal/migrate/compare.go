@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -22,31 +23,57 @@ func newCompare() *cobra.Command {
 		Short:   "Show where Nacos and rollcall answer consumers differently; exits 7 if they do",
 		Long: `Ask both registries for the instances of each service that has subscribers on either, as a
 consumer would. A difference counts if it is still there after --interval. Without any
-subscribers, all services are compared.`,
+subscribers, all services are compared. --configs adds contents, types and attributes.
+
+--switch-off asks every member of Nacos who still uses it, and checks that rollcall has its
+configurations and persistent instances. It exits 0 if Nacos can be switched off, 7 if not, and
+with another code if it could not look everywhere.`,
 		Example: `  rollcall compare nacos://nacos.internal --all
-  rollcall compare nacos://nacos.internal --follow -o json`,
+  rollcall compare nacos://nacos.internal --follow -o json
+  rollcall compare nacos://admin@n1,n2,n3 --switch-off`,
 	}
 	all := cmd.Flags().Bool("all", false, "also compare services without subscribers")
 	follow := cmd.Flags().Bool("follow", false, "keep comparing; print each difference when it appears and ends")
+	switchOff := cmd.Flags().Bool("switch-off", false, "say whether Nacos can be switched off, or name what still uses it")
 	return withSource(cmd, 5*time.Second, func(ctx context.Context, m *migration) error {
+		if m.configs = m.configs || *switchOff; *switchOff && (*follow || len(m.namespaces) > 0) {
+			return cli.Usagef("--switch-off judges all of Nacos once: it takes neither --follow nor --namespace")
+		}
 		if err := m.connect(ctx); err != nil {
 			return err
 		}
-		if *follow {
-			return comparer{m, *all, true}.follow(ctx)
+		if m.configs {
+			if err := m.checkConfigs(ctx); err != nil {
+				return err
+			}
 		}
-		r, err := comparer{m, *all, false}.compare(ctx, nil)
-		if err != nil {
-			return err
+		switch c := (comparer{m, *all, *follow}); {
+		case *switchOff:
+			return c.switchOff(ctx)
+		case *follow:
+			return m.followBoth(ctx, c.follow, configsync.Mode{})
+		default:
+			return c.once(ctx)
 		}
-		if err := m.requireNamespaces(r.namespaces); err != nil {
-			return err
-		}
-		if err := m.Print(r, r.render); err != nil || len(r.Differences) == 0 {
-			return err
-		}
-		return cli.Exitf(cli.ExitDiffers, "the registries differ")
 	})
+}
+
+func (c comparer) once(ctx context.Context) error {
+	r, err := c.compare(ctx, nil)
+	if err != nil {
+		return err
+	}
+	r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
+	if err == nil && len(r.items(anyItem)) > 0 && api.Pause(ctx, c.interval) { // a bridge may be about to copy them
+		r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
+	}
+	if err := cmp.Or(err, ctx.Err(), c.requireNamespaces(append(r.namespaces, r.configNamespaces()...))); err != nil {
+		return err
+	}
+	if err := c.Print(r, r.render); err != nil || len(r.Differences)+len(r.items(anyItem)) == 0 {
+		return err
+	}
+	return cli.Exitf(cli.ExitDiffers, "the registries differ")
 }
 
 // comparison is the result of compare.
@@ -55,6 +82,7 @@ type comparison struct {
 	Compared    int               `json:"compared"`
 	Differences []plan.Difference `json:"differences"`
 	namespaces  []string          // that have a service on either side
+	configsPart
 }
 
 func (r comparison) summary() string {
@@ -70,6 +98,7 @@ func (r comparison) render(t *output.Text) {
 		t.Row(plan.ServiceName(d.ServiceKey), instanceOf(d), d.Cluster, d.Field, d.Nacos, d.Rollcall)
 	}
 	t.Line("%s", r.summary())
+	r.renderComparison(t)
 }
 
 func instanceOf(d plan.Difference) string {
@@ -103,10 +132,10 @@ func (c comparer) follow(ctx context.Context) error {
 		case api.Status(err) != 0 || nacos.IsDenied(err):
 			return err
 		case err != nil:
-			standing.update(c.Session, problems{"compare": err})
+			standing.update(c.migration, problems{"compare": err})
 			continue
 		}
-		standing.update(c.Session, nil)
+		standing.update(c.migration, nil)
 		ended, begun := without(last.Differences, r.Differences), without(r.Differences, last.Differences)
 		if err := cmp.Or(c.stream("resolved", ended), c.stream("differs", begun)); err != nil {
 			return err

@@ -63,7 +63,7 @@ func (c comparer) inUse(ctx context.Context, services []apiv1.ServiceKey) ([]api
 		return nil, err
 	}
 	idle := without(services, ours)
-	theirs, err := collect(ctx, c, "selecting", idle, func(ctx context.Context, key apiv1.ServiceKey,
+	theirs, err := collect(ctx, c.bar("selecting", idle), idle, func(ctx context.Context, key apiv1.ServiceKey,
 	) ([]apiv1.ServiceKey, error) {
 		subscribed, err := c.source.Subscribed(ctx, key)
 		if subscribed || nacos.IsRefusal(err) { // in doubt, compare it
@@ -78,7 +78,7 @@ func (c comparer) inUse(ctx context.Context, services []apiv1.ServiceKey) ([]api
 }
 
 func (c comparer) differences(ctx context.Context, services []apiv1.ServiceKey) ([]plan.Difference, error) {
-	return collect(ctx, c, "comparing", services, c.ask)
+	return collect(ctx, c.bar("comparing", services), services, c.ask)
 }
 
 // ask compares one service. A registry that refuses it makes a difference in the field "answer".
@@ -90,8 +90,8 @@ func (c comparer) ask(ctx context.Context, key apiv1.ServiceKey) ([]plan.Differe
 	} else if err != nil {
 		return nil, err
 	}
-	var ours nacos.List
-	if err := c.API.Get(ctx, "/nacos/v1/ns/instance/list", nacos.V1Params(key), &ours); api.Status(err) != 0 {
+	ours, err := c.offered(ctx, key)
+	if api.Status(err) != 0 {
 		refused.Rollcall = fmt.Sprintf("refused (%d)", api.Status(err))
 	} else if err != nil {
 		return nil, err
@@ -100,19 +100,55 @@ func (c comparer) ask(ctx context.Context, key apiv1.ServiceKey) ([]plan.Differe
 		refused.Nacos, refused.Rollcall = cmp.Or(refused.Nacos, "ok"), cmp.Or(refused.Rollcall, "ok")
 		return []plan.Difference{refused}, nil
 	}
-	return plan.Compare(theirs, ours.Instances(key)), nil
+	found := plan.Compare(theirs, ours)
+	if !slices.ContainsFunc(found, func(d plan.Difference) bool { return d.Field == "state" && d.Nacos != "absent" }) {
+		return found, nil
+	}
+	// The list of the source may show dead instances as healthy, by a rule that depends on its release.
+	service, actual, err := c.source.Service(ctx, key)
+	if nacos.IsRefusal(err) {
+		return found, nil
+	}
+	actual = plan.Offered(actual, service.ProtectThreshold)
+	for i, in := range theirs {
+		if j := slices.IndexFunc(actual, func(a plan.Instance) bool { return a.InstanceKey == in.InstanceKey }); j >= 0 {
+			theirs[i].Healthy = actual[j].Healthy
+		}
+	}
+	return plan.Compare(theirs, ours), err
 }
 
-// collect joins the results of ask for all services, in their order.
-func collect[T any](ctx context.Context, c comparer, label string, services []apiv1.ServiceKey,
-	ask func(context.Context, apiv1.ServiceKey) ([]T, error),
-) ([]T, error) {
-	results, bar := make([][]T, len(services)), c.progress(label, len(services), "service")
+// offered reads what rollcall gives consumers. The native API depends neither on --context-path nor on --v1-compat.
+func (c comparer) offered(ctx context.Context, key apiv1.ServiceKey) ([]plan.Instance, error) {
+	var service apiv1.Service
+	if err := c.API.Get(ctx, api.Path("service"), api.ServiceQuery(key), &service); api.IsNotFound(err) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	listed, err := api.List[apiv1.Instance](ctx, c.API, api.Path("instances"), api.ServiceQuery(key))
+	var all []plan.Instance
+	for _, in := range listed {
+		if in.ServiceKey == key {
+			all = append(all, plan.FromRollcall(in))
+		}
+	}
+	return plan.Offered(all, service.ProtectThreshold), err
+}
+
+func (c comparer) bar(label string, services []apiv1.ServiceKey) *progress {
+	bar := c.progress(label, len(services), "service")
 	if c.quiet {
 		bar.to = io.Discard
 	}
+	return bar
+}
+
+// collect joins the results of ask for all keys, in their order.
+func collect[K, T any](ctx context.Context, bar *progress, keys []K, ask func(context.Context, K) ([]T, error)) ([]T, error) {
+	results := make([][]T, len(keys))
 	defer bar.end()
-	err := api.Each(ctx, services, func(ctx context.Context, i int, key apiv1.ServiceKey) (err error) {
+	err := api.Each(ctx, keys, func(ctx context.Context, i int, key K) (err error) {
 		defer bar.step()
 		results[i], err = ask(ctx, key)
 		return err

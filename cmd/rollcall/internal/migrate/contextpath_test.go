@@ -24,4 +24,9 @@ func TestImport_WorksWithOtherContextPaths(t *testing.T) {
 	if got := string(ours.must("GET", "/ns/service?serviceName=web")); !strings.Contains(got, `"protectThreshold":0.5`) {
 		t.Errorf("imported %s", got)
 	}
+	theirs.instance("POST", "web", "a", lasting)
+	ours.instance("POST", "web", "a", lasting)
+	theirs.publish("a", "1")
+	sh.Must("import --configs " + sourceURL(theirs.base) + "/nacos" + fast)
+	sh.Must("compare --all --configs " + sourceURL(theirs.base) + "/nacos" + fast)
 }

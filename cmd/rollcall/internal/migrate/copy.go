@@ -11,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -27,6 +28,7 @@ type copied struct {
 	Failed  []manifest.Step `json:"failed"`
 	// Ephemeral counts the instances that are left to --follow.
 	Ephemeral int `json:"ephemeral"`
+	configsPart
 }
 
 func (r *copied) render(t *output.Text) {
@@ -47,6 +49,7 @@ func (r *copied) render(t *output.Text) {
 		verb = "Would import"
 	}
 	t.Line("%s %s from %s.", verb, output.Count(len(r.Changes), "item"), r.Source)
+	r.renderCopy(t, verb)
 	if r.Ephemeral > 0 {
 		t.Line("The source also has %s, which --follow mirrors.", output.Count(r.Ephemeral, "ephemeral instance"))
 	}
@@ -68,20 +71,49 @@ func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := m.writeAll(ctx, steps, f, r); err != nil {
+		return nil, err
+	}
+	m.noteChecks(ctx, inventory)
+	r.configsPart, err = m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
+	if err != nil {
+		return nil, fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",
+			err, output.Count(len(r.items(written)), "configuration"))
+	}
+	return r, nil
+}
+
+// noteChecks says where the copied health checks will not act as they did.
+func (m *migration) noteChecks(ctx context.Context, from manifest.Inventory) {
+	if len(from.Instances) > 0 {
+		if off, err := m.source.ChecksOff(ctx); off {
+			m.Note("Health checks are off in the source (healthCheckEnabled=false), but rollcall probes the %s. "+
+				"Give the clusters that it must not probe the checker NONE.", output.Count(len(from.Instances), "persistent instance"))
+		} else if err != nil && !nacos.IsRefusal(err) || nacos.IsDenied(err) {
+			m.Note("Cannot read whether health checks are off in the source: %v", err)
+		}
+	}
+	idle := slices.ContainsFunc(from.Services, func(s apiv1.Service) bool { return s.Instances == 0 })
+	if m.source.HidesEmptyClusters() && (idle || len(from.Instances) > 0) {
+		m.Note("%s lists no cluster without instances, so the health check of such a cluster is not copied.", m.source.Product())
+	}
+}
+
+func (m *migration) writeAll(ctx context.Context, steps []manifest.Step, f importFlags, r *copied) error {
 	bar := m.progress("writing", len(steps), "item")
 	defer bar.end()
 	for _, step := range steps {
 		if step.Overwrites() && !f.overwrite {
 			r.Kept = append(r.Kept, step)
 		} else if err := m.write(ctx, step, r); err != nil {
-			return nil, fmt.Errorf("%s %s: %w\nImported %s so far: run the import again to continue",
+			return fmt.Errorf("%s %s: %w\nImported %s so far: run the import again to continue",
 				step.Kind, step.Name, err, output.Count(len(r.Changes), "item"))
 		}
 		if !f.dryRun {
 			bar.step()
 		}
 	}
-	return r, nil
+	return nil
 }
 
 // write makes a step and records it in r. It returns only errors that would stop other steps too.
@@ -132,6 +164,12 @@ func (m *migration) inventory(ctx context.Context, r *copied) (all manifest.Inve
 	for _, s := range services {
 		s.addTo(&all, r)
 		found = append(found, s.Namespace)
+	}
+	if err == nil && m.configs && len(without(m.namespaces, found)) > 0 {
+		var counts map[string]int
+		counts, err = m.source.CountConfigs(ctx, m.namespaces)
+		maps.DeleteFunc(counts, func(_ string, count int) bool { return count == 0 })
+		found = slices.AppendSeq(found, maps.Keys(counts))
 	}
 	return all, cmp.Or(err, m.requireNamespaces(found))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -33,10 +34,30 @@ func (e mirrorEvent) render(t *output.Text) {
 		when, e.Action, e.Target, plan.ServiceName(e.ServiceKey), address(e.InstanceKey), e.Cluster)
 }
 
-// follow runs the bridge. Changes go to standard output; counts and problems go to standard
-// error when they change.
+// follow runs the bridge and, with --configs, copies changes of configurations.
 func (m *migration) follow(ctx context.Context, f importFlags) error {
-	f.bridge.Namespaces, f.bridge.Interval = m.namespaces, m.interval
+	services, mode := func(ctx context.Context) error { return m.mirror(ctx, f) }, configsync.Mode{Copy: true, Delete: true, DryRun: f.dryRun}
+	if !f.dryRun {
+		return m.followBoth(ctx, services, mode)
+	}
+	if m.configs {
+		r, err := m.syncer.Round(ctx, mode, m.configProgress)
+		for _, item := range r.Items {
+			if item.Written && (f.skipCopy || item.State == plan.ConfigDeleted) { // the copy has shown the others
+				m.Note("Would follow configuration %s (%s)", item.ConfigKey, describe(item))
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return services(ctx)
+}
+
+// mirror runs the bridge. Changes go to standard output; counts and problems go to standard
+// error when they change.
+func (m *migration) mirror(ctx context.Context, f importFlags) error {
+	f.bridge.Source, f.bridge.Namespaces, f.bridge.Interval = m.name, m.namespaces, m.interval
 	b := bridge.New(m.source, bridge.Rollcall{API: m.API, Limiter: m.limiter}, f.bridge)
 	if f.dryRun {
 		r := b.Preview(ctx)
@@ -51,13 +72,19 @@ func (m *migration) follow(ctx context.Context, f importFlags) error {
 				return err
 			}
 		}
-		standing.update(m.Session, r.Problems)
+		standing.update(m, r.Problems)
 		for _, s := range r.Status {
 			if shown[s.Target] != s {
 				m.Note("%s -> %s: %s, %s, %d held", s.Source, s.Target,
 					output.Count(s.Originals, "original"), output.Count(s.Mirrors, "mirror"), s.Held)
 			}
 			shown[s.Target] = s
+		}
+		for _, e := range r.Events {
+			if e.Action == plan.Adopt {
+				m.Note("%s %s in %s is kept alive by a client: it counts as an original from now on.",
+					plan.ServiceName(e.ServiceKey), address(e.InstanceKey), e.Target)
+			}
 		}
 		return m.printEvents(r.Events, false)
 	})

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
@@ -28,14 +29,16 @@ func newImport() *cobra.Command {
 		Use:     "import SOURCE",
 		GroupID: cli.GroupChange,
 		Short:   "Copy from Nacos; with --follow, bridge both registries while clients move",
-		Long: `Copy namespaces, service settings, persistent instances and the names of accounts. The copy
-adds what is missing and deletes nothing: after an interruption, run it again.
+		Long: `Copy namespaces, service settings, persistent instances and the names of accounts; with
+--configs also configurations. The copy adds what is missing and deletes nothing: after an
+interruption, run it again.
 
 --follow then mirrors the ephemeral instances of each registry into the other until it is
-stopped, so that clients can move one by one, and move back.`,
-		Example: `  rollcall import nacos://nacos.internal --dry-run
+stopped, so that clients can move one by one, and move back. With --configs it also copies
+changes and deletions of configurations from Nacos, and reports those edited on both sides.`,
+		Example: `  rollcall import nacos://nacos.internal --configs --dry-run
   rollcall import nacos://admin@n1,n2,n3 -n public,prod
-  rollcall import nacos://nacos.internal --follow --skip-copy`,
+  rollcall import nacos://nacos.internal --configs --follow --skip-copy`,
 	}
 	var f importFlags
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show the changes without making them")
@@ -55,7 +58,6 @@ func (f *importFlags) followFlags() *pflag.FlagSet {
 	flags, b := &pflag.FlagSet{}, &f.bridge
 	flags.BoolVar(&f.skipCopy, "skip-copy", false, "only mirror; starts even while a registry is down")
 	flags.BoolVar(&b.OneWay, "one-way", false, "write nothing to the source")
-	flags.StringVar(&b.Source, "name", "nacos", "the `name` of the source in the marks of its mirrors")
 	flags.DurationVar(&b.TTL, "ttl", 90*time.Second, "how long mirrors outlive this command")
 	flags.DurationVar(&b.Linger, "linger", 2*time.Second, "how long a mirror outlives its original")
 	flags.DurationVar(&b.Hold, "hold", 15*time.Minute, "how long mirrors outlive a registry that is down")
@@ -75,8 +77,6 @@ func (f *importFlags) validate(following *pflag.FlagSet) (err error) {
 	switch b := f.bridge; {
 	case b.TTL < minTTL || b.TTL > time.Hour:
 		return cli.Usagef("--ttl %s: must be between 1m and 1h", b.TTL)
-	case b.Source == "" || b.Source == bridge.RollcallName:
-		return cli.Usagef("--name %q: must be neither empty nor %s", b.Source, bridge.RollcallName)
 	case f.skipCopy && f.overwrite:
 		return cli.Usagef("--overwrite has no effect with --skip-copy")
 	}
@@ -87,6 +87,11 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 	// A bridge that restarts during an outage must still renew the mirrors that it can reach.
 	if err := m.connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
 		return err
+	}
+	if m.configs {
+		if err := m.checkConfigs(ctx); err != nil && !(f.skipCopy && errors.Is(err, api.ErrUnavailable)) {
+			return err
+		}
 	}
 	if f.skipCopy {
 		return m.follow(ctx, f)
@@ -101,9 +106,10 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 		}
 		return m.follow(ctx, f)
 	}
-	if err := m.Print(result, result.render); err != nil || len(result.Failed) == 0 {
+	failures := len(result.Failed) + len(result.items(failed))
+	if err := m.Print(result, result.render); err != nil || failures == 0 {
 		return err
 	}
 	return fmt.Errorf("cannot import %s: correct the source and run the import again",
-		output.Count(len(result.Failed), "item"))
+		output.Count(failures, "item"))
 }

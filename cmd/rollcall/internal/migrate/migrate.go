@@ -11,15 +11,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -38,6 +44,34 @@ type migration struct {
 	limiter    *rate.Limiter // of requests to rollcall
 	namespaces []string
 	interval   time.Duration
+	name       string // of the source
+	configs    bool
+	syncer     *configsync.Syncer
+	printing   sync.Mutex // services and configurations are followed at the same time
+}
+
+// Stream is that of the session, safe for concurrent use.
+func (m *migration) Stream(v any, render func(*output.Text)) error {
+	m.printing.Lock()
+	defer m.printing.Unlock()
+	return m.Session.Stream(v, render)
+}
+
+// Note is that of the session, safe for concurrent use.
+func (m *migration) Note(format string, args ...any) {
+	m.printing.Lock()
+	defer m.printing.Unlock()
+	m.Session.Note(format, args...)
+}
+
+// followBoth runs services and, with --configs, followConfigs beside it, until ctx ends or one fails.
+func (m *migration) followBoth(ctx context.Context, services func(context.Context) error, mode configsync.Mode) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return services(ctx) })
+	if m.configs {
+		group.Go(func() error { return m.followConfigs(ctx, mode) })
+	}
+	return group.Wait()
 }
 
 // withSource gives cmd the flags that both commands share, and makes it run action.
@@ -47,6 +81,8 @@ func withSource(cmd *cobra.Command, interval time.Duration, action func(context.
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&m.namespaces, "namespace", "n", nil, "only the namespaces with these `ids`; default: all")
 	flags.DurationVar(&m.interval, "interval", interval, "pause between two readings")
+	flags.BoolVar(&m.configs, "configs", false, "include configurations")
+	flags.StringVar(&m.name, "name", "nacos", "the `name` of the source in the marks of its mirrors and the record of its configurations")
 	limit := flags.Int("rate", 200, "at most this many `requests` per second to each registry, not counting beats")
 	cmd.Long += sourceHelp
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
@@ -63,8 +99,13 @@ func withSource(cmd *cobra.Command, interval time.Duration, action func(context.
 			return cli.Usagef("--interval %s: must be positive", m.interval)
 		case slices.Contains(m.namespaces, ""):
 			return cli.Usagef("--namespace holds an empty id: the default namespace is public")
+		case m.name == "" || m.name == bridge.RollcallName:
+			return cli.Usagef("--name %q: must be neither empty nor %s", m.name, bridge.RollcallName)
+		case m.configs && config.NewKey("", m.name, "any").Validate() != nil:
+			return cli.Usagef("--name %q: with --configs it must be valid as a group: letters, digits and _-.:", m.name)
 		}
 		m.Session, m.source, m.limiter = s, nacos.New(cfg), rate.NewLimiter(rate.Limit(cfg.Rate), api.Workers)
+		m.syncer = m.newSyncer()
 		defer m.source.Close()
 		return withExitCode(action(ctx, &m))
 	})
@@ -88,7 +129,7 @@ func (m *migration) connect(ctx context.Context) error {
 // not look like success.
 func (m *migration) requireNamespaces(found []string) error {
 	if missing := without(m.namespaces, found); len(missing) > 0 {
-		return cli.Exitf(cli.ExitNotFound, "--namespace %s: found no service there; give the id, not the display name",
+		return cli.Exitf(cli.ExitNotFound, "--namespace %s: found nothing there; give the id, not the display name",
 			strings.Join(missing, ","))
 	}
 	return nil
@@ -109,7 +150,7 @@ func withExitCode(err error) error {
 // problems reports failures that last: once when they begin, and once when they end.
 type problems map[string]error
 
-func (p *problems) update(s *cli.Session, now map[string]error) {
+func (p *problems) update(s *migration, now map[string]error) {
 	for _, subject := range slices.Sorted(maps.Keys(now)) {
 		if (*p)[subject] == nil {
 			s.Note("Cannot %s, retrying: %s", subject, strings.Join(strings.Fields(now[subject].Error()), " "))

@@ -147,3 +147,10 @@ func TestBridge_RefusedMirrorsStarveNoOthers(t *testing.T) {
 		}
 	})
 }
+
+func TestBridge_ALongTTLStillSendsHeartbeats(t *testing.T) {
+	d := newDirection(plan.Policy{Source: "nacos", TTL: time.Hour}, RollcallName, newMemory(0, 0))
+	if d.plan(plan.Snapshot{}, plan.Snapshot{}); d.keeper.period >= 3*time.Minute {
+		t.Errorf("a heartbeat every %s; Nacos 2 drops a client after 3m", d.keeper.period)
+	}
+}

@@ -17,6 +17,8 @@ const (
 	maxBackoff = 30 * time.Second
 	// stickyBeat is the time between beats where mirrors cannot carry their own timeouts.
 	stickyBeat = 5 * time.Second
+	// maxBeat keeps mirrors with a long TTL alive on Nacos 2, which drops any client that is silent for 3 min.
+	maxBeat = time.Minute
 )
 
 // failure is the last attempt at a change.
@@ -34,6 +36,7 @@ type direction struct {
 	planner  *plan.Planner // nil until the target has been read
 	keeper   *keeper
 	failures map[apiv1.InstanceKey]failure
+	failing  map[apiv1.InstanceKey]string // see plan.Plan
 }
 
 func newDirection(policy plan.Policy, name string, target Registry) *direction {
@@ -48,12 +51,13 @@ func (d *direction) plan(source, target plan.Snapshot) (p plan.Plan, known bool)
 		}
 		d.planner = plan.New(d.policy, d.target.Traits())
 	}
-	period := d.policy.TTL / 3
+	period := min(d.policy.TTL/3, maxBeat)
 	if d.target.Traits().StickyMetadata {
 		period = stickyBeat
 	}
 	p = d.planner.Plan(time.Now(), source, target)
 	d.keeper.set(p.Renew, period)
+	d.failing = p.Failing
 	return p, !target.Down
 }
 
@@ -77,6 +81,7 @@ func (d *direction) apply(ctx context.Context, changes []plan.Change) (made []pl
 	for i, c := range changes {
 		if applied[i] {
 			made = append(made, c)
+			d.planner.Wrote(failures[i].at, c)
 		} else if failures[i].err != nil {
 			d.failures[c.InstanceKey] = failures[i]
 		}
@@ -84,11 +89,16 @@ func (d *direction) apply(ctx context.Context, changes []plan.Change) (made []pl
 	return made
 }
 
-// addProblems adds one failure for each service, and that of the last beats.
+// addProblems adds one failure for each service, each mirror that does not show as written, and the
+// failure of the last beats.
 func (d *direction) addProblems(problems map[string]error) {
 	for key, f := range d.failures {
 		subject := fmt.Sprintf("mirror %s in %s", plan.ServiceName(key.ServiceKey), d.name)
 		problems[subject] = fmt.Errorf("%s port %d: %w", key.IP, key.Port, f.err)
+	}
+	for key, deviation := range d.failing {
+		subject := fmt.Sprintf("mirror %s %s port %d in %s", plan.ServiceName(key.ServiceKey), key.IP, key.Port, d.name)
+		problems[subject] = fmt.Errorf("it %s; look for an operator's override there", deviation)
 	}
 	if err := d.keeper.problem(); err != nil {
 		problems["renew mirrors in "+d.name] = err

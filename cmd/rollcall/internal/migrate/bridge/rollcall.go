@@ -25,14 +25,7 @@ func (Rollcall) Traits() plan.Traits { return plan.Traits{} }
 func (r Rollcall) Read(ctx context.Context, scope []string, _ ...string) (s plan.Snapshot, err error) {
 	all, err := api.ListIn[apiv1.Instance](ctx, r.API, api.Path("instances"), scope)
 	for _, in := range all {
-		read := plan.Instance{
-			InstanceKey: in.InstanceKey, Values: in.Values,
-			Healthy: in.Healthy, Ephemeral: in.Ephemeral, Revision: in.Revision,
-		}
-		if in.Lease != nil {
-			read.LastBeat = in.Lease.LastBeat
-		}
-		s.Instances = append(s.Instances, read)
+		s.Instances = append(s.Instances, plan.FromRollcall(in))
 	}
 	return s, err
 }

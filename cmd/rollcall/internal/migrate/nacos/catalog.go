@@ -44,9 +44,8 @@ func (c *Client) Namespaces(ctx context.Context) ([]apiv1.Namespace, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b apiv1.Namespace) int { return cmp.Compare(a.ID, b.ID) }), nil
 }
 
-// Services lists the services of the namespaces in scope, sorted. An empty scope means all
-// namespaces that the server reveals, and those in more.
-func (c *Client) Services(ctx context.Context, scope []string, more ...string) ([]apiv1.ServiceKey, error) {
+// namespaceIDs returns scope or, if that is empty, the namespaces that the server reveals and those in more.
+func (c *Client) namespaceIDs(ctx context.Context, scope, more []string) ([]string, error) {
 	if len(scope) == 0 {
 		all, err := c.Namespaces(ctx)
 		if err != nil {
@@ -57,8 +56,18 @@ func (c *Client) Services(ctx context.Context, scope []string, more ...string) (
 			scope = append(scope, n.ID)
 		}
 	}
+	return slices.Compact(slices.Sorted(slices.Values(scope))), nil
+}
+
+// Services lists the services of the namespaces in scope, sorted. An empty scope means all
+// namespaces that the server reveals, and those in more.
+func (c *Client) Services(ctx context.Context, scope []string, more ...string) ([]apiv1.ServiceKey, error) {
+	ids, err := c.namespaceIDs(ctx, scope, more)
+	if err != nil {
+		return nil, err
+	}
 	var keys []apiv1.ServiceKey
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(scope))) {
+	for _, id := range ids {
 		path := c.route("/ns/catalog/services", "/admin/ns/service/list")
 		params := api.Query("namespaceId", id, "withInstances", "false")
 		rows, err := getAll[struct{ Name, GroupName string }](ctx, c, path, params)
@@ -74,13 +83,8 @@ func (c *Client) Services(ctx context.Context, scope []string, more ...string) (
 	return slices.Compact(keys), nil
 }
 
-// V1Params returns the parameters that select a service on the v1 routes.
-func V1Params(k apiv1.ServiceKey) url.Values {
-	return api.Query("namespaceId", k.Namespace, "groupName", k.Group, "serviceName", k.Group+"@@"+k.Service)
-}
-
 func (c *Client) params(k apiv1.ServiceKey, pairs ...string) url.Values {
-	params := with(V1Params(k), pairs...)
+	params := with(api.Query("namespaceId", k.Namespace, "groupName", k.Group, "serviceName", k.Group+"@@"+k.Service), pairs...)
 	if c.edition == nacos3 {
 		params.Set("serviceName", k.Service)
 	}
@@ -100,8 +104,25 @@ func (c *Client) settings(ctx context.Context, k apiv1.ServiceKey) (apiv1.Servic
 	if c.edition == rnacos { // it has no cluster settings, and reports made-up ones
 		d.Clusters = nil
 	}
-	return d.service(k), nil
+	s := d.service(k)
+	for i := range s.Clusters {
+		// Nacos stores an expected code and accepts only 200, whereas rollcall compares it.
+		if check := &s.Clusters[i].Checker; check.ExpectedCode != 0 && !c.rollcall.Load() {
+			check.ExpectedCode = http.StatusOK
+		}
+	}
+	return s, nil
 }
+
+// ChecksOff reports whether an operator has turned off the health checks of persistent instances.
+func (c *Client) ChecksOff(ctx context.Context) (bool, error) {
+	var switches struct{ HealthCheckEnabled *bool }
+	err := c.get(ctx, c.route("/ns/operator/switches", "/admin/ns/ops/switches"), nil, &switches)
+	return switches.HealthCheckEnabled != nil && !*switches.HealthCheckEnabled, err
+}
+
+// HidesEmptyClusters reports whether Service lacks the clusters that have no instance.
+func (c *Client) HidesEmptyClusters() bool { return c.hasConnections() && !c.rollcall.Load() }
 
 // Service reads the settings and all instances of a service, also the unhealthy ones and,
 // except on r-nacos, the disabled ones. A service that does not exist is empty.

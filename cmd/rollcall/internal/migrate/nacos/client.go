@@ -1,4 +1,4 @@
-// Package nacos reads and writes the naming data of Nacos 1.x, 2.x and 3.x and of r-nacos
+// Package nacos reads the data and the clients of, and writes mirrors to, Nacos 1.x, 2.x and 3.x and of r-nacos
 // over HTTP, for a migration.
 package nacos
 
@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -78,6 +79,8 @@ type Client struct {
 	login   login
 	edition edition
 	product string
+	// connecting guards the first Connect of callers that started during an outage.
+	connecting sync.Mutex
 	// rollcall is set once an answer has the headers of a rollcall node.
 	rollcall atomic.Bool
 }
@@ -97,7 +100,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // Product names the server, such as "Nacos 2.5.1".
 func (c *Client) Product() string { return c.product }
 
-// Connect logs in and finds out which server answers. It must succeed before any call but Read.
+// Connect logs in and finds out which server answers. It must succeed before any call but Read and Configs.
 // Like those, it returns an *Error for a refusal, or an error that matches ErrUnavailable.
 func (c *Client) Connect(ctx context.Context) error {
 	if c.cfg.User != "" {
@@ -131,6 +134,15 @@ func (c *Client) Connect(ctx context.Context) error {
 	return cmp.Or(denied, unknownServer(c.cfg.Bases[c.first.Load()]))
 }
 
+func (c *Client) connectOnce(ctx context.Context) error {
+	c.connecting.Lock()
+	defer c.connecting.Unlock()
+	if c.edition != 0 {
+		return nil
+	}
+	return c.Connect(ctx)
+}
+
 func unknownServer(base string) error {
 	return fmt.Errorf("%s is neither Nacos nor r-nacos: name the port and context path that clients use", base)
 }
@@ -152,6 +164,9 @@ func (c *Client) ClusterID(ctx context.Context) string {
 	}
 	return ""
 }
+
+// hasConnections reports whether the server is Nacos 2 or 3, whose clients can connect over gRPC.
+func (c *Client) hasConnections() bool { return c.edition == nacos2 || c.edition == nacos3 }
 
 // route selects the path of a call.
 func (c *Client) route(v1, v3 string) string {

@@ -18,16 +18,17 @@ const almostOne = 1.0000001
 
 // Traits returns the limits of the server as a holder of mirrors.
 func (c *Client) Traits() plan.Traits {
-	return plan.Traits{ServingOnly: true, OnePerEndpoint: c.edition != nacos1, StickyMetadata: c.edition == rnacos}
+	return plan.Traits{
+		ServingOnly: true, OnePerEndpoint: c.edition != nacos1, StickyMetadata: c.edition == rnacos,
+		Overlay: c.hasConnections() && !c.rollcall.Load(),
+	}
 }
 
 // Read lists all instances of the namespaces that Services selects. A service that the server
 // refuses is unread, and does not fail the others. Read connects if that has not succeeded yet.
 func (c *Client) Read(ctx context.Context, scope []string, more ...string) (plan.Snapshot, error) {
-	if c.edition == 0 {
-		if err := c.Connect(ctx); err != nil {
-			return plan.Snapshot{}, err
-		}
+	if err := c.connectOnce(ctx); err != nil {
+		return plan.Snapshot{}, err
 	}
 	keys, err := c.Services(ctx, scope, more...)
 	if err != nil {
@@ -63,8 +64,16 @@ func (c *Client) Apply(ctx context.Context, change plan.Change) (applied bool, e
 		return false, err
 	}
 	present, err := c.recheck(ctx, change.InstanceKey)
-	if err != nil || !change.Allowed(present) {
+	switch {
+	case err != nil:
 		return false, err
+	case c.edition == rnacos && change.Action == plan.Create && len(present) > 0 && !present[0].Enabled:
+		return false, errors.New("the address is disabled in r-nacos")
+	case !change.Allowed(present):
+		return false, nil
+	case change.Action == plan.Correct || change.Action == plan.Adopt && c.Traits().Overlay:
+		err = c.replaceOverlay(ctx, change.Instance)
+		return err == nil, err
 	}
 	method, params := http.MethodDelete, c.instanceParams(change.InstanceKey)
 	if change.Action != plan.Remove {
@@ -80,6 +89,14 @@ func (c *Client) Apply(ctx context.Context, change plan.Change) (applied bool, e
 		_, err = c.send(ctx, method, c.instancePath(), params)
 	}
 	return err == nil, err
+}
+
+// replaceOverlay makes Nacos show the registered metadata of an address, with the weight and state of in.
+// No route deletes an overlay.
+func (c *Client) replaceOverlay(ctx context.Context, in plan.Instance) error {
+	_, err := c.send(ctx, http.MethodPut, c.route("/ns/instance", "/admin/ns/instance"), with(c.instanceParams(in.InstanceKey),
+		"weight", strconv.FormatFloat(in.Weight, 'f', -1, 64), "enabled", strconv.FormatBool(in.Enabled), "metadata", "{}"))
+	return err
 }
 
 // recheck reads at least the instances at the address of k.

@@ -20,8 +20,8 @@ const (
 
 // page has the fields of all paged answers.
 type page[T any] struct {
-	Count, TotalCount            *int
-	ServiceList, List, PageItems []T
+	Count, TotalCount                         *int
+	ServiceList, List, PageItems, Subscribers []T
 }
 
 func getPage[T any](ctx context.Context, c *Client, path string, params url.Values, number, size int,
@@ -35,7 +35,7 @@ func getPage[T any](ctx context.Context, c *Client, path string, params url.Valu
 	if count == nil || *count > maxItems { // any other JSON object would pass for an empty list
 		return nil, 0, &Error{path, http.StatusOK, fmt.Sprintf("not a list of at most %d items", maxItems)}
 	}
-	return slices.Concat(p.ServiceList, p.List, p.PageItems), *count, nil
+	return slices.Concat(p.ServiceList, p.List, p.PageItems, p.Subscribers), *count, nil
 }
 
 // getAll reads a paged list. Pages are offsets into a list that changes, so they can skip

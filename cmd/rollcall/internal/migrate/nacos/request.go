@@ -84,14 +84,25 @@ func (c *Client) logIn(ctx context.Context) (string, error) {
 	return token.(string), err
 }
 
+// emptyBody is the message of the *Error for a response without the JSON that it should have.
+const emptyBody = "an empty body"
+
+// read is a GET within the rate limit.
+func (c *Client) read(ctx context.Context, path string, params url.Values) ([]byte, error) {
+	if err := c.limiter.Wait(ctx); err != nil {
+		return nil, err
+	}
+	return c.send(ctx, http.MethodGet, path, params)
+}
+
 // get decodes a JSON answer, without the envelope if it has one.
 func (c *Client) get(ctx context.Context, path string, params url.Values, answer any) error {
-	if err := c.limiter.Wait(ctx); err != nil {
-		return err
-	}
-	body, err := c.send(ctx, http.MethodGet, path, params)
+	body, err := c.read(ctx, path, params)
 	if err != nil {
 		return err
+	}
+	if len(body) == 0 {
+		return &Error{path, http.StatusOK, emptyBody}
 	}
 	var envelope struct {
 		Code *int
@@ -141,7 +152,7 @@ func (c *Client) failover(ctx context.Context, method, path string, params url.V
 			return body, nil
 		}
 		failures = append(failures, c.cfg.Bases[node]+": "+err.Error())
-		if method != http.MethodGet && path == c.instancePath() {
+		if method != http.MethodGet && strings.HasSuffix(path, "/ns/instance") {
 			break
 		}
 	}

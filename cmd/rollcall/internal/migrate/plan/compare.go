@@ -28,6 +28,19 @@ type Difference struct {
 	Rollcall string `json:"rollcall"`
 }
 
+// Offered returns the list that a consumer gets of a service with a protect threshold. It is the rule of
+// Nacos 2 for thresholds above 0; at 0, releases and protocols disagree about a service that is all down.
+func Offered(all []Instance, threshold float64) []Instance {
+	offered := slices.DeleteFunc(slices.Clone(all), func(in Instance) bool { return !in.Enabled })
+	healthy := len(slices.DeleteFunc(slices.Clone(offered), func(in Instance) bool { return !in.Healthy }))
+	if threshold > 0 && float32(healthy)/float32(len(offered)) <= float32(threshold) {
+		for i := range offered {
+			offered[i].Healthy = true
+		}
+	}
+	return offered
+}
+
 // Compare returns the differences between two lists, sorted by instance. It ignores the marks
 // of mirrors, and instances that get no traffic on either side.
 func Compare(nacos, rollcall []Instance) (found []Difference) {

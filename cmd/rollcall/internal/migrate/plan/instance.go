@@ -18,8 +18,7 @@ import (
 )
 
 // keyDigest is the metadata key of a digest of the values that a mirror was written with.
-// Registries round weights and overlay metadata, so the values that they return cannot tell
-// whether a mirror is current.
+// It tells a mirror that is out of date from one that the registry shows with other values.
 const keyDigest = registry.KeyMirror + ".digest"
 
 // Instance is an instance of either registry, with the values that consumers see.
@@ -30,6 +29,21 @@ type Instance struct {
 	// Revision and LastBeat are zero where the registry does not report them.
 	Revision uint64
 	LastBeat time.Time
+}
+
+// FromRollcall converts an instance of the native API. A mark that only an override gives it does not count.
+func FromRollcall(in apiv1.Instance) Instance {
+	read := Instance{
+		InstanceKey: in.InstanceKey, Values: in.Values,
+		Healthy: in.Healthy, Ephemeral: in.Ephemeral, Revision: in.Revision,
+	}
+	if in.Lease != nil {
+		read.LastBeat = in.Lease.LastBeat
+	}
+	if read.Source() != "" && in.Registered != nil && in.Registered.Metadata[registry.KeyMirror] == "" {
+		return read.unmarked()
+	}
+	return read
 }
 
 // Source names the registry that holds the original of a mirror. It is empty for an original.

@@ -33,6 +33,7 @@ type history struct {
 	lastBeat  time.Time
 	revision  uint64
 	quickGaps int // consecutive gaps between beats that only a client makes
+	attempt   attempt
 }
 
 // Planner plans one direction of a bridge. Its memory only delays removals and adoptions, so
@@ -69,6 +70,7 @@ type round struct {
 func (p *Planner) Plan(now time.Time, source, target Snapshot) Plan {
 	p.watchForRestart(now, source)
 	r := round{Planner: p, now: now, source: source, originals: instances{}, wanted: instances{}, taken: keySet{}}
+	r.plan.Failing = map[apiv1.InstanceKey]string{}
 	present := instances{}
 	for _, in := range target.Instances {
 		if in.Ephemeral && in.Source() == p.policy.Source {
@@ -90,8 +92,11 @@ func (p *Planner) Plan(now time.Time, source, target Snapshot) Plan {
 	first := len(r.plan.Changes)
 	for key, mirror := range r.wanted {
 		if _, found := present[key]; !found && target.knows(key.ServiceKey) {
-			r.add(Create, mirror, 0)
-			next[key] = history{confirmed: now}
+			h := history{confirmed: now, attempt: p.mirrors[key].attempt}
+			if due, _ := r.due(key, &h.attempt, "is not listed after its registration", mirror.Metadata[keyDigest]); due {
+				r.add(Create, mirror, 0)
+			}
+			next[key] = h
 		}
 	}
 	for _, part := range [][]Change{r.plan.Changes[:first], r.plan.Changes[first:]} {
@@ -162,9 +167,7 @@ func (r *round) reconcile(mirror Instance, h history) history {
 		original.Healthy = true
 		r.add(Adopt, original, mirror.Revision)
 	case wanted:
-		if want.Metadata[keyDigest] != mirror.Metadata[keyDigest] || want.Healthy != mirror.Healthy {
-			r.add(Update, want, mirror.Revision)
-		}
+		r.update(want, mirror, &h.attempt)
 		r.renew(want)
 	case !listed && !r.taken[mirror.endpoint()] && h.released.IsZero() && r.spares(mirror, &h):
 		r.renew(mirror)
@@ -199,7 +202,7 @@ func (r *round) hold(held bool) bool {
 // healthy without them belongs to a client.
 func (r *round) retire(mirror Instance, h *history) {
 	if !r.traits.StickyMetadata {
-		r.add(Remove, mirror, mirror.Revision)
+		r.remove(mirror, &h.attempt)
 	} else if r.since(&h.released) >= adoptAfter && mirror.Healthy {
 		r.add(Adopt, mirror.unmarked(), mirror.Revision)
 	}

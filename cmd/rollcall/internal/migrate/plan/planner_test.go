@@ -78,7 +78,7 @@ func TestPlan_OneRound(t *testing.T) {
 		"disabled":               {Traits{}, list{original(1, disabled)}, list{mirror(1)}, "update A1, renew 1"},
 		"unhealthy gets no beat": {Traits{}, list{original(1, unhealthy)}, list{mirror(1)}, "update A1, renew 0"},
 		"recovered":              {Traits{}, list{original(1)}, list{mirror(1, unhealthy)}, "update A1, renew 1"},
-		"mirror with override":   {Traits{}, list{original(1)}, list{original(1, marked, heavier)}, "renew 1"},
+		"mirror with override":   {Traits{}, list{original(1)}, list{original(1, marked, heavier)}, "update A1, renew 1"},
 		"never sent back":        {source: list{original(1, foreign)}, want: "renew 0"},
 		"persistent":             {source: list{original(1, persistent)}, want: "renew 0"},
 		"taken over":             {Traits{}, list{original(1, heavier)}, list{original(1)}, "renew 0"},

@@ -1,6 +1,10 @@
 package plan
 
-import "time"
+import (
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
 
 // Policy holds the operator's choices for one direction of a bridge.
 type Policy struct {
@@ -26,6 +30,9 @@ type Traits struct {
 	// StickyMetadata says that a client can inherit the metadata of a mirror, mark included, as
 	// on r-nacos. Mirrors there carry no timeouts, and expire instead of being removed.
 	StickyMetadata bool
+	// Overlay says that an operator's edit of an address outlives its instance and hides the values of
+	// whatever registers there next, as on Nacos 2 and 3.
+	Overlay bool
 }
 
 // Action is what a change does to a mirror.
@@ -36,6 +43,8 @@ const (
 	Create Action = "create"
 	Update Action = "update"
 	Remove Action = "remove"
+	// Correct replaces the overlay that hides the values of a mirror.
+	Correct Action = "correct"
 	// Adopt turns a mirror that a client keeps alive into that client's original.
 	Adopt Action = "adopt"
 )
@@ -79,6 +88,8 @@ type Plan struct {
 	Changes []Change
 	// Renew lists the mirrors that need beats.
 	Renew []Instance
+	// Failing describes the mirrors on which repeated writes had no effect.
+	Failing map[apiv1.InstanceKey]string
 	// Originals counts the ephemeral originals of the source, Mirrors their present copies,
 	// and Held the copies that stay although the source does not confirm them.
 	Originals, Mirrors, Held int

@@ -1,0 +1,69 @@
+package configsync
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// LedgerNamespace holds one configuration for each source (its group) and namespace (its dataId), with the
+// digests that both sides last had in common.
+const LedgerNamespace = "rollcall-import"
+
+const ledgerHeader = "# rollcall import: hash of GROUP/DATAID, hash of what was copied\n"
+
+// ledger is the record of one namespace. It is written in the same log entry as the changes that it records,
+// so it is right after any interruption.
+type ledger struct {
+	key      apiv1.ConfigKey
+	revision uint64
+	stored   map[string]string
+}
+
+func entryOf(k apiv1.ConfigKey) string { return plan.ShortHash(k.Group + "/" + k.DataID) }
+
+// readLedger returns an empty ledger unless rollcall lists one.
+func (s *Syncer) readLedger(ctx context.Context, namespace string, listed map[apiv1.ConfigKey]apiv1.ConfigSummary) (*ledger, error) {
+	l := &ledger{key: apiv1.ConfigKey{Namespace: LedgerNamespace, Group: s.opts.Name, DataID: namespace}, stored: map[string]string{}}
+	formal := listed[l.key].Formal
+	if formal == nil {
+		return l, nil
+	}
+	read, err := s.target.version(ctx, l.key, formal.Revision)
+	if err != nil {
+		return nil, err
+	}
+	l.revision = formal.Revision
+	for line := range strings.Lines(strings.TrimPrefix(read.Content, ledgerHeader)) {
+		fields := strings.Fields(line)
+		if len(fields) != 2 {
+			return nil, fmt.Errorf("%s is not a record of an import: roll it back or delete it", l.key)
+		}
+		l.stored[fields[0]] = fields[1]
+	}
+	return l, nil
+}
+
+// change is the conditional write that makes entries the ledger.
+func (l *ledger) change(entries map[string]string) apiv1.ConfigChange {
+	var text strings.Builder
+	text.WriteString(ledgerHeader)
+	for _, entry := range slices.Sorted(maps.Keys(entries)) {
+		fmt.Fprintln(&text, entry, entries[entry])
+	}
+	change := changeOf(apiv1.ConfigPublish, l.key, l.revision)
+	change.Content, change.Type = text.String(), new("text")
+	return change
+}
+
+// record sets or, for an absent configuration, drops an entry.
+func record(entries map[string]string, k apiv1.ConfigKey, digest string) {
+	if entries[entryOf(k)] = digest; digest == "" {
+		delete(entries, entryOf(k))
+	}
+}

@@ -1,0 +1,212 @@
+package configsync
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// A write holds this many keys or bytes of content, or one larger key.
+const (
+	batchKeys  = 100
+	batchBytes = 1 << 20
+)
+
+// namespace is one pass over one namespace.
+type namespace struct {
+	*Syncer
+	mode    Mode
+	listed  map[apiv1.ConfigKey]apiv1.ConfigSummary
+	report  *Report
+	ledger  *ledger
+	entries map[string]string // what the ledger should hold
+}
+
+// pair is a key on both sides.
+type pair struct {
+	Item
+	theirs reading
+	ours   plan.Config
+}
+
+func (n *namespace) sync(ctx context.Context, id string, keys []apiv1.ConfigKey, progress Progress) (err error) {
+	if n.ledger, err = n.readLedger(ctx, id, n.listed); err != nil {
+		return err
+	}
+	n.entries = map[string]string{}
+	var due []pair
+	for _, k := range keys {
+		base := n.ledger.stored[entryOf(k)]
+		if _, inSource := n.source.readings[k]; !inSource && base == "" {
+			continue // rollcall's own
+		}
+		p, err := n.examine(ctx, k, base)
+		if err != nil {
+			return err
+		}
+		if p.State == plan.ConfigEqual {
+			base = p.theirs.Digest()
+		}
+		if record(n.entries, k, base); n.writes(p) {
+			due = append(due, p)
+		} else {
+			n.add(p)
+		}
+	}
+	return n.writeAll(ctx, due, progress)
+}
+
+// examine finds the state of a key. It trusts the cache only for a state that leads to no write.
+func (n *namespace) examine(ctx context.Context, k apiv1.ConfigKey, base string) (p pair, err error) {
+	cached, listed := n.source.readings[k]
+	if p, err = n.judge(ctx, k, base, cached); err != nil || listed && !n.writes(p) {
+		return p, err
+	}
+	current, err := n.source.current(ctx, k)
+	if err != nil {
+		return p, err
+	}
+	if p, err = n.judge(ctx, k, base, current); err != nil || p.State != plan.ConfigDeleted {
+		return p, err
+	}
+	deleted, err := n.source.client.WasDeleted(ctx, k)
+	if err != nil && !nacos.IsRefusal(err) {
+		return p, err
+	}
+	if !deleted {
+		p.State, p.Reason = plan.ConfigConflict, "Nacos lacks it, and its history shows no deletion"
+	}
+	return p, nil
+}
+
+func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, theirs reading) (p pair, err error) {
+	p = pair{Item: Item{ConfigKey: k}, theirs: theirs}
+	if p.ours, err = n.ours(ctx, n.listed[k], theirs.Config); err != nil {
+		return p, err
+	}
+	p.State, p.Fields = plan.StateOf(base, theirs.Digest(), p.ours.Digest()), plan.DifferingFields(theirs.Config, p.ours)
+	switch {
+	case errors.Is(theirs.refusal, nacos.ErrDecrypted) && len(p.ours.Contents) > 0:
+		p.State, p.Reason = plan.ConfigEdited, "it is encrypted, so it cannot be compared"
+	case theirs.refusal != nil:
+		p.State, p.Reason = plan.ConfigFailed, theirs.refusal.Error()
+	case p.State == plan.ConfigMissing || p.State == plan.ConfigOutdated:
+		if err := validate(k, theirs.Config); err != nil {
+			p.State, p.Reason = plan.ConfigFailed, err.Error()
+		}
+	case p.State != plan.ConfigEqual && len(p.ours.Contents) == 0:
+		p.Reason = "deleted in rollcall"
+	case p.State != plan.ConfigEqual && len(theirs.Contents) == 0:
+		p.Reason = "deleted in Nacos"
+	}
+	return p, nil
+}
+
+func (n *namespace) writes(p pair) bool {
+	switch p.State {
+	case plan.ConfigMissing, plan.ConfigOutdated:
+		return n.mode.Copy
+	case plan.ConfigDeleted:
+		return n.mode.Delete
+	case plan.ConfigEdited, plan.ConfigConflict:
+		return n.mode.Overwrite && len(p.theirs.Contents) > 0
+	}
+	return false
+}
+
+// add reports a key, and the gray contents that stay behind unless rollcall has some of their names.
+func (n *namespace) add(p pair) {
+	if p.State != plan.ConfigEqual {
+		n.report.Items = append(n.report.Items, p.Item)
+	} else if len(p.theirs.Contents) > 0 {
+		n.report.Equal++
+	}
+	var lacking []string
+	for _, name := range p.theirs.UnreadGrays {
+		if _, found := p.ours.Contents[name]; !found {
+			lacking = append(lacking, name)
+		}
+	}
+	if len(lacking) > 0 {
+		reason := "Nacos does not hand out these gray contents: " + strings.Join(lacking, ", ")
+		n.report.Items = append(n.report.Items, Item{ConfigKey: p.ConfigKey, State: plan.ConfigFailed, Reason: reason})
+	}
+}
+
+func (n *namespace) writeAll(ctx context.Context, due []pair, progress Progress) error {
+	step, end := progress("writing", len(due))
+	defer end()
+	for len(due) > 0 {
+		count, bytes := 1, due[0].size()
+		for ; count < min(len(due), batchKeys) && bytes+due[count].size() <= batchBytes; count++ {
+			bytes += due[count].size()
+		}
+		if err := n.write(ctx, due[:count]); err != nil {
+			return err
+		}
+		for range count {
+			step()
+		}
+		due = due[count:]
+	}
+	if !n.mode.Copy || maps.Equal(n.entries, n.ledger.stored) {
+		return nil
+	}
+	return n.commit(ctx, nil)
+}
+
+func (p pair) size() int {
+	bytes := len(p.theirs.Attributes.Schema)
+	for _, content := range p.theirs.Contents {
+		bytes += len(content.Text)
+	}
+	return bytes
+}
+
+// write writes a batch. It halves one that rollcall refuses, until the keys to blame are alone.
+func (n *namespace) write(ctx context.Context, batch []pair) error {
+	err := n.commit(ctx, batch)
+	switch {
+	case err != nil && !refusedKey(err):
+		return err
+	case err != nil && len(batch) > 1:
+		if err := n.write(ctx, batch[:len(batch)/2]); err != nil {
+			return err
+		}
+		return n.write(ctx, batch[len(batch)/2:])
+	}
+	for _, p := range batch {
+		if p.Written = err == nil; !p.Written {
+			p.State, p.Reason = plan.ConfigFailed, err.Error()
+		}
+		n.add(p)
+	}
+	return nil
+}
+
+// commit writes a batch together with the ledger.
+func (n *namespace) commit(ctx context.Context, batch []pair) error {
+	if n.mode.DryRun {
+		return nil
+	}
+	entries := maps.Clone(n.entries)
+	var changes []apiv1.ConfigChange
+	for _, p := range batch {
+		changes = append(changes, changesOf(p.ConfigKey, p.theirs.Config, p.ours)...)
+		record(entries, p.ConfigKey, p.theirs.Digest())
+	}
+	result, err := n.target.write(ctx, append(changes, n.ledger.change(entries)), "import from "+n.source.client.Product())
+	if err != nil {
+		return err
+	}
+	if len(result.Revisions) != len(changes)+1 {
+		return errors.New("rollcall did not return a revision for each change")
+	}
+	n.entries, n.ledger.stored, n.ledger.revision = entries, entries, result.Revisions[len(changes)]
+	return nil
+}

@@ -44,7 +44,7 @@ func TestVisible_AtTheDefaultWaitAStaleReadIsCounted(t *testing.T) {
 	}
 }
 
-// BenchmarkVisible_AtTheDefaultWait gives the figure of decision 006.
+// BenchmarkVisible_AtTheDefaultWait gives a figure of docs/performance.md.
 func BenchmarkVisible_AtTheDefaultWait(b *testing.B) {
 	stale, missed := readAtTheDefaultWait(b, b.N)
 	b.ReportMetric(float64(stale), "stale-reads")

@@ -1,6 +1,6 @@
 // Package powercut simulates power cuts. It records the system calls of a real process with
 // strace, replays them on a model of a disk, and yields the directories that a power cut could
-// leave after each call. See docs/decisions/036-power-cuts.md; test/powercut/run runs the tests.
+// leave after each call. See docs/faults.md; test/powercut/run runs the tests.
 package powercut
 
 import (

@@ -14,7 +14,7 @@ import (
 // Thresholds of the checks.
 const (
 	maxSkew    = time.Second
-	slowAppend = 100 * time.Millisecond // the alert of docs/operations.md
+	slowAppend = 100 * time.Millisecond // the alert RollcallDiskSlow of deploy/prometheus
 	minAppends = 100                    // of fewer, the 99th percentile is just the slowest one
 	fullDisk   = 512 << 20              // below it a node refuses writes
 	lowDisk    = 2 << 30

@@ -49,9 +49,9 @@ func newNamespaces() *cobra.Command {
 	}))
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		return cli.Listing[apiv1.Namespace]{
-			Header: []any{"ID", "NAME", "SERVICES", "INSTANCES", "UNHEALTHY", "DESCRIPTION"},
+			Header: []any{"ID", "NAME", "SERVICES", "INSTANCES", "UNHEALTHY", "CONFIGS", "DESCRIPTION"},
 			Row: func(n apiv1.Namespace) []any {
-				return []any{n.ID, n.Name, n.Services, n.Instances, n.Unhealthy, n.Description}
+				return []any{n.ID, n.Name, n.Services, n.Instances, n.Unhealthy, n.Configs, n.Description}
 			},
 			Empty: "You may read no namespace.",
 		}.Fetch(ctx, s, "namespaces", nil)

@@ -44,6 +44,9 @@ Passwords and ephemeral instances are left out: for a full copy, use rollcall ba
 	}
 	scope := addScope(cmd)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		if err := s.NoteNamespaceNames(ctx, *scope); err != nil {
+			return err
+		}
 		l, err := readLive(ctx, s.API, *scope)
 		if err == nil && *scope == "" {
 			if err = l.readAccounts(ctx, s.API); api.Status(err) == http.StatusForbidden {
@@ -90,6 +93,9 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		want, err := load(ctx, s, *file, *scope)
 		if err != nil {
 			return cli.Usagef("%s: %w", *file, err)
+		}
+		if err := s.NoteNamespaceNames(ctx, *scope); err != nil {
+			return err
 		}
 		l, err := readLive(ctx, s.API, *scope)
 		if err == nil && (want.Users != nil || want.Permissions != nil) {

@@ -182,3 +182,9 @@ rollout-test:
 proxy-test:
 	test/console/run prepare
 	test/console/run proxies
+
+# The console with 10,000 configurations, and with one of 1 MiB.
+.PHONY: console-configs
+console-configs:
+	test/console/run prepare
+	test/console/run configs

@@ -10,6 +10,7 @@ import { prefix } from './api/paths';
 import { queryClient } from './api/queries';
 import { App } from './app/App';
 import { theme, variables } from './app/theme';
+import { mayLeave } from './app/unsaved';
 
 // The theme and the scroll lock of dialogs create style elements, which the content security policy admits by nonce.
 const nonce = document.querySelector<HTMLElement>('meta[property=csp-nonce]')?.nonce ?? '';
@@ -18,7 +19,10 @@ setNonce(nonce);
 createRoot(document.getElementById('root')!).render(
   <MantineProvider theme={theme} cssVariablesResolver={variables} defaultColorScheme="auto" getStyleNonce={() => nonce}>
     <QueryClientProvider client={queryClient}>
-      <Router base={`${prefix}/ui`}>
+      <Router
+        base={`${prefix}/ui`}
+        aroundNav={(go, to, options) => (options?.replace || mayLeave()) && go(to, options)}
+      >
         <App />
       </Router>
     </QueryClientProvider>

@@ -1,5 +1,8 @@
 import nacos from 'nacos';
+import nacosConfig from 'nacos-config';
+import { randomUUID } from 'node:crypto';
 import { connect } from 'node:http2';
+import { join } from 'node:path';
 
 const silent = { info() {}, debug() {}, warn() {}, error() {}, log() {} };
 
@@ -40,4 +43,23 @@ export function grpcConnection(node, app) {
     .on('error', silent.error)
     .write(Buffer.concat([Buffer.of(0, 0, 0, payload.length >> 8, payload.length), payload]));
   return session;
+}
+
+/** The unmodified Node.js client, listening to a configuration at one node. held is the content that it last got. */
+export async function configListener(cluster, node, { namespace = 'public', group = 'DEFAULT_GROUP', dataId }) {
+  const name = `listener-${randomUUID()}`;
+  const spec = { name, kind: 'access-key', namespaces: ['*'], action: 'none', configAction: 'r', ttl: '1h' };
+  const { secret } = await cluster.call('POST /tokens', {}, spec);
+  // NacosConfigClient wraps this class, and shares the first one with all other processes of the host.
+  const client = new nacosConfig.DataClient({
+    serverAddr: node.flags['http-addr'],
+    namespace, // without one, this client signs its long polls for the namespace "undefined"
+    accessKey: name,
+    secretKey: secret,
+    cacheDir: join(cluster.dir, name),
+  });
+  const listener = { held: undefined, close: () => client.close() };
+  client.on('error', silent.error);
+  client.subscribe({ dataId, group }, (content) => (listener.held = content));
+  return listener;
 }

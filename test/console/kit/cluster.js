@@ -66,7 +66,7 @@ export class Cluster {
   nodes = [];
   dir = mkdtempSync(join(tmpdir(), 'rollcall-console-'));
 
-  async start({ size, auth, contextPath = '/nacos' }) {
+  async start({ size, auth, contextPath = '/nacos', flags }) {
     this.contextPath = contextPath;
     const addresses = await freeAddresses(3 * size);
     const peers = addresses.splice(0, size);
@@ -87,12 +87,13 @@ export class Cluster {
           'election-timeout': size > 1 ? '5s' : '500ms', // longer than any pause that the browser causes, if there is a rival
           'context-path': contextPath,
           auth,
+          ...flags,
         }),
     );
     await this.startAll();
     if (auth) await this.#logIn();
-    // Overrides and the timeline begin at feature level 3.
-    await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(3);
+    // Configurations begin at feature level 8.
+    await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(8);
   }
 
   async #logIn() {
@@ -127,6 +128,11 @@ export class Cluster {
   register(key, spec = {}) {
     const timeouts = { 'preserved.heart.beat.timeout': '3600000', 'preserved.ip.delete.timeout': '7200000' };
     return this.call('PUT /instance', { port: 8080, ...key }, { ...spec, metadata: { ...timeouts, ...spec.metadata } });
+  }
+
+  /** Publishes a configuration and returns its revision. */
+  async publish(change) {
+    return (await this.call('POST /configs/changes', {}, { changes: [{ action: 'publish', ...change }] })).revisions[0];
   }
 
   /** The nodes, the leader first. */

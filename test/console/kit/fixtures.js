@@ -5,10 +5,12 @@ import { Proxy } from './proxies.js';
 export { expect };
 
 /** What a user does in the console, by the roles and names that a screen reader gets. */
-class Console {
+export class Console {
   constructor(page, cluster) {
     Object.assign(this, { page, cluster });
     this.dialog = page.getByRole('dialog');
+    this.editor = page.getByRole('textbox', { name: 'Content', exact: true });
+    this.diff = this.dialog.locator('[data-kind=removed] code, [data-kind=added] code');
     this.connection = page.getByRole('status', { name: 'Connection' });
   }
 
@@ -52,13 +54,20 @@ class Console {
     expect(await this.dialog.allInnerTexts()).toEqual([]);
   }
 
+  /** Types at the end of the first line of the editor that has a text. */
+  async append(line, text) {
+    await this.editor.locator('.cm-line', { hasText: line }).first().click();
+    await this.page.keyboard.press('End');
+    await this.page.keyboard.type(text);
+  }
+
   async change(button, within, fields) {
     await this.button(button, within).click();
     await this.confirm(fields);
   }
 }
 
-async function withCluster(options, use) {
+export async function withCluster(options, use) {
   const cluster = new Cluster();
   try {
     await cluster.start(options);

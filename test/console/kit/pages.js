@@ -1,11 +1,12 @@
-/** Every page behind the login, by name, showing the given instance where it shows one. */
-export function pagesOf({ service, ip }) {
-  const plain = ['clients', 'namespaces', 'nodes', 'access', 'audit', 'settings', 'services'];
+/** Every page behind the login, by name, showing the given instance or configuration where it shows one. */
+export function pagesOf({ service, ip }, config) {
+  const plain = ['clients', 'namespaces', 'nodes', 'access', 'audit', 'settings', 'services', 'configs'];
   return Object.entries({
     ...Object.fromEntries(plain.map((name) => [name, `/${name}`])),
     overview: '/',
     explain: `/explain?${new URLSearchParams({ service, ip })}`,
     service: `/service?${new URLSearchParams({ service })}`,
+    config: `/config?${new URLSearchParams(config)}`,
   });
 }
 

@@ -75,3 +75,47 @@ export async function seedShop(cluster) {
   await inParallel(instances.length, (i) => cluster.register(instances[i].key, { metadata: instances[i].metadata }));
   await expect.poll(async () => (await cluster.call('GET /instance', deadDatabase)).healthy).toBe(false);
 }
+
+export const springConfig = { namespace: production.id, dataId: 'order-service.yaml' };
+
+/** The content of springConfig. */
+export const orderService = (poolSize) => `# Refreshed without a restart.
+spring:
+  datasource:
+    url: jdbc:mysql://orders-mysql:3306/orders?useSSL=true
+    hikari:
+      maximum-pool-size: ${poolSize}
+      connection-timeout: 3000
+  cloud:
+    openfeign:
+      circuitbreaker:
+        enabled: true
+order:
+  payment-timeout: 15m
+  notice: "双十二期间发货可能延迟"
+dubbo:
+  consumer:
+    timeout: 2000
+`;
+
+/** Publishes what Spring Cloud, Dubbo, Sentinel and Seata keep in a configuration service. */
+export async function seedConfigs(cluster) {
+  const type = 'com.acme.trade.fulfillment.api.OrderFulfillmentQueryService';
+  const described = { appName: 'order-service', description: 'Database pool and timeouts', tags: 'trade,core' };
+  for (const change of [
+    ...[10, 20].map((size) => ({ ...springConfig, ...described, content: orderService(size) })),
+    { dataId: 'gateway.properties', appName: 'gateway', content: 'server.port=8080\r\n# CORS\r\ncors.max-age=600\r\n' },
+    { dataId: 'logback-spring.xml', content: '<configuration>\n  <root level="INFO"/>\n</configuration>\n' },
+    { dataId: 'cipher-payment.yaml', appName: 'payment-service', content: 'q0Zr8x1v', encryptedDataKey: 'k' },
+    { group: 'dubbo', dataId: `${type}:2.1.0:trade-gray.condition-router`, type: 'yaml', content: 'force: false\n' },
+    { group: 'mapping', dataId: type, content: 'trade-center' },
+    {
+      group: 'SENTINEL_GROUP',
+      dataId: 'gateway-flow-rules',
+      type: 'json',
+      content: '[{"resource":"/pay","count":200}]',
+    },
+    { group: 'SEATA_GROUP', dataId: 'seataServer.properties', content: 'store.mode=db\n' },
+  ])
+    await cluster.publish({ namespace: production.id, ...change });
+}

@@ -7,6 +7,7 @@ const hostile = `<script>alert(1)</script><img/src=x>"'%41&\u202eשלום`;
 // The server refuses markup in the name of a service; this is the worst that it accepts.
 const awkward = '../%41&lt;#?';
 const key = { service: awkward + 'W'.repeat(400), ip: '10.5.0.1', port: 8080 };
+const config = { dataId: `..${'W'.repeat(240)}.xml` };
 
 async function expectAccessible(page, name, rules) {
   const axe = new AxeBuilder({ page })
@@ -51,6 +52,9 @@ test('with hostile text, every page passes axe and keeps its layout', async ({ u
   await cluster.register({ ...key, ip: '10.5.0.2' }, { healthy: false });
   await cluster.call('PUT /namespace', { namespace: 'hostile' }, { description: hostile });
   await cluster.register({ namespace: 'evil\u202e', service: 'disguised', ip: '10.5.0.3' });
+  const content = `<!-- ${hostile} -->\n<a b="c">${'W'.repeat(500)}</a>`;
+  await cluster.publish({ ...config, content, description: hostile, appName: hostile });
+  await cluster.publish({ ...config, content, gray: { name: 'east', rule: 'zone=east' } });
   await page.goto(cluster.nodes[0].url);
   await ui.loaded();
   await inspect(page, 'login');
@@ -71,7 +75,10 @@ test('with hostile text, every page passes axe and keeps its layout', async ({ u
   await expect(ui.dialog).toHaveCount(0);
 
   const connection = grpcConnection(cluster.nodes[1], hostile);
-  for (const [name, path] of [...pagesOf(key), ['refused name', `/service?service=${encodeURIComponent(hostile)}`]]) {
+  for (const [name, path] of [
+    ...pagesOf(key, config),
+    ['refused name', `/service?service=${encodeURIComponent(hostile)}`],
+  ]) {
     await ui.open(path);
     if (!['nodes', 'access', 'settings'].includes(name))
       await expect(page.getByRole('main'), name).toContainText(name === 'services' ? awkward : '<script>');

@@ -25,7 +25,7 @@ export type QueryOf<Path extends ReadPath> = NonNullable<Routes[Path]['get']['pa
 export const requestDeadline = () => AbortSignal.timeout(timeoutMs);
 
 /** Reads a route and keeps the answer current. The last answer stays while one for other parameters loads. */
-export function useApi<Path extends ReadPath>(path: Path, query?: QueryOf<Path>) {
+export function useApi<Path extends ReadPath>(path: Path, query?: QueryOf<Path>, everyMs = pollMs) {
   const result = useQuery({
     queryKey: [path, query],
     queryFn: () => {
@@ -33,6 +33,7 @@ export function useApi<Path extends ReadPath>(path: Path, query?: QueryOf<Path>)
       const options = { ...withQuery(query ?? {}), signal: requestDeadline() };
       return bodyOf<unknown>(api.GET(path as ReadPath, options as never));
     },
+    refetchInterval: everyMs,
     placeholderData: keepPreviousData,
   });
   return useOutcome({ error: result.error, data: result.data as MethodResponse<typeof api, 'get', Path> | undefined });

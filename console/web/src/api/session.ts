@@ -18,17 +18,27 @@ export function useIsAdmin() {
 }
 
 /**
- * Whether the caller may read or write some service of a namespace; * asks for every namespace.
+ * Whether the caller may read or write some name of a kind in a namespace; * asks for every namespace, and none for any.
  * Which names exactly is for the server to say.
  */
-export function useMayUseServices(wanted: 'r' | 'w', namespace: string) {
+function useMayUse(kind: 'naming' | 'config', wanted: 'r' | 'w', namespace?: string) {
   const admin = useIsAdmin();
   const covers = ({ resource, action }: Schemas['Permission']) => {
     const [scope, , name = ''] = resource.split(':');
     const pattern = (scope || 'public').replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*');
-    return action.includes(wanted) && !name.startsWith('config/') && new RegExp(`^${pattern}$`).test(namespace);
+    const inScope = namespace === undefined || new RegExp(`^${pattern}$`).test(namespace);
+    return action.includes(wanted) && !name.startsWith(kind === 'naming' ? 'config/' : 'naming/') && inScope;
   };
   return useCaller().permissions.some(covers) || admin;
+}
+
+export const useMayUseServices = (wanted: 'r' | 'w', namespace?: string) => useMayUse('naming', wanted, namespace);
+export const useMayUseConfigs = (wanted: 'r' | 'w', namespace?: string) => useMayUse('config', wanted, namespace);
+
+/** Whether the caller may read configurations, and no service. */
+export function useReadsOnlyConfigs() {
+  const services = useMayUseServices('r');
+  return useMayUseConfigs('r') && !services;
 }
 
 /** Stores the token in the HttpOnly cookie, or deletes the cookie. Authorization belongs to a proxy. */

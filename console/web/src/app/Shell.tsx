@@ -2,10 +2,11 @@ import { Anchor, AppShell, Box, Burger, Group, NavLink, Stack } from '@mantine/c
 import { useDisclosure } from '@mantine/hooks';
 import { Notifications } from '@mantine/notifications';
 import { useEffect } from 'react';
-import { Route, Switch } from 'wouter';
+import { Redirect, Route, Switch } from 'wouter';
 import { Link, useLocation } from 'wouter';
 import { closeDialog, DialogOutlet } from '../change/ChangeDialog';
 import { t } from '../i18n';
+import { ConfigPage } from '../pages/config/ConfigPage';
 import { ServicePage } from '../pages/service/ServicePage';
 import { Empty, Page } from '../ui/layout';
 import { ConnectionMark, ConnectionWarning } from './connection';
@@ -59,7 +60,7 @@ export function Shell() {
 
 function Navigation({ onNavigate }: { onNavigate: () => void }) {
   const [here] = useLocation();
-  const section = here === '/service' ? '/services' : here;
+  const section = ['/service', '/config'].includes(here) ? `${here}s` : here;
   useEffect(() => {
     scrollTo(0, 0);
     return closeDialog;
@@ -91,6 +92,11 @@ function Routes() {
         <Route key={path} path={path} component={View} />
       ))}
       <Route path="/service" component={ServicePage} />
+      <Route path="/config" component={ConfigPage} />
+      {/* For an account that has no overview. */}
+      <Route path="/">
+        <Redirect to={`/configs${location.search}`} replace />
+      </Route>
       <Route>
         <Page title={t('Not found')}>
           <Empty>{t('There is no such page, or your account may not open it.')}</Empty>

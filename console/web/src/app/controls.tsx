@@ -9,6 +9,7 @@ import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
 import logo from './logo.svg';
 import { PasswordDialog } from './PasswordDialog';
+import { forgetUnsaved, mayLeave } from './unsaved';
 
 export function Brand() {
   return (
@@ -42,7 +43,7 @@ export function Preferences() {
 
 export function AccountControls() {
   const { auth, user } = useCaller();
-  const logout = useMutation({ mutationFn: logOut });
+  const logout = useMutation({ onMutate: forgetUnsaved, mutationFn: logOut });
   return (
     <Stack gap="xs" p="xs">
       <ErrorNotice error={logout.error} />
@@ -56,7 +57,7 @@ export function AccountControls() {
             <IconButton label={t('Change password')} onClick={() => openDialog(<PasswordDialog />)}>
               <KeyRound size={16} />
             </IconButton>
-            <IconButton label={t('Log out')} onClick={() => logout.mutate()}>
+            <IconButton label={t('Log out')} onClick={() => mayLeave() && logout.mutate()}>
               <LogOut size={16} />
             </IconButton>
           </Group>

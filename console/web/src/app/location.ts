@@ -2,6 +2,7 @@
 // could not carry a service named "..".
 import { useLocation } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
+import type { ConfigKey } from '../api/configs';
 
 export const defaultNamespace = 'public';
 export const defaultGroup = 'DEFAULT_GROUP';
@@ -26,6 +27,9 @@ export function link(path: string, params: Record<string, string | number | unde
 export const serviceKey = ({ namespace, group, service }: ServiceKey) => ({ namespace, group, service });
 
 export const serviceLink = (key: ServiceKey) => link('/service', { ...serviceKey(key) });
+
+export const configLink = ({ namespace, group, dataId }: ConfigKey, gray?: string) =>
+  link('/config', { namespace, group, dataId, gray });
 
 /** One query parameter as state. Setting it replaces the history entry. */
 export function useParam(name: string): [string, (value: string) => void] {

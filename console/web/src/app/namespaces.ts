@@ -15,15 +15,18 @@ export function useNamespaceLabel() {
 }
 
 /**
- * Moves an account that may not read the default namespace to one that it may read. A link to a service stays as it
- * is: the same name in another namespace is another service.
+ * Moves an account that may not read the default namespace to one that it may read. A link to a service or a
+ * configuration stays as it is: the same name in another namespace is another one.
  */
 export function useReadableNamespace() {
   const [namespace, setNamespace] = useParam('namespace');
   const [service] = useParam('service');
+  const [dataId] = useParam('dataId');
   const readable = useNamespaces() ?? [];
-  const lost = namespace === defaultNamespace && !service && !readable.some(({ id }) => id === namespace);
-  const home = lost ? (readable.find(({ services }) => services > 0) ?? readable[0])?.id : undefined;
+  const lost = namespace === defaultNamespace && !service && !dataId && !readable.some(({ id }) => id === namespace);
+  const home = lost
+    ? (readable.find(({ services }) => services > 0) ?? readable.find(({ configs }) => configs > 0) ?? readable[0])?.id
+    : undefined;
   useEffect(() => {
     if (home) setNamespace(home);
   });

@@ -1,6 +1,7 @@
 import {
   Boxes,
   Cable,
+  FileCog,
   FolderTree,
   History,
   LayoutDashboard,
@@ -11,11 +12,12 @@ import {
   type LucideIcon,
 } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { useIsAdmin, useMayUseServices } from '../api/session';
+import { useIsAdmin, useMayUseServices, useReadsOnlyConfigs } from '../api/session';
 import type { Message } from '../i18n';
 import { AccessPage } from '../pages/access/AccessPage';
 import { AuditPage } from '../pages/AuditPage';
 import { ClientsPage } from '../pages/ClientsPage';
+import { ConfigsPage } from '../pages/configs/ConfigsPage';
 import { ExplainPage } from '../pages/ExplainPage';
 import { NamespacesPage } from '../pages/namespaces/NamespacesPage';
 import { NodesPage } from '../pages/NodesPage';
@@ -32,12 +34,15 @@ interface Section {
   adminOnly?: boolean;
   /** The page needs the permission to read every namespace. */
   clusterWide?: boolean;
+  /** The page is about services. */
+  registry?: boolean;
 }
 
 const sections: Section[] = [
-  { path: '/', title: 'Overview', Icon: LayoutDashboard, View: OverviewPage },
-  { path: '/services', title: 'Services', Icon: Boxes, View: ServicesPage },
-  { path: '/explain', title: 'Explain', Icon: ScanSearch, View: ExplainPage },
+  { path: '/', title: 'Overview', Icon: LayoutDashboard, View: OverviewPage, registry: true },
+  { path: '/services', title: 'Services', Icon: Boxes, View: ServicesPage, registry: true },
+  { path: '/configs', title: 'Configurations', Icon: FileCog, View: ConfigsPage },
+  { path: '/explain', title: 'Explain', Icon: ScanSearch, View: ExplainPage, registry: true },
   { path: '/clients', title: 'Clients', Icon: Cable, View: ClientsPage, clusterWide: true },
   { path: '/namespaces', title: 'Namespaces', Icon: FolderTree, View: NamespacesPage },
   { path: '/nodes', title: 'Nodes', Icon: Server, View: NodesPage },
@@ -50,8 +55,10 @@ const sections: Section[] = [
 export function useSections() {
   const admin = useIsAdmin();
   const readsAll = useMayUseServices('r', '*');
+  const onlyConfigs = useReadsOnlyConfigs();
   const [namespace] = useParam('namespace');
   return sections
     .filter(({ adminOnly, clusterWide }) => (admin || !adminOnly) && (readsAll || !clusterWide))
+    .filter(({ registry }) => !(registry && onlyConfigs))
     .map((section) => ({ ...section, href: link(section.path, { namespace }) }));
 }

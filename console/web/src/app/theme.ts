@@ -23,7 +23,7 @@ export const theme = createTheme({
       '#0b0e14',
     ],
   },
-  components: { Anchor: { defaultProps: { inherit: true } } },
+  components: { Anchor: { defaultProps: { inherit: true } }, Checkbox: { defaultProps: { radius: 'sm' } } },
 });
 
 /** Every text color has a contrast of 4.5:1 or more on the backgrounds of its scheme (WCAG AA). */

@@ -41,12 +41,17 @@ interface Props<Result> {
   next?: (result: Result) => ReactNode;
   /** For a change that concerns only the caller. */
   withoutReason?: boolean;
+  /** Makes room for a diff or a table. */
+  wide?: boolean;
+  /** A button for another way out than the change or Cancel. */
+  alternative?: ReactNode;
   children?: ReactNode;
 }
 
 /** Every change passes through this dialog: it asks for the reason and shows a refusal in place. */
 export function ChangeDialog<Result>(props: Props<Result>) {
-  const { action, subject, effect, danger, invalid, apply, undo, next, withoutReason, children } = props;
+  const { action, subject, effect, danger, invalid, apply, undo, next, withoutReason, wide, alternative, children } =
+    props;
   const [reason, setReason] = useState('');
   const change = useMutation({
     mutationFn: () => apply(reason.trim()),
@@ -63,7 +68,13 @@ export function ChangeDialog<Result>(props: Props<Result>) {
     </b>
   );
   return (
-    <Modal opened onClose={closeDialog} title={title} size={520} closeButtonProps={{ 'aria-label': t('Close') }}>
+    <Modal
+      opened
+      onClose={closeDialog}
+      title={title}
+      size={wide ? 960 : 520}
+      closeButtonProps={{ 'aria-label': t('Close') }}
+    >
       <Stack
         component="form"
         onSubmit={(event) => {
@@ -79,6 +90,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
           <Button variant="default" onClick={closeDialog}>
             {t('Cancel')}
           </Button>
+          {alternative}
           <Button type="submit" color={danger ? 'red.9' : undefined} disabled={invalid} loading={change.isPending}>
             {action}
           </Button>

@@ -30,9 +30,10 @@ export function formatBytes(bytes: number): string {
   return `${formatCount(Number((bytes / 1024 ** unit).toFixed(1)))} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][unit]}`;
 }
 
+export const spellCharacter = (code: number) => `‹U+${code.toString(16).toUpperCase().padStart(4, '0')}›`;
+
 /** Spells out control characters and invisible spaces, with which one name could pose as another. */
 export const revealControls = (text: string) =>
-  text.replace(
-    /(?![\t\n\r])[\p{Bidi_Control}\p{Cc}\u200b\u2028\u2029\u2060\ufeff]/gu,
-    (c) => `‹U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}›`,
+  text.replace(/(?![\t\n\r])[\p{Bidi_Control}\p{Cc}\u200b\u2028\u2029\u2060\ufeff]/gu, (c) =>
+    spellCharacter(c.charCodeAt(0)),
   );

@@ -7,6 +7,7 @@ import { useIsAdmin } from '../api/session';
 import { ConfirmButton } from '../change/ChangeButton';
 import { t } from '../i18n';
 import type { Column } from '../ui/DataTable';
+import { saveFile } from '../ui/download';
 import { Page, Panel } from '../ui/layout';
 import { ListPanel } from '../ui/ListPanel';
 import { ErrorNotice, Notice } from '../ui/status';
@@ -86,10 +87,9 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
 
 /** A plain link would not do: it cannot send the header that the login cookie needs. */
 async function downloadBackup() {
-  const href = URL.createObjectURL(await bodyOf(api.GET('/backup', { parseAs: 'blob' })));
-  const download = `rollcall-${new Date(serverNow()).toISOString().replace(/[-:]|\.\d+/g, '')}.rcbak`;
-  Object.assign(document.createElement('a'), { href, download }).click();
-  URL.revokeObjectURL(href);
+  const backup = await bodyOf(api.GET('/backup', { parseAs: 'blob' }));
+  const name = `rollcall-${new Date(serverNow()).toISOString().replace(/[-:]|\.\d+/g, '')}.rcbak`;
+  saveFile(name, backup);
 }
 
 function Backup() {

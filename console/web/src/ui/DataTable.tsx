@@ -21,7 +21,7 @@ interface Props<Row> {
   addressOf?: (row: Row) => string;
 }
 
-const pageSize = 25;
+export const pageSize = 25;
 
 /** A table in pages, which turns into cards on a phone. */
 export function DataTable<Row>({ rows, columns, rowKey, addressOf, empty = 'Nothing here yet.' }: Props<Row>) {
@@ -61,7 +61,7 @@ export function DataTable<Row>({ rows, columns, rowKey, addressOf, empty = 'Noth
   );
 }
 
-function Pager({ page, pages, onChange }: { page: number; pages: number; onChange: (page: number) => void }) {
+export function Pager({ page, pages, onChange }: { page: number; pages: number; onChange: (page: number) => void }) {
   return (
     <Group justify="end" p="sm" gap="xs">
       <Hint>{`${page + 1} / ${pages}`}</Hint>

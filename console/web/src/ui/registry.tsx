@@ -17,8 +17,8 @@ export function ServiceAnchor({ of }: { of: ServiceKey }) {
   );
 }
 
-/** The namespace and the group of a service. */
-export function Place({ of }: { of: ServiceKey }) {
+/** The namespace and the group of a service or a configuration. */
+export function Place({ of }: { of: Pick<ServiceKey, 'namespace' | 'group'> }) {
   return <UserText text={`${useNamespaceLabel()(of.namespace)} / ${of.group}`} max={maxName} />;
 }
 

@@ -1,7 +1,8 @@
 import administration from './administration';
 import common from './common';
+import configs from './configs';
 import registry from './registry';
 import states from './states';
 
 /** Simplified Chinese, keyed by the English text. */
-export const zh = { ...common, ...registry, ...administration, ...states };
+export const zh = { ...common, ...registry, ...configs, ...administration, ...states };

@@ -9,7 +9,7 @@ import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { t } from '../../i18n';
-import { formatBytes } from '../../i18n/format';
+import { formatBytes, formatCount } from '../../i18n/format';
 import type { Column } from '../../ui/DataTable';
 import { Page } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
@@ -29,6 +29,7 @@ export function NamespacesPage() {
     { title: 'ID', cell: ({ id }) => <UserText text={id} max={maxName} /> },
     { title: 'Services', cell: (row) => <Usage used={row.services} limit={quotaOf(row)?.quota.services} /> },
     { title: 'Instances', cell: (row) => <Usage used={row.instances} limit={quotaOf(row)?.quota.instances} /> },
+    { title: 'Configurations', cell: ({ configs }) => formatCount(configs) },
     {
       title: 'Memory',
       cell: (row) => {

@@ -1,0 +1,116 @@
+import { Button, Group } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { t } from '../i18n';
+import { formatCount, revealControls } from '../i18n/format';
+import { Empty } from '../ui/layout';
+import { compareLines, endNames, linesWithEnds, type Run } from './lines';
+import './editor.css';
+
+const contextLines = 3;
+const rowsAtOnce = 500;
+/** Characters shown of the unchanged parts of a long line. */
+const contextCharacters = 200;
+
+interface Row {
+  kind: Run['kind'] | 'gap';
+  text: string;
+  before?: number;
+  after?: number;
+  /** The line that this one replaces, or is replaced by. */
+  other?: string;
+}
+
+function rowsOf(runs: Run[]): Row[] {
+  const rows: Row[] = [];
+  let before = 0;
+  let after = 0;
+  runs.forEach(({ kind, lines }, r) => {
+    const neighbor = runs[kind === 'removed' ? r + 1 : r - 1];
+    const others = kind !== 'same' && neighbor?.kind !== 'same' ? neighbor?.lines : undefined;
+    const from = r === 0 ? 0 : contextLines;
+    const to = lines.length - (r === runs.length - 1 ? 0 : contextLines);
+    lines.forEach((text, i) => {
+      const numbers = {
+        before: kind === 'added' ? undefined : ++before,
+        after: kind === 'removed' ? undefined : ++after,
+      };
+      if (kind !== 'same' || i < from || i >= to) rows.push({ kind, text, other: others?.[i], ...numbers });
+      else if (i === from) rows.push({ kind: 'gap', text: t('Unchanged lines: {n}', { n: formatCount(to - from) }) });
+    });
+  });
+  return rows;
+}
+
+const split = (line: string) => {
+  const body = line.replace(/\r?\n$|\r$/, '');
+  return { body, end: line.slice(body.length) };
+};
+
+const startOf = (text: string) => (text.length > contextCharacters ? `${text.slice(0, contextCharacters)}…` : text);
+const endOf = (text: string) => (text.length > contextCharacters ? `…${text.slice(-contextCharacters)}` : text);
+
+/** A line with the part marked in which it differs from its counterpart, be it only the line end. */
+function Line({ kind, text, other }: Row) {
+  const { body, end } = split(text);
+  if (other === undefined) return revealControls(kind === 'same' ? startOf(body) : body);
+  const [own, theirs] = [[...body], [...split(other).body]];
+  const shorter = Math.min(own.length, theirs.length);
+  let head = 0;
+  let tail = 0;
+  while (head < shorter && own[head] === theirs[head]) head++;
+  while (head + tail < shorter && own.at(-1 - tail) === theirs.at(-1 - tail)) tail++;
+  const part = (from: number, to?: number) => own.slice(from, to).join('');
+  return (
+    <>
+      {revealControls(endOf(part(0, head)))}
+      <mark>{revealControls(part(head, own.length - tail))}</mark>
+      {revealControls(startOf(part(own.length - tail)))}
+      {end !== split(other).end && <mark className="control"> ‹{endNames[end] ?? t('no line end')}›</mark>}
+    </>
+  );
+}
+
+const signs = { same: '', gap: '', removed: '−', added: '+' };
+
+interface Props {
+  before: string;
+  after: string;
+  beforeLabel: string;
+  afterLabel: string;
+}
+
+/** The lines in which two texts differ. */
+export function Diff({ before, after, beforeLabel, afterLabel }: Props) {
+  const rows = useMemo(() => rowsOf(compareLines(linesWithEnds(before), linesWithEnds(after))), [before, after]);
+  const [shown, setShown] = useState(rowsAtOnce);
+  const count = (kind: Row['kind']) => formatCount(rows.filter((row) => row.kind === kind).length);
+  return (
+    <div className="diff" role="group" aria-label={t('Differences')}>
+      <Group className="legend" gap="lg">
+        <span data-tone="bad">{`− ${beforeLabel} (${count('removed')})`}</span>
+        <span data-tone="good">{`+ ${afterLabel} (${count('added')})`}</span>
+      </Group>
+      {before === after ? (
+        <Empty>{t('The contents are equal.')}</Empty>
+      ) : (
+        <div className="lines" tabIndex={0}>
+          {rows.slice(0, shown).map((row, i) => (
+            <div key={i} data-kind={row.kind}>
+              <span>{row.before}</span>
+              <span>{row.after}</span>
+              <span>{signs[row.kind]}</span>
+              <code>
+                <Line {...row} />
+              </code>
+            </div>
+          ))}
+          {rows.length > shown && (
+            <Button m="xs" size="xs" variant="default" onClick={() => setShown(shown * 4)}>
+              {t('Show more of {n} lines', { n: formatCount(rows.length) })}
+            </Button>
+          )}
+        </div>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,124 @@
+// Loaded on demand: nothing else may import this file, except for its types.
+import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+import { StreamLanguage, syntaxHighlighting, type StreamParser } from '@codemirror/language';
+import { json } from '@codemirror/legacy-modes/mode/javascript';
+import { properties } from '@codemirror/legacy-modes/mode/properties';
+import { toml } from '@codemirror/legacy-modes/mode/toml';
+import { html, xml } from '@codemirror/legacy-modes/mode/xml';
+import { yaml } from '@codemirror/legacy-modes/mode/yaml';
+import { search, searchKeymap } from '@codemirror/search';
+import { Compartment, EditorState, type Extension } from '@codemirror/state';
+import {
+  Decoration,
+  EditorView,
+  highlightActiveLineGutter,
+  highlightSpecialChars,
+  keymap,
+  lineNumbers,
+} from '@codemirror/view';
+import { classHighlighter } from '@lezer/highlight';
+import { getNonce } from 'get-nonce';
+import { language } from '../i18n';
+import { spellCharacter } from '../i18n/format';
+import { Layout } from './lines';
+
+const parsers: Record<string, StreamParser<unknown>> = { json, properties, toml, html, xml, yaml };
+const languages = new Map(Object.entries(parsers).map(([type, parser]) => [type, StreamLanguage.define(parser)]));
+
+const chinese = {
+  Find: '查找',
+  Replace: '替换',
+  next: '下一个',
+  previous: '上一个',
+  all: '全部',
+  'match case': '区分大小写',
+  regexp: '正则表达式',
+  'by word': '全词匹配',
+  replace: '替换',
+  'replace all': '全部替换',
+  close: '关闭',
+  'Go to line': '跳转到行',
+  go: '跳转',
+};
+
+const visibleControls = highlightSpecialChars({
+  addSpecialChars: /[\p{Bidi_Control}\u2060]/u,
+  render: (code) =>
+    Object.assign(document.createElement('span'), { className: 'control', textContent: spellCharacter(code) }),
+});
+
+/** A place in a text. Both count from 1, the column in characters. */
+export interface Position {
+  line: number;
+  column: number;
+}
+
+export interface Options {
+  label: string;
+  type: string;
+  readOnly: boolean;
+}
+
+/** CodeMirror on a text whose line ends and byte order mark it preserves. */
+export class TextEditor {
+  readonly #view: EditorView;
+  readonly #onChange: (text: string) => void;
+  readonly #options = new Compartment();
+  readonly #fault = new Compartment();
+  #text: string | undefined;
+
+  constructor(parent: HTMLElement, onChange: (text: string) => void) {
+    this.#onChange = onChange;
+    this.#view = new EditorView({ parent, extensions: EditorView.cspNonce.of(getNonce() ?? '') });
+  }
+
+  /** Shows a text. Unless it is the one being edited, the undo history starts anew. */
+  setText(text: string) {
+    if (text === this.#text) return;
+    this.#text = text;
+    const layout = new Layout(text);
+    const extensions = [
+      EditorView.cspNonce.of(getNonce() ?? ''),
+      EditorState.phrases.of(language.get() === 'en' ? {} : chinese),
+      lineNumbers(),
+      highlightActiveLineGutter(),
+      history(),
+      search({ top: true }),
+      visibleControls,
+      syntaxHighlighting(classHighlighter),
+      keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
+      this.#options.of(this.#options.get(this.#view.state) ?? []),
+      this.#fault.of([]),
+      EditorView.updateListener.of(({ docChanged, state }) => {
+        if (docChanged) this.#onChange((this.#text = layout.spell(state.doc.toJSON())));
+      }),
+    ];
+    this.#view.setState(EditorState.create({ doc: layout.lines.join('\n'), extensions }));
+  }
+
+  setOptions({ label, type, readOnly }: Options) {
+    const options: Extension = [
+      languages.get(type) ?? [],
+      EditorState.readOnly.of(readOnly),
+      EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
+    ];
+    this.#view.dispatch({ effects: this.#options.reconfigure(options) });
+  }
+
+  /** Marks the line of a syntax error and puts the cursor at its column. */
+  setFault(at: Position | undefined) {
+    if (!at) return this.#view.dispatch({ effects: this.#fault.reconfigure([]) });
+    const { doc } = this.#view.state;
+    const line = doc.line(Math.min(at.line, doc.lines));
+    const anchor = line.from + [...line.text].slice(0, at.column - 1).join('').length;
+    const mark = EditorView.decorations.of(Decoration.set(Decoration.line({ class: 'fault' }).range(line.from)));
+    this.#view.dispatch({
+      selection: { anchor },
+      effects: [this.#fault.reconfigure(mark), EditorView.scrollIntoView(anchor, { y: 'center' })],
+    });
+  }
+
+  destroy() {
+    this.#view.destroy();
+  }
+}

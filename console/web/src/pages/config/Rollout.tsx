@@ -1,0 +1,76 @@
+import { Box, Progress } from '@mantine/core';
+import type { Schemas } from '../../api/client';
+import type { ConfigKey } from '../../api/configs';
+import { maxRows, useApi } from '../../api/queries';
+import { t } from '../../i18n';
+import { formatCount } from '../../i18n/format';
+import { DataTable, type Column } from '../../ui/DataTable';
+import { Panel } from '../../ui/layout';
+import { Loaded, Notice, Status } from '../../ui/status';
+import { Captioned, Hint, UserText } from '../../ui/text';
+import { audienceOf } from './words';
+
+/** Someone who has just published watches this. */
+const rolloutPollMs = 1000;
+
+const columns: Column<Schemas['ConfigListener']>[] = [
+  {
+    title: 'Client',
+    cell: ({ address, via }) => <Captioned text={address} caption={via && t('via {address}', { address: via })} />,
+  },
+  { title: 'Node', cell: ({ node }) => node },
+  { title: 'Holds', cell: ({ holds, md5 }) => holds ?? (md5 ? t('unknown content') : '–') },
+  { title: 'Is served', cell: ({ gets }) => gets ?? '–' },
+  { title: 'Gray release', cell: ({ gray }) => gray && <UserText text={`${gray.name}: ${audienceOf(gray)}`} /> },
+  {
+    title: 'Status',
+    cell: ({ current }) => <Status tone={current ? 'good' : 'warn'}>{current ? t('current') : t('behind')}</Status>,
+  },
+];
+
+export function Unanswered({ members }: { members?: string[] }) {
+  return (
+    members && (
+      <Notice tone="warn">
+        {t('These nodes do not respond, so their listeners are missing: {ids}.', { ids: members.join(', ') })}
+      </Notice>
+    )
+  );
+}
+
+/** Which client holds which revision. Those that are behind come first. */
+export function Rollout({ name }: { name: ConfigKey }) {
+  const query = useApi('/config/rollout', { ...name, limit: maxRows }, rolloutPollMs);
+  const { total = 0, current = 0 } = query.data ?? {};
+  const label = t('{n} of {total} current', { n: formatCount(current), total: formatCount(total) });
+  const progress = total > 0 && (
+    <>
+      <Progress w={140} color="var(--good)" value={(100 * current) / total} aria-label={label} />
+      <span role="status">{label}</span>
+    </>
+  );
+  return (
+    <Panel title={t('Rollout')} actions={progress}>
+      <Loaded query={query}>
+        {({ listeners, unanswered }) => (
+          <>
+            <Box p={unanswered && 'sm'}>
+              <Unanswered members={unanswered} />
+            </Box>
+            <DataTable
+              rows={listeners}
+              columns={columns}
+              rowKey={(listener) => String(listeners.indexOf(listener))}
+              empty="No client listens to this configuration."
+            />
+            {listeners.length < total && (
+              <Box p="sm">
+                <Hint>{t('Only the first {n} are shown.', { n: listeners.length })}</Hint>
+              </Box>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+}

@@ -1,0 +1,213 @@
+import { Button, Grid, Group, Stack } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { Link } from 'wouter';
+import type { ApiError } from '../../api/client';
+import type { ConfigKey, ConfigState } from '../../api/configs';
+import { configLink } from '../../app/location';
+import { useLeaveGuard } from '../../app/unsaved';
+import { ChangeButton } from '../../change/ChangeButton';
+import { openDialog } from '../../change/ChangeDialog';
+import { Diff } from '../../editor/Diff';
+import { Editor } from '../../editor/Editor';
+import { endNames, Layout } from '../../editor/lines';
+import { t } from '../../i18n';
+import { formatBytes } from '../../i18n/format';
+import { Panel } from '../../ui/layout';
+import { ErrorNotice, Notice, Status } from '../../ui/status';
+import { Ago, Hint } from '../../ui/text';
+import { AttributesPanel } from './AttributesPanel';
+import { RollbackDialog } from './dialogs';
+import { changedAttributes, useDrafts, type Draft } from './draft';
+import { ConflictNotice, PublishDialog } from './PublishDialog';
+import { authorOf, isEncrypted, revisionLabel, typeOfName } from './words';
+
+interface Props {
+  name: ConfigKey;
+  gray: string;
+  state: ConfigState;
+  writable: boolean;
+}
+
+/** The editor of one content, formal or gray. Without a draft it follows what others publish. */
+export function Workbench(props: Props) {
+  const { name, gray, state, writable } = props;
+  const { live, summary } = state;
+  const { editing, aside = [], stored, update } = useDrafts(name, gray);
+  const [fault, setFault] = useState<ApiError>();
+  const published: Draft = { base: live?.version.revision ?? 0, content: live?.content ?? '', attributes: {} };
+  const differs = ({ content, attributes }: Draft) =>
+    content !== published.content || changedAttributes(attributes, live?.version).length > 0;
+  const draft = editing ?? published;
+  const dirty = differs(draft);
+  const readOnly = !writable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty);
+  useLeaveGuard(dirty);
+
+  const change = (drafts: Parameters<typeof update>[0]) => {
+    setFault(undefined);
+    update(drafts);
+  };
+  const edit = (part: Partial<Draft>) => {
+    const next = { ...(dirty ? draft : published), ...part };
+    change({ editing: differs(next) ? next : undefined });
+  };
+  const setAside = () => change({ editing: undefined, aside: dirty ? [draft, ...aside] : aside });
+  const review = () =>
+    openDialog(
+      <PublishDialog
+        name={name}
+        gray={gray}
+        rule={state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray?.rule}
+        draft={draft}
+        onFault={setFault}
+        onTakeTheirs={setAside}
+        onPublished={(rest) => change({ editing: rest })}
+      />,
+    );
+  const actions = (
+    <>
+      {dirty && <Status tone="warn">{t('not published')}</Status>}
+      {gray && (
+        <Button component={Link} href={configLink(name)} size="xs" variant="default">
+          {t('Formal content')}
+        </Button>
+      )}
+      {dirty && (
+        <Button size="xs" variant="default" onClick={setAside}>
+          {t('Discard')}
+        </Button>
+      )}
+      {!readOnly && (
+        <Button size="xs" aria-haspopup="dialog" disabled={!dirty && !(gray && live)} onClick={review}>
+          {t('Review and publish')}
+        </Button>
+      )}
+    </>
+  );
+  const type = draft.attributes.type ?? summary?.formal?.type ?? 'text';
+  return (
+    <>
+      <Condition {...props} />
+      {dirty && draft.base !== published.base && <ConflictNotice theirs={live?.version} />}
+      {!stored && <Notice tone="warn">{t('The browser has no room for this draft: a reload would lose it.')}</Notice>}
+      <ErrorNotice error={fault ?? null} />
+      <Grid>
+        <Grid.Col span={{ base: 12, lg: 9 }} miw={0}>
+          <Panel title={gray ? t('Gray content {name}', { name: gray }) : t('Content')} actions={actions}>
+            <Editor
+              label={t('Content')}
+              text={draft.content}
+              type={type === 'text' ? typeOfName(name.dataId) : type}
+              readOnly={readOnly}
+              fault={fault?.position}
+              onChange={(content) => edit({ content })}
+            />
+            <Facts live={live} text={draft.content} />
+          </Panel>
+        </Grid.Col>
+        <Grid.Col span={{ base: 12, lg: 3 }}>
+          <AttributesPanel
+            values={{ type: typeOfName(name.dataId), ...summary?.formal, ...draft.attributes }}
+            readOnly={readOnly || gray !== ''}
+            onChange={(attribute) => edit({ attributes: { ...draft.attributes, ...attribute } })}
+          />
+        </Grid.Col>
+      </Grid>
+      {aside.map((earlier, i) => {
+        const others = aside.toSpliced(i, 1);
+        return (
+          <EarlierText
+            key={aside.length - i}
+            draft={earlier}
+            live={live}
+            onResume={() => change({ editing: earlier, aside: dirty ? [draft, ...others] : others })}
+            onForget={() => update({ aside: others })}
+          />
+        );
+      })}
+    </>
+  );
+}
+
+interface EarlierProps extends Pick<ConfigState, 'live'> {
+  draft: Draft;
+  onResume: () => void;
+  onForget: () => void;
+}
+
+function EarlierText({ draft, live, onResume, onForget }: EarlierProps) {
+  const actions = (
+    <>
+      <Button size="xs" variant="default" onClick={onResume}>
+        {t('Back into the editor')}
+      </Button>
+      <Button size="xs" variant="default" onClick={onForget}>
+        {t('Forget')}
+      </Button>
+    </>
+  );
+  return (
+    <Panel title={t('Your earlier text')} actions={actions}>
+      <Stack p="sm">
+        <Diff
+          before={live?.content ?? ''}
+          after={draft.content}
+          beforeLabel={revisionLabel(live?.version)}
+          afterLabel={t('Your text')}
+        />
+      </Stack>
+    </Panel>
+  );
+}
+
+/** Says why there is no content, or why it cannot be edited. */
+function Condition({ name, gray, state: { live, summary }, writable }: Props) {
+  const deleted = summary && !summary.formal && !summary.grays;
+  const absence = () => {
+    if (deleted) return t('This configuration is deleted. Its history is kept.');
+    if (gray) return t('This gray release has ended, or never began.');
+    return summary ? t('This configuration has only gray contents.') : t('This configuration does not exist yet.');
+  };
+  return (
+    <>
+      {!live && (
+        <Notice tone="plain">
+          <Group>
+            {absence()}
+            {deleted && writable && (
+              <ChangeButton label={t('Restore')}>
+                <RollbackDialog name={name} />
+              </ChangeButton>
+            )}
+          </Group>
+        </Notice>
+      )}
+      {!writable && <Notice tone="plain">{t('Read-only: your account may not change this configuration.')}</Notice>}
+      {isEncrypted(name.dataId) && (
+        <Notice tone="plain">
+          {t('Read-only: a plug-in of the Nacos client encrypts cipher- configurations. Publish from such a client.')}
+        </Notice>
+      )}
+    </>
+  );
+}
+
+/** The published version, and what the editor does not show of a text. */
+function Facts({ live, text }: Pick<ConfigState, 'live'> & { text: string }) {
+  const spelling = useMemo(() => {
+    const { mark, kinds } = new Layout(text);
+    const size = formatBytes(new TextEncoder().encode(text).length);
+    return [size, mark ? 'UTF-8 BOM' : 'UTF-8', kinds.map((end) => endNames[end]).join(' + ')];
+  }, [text]);
+  return (
+    <Group justify="space-between" px="md" py={5} gap="xs" style={{ borderTop: '1px solid var(--line)' }}>
+      <Hint>
+        {live && (
+          <>
+            {revisionLabel(live.version)} · {authorOf(live.version)} · <Ago time={live.version.time} />
+          </>
+        )}
+      </Hint>
+      <Hint>{spelling.filter(Boolean).join(' · ')}</Hint>
+    </Group>
+  );
+}

@@ -1,0 +1,57 @@
+import { useState } from 'react';
+import type { ConfigKey, Version } from '../../api/configs';
+import { useCaller } from '../../api/session';
+
+export const attributeLabels = {
+  type: 'Type',
+  appName: 'Application',
+  description: 'Description',
+  tags: 'Tags',
+  use: 'Use',
+  effect: 'Effect',
+  schema: 'Schema',
+} as const;
+
+export type Attribute = keyof typeof attributeLabels;
+export type Attributes = Partial<Record<Attribute, string>>;
+
+/** Changes that are not published. */
+export interface Draft {
+  /** The revision on which they were made; 0 for none. */
+  base: number;
+  content: string;
+  /** Only those that were edited. */
+  attributes: Attributes;
+}
+
+/** The attributes that differ from those of a version. */
+export const changedAttributes = (attributes: Attributes, version?: Version) =>
+  (Object.entries(attributes) as [Attribute, string][]).filter(([name, value]) => value !== (version?.[name] ?? ''));
+
+interface Drafts {
+  editing?: Draft;
+  /** What the user gave up for the published content, and may still want; the newest first. */
+  aside?: Draft[];
+}
+
+/**
+ * The drafts of one content. They are kept in the tab's session storage, so they outlast a reload and an expired
+ * login; stored is false while the storage is full.
+ */
+export function useDrafts({ namespace, group, dataId }: ConfigKey, gray: string) {
+  const name = JSON.stringify(['draft', useCaller().user, namespace, group, dataId, gray]);
+  const [drafts, setDrafts] = useState<Drafts>(() => JSON.parse(sessionStorage.getItem(name) ?? '{}'));
+  const [stored, setStored] = useState(true);
+  const update = (change: Drafts) => {
+    const next = { ...drafts, ...change };
+    setDrafts(next);
+    sessionStorage.removeItem(name);
+    try {
+      if (next.editing || next.aside?.length) sessionStorage.setItem(name, JSON.stringify(next));
+      setStored(true);
+    } catch {
+      setStored(false);
+    }
+  };
+  return { ...drafts, stored, update };
+}

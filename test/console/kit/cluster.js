@@ -93,6 +93,7 @@ export class Cluster {
     await this.startAll();
     if (auth) await this.#logIn();
     // Configurations begin at feature level 8.
+    if (flags?.['config-service'] === false) return;
     await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(8);
   }
 

@@ -35,7 +35,7 @@ function Mounted({ Class, text, fault, onChange, label, type, readOnly }: Props 
   useLayoutEffect(() => {
     editor.current = new Class(parent.current!, (edited) => changed(edited));
     return () => editor.current?.destroy();
-  }, []);
+  }, [Class]);
   useLayoutEffect(() => editor.current?.setText(text), [text]);
   useLayoutEffect(() => editor.current?.setOptions({ label, type, readOnly }), [label, type, readOnly]);
   useLayoutEffect(() => editor.current?.setFault(fault), [fault]);

@@ -116,7 +116,7 @@ export function PublishDialog({ name, gray, rule = '', draft, onFault, onTakeThe
       }
       if (!hasStatus(error, 412)) throw error;
       await snapshot.refetch();
-      throw new Error(t('Nothing was published. Check the differences again.'));
+      throw new Error(t('Nothing was published. Check the differences again.'), { cause: error });
     }
     await refresh();
     onPublished(target && attributes.length > 0 ? { ...draft, content: edited?.content ?? '' } : undefined);

@@ -40,7 +40,7 @@ interface Drafts {
  */
 export function useDrafts({ namespace, group, dataId }: ConfigKey, gray: string) {
   const name = JSON.stringify(['draft', useCaller().user, namespace, group, dataId, gray]);
-  const [drafts, setDrafts] = useState<Drafts>(() => JSON.parse(sessionStorage.getItem(name) ?? '{}'));
+  const [drafts, setDrafts] = useState(() => JSON.parse(sessionStorage.getItem(name) ?? '{}') as Drafts);
   const [stored, setStored] = useState(true);
   const update = (change: Drafts) => {
     const next = { ...drafts, ...change };

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests with nothing but Go installed. ROLLCALL_RACE=1 adds the race detector,
-# which needs a C compiler. Arguments go to `go test`; without any: all packages.
+# which needs a C compiler. Arguments go to `go test`; without any: all packages but
+# test/e2e, which kills, pauses and partitions real processes and takes as long as the rest. --all adds it.
 # Many tests wait more than they work, so that more packages run side by side than there
 # are cores; $ROLLCALL_TEST_PACKAGES sets about how many. ROLLCALL_E2E=long asks for full sizes.
 set -euo pipefail
@@ -23,6 +24,9 @@ if [ "${ROLLCALL_E2E:-}" = long ]; then timeout=2h; else export RAPID_SEED=${RAP
 # The race detector would sleep for a second at the end of each package.
 export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
 go_test=(go test -shuffle=on -timeout "$timeout" "${flags[@]}")
+all=false
+if [ "${1:-}" = --all ] || [ "${ROLLCALL_E2E:-}" = long ]; then all=true; fi
+[ "${1:-}" != --all ] || shift
 [ $# -eq 0 ] || exec "${go_test[@]}" -p "$at_once" "$@"
 
 # The packages that mostly wait for clusters, longest first, leave the cores idle half of the time.
@@ -30,6 +34,7 @@ go_test=(go test -shuffle=on -timeout "$timeout" "${flags[@]}")
 # All tests run at normal priority.
 waiting=(./test/e2e ./raftnode ./test/integration/leases ./client ./test/integration/...)
 others=$(go list ./... | grep -vxF "$(go list "${waiting[@]}")")
+$all || waiting=("${waiting[@]:1}")
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 status=0

@@ -141,12 +141,13 @@ type ConfigListener struct {
 	Tag     string            `json:"tag,omitempty"`
 	Labels  map[string]string `json:"labels,omitempty"`
 
-	MD5      string      `json:"md5,omitempty" doc:"Of the content that it holds; absent if it holds none."`
-	Holds    uint64      `json:"holds,omitempty" doc:"The revision with that content; absent if the history has none."`
-	Gets     uint64      `json:"gets,omitempty" doc:"The revision that it is served now; absent if there is none."`
-	Gray     *ConfigGray `json:"gray,omitempty" doc:"The rule by which it is served a gray content."`
-	Current  bool        `json:"current" doc:"It holds what it is served."`
-	Returned bool        `json:"betweenPolls,omitempty" doc:"Its long poll has returned and the next has not arrived."`
+	MD5          string      `json:"md5,omitempty" doc:"Of the content that it holds; absent if it holds none."`
+	Holds        uint64      `json:"holds,omitempty" doc:"The revision with that content; absent if the history has none."`
+	Gets         uint64      `json:"gets,omitempty" doc:"The revision that it is served now; absent if there is none."`
+	Gray         *ConfigGray `json:"gray,omitempty" doc:"The rule by which it is served a gray content."`
+	Current      bool        `json:"current" doc:"It holds what it is served."`
+	Returned     bool        `json:"betweenPolls,omitempty" doc:"Its long poll has returned and the next has not arrived."`
+	Disconnected bool        `json:"disconnected,omitempty" doc:"Its connection ended before it took the new content, and it has not returned."`
 }
 
 // ConfigRollout says which clients hold which revision of a configuration.

@@ -72,18 +72,19 @@ type Listener struct {
 	client   config.Client
 	notifier Notifier
 	watches  map[Name]*watch // under the service's lock; nil once closed
-	// pollBegan is zero for a connection.
-	pollBegan time.Time
+	began    time.Time
+	// connection is false for a long poll.
+	connection bool
 }
 
 // Listen starts a listener without watches. The caller closes it, and must not change client.Labels.
 func (s *Service) Listen(client config.Client, n Notifier) *Listener {
-	return s.listen(client, n, time.Time{})
+	return s.listen(client, n, true)
 }
 
-func (s *Service) listen(client config.Client, n Notifier, pollBegan time.Time) *Listener {
+func (s *Service) listen(client config.Client, n Notifier, connection bool) *Listener {
 	client.Address, client.Tag = strings.Clone(client.Address), strings.Clone(client.Tag)
-	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), pollBegan: pollBegan}
+	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), began: time.Now(), connection: connection}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.listeners[l] = struct{}{}
@@ -217,11 +218,12 @@ func (l *Listener) Unwatch(names []Name) {
 func (l *Listener) Close() {
 	l.service.mu.Lock()
 	defer l.service.mu.Unlock()
-	l.close()
+	l.close(false)
 }
 
 // close needs the service's lock.
-func (l *Listener) close() {
+func (l *Listener) close(left bool) {
+	l.remember(left)
 	for n := range l.watches {
 		l.remove(n)
 	}

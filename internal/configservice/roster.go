@@ -10,7 +10,8 @@ import (
 )
 
 // A client that long-polls has no watch from the response until its next poll, which is just when it lacks
-// the new content. So polls that have ended are remembered, within these bounds.
+// the new content, and a client that hangs loses its connection. So listeners that have ended are remembered,
+// within these bounds.
 const (
 	pollMemory      = 45 * time.Second
 	maxEndedWatches = 100_000
@@ -26,7 +27,7 @@ type Roster interface {
 type ListenerQuery struct {
 	Key     config.Key `json:"key"`
 	Address string     `json:"address,omitempty"`
-	// Ended adds the polls of Key that have ended lately. Pass the result of all nodes to Clients.
+	// Ended adds the watches of Key that have ended lately. Pass the result of all nodes to Clients.
 	Ended bool `json:"ended,omitempty"`
 }
 
@@ -38,25 +39,32 @@ type Listening struct {
 	Client  config.Client `json:"client"`
 	// Node is left to the caller.
 	Node string `json:"node,omitempty"`
-	// Poll is nil for a connection.
+	// Poll is nil in the response to a query by address.
 	Poll *Poll `json:"poll,omitempty"`
 }
 
-// Poll is the course of a long poll. It holds ages, since the clocks of nodes differ.
+// Poll is the course of a long poll or of a connection's watch. It holds ages, since the clocks of nodes differ.
 type Poll struct {
 	Began time.Duration `json:"began"`
 	// Ended is 0 while it waits.
 	Ended time.Duration `json:"ended,omitempty"`
-	// Left says that the client closed the connection instead of taking the response.
-	Left bool `json:"left,omitempty"`
+	// Left says that the client is not expected back: it did not wait for the response, or its connection
+	// ended without an open notification.
+	Left       bool `json:"left,omitempty"`
+	Connection bool `json:"connection,omitempty"`
 }
 
 // endedPoll is what is remembered of a poll.
 type endedPoll struct {
 	client       config.Client
-	watches      []Watch
+	watches      []endedWatch
 	began, ended time.Time
-	left         bool
+	connection   bool
+}
+
+type endedWatch struct {
+	Watch
+	left bool
 }
 
 // endedPolls holds the oldest first. The service's lock guards it.
@@ -79,22 +87,26 @@ func (e *endedPolls) expire(now time.Time) {
 
 // ListenPoll is Listen for one long poll. The caller ends it with EndPoll.
 func (s *Service) ListenPoll(client config.Client, n Notifier) *Listener {
-	return s.listen(client, n, time.Now())
+	return s.listen(client, n, false)
 }
 
 // EndPoll is Close for a long poll. left says that the client did not wait for the response.
 func (l *Listener) EndPoll(left bool) {
-	s := l.service
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(l.watches) > 0 {
-		p := endedPoll{l.client, make([]Watch, 0, len(l.watches)), l.pollBegan, time.Now(), left}
-		for _, w := range l.watches {
-			p.watches = append(p.watches, w.Watch)
-		}
-		s.ended.add(p)
+	l.service.mu.Lock()
+	defer l.service.mu.Unlock()
+	l.close(left)
+}
+
+// remember keeps the watches of a listener that ends. It needs the service's lock.
+func (l *Listener) remember(left bool) {
+	if len(l.watches) == 0 {
+		return
 	}
-	l.close()
+	p := endedPoll{l.client, make([]endedWatch, 0, len(l.watches)), l.began, time.Now(), l.connection}
+	for _, w := range l.watches {
+		p.watches = append(p.watches, endedWatch{w.Watch, left || l.connection && !w.notified})
+	}
+	l.service.ended.add(p)
 }
 
 func listening(client config.Client, w Watch, poll *Poll) Listening {
@@ -110,11 +122,8 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	}
 	now := time.Now()
 	for w := range s.watchers[q.Key] {
-		var poll *Poll
-		if began := w.listener.pollBegan; !began.IsZero() {
-			poll = &Poll{Began: now.Sub(began)}
-		}
-		found = append(found, listening(w.listener.client, w.Watch, poll))
+		l := w.listener
+		found = append(found, listening(l.client, w.Watch, &Poll{Began: now.Sub(l.began), Connection: l.connection}))
 	}
 	if !q.Ended {
 		return found
@@ -123,7 +132,7 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	for _, p := range s.ended.polls {
 		for _, w := range p.watches {
 			if w.DataID == q.Key.DataID && w.Key() == q.Key {
-				found = append(found, listening(p.client, w, &Poll{now.Sub(p.began), max(now.Sub(p.ended), 1), p.left}))
+				found = append(found, listening(p.client, w.Watch, &Poll{now.Sub(p.began), max(now.Sub(p.ended), 1), w.left, p.connection}))
 			}
 		}
 	}
@@ -142,13 +151,17 @@ func (s *Service) listenersAt(address string) (found []Listening) {
 	return found
 }
 
-// Clients reduces the watches of one key, from all nodes, to one for each client. Polls have no identity,
-// so a poll counts as the successor of one from the same address and tag that ended before it.
+// Clients reduces the watches of one key, from all nodes, to one for each client. Clients have no identity,
+// so a poll or connection counts as the successor of one from the same address and tag that ended before it.
 func Clients(watches []Listening) (clients []Listening) {
-	type source struct{ address, tag string }
+	type source struct {
+		address, tag string
+		connection   bool
+	}
 	polls := make(map[source][]Listening)
 	for _, w := range watches {
-		if from := (source{w.Address, w.Client.Tag}); w.Poll != nil {
+		if w.Poll != nil {
+			from := source{w.Address, w.Client.Tag, w.Poll.Connection}
 			polls[from] = append(polls[from], w)
 		} else {
 			clients = append(clients, w)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/config"
 )
 
 func TestClients_CountsEachPollingClientOnce(t *testing.T) {
@@ -35,7 +37,7 @@ func TestEndedPolls_AreBoundedInNumberAndAge(t *testing.T) {
 	var e endedPolls
 	now := time.Now()
 	for range 5 {
-		e.add(endedPoll{watches: make([]Watch, maxEndedWatches/3), ended: now})
+		e.add(endedPoll{watches: make([]endedWatch, maxEndedWatches/3), ended: now})
 	}
 	if len(e.polls) != 3 {
 		t.Errorf("%d polls are kept, want 3", len(e.polls))
@@ -43,4 +45,36 @@ func TestEndedPolls_AreBoundedInNumberAndAge(t *testing.T) {
 	if e.expire(now.Add(pollMemory + 1)); len(e.polls) != 0 || e.watches != 0 {
 		t.Errorf("%d polls and %d watches outlive their time", len(e.polls), e.watches)
 	}
+}
+
+// A paused client loses its connection, and must not count as served for that.
+func TestClients_KeepsOneThatDisconnectsWhileBehind(t *testing.T) {
+	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
+		connect := func(address, holds string) *Listener {
+			time.Sleep(time.Second)
+			l := s.Listen(config.Client{Address: address}, make(inbox, 100))
+			if _, err := l.Watch(t.Context(), []Watch{{nameA, config.MD5(holds)}}); err != nil {
+				t.Fatal(err)
+			}
+			return l
+		}
+		listed := func(want ...string) {
+			t.Helper()
+			var got []string
+			for _, w := range Clients(s.Listeners(ListenerQuery{Key: nameA.Key(), Ended: true})) {
+				got = append(got, w.Address+" "+w.MD5)
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("listed %q, want %q", got, want)
+			}
+		}
+		f.publish(t, 0, "2")
+		connect("paused", "1").Close()
+		connect("stopped", "2").Close()
+		listed("paused " + config.MD5("1"))
+		back := connect("paused", "2")
+		listed("paused " + config.MD5("2"))
+		back.Close()
+		listed()
+	})
 }

@@ -47,7 +47,10 @@ func number(b bool) int {
 
 func listener(stored *config.Config, w configservice.Listening) apiv1.ConfigListener {
 	l := apiv1.ConfigListener{Node: w.Node, Address: w.Address, Tag: w.Client.Tag, Labels: w.Client.Labels, MD5: w.MD5,
-		Current: w.MD5 == "", Returned: w.Poll != nil && w.Poll.Ended > 0}
+		Current: w.MD5 == ""}
+	if p := w.Poll; p != nil && p.Ended > 0 {
+		l.Returned, l.Disconnected = !p.Connection, p.Connection
+	}
 	if w.Client.Address != w.Address {
 		l.Via = w.Client.Address
 	}

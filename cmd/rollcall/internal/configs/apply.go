@@ -53,7 +53,7 @@ Nothing is published over a change that someone makes after the plan.`,
 		}
 		switch {
 		case len(plan) == 0:
-			return s.Done(result, "No changes: namespace %s matches the folder.", s.namespace)
+			return s.Done(result, "No changes: namespace %s has all files of the folder.", s.namespace)
 		case *dryRun:
 			return s.Done(result, "%s planned; nothing was changed.", output.Count(len(plan), "change"))
 		}

@@ -29,8 +29,14 @@ func newExport() *cobra.Command {
 		Long: "Save the formal contents with their types, descriptions and application names; FILE - is standard output.\n" +
 			"The format has no history, gray contents or tags: for a full copy use rollcall backup.",
 	}
+	cli.AddYes(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
 		path := args[0]
+		if info, err := os.Stat(path); err == nil && path != "-" && info.Mode().IsRegular() && info.Size() > 0 {
+			if err := s.Confirm(path + " exists. Replace it?"); err != nil {
+				return err
+			}
+		}
 		if path == "-" && cli.IsTerminal(s.W) {
 			return cli.Usagef("a zip is not for a terminal: name a file, or redirect the output")
 		}

@@ -118,10 +118,14 @@ func publishing(s shell) {
 
 	s.set("shop.yaml --gray-tag blue", "name: blue")
 	s.set("shop.yaml --gray east --gray-labels zone=east", "name: east")
+	s.Fails("configs rollback shop.yaml", cli.ExitUsage, "--gray east")
 	s.serves(group, "shop.yaml", second)
 	s.Fails("configs promote shop.yaml", cli.ExitUsage, "east, tag_blue")
 	s.prints("configs promote shop.yaml east", 0, "The gray content tag_blue stays")
 	s.serves(group, "shop.yaml", "name: east")
+	s.Must("configs rollback shop.yaml")
+	s.serves(group, "shop.yaml", second)
+	s.Must("configs rollback shop.yaml")
 	s.Must("configs delete shop.yaml --gray tag_blue")
 	s.Fails("configs get shop.yaml --gray tag_blue", cli.ExitNotFound, "no gray content")
 	s.serves(group, "shop.yaml", "name: east")
@@ -287,7 +291,7 @@ func applying(s shell) {
 	s.prints("configs apply $DIR/git --prune --yes", 0, "Applied 1 change.")
 	s.serves("G", "old", "")
 	s.serves("mapping", "of-dubbo", "not ours")
-	s.prints("configs apply $DIR/git --prune", 0, "No changes")
+	s.prints("configs apply $DIR/git --prune", 0, "No changes", "left alone: mapping.")
 
 	s.write("secret", "outside", "nested/G/H/a", "x", "twice/a", "x", "twice/DEFAULT_GROUP/a", "y", "names/a b", "x", "empty/.keep", "", "linked/a", "x")
 	if err := os.Symlink("../secret", filepath.Join(s.Dir, "linked", "b")); err != nil {
@@ -325,6 +329,7 @@ func movingZips(s shell) {
 	s.set("G/b -n source", "theirs")
 	s.set("G/b", "ours")
 	s.prints("configs export $DIR/a.zip -n source", 0, "Exported 2 configurations")
+	s.Fails("configs export $DIR/a.zip", cli.ExitFailure, "not confirmed")
 	s.prints("configs import $DIR/a.zip --overwrite --dry-run", 0, "update  G/b", "Planned: 1 created, 1 updated")
 	s.prints("configs import $DIR/a.zip --yes", cli.ExitDiffers, "G/b: it exists", "1 created, 0 updated, 0 unchanged, 1 skipped")
 	s.serves("G", "a", "a: 1\r\n")

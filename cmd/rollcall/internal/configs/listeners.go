@@ -68,10 +68,14 @@ func newListeners() *cobra.Command {
 }
 
 func address(l apiv1.ConfigListener) string {
+	text := l.Address
 	if l.Via != "" {
-		return l.Address + " via " + l.Via
+		text += " via " + l.Via
 	}
-	return l.Address
+	if l.Disconnected {
+		text += " (disconnected)"
+	}
+	return text
 }
 
 func holds(l apiv1.ConfigListener) string {

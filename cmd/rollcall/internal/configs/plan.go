@@ -103,7 +103,17 @@ func (s session) compareFolder(ctx context.Context, dir string, prune bool) ([]d
 	for k, one := range f.files {
 		wanted[k] = fileSide(one)
 	}
-	maps.DeleteFunc(stored, func(k apiv1.ConfigKey, _ side) bool { return wanted[k].md5 == "" && (!prune || !f.groups[k.Group]) })
+	others := map[string]bool{}
+	maps.DeleteFunc(stored, func(k apiv1.ConfigKey, _ side) bool {
+		if !f.groups[k.Group] {
+			others[k.Group] = true
+		}
+		return wanted[k].md5 == "" && (!prune || !f.groups[k.Group])
+	})
+	if prune && len(others) > 0 {
+		s.Note("Groups that the folder lacks are left alone: %s. An empty directory with a group's name empties that group.",
+			someOf(slices.Sorted(maps.Keys(others)), len(others), ", "))
+	}
 	return compare(stored, wanted), nil
 }
 

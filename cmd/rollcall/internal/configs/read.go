@@ -35,7 +35,7 @@ func newList(use string) *cobra.Command {
 			s.namespace = ""
 		} else {
 			l.Header, l.Row = l.Header[1:], func(c apiv1.ConfigSummary) []any { return summaryRow(c)[1:] }
-			l.Empty = "No configurations found in namespace " + s.namespace + "; -A lists all namespaces."
+			l.Empty = "No configurations found that you may read in namespace " + s.namespace + "; -A lists all namespaces."
 		}
 		return l.Fetch(ctx, s.Session, "configs",
 			api.Query("namespace", s.namespace, "group", s.group, "search", *search, "content", *content, "deleted", strconv.FormatBool(*deleted)))

@@ -91,9 +91,13 @@ func newRollback() *cobra.Command {
 			return err
 		}
 		c := change(apiv1.ConfigRollback, k)
-		if len(args) > 0 {
+		switch {
+		case len(args) > 0:
 			c.Revision, err = parseRevision(args[0])
-		} else {
+		case lastWasGray(history):
+			err = cli.Usagef("the last change of %s was to the gray content %s, so nothing was changed. "+
+				"Name a revision, or end the gray release with rollcall configs delete %[1]s --gray %[2]s", name(k), history[0].Gray.Name)
+		default:
 			c.Revision, err = lastReplaced(k, history)
 		}
 		if err != nil {
@@ -107,6 +111,13 @@ func newRollback() *cobra.Command {
 		}
 		return s.published(ctx, k, target.Gray, result, "Restored revision "+strconv.FormatUint(c.Revision, 10)+" of")
 	})
+}
+
+// lastWasGray is false for a promotion, which ends a gray content in the entry that changes the formal one.
+func lastWasGray(history []apiv1.ConfigVersion) bool {
+	last := history[0]
+	promoted := last.Deleted && len(history) > 1 && isFormal(history[1]) && history[1].Time.Equal(last.Time) && history[1].Revision+1 == last.Revision
+	return !isFormal(last) && !promoted
 }
 
 func versionOf(history []apiv1.ConfigVersion, revision uint64) (apiv1.ConfigVersion, bool) {

@@ -14,6 +14,10 @@ if [ "${ROLLCALL_RACE:-0}" != 0 ]; then
   fi
   # bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented.
   flags+=(-race -gcflags=golang.org/x/crypto/blowfish=-race=false)
+else
+  # From cold caches most of the time is compiling. CI runs vet as a step of its own, and stack traces need no
+  # DWARF. As GOFLAGS this also reaches the tests that build a binary, which then share the cache.
+  GOFLAGS="$(go env GOFLAGS) -vet=off -gcflags=all=-dwarf=false"; export GOFLAGS
 fi
 at_once=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 [ "$at_once" -ge 4 ] || at_once=4

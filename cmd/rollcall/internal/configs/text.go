@@ -103,7 +103,7 @@ func forTerminal(text string) string {
 	return b.String()
 }
 
-const forceAdvice = "Nothing was published; --force publishes it as it is"
+const forceAdvice = "nothing was published; --force publishes it as it is"
 
 func isSyntaxError(err error) bool {
 	e, ok := errors.AsType[*api.Error](err)

@@ -16,7 +16,7 @@ ARG VERSION=
 # No step here needs a shell, and the version reaches the linker by GOFLAGS.
 ENV CGO_ENABLED=0 GOFLAGS="-trimpath '-ldflags=-s -w -X=main.version=${VERSION}'"
 COPY . .
-# The tags are those of scripts/build.sh.
+# The tags are those of scripts/goflags.sh.
 RUN ["go", "build", "-tags=nomsgpack,grpcnotrace,validator_novalidatefn", \
      "-o", "/root-of-image/rollcall", "./cmd/rollcall"]
 

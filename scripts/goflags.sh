@@ -1,0 +1,7 @@
+# shellcheck shell=sh
+# Sourced: makes the go command compile as for a release. Builds, tests and checks then share one build cache.
+# The tags drop unused parts of gin, gRPC and the validator (decision 040). deploy/docker/Dockerfile repeats them.
+# A -tags option replaces them, so add to it: -tags "more,$release_tags".
+release_tags=nomsgpack,grpcnotrace,validator_novalidatefn
+GOFLAGS="$(go env GOFLAGS) -trimpath -buildvcs=false -tags=$release_tags"
+export GOFLAGS CGO_ENABLED=0

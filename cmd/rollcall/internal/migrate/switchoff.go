@@ -40,7 +40,9 @@ type verdict struct {
 	Configs []configsync.Item `json:"configs"`
 	// Unchecked says what could not be looked at.
 	Unchecked []string `json:"unchecked"`
-	failure   error    // the first
+	// Blind says what a safe verdict does not cover.
+	Blind   []string `json:"blind"`
+	failure error    // the first
 }
 
 func (v *verdict) render(t *output.Text) {
@@ -60,7 +62,9 @@ func (v *verdict) render(t *output.Text) {
 	if v.Safe {
 		t.Line("Safe to switch off %s: no provider, subscriber, listener or connection on its %s, and rollcall has its data.",
 			v.Source, output.Count(v.Members, "member"))
-		t.Line("Nacos does not track clients that only poll over HTTP, such as gateways: check its access log.")
+		for _, text := range v.Blind {
+			t.Line("%s", text)
+		}
 	}
 }
 
@@ -95,12 +99,22 @@ func (c comparer) switchOff(ctx context.Context) error {
 
 func (c comparer) inspect(ctx context.Context) *verdict {
 	v := &verdict{Source: c.source.Product(), Users: []user{}, Configs: []configsync.Item{}, Unchecked: []string{}}
+	v.Blind = []string{"Nacos does not track clients that only poll over HTTP, such as gateways: check its access log."}
+	if c.source.HidesNamespaces() {
+		v.Blind = append(v.Blind, "Nacos 3 does not list namespaces without a record: copy any that rollcall lacks with import --configs -n.")
+	}
 	report, err := c.syncer.Round(ctx, configsync.Mode{}, c.configProgress)
 	v.checked("the configurations", err)
+	var encrypted []string
 	for _, item := range report.Items {
 		if item.State != plan.ConfigEdited && item.State != plan.ConfigDeleted {
 			v.Configs = append(v.Configs, item)
+		} else if item.Encrypted {
+			encrypted = append(encrypted, item.ConfigKey.String())
 		}
+	}
+	if len(encrypted) > 0 {
+		v.Blind = append(v.Blind, "Encrypted, so not compared: "+strings.Join(encrypted, ", ")+".")
 	}
 	services, err := c.services(ctx)
 	hidden, hiddenErr := c.source.HiddenServices(ctx)

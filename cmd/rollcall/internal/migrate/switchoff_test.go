@@ -105,3 +105,22 @@ func TestSwitchOff_FindsProvidersInNamespacesThatNacos3DoesNotList(t *testing.T)
 	theirs.instance("DELETE", "web&namespaceId=undeclared", "127.0.0.5", "")
 	sh.Must("compare --switch-off " + source + fast)
 }
+
+func TestSwitchOff_FindsConfigsInNamespacesThatOnlyRollcallLists(t *testing.T) {
+	theirs, ours := startPair(t)
+	theirs.publish("app", "1", "&tenant=undeclared")
+	source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
+		return asNacos3(w, r) || responding("/namespace/list", http.StatusOK, "[]")(w, r)
+	}))
+	sh := ours.shell(t)
+	if out := sh.Must("compare --switch-off " + source + fast); !strings.Contains(out, "does not list namespaces without a record") {
+		t.Errorf("the verdict does not say what it cannot see:\n%s", out)
+	}
+	ours.instance("POST", "web&namespaceId=undeclared", "127.0.0.5", lasting) // the application has moved
+	if r := sh.Exec("compare --switch-off " + source + fast); r.Code != cli.ExitDiffers || !strings.Contains(r.Stdout, "undeclared/G/app") {
+		t.Errorf("%+v", r)
+	}
+	sh.Must("import --configs " + source)
+	ours.awaitContents("1", "app&tenant=undeclared")
+	sh.Must("compare --switch-off " + source + fast)
+}

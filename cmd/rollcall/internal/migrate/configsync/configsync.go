@@ -48,6 +48,8 @@ type Item struct {
 	Reason string   `json:"reason,omitempty"`
 	// Written says that rollcall now has what Nacos has.
 	Written bool `json:"written"`
+	// Encrypted says that both sides have the key, and that their contents cannot be compared.
+	Encrypted bool `json:"encrypted,omitempty"`
 }
 
 // Report is the result of a round.
@@ -102,12 +104,12 @@ func (s *Syncer) pass(ctx context.Context, mode Mode, progress Progress) (r Repo
 			recorded = append(recorded, k.DataID)
 		}
 	}
-	stamps, err := s.source.client.Configs(ctx, s.opts.Namespaces, recorded...)
+	stamps, err := s.listSource(ctx, recorded)
 	if err != nil {
 		return r, err
 	}
 	maps.DeleteFunc(stamps, func(k apiv1.ConfigKey, _ string) bool { return k.Namespace == LedgerNamespace })
-	if err := s.source.refresh(ctx, stamps, progress); err != nil {
+	if err := s.source.refresh(ctx, stamps, listed, progress); err != nil {
 		return r, err
 	}
 	r.Total, r.Keys = len(stamps), slices.AppendSeq(slices.Collect(maps.Keys(stamps)), maps.Keys(listed))
@@ -129,6 +131,22 @@ func (s *Syncer) pass(ctx context.Context, mode Mode, progress Progress) (r Repo
 		}
 	}
 	return r, nil
+}
+
+// listSource also looks into the recorded namespaces. Where the source may hide some, it adds all of rollcall's:
+// an application that has moved registers in the namespace of its configurations.
+func (s *Syncer) listSource(ctx context.Context, recorded []string) (nacos.Stamps, error) {
+	more := slices.Clone(recorded)
+	if len(s.opts.Namespaces) == 0 && s.source.client.HidesNamespaces() {
+		ours, err := api.List[apiv1.Namespace](ctx, s.target.API, api.Path("namespaces"), nil)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range ours {
+			more = append(more, n.ID)
+		}
+	}
+	return s.source.client.Configs(ctx, s.opts.Namespaces, more...)
 }
 
 // ours completes a summary with the data keys, where either side can have any.

@@ -61,6 +61,21 @@ func (l *ledger) change(entries map[string]string) apiv1.ConfigChange {
 	return change
 }
 
+// encryptedEntry stands in for the digest of a key whose contents cannot be compared. It holds the versions that
+// both sides had when the key was first seen after a publish to rollcall.
+func encryptedEntry(ciphertext string, revision uint64) string {
+	return fmt.Sprintf("%s@%d", ciphertext, revision)
+}
+
+func isEncryptedEntry(entry string) bool { return strings.Contains(entry, "@") }
+
+// changedOnlyInNacos reports whether two such entries have the same revision and different ciphertexts.
+func changedOnlyInNacos(recorded, present string) bool {
+	_, before, _ := strings.Cut(recorded, "@")
+	_, now, _ := strings.Cut(present, "@")
+	return before == now && recorded != present
+}
+
 // record sets or, for an absent configuration, drops an entry.
 func record(entries map[string]string, k apiv1.ConfigKey, digest string) {
 	if entries[entryOf(k)] = digest; digest == "" {

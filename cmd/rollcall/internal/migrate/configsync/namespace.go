@@ -31,7 +31,11 @@ type namespace struct {
 type pair struct {
 	Item
 	theirs reading
-	ours   plan.Config
+	// ours leaves out the gray contents that Nacos has but does not hand out; lacking names those that rollcall lacks too.
+	ours    plan.Config
+	lacking []string
+	// entry is what the ledger should hold unless the key is written.
+	entry string
 }
 
 func (n *namespace) sync(ctx context.Context, id string, keys []apiv1.ConfigKey, progress Progress) (err error) {
@@ -42,17 +46,14 @@ func (n *namespace) sync(ctx context.Context, id string, keys []apiv1.ConfigKey,
 	var due []pair
 	for _, k := range keys {
 		base := n.ledger.stored[entryOf(k)]
-		if _, inSource := n.source.readings[k]; !inSource && base == "" {
+		if _, inSource := n.source.readings[k]; !inSource && (base == "" || isEncryptedEntry(base)) {
 			continue // rollcall's own
 		}
 		p, err := n.examine(ctx, k, base)
 		if err != nil {
 			return err
 		}
-		if p.State == plan.ConfigEqual {
-			base = p.theirs.Digest()
-		}
-		if record(n.entries, k, base); n.writes(p) {
+		if record(n.entries, k, p.entry); n.writes(p) {
 			due = append(due, p)
 		} else {
 			n.add(p)
@@ -85,23 +86,35 @@ func (n *namespace) examine(ctx context.Context, k apiv1.ConfigKey, base string)
 }
 
 func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, theirs reading) (p pair, err error) {
-	p = pair{Item: Item{ConfigKey: k}, theirs: theirs}
+	p = pair{Item: Item{ConfigKey: k}, theirs: theirs, entry: base}
 	if p.ours, err = n.ours(ctx, n.listed[k], theirs.Config); err != nil {
 		return p, err
+	}
+	for _, name := range theirs.UnreadGrays {
+		if _, found := p.ours.Contents[name]; !found {
+			p.lacking = append(p.lacking, name)
+		}
+		delete(p.ours.Contents, name)
 	}
 	p.State, p.Fields = plan.StateOf(base, theirs.Digest(), p.ours.Digest()), plan.DifferingFields(theirs.Config, p.ours)
 	switch {
 	case errors.Is(theirs.refusal, nacos.ErrDecrypted) && len(p.ours.Contents) > 0:
-		p.State, p.Reason = plan.ConfigEdited, "it is encrypted, so it cannot be compared"
+		if present := encryptedEntry(theirs.Ciphertext, p.ours.Contents[""].Revision); changedOnlyInNacos(base, present) {
+			p.State, p.Reason = plan.ConfigFailed, "it changed in Nacos after it was published to rollcall, and "+theirs.refusal.Error()
+		} else {
+			p.State, p.Reason, p.Encrypted, p.entry = plan.ConfigEdited, "it is encrypted, so it cannot be compared", true, present
+		}
 	case theirs.refusal != nil:
 		p.State, p.Reason = plan.ConfigFailed, theirs.refusal.Error()
 	case p.State == plan.ConfigMissing || p.State == plan.ConfigOutdated:
 		if err := validate(k, theirs.Config); err != nil {
 			p.State, p.Reason = plan.ConfigFailed, err.Error()
 		}
-	case p.State != plan.ConfigEqual && len(p.ours.Contents) == 0:
+	case p.State == plan.ConfigEqual:
+		p.entry = theirs.Digest()
+	case len(p.ours.Contents) == 0:
 		p.Reason = "deleted in rollcall"
-	case p.State != plan.ConfigEqual && len(theirs.Contents) == 0:
+	case len(theirs.Contents) == 0:
 		p.Reason = "deleted in Nacos"
 	}
 	return p, nil
@@ -126,14 +139,8 @@ func (n *namespace) add(p pair) {
 	} else if len(p.theirs.Contents) > 0 {
 		n.report.Equal++
 	}
-	var lacking []string
-	for _, name := range p.theirs.UnreadGrays {
-		if _, found := p.ours.Contents[name]; !found {
-			lacking = append(lacking, name)
-		}
-	}
-	if len(lacking) > 0 {
-		reason := "Nacos does not hand out these gray contents: " + strings.Join(lacking, ", ")
+	if len(p.lacking) > 0 {
+		reason := "Nacos does not hand out these gray contents: " + strings.Join(p.lacking, ", ")
 		n.report.Items = append(n.report.Items, Item{ConfigKey: p.ConfigKey, State: plan.ConfigFailed, Reason: reason})
 	}
 }

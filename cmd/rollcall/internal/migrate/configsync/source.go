@@ -30,11 +30,13 @@ type source struct {
 	client   *nacos.Client
 	round    int
 	readings map[apiv1.ConfigKey]reading
+	// ours is what rollcall had at the start of the round.
+	ours map[apiv1.ConfigKey]apiv1.ConfigSummary
 }
 
 // refresh starts a round. It reads the keys that are new or changed, and those read longest ago.
-func (s *source) refresh(ctx context.Context, stamps nacos.Stamps, progress Progress) error {
-	s.round++
+func (s *source) refresh(ctx context.Context, stamps nacos.Stamps, ours map[apiv1.ConfigKey]apiv1.ConfigSummary, progress Progress) error {
+	s.round, s.ours = s.round+1, ours
 	var due, others []apiv1.ConfigKey
 	next := make(map[apiv1.ConfigKey]reading, len(stamps))
 	for k, stamp := range stamps {
@@ -81,9 +83,13 @@ func (s *source) current(ctx context.Context, k apiv1.ConfigKey) (reading, error
 
 // fetch returns only errors that would stop other keys too.
 func (s *source) fetch(ctx context.Context, k apiv1.ConfigKey) (reading, error) {
-	c, err := s.client.Config(ctx, k)
+	var grays []string
+	for _, v := range s.ours[k].Grays {
+		grays = append(grays, v.GrayName())
+	}
+	c, err := s.client.Config(ctx, k, grays...)
 	if nacos.IsRefusal(err) || errors.Is(err, nacos.ErrDecrypted) {
-		return reading{refusal: err, round: s.round}, nil
+		return reading{Config: plan.Config{Ciphertext: c.Ciphertext}, refusal: err, round: s.round}, nil
 	}
 	return reading{Config: c, round: s.round}, err
 }

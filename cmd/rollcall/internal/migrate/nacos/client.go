@@ -168,6 +168,9 @@ func (c *Client) ClusterID(ctx context.Context) string {
 // hasConnections reports whether the server is Nacos 2 or 3, whose clients can connect over gRPC.
 func (c *Client) hasConnections() bool { return c.edition == nacos2 || c.edition == nacos3 }
 
+// HidesNamespaces reports whether Namespaces and CountConfigs may miss those that have no record.
+func (c *Client) HidesNamespaces() bool { return c.edition == nacos3 }
+
 // route selects the path of a call.
 func (c *Client) route(v1, v3 string) string {
 	if c.edition == nacos3 {

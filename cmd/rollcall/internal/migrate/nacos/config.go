@@ -30,13 +30,15 @@ func (d *configDetail) content(gray config.Gray) plan.Content {
 }
 
 // Config reads a configuration with its attributes and gray contents. One that does not exist is empty.
-func (c *Client) Config(ctx context.Context, k apiv1.ConfigKey) (plan.Config, error) {
+// It also looks for the gray contents in known, which may have left the history. With ErrDecrypted the
+// result has only Ciphertext.
+func (c *Client) Config(ctx context.Context, k apiv1.ConfigKey, known ...string) (plan.Config, error) {
 	d, err := c.formal(ctx, k)
 	switch {
 	case err != nil || d == nil:
 		return plan.Config{}, err
 	case config.Encrypted(k.DataID) && d.MD5 != "" && d.MD5 != config.MD5(d.Content):
-		return plan.Config{}, ErrDecrypted
+		return plan.Config{Ciphertext: plan.ShortHash(d.MD5)}, ErrDecrypted
 	}
 	read := plan.Config{Contents: map[string]plan.Content{"": d.content(config.Gray{})}, Attributes: apiv1.ConfigAttributes{
 		Type: cmp.Or(config.TypeOfWord(d.Type), config.TypeText), AppName: d.AppName, Description: d.Desc,
@@ -46,7 +48,7 @@ func (c *Client) Config(ctx context.Context, k apiv1.ConfigKey) (plan.Config, er
 		err = c.addBeta(ctx, k, &read)
 	}
 	if err == nil && c.edition == nacos2 {
-		err = c.addTagged(ctx, k, &read)
+		err = c.addTagged(ctx, k, known, &read)
 	}
 	return read, err
 }
@@ -95,8 +97,13 @@ func (c *Client) addBeta(ctx context.Context, k apiv1.ConfigKey, to *plan.Config
 }
 
 // addTagged adds the contents for tags. No route lists them, but the history of Nacos 2.5 has their names.
-func (c *Client) addTagged(ctx context.Context, k apiv1.ConfigKey, to *plan.Config) error {
+func (c *Client) addTagged(ctx context.Context, k apiv1.ConfigKey, known []string, to *plan.Config) error {
 	entries, err := c.history(ctx, k)
+	for _, name := range known {
+		if strings.HasPrefix(name, config.Tag("").Name) && !config.Encrypted(k.DataID) {
+			entries = append(entries, historyEntry{GrayName: name})
+		}
+	}
 	seen := []string{"", config.BetaName}
 	for _, e := range entries {
 		if slices.Contains(seen, e.GrayName) {

@@ -30,6 +30,8 @@ type Config struct {
 	Contents map[string]Content
 	// UnreadGrays names the gray contents that exist and that the source does not hand out.
 	UnreadGrays []string
+	// Ciphertext identifies the stored form of a content that the source hands out only decrypted.
+	Ciphertext string
 }
 
 // Digest identifies the contents and attributes. It is "" for an absent configuration. Digests are stored,

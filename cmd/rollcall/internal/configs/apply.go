@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -36,7 +38,11 @@ Nothing is published over a change that someone makes after the plan.`,
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
-		plan, err := s.compareFolder(ctx, args[0], *prune)
+		f, err := s.readFolder(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		plan, err := s.compareFolder(ctx, f, *prune)
 		if err != nil {
 			return err
 		}
@@ -47,31 +53,40 @@ Nothing is published over a change that someone makes after the plan.`,
 		if err != nil {
 			return err
 		}
-		writes, result := config.Split(ops), applied{Changes: plan}
-		if err := s.showPlan(ctx, plan, len(writes)); err != nil {
+		if err := s.carryOut(ctx, plan, ops, *dryRun); err != nil || *dryRun {
 			return err
 		}
-		switch {
-		case len(plan) == 0:
-			return s.Done(result, "No changes: namespace %s has all files of the folder.", s.namespace)
-		case *dryRun:
-			return s.Done(result, "%s planned; nothing was changed.", output.Count(len(plan), "change"))
+		// Unchanged files count too: a run that is repeated after a missed --wait has nothing left to change.
+		keys := slices.Collect(maps.Keys(f.files))
+		for _, d := range plan {
+			if d.Action == actionDelete {
+				keys = append(keys, d.ConfigKey)
+			}
 		}
-		if err := s.Confirm(fmt.Sprintf("Apply %s to namespace %s?", output.Count(len(plan), "change"), s.namespace)); err != nil {
-			return err
-		}
-		if result.Applied, err = s.commitAll(ctx, writes, len(ops)); err != nil {
-			return err
-		}
-		if err := s.Done(result, "Applied %s.", output.Count(len(plan), "change")); err != nil {
-			return err
-		}
-		keys := make([]apiv1.ConfigKey, len(plan))
-		for i, d := range plan {
-			keys[i] = d.ConfigKey
-		}
+		slices.SortFunc(keys, compareKeys)
 		return s.await(ctx, keys...)
 	})
+}
+
+// carryOut shows a plan, asks, and commits its operations.
+func (s session) carryOut(ctx context.Context, plan []difference, ops []config.Op, dryRun bool) (err error) {
+	writes, result := config.Split(ops), applied{Changes: plan}
+	if err := s.showPlan(ctx, plan, len(writes)); err != nil {
+		return err
+	}
+	switch {
+	case len(plan) == 0:
+		return s.Done(result, "No changes: namespace %s has all files of the folder.", s.namespace)
+	case dryRun:
+		return s.Done(result, "%s planned; nothing was changed.", output.Count(len(plan), "change"))
+	}
+	if err := s.Confirm(fmt.Sprintf("Apply %s to namespace %s?", output.Count(len(plan), "change"), s.namespace)); err != nil {
+		return err
+	}
+	if result.Applied, err = s.commitAll(ctx, writes, len(ops)); err != nil {
+		return err
+	}
+	return s.Done(result, "Applied %s.", output.Count(len(plan), "change"))
 }
 
 // operations checks every file of a plan before any is sent, and reports all problems at once.

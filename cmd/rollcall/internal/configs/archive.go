@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -78,6 +79,7 @@ func newImport() *cobra.Command {
 	dryRun := cmd.Flags().Bool("dry-run", false, "check the zip and print the plan only")
 	addForce(cmd)
 	cli.AddYes(cmd)
+	addWait(cmd)
 	scoped(cmd, func(ctx context.Context, s session, args []string) error {
 		if s.group != "" {
 			return cli.Usagef("import takes no -g: the zip names the groups")
@@ -108,6 +110,9 @@ func newImport() *cobra.Command {
 		}
 		err = s.Done(result, "%s: %d created, %d updated, %d unchanged, %d skipped.", verb,
 			counts[apiv1.ImportCreated], counts[apiv1.ImportUpdated], counts[apiv1.ImportUnchanged], counts[apiv1.ImportSkipped])
+		if err == nil && !*dryRun {
+			err = s.await(ctx, s.imported(result)...)
+		}
 		if err == nil && counts[apiv1.ImportSkipped] > 0 {
 			err = cli.Exitf(cli.ExitDiffers, "%s of the zip skipped; --overwrite replaces those that exist", output.Count(counts[apiv1.ImportSkipped], "file"))
 		}
@@ -125,6 +130,16 @@ func (s session) upload(ctx context.Context, packed []byte, overwrite, dryRun bo
 		Upload: func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(packed)), nil },
 	}, &result)
 	return result, withForceAdvice(err)
+}
+
+// imported are the configurations that now have the zip's content.
+func (s session) imported(result apiv1.ConfigImport) (keys []apiv1.ConfigKey) {
+	for _, item := range result.Items {
+		if group, dataID, _ := strings.Cut(item.Name, "/"); item.Outcome != apiv1.ImportSkipped {
+			keys = append(keys, apiv1.ConfigKey{Namespace: s.namespace, Group: group, DataID: dataID})
+		}
+	}
+	return keys
 }
 
 func outcomes(result apiv1.ConfigImport) map[string]int {

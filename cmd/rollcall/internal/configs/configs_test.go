@@ -252,6 +252,19 @@ func arriving(s shell) {
 	if quick.holds() != "two" || slow.holds() != "two" {
 		s.T.Errorf("--wait returned while the clients held %q and %q", quick.holds(), slow.holds())
 	}
+	s.set("app -n staged", "imported")
+	s.Must("configs export $DIR/staged.zip -n staged")
+	const importing = "configs import $DIR/staged.zip --overwrite --yes "
+	slow.gate.Lock()
+	s.prints(importing+"--wait-timeout 300ms", cli.ExitDiffers, "1 updated", fmt.Sprintf("127.0.0.1 on n3 holds %d of app", two))
+	s.write("retried/app", "imported")
+	s.prints("configs apply $DIR/retried --wait-timeout 300ms", cli.ExitDiffers, "No changes", "127.0.0.1 on n3")
+	slow.gate.Unlock()
+	s.prints(importing+"--wait", 0, "1 unchanged", "2 of 2")
+	if slow.holds() != "imported" {
+		s.T.Errorf("import --wait returned while a client held %q", slow.holds())
+	}
+	two = s.set("app --wait", "two")
 	slow.gate.Lock()
 	s.Stdin = "three"
 	s.prints("configs set app -f - --gray-ips 127.0.0.1 --wait-timeout 300ms", cli.ExitDiffers, "Published", fmt.Sprintf("127.0.0.1 on n3 holds %d of app", two))
@@ -291,7 +304,12 @@ func applying(s shell) {
 	s.prints("configs apply $DIR/git --prune --yes", 0, "Applied 1 change.")
 	s.serves("G", "old", "")
 	s.serves("mapping", "of-dubbo", "not ours")
-	s.prints("configs apply $DIR/git --prune", 0, "No changes", "left alone: mapping.")
+	if a, err := s.nodes[0].Call("POST", "/nacos/v1/cs/configs?group=G&dataId=cipher-db&content=sealed&tenant="+s.namespace, ""); err != nil || a.Body != "true" {
+		s.T.Fatal(a, err)
+	}
+	s.serves("G", "cipher-db", "sealed")
+	s.prints("configs apply $DIR/git --prune --yes", 0, "No changes", "left alone: mapping.", "Encrypted configurations are left alone: G/cipher-db.")
+	s.serves("G", "cipher-db", "sealed")
 
 	s.write("secret", "outside", "nested/G/H/a", "x", "twice/a", "x", "twice/DEFAULT_GROUP/a", "y", "names/a b", "x", "empty/.keep", "", "linked/a", "x")
 	if err := os.Symlink("../secret", filepath.Join(s.Dir, "linked", "b")); err != nil {

@@ -46,7 +46,10 @@ func newDiff() *cobra.Command {
 		case *path == "":
 			differences, err = s.compareRevisions(ctx, k, args[1:])
 		case len(args) == 0:
-			differences, err = s.compareFolder(ctx, *path, true)
+			var f *folder
+			if f, err = s.readFolder(ctx, *path); err == nil {
+				differences, err = s.compareFolder(ctx, f, true)
+			}
 		default:
 			differences, err = s.compareFile(ctx, k, *path)
 		}

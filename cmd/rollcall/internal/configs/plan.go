@@ -68,10 +68,12 @@ type difference struct {
 	from, to side
 }
 
+func compareKeys(a, b apiv1.ConfigKey) int { return config.Key(a).Compare(config.Key(b)) }
+
 // compare lists the keys whose contents differ, in order. The result is not nil.
 func compare(from, to sides) []difference {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(from)), maps.Keys(to))
-	slices.SortFunc(keys, func(a, b apiv1.ConfigKey) int { return config.Key(a).Compare(config.Key(b)) })
+	slices.SortFunc(keys, compareKeys)
 	differences := []difference{}
 	for _, k := range slices.Compact(keys) {
 		d := difference{ConfigKey: k, Action: actionUpdate, from: from[k], to: to[k]}
@@ -89,12 +91,9 @@ func compare(from, to sides) []difference {
 }
 
 // compareFolder lists what apply would do. It deletes only with prune, and only in the folder's groups:
-// frameworks such as Dubbo keep configurations of their own in other groups.
-func (s session) compareFolder(ctx context.Context, dir string, prune bool) ([]difference, error) {
-	f, err := s.readFolder(ctx, dir)
-	if err != nil {
-		return nil, err
-	}
+// frameworks such as Dubbo keep configurations of their own in other groups. It deletes no encrypted
+// configuration, since apply could not publish one.
+func (s session) compareFolder(ctx context.Context, f *folder, prune bool) ([]difference, error) {
 	stored, err := s.storedSides(ctx, s.namespace)
 	if err != nil {
 		return nil, err
@@ -104,12 +103,23 @@ func (s session) compareFolder(ctx context.Context, dir string, prune bool) ([]d
 		wanted[k] = fileSide(one)
 	}
 	others := map[string]bool{}
+	var encrypted []string
 	maps.DeleteFunc(stored, func(k apiv1.ConfigKey, _ side) bool {
-		if !f.groups[k.Group] {
+		switch {
+		case wanted[k].md5 != "":
+			return false
+		case !f.groups[k.Group]:
 			others[k.Group] = true
+		case config.Encrypted(k.DataID):
+			encrypted = append(encrypted, name(k))
+		default:
+			return !prune
 		}
-		return wanted[k].md5 == "" && (!prune || !f.groups[k.Group])
+		return true
 	})
+	if slices.Sort(encrypted); prune && len(encrypted) > 0 {
+		s.Note("Encrypted configurations are left alone: %s.", someOf(encrypted, len(encrypted), ", "))
+	}
 	if prune && len(others) > 0 {
 		s.Note("Groups that the folder lacks are left alone: %s. An empty directory with a group's name empties that group.",
 			someOf(slices.Sorted(maps.Keys(others)), len(others), ", "))

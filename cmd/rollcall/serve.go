@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/signal"
 	"strconv"
@@ -86,7 +87,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.GRPCTLSCertFile, "grpc-tls-cert-file", o.GRPCTLSCertFile, "PEM `file` with a certificate for gRPC clients; plain text is served beside TLS")
 	f.StringVar(&o.GRPCTLSKeyFile, "grpc-tls-key-file", o.GRPCTLSKeyFile, "PEM `file` with its key")
 	f.StringVar(&o.GRPCTLSClientCAFile, "grpc-tls-client-ca-file", o.GRPCTLSClientCAFile, "PEM `file` with the CA that signed gRPC clients' certificates; they must show one then, and plain text is refused")
-	f.BoolVar(&o.HTTPFastPath, "http-fast-path", o.HTTPFastPath, "serve registrations, beats and lists with less CPU; false leaves them to Go's HTTP server")
+	f.BoolVar(&o.HTTPFastPath, "http-fast-path", o.HTTPFastPath, "serve registrations, heartbeats and lists with less CPU; false leaves them to Go's HTTP server")
 	f.StringVar(&o.ContextPath, "context-path", o.ContextPath, "URL `path` of the Nacos routes, as the clients' contextPath; / for none; the same on all nodes")
 	f.StringVar(&o.V1Compat, "v1-compat", o.V1Compat, "Nacos `release` whose v1 API to follow where they differ: 1.4 or 2; the same on all nodes")
 	f.IntVar(&o.MaxConnections, "max-connections", o.MaxConnections, "client `connections` at a time, of HTTP and of gRPC each; more are refused")
@@ -127,7 +128,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.IntVar(&o.Audit.MaxMiB, "audit-log-size", o.Audit.MaxMiB, "`MiB` at which the audit log rotates")
 	f.IntVar(&o.Audit.Keep, "audit-log-keep", o.Audit.Keep, "rotated audit `files` to keep; 0 keeps all")
 	f.StringVar(&o.DebugAddr, "debug-addr", o.DebugAddr, "`host:port` for the Go profiler; off when empty")
-	f.StringVar(&o.LogLevel, "log-level", o.LogLevel, "trace, debug, info, warn or error")
+	f.StringVar(&o.LogLevel, "log-level", o.LogLevel, "trace, debug, info, warn, error or off")
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "text or json")
 }
 
@@ -157,7 +158,15 @@ func readBackupRecipients(f *pflag.FlagSet, o *server.Options) (err error) {
 	keys, _ := f.GetStringSlice("backup-recipient") // the getters fail only for unknown flags
 	path, _ := f.GetString("backup-recipients-file")
 	o.BackupRecipients, err = agefile.ReadRecipients("backup-", keys, path)
-	return err
+	if err != nil || len(o.BackupRecipients) > 0 || o.Backup.Dir == "" && o.Backup.S3URL == "" {
+		return err
+	}
+	for _, name := range []string{"backup-recipient", "backup-recipients-file"} {
+		if flag := f.Lookup(name); flag.Changed { // an unset shell variable must not turn encryption off
+			return fmt.Errorf("--%s is empty (%s): name a key, or leave the setting out for plain backups", name, sourceOf(flag))
+		}
+	}
+	return nil
 }
 
 func addConfigServiceFlag(f *pflag.FlagSet, o *server.Options) {

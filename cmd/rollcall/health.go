@@ -31,22 +31,37 @@ func newHealth() *cobra.Command {
 			if !cmd.Flags().Changed("addr") {
 				addr = envOr("ROLLCALL_ADDR", addr)
 			}
-			answer, err := askReady(cmd.Context(), addr)
-			if err != nil {
-				return err
+			var failures []error
+			for _, node := range nodesIn(addr) {
+				answer, err := askReady(cmd.Context(), node)
+				if err == nil {
+					_, err = fmt.Fprintln(cmd.OutOrStdout(), answer)
+				}
+				failures = append(failures, err)
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), answer)
-			return err
+			return errors.Join(failures...)
 		},
 	}
-	cmd.Flags().StringVar(&addr, "addr", "127.0.0.1:8848", "HTTP address of the node (ROLLCALL_ADDR)")
+	cmd.Flags().StringVar(&addr, "addr", "127.0.0.1:8848", "HTTP address of the node; of several, separated by commas, all must be ready (ROLLCALL_ADDR)")
 	return cmd
+}
+
+// nodesIn reads a list, because the other commands take one from the same variable.
+func nodesIn(text string) []string {
+	text, _, _ = strings.Cut(input.Word(text), "#")
+	if strings.Contains(text, "@") { // a password may hold a comma
+		return []string{text}
+	}
+	nodes := strings.Split(strings.Trim(text, ", "), ",")
+	for i := range nodes {
+		nodes[i] = input.Word(nodes[i])
+	}
+	return nodes
 }
 
 func askReady(ctx context.Context, addr string) (answer string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	addr, _, _ = strings.Cut(input.Word(addr), "#")
 	if !strings.Contains(addr, "://") {
 		addr = "http://" + addr
 	}

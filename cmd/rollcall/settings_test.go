@@ -165,6 +165,18 @@ func TestHealth_OtherServerIsNamedAsSuch(t *testing.T) {
 	}
 }
 
+func TestHealth_AsksEveryNodeOfAList(t *testing.T) {
+	ready := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("ready")) }))
+	t.Cleanup(ready.Close)
+	for list, want := range map[string]int{"A, A,": 0, "A,127.0.0.1:1": 1, "127.0.0.1:1,A": 1, "http://u:p,w@A": 0} {
+		t.Setenv("ROLLCALL_ADDR", strings.ReplaceAll(list, "A", ready.Listener.Addr().String()))
+		var out bytes.Buffer
+		if code := run(t.Context(), []string{"health"}, &out, &out); code != want || strings.Count(out.String(), "ready\n") != strings.Count(list, "A") {
+			t.Errorf("%s: exit %d, want %d: %s", list, code, want, out.String())
+		}
+	}
+}
+
 func dump(o server.Options) string {
 	return strings.Join([]string{o.NodeID, o.DataDir, o.HTTPAddr, o.PeerAddr, o.Advertise, o.ClusterSecretFile, o.LogLevel, o.LogFormat,
 		o.ElectionTimeout.String(), o.SnapshotInterval.String(), o.HealthScanInterval.String(), o.EmptyServiceTTL.String()}, " ")

@@ -88,6 +88,17 @@ func TestDo_WriteThatWasNotAppliedMovesOnAndOutlastsAnElection(t *testing.T) {
 	}
 }
 
+func TestDo_AdviceFitsWhatTheNodesSay(t *testing.T) {
+	for code, advice := range map[string]string{apiv1.CodeNoLeader: "--stale", apiv1.CodeNotReady: "rollcall doctor"} {
+		addr, _ := node(t, refuse(503, code))
+		// Too short for a second round, but the hold lets a slow machine finish the first.
+		err := connect(t, Config{Addrs: []string{addr}}).Do(t.Context(), Request{Path: Path("configs"), Timeout: time.Millisecond, Hold: wait.Patience}, nil)
+		if !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), advice) {
+			t.Errorf("%s: %v, want advice with %q", code, err, advice)
+		}
+	}
+}
+
 func TestDo_RefusalIsFinal(t *testing.T) {
 	a, _ := node(t, refuse(404, apiv1.CodeNotFound), ok)
 	if err := connect(t, Config{Addrs: []string{a, a}}).Do(t.Context(), put, nil); !IsNotFound(err) {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -65,13 +66,22 @@ func readError(resp *http.Response) *Error {
 
 func unavailable(failures []error, reachable, staleHelps bool) error {
 	advice := "Is a node running there? Name the nodes with --addr or ROLLCALL_ADDR"
-	if reachable {
+	if slices.ContainsFunc(failures, hasCode(apiv1.CodeNotReady)) && !slices.ContainsFunc(failures, hasCode(apiv1.CodeNoLeader)) {
+		advice = "Run rollcall doctor to check the cluster"
+	} else if reachable {
 		advice = "Run rollcall status to see which members are down"
 		if staleHelps {
 			advice += ", or add --stale to read without a leader"
 		}
 	}
 	return fmt.Errorf("%w:\n%w\n%s", ErrUnavailable, errors.Join(failures...), advice)
+}
+
+func hasCode(code string) func(error) bool {
+	return func(err error) bool {
+		e, ok := errors.AsType[*Error](err)
+		return ok && e.Code == code
+	}
 }
 
 // rejectedByTLS reports whether either side refused the handshake. In TLS 1.3 the alert

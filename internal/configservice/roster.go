@@ -13,7 +13,7 @@ import (
 // the new content, and a client that hangs loses its connection. So listeners that have ended are remembered,
 // within these bounds.
 const (
-	pollMemory      = 45 * time.Second
+	endedMemory     = 45 * time.Second
 	maxEndedWatches = 100_000
 )
 
@@ -39,12 +39,12 @@ type Listening struct {
 	Client  config.Client `json:"client"`
 	// Node is left to the caller.
 	Node string `json:"node,omitempty"`
-	// Poll is nil in the response to a query by address.
-	Poll *Poll `json:"poll,omitempty"`
+	// Span is nil in the response to a query by address. Its key is the one that other releases read.
+	Span *Span `json:"poll,omitempty"`
 }
 
-// Poll is the course of a long poll or of a connection's watch. It holds ages, since the clocks of nodes differ.
-type Poll struct {
+// Span is the lifetime of a long poll or of a connection's watch. It holds ages, since the clocks of nodes differ.
+type Span struct {
 	Began time.Duration `json:"began"`
 	// Ended is 0 while it waits.
 	Ended time.Duration `json:"ended,omitempty"`
@@ -54,8 +54,8 @@ type Poll struct {
 	Connection bool `json:"connection,omitempty"`
 }
 
-// endedPoll is what is remembered of a poll.
-type endedPoll struct {
+// endedListener is what is remembered of a long poll or a connection.
+type endedListener struct {
 	client       config.Client
 	watches      []endedWatch
 	began, ended time.Time
@@ -67,21 +67,21 @@ type endedWatch struct {
 	left bool
 }
 
-// endedPolls holds the oldest first. The service's lock guards it.
-type endedPolls struct {
-	polls   []endedPoll
-	watches int
+// endedListeners holds the oldest first. The service's lock guards it.
+type endedListeners struct {
+	listeners []endedListener
+	watches   int
 }
 
-func (e *endedPolls) add(p endedPoll) {
-	e.polls, e.watches = append(e.polls, p), e.watches+len(p.watches)
+func (e *endedListeners) add(p endedListener) {
+	e.listeners, e.watches = append(e.listeners, p), e.watches+len(p.watches)
 	e.expire(p.ended)
 }
 
-func (e *endedPolls) expire(now time.Time) {
-	for len(e.polls) > 0 && (e.watches > maxEndedWatches || now.Sub(e.polls[0].ended) > pollMemory) {
-		e.watches -= len(e.polls[0].watches)
-		e.polls[0], e.polls = endedPoll{}, e.polls[1:]
+func (e *endedListeners) expire(now time.Time) {
+	for len(e.listeners) > 0 && (e.watches > maxEndedWatches || now.Sub(e.listeners[0].ended) > endedMemory) {
+		e.watches -= len(e.listeners[0].watches)
+		e.listeners[0], e.listeners = endedListener{}, e.listeners[1:]
 	}
 }
 
@@ -102,15 +102,15 @@ func (l *Listener) remember(left bool) {
 	if len(l.watches) == 0 {
 		return
 	}
-	p := endedPoll{l.client, make([]endedWatch, 0, len(l.watches)), l.began, time.Now(), l.connection}
+	p := endedListener{l.client, make([]endedWatch, 0, len(l.watches)), l.began, time.Now(), l.connection}
 	for _, w := range l.watches {
 		p.watches = append(p.watches, endedWatch{w.Watch, left || l.connection && !w.notified})
 	}
 	l.service.ended.add(p)
 }
 
-func listening(client config.Client, w Watch, poll *Poll) Listening {
-	return Listening{Address: cmp.Or(client.Claimed, client.Address), Key: w.Key(), MD5: w.MD5, Client: client, Poll: poll}
+func listening(client config.Client, w Watch, poll *Span) Listening {
+	return Listening{Address: cmp.Or(client.Claimed, client.Address), Key: w.Key(), MD5: w.MD5, Client: client, Span: poll}
 }
 
 // Listeners lists the watches on this node that a query selects, in no order.
@@ -123,16 +123,16 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	now := time.Now()
 	for w := range s.watchers[q.Key] {
 		l := w.listener
-		found = append(found, listening(l.client, w.Watch, &Poll{Began: now.Sub(l.began), Connection: l.connection}))
+		found = append(found, listening(l.client, w.Watch, &Span{Began: now.Sub(l.began), Connection: l.connection}))
 	}
 	if !q.Ended {
 		return found
 	}
 	s.ended.expire(now)
-	for _, p := range s.ended.polls {
+	for _, p := range s.ended.listeners {
 		for _, w := range p.watches {
 			if w.DataID == q.Key.DataID && w.Key() == q.Key {
-				found = append(found, listening(p.client, w.Watch, &Poll{now.Sub(p.began), max(now.Sub(p.ended), 1), w.left, p.connection}))
+				found = append(found, listening(p.client, w.Watch, &Span{now.Sub(p.began), max(now.Sub(p.ended), 1), w.left, p.connection}))
 			}
 		}
 	}
@@ -160,34 +160,34 @@ func Clients(watches []Listening) (clients []Listening) {
 	}
 	polls := make(map[source][]Listening)
 	for _, w := range watches {
-		if w.Poll != nil {
-			from := source{w.Address, w.Client.Tag, w.Poll.Connection}
+		if w.Span != nil {
+			from := source{w.Address, w.Client.Tag, w.Span.Connection}
 			polls[from] = append(polls[from], w)
 		} else {
 			clients = append(clients, w)
 		}
 	}
 	for _, same := range polls {
-		clients = append(clients, lastPolls(same)...)
+		clients = append(clients, withoutSuccessor(same)...)
 	}
 	return clients
 }
 
-// lastPolls are those that wait, and those that got a response and have no successor.
-func lastPolls(polls []Listening) (last []Listening) {
+// withoutSuccessor are those that wait, and those that got a response and have no successor.
+func withoutSuccessor(polls []Listening) (last []Listening) {
 	var ended, open []Listening
 	for _, p := range polls {
-		if p.Poll.Ended > 0 {
+		if p.Span.Ended > 0 {
 			ended = append(ended, p)
 		} else {
 			last = append(last, p)
 		}
 	}
-	slices.SortFunc(ended, func(a, b Listening) int { return cmp.Compare(b.Poll.Ended, a.Poll.Ended) })
-	slices.SortFunc(polls, func(a, b Listening) int { return cmp.Compare(b.Poll.Began, a.Poll.Began) })
+	slices.SortFunc(ended, func(a, b Listening) int { return cmp.Compare(b.Span.Ended, a.Span.Ended) })
+	slices.SortFunc(polls, func(a, b Listening) int { return cmp.Compare(b.Span.Began, a.Span.Began) })
 	for _, p := range polls {
-		for ; len(ended) > 0 && ended[0].Poll.Ended > p.Poll.Began; ended = ended[1:] {
-			if !ended[0].Poll.Left {
+		for ; len(ended) > 0 && ended[0].Span.Ended > p.Span.Began; ended = ended[1:] {
+			if !ended[0].Span.Left {
 				open = append(open, ended[0])
 			}
 		}
@@ -196,7 +196,7 @@ func lastPolls(polls []Listening) (last []Listening) {
 			open = slices.Delete(open, i, i+1)
 		}
 	}
-	return slices.Concat(last, open, slices.DeleteFunc(ended, func(p Listening) bool { return p.Poll.Left }))
+	return slices.Concat(last, open, slices.DeleteFunc(ended, func(p Listening) bool { return p.Span.Left }))
 }
 
 // predecessor is the index of the poll that ended last on the node of p, or else on any.

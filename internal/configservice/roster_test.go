@@ -11,7 +11,7 @@ import (
 
 func TestClients_CountsEachPollingClientOnce(t *testing.T) {
 	poll := func(address, name string, began, ended time.Duration) Listening {
-		return Listening{Address: address, MD5: name, Poll: &Poll{Began: began, Ended: ended, Left: strings.HasSuffix(name, "left")}}
+		return Listening{Address: address, MD5: name, Span: &Span{Began: began, Ended: ended, Left: strings.HasSuffix(name, "left")}}
 	}
 	for want, watches := range map[string][]Listening{
 		"third":             {poll("a", "first", 30, 20), poll("a", "second", 19, 10), poll("a", "third", 9, 0)},
@@ -20,7 +20,7 @@ func TestClients_CountsEachPollingClientOnce(t *testing.T) {
 		"first other":       {poll("a", "first", 30, 20), poll("b", "other", 19, 0)},
 		"first neighbour":   {poll("a", "first", 30, 20), poll("a", "neighbour", 25, 0)},
 		"quick2 slow":       {poll("a", "slow", 40, 21), poll("a", "quick1", 30, 20), poll("a", "quick2", 19, 0)},
-		"here2 there":       {poll("a", "here1", 40, 21), {Address: "a", MD5: "there", Node: "n2", Poll: &Poll{Began: 30, Ended: 20}}, poll("a", "here2", 19, 0)},
+		"here2 there":       {poll("a", "here1", 40, 21), {Address: "a", MD5: "there", Node: "n2", Span: &Span{Began: 30, Ended: 20}}, poll("a", "here2", 19, 0)},
 		"connection polled": {poll("a", "polled", 30, 20), {Address: "a", MD5: "connection"}},
 	} {
 		var got []string
@@ -33,17 +33,17 @@ func TestClients_CountsEachPollingClientOnce(t *testing.T) {
 	}
 }
 
-func TestEndedPolls_AreBoundedInNumberAndAge(t *testing.T) {
-	var e endedPolls
+func TestEndedListeners_AreBoundedInNumberAndAge(t *testing.T) {
+	var e endedListeners
 	now := time.Now()
 	for range 5 {
-		e.add(endedPoll{watches: make([]endedWatch, maxEndedWatches/3), ended: now})
+		e.add(endedListener{watches: make([]endedWatch, maxEndedWatches/3), ended: now})
 	}
-	if len(e.polls) != 3 {
-		t.Errorf("%d polls are kept, want 3", len(e.polls))
+	if len(e.listeners) != 3 {
+		t.Errorf("%d polls are kept, want 3", len(e.listeners))
 	}
-	if e.expire(now.Add(pollMemory + 1)); len(e.polls) != 0 || e.watches != 0 {
-		t.Errorf("%d polls and %d watches outlive their time", len(e.polls), e.watches)
+	if e.expire(now.Add(endedMemory + 1)); len(e.listeners) != 0 || e.watches != 0 {
+		t.Errorf("%d polls and %d watches outlive their time", len(e.listeners), e.watches)
 	}
 }
 

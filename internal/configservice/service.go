@@ -58,7 +58,7 @@ type Service struct {
 	watches   int
 	observers []Observer
 	reminders reminders
-	ended     endedPolls
+	ended     endedListeners
 }
 
 // New makes a service. Listeners are notified while Run runs.

@@ -17,9 +17,6 @@ func TestCompatibilityPage_NamesEveryRoute(t *testing.T) {
 	}
 	s, _ := newTestServer(t, nil)
 	for _, rt := range s.routes {
-		if strings.HasPrefix(rt.Path, "/api/v1/") {
-			continue // docs/openapi.json has these, and a test of its own
-		}
 		path := strings.Replace(rt.Path, request.NamingPrefix+"/ops/", request.NamingPrefix+"/operator/", 1) // one row for both
 		named := false
 		for _, line := range strings.Split(string(text), "\n") {

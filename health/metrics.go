@@ -39,17 +39,17 @@ func newMetrics(reg prometheus.Registerer, m *Monitor) *metrics {
 	histogram := func(name, help string, buckets []float64) prometheus.Histogram {
 		return auto.NewHistogram(prometheus.HistogramOpts{Name: subsystem + name, Help: help, Buckets: buckets})
 	}
-	beats := vec("beats_total", "Beats by what became of them: known, registered, unknown, refused.", "outcome")
+	beats := vec("beats_total", "Heartbeats by outcome: known, registered, unknown, refused.", "outcome")
 	flips := vec("flips_total", "Instances whose health this leader changed.", "to")
 	newGauges(auto, m)
 	return &metrics{
 		beatKnown: beats.WithLabelValues("known"), beatRegistered: beats.WithLabelValues("registered"),
 		beatUnknown: beats.WithLabelValues("unknown"), beatRefused: beats.WithLabelValues("refused"),
 		forward: forward.Metrics{
-			Batches:  counter("batches_total", "Batches of beats that the leader answered."),
-			Failed:   counter("batches_failed_total", "Batches of beats without an answer."),
-			Buffered: counter("beats_kept_total", "Beats kept for the next leader."),
-			Beats:    histogram("batch_beats", "Beats in an answered batch.", prometheus.ExponentialBuckets(1, 4, 8)),
+			Batches:  counter("batches_total", "Batches of heartbeats to which the leader responded."),
+			Failed:   counter("batches_failed_total", "Batches of heartbeats without a response."),
+			Buffered: counter("beats_kept_total", "Heartbeats kept for the next leader."),
+			Beats:    histogram("batch_beats", "Heartbeats in a batch that got a response.", prometheus.ExponentialBuckets(1, 4, 8)),
 		},
 		takeovers: counter("takeovers_total", "Times that this node took over the leases."),
 		compensation: counter("pause_compensation_seconds_total",
@@ -87,7 +87,7 @@ func newGauges(auto promauto.Factory, m *Monitor) {
 	}
 	gauge("leases", "Leases in force, on the leader.", func(s Status) int { return s.Leases })
 	gauge("unhealthy", "Leases whose instance is unhealthy, on the leader.", func(s Status) int { return s.Unhealthy })
-	gauge("silent", "Leases whose beat is late, on the leader.", func(s Status) int { return s.Silent })
+	gauge("silent", "Leases whose heartbeat is late, on the leader.", func(s Status) int { return s.Silent })
 	gauge("storm_held", "Leases that the storm guard holds, on the leader.", func(s Status) int { return s.StormHeld })
-	gauge("kept_beats", "Beats that wait for a leader.", func(s Status) int { return s.BufferedBeats })
+	gauge("kept_beats", "Heartbeats that wait for a leader.", func(s Status) int { return s.BufferedBeats })
 }

@@ -40,13 +40,13 @@ func newMetrics(reg *prometheus.Registry) (*metrics, error) {
 			Name: "rollcall_http_requests_total", Help: "Requests by route and status code."},
 			[]string{"method", "route", "code"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "rollcall_http_request_seconds", Help: "Time that requests took to answer once their header was read, by route.",
+			Name: "rollcall_http_request_seconds", Help: "Time from reading a request's header to its response, by route.",
 			Buckets: latencyBuckets}, []string{"method", "route"}),
 		panics: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "rollcall_http_panics_total", Help: "Requests whose handler panicked."}),
 		lists: encode.Metrics{
 			Hits: prometheus.NewCounter(prometheus.CounterOpts{
-				Name: "rollcall_http_list_cache_hits_total", Help: "Instance lists answered from rendered bytes."}),
+				Name: "rollcall_http_list_cache_hits_total", Help: "Instance lists served from the response cache."}),
 			Misses: prometheus.NewCounter(prometheus.CounterOpts{
 				Name: "rollcall_http_list_cache_misses_total", Help: "Instance lists that were rendered."}),
 			Bytes: prometheus.NewGauge(prometheus.GaugeOpts{

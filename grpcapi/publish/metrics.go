@@ -30,7 +30,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 		commands:  counter("publish_commands_total", "Commands that publish or withdraw, tries included."),
 		retries:   counter("publish_retries_total", "Such commands that failed for a while and are tried again."),
 		unchanged: counter("publish_unchanged_total", "Calls that asked for what the registry has already."),
-		late:      counter("publish_late_total", "Calls that were answered before their commit."),
+		late:      counter("publish_late_total", "Calls that got their response before their commit."),
 		closed:    counter("sessions_closed_total", "Sessions closed because their connection ended."),
 	}
 }

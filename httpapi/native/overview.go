@@ -128,7 +128,7 @@ var switchDescriptions = map[string]string{
 	"expireInstance":           "Evict instances after their delete timeout.",
 	"healthCheckTimes":         "Equal probe results in a row that change an instance's health.",
 	"lightBeatEnabled":         "Let clients send beats without a copy of the instance.",
-	"pushEnabled":              "Push changes to subscribers by UDP.",
+	"pushEnabled":              "Push changes to subscribers, by UDP and gRPC.",
 }
 
 func (h overview) switches(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Switch], error) {

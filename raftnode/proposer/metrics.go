@@ -37,7 +37,7 @@ func NewMetrics(reg prometheus.Registerer) *Metrics {
 		forwards:       counters("forward_calls_total", "Calls that carried commands to the leader, by outcome.", "outcome"),
 		forwarded:      counters("forward_commands_total", "Commands carried to the leader, by outcome.", "outcome"),
 		forwardSeconds: histogram("forward_seconds", "Time of one call that carried commands to the leader.", seconds),
-		unchanged:      counter("reregistrations_unchanged_total", "Registrations answered without a log entry because nothing would change."),
-		unknown:        counter("unknown_outcomes_total", "Writes answered with an unknown outcome."),
+		unchanged:      counter("reregistrations_unchanged_total", "Registrations acknowledged without a log entry because nothing would change."),
+		unknown:        counter("unknown_outcomes_total", "Writes that ended with an unknown outcome."),
 	}
 }

@@ -74,7 +74,7 @@ func New(opts Options) *Tracker {
 		Name: "rollcall_visible_missed_total", Help: "Times that a member fell out of contact because it had not applied an acknowledged write in time.",
 	}, func() float64 { return float64(t.Missed()) })
 	f.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "rollcall_visible_out_of_contact", Help: "Members that no answer is held for; of the leader.",
+		Name: "rollcall_visible_out_of_contact", Help: "Members for which write responses do not wait, on the leader.",
 	}, func() float64 { return float64(t.OutOfContact()) })
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rollcall_visible_wait_seconds", Help: "How long the leader holds a write for a member; it follows the round trip.",

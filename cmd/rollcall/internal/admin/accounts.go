@@ -19,7 +19,7 @@ func newAccounts() *cobra.Command {
 		Long:    "List the users. A user has roles, and a role has permissions. A role exists while a user has it.",
 		Example: `  rollcall accounts create ann
   rollcall accounts bind ann shop
-  rollcall accounts grant shop 'prod:*:*' rw`,
+  rollcall accounts grant shop 'prod:*:naming/*' rw`,
 	}
 	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRoles(),
 		newBinding("bind", http.MethodPut, "Give a user a role", "%s has the role %s"),

@@ -94,6 +94,7 @@ export default {
   'Is served': '应得版本',
   current: '已同步',
   behind: '未同步',
+  'behind, disconnected': '未同步，已断开',
   'unknown content': '未知内容',
   'via {address}': '经由 {address}',
   'No client listens to this configuration.': '没有客户端监听此配置。',

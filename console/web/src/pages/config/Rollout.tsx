@@ -24,7 +24,11 @@ const columns: Column<Schemas['ConfigListener']>[] = [
   { title: 'Gray release', cell: ({ gray }) => gray && <UserText text={`${gray.name}: ${audienceOf(gray)}`} /> },
   {
     title: 'Status',
-    cell: ({ current }) => <Status tone={current ? 'good' : 'warn'}>{current ? t('current') : t('behind')}</Status>,
+    cell: ({ current, disconnected }) => (
+      <Status tone={current ? 'good' : 'warn'}>
+        {current ? t('current') : disconnected ? t('behind, disconnected') : t('behind')}
+      </Status>
+    ),
   },
 ];
 

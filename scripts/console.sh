@@ -4,11 +4,13 @@
 #   scripts/console.sh build   format, check types against docs/openapi.json, write console/dist
 #   scripts/console.sh check   fail on a format or type error, or when console/dist is not up to date
 #   scripts/console.sh types   only check types
+#   scripts/console.sh prepare only install the npm packages
 #   scripts/console.sh dev     serve the sources with live reload, against $ROLLCALL_ADDR (127.0.0.1:8848)
 set -euo pipefail
-case "$#:${1:-}" in 1:build | 1:check | 1:types | 1:dev) ;; *) sed -n '2,7p' "$0" | cut -c3- >&2; exit 2 ;; esac
+case "$#:${1:-}" in 1:build | 1:check | 1:types | 1:prepare | 1:dev) ;; *) sed -n '2,8p' "$0" | cut -c3- >&2; exit 2 ;; esac
 cd "$(dirname "$0")/../console/web"
 [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci
+[ "$1" != prepare ] || exit 0
 PATH=$PWD/node_modules/.bin:$PATH
 
 format() { prettier --config .prettierrc --log-level warn "$1" . '../../test/console/**/*.js'; }

@@ -3,5 +3,7 @@
 # The tags drop unused parts of gin, gRPC and the validator (decision 040). deploy/docker/Dockerfile repeats them.
 # A -tags option replaces them, so add to it: -tags "more,$release_tags".
 release_tags=nomsgpack,grpcnotrace,validator_novalidatefn
-GOFLAGS="$(go env GOFLAGS) -trimpath -buildvcs=false -tags=$release_tags"
+# The compiler and linker are faster with fewer garbage collections, and without the DWARF that a release drops.
+go_tools="env GOGC=400"
+GOFLAGS="$(go env GOFLAGS) -trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false '-toolexec=$go_tools'"
 export GOFLAGS CGO_ENABLED=0

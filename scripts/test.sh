@@ -8,22 +8,15 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 export GIN_MODE=release # or every server lists its routes, and buries a failure
 . scripts/goflags.sh
-# From cold caches most of the time is compiling. CI runs vet as a step of its own, stack traces need no DWARF,
-# and the compiler and linker are a sixth faster with fewer garbage collections.
-GOFLAGS+=" -vet=off"
-no_dwarf=-gcflags=all=-dwarf=false
-tools="env GOGC=400"
-go_test=(go test -shuffle=on)
+go_test=(go test -shuffle=on -vet=off) # CI runs vet as a step of its own
+least=6
 if [ "${ROLLCALL_RACE:-0}" != 0 ]; then
   export CGO_ENABLED=1
   command -v "$(go env CC)" >/dev/null 2>&1 || { echo "test.sh: ROLLCALL_RACE needs a C compiler" >&2; exit 2; }
   # bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented.
   # Tests that build a binary do so as for a release.
-  go_test+=(-race "$no_dwarf" -gcflags=golang.org/x/crypto/blowfish=-race=false -exec 'env CGO_ENABLED=0')
+  go_test+=(-race -gcflags=golang.org/x/crypto/blowfish=-race=false -exec 'env CGO_ENABLED=0')
   least=4
-else
-  GOFLAGS+=" $no_dwarf" # tests that build a binary inherit this, and so share the cache
-  least=6
 fi
 at_once=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 [ "$at_once" -ge $least ] || at_once=$least
@@ -37,7 +30,7 @@ go_test+=(-timeout "$timeout")
 all=false
 if [ "${1:-}" = --all ] || [ "${ROLLCALL_E2E:-}" = long ]; then all=true; fi
 [ "${1:-}" != --all ] || shift
-[ $# -eq 0 ] || exec "${go_test[@]}" -toolexec "$tools" -p "$at_once" "$@"
+[ $# -eq 0 ] || exec "${go_test[@]}" -p "$at_once" "$@"
 
 # The packages that mostly wait for clusters, longest first, leave the cores idle half of the time.
 # The others mostly cost compiling and linking, which runs in those gaps at the lowest priority.
@@ -50,7 +43,7 @@ trap 'rm -f "$out"' EXIT
 status=0
 # Both are parts of one pipeline so that an interrupt ends both. Their output is not interleaved.
 # shellcheck disable=SC2086 # one word per package
-"${go_test[@]}" -p $(((at_once + 1) / 2)) -toolexec "nice -n 19 $tools" $others >"$out" 2>&1 |
-  "${go_test[@]}" -p $((at_once > 1 ? at_once - 1 : 1)) -toolexec "$tools" "${waiting[@]}" || status=1
+"${go_test[@]}" -p $(((at_once + 1) / 2)) -toolexec "nice -n 19 $go_tools" $others >"$out" 2>&1 |
+  "${go_test[@]}" -p $((at_once > 1 ? at_once - 1 : 1)) "${waiting[@]}" || status=1
 cat "$out"
 exit $status

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2089,SC2090 # the go command reads the quotes in GOFLAGS
 # Sourced: makes the go command compile as for a release. Builds, tests and checks then share one build cache.
 # The tags drop unused parts of gin, gRPC and the validator (decision 040). deploy/docker/Dockerfile repeats them.
 # A -tags option replaces them, so add to it: -tags "more,$release_tags".

@@ -32,8 +32,12 @@ func newHealth() *cobra.Command {
 				addr = envOr("ROLLCALL_ADDR", addr)
 			}
 			var failures []error
-			for _, node := range nodesIn(addr) {
+			nodes := nodesIn(addr)
+			for _, node := range nodes {
 				answer, err := askReady(cmd.Context(), node)
+				if len(nodes) > 1 {
+					answer = node + ": " + answer
+				}
 				if err == nil {
 					_, err = fmt.Fprintln(cmd.OutOrStdout(), answer)
 				}
@@ -42,19 +46,22 @@ func newHealth() *cobra.Command {
 			return errors.Join(failures...)
 		},
 	}
-	cmd.Flags().StringVar(&addr, "addr", "127.0.0.1:8848", "HTTP address of the node; of several, separated by commas, all must be ready (ROLLCALL_ADDR)")
+	cmd.Flags().StringVar(&addr, "addr", "127.0.0.1:8848", "`HOST:PORT` or URL of the node; of several, separated by commas, all must be ready (ROLLCALL_ADDR)")
 	return cmd
 }
 
-// nodesIn reads a list, because the other commands take one from the same variable.
+// nodesIn reads a list as the other commands do, which take one from the same variable. A single address
+// stays as it is: without a port it has always meant port 80.
 func nodesIn(text string) []string {
 	text, _, _ = strings.Cut(input.Word(text), "#")
-	if strings.Contains(text, "@") { // a password may hold a comma
+	if !strings.Contains(text, ",") || strings.Contains(text, "@") { // a password may hold a comma
 		return []string{text}
 	}
 	nodes := strings.Split(strings.Trim(text, ", "), ",")
 	for i := range nodes {
-		nodes[i] = input.Word(nodes[i])
+		if base, err := api.BaseURL(nodes[i], false); err == nil { // asking reports a bad one
+			nodes[i] = base
+		}
 	}
 	return nodes
 }

@@ -177,6 +177,12 @@ func TestHealth_AsksEveryNodeOfAList(t *testing.T) {
 	}
 }
 
+func TestHealth_AListHasTheDefaultPort(t *testing.T) {
+	if got, want := strings.Join(nodesIn("r1, r2:9000"), " "), "http://r1:8848 http://r2:9000"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 func dump(o server.Options) string {
 	return strings.Join([]string{o.NodeID, o.DataDir, o.HTTPAddr, o.PeerAddr, o.Advertise, o.ClusterSecretFile, o.LogLevel, o.LogFormat,
 		o.ElectionTimeout.String(), o.SnapshotInterval.String(), o.HealthScanInterval.String(), o.EmptyServiceTTL.String()}, " ")

@@ -352,6 +352,12 @@ func movingZips(s shell) {
 	s.prints("configs import $DIR/a.zip --yes", cli.ExitDiffers, "G/b: it exists", "1 created, 0 updated, 0 unchanged, 1 skipped")
 	s.serves("G", "a", "a: 1\r\n")
 	s.serves("G", "b", "ours")
+	s.Must("configs export $DIR/b.zip")
+	s.set("G/a -n differing", "x: 1")
+	s.set("G/b -n differing", "x")
+	if r := s.prints("configs import $DIR/b.zip -n differing --wait", cli.ExitDiffers, "2 skipped"); strings.Contains(r.Stderr, "listens") {
+		s.T.Errorf("a wait for nothing says %q", r.Stderr)
+	}
 	s.Stdin = s.Must("configs export - -n source")
 	s.prints("configs import - --overwrite --yes", 0, "1 updated, 1 unchanged")
 	s.prints("configs diff --to-namespace source", 0, "No differences")

@@ -130,7 +130,7 @@ func addWait(cmd *cobra.Command) {
 func (s session) await(ctx context.Context, keys ...apiv1.ConfigKey) error {
 	wait, _ := s.Cmd.Flags().GetBool("wait")
 	timeout, _ := s.Cmd.Flags().GetDuration("wait-timeout")
-	if !wait && !s.Cmd.Flags().Changed("wait-timeout") {
+	if len(keys) == 0 || !wait && !s.Cmd.Flags().Changed("wait-timeout") {
 		return nil
 	}
 	start := time.Now()

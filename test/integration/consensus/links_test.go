@@ -46,11 +46,15 @@ func TestCluster_LeaderCutOffRefusesWritesAndEvictsNobody(t *testing.T) {
 				stops = append(stops, c.BeatAll("svc", "10.0.0.1", 1000+i))
 			}
 			c.Sync()
-			c.Isolate(old, fault)
-			c.AwaitOther(old)
-			if a, err := old.Register("lost", "10.0.0.9", 9); err != nil || a.Status != http.StatusServiceUnavailable {
-				t.Errorf("the leader that was cut off answered %d %q %v", a.Status, a.Body, err)
+			refuses := func(when string) {
+				if a, err := old.Register("lost", "10.0.0.9", 9); err != nil || a.Status != http.StatusServiceUnavailable {
+					t.Errorf("the leader that was cut off responded %s with %d %q %v", when, a.Status, a.Body, err)
+				}
 			}
+			c.Isolate(old, fault)
+			refuses("at once") // it still takes itself for the leader, and appends the entry
+			c.AwaitOther(old)
+			refuses("after the election")
 			c.Heal()
 			c.WaitReady()
 			wait.Throughout(t, 5*time.Second, "all that beat healthy everywhere, past their timeouts", func() bool {

@@ -51,7 +51,7 @@ func newHealth() *cobra.Command {
 }
 
 // nodesIn reads a list as the other commands do, which take one from the same variable. A single address
-// stays as it is: without a port it has always meant port 80.
+// stays as it is: without a port it means port 80, on which existing probes may rely.
 func nodesIn(text string) []string {
 	text, _, _ = strings.Cut(input.Word(text), "#")
 	if !strings.Contains(text, ",") || strings.Contains(text, "@") { // a password may hold a comma

@@ -13,7 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // rig is a cluster and a caller of its backup routes.
@@ -68,14 +67,14 @@ func (r *rig) once(m *cluster.Member, method, path string, body []byte) (int, []
 	return resp.StatusCode, body
 }
 
-// expect repeats a request that an election gets in the way of, and checks its status.
+// expect sends a request under the rule of Member.Retry, and checks its status.
 func (r *rig) expect(want int, m *cluster.Member, method, path string, body []byte) (answer []byte) {
 	r.t.Helper()
 	var status int
-	wait.Within(r.t, 3*time.Minute, "an answer to "+path, func() bool {
+	m.Retry(method, func() int {
 		status, answer = r.once(m, method, path, body)
-		return status != 0 && status < http.StatusServiceUnavailable
-	}, func() string { return string(answer) })
+		return status
+	})
 	if status != want {
 		r.t.Fatalf("%s %s: %d %.300q, want %d", method, path, status, answer, want)
 	}
@@ -91,18 +90,20 @@ func (r *rig) save(m *cluster.Member) []byte {
 // interrupts is repeated through the leader, because m may be left not ready.
 func (r *rig) restore(m *cluster.Member, file []byte) {
 	r.t.Helper()
-	via, path := m, "/backup/restore"
-	wait.Within(r.t, 5*time.Minute, "a restore", func() bool {
-		status, answer := r.once(via, "POST", path, file)
-		if status != http.StatusOK {
-			r.t.Logf("restore through %s: %d %s", via.ID, status, answer)
-			via, path = r.Leader(), "/backup/restore?allowForeign=true" // it may have services by now
+	var status int
+	var answer []byte
+	m.Retry("POST", func() int {
+		via, path := m, "/backup/restore"
+		if status != 0 {
+			r.t.Logf("restoring again after %d %s", status, answer)
+			via, path = r.Leader(), path+"?allowForeign=true" // it may have services by now
 		}
-		if status > http.StatusOK && status < http.StatusServiceUnavailable {
-			r.t.FailNow()
-		}
-		return status == http.StatusOK
+		status, answer = r.once(via, "POST", path, file)
+		return status
 	})
+	if status != http.StatusOK {
+		r.t.Fatalf("restore through %s: %d %s", m.ID, status, answer)
+	}
 	r.save(m)
 }
 
@@ -125,14 +126,19 @@ func (r *rig) holds(file []byte) {
 	}
 }
 
-// commit proposes a command that may be applied twice.
+// commit proposes a command that may be applied twice: it is repeated under the rule of Member.Retry.
 func (r *rig) commit(cmd command.Command) {
 	r.t.Helper()
 	var err error
-	wait.Until(r.t, "a commit", func() bool {
-		_, err = r.Leader().Node.Raft().Propose(r.t.Context(), cmd)
-		return err == nil
-	}, func() string { return err.Error() })
+	r.Leader().Retry("POST", func() int {
+		if _, err = r.Leader().Node.Raft().Propose(r.t.Context(), cmd); err != nil {
+			return http.StatusServiceUnavailable
+		}
+		return http.StatusOK
+	})
+	if err != nil {
+		r.t.Fatalf("commit %T: %v", cmd, err)
+	}
 }
 
 // add registers an instance that outlives the test without beats.

@@ -182,7 +182,7 @@ func (a *attacker) calls(node *testNode) {
 // leader and of a follower while writes go on: none fails, the leader stays, and what
 // was taken is given back.
 func TestAttack_OnThePeerPort(t *testing.T) {
-	c := startCluster(t, 3, nil)
+	c := startOnSockets(t, calmElection)
 	eventually(t, 15*time.Second, "cluster id known", func() error {
 		for _, n := range c.nodes {
 			if n.identity.Cluster() == "" {

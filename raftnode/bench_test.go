@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 )
 
 // BenchmarkProposer256Callers measures registrations by 256 callers on the leader of
@@ -17,7 +16,7 @@ func BenchmarkProposer256Callers(b *testing.B) { benchmarkWrites(b, 256, false) 
 func BenchmarkForward64Callers(b *testing.B) { benchmarkWrites(b, 64, true) }
 
 func benchmarkWrites(b *testing.B, callers int, followers bool) {
-	c := startCluster(b, 3, func(_ int, o *Options) { o.ElectionTimeout = 700 * time.Millisecond })
+	c := startOnSockets(b, DefaultOptions().ElectionTimeout)
 	leader := c.leader()
 	targets := []*testNode{c.nodes[leader]}
 	if followers {
@@ -46,7 +45,7 @@ func benchmarkWrites(b *testing.B, callers int, followers bool) {
 
 // BenchmarkIdleFollowerWrite measures one write at a time through a follower.
 func BenchmarkIdleFollowerWrite(b *testing.B) {
-	c := startCluster(b, 3, func(_ int, o *Options) { o.ElectionTimeout = 700 * time.Millisecond })
+	c := startOnSockets(b, DefaultOptions().ElectionTimeout)
 	n := c.nodes[c.follower()]
 	b.ResetTimer()
 	for i := range b.N {

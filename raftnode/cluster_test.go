@@ -15,7 +15,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/freeport"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -29,7 +28,9 @@ type testNode struct {
 	up   bool
 }
 
-// testCluster is a cluster over loopback TCP with stores on disk.
+// testCluster is a cluster with stores on disk, connections in memory and the default timeouts. Tests
+// run it inside synctest.Test, where waiting costs nothing and a busy machine causes no election.
+// There a goroutine that waits for a mutex stops the clock, so hold none across a wait.
 type testCluster struct {
 	t     testing.TB
 	nodes []*testNode
@@ -45,16 +46,13 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 	dir := t.TempDir()
 	var join []string
 	for range n {
-		join = append(join, freeport.FreeAddress(t))
+		join = append(join, network.FreeAddress())
 	}
 	for i := range n {
 		o := DefaultOptions()
 		o.NodeID, o.DataDir = fmt.Sprintf("n%d", i+1), filepath.Join(dir, fmt.Sprintf("n%d", i+1))
 		o.PeerAddr, o.BootstrapExpect = join[i], n
-		if o.ElectionTimeout = calmElection; n == 1 {
-			brisk(i, &o)
-		}
-		o.WriteTimeout = wait.Patience
+		o.Listen, o.Dial = network.Listen, c.links.dialer(o.PeerAddr)
 		o.MinFreeWrites, o.MinFreeLead = 0, 0
 		o.Log = hclog.NewNullLogger()
 		if testing.Verbose() {
@@ -67,7 +65,6 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 		}
 		if n > 1 {
 			o.Join, o.Secret = join, []byte("a-secret-of-the-test")
-			o.Dial = c.links.dialer(o.PeerAddr)
 		}
 		if change != nil {
 			change(i, &o)
@@ -75,20 +72,8 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 		c.nodes = append(c.nodes, &testNode{opts: o})
 	}
 	t.Cleanup(c.close)
-	t.Cleanup(c.stopFollowers)
 	return c
 }
-
-// calmElection is the election timeout unless a test says otherwise: no busy machine
-// stands still for so long, so no election comes that the test did not ask for.
-const calmElection = 5 * time.Second
-
-// moderate is for tests that wait for a timeout to pass, but do not bear further elections.
-func moderate(_ int, o *Options) { o.ElectionTimeout = 2 * time.Second }
-
-// brisk is for nodes alone, and for tests that wait for elections and bear any number of
-// them at any time: an ordinary pause of a busy machine causes one.
-func brisk(_ int, o *Options) { o.ElectionTimeout = 200 * time.Millisecond }
 
 // startCluster starts n nodes and waits until all are ready.
 func startCluster(t testing.TB, n int, change func(i int, o *Options)) *testCluster {
@@ -98,14 +83,19 @@ func startCluster(t testing.TB, n int, change func(i int, o *Options)) *testClus
 	return c
 }
 
-// form starts all nodes of a new cluster and waits until they are ready, and until the
-// leader has written what it writes by itself: no log grows then without the test.
+// form starts all nodes of a new cluster and waits for it.
 func (c *testCluster) form() {
 	c.t.Helper()
 	for i := range c.nodes {
 		c.start(i)
 	}
-	c.elect()
+	c.waitFormed()
+}
+
+// waitFormed waits until all nodes are ready, and until the leader has written what it writes
+// by itself: no log grows then without the test.
+func (c *testCluster) waitFormed() {
+	c.t.Helper()
 	c.waitReady()
 	eventually(c.t, wait.Patience, "the cluster's id is known to all", func() error {
 		for _, n := range c.nodes {
@@ -115,31 +105,6 @@ func (c *testCluster) form() {
 		}
 		return nil
 	})
-}
-
-// elect lets the first election of a new cluster begin at once. Left to themselves nodes
-// wait for it up to twice the election timeout.
-func (c *testCluster) elect() {
-	c.t.Helper()
-	var first *testNode
-	eventually(c.t, wait.Patience, "a cluster that can elect", func() error {
-		for _, n := range c.up() {
-			if n.local.Raft() == nil {
-				return fmt.Errorf("%s does not run Raft", n.opts.NodeID)
-			}
-			if len(n.local.Servers()) == len(c.nodes) {
-				first = n
-			}
-		}
-		if first == nil {
-			return fmt.Errorf("no node has the configuration")
-		}
-		return nil
-	})
-	if leader, _ := first.local.Raft().LeaderWithID(); leader != "" {
-		return
-	}
-	Campaign(c.t.Context(), first.Node)
 }
 
 func (c *testCluster) start(i int) *testNode {
@@ -170,18 +135,6 @@ func (c *testCluster) stop(i int) {
 		c.t.Errorf("stop %s: %v", n.opts.NodeID, err)
 		pprof.Lookup("goroutine").WriteTo(os.Stderr, 2)
 	}
-}
-
-// stopFollowers leaves the leader nobody to hand over to. When all stop together, it waits two
-// seconds for a successor that is stopping too.
-func (c *testCluster) stopFollowers() {
-	var group sync.WaitGroup
-	for i, n := range c.nodes {
-		if n.up && !n.local.IsRaftLeader() {
-			group.Go(func() { c.stop(i) })
-		}
-	}
-	group.Wait()
 }
 
 // close stops all nodes together, and fails the test if one wanted to exit.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -48,46 +49,50 @@ func (c *testCluster) snapshots(i int) {
 // TestDamage_OlderSnapshotServesWhenTheLogReachesBack flips a bit in the newest snapshot:
 // the one before and the log give the same state.
 func TestDamage_OlderSnapshotServesWhenTheLogReachesBack(t *testing.T) {
-	c := startCluster(t, 3, nil)
-	f := c.follower()
-	c.snapshots(f)
-	c.stop(f)
-	c.damageNewestSnapshot(f)
-	c.start(f)
-	c.waitReady()
-	if got := c.nodes[f].fsm.count(); got != 200 {
-		t.Errorf("%d of 200 instances", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		f := c.follower()
+		c.snapshots(f)
+		c.stop(f)
+		c.damageNewestSnapshot(f)
+		c.start(f)
+		c.waitReady()
+		if got := c.nodes[f].fsm.count(); got != 200 {
+			t.Errorf("%d of 200 instances", got)
+		}
+	})
 }
 
 // TestDamage_GapBehindAnOlderSnapshotIsAnErrorOfStart: the log was cut off behind the
 // snapshot that is damaged now. Raft would panic at the first missing entry.
 func TestDamage_GapBehindAnOlderSnapshotIsAnErrorOfStart(t *testing.T) {
-	c := startCluster(t, 3, func(_ int, o *Options) { o.TrailingLogs = 1 })
-	f := c.follower()
-	c.snapshots(f)
-	c.stop(f)
-	c.damageNewestSnapshot(f)
-	n, err := Open(c.nodes[f].opts, newTestFSM())
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = n.Start(context.Background())
-	wantAdvice(t, err, c.nodes[f].opts.DataDir, "empty its data directory and start it again")
-	if err := n.Stop(context.Background()); err != nil {
-		t.Fatal(err)
-	}
-	// As the message says.
-	if err := os.RemoveAll(c.nodes[f].opts.DataDir); err != nil {
-		t.Fatal(err)
-	}
-	c.start(f)
-	c.waitReady()
-	eventually(t, 15*time.Second, "everything again", func() error {
-		if c.nodes[f].fsm.count() != 200 {
-			return errors.New("missing")
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, func(_ int, o *Options) { o.TrailingLogs = 1 })
+		f := c.follower()
+		c.snapshots(f)
+		c.stop(f)
+		c.damageNewestSnapshot(f)
+		n, err := Open(c.nodes[f].opts, newTestFSM())
+		if err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		err = n.Start(context.Background())
+		wantAdvice(t, err, c.nodes[f].opts.DataDir, "empty its data directory and start it again")
+		if err := n.Stop(context.Background()); err != nil {
+			t.Fatal(err)
+		}
+		// As the message says.
+		if err := os.RemoveAll(c.nodes[f].opts.DataDir); err != nil {
+			t.Fatal(err)
+		}
+		c.start(f)
+		c.waitReady()
+		eventually(t, 15*time.Second, "everything again", func() error {
+			if c.nodes[f].fsm.count() != 200 {
+				return errors.New("missing")
+			}
+			return nil
+		})
 	})
 }
 
@@ -106,36 +111,40 @@ func wantAdvice(t *testing.T, err error, dir, advice string) {
 
 // TestDamage_ALoneNodeIsNotToldToRejoin: there is nobody to get the state from.
 func TestDamage_ALoneNodeIsNotToldToRejoin(t *testing.T) {
-	c := startCluster(t, 1, nil)
-	c.fill(0, 0, 50, 0)
-	o := c.nodes[0].opts
-	c.stop(0)
-	// Only the two meta pages stay: beside a write-ahead log, a third may hold all that is in use.
-	if err := os.Truncate(filepath.Join(o.DataDir, "raft.db"), 2*4096); err != nil {
-		t.Fatal(err)
-	}
-	_, err := Open(o, newTestFSM())
-	wantAdvice(t, err, o.DataDir, "put back a copy")
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		c.fill(0, 0, 50, 0)
+		o := c.nodes[0].opts
+		c.stop(0)
+		// Only the two meta pages stay: beside a write-ahead log, a third may hold all that is in use.
+		if err := os.Truncate(filepath.Join(o.DataDir, "raft.db"), 2*4096); err != nil {
+			t.Fatal(err)
+		}
+		_, err := Open(o, newTestFSM())
+		wantAdvice(t, err, o.DataDir, "put back a copy")
+	})
 }
 
 // TestDamage_AllSnapshotsUnreadable: Raft refuses to start then, although the log is whole.
 func TestDamage_AllSnapshotsUnreadable(t *testing.T) {
-	c := startCluster(t, 1, nil)
-	c.snapshots(0)
-	c.stop(0)
-	o := c.nodes[0].opts
-	files, _ := filepath.Glob(filepath.Join(o.DataDir, "snapshots", "*", "state.bin"))
-	for _, file := range files {
-		if err := os.Truncate(file, 10); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		c.snapshots(0)
+		c.stop(0)
+		o := c.nodes[0].opts
+		files, _ := filepath.Glob(filepath.Join(o.DataDir, "snapshots", "*", "state.bin"))
+		for _, file := range files {
+			if err := os.Truncate(file, 10); err != nil {
+				t.Fatal(err)
+			}
+		}
+		n, err := Open(o, newTestFSM())
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	n, err := Open(o, newTestFSM())
-	if err != nil {
-		t.Fatal(err)
-	}
-	wantAdvice(t, n.Start(t.Context()), o.DataDir, "put back a copy")
-	if err := n.Stop(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+		wantAdvice(t, n.Start(t.Context()), o.DataDir, "put back a copy")
+		if err := n.Stop(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	})
 }

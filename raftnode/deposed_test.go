@@ -3,9 +3,9 @@ package raftnode
 import (
 	"errors"
 	"fmt"
-	"net"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -44,11 +44,6 @@ func newScriptedPeers(t *testing.T, withFastPath bool) *scriptedPeers {
 	}
 	config := raft.DefaultConfig()
 	config.LocalID, config.Logger = "a/1", hclog.NewNullLogger()
-	election := calmElection
-	if withFastPath {
-		election = 300 * time.Millisecond
-	}
-	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = election, election, election
 	var trans raft.Transport = p.wraps["a/1"]
 	if withFastPath {
 		trans = p.wraps["a/1"].NetworkTransport
@@ -62,24 +57,16 @@ func newScriptedPeers(t *testing.T, withFastPath bool) *scriptedPeers {
 		t.Fatal(err)
 	}
 	t.Cleanup(p.close)
-	if withFastPath { // calls other than heartbeats are not sure to reach Raft
-		return p
-	}
-	// The first election at once: no other may come before the test deposes the winner.
-	now := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("b/1"), Addr: []byte(p.addrs["b/1"])}}
-	if err := p.wraps["b/1"].TimeoutNow("a/1", p.addrs["a/1"], now, &raft.TimeoutNowResponse{}); err != nil {
-		t.Fatal(err)
-	}
 	return p
 }
 
 func (p *scriptedPeers) open(id raft.ServerID) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := network.Listen(network.FreeAddress())
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	m := mux.New(mux.Options{
-		Listener: l, Advertise: l.Addr().String(), Secret: []byte("a-secret-of-the-test"),
+		Listener: l, Dial: network.Dial, Advertise: l.Addr().String(), Secret: []byte("a-secret-of-the-test"),
 		Self: func() mux.Identity { return member.IdentityOf(id) },
 	})
 	layer := &transport.StreamLayer{Listener: m.Raft(), Mux: m, ServerAt: func(address raft.ServerAddress) (raft.ServerID, bool) {
@@ -172,25 +159,29 @@ func (p *scriptedPeers) ownEntryUnder(term uint64) bool {
 // tells apart. Through the main loop it is refused.
 func TestTransport_DeposedLeaderAppendsNothingUnderTheNewTerm(t *testing.T) {
 	t.Run("ours", func(t *testing.T) {
-		for range 3 {
-			p := newScriptedPeers(t, false)
-			term, err := p.depose()
-			if !errors.Is(err, raft.ErrNotLeader) {
-				t.Errorf("a deposed leader answers a command with %v, want %v", err, raft.ErrNotLeader)
+		synctest.Test(t, func(t *testing.T) {
+			for range 3 {
+				p := newScriptedPeers(t, false)
+				term, err := p.depose()
+				if !errors.Is(err, raft.ErrNotLeader) {
+					t.Errorf("a deposed leader answers a command with %v, want %v", err, raft.ErrNotLeader)
+				}
+				if p.ownEntryUnder(term) {
+					t.Fatalf("the deposed leader appended under term %d", term)
+				}
 			}
-			if p.ownEntryUnder(term) {
-				t.Fatalf("the deposed leader appended under term %d", term)
-			}
-		}
+		})
 	})
 	// If this fails the library has been mended, and the wrapper may go.
 	t.Run("the library's", func(t *testing.T) {
-		for range 20 {
-			p := newScriptedPeers(t, true)
-			if term, _ := p.depose(); p.ownEntryUnder(term) {
-				return
+		synctest.Test(t, func(t *testing.T) {
+			for range 20 {
+				p := newScriptedPeers(t, true)
+				if term, _ := p.depose(); p.ownEntryUnder(term) {
+					return
+				}
 			}
-		}
-		t.Error("the handler of the library no longer appends under the new term")
+			t.Error("the handler of the library no longer appends under the new term")
+		})
 	})
 }

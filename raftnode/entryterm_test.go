@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -18,45 +19,47 @@ import (
 // earlier term, and a follower with an entry of that name, never committed, would have
 // taken it for committed.
 func TestOutcome_NamesTheTermOfTheEntryItself(t *testing.T) {
-	var step atomic.Pointer[func()]
-	c := startCluster(t, 1, func(_ int, o *Options) {
-		o.WallClock = func() time.Time {
-			if f := step.Swap(nil); f != nil {
-				(*f)()
+	synctest.Test(t, func(t *testing.T) {
+		var step atomic.Pointer[func()]
+		c := startCluster(t, 1, func(_ int, o *Options) {
+			o.WallClock = func() time.Time {
+				if f := step.Swap(nil); f != nil {
+					(*f)()
+				}
+				return time.Now()
 			}
-			return time.Now()
+		})
+		n := c.nodes[0]
+		r, term := n.local.Raft(), n.local.Raft().CurrentTerm()
+		again := func() {
+			n.core.transport.Deliver(raft.RPC{
+				Command: &raft.AppendEntriesRequest{
+					RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("x/1"), Addr: []byte("x:1")}, Term: term + 1,
+				},
+				RespChan: make(chan raft.RPCResponse, 1),
+			})
+			eventually(t, 15*time.Second, "leading again", func() error {
+				if r.State() != raft.Leader || r.CurrentTerm() <= term {
+					return errors.New("not yet")
+				}
+				return nil
+			})
+		}
+		step.Store(&again)
+		encoded, err := codec.EncodeCommand(instance(1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		outcomes, err := n.router.ProposeHere(context.Background(), []proposer.Pending{{Cmd: instance(1), Encoded: encoded}}, nil)
+		if err != nil || outcomes[0].Err != nil {
+			t.Fatalf("%+v, %v", outcomes, err)
+		}
+		var entry raft.Log
+		if err := n.store.Log.GetLog(outcomes[0].Result.Index, &entry); err != nil {
+			t.Fatal(err)
+		}
+		if entry.Term <= term || outcomes[0].Term != entry.Term {
+			t.Errorf("the outcome names term %d, the entry has %d, the proposer looked in %d", outcomes[0].Term, entry.Term, term)
 		}
 	})
-	n := c.nodes[0]
-	r, term := n.local.Raft(), n.local.Raft().CurrentTerm()
-	again := func() {
-		n.core.transport.Deliver(raft.RPC{
-			Command: &raft.AppendEntriesRequest{
-				RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("x/1"), Addr: []byte("x:1")}, Term: term + 1,
-			},
-			RespChan: make(chan raft.RPCResponse, 1),
-		})
-		eventually(t, 15*time.Second, "leading again", func() error {
-			if r.State() != raft.Leader || r.CurrentTerm() <= term {
-				return errors.New("not yet")
-			}
-			return nil
-		})
-	}
-	step.Store(&again)
-	encoded, err := codec.EncodeCommand(instance(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	outcomes, err := n.router.ProposeHere(context.Background(), []proposer.Pending{{Cmd: instance(1), Encoded: encoded}}, nil)
-	if err != nil || outcomes[0].Err != nil {
-		t.Fatalf("%+v, %v", outcomes, err)
-	}
-	var entry raft.Log
-	if err := n.store.Log.GetLog(outcomes[0].Result.Index, &entry); err != nil {
-		t.Fatal(err)
-	}
-	if entry.Term <= term || outcomes[0].Term != entry.Term {
-		t.Errorf("the outcome names term %d, the entry has %d, the proposer looked in %d", outcomes[0].Term, entry.Term, term)
-	}
 }

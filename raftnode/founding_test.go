@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -53,56 +54,64 @@ func (c *testCluster) found(incarnations ...string) {
 // TestFounding_IsForgottenWhenTheOtherDisksAreGone: the node that formed the cluster was
 // killed right after the bootstrap entry, and the two other disks were wiped.
 func TestFounding_IsForgottenWhenTheOtherDisksAreGone(t *testing.T) {
-	c := newTestCluster(t, 3, brisk)
-	c.found("gone", "gone")
-	c.start(0)
-	c.start(1)
-	stays(t, 700*time.Millisecond, "with one node missing nothing is forgotten", func() error {
-		if _, only, err := c.nodes[0].store.Pristine(); !only || err != nil {
-			return errors.Join(errors.New("forgotten"), err)
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, 3, nil)
+		c.found("gone", "gone")
+		c.start(0)
+		c.start(1)
+		stays(t, 700*time.Millisecond, "with one node missing nothing is forgotten", func() error {
+			if _, only, err := c.nodes[0].store.Pristine(); !only || err != nil {
+				return errors.Join(errors.New("forgotten"), err)
+			}
+			return nil
+		})
+		c.start(2)
+		c.waitReady()
+		eventually(t, 15*time.Second, "a write", func() error {
+			_, err := c.nodes[1].Propose(context.Background(), instance(1))
+			return err
+		})
+		if got := len(c.nodes[0].Members()); got != 3 {
+			t.Errorf("%d members, want 3", got)
 		}
-		return nil
 	})
-	c.start(2)
-	c.waitReady()
-	eventually(t, 15*time.Second, "a write", func() error {
-		_, err := c.nodes[1].Propose(context.Background(), instance(1))
-		return err
-	})
-	if got := len(c.nodes[0].Members()); got != 3 {
-		t.Errorf("%d members, want 3", got)
-	}
 }
 
 // TestFounding_IsKeptForItsMajority: one of the two others is what it was, which is a
 // majority with the node that formed the cluster; the third need not be there.
 func TestFounding_IsKeptForItsMajority(t *testing.T) {
-	c := newTestCluster(t, 3, brisk)
-	c.found("", "gone")
-	c.start(0)
-	stays(t, 500*time.Millisecond, "alone it waits", func() error {
-		if c.nodes[0].bootstrap.Decided() {
-			return errors.New("it has decided")
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, 3, nil)
+		c.found("", "gone")
+		c.start(0)
+		stays(t, 500*time.Millisecond, "alone it waits", func() error {
+			if c.nodes[0].bootstrap.Decided() {
+				return errors.New("it has decided")
+			}
+			return nil
+		})
+		c.start(1)
+		c.waitReady()
+		c.start(2) // its old self is in the configuration; it is taken in anew
+		c.waitReady()
+		if got := len(c.nodes[0].Members()); got != 3 {
+			t.Errorf("%d members, want 3", got)
 		}
-		return nil
 	})
-	c.start(1)
-	c.waitReady()
-	c.start(2) // its old self is in the configuration; it is taken in anew
-	c.waitReady()
-	if got := len(c.nodes[0].Members()); got != 3 {
-		t.Errorf("%d members, want 3", got)
-	}
 }
 
 // TestFounding_HalfWrittenIsForgotten: the crash came between Raft's two writes. Raft
 // takes the first of them for state, and such a node would wait for a leader for ever.
-func TestFounding_HalfWrittenIsForgotten(t *testing.T) { startHalfWritten(t, 3) }
+func TestFounding_HalfWrittenIsForgotten(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { startHalfWritten(t, 3) })
+}
 
-func TestFounding_HalfWrittenIsForgottenByALoneNode(t *testing.T) { startHalfWritten(t, 1) }
+func TestFounding_HalfWrittenIsForgottenByALoneNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { startHalfWritten(t, 1) })
+}
 
 func startHalfWritten(t *testing.T, nodes int) {
-	c := newTestCluster(t, nodes, brisk)
+	c := newTestCluster(t, nodes, nil)
 	c.opened(0, func(n *Node) {
 		if err := errors.Join(n.store.SetIncarnation(n.local.Incarnation), n.store.Stable.SetUint64([]byte("CurrentTerm"), 1)); err != nil {
 			t.Fatal(err)
@@ -117,57 +126,60 @@ func startHalfWritten(t *testing.T, nodes int) {
 // TestFounding_LostWithItsMakerIsFormedAnew: the two others have seen the configuration
 // and run Raft, but its maker reached neither of them before its disk was lost.
 func TestFounding_LostWithItsMakerIsFormedAnew(t *testing.T) {
-	var c *testCluster
-	c = newTestCluster(t, 3, func(i int, o *Options) {
-		brisk(i, o)
-		if i != 0 {
-			return
-		}
-		dial := o.Dial
-		o.Dial = func(ctx context.Context, to string) (net.Conn, error) {
-			if n := c.nodes[0].Node; n != nil && n.bootstrap.Decided() {
-				return nil, errors.New("cut off")
+	synctest.Test(t, func(t *testing.T) {
+		var c *testCluster
+		c = newTestCluster(t, 3, func(i int, o *Options) {
+			if i != 0 {
+				return
 			}
-			return dial(ctx, to)
-		}
-	})
-	for i := range c.nodes {
-		c.start(i)
-	}
-	eventually(t, 20*time.Second, "the others run Raft", func() error {
-		for _, n := range c.nodes[1:] {
-			if n.local.Raft() == nil || !n.bootstrap.HasNoState() {
-				return errors.New("not yet")
+			dial := o.Dial
+			o.Dial = func(ctx context.Context, to string) (net.Conn, error) {
+				if n := c.nodes[0].Node; n != nil && n.bootstrap.Decided() {
+					return nil, errors.New("cut off")
+				}
+				return dial(ctx, to)
 			}
+		})
+		for i := range c.nodes {
+			c.start(i)
 		}
-		return nil
+		eventually(t, 20*time.Second, "the others run Raft", func() error {
+			for _, n := range c.nodes[1:] {
+				if n.local.Raft() == nil || !n.bootstrap.HasNoState() {
+					return errors.New("not yet")
+				}
+			}
+			return nil
+		})
+		c.stop(0)
+		if err := os.RemoveAll(c.nodes[0].opts.DataDir); err != nil {
+			t.Fatal(err)
+		}
+		c.nodes[0].Node, c.nodes[0].opts.Dial = nil, c.nodes[1].opts.Dial
+		c.start(0)
+		c.waitReady()
 	})
-	c.stop(0)
-	if err := os.RemoveAll(c.nodes[0].opts.DataDir); err != nil {
-		t.Fatal(err)
-	}
-	c.nodes[0].Node, c.nodes[0].opts.Dial = nil, c.nodes[1].opts.Dial
-	c.start(0)
-	c.waitReady()
 }
 
 // TestFounding_OrdinaryStateIsNone: whatever took part in an election is never forgotten.
 func TestFounding_OrdinaryStateIsNone(t *testing.T) {
-	c := startCluster(t, 3, nil)
-	for i := range c.nodes {
-		c.stop(i)
-	}
-	for i := range c.nodes {
-		c.opened(i, func(n *Node) {
-			if _, only, err := n.store.Pristine(); only || err != nil {
-				t.Errorf("node %d: founding %v, %v", i, only, err)
-			}
-			if !n.bootstrap.Decided() {
-				t.Errorf("node %d asks before it goes on", i)
-			}
-			if n.store.ForgetPristine() == nil {
-				t.Errorf("node %d forgot its state", i)
-			}
-		})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		for i := range c.nodes {
+			c.stop(i)
+		}
+		for i := range c.nodes {
+			c.opened(i, func(n *Node) {
+				if _, only, err := n.store.Pristine(); only || err != nil {
+					t.Errorf("node %d: founding %v, %v", i, only, err)
+				}
+				if !n.bootstrap.Decided() {
+					t.Errorf("node %d asks before it goes on", i)
+				}
+				if n.store.ForgetPristine() == nil {
+					t.Errorf("node %d forgot its state", i)
+				}
+			})
+		}
+	})
 }

@@ -6,7 +6,12 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
+
+// network connects all nodes of this package's tests, and whoever else dials them.
+var network memnet.Network
 
 // links cuts connections between nodes in one direction, or slows them down.
 type links struct {
@@ -62,7 +67,7 @@ func (l *links) dialer(from string) func(context.Context, string) (net.Conn, err
 		if l.isCut(from, to) {
 			return nil, fmt.Errorf("link from %s to %s is cut", from, to)
 		}
-		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", to)
+		c, err := network.Dial(ctx, to)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -28,35 +29,35 @@ func (c heartbeatsOnly) Write(b []byte) (int, error) {
 // A leader that sleeps between failed appends still sends heartbeats, and on an idle cluster the
 // follower lacks no entry.
 func TestReady_WaitsForReplicationOnAnIdleCluster(t *testing.T) {
-	t.Parallel()
-	var dropAppends atomic.Bool
-	c := startCluster(t, 3, func(i int, o *Options) {
-		moderate(i, o)
-		dial := o.Dial
-		o.Dial = func(ctx context.Context, to string) (net.Conn, error) {
-			conn, err := dial(ctx, to)
-			if err != nil {
-				return nil, err
+	synctest.Test(t, func(t *testing.T) {
+		var dropAppends atomic.Bool
+		c := startCluster(t, 3, func(i int, o *Options) {
+			dial := o.Dial
+			o.Dial = func(ctx context.Context, to string) (net.Conn, error) {
+				conn, err := dial(ctx, to)
+				if err != nil {
+					return nil, err
+				}
+				return heartbeatsOnly{conn, &dropAppends}, nil
 			}
-			return heartbeatsOnly{conn, &dropAppends}, nil
-		}
+		})
+		f := c.follower()
+		c.stop(f)
+		dropAppends.Store(true)
+		n := c.start(f)
+		eventually(t, 15*time.Second, "heartbeats", func() error {
+			if id, _, _ := n.Leader(); id == "" {
+				return errors.New("no leader")
+			}
+			return nil
+		})
+		stays(t, 500*time.Millisecond, "with heartbeats alone", func() error {
+			if n.Ready() == nil {
+				return errors.New("the node is ready")
+			}
+			return nil
+		})
+		dropAppends.Store(false)
+		c.waitReady()
 	})
-	f := c.follower()
-	c.stop(f)
-	dropAppends.Store(true)
-	n := c.start(f)
-	eventually(t, 15*time.Second, "heartbeats", func() error {
-		if id, _, _ := n.Leader(); id == "" {
-			return errors.New("no leader")
-		}
-		return nil
-	})
-	stays(t, 500*time.Millisecond, "with heartbeats alone", func() error {
-		if n.Ready() == nil {
-			return errors.New("the node is ready")
-		}
-		return nil
-	})
-	dropAppends.Store(false)
-	c.waitReady()
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -15,113 +16,115 @@ import (
 // TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite hands leadership round while many
 // write on all nodes.
 func TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
-	f := startFaulty(t, nil)
-	stop := f.load(0, 1, 2, 0, 1, 2, 0, 1, 2, 0, 1, 2)
-	moved := 0
-	for round := range 15 {
-		eventually(t, 30*time.Second, "writes in between", func() error {
-			f.mu.Lock()
-			defer f.mu.Unlock()
-			if len(f.acked) < 10*round {
-				return fmt.Errorf("%d acknowledged in round %d", len(f.acked), round)
+	synctest.Test(t, func(t *testing.T) {
+		f := startFaulty(t, nil)
+		stop := f.load(0, 1, 2, 0, 1, 2, 0, 1, 2, 0, 1, 2)
+		for round := range 15 {
+			eventually(t, 30*time.Second, "writes in between", func() error {
+				f.mu.Lock()
+				defer f.mu.Unlock()
+				if len(f.acked) < 10*round {
+					return fmt.Errorf("%d acknowledged in round %d", len(f.acked), round)
+				}
+				return nil
+			})
+			l := f.nodes[f.leader()]
+			_, term, _ := l.Leader()
+			if err := l.transfer.Hand(context.Background(), nil); err != nil {
+				t.Errorf("transfer %d: %v", round, err)
+				break
 			}
-			return nil
-		})
-		l := f.nodes[f.leader()]
-		_, term, _ := l.Leader()
-		if err := l.transfer.Hand(context.Background(), nil); err != nil {
-			t.Logf("transfer: %v", err)
-			continue
+			eventually(t, 15*time.Second, "another term", func() error {
+				if _, now, _ := f.nodes[f.leader()].Leader(); now == term {
+					return errors.New("same term")
+				}
+				return nil
+			})
 		}
-		moved++
-		eventually(t, 15*time.Second, "another term", func() error {
-			if _, now, _ := f.nodes[f.leader()].Leader(); now == term {
-				return errors.New("same term")
-			}
-			return nil
-		})
-	}
-	stop()
-	t.Logf("%d transfers, %d writes acknowledged, %d failed", moved, len(f.acked), len(f.failed))
-	for _, err := range f.failed {
-		t.Logf("failed: %v", err)
-	}
-	if moved < 10 || len(f.failed) > len(f.acked)/20 {
-		t.Errorf("%d transfers, %d writes acknowledged, %d failed", moved, len(f.acked), len(f.failed))
-	}
-	f.holdAll()
+		stop()
+		if len(f.failed) > 0 {
+			t.Errorf("%d writes acknowledged, %d failed: %v", len(f.acked), len(f.failed), f.failed)
+		}
+		f.holdAll()
+	})
 }
 
 // TestMembership_RemovedNodeThatRunsOnDisturbsNobody: it was taken out of the
 // configuration while its process goes on.
 func TestMembership_RemovedNodeThatRunsOnDisturbsNobody(t *testing.T) {
-	c := startCluster(t, 3, moderate)
-	l, f := c.leader(), c.follower()
-	for _, n := range c.nodes {
-		n.fsm.removed.Store(&roster.Record{ID: c.nodes[f].ID(), State: roster.Removed})
-	}
-	eventually(t, 30*time.Second, "the removal", func() error {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		l, f := c.leader(), c.follower()
+		for _, n := range c.nodes {
+			n.fsm.removed.Store(&roster.Record{ID: c.nodes[f].ID(), State: roster.Removed})
+		}
+		eventually(t, 30*time.Second, "the removal", func() error {
+			if got := len(c.nodes[l].Members()); got != 2 {
+				return fmt.Errorf("%d members", got)
+			}
+			return nil
+		})
+		_, term, _ := c.nodes[l].Leader()
+		other := c.nodes[3-l-f]
+		i := 0
+		stays(t, 6*time.Second, "the leader and its term", func() error {
+			i++
+			if _, err := other.Propose(context.Background(), instance(i)); err != nil {
+				return err
+			}
+			if _, now, self := c.nodes[l].Leader(); !self || now != term {
+				return fmt.Errorf("term %d, was %d", now, term)
+			}
+			return nil
+		})
 		if got := len(c.nodes[l].Members()); got != 2 {
-			return fmt.Errorf("%d members", got)
+			t.Errorf("%d members, want 2", got)
 		}
-		return nil
 	})
-	_, term, _ := c.nodes[l].Leader()
-	other := c.nodes[3-l-f]
-	i := 0
-	stays(t, 6*time.Second, "the leader and its term", func() error {
-		i++
-		if _, err := other.Propose(context.Background(), instance(i)); err != nil {
-			return err
-		}
-		if _, now, self := c.nodes[l].Leader(); !self || now != term {
-			return fmt.Errorf("term %d, was %d", now, term)
-		}
-		return nil
-	})
-	if got := len(c.nodes[l].Members()); got != 2 {
-		t.Errorf("%d members, want 2", got)
-	}
 }
 
 // TestTransferWatch_CountsOneTermOnly: a refusal of long ago, in another term, must not
 // end the process at the next one.
 func TestTransferWatch_CountsOneTermOnly(t *testing.T) {
-	c := newTestCluster(t, 1, nil)
-	n, err := Open(c.nodes[0].opts, newTestFSM())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer n.Stop(context.Background())
-	refusedUpToTheLimit(n)
-	if err := n.Start(context.Background()); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, 15*time.Second, "leading", func() error { return n.Ready() })
-	n.transfer.Refused()
-	if len(c.fatal) > 0 {
-		t.Error(c.fatal)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, 1, nil)
+		n, err := Open(c.nodes[0].opts, newTestFSM())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer n.Stop(context.Background())
+		refusedUpToTheLimit(n)
+		if err := n.Start(context.Background()); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, 15*time.Second, "leading", func() error { return n.Ready() })
+		n.transfer.Refused()
+		if len(c.fatal) > 0 {
+			t.Error(c.fatal)
+		}
+	})
 }
 
 // TestTransferWatch_NoticesATermThatCannotBegin: after a transfer got stuck, a node that
 // is elected again is refused its first command, and never gets to clients' commands.
 func TestTransferWatch_NoticesATermThatCannotBegin(t *testing.T) {
-	c := startCluster(t, 1, nil)
-	n := c.nodes[0]
-	stuck := fmt.Errorf("start term 7: %w", raft.ErrLeadershipTransferInProgress)
-	refusedUpToTheLimit(n.Node)
-	n.transfer.TermRefused(errors.New("disk")) // does not count
-	if len(c.fatal) > 0 {
-		t.Fatalf("at the limit: %v", c.fatal)
-	}
-	n.transfer.TermRefused(stuck)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.fatal) != 1 {
-		t.Fatalf("a stuck node goes on: %v", c.fatal)
-	}
-	c.fatal = nil
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		n := c.nodes[0]
+		stuck := fmt.Errorf("start term 7: %w", raft.ErrLeadershipTransferInProgress)
+		refusedUpToTheLimit(n.Node)
+		n.transfer.TermRefused(errors.New("disk")) // does not count
+		if len(c.fatal) > 0 {
+			t.Fatalf("at the limit: %v", c.fatal)
+		}
+		n.transfer.TermRefused(stuck)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if len(c.fatal) != 1 {
+			t.Fatalf("a stuck node goes on: %v", c.fatal)
+		}
+		c.fatal = nil
+	})
 }
 
 // refusedUpToTheLimit tells n of refusals that have lasted just as long as is tolerated.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -40,7 +41,6 @@ func (d *fullDisk) DeleteRange(lo, hi uint64) error {
 func startDiverged(t *testing.T, backend store.Backend) (*testCluster, int, *fullDisk) {
 	var disks [3]fullDisk
 	c := startCluster(t, 3, func(i int, o *Options) {
-		moderate(i, o)
 		o.LogStore = backend
 		o.Disk = func(under raft.LogStore) raft.LogStore { disks[i].LogStore = under; return &disks[i] }
 	})
@@ -53,8 +53,8 @@ func startDiverged(t *testing.T, backend store.Backend) (*testCluster, int, *ful
 		t.Fatal("a write succeeded without a majority")
 	}
 	wait.Until(t, "the uncommitted entry", func() bool { return c.nodes[old].Status().LastIndex > last })
-	Campaign(t.Context(), c.nodes[(old+1)%3].Node)
-	c.fill((old+1)%3, 0, 5, 0)
+	wait.Until(t, "another leader", func() bool { return c.leader() != old })
+	c.fill(c.leader(), 0, 5, 0)
 	return c, old, &disks[old]
 }
 
@@ -64,32 +64,35 @@ func TestTruncation_FollowerCatchesUpAfterFailedWrites(t *testing.T) {
 		appends, deletes int64
 	}{{store.WAL, 1, 0}, {store.Bolt, 4, 2}} {
 		t.Run(string(test.backend), func(t *testing.T) {
-			t.Parallel()
-			c, old, disk := startDiverged(t, test.backend)
-			disk.appends.Store(test.appends)
-			disk.deletes.Store(test.deletes)
-			c.cutOff(old, false)
-			eventually(t, 20*time.Second, "the former leader catches up", func() error {
-				if got := c.nodes[old].fsm.count(); got != 5 {
-					return fmt.Errorf("%d of 5 instances", got)
+			synctest.Test(t, func(t *testing.T) {
+				c, old, disk := startDiverged(t, test.backend)
+				disk.appends.Store(test.appends)
+				disk.deletes.Store(test.deletes)
+				c.cutOff(old, false)
+				eventually(t, 20*time.Second, "the former leader catches up", func() error {
+					if got := c.nodes[old].fsm.count(); got != 5 {
+						return fmt.Errorf("%d of 5 instances", got)
+					}
+					return c.nodes[old].Ready()
+				})
+				if disk.appends.Load() >= 0 || c.nodes[old].fsm.times(instance(1000)) != 0 {
+					t.Errorf("%d failures are left; the uncommitted write was applied %d times", disk.appends.Load(), c.nodes[old].fsm.times(instance(1000)))
 				}
-				return c.nodes[old].Ready()
 			})
-			if disk.appends.Load() >= 0 || c.nodes[old].fsm.times(instance(1000)) != 0 {
-				t.Errorf("%d failures are left; the uncommitted write was applied %d times", disk.appends.Load(), c.nodes[old].fsm.times(instance(1000)))
-			}
 		})
 	}
 }
 
 func TestTruncation_NodeStopsWhileItsDiskStaysFull(t *testing.T) {
-	const failures = 1 << 40
-	c, old, disk := startDiverged(t, store.WAL)
-	disk.appends.Store(failures)
-	c.cutOff(old, false)
-	wait.Until(t, "repeated appends", func() bool { return disk.appends.Load() < failures-2 })
-	c.stop(old)
-	disk.appends.Store(0)
-	n := c.start(old)
-	wait.Until(t, "all writes after the restart", func() bool { return n.fsm.count() == 5 })
+	synctest.Test(t, func(t *testing.T) {
+		const failures = 1 << 40
+		c, old, disk := startDiverged(t, store.WAL)
+		disk.appends.Store(failures)
+		c.cutOff(old, false)
+		wait.Until(t, "repeated appends", func() bool { return disk.appends.Load() < failures-2 })
+		c.stop(old)
+		disk.appends.Store(0)
+		n := c.start(old)
+		wait.Until(t, "all writes after the restart", func() bool { return n.fsm.count() == 5 })
+	})
 }

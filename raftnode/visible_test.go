@@ -3,17 +3,17 @@ package raftnode
 import (
 	"sync"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
-// startInContact starts three nodes of which none falls out of contact by being slow. The
-// tests of package visibility cover that bound, on a fake clock.
+// startInContact starts three nodes whose leader waits for all of them, and whose Raft tells followers of
+// a commit as late as it can.
 func startInContact(t *testing.T) *testCluster {
 	t.Helper()
-	c := startCluster(t, 3, func(_ int, o *Options) { o.VisibleWait, o.CommitTimeout = time.Hour, time.Second })
+	c := startCluster(t, 3, func(_ int, o *Options) { o.CommitTimeout = o.ElectionTimeout / 2 })
 	c.waitInContact()
 	return c
 }
@@ -45,43 +45,49 @@ func writeAndRead(t *testing.T, i int, writer *testNode, readers ...*testNode) {
 // and read on another in the next moment did not find what it had written in 3 of 100
 // reads under load, and in most of an idle cluster.
 func TestVisible_WhatIsAcknowledgedIsReadOnEveryNode(t *testing.T) {
-	const callers, writes = 64, 10_000
-	c := startInContact(t)
-	var group sync.WaitGroup
-	for k := range callers {
-		group.Go(func() {
-			for i := k; i < writes && !t.Failed(); i += callers {
-				writeAndRead(t, i, c.nodes[k%3], c.nodes...)
-			}
-		})
-	}
-	group.Wait()
+	synctest.Test(t, func(t *testing.T) {
+		const callers, writes = 64, 10_000
+		c := startInContact(t)
+		var group sync.WaitGroup
+		for k := range callers {
+			group.Go(func() {
+				for i := k; i < writes && !t.Failed(); i += callers {
+					writeAndRead(t, i, c.nodes[k%3], c.nodes...)
+				}
+			})
+		}
+		group.Wait()
+	})
 }
 
 // TestVisible_AnIdleClusterReadsItsWritesEverywhere makes one write at a time, while Raft
-// itself tells followers of a commit a second later.
+// itself tells followers of a commit much later.
 func TestVisible_AnIdleClusterReadsItsWritesEverywhere(t *testing.T) {
-	c := startInContact(t)
-	for i := range 100 {
-		writeAndRead(t, i, c.nodes[i%3], c.nodes...)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := startInContact(t)
+		for i := range 100 {
+			writeAndRead(t, i, c.nodes[i%3], c.nodes...)
+		}
+	})
 }
 
 // TestVisible_ADeadMemberCostsOneWait cuts one member off: the writes after that do not wait
 // for it, and when it is back its clients see them again.
 func TestVisible_ADeadMemberCostsOneWait(t *testing.T) {
-	c := startInContact(t)
-	l := c.leader()
-	leader, dead, other := c.nodes[l], (l+1)%3, c.nodes[(l+2)%3]
-	before := leader.visible.Missed()
-	c.cutOff(dead, true)
-	for i := 0; i < 50 && !t.Failed(); i++ {
-		writeAndRead(t, i, leader, other)
-	}
-	if missed, out := leader.visible.Missed()-before, leader.visible.OutOfContact(); missed != 1 || out != 1 {
-		t.Errorf("%d waits were missed and %d members are out of contact, want 1 and 1", missed, out)
-	}
-	c.cutOff(dead, false)
-	c.waitInContact()
-	writeAndRead(t, 50, leader, c.nodes...)
+	synctest.Test(t, func(t *testing.T) {
+		c := startInContact(t)
+		l := c.leader()
+		leader, dead, other := c.nodes[l], (l+1)%3, c.nodes[(l+2)%3]
+		before := leader.visible.Missed()
+		c.cutOff(dead, true)
+		for i := 0; i < 50 && !t.Failed(); i++ {
+			writeAndRead(t, i, leader, other)
+		}
+		if missed, out := leader.visible.Missed()-before, leader.visible.OutOfContact(); missed != 1 || out != 1 {
+			t.Errorf("%d waits were missed and %d members are out of contact, want 1 and 1", missed, out)
+		}
+		c.cutOff(dead, false)
+		c.waitInContact()
+		writeAndRead(t, 50, leader, c.nodes...)
+	})
 }

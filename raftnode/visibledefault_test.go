@@ -11,9 +11,9 @@ import (
 
 // readAtTheDefaultWait has 64 callers write through one node and read on the next at once. It
 // returns the reads that missed their write, and the waits that the leader counted as missed.
-func readAtTheDefaultWait(tb testing.TB, writes int) (stale int64, missed uint64) {
+func readAtTheDefaultWait(c *testCluster, writes int) (stale int64, missed uint64) {
 	const callers = 64
-	c := startCluster(tb, 3, nil)
+	tb := c.t
 	leader := c.nodes[c.leader()]
 	wait.Until(tb, "contact with all members", func() bool {
 		_, err := leader.Propose(tb.Context(), command.NoOp{})
@@ -38,15 +38,16 @@ func readAtTheDefaultWait(tb testing.TB, writes int) (stale int64, missed uint64
 }
 
 // TestVisible_AtTheDefaultWaitAStaleReadIsCounted: a busy machine may break the promise, but not silently.
+// It runs in real time, because no node is ever late on a virtual clock.
 func TestVisible_AtTheDefaultWaitAStaleReadIsCounted(t *testing.T) {
-	if stale, missed := readAtTheDefaultWait(t, 1000); stale > 0 && missed == 0 {
+	if stale, missed := readAtTheDefaultWait(startOnSockets(t, calmElection), 1000); stale > 0 && missed == 0 {
 		t.Errorf("%d reads did not find their write, and no wait was counted as missed", stale)
 	}
 }
 
 // BenchmarkVisible_AtTheDefaultWait gives a figure of docs/performance.md.
 func BenchmarkVisible_AtTheDefaultWait(b *testing.B) {
-	stale, missed := readAtTheDefaultWait(b, b.N)
+	stale, missed := readAtTheDefaultWait(startOnSockets(b, calmElection), b.N)
 	b.ReportMetric(float64(stale), "stale-reads")
 	b.ReportMetric(float64(missed), "missed-waits")
 }

@@ -117,6 +117,7 @@ var allowed = map[string][]string{
 	"test/powercut":                 {},
 	"test/perf":                     {},
 	"internal/longform":             {},
+	"internal/memnet":               {},
 	"test/wait":                     {},
 	"test/integration":              {},
 	"test/integration/api":          {},

@@ -1,0 +1,12 @@
+package conn
+
+import (
+	"github.com/rollcall-io/rollcall/grpcapi/render"
+	"github.com/rollcall-io/rollcall/push"
+)
+
+// These are found by type assertion, which falls back silently when a signature changes.
+var (
+	_ boundedLists                = (*render.Cache)(nil)
+	_ interface{ Current() bool } = (*push.Streams)(nil)
+)

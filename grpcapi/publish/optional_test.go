@@ -1,0 +1,6 @@
+package publish
+
+import "github.com/rollcall-io/rollcall/fsm"
+
+// These are found by type assertion, which falls back silently when a signature changes.
+var _ returnState = (*fsm.FSM)(nil)

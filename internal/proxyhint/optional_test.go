@@ -1,0 +1,6 @@
+package proxyhint
+
+import "syscall"
+
+// These are found by type assertion, which falls back silently when a signature changes.
+var _ syscall.Conn = (*watched)(nil)

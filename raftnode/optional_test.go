@@ -1,0 +1,9 @@
+package raftnode
+
+import "github.com/rollcall-io/rollcall/fsm"
+
+// These are found by type assertion, which falls back silently when a signature changes.
+var (
+	_ offsetFSM                   = (*fsm.FSM)(nil)
+	_ interface{ ExitCode() int } = (*damagedError)(nil)
+)

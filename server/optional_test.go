@@ -1,0 +1,16 @@
+package server
+
+import (
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// These are found by type assertion, which falls back silently when a signature changes.
+var (
+	_ grpcapi.ConfigAccess                = auth.Calls{}
+	_ audit.Configs                       = (*fsm.FSM)(nil)
+	_ interface{ Configs() *config.View } = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
+)

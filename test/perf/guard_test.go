@@ -3,7 +3,6 @@ package perf
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"testing"
 
@@ -37,16 +36,16 @@ var budgets = []budget{
 	{"list", list, 8, 10_000, map[string]float64{allocations: 10, heapBytes: 800, syncs: 0}},
 }
 
-// guardRounds is how often a budget is tried. A busy machine only adds to the counts, by
-// timers and elections, so the lowest of several rounds is the cost of the code.
-const guardRounds = 15
+// guardRounds is how often a budget is measured. The median counts: it ignores a round to which
+// a busy machine added timers or an election, but not a cost that most rounds have.
+const guardRounds = 5
 
 // BenchmarkGuard fails when a hot path exceeds its budget.
 func BenchmarkGuard(b *testing.B) {
 	c := nodes.Start(b, binary(b), 3, "--election-timeout", "2s")
 	registered := 0
 	for _, budget := range budgets {
-		lowest := budget.measure(b, c, func() {
+		medians := budget.measure(b, c, func() {
 			next := scattered(budget.count, 200)
 			if budget.limits[syncs] > 0 { // only new instances reach the log
 				next = between(registered, registered+budget.count)
@@ -54,8 +53,8 @@ func BenchmarkGuard(b *testing.B) {
 			}
 			load(b, c.Followers()[:1], budget.conns, budget.request, next)
 		})
-		for _, series := range slices.Sorted(maps.Keys(lowest)) {
-			got, limit := lowest[series], budget.limits[series]
+		for _, series := range slices.Sorted(maps.Keys(medians)) {
+			got, limit := medians[series], budget.limits[series]
 			fmt.Printf("%-22s %-42s %10.3f of %g\n", budget.name, series, got, limit)
 			if got > limit {
 				b.Errorf("%s: %s is %.3f per request, the budget is %g", budget.name, series, got, limit)
@@ -64,24 +63,22 @@ func BenchmarkGuard(b *testing.B) {
 	}
 }
 
-// measure repeats a round until every counter has met its limit once, and returns the
-// lowest counts per request.
+// measure returns the median counts per request.
 func (g budget) measure(b *testing.B, c *nodes.Cluster, round func()) map[string]float64 {
-	lowest, before := map[string]float64{}, map[string]float64{}
-	for series := range g.limits {
-		lowest[series] = math.Inf(1)
-	}
+	rounds, before := map[string][]float64{}, map[string]float64{}
 	order := slices.Sorted(maps.Keys(g.limits)) // a scrape allocates, so the order matters
-	for try, over := 0, true; over && try < guardRounds; try++ {
+	for range guardRounds {
 		for _, series := range slices.Backward(order) {
 			before[series] = total(b, series, c.Nodes()...)
 		}
 		round()
-		over = false
 		for _, series := range order {
-			lowest[series] = min(lowest[series], (total(b, series, c.Nodes()...)-before[series])/float64(g.count))
-			over = over || lowest[series] > g.limits[series]
+			rounds[series] = append(rounds[series], (total(b, series, c.Nodes()...)-before[series])/float64(g.count))
 		}
 	}
-	return lowest
+	medians := map[string]float64{}
+	for series, counts := range rounds {
+		medians[series] = slices.Sorted(slices.Values(counts))[guardRounds/2]
+	}
+	return medians
 }

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -40,8 +42,8 @@ func TestWrongLoginsFromOneAddress_LockNobodyOut(t *testing.T) {
 	for i := range 10 {
 		guessers.Go(func() {
 			for j := range 5 {
-				status, text := http.StatusServiceUnavailable, "" // the answer when its turn does not come
-				for end := time.Now().Add(2 * wait.Patience); status == http.StatusServiceUnavailable && time.Now().Before(end); {
+				status, text, _ := login(m, from, fmt.Sprint("made-up-", 10*i+j), "guess")
+				for end := time.Now().Add(2 * wait.Patience); noTurn(status, text) && time.Now().Before(end); {
 					status, text, _ = login(m, from, fmt.Sprint("made-up-", 10*i+j), "guess")
 				}
 				if status != http.StatusForbidden {
@@ -61,6 +63,11 @@ func TestWrongLoginsFromOneAddress_LockNobodyOut(t *testing.T) {
 			t.Errorf("Basic of %s: %d %s", user, status, text)
 		}
 	}
+}
+
+// noTurn reports whether a response is that of the login queue to a caller whose turn did not come.
+func noTurn(status int, text string) bool {
+	return status == http.StatusServiceUnavailable && strings.Contains(text, registry.ErrOverloaded.Error())
 }
 
 // TestTrustedProxy_ItsClientsAreToldApart: what is guessed through a trusted proxy slows the

@@ -37,49 +37,54 @@ type load struct {
 	acked, published atomic.Int64
 }
 
-// start fails the test on any request that is answered neither 200 nor, as in an election, 503.
+// start fails the test on any request that fails for another reason than an election.
 func (l *load) start(t *testing.T, nodes []*cluster.Member) (stop func()) {
 	var group sync.WaitGroup
 	var done atomic.Bool
 	group.Go(func() {
 		tick := time.Tick(20 * time.Millisecond)
 		for i := 0; !done.Load(); i++ {
-			url := fmt.Sprintf("https://%s/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=%d",
-				nodes[i%len(nodes)].Node.HTTPAddr(), i+1)
-			switch status, err := call(l.trust.Load(), http.MethodPost, url); status {
-			case http.StatusOK:
-				l.acked.Add(1)
-			case http.StatusServiceUnavailable:
-			default:
+			m := nodes[i%len(nodes)]
+			url := fmt.Sprintf("https://%s/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=%d", m.Node.HTTPAddr(), i+1)
+			var status int
+			var err error
+			m.Retry(http.MethodPost, func() int {
+				status, err = call(l.trust.Load(), http.MethodPost, url)
+				return status
+			})
+			if status != http.StatusOK {
 				t.Errorf("%s: %d, %v", url, status, err)
 			}
+			l.acked.Add(1)
 			<-tick
 		}
 	})
 	group.Go(func() {
 		tick := time.Tick(50 * time.Millisecond)
 		for i := 0; !done.Load(); i++ {
-			l.publishWithRetries(t, nodes[i%len(nodes)], i+1)
+			l.mustPublish(t, nodes[i%len(nodes)], i+1)
 			<-tick
 		}
 	})
 	return func() { done.Store(true); group.Wait() }
 }
 
-// publishWithRetries repeats a refused call as an SDK does. A TLS error fails the test at once.
-func (l *load) publishWithRetries(t *testing.T, m *cluster.Member, port int) {
-	deadline := time.Now().Add(wait.Patience)
-	for tick := time.Tick(100 * time.Millisecond); ; <-tick {
-		err := publish(t, m, l.trust.Load(), port)
-		if err == nil {
-			l.published.Add(1)
-			return
+// mustPublish repeats a failed call under the rule of Member.Retry, but never after a TLS error.
+func (l *load) mustPublish(t *testing.T, m *cluster.Member, port int) {
+	var err error
+	m.Retry(http.MethodPost, func() int {
+		switch err = publish(t, m, l.trust.Load(), port); {
+		case err == nil:
+			return http.StatusOK
+		case strings.Contains(err.Error(), "tls: "):
+			return 0
 		}
-		if strings.Contains(err.Error(), "tls: ") || time.Now().After(deadline) {
-			t.Errorf("gRPC through %s: %v", m.ID, err)
-			return
-		}
+		return http.StatusServiceUnavailable
+	})
+	if err != nil {
+		t.Errorf("gRPC through %s: %v", m.ID, err)
 	}
+	l.published.Add(1)
 }
 
 func publish(t *testing.T, m *cluster.Member, conf *tls.Config, port int) error {

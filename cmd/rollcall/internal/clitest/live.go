@@ -16,7 +16,7 @@ import (
 )
 
 // attempts is how often Live starts a script.
-const attempts = 12
+const attempts = 3
 
 // disturbed is the panic that abandons an attempt.
 type disturbed struct{}
@@ -24,9 +24,9 @@ type disturbed struct{}
 // Live runs script against a new cluster of three nodes that n1 leads; ROLLCALL_ADDR names
 // n1, n2 and n3. tweak, if not nil, changes the options of each node.
 //
-// A stalled machine can cause an election or a write of unknown outcome, and either changes
-// what commands print. The script then starts again on a new cluster; on the last attempt
-// it runs to its end regardless. A failed assertion is never retried.
+// A stalled machine can cause an election, which changes what commands print. The script then
+// starts again on a new cluster, at most twice. Nothing else is retried: an unknown outcome
+// under an unchanged leader is a fault.
 func Live(t *testing.T, commands func() []*cobra.Command, tweak func(*server.Options),
 	script func(*Shell, *cluster.Cluster),
 ) {
@@ -72,14 +72,14 @@ func start(t *testing.T, commands func() []*cobra.Command, tweak func(*server.Op
 func (s *Shell) abandonOnElection(leader *cluster.Member) {
 	raft := leader.Node.Raft()
 	_, first, _ := raft.Leader()
-	s.check = func(code int) {
-		if _, term, leads := raft.Leader(); !leads || term != first || code == cli.ExitUnknown {
-			s.T.Logf("starting again: term %d after %d, exit code %d", term, first, code)
+	s.check = func() {
+		if _, term, leads := raft.Leader(); !leads || term != first {
+			s.T.Logf("starting again: term %d after %d, n1 leads: %t", term, first, leads)
 			s.noteRetry()
 			panic(disturbed{})
 		}
 	}
-	s.check(cli.ExitOK)
+	s.check()
 }
 
 // noteRetry adds a line to the file from which .ci/run counts retries, if there is one: the log of
@@ -100,7 +100,7 @@ func (s *Shell) noteRetry() {
 }
 
 // AllowElections tells Live that the script changes the leader on purpose from here on.
-func (s *Shell) AllowElections() { s.check = func(int) {} }
+func (s *Shell) AllowElections() { s.check = func() {} }
 
 // LoseQuorum stops all nodes but n1 and waits until n1 knows no leader. Later commands
 // go to n1 alone.

@@ -30,7 +30,7 @@ type Shell struct {
 	commands   func() []*cobra.Command
 	masks      []mask
 	transcript strings.Builder
-	check      func(code int) // called with the exit code of each command
+	check      func() // called after each command
 }
 
 // Result is what a command printed, and its exit code.
@@ -42,7 +42,7 @@ type Result struct {
 // New returns a Shell with an empty environment and no saved contexts. commands must return
 // new top-level commands on each call.
 func New(t *testing.T, commands func() []*cobra.Command) *Shell {
-	s := &Shell{T: t, Dir: t.TempDir(), commands: commands, check: func(int) {}}
+	s := &Shell{T: t, Dir: t.TempDir(), commands: commands, check: func() {}}
 	for _, name := range cli.Environment() {
 		t.Setenv(name, "")
 	}
@@ -137,7 +137,7 @@ func (j *Job) Await(text string) {
 	j.shell.T.Helper()
 	printed := func() string { return j.stdout.String() + j.stderr.String() }
 	wait.Until(j.shell.T, "output "+text, func() bool {
-		j.shell.check(cli.ExitOK)
+		j.shell.check()
 		return strings.Contains(printed(), text)
 	}, printed)
 }
@@ -152,7 +152,7 @@ func (j *Job) Interrupt() Result {
 func (j *Job) Wait() Result {
 	j.done.Wait()
 	j.cancel()
-	j.shell.check(j.code)
+	j.shell.check()
 	return Result{Code: j.code, Stdout: j.stdout.String(), Stderr: j.stderr.String()}
 }
 

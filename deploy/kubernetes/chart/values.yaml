@@ -36,10 +36,12 @@ backup:
 # An existing service account, for a pod's role that may write the backups in place of backup.credentialsSecret.
 serviceAccountName: ""
 
+# Kubernetes refuses a new size for a StatefulSet; the README says how to grow the volumes.
 storage:
   size: 10Gi
   className: ""
 
+# Set limits.memory, and requests.memory to the same size: the state budget follows the limit.
 # No CPU limit: a throttled leader looks dead to the others.
 resources:
   requests: {cpu: 500m, memory: 512Mi}
@@ -55,7 +57,17 @@ networkPolicy:
 # Mutual TLS between the pods: a CA issuer of cert-manager that signs nothing else, as {name: ..., kind: Issuer}.
 peerIssuer: {}
 
+# TLS on the client ports: an existing Secret with the keys tls.crt and tls.key. Plain text is still served.
+clientTLSSecret: ""
+
 serviceMonitor:
   enabled: false
   # With --auth: a Secret with the keys "username" and "password".
   basicAuthSecret: ""
+
+# A pod that runs `rollcall members recover` on a stopped pod's volume. Only for `helm template`; see the README.
+recover:
+  # The stopped pod, such as rollcall-0.
+  pod: ""
+  # false is a dry run.
+  confirm: false

@@ -2,6 +2,19 @@
 {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: {{ .Release.Name }}}
 {{- end }}
 
+{{- define "rollcall.podSecurity" -}}
+runAsNonRoot: true
+runAsUser: 65532
+fsGroup: 65532
+seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{- define "rollcall.containerSecurity" -}}
+allowPrivilegeEscalation: false
+readOnlyRootFilesystem: true
+capabilities: {drop: [ALL]}
+{{- end }}
+
 {{/* The peer addresses of all pods, so that one with an empty volume asks every member. */}}
 {{- define "rollcall.join" -}}
 {{- range $i := until (int .Values.replicas) -}}

@@ -27,10 +27,7 @@ spec:
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        fsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
+        {{- include "rollcall.podSecurity" . | nindent 8 }}
       {{- with .Values.topologyKey }}
       affinity:
         podAntiAffinity:
@@ -64,6 +61,12 @@ spec:
             - --tls-key-file=/tls/tls.key
             - --tls-ca-file=/tls/ca.crt
             {{- end }}
+            {{- if .Values.clientTLSSecret }}
+            - --http-tls-cert-file=/client-tls/tls.crt
+            - --http-tls-key-file=/client-tls/tls.key
+            - --grpc-tls-cert-file=/client-tls/tls.crt
+            - --grpc-tls-key-file=/client-tls/tls.key
+            {{- end }}
             {{- if .Values.backup.s3URL }}
             - --backup-s3-url={{ .Values.backup.s3URL }}
             - --backup-interval={{ .Values.backup.interval }}
@@ -96,14 +99,15 @@ spec:
           {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            {{- include "rollcall.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: secret, mountPath: /secret, readOnly: true}
             {{- if .Values.peerIssuer }}
             - {name: tls, mountPath: /tls, readOnly: true}
+            {{- end }}
+            {{- if .Values.clientTLSSecret }}
+            - {name: client-tls, mountPath: /client-tls, readOnly: true}
             {{- end }}
             {{- if .Values.backup.caConfigMap }}
             - {name: backup-ca, mountPath: /etc/ssl/certs, readOnly: true}
@@ -112,6 +116,9 @@ spec:
         - {name: secret, secret: {secretName: {{ .Values.clusterSecret }}}}
         {{- if .Values.peerIssuer }}
         - {name: tls, secret: {secretName: {{ .Release.Name }}-peers}}
+        {{- end }}
+        {{- with .Values.clientTLSSecret }}
+        - {name: client-tls, secret: {secretName: {{ . }}}}
         {{- end }}
         {{- with .Values.backup.caConfigMap }}
         - {name: backup-ca, configMap: {name: {{ . }}}}

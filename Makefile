@@ -120,15 +120,21 @@ deploy-test:
 	test/deploy/kubernetes
 	test/deploy/systemd-order
 
+# The Helm chart and the commands of its README against a real API server; `test/deploy/kubernetes prepare` installs one.
+.PHONY: kubernetes-test
+kubernetes-test:
+	test/deploy/kubernetes
+
 generate:
 	go generate ./internal/...
 
-# A rolling upgrade and downgrade under load, from the commit in .ci/baseline and from feature level 1.
+# A rolling upgrade and downgrade under load, from the commits in .ci/baseline and .ci/first-release, and from feature level 1.
 upgrade-test:
 	ROLLCALL_E2E=long test/upgrade/run
+	ROLLCALL_E2E=long test/upgrade/run first
 	test/upgrade/run oldest
 
-# The exported Go API against that commit, and linters on the scripts added since.
+# The exported Go API against those two commits, and linters on the scripts added since test/lint/since.
 .PHONY: apidiff lint
 apidiff:
 	test/apidiff/run

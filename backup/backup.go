@@ -32,10 +32,12 @@ type Cluster interface {
 	Install(ctx context.Context, term, index uint64, snapshot io.Reader, size int64) error
 }
 
-// Options make a Service. All are required.
+// Options make a Service. All but Memory are required.
 type Options struct {
 	State   State
 	Cluster Cluster
+	// Memory is what a restore must fit. With nil every restore counts as fitting.
+	Memory Memory
 	// Dir holds the files of a restore in progress. The Service owns and empties it.
 	Dir     string
 	Version string

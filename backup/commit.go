@@ -55,7 +55,7 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	}
 	logReplacement(log, "restore: switching", result)
 	switched, err := s.commit(ctx, confirmTimeout, command.RestoreSwitch{
-		ID: id, Size: uint64(file.Manifest.StateBytes), KeepAccounts: result.KeptAccounts,
+		ID: id, Size: uint64(file.Manifest.StateBytes), KeepAccounts: result.KeptAccounts, KeepLive: result.KeptLive,
 	})
 	if errors.Is(err, registry.ErrUncertain) {
 		return Result{}, registry.ErrUncertain.Because("the restore is not confirmed: either all members will hold the backup or none")

@@ -27,13 +27,13 @@ func (s *Service) Restore(ctx context.Context, from io.Reader, allowForeign bool
 	return s.RestoreWith(ctx, from, RestoreOptions{AllowForeign: allowForeign})
 }
 
-// RestoreWith replaces the state of the cluster by the backup in from. It blocks until a majority
-// and this node hold it.
+// RestoreWith replaces the state of the cluster by the backup in from, apart from what running clients
+// have registered; see RestoreOptions.Exact. It blocks until a majority and this node hold it.
 //
 // After registry.ErrUncertain the restore may or may not take effect; below command.LevelRestore it
 // must then be repeated. Any other error changed nothing: registry.ErrInvalid refuses the file,
-// ErrUnsupported its feature level, ErrGuardFailed means that another restore took its place, and
-// ErrOverloaded and ErrNoLeader say to try again.
+// ErrUnsupported its feature level, ErrGuardFailed means that another restore took its place or that
+// a member lacks the memory, and ErrOverloaded and ErrNoLeader say to try again.
 func (s *Service) RestoreWith(ctx context.Context, from io.Reader, o RestoreOptions) (Result, error) {
 	if err := s.opts.catchUp(ctx); err != nil {
 		return Result{}, err
@@ -63,10 +63,18 @@ func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptio
 	if err != nil {
 		return nil, Result{}, registry.ErrInvalid.Because("the backup holds no valid accounts: " + err.Error())
 	}
-	return plan, Result{Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts, Revived: revived}, nil
+	result := Result{
+		Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts, Revived: revived,
+		KeptLive: !want.Exact && plan.Replaces.Level >= command.LevelLiveClients,
+	}
+	if !want.IgnoreMemory {
+		result.MemoryUnknown, err = o.checkMemory(ctx, file)
+	}
+	return plan, result, err
 }
 
 func logReplacement(log hclog.Logger, message string, r Result) {
 	log.Warn(message, "taken", r.Restored.Created, "of_cluster", r.Restored.ClusterID,
-		"instances", r.Restored.Instances, "replaced_instances", r.Replaced.Instances, "keeps_accounts", r.KeptAccounts)
+		"instances", r.Restored.Instances, "replaced_instances", r.Replaced.Instances, "keeps_accounts", r.KeptAccounts,
+		"keeps_live_instances", r.KeptLive)
 }

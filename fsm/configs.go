@@ -36,7 +36,7 @@ func (f *FSM) publishConfigs() {
 	for _, o := range f.configObservers {
 		switch {
 		case before == view:
-		case before == nil || len(changed) == 0: // the level was reached, or the state replaced
+		case before == nil || len(changed) == 0 || before.Hold != view.Hold: // a new level, state or hold
 			o.ConfigsReset()
 		default:
 			o.ConfigsChanged(changed)

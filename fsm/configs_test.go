@@ -65,7 +65,7 @@ func genConfigWrites(t *rapid.T) (writes []command.Command) {
 		for range rapid.IntRange(1, 3).Draw(t, "operations") {
 			op := config.Op{
 				Action: rapid.SampledFrom([]config.Action{config.Put, config.Put, config.Put, config.Delete, config.Purge}).Draw(t, "action"),
-				Key:    config.NewKey(genNamespace(t).ID, "shop", rapid.SampledFrom([]string{"db.yaml", "b"}).Draw(t, "dataId")),
+				Key:    config.NewKey(genNamespace(t).ID, rapid.SampledFrom([]string{"shop", "mapping"}).Draw(t, "group"), rapid.SampledFrom([]string{"db.yaml", "b"}).Draw(t, "dataId")),
 				Gray:   rapid.SampledFrom([]config.Gray{{}, {}, config.Beta("127.0.0.9"), config.Tag("t")}).Draw(t, "gray"),
 				IfMD5:  rapid.SampledFrom([]string{"", "", "", config.MD5("x")}).Draw(t, "md5"),
 			}
@@ -75,6 +75,9 @@ func genConfigWrites(t *rapid.T) (writes []command.Command) {
 			w.Ops = append(w.Ops, op)
 		}
 		writes = append(writes, w)
+	}
+	if rapid.IntRange(0, 9).Draw(t, "hold") == 0 {
+		writes = append(writes, config.HoldChange{Release: rapid.Bool().Draw(t, "release")})
 	}
 	return writes
 }

@@ -74,6 +74,9 @@ func withRestoreSteps(t *rapid.T, f *FSM, s *script, commands []command.Command)
 		id, level = staged, int(staged[1]-'0')
 	}
 	steps := restoreSteps(id, fixture(s.tb, level), rapid.Bool().Draw(t, "keep accounts"))
+	if rapid.Bool().Draw(t, "keep live") {
+		steps = keepingLive(steps)
+	}
 	steps = steps[:rapid.SampledFrom([]int{1, 3, 4, 4}).Draw(t, "steps")]
 	return slices.Insert(commands, rapid.IntRange(0, len(commands)).Draw(t, "at"), steps...)
 }

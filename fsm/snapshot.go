@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -66,7 +67,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	if err != nil {
 		return fmt.Errorf("restore snapshot: %w", err)
 	}
-	f.replace(read, texts, start, "restored a snapshot")
+	f.replace(read, texts, false, start, "restored a snapshot")
 	f.wake()
 	return nil
 }
@@ -74,9 +75,9 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 // switchState completes an entry that holds a RestoreSwitch. It loads the backup outside the lock, so
 // reads go on.
 func (f *FSM) switchState(e *command.Entry, results []command.Result) {
-	start := measure.Now()
+	start, accepted := measure.Now(), f.tx.Switch
 	if next, texts := apply.Switch(f.tx, e, results); next != nil {
-		f.replace(next, texts, start, "restore: applied")
+		f.replace(next, texts, accepted.KeepLive, start, "restore: applied")
 		return
 	}
 	f.mu.Lock()
@@ -84,19 +85,19 @@ func (f *FSM) switchState(e *command.Entry, results []command.Result) {
 	f.storeApplied()
 }
 
-// replace goes on with another state, whose loading began at start, and logs message.
-func (f *FSM) replace(next *state.State, texts intern.Table, start time.Time, message string) {
+// replace goes on with another state, whose loading began at start, and logs message. keptLive says that
+// it has all leases and sessions of the present one.
+func (f *FSM) replace(next *state.State, texts intern.Table, keptLive bool, start time.Time, message string) {
 	f.mu.Lock()
+	before := f.state
 	f.state = next
 	f.tx.Restart(next, texts)
 	f.ring = ring{}
 	f.ring.add(next.Index, next.Sum)
-	for _, o := range f.observers {
-		o.LeasesReset()
-		next.EachLease(o.LeaseGranted)
-	}
-	for _, o := range f.sessionObservers {
-		o.SessionsReset()
+	if keptLive {
+		f.grantAddedLeases(before)
+	} else {
+		f.resetLeasesAndSessions()
 	}
 	for _, l := range f.events {
 		l.EventsReset(next.Index)
@@ -108,4 +109,23 @@ func (f *FSM) replace(next *state.State, texts intern.Table, start time.Time, me
 	elapsed := measure.Now().Sub(start)
 	f.metrics.Restore.Observe(elapsed.Seconds())
 	f.log.Info(message, "index", f.Applied(), "services", services, "instances", instances, "took", elapsed)
+}
+
+// grantAddedLeases leaves the other leases their age, so a restore keeps no dead instance listed.
+func (f *FSM) grantAddedLeases(before *state.State) {
+	f.state.EachLease(func(l registry.Lease) {
+		if before.Leases.Get(l.Number).In == nil {
+			told{f}.LeaseGranted(l)
+		}
+	})
+}
+
+func (f *FSM) resetLeasesAndSessions() {
+	for _, o := range f.observers {
+		o.LeasesReset()
+		f.state.EachLease(o.LeaseGranted)
+	}
+	for _, o := range f.sessionObservers {
+		o.SessionsReset()
+	}
 }

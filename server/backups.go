@@ -1,19 +1,21 @@
 package server
 
 import (
+	"context"
 	"path/filepath"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/schedule"
+	"github.com/rollcall-io/rollcall/internal/memlimit"
 )
 
 // newBackups builds what takes and restores backups, and the leader's schedule of them.
 func (n *Node) newBackups(metrics prometheus.Registerer) (err error) {
 	log := n.log.Named("backup")
 	n.backups = backup.New(backup.Options{
-		State: n.state, Cluster: n.raft, Dir: filepath.Join(n.opts.DataDir, "restore.tmp"),
+		State: n.state, Cluster: n.raft, Memory: restoreMemory{n}, Dir: filepath.Join(n.opts.DataDir, "restore.tmp"),
 		Version: n.opts.Version, Now: n.opts.wallClock, Log: log,
 	})
 	n.schedule, err = schedule.New(schedule.Options{
@@ -21,4 +23,13 @@ func (n *Node) newBackups(metrics prometheus.Registerer) (err error) {
 		Recipients: n.opts.BackupRecipients,
 	})
 	return err
+}
+
+// restoreMemory is backup.Memory.
+type restoreMemory struct{ n *Node }
+
+func (m restoreMemory) StateBytes() int64 { return m.n.state.Meter().Summary().Bytes }
+
+func (m restoreMemory) Rooms(ctx context.Context) map[string]int64 {
+	return m.n.budgets.Rooms(ctx, memlimit.Detect().StateRoom())
 }

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"math"
+	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -42,6 +43,10 @@ func appendEntries(usual int) int {
 func (o Options) stateBudget() int64 {
 	bytes, _ := memlimit.Detect().StateBudget(o.StateBudget)
 	return bytes
+}
+
+func answerRoom(context.Context, []byte) ([]byte, error) {
+	return strconv.AppendInt(nil, memlimit.Detect().StateRoom(), 10), nil
 }
 
 // quotaEndpoints serve quotas and the state budget.

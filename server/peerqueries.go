@@ -30,6 +30,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },
+		budgets.RoomTopic:  answerRoom,
 		levelTopic:         n.offerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),

@@ -69,6 +69,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindQuotaSet: on(quotaSet),
 
 	command.KindConfigWrite: on(configWrite),
+	command.KindConfigHold:  on(configHold),
 }
 
 // on makes a row of a function for commands of type C.

@@ -26,6 +26,14 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 	return t.Done(slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))
 }
 
+// configHold does not ask whether the cluster is still unused: the proposer saw that, and a publish
+// that overtakes its command must not cost the listener its copy.
+func configHold(t *txn.Tx, c config.HoldChange) command.Result {
+	before := t.State.Globals.ConfigHold
+	t.State.Globals.ConfigHold = before.After(c)
+	return t.Done(t.State.Globals.ConfigHold != before)
+}
+
 // dropExpiredConfigs ends the histories of deleted configurations that are beyond their bounds.
 func dropExpiredConfigs(t *txn.Tx) {
 	for c := t.State.Configs.Expired(t.Now); c != nil; c = t.State.Configs.Expired(t.Now) {

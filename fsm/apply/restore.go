@@ -3,7 +3,6 @@ package apply
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/state"
@@ -87,7 +86,7 @@ func Switch(t *txn.Tx, e *command.Entry, results []command.Result) (*state.State
 	if err != nil {
 		next = nil
 	} else {
-		next.Succeed(t.State, strings.Clone(accepted.ID), accepted.KeepAccounts)
+		next.SucceedBy(t.State, accepted.RestoreSwitch)
 	}
 	for i, c := range e.Commands {
 		switch c, is := c.(command.RestoreSwitch); {

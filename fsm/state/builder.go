@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // builder makes a state out of the records of a snapshot. It trusts none of them.
@@ -141,6 +142,9 @@ func (b *builder) globals(g codec.Globals, text string) error {
 	h := b.header
 	if g.ClusterID != h.ClusterID || g.Level != h.Level || g.LastTime != h.Time || g.IndexOffset > h.Index {
 		return fmt.Errorf("values %+v contradict the header %+v", g, h)
+	}
+	if g.ConfigHold != 0 && g.Level < command.LevelLiveClients {
+		return fmt.Errorf("a hold on configurations at feature level %d", g.Level)
 	}
 	g.ClusterID, g.LastRestore = b.texts.Get(g.ClusterID), strings.Clone(g.LastRestore)
 	b.state.Globals = g

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // ReplaceConfig changes one key, with the digest and the ledger.
@@ -30,6 +31,12 @@ func (s *State) storeConfig(r config.Replacement) {
 func (s *State) SettleConfigs() (view *config.View, changed []config.Key) {
 	if changed, s.changedConfigs = s.changedConfigs, nil; len(changed) > 0 {
 		s.settledConfigs = s.Configs.Freeze()
+	}
+	g := &s.Globals
+	unused := g.Level >= command.LevelLiveClients && g.ConfigRevision == 0
+	if view := *s.settledConfigs; view.Hold != g.ConfigHold || view.Unused != unused {
+		view.Hold, view.Unused = g.ConfigHold, unused
+		s.settledConfigs = new(view)
 	}
 	return s.settledConfigs, changed
 }

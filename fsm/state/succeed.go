@@ -1,6 +1,8 @@
 package state
 
 import (
+	"strings"
+
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -28,24 +30,39 @@ func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
 // takes over the cluster's id, members, feature level and time, and with keepAccounts its accounts.
 // A backup from before configurations says nothing about them, so the cluster keeps its own.
 func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
+	s.SucceedBy(live, command.RestoreSwitch{ID: restoreID, KeepAccounts: keepAccounts})
+}
+
+// SucceedBy is Succeed with all that a switch can ask for. It does not change live, and shares its
+// immutable values.
+func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
+	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Globals.Level >= command.LevelConfigs
 	s.Unstage()
 	s.SetMembers(live.Members)
-	if keepAccounts {
+	if c.KeepLive {
+		keepClients(s, live, foreign)
+	}
+	if c.KeepAccounts {
 		s.Sum.Sub(sumOfAccounts(s.Accounts))
 		s.Sum.Add(sumOfAccounts(live.Accounts))
 		s.Accounts = live.Accounts
 	}
-	if s.Globals.Level < command.LevelConfigs {
-		s.adoptConfigs(live)
-	}
 	globals := live.Globals
+	if !hasConfigs {
+		s.adoptConfigs(live)
+	} else if globals.Level >= command.LevelLiveClients {
+		globals.ConfigHold = globals.ConfigHold.AfterRestore(s.Globals.ConfigHold)
+	}
 	globals.ConfigRevision = max(globals.ConfigRevision, s.Globals.ConfigRevision)
 	globals.DeletedStamp = max(live.highestStamp(), s.Globals.DeletedStamp)
 	s.Globals, s.Index, s.Term = globals, max(s.Index, live.Index), live.Term
 	s.SkipAhead(globals.LastTime)
 
 	globals = s.Globals
-	globals.IndexOffset, globals.LastRestore = s.Index-live.LogIndex(), restoreID
+	globals.IndexOffset, globals.LastRestore = s.Index-live.LogIndex(), strings.Clone(c.ID)
+	if c.KeepLive && hasConfigs {
+		globals.ConfigRevision = s.keepMappings(live, foreign)
+	}
 	s.setGlobals(globals)
 }
 

@@ -27,11 +27,13 @@ type BackupContents struct {
 
 // RestoreResult describes a restore.
 type RestoreResult struct {
-	Index        uint64           `json:"index" doc:"An index at which the cluster holds the backup."`
-	Restored     BackupManifest   `json:"restored"`
-	Replaced     BackupContents   `json:"replaced"`
-	KeptAccounts bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: on request, or because the backup had none."`
-	Revived      *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`
+	Index         uint64           `json:"index" doc:"An index at which the cluster holds the backup."`
+	Restored      BackupManifest   `json:"restored"`
+	Replaced      BackupContents   `json:"replaced"`
+	KeptAccounts  bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: on request, or because the backup had none."`
+	KeptLive      bool             `json:"keptLive" doc:"The cluster kept its ephemeral instances and Dubbo's mappings. False for an exact restore."`
+	MemoryUnknown []string         `json:"memoryUnknown,omitempty" doc:"Members that did not tell their memory, so the backup may not fit there."`
+	Revived       *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`
 }
 
 // RestoreOptions say what a restore may replace.
@@ -40,6 +42,10 @@ type RestoreOptions struct {
 	AllowForeign bool
 	// KeepAccounts keeps the cluster's users, permissions, tokens and revocations.
 	KeepAccounts bool
+	// Exact also replaces what running clients have registered. Below feature level 9 every restore does.
+	Exact bool
+	// IgnoreMemory restores a backup that does not fit the memory of every member.
+	IgnoreMemory bool
 }
 
 // RevivedAccounts lists the credentials and rights that work after a restore and did not before.

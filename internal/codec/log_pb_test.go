@@ -153,6 +153,7 @@ type Command struct {
 	//	*Command_RestoreSwitch
 	//	*Command_QuotaSet
 	//	*Command_ConfigWrite
+	//	*Command_ConfigHold
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -630,6 +631,15 @@ func (x *Command) GetConfigWrite() *ConfigWrite {
 	return nil
 }
 
+func (x *Command) GetConfigHold() *ConfigHold {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ConfigHold); ok {
+			return x.ConfigHold
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -818,6 +828,10 @@ type Command_ConfigWrite struct {
 	ConfigWrite *ConfigWrite `protobuf:"bytes,49,opt,name=config_write,json=configWrite,proto3,oneof"`
 }
 
+type Command_ConfigHold struct {
+	ConfigHold *ConfigHold `protobuf:"bytes,50,opt,name=config_hold,json=configHold,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -909,6 +923,8 @@ func (*Command_RestoreSwitch) isCommand_Kind() {}
 func (*Command_QuotaSet) isCommand_Kind() {}
 
 func (*Command_ConfigWrite) isCommand_Kind() {}
+
+func (*Command_ConfigHold) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4409,10 +4425,12 @@ func (x *RestoreChunk) GetData() []byte {
 }
 
 type RestoreSwitch struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Size          uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
-	KeepAccounts  bool                   `protobuf:"varint,3,opt,name=keep_accounts,json=keepAccounts,proto3" json:"keep_accounts,omitempty"`
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	Id           string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Size         uint64                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"`
+	KeepAccounts bool                   `protobuf:"varint,3,opt,name=keep_accounts,json=keepAccounts,proto3" json:"keep_accounts,omitempty"`
+	// From feature level 9 on; version 2 of restore_switch.
+	KeepLive      bool `protobuf:"varint,4,opt,name=keep_live,json=keepLive,proto3" json:"keep_live,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4464,6 +4482,13 @@ func (x *RestoreSwitch) GetSize() uint64 {
 func (x *RestoreSwitch) GetKeepAccounts() bool {
 	if x != nil {
 		return x.KeepAccounts
+	}
+	return false
+}
+
+func (x *RestoreSwitch) GetKeepLive() bool {
+	if x != nil {
+		return x.KeepLive
 	}
 	return false
 }
@@ -4605,6 +4630,50 @@ func (x *ConfigWrite) GetOps() []*ConfigOp {
 	return nil
 }
 
+type ConfigHold struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Release       bool                   `protobuf:"varint,1,opt,name=release,proto3" json:"release,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigHold) Reset() {
+	*x = ConfigHold{}
+	mi := &file_log_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigHold) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigHold) ProtoMessage() {}
+
+func (x *ConfigHold) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigHold.ProtoReflect.Descriptor instead.
+func (*ConfigHold) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *ConfigHold) GetRelease() bool {
+	if x != nil {
+		return x.Release
+	}
+	return false
+}
+
 type ConfigOp struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
 	Namespace        string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
@@ -4633,7 +4702,7 @@ type ConfigOp struct {
 
 func (x *ConfigOp) Reset() {
 	*x = ConfigOp{}
-	mi := &file_log_proto_msgTypes[56]
+	mi := &file_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4645,7 +4714,7 @@ func (x *ConfigOp) String() string {
 func (*ConfigOp) ProtoMessage() {}
 
 func (x *ConfigOp) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[56]
+	mi := &file_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4658,7 +4727,7 @@ func (x *ConfigOp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigOp.ProtoReflect.Descriptor instead.
 func (*ConfigOp) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{56}
+	return file_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ConfigOp) GetNamespace() string {
@@ -4797,7 +4866,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcc\x18\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x8c\x19\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -4859,7 +4928,9 @@ const file_log_proto_rawDesc = "" +
 	"\rrestore_chunk\x18. \x01(\v2\x1d.rollcall.log.v1.RestoreChunkH\x00R\frestoreChunk\x12G\n" +
 	"\x0erestore_switch\x18/ \x01(\v2\x1e.rollcall.log.v1.RestoreSwitchH\x00R\rrestoreSwitch\x125\n" +
 	"\tquota_set\x180 \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\bquotaSet\x12A\n" +
-	"\fconfig_write\x181 \x01(\v2\x1c.rollcall.log.v1.ConfigWriteH\x00R\vconfigWriteB\x06\n" +
+	"\fconfig_write\x181 \x01(\v2\x1c.rollcall.log.v1.ConfigWriteH\x00R\vconfigWrite\x12>\n" +
+	"\vconfig_hold\x182 \x01(\v2\x1b.rollcall.log.v1.ConfigHoldH\x00R\n" +
+	"configHoldB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -5154,11 +5225,12 @@ const file_log_proto_rawDesc = "" +
 	"\fRestoreChunk\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04data\x18\x03 \x01(\fR\x04data\"X\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\"u\n" +
 	"\rRestoreSwitch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12#\n" +
-	"\rkeep_accounts\x18\x03 \x01(\bR\fkeepAccounts\"u\n" +
+	"\rkeep_accounts\x18\x03 \x01(\bR\fkeepAccounts\x12\x1b\n" +
+	"\tkeep_live\x18\x04 \x01(\bR\bkeepLive\"u\n" +
 	"\x05Quota\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1c\n" +
 	"\tinstances\x18\x02 \x01(\x03R\tinstances\x12\x1a\n" +
@@ -5168,7 +5240,10 @@ const file_log_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04addr\x18\x02 \x01(\tR\x04addr\x12\x14\n" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12+\n" +
-	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\"\xef\x03\n" +
+	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\"&\n" +
+	"\n" +
+	"ConfigHold\x12\x18\n" +
+	"\arelease\x18\x01 \x01(\bR\arelease\"\xef\x03\n" +
 	"\bConfigOp\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
@@ -5203,7 +5278,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -5261,7 +5336,8 @@ var file_log_proto_goTypes = []any{
 	(*RestoreSwitch)(nil),      // 53: rollcall.log.v1.RestoreSwitch
 	(*Quota)(nil),              // 54: rollcall.log.v1.Quota
 	(*ConfigWrite)(nil),        // 55: rollcall.log.v1.ConfigWrite
-	(*ConfigOp)(nil),           // 56: rollcall.log.v1.ConfigOp
+	(*ConfigHold)(nil),         // 56: rollcall.log.v1.ConfigHold
+	(*ConfigOp)(nil),           // 57: rollcall.log.v1.ConfigOp
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -5311,37 +5387,38 @@ var file_log_proto_depIdxs = []int32{
 	53, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
 	54, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
 	55, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
-	3,  // 47: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 48: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 49: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 50: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 51: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 52: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 53: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 54: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 55: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 56: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 57: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 58: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 59: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 60: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 61: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 62: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 63: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 64: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 65: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 66: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 67: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 68: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 69: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 70: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	56, // 71: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	8,  // 72: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	73, // [73:73] is the sub-list for method output_type
-	73, // [73:73] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	56, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
+	3,  // 48: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 49: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 50: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 51: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 52: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 53: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 54: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 55: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 56: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 57: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 58: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 59: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 60: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 61: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 62: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 63: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 64: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 65: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 66: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 67: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 68: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 69: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 70: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 71: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	57, // 72: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	8,  // 73: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	74, // [74:74] is the sub-list for method output_type
+	74, // [74:74] is the sub-list for method input_type
+	74, // [74:74] is the sub-list for extension type_name
+	74, // [74:74] is the sub-list for extension extendee
+	0,  // [0:74] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -5396,6 +5473,7 @@ func file_log_proto_init() {
 		(*Command_RestoreSwitch)(nil),
 		(*Command_QuotaSet)(nil),
 		(*Command_ConfigWrite)(nil),
+		(*Command_ConfigHold)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -5405,7 +5483,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   57,
+			NumMessages:   58,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

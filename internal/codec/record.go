@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -73,6 +74,7 @@ type Globals struct {
 	LastRestore string
 	// ConfigRevision is the highest revision that a configuration was given.
 	ConfigRevision uint64
+	ConfigHold     config.Hold
 }
 
 // Record is one record of the state: the fields that belong to Kind are set.
@@ -130,6 +132,7 @@ func AppendGlobals(b []byte, g Globals) []byte {
 	e.Uint(6, g.IndexOffset)
 	e.Str(7, g.LastRestore)
 	e.Uint(8, g.ConfigRevision)
+	e.Uint(9, uint64(g.ConfigHold))
 	e.End(mark)
 	return e.Buf
 }
@@ -256,7 +259,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Globals = Globals{ClusterID: d.Str(1), Level: d.Uint32(2), TermStart: d.Uint64(3)}
 		r.Globals.LastTime, r.Globals.DeletedStamp = d.Int(4), d.Int(5)
 		r.Globals.IndexOffset, r.Globals.LastRestore = d.Uint64(6), d.Str(7)
-		r.Globals.ConfigRevision = d.Uint64(8)
+		r.Globals.ConfigRevision, r.Globals.ConfigHold = d.Uint64(8), config.Hold(d.Uint(9, uint64(config.HoldReleased)))
 	case RecordSwitches:
 		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:

@@ -150,8 +150,8 @@ var records = map[string]struct {
 		codec.Record{Kind: codec.RecordConfigVersion, Config: &sampleVersion},
 	},
 	"globals with configurations": {
-		codec.AppendGlobals(nil, codec.Globals{Level: 8, ConfigRevision: 9}),
-		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 8, ConfigRevision: 9}},
+		codec.AppendGlobals(nil, codec.Globals{Level: 9, ConfigRevision: 9, ConfigHold: config.HoldReleased}),
+		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 9, ConfigRevision: 9, ConfigHold: config.HoldReleased}},
 	},
 	"quota":        {codec.AppendQuota(nil, sampleQuota), codec.Record{Kind: codec.RecordQuota, Quota: sampleQuota}},
 	"staged chunk": {codec.AppendStagedChunk(nil, sampleChunk), codec.Record{Kind: codec.RecordStagedChunk, Chunk: &sampleChunk}},

@@ -102,6 +102,9 @@ var samples = map[string]command.Command{
 	"token-create-configs": command.TokenCreate{Token: account.APIToken{Name: "deploy", ConfigAction: "rw"}},
 	"quota-set":            command.QuotaSet{Quota: sampleQuota},
 	"restore-switch":       command.RestoreSwitch{ID: "r1", Size: 4107, KeepAccounts: true},
+	"restore-switch-live":  command.RestoreSwitch{ID: "r1", Size: 4107, KeepLive: true},
+	"config-hold":          config.HoldChange{},
+	"config-hold-release":  config.HoldChange{Release: true},
 	"heartbeat-renew":      command.HeartbeatRenew{Key: sampleKey},
 	"challenge-batch":      command.ChallengeBatch{Term: 7, Items: []command.ChallengeVerdict{{Claim: sampleClaim, Index: 300, Abandoned: true}, {}}},
 

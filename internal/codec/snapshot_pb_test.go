@@ -630,8 +630,10 @@ type Globals struct {
 	LastRestore string `protobuf:"bytes,7,opt,name=last_restore,json=lastRestore,proto3" json:"last_restore,omitempty"`
 	// From feature level 8 on.
 	ConfigRevision uint64 `protobuf:"varint,8,opt,name=config_revision,json=configRevision,proto3" json:"config_revision,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// From feature level 9 on: 1 set, 2 ended by a restore, 3 released by an operator.
+	ConfigHold    uint32 `protobuf:"varint,9,opt,name=config_hold,json=configHold,proto3" json:"config_hold,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Globals) Reset() {
@@ -716,6 +718,13 @@ func (x *Globals) GetLastRestore() string {
 func (x *Globals) GetConfigRevision() uint64 {
 	if x != nil {
 		return x.ConfigRevision
+	}
+	return 0
+}
+
+func (x *Globals) GetConfigHold() uint32 {
+	if x != nil {
+		return x.ConfigHold
 	}
 	return 0
 }
@@ -2504,7 +2513,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunk\x12.\n" +
 	"\x05quota\x18\x1b \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\x05quota\x12L\n" +
 	"\x0econfig_version\x18\x1c \x01(\v2#.rollcall.snapshot.v1.ConfigVersionH\x00R\rconfigVersionB\x06\n" +
-	"\x04kind\"\x93\x02\n" +
+	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -2516,7 +2525,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\rdeleted_stamp\x18\x05 \x01(\x03R\fdeletedStamp\x12!\n" +
 	"\findex_offset\x18\x06 \x01(\x04R\vindexOffset\x12!\n" +
 	"\flast_restore\x18\a \x01(\tR\vlastRestore\x12'\n" +
-	"\x0fconfig_revision\x18\b \x01(\x04R\x0econfigRevision\"\xbb\x03\n" +
+	"\x0fconfig_revision\x18\b \x01(\x04R\x0econfigRevision\x12\x1f\n" +
+	"\vconfig_hold\x18\t \x01(\rR\n" +
+	"configHold\"\xbb\x03\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +

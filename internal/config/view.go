@@ -11,6 +11,11 @@ type View struct {
 	keys *btree.BTreeG[*Config]
 	// formal counts the keys that have a formal content.
 	formal int
+
+	// Hold is the cluster's.
+	Hold Hold
+	// Unused is true while the cluster can set the hold and has never held a configuration.
+	Unused bool
 }
 
 // Get is what is stored under a key, nil for nothing. It may be only a history; see Config.Live.

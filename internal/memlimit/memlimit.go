@@ -66,17 +66,20 @@ func (l Limit) Cache(usual, parts int64) int64 {
 // minBudget is the least budget that can be set, so that a forgotten unit is an error.
 const minBudget = 64 << 10
 
-// StateBudget is the budget in bytes for a setting: a size, "off" (0), or "auto", which empty means too.
+// StateRoom is how many bytes all states that a node holds at one time may take, 0 without a limit.
 //
-// Of the limit, a quarter or 256 MiB, whichever is less, is left to the runtime, caches and buffers. The
-// state gets two fifths of the rest: a node that installs a snapshot holds two states, and the garbage
-// collector needs room even then.
+// Of the limit, a quarter or 256 MiB, whichever is less, is left to the runtime, caches and buffers, and
+// a fifth of the rest to the garbage collector.
+func (l Limit) StateRoom() int64 { return (l.Bytes - min(l.Bytes/4, 256<<20)) / 5 * 4 }
+
+// StateBudget is the budget in bytes for a setting: a size, "off" (0), or "auto", which empty means too.
+// That is half of StateRoom: a node that installs a snapshot holds two states.
 func (l Limit) StateBudget(setting string) (int64, error) {
 	switch setting {
 	case "off":
 		return 0, nil
 	case "", "auto":
-		return (l.Bytes - min(l.Bytes/4, 256<<20)) / 5 * 2, nil
+		return l.StateRoom() / 2, nil
 	}
 	bytes, err := humanize.ParseBytes(setting)
 	if err != nil || bytes < minBudget || bytes > math.MaxInt64/4 {

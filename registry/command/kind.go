@@ -62,8 +62,11 @@ const (
 	// KindConfigWrite changes configurations. Its type is not part of this package.
 	KindConfigWrite Kind = 49
 
+	// KindConfigHold sets or releases the hold on absent configurations. Its type is not part of this package.
+	KindConfigHold Kind = 50
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 50
+	KindEnd Kind = 51
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -94,10 +97,16 @@ const LevelQuotas = 7
 // LevelConfigs is the feature level of configurations.
 const LevelConfigs = 8
 
+// LevelLiveClients is the feature level from which a restore can keep what running clients have
+// registered, and an empty cluster leaves them their copies of configurations.
+const LevelLiveClients = 9
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindConfigWrite:
+		return LevelLiveClients
 	case k > KindQuotaSet:
 		return LevelConfigs
 	case k > KindRestoreSwitch:

@@ -21,6 +21,9 @@ type RestoreSwitch struct {
 	Size uint64
 	// KeepAccounts keeps the users, permissions, tokens and log-outs that the cluster has then.
 	KeepAccounts bool
+	// KeepLive keeps what running clients have registered then, by the rules in docs/formats.md. It
+	// needs LevelLiveClients.
+	KeepLive bool
 }
 
 // CommandKind is KindRestoreChunk.

@@ -22,6 +22,8 @@ func Version(c Command) uint64 {
 		newer = c.Ephemeral
 	case TokenCreate:
 		newer = c.Token.ConfigAction != ""
+	case RestoreSwitch:
+		newer = c.KeepLive
 	case SessionPublish:
 		newer = c.Sequence != 0 || c.Deadline != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
 	}
@@ -36,6 +38,9 @@ func Version(c Command) uint64 {
 func LevelOf(c Command) uint32 {
 	if c, is := c.(TokenCreate); is && c.Token.ConfigAction != "" {
 		return LevelConfigs
+	}
+	if c, is := c.(RestoreSwitch); is && c.KeepLive {
+		return LevelLiveClients
 	}
 	return c.CommandKind().Level()
 }

@@ -67,7 +67,7 @@ var allowed = map[string][]string{
 	"server/peerauth":               {"internal/input", "internal/tlsconf", "raftnode/mux"},
 	"test/integration/tls":          {},
 	"backup":                        {"registry", "backup/archive", "fsm/state", "internal/apiv1", "internal/clock"},
-	"backup/archive":                {"internal/config", "registry", "fsm/snapshot", "fsm/state", "internal/apiv1", "internal/codec"},
+	"backup/archive":                {"internal/config", "internal/usage", "registry", "fsm/snapshot", "fsm/state", "internal/apiv1", "internal/codec"},
 	"backup/schedule":               {"internal/agefile", "backup/archive", "backup/target", "internal/atomicfile", "internal/clock"},
 	"backup/target":                 {"internal/atomicfile"},
 	"test/integration/backup":       {},
@@ -159,7 +159,10 @@ var allowed = map[string][]string{
 	cliTree + "manifest": commandsMay("registry", "internal/input", "internal/input/yamldoc"),
 	cliTree + "api":      {"internal/input", "internal/apiv1"},
 	cliTree + "logstore": commandsMay("raftnode/store"),
-	cliTree + "backups":  commandsMay("internal/agefile", "registry", "backup/archive", "internal/atomicfile"),
+	cliTree + "backups":  commandsMay("internal/agefile", "registry", "backup/archive", "internal/atomicfile", "internal/config", cliTree+"backups/outline"),
+
+	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/config"},
+
 	cliTree + "certs":    commandsMay("internal/pki"),
 	cliTree + "contexts": {"internal/atomicfile", "internal/input"},
 	cliTree + "members":  commandsMay("server/offline"),

@@ -94,7 +94,7 @@ func (h *history) backUpAndRestore() {
 	file, saved := filepath.Join(h.t.TempDir(), "backup"), h.lists[len(h.lists)-1]
 	must(h.t, execute(h.node.binary, "backup", "save", file, "--addr", h.node.addr))
 	h.write()
-	must(h.t, execute(h.node.binary, "backup", "restore", file, "-y", "--undo-file", file+".undo", "--addr", h.node.addr))
+	must(h.t, execute(h.node.binary, "backup", "restore", file, "-y", "--exact", "--undo-file", file+".undo", "--addr", h.node.addr))
 	h.lists = append(h.lists, saved)
 }
 

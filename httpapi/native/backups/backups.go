@@ -43,7 +43,7 @@ func Endpoints(s Service) []rest.Endpoint {
 	read := request.Access{State: request.NeedConsistent, Right: request.RightAdmin}
 	save := rest.Get("/backup", "saveBackup", "Download a backup", read)
 	manifest := rest.Get("/backup/manifest", "getBackupManifest", "Describe what a backup would hold now", read)
-	restore := rest.Post("/backup/restore", "restoreBackup", "Replace all state by a backup", request.AdminWrite)
+	restore := rest.Post("/backup/restore", "restoreBackup", "Restore a backup", request.AdminWrite)
 	save.Produces, restore.Consumes = mediaType, mediaType
 	return rest.Tagged("backup", rest.Stream(save, h.save), rest.JSON(manifest, h.manifest), rest.JSON(restore, h.restore))
 }
@@ -92,6 +92,8 @@ func (h handlers) manifest(c *rest.Call, _ *struct{}) (m apiv1.BackupManifest, e
 type restoreInput struct {
 	AllowForeign bool `query:"allowForeign" doc:"Replace the services of this cluster by those of another."`
 	KeepAccounts bool `query:"keepAccounts" doc:"Keep the users, permissions, tokens and revocations of this cluster."`
+	Exact        bool `query:"exact" doc:"Also replace the ephemeral instances and Dubbo's mappings, as every restore does below feature level 9."`
+	IgnoreMemory bool `query:"ignoreMemory" doc:"Restore although the backup does not fit the memory of every member."`
 }
 
 func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreResult, err error) {

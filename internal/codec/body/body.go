@@ -71,11 +71,12 @@ var bodies = [command.KindEnd]Body{
 	command.KindHeartbeatRenew:     row("heartbeat_renew", 1, writeHeartbeatRenew, readHeartbeatRenew),
 
 	command.KindRestoreChunk:  row("restore_chunk", 1, writeRestoreChunk, readRestoreChunk),
-	command.KindRestoreSwitch: row("restore_switch", 1, writeRestoreSwitch, readRestoreSwitch),
+	command.KindRestoreSwitch: row("restore_switch", 2, writeRestoreSwitch, readRestoreSwitch),
 
 	command.KindQuotaSet: row("quota_set", 1, writeQuotaSet, readQuotaSet),
 
 	command.KindConfigWrite: row("config_write", 1, writeConfigWrite, readConfigWrite),
+	command.KindConfigHold:  row("config_hold", 1, writeConfigHold, readConfigHold),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -40,3 +40,7 @@ func readConfigWrite(d *wire.Decoder) config.Write {
 	}
 	return c
 }
+
+func writeConfigHold(e *wire.Encoder, c config.HoldChange) { e.Bool(1, c.Release) }
+
+func readConfigHold(d *wire.Decoder) config.HoldChange { return config.HoldChange{Release: d.Bool(1)} }

@@ -19,8 +19,9 @@ func writeRestoreSwitch(e *wire.Encoder, c command.RestoreSwitch) {
 	e.Str(1, c.ID)
 	e.Uint(2, c.Size)
 	e.Bool(3, c.KeepAccounts)
+	e.Bool(4, c.KeepLive)
 }
 
 func readRestoreSwitch(d *wire.Decoder) command.RestoreSwitch {
-	return command.RestoreSwitch{ID: d.Str(1), Size: d.Uint64(2), KeepAccounts: d.Bool(3)}
+	return command.RestoreSwitch{ID: d.Str(1), Size: d.Uint64(2), KeepAccounts: d.Bool(3), KeepLive: d.Bool(4)}
 }

@@ -15,6 +15,9 @@ import (
 // Topic is the question for a member's own budget.
 const Topic = "state budget"
 
+// RoomTopic is the question for a member's memlimit.Limit.StateRoom, as a decimal number.
+const RoomTopic = "state room"
+
 const (
 	askEvery   = 2 * time.Second
 	askTimeout = time.Second
@@ -84,4 +87,30 @@ func (m *Members) Refresh(ctx context.Context) admission.Budget {
 	m.heard = heard
 	m.gate.SetBudget(smallest)
 	return smallest
+}
+
+// Rooms is the room for states of each member in bytes, 0 where it is unknown; own is this node's. For
+// a member that does not tell, being older or down, it is twice the budget that was last heard of it,
+// which is the same unless an operator has set the budget.
+func (m *Members) Rooms(ctx context.Context, own int64) map[string]int64 {
+	asking, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	answers := m.cluster.QueryPeers(asking, RoomTopic, nil)
+	rooms, silent := map[string]int64{m.cluster.ID(): own}, []string(nil)
+	for _, member := range m.cluster.Members() {
+		if bytes, err := strconv.ParseInt(string(answers[member.ID]), 10, 64); err == nil {
+			rooms[member.ID] = bytes
+		} else if member.ID != m.cluster.ID() {
+			silent = append(silent, member.ID)
+		}
+	}
+	if len(silent) > 0 {
+		m.Refresh(ctx)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, id := range silent {
+		rooms[id] = 2 * m.heard[id]
+	}
+	return rooms
 }

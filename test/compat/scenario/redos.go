@@ -108,7 +108,7 @@ func droppedSessions(ctx context.Context, w *world, all allKinds) error {
 	if err = errors.Join(err, errMetric); err != nil {
 		return err
 	}
-	if err := w.cluster.Command("backup", "restore", backup, "--yes"); err != nil {
+	if err := w.cluster.Command("backup", "restore", backup, "--yes", "--exact"); err != nil {
 		return err
 	}
 	if err := reaches(ctx, closed, before+len(all), w.cluster.Nodes...); err != nil {

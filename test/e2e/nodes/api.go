@@ -51,5 +51,5 @@ func (n *Node) Backup(ctx context.Context) (string, error) {
 
 // Restore uploads a backup through the node. The error is that of the connection.
 func (n *Node) Restore(ctx context.Context, file string) (Answer, error) {
-	return send(ctx, n.c.client, http.MethodPost, "http://"+n.HTTP+"/api/v1/backup/restore", "application/octet-stream", file)
+	return send(ctx, n.c.client, http.MethodPost, "http://"+n.HTTP+"/api/v1/backup/restore?exact=true", "application/octet-stream", file)
 }

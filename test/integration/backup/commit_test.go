@@ -40,7 +40,7 @@ func (d disturbed) Propose(ctx context.Context, cmd command.Command) (command.Re
 func (r *rig) restoreVia(m *cluster.Member, d disturbed, file []byte) error {
 	d.Node = m.Node.Raft()
 	s := backup.New(backup.Options{State: m.Node.State(), Cluster: d, Dir: r.t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger()})
-	_, err := s.Restore(r.t.Context(), bytes.NewReader(file), false)
+	_, err := s.RestoreWith(r.t.Context(), bytes.NewReader(file), backup.RestoreOptions{Exact: true})
 	return err
 }
 
@@ -181,7 +181,7 @@ func accountsAfterRestore(t *testing.T, r *rig) {
 		r.expect(tokenGets, m, "GET", "/services", nil)
 		return result
 	}
-	if kept := restore("?keepAccounts=true", http.StatusUnauthorized); !kept.KeptAccounts || kept.Revived != nil || state.Service(key("orders")) != nil {
+	if kept := restore("?keepAccounts=true&exact=true", http.StatusUnauthorized); !kept.KeptAccounts || kept.Revived != nil || state.Service(key("orders")) != nil {
 		t.Errorf("with keepAccounts: %+v", kept)
 	}
 	want := &apiv1.RevivedAccounts{

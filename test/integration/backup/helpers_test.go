@@ -86,17 +86,17 @@ func (r *rig) save(m *cluster.Member) []byte {
 	return r.expect(200, m, "GET", "/backup?consistency=linearizable", nil)
 }
 
-// restore goes through m and returns when m holds the backup. An attempt that an election
+// restore is an exact one. It goes through m and returns when m holds the backup. An attempt that an election
 // interrupts is repeated through the leader, because m may be left not ready.
 func (r *rig) restore(m *cluster.Member, file []byte) {
 	r.t.Helper()
 	var status int
 	var answer []byte
 	m.Retry("POST", func() int {
-		via, path := m, "/backup/restore"
+		via, path := m, "/backup/restore?exact=true"
 		if status != 0 {
 			r.t.Logf("restoring again after %d %s", status, answer)
-			via, path = r.Leader(), path+"?allowForeign=true" // it may have services by now
+			via, path = r.Leader(), path+"&allowForeign=true" // it may have services by now
 		}
 		status, answer = r.once(via, "POST", path, file)
 		return status

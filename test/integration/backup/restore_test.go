@@ -92,7 +92,7 @@ func TestRestore_BadBackupsChangeNothing(t *testing.T) {
 		t.Error("an upload was left behind")
 	}
 
-	r.expect(200, m, "POST", "/backup/restore?allowForeign=true", foreign)
+	r.expect(200, m, "POST", "/backup/restore?allowForeign=true&exact=true", foreign)
 	r.holds(foreign)
 	if got, want := m.Node.State().ClusterID(), r.manifest(own).ClusterID; got != want {
 		t.Errorf("the cluster id changed from %s to %s", want, got)

@@ -115,17 +115,26 @@ func save(ctx context.Context, s *cli.Session, path string, recipients agefile.R
 }
 
 func download(ctx context.Context, s *cli.Session, to io.Writer) (size int64, err error) {
+	err = withDownload(ctx, s, "saving", func(from io.Reader) error {
+		size, err = io.Copy(to, from)
+		return err
+	})
+	return size, err
+}
+
+// withDownload gives a backup of the present state to read. label is for the progress bar.
+func withDownload(ctx context.Context, s *cli.Session, label string, read func(io.Reader) error) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout})
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer resp.Body.Close()
-	if size, err = io.Copy(to, withProgress(s, "saving", io.LimitReader(resp.Body, archive.MaxSize), resp.ContentLength)); err != nil {
-		return 0, fmt.Errorf("download the backup: %w", err)
+	if err := read(withProgress(s, label, io.LimitReader(resp.Body, archive.MaxSize), resp.ContentLength)); err != nil {
+		return fmt.Errorf("download the backup: %w", err)
 	}
-	return size, nil
+	return nil
 }
 
 func verifyDownload(path string, from io.ReaderAt, size int64) (described, error) {

@@ -63,30 +63,6 @@ func liveManifest(ctx context.Context, s *cli.Session) (m archive.Manifest, err 
 	return m, err
 }
 
-func verifyCommand() *cobra.Command {
-	var live bool
-	cmd := cli.Remote(&cobra.Command{
-		Use: "verify FILE", Short: "Check that a backup is intact and can be restored",
-		Long:    "Check the checksums, the manifest and every record of a backup. Only --live needs a cluster.",
-		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak\n  rollcall backup verify monday.rcbak.age --identity key.txt",
-	}, withFile(func(ctx context.Context, s *cli.Session, b loaded, _ *io.SectionReader) error {
-		if !live {
-			return s.Done(b.described, "%s is intact: %s", b.File, b.summary())
-		}
-		now, err := liveManifest(ctx, s)
-		if err != nil {
-			return err
-		}
-		if now.Digest != b.Digest {
-			return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster differs:\n%s", b.File, comparison(now, b.Manifest))
-		}
-		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
-	}))
-	cmd.Flags().BoolVar(&live, "live", false, "also compare the digest with the cluster's; exit 7 if they differ")
-	addIdentityFlag(cmd)
-	return cmd
-}
-
 // tally counts the instances of a namespace or of one service.
 type tally struct {
 	Namespace  string `json:"namespace"`

@@ -31,7 +31,7 @@ func TestBackup_GoesThroughPipes(t *testing.T) {
 	s.Stdin = backup
 	s.Fails("backup restore - --undo-file $DIR/undo", cli.ExitUsage, "--yes")
 	s.Stdin = backup
-	undo := s.Must("backup restore - --yes --undo-file -")
+	undo := s.Must("backup restore - --yes --exact --undo-file -")
 	if hosts, err := m.List("billing"); len(hosts) != 0 {
 		t.Errorf("billing after the restore: %v, %v", hosts, err)
 	}

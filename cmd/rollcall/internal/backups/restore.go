@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/agefile"
@@ -23,20 +26,25 @@ import (
 )
 
 type restorer struct {
-	allowForeign, keepAccounts bool
-	undoFile, reason           string
+	allowForeign, keepAccounts, exact, ignoreMemory bool
+	undoFile, reason                                string
+	// onlyExact says that the cluster's feature level knows no other restore.
+	onlyExact bool
 }
 
 func restoreCommand() *cobra.Command {
 	var r restorer
 	cmd := cli.Remote(&cobra.Command{
-		Use: "restore FILE", Short: "Replace everything in the cluster by a backup",
-		Long: `Replace all services, instances, configurations, overrides, settings and accounts by those of a backup.
-The cluster keeps its id and members, and every lease starts afresh. Accounts, passwords and tokens
-that were removed or changed since the backup work again, and are listed afterwards;
---keep-accounts keeps the present ones instead.
+		Use: "restore FILE", Short: "Restore a backup, and keep the instances of running clients",
+		Long: `Replace configurations, persistent instances, overrides, settings and accounts by those of a backup.
+The cluster keeps its id and members, the ephemeral instances of running clients with their overrides,
+and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance.
+--exact replaces all of these too, as every restore does below feature level 9.
 
-The command verifies the file, shows what it replaces, asks, and saves the present state to
+Accounts, passwords and tokens that were removed or changed since the backup work again, and are
+listed afterwards; --keep-accounts keeps the present ones instead.
+
+The command verifies the file, lists what it changes, asks, and saves the present state to
 an undo file before it changes anything. The undo file of an encrypted backup is encrypted to
 the key that opened the backup, unless --recipient names others.`,
 		Example: "  rollcall backup restore monday.rcbak\n  rollcall backup restore monday.rcbak --allow-foreign --yes",
@@ -47,13 +55,15 @@ the key that opened the backup, unless --recipient names others.`,
 	f := cmd.Flags()
 	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services or configurations")
 	f.BoolVar(&r.keepAccounts, "keep-accounts", false, "keep the cluster's users, permissions, tokens and revocations")
+	f.BoolVar(&r.exact, "exact", false, "also replace the instances of running clients and Dubbo's mappings")
+	f.BoolVar(&r.ignoreMemory, "ignore-memory", false, "restore although it does not fit the memory of every member")
 	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state, - for the standard output (default: before-restore-TIME.rcbak)")
 	f.StringVar(&r.reason, "reason", "", "why, for the audit log")
 	return cmd
 }
 
 // saveUndo asks for confirmation and saves the present state. It returns the name of that file.
-func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (string, error) {
+func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) (string, error) {
 	recipients, err := recipientsOf(s)
 	if err != nil {
 		return "", err
@@ -69,25 +79,50 @@ func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (stri
 	if _, err := os.Lstat(undo); err == nil && !isStream(undo) {
 		return "", cli.Usagef("--undo-file %s exists: name a new file", undo)
 	}
-	if err := r.confirm(ctx, s, b); err != nil {
+	if err := r.confirm(ctx, s, b, file); err != nil {
 		return "", err
 	}
 	if _, err := save(ctx, s, undo, recipients); err != nil {
 		return "", fmt.Errorf("nothing was restored, because the present state could not be saved (--undo-file): %w", err)
 	}
 	if isStream(undo) {
-		s.Note("to undo, restore the backup that went into the pipe")
+		s.Note("to undo, give the backup that went into the pipe to: %s", s.CommandLine(slices.Concat([]string{"backup", "restore", standard, "--yes"}, r.undoFlags(), keyArgs)...))
 	} else {
-		s.Note("to undo: %s", s.CommandLine(append([]string{"backup", "restore", undo}, keyArgs...)...))
+		s.Note("to undo: %s", s.CommandLine(slices.Concat([]string{"backup", "restore", undo}, r.undoFlags(), keyArgs)...))
 	}
 	return undo, nil
+}
+
+// undoFlags make the undo replace what this restore replaces, and no more.
+func (r *restorer) undoFlags() (flags []string) {
+	if r.exact || r.onlyExact {
+		flags = append(flags, "--exact")
+	}
+	if r.keepAccounts {
+		flags = append(flags, "--keep-accounts")
+	}
+	if r.ignoreMemory {
+		flags = append(flags, "--ignore-memory")
+	}
+	return flags
+}
+
+// query names an option only if it is needed: older nodes refuse the parameter.
+func (r *restorer) query() url.Values {
+	query := api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "reason", r.reason)
+	for name, set := range map[string]bool{"keepAccounts": r.keepAccounts, "exact": r.exact && !r.onlyExact, "ignoreMemory": r.ignoreMemory} {
+		if set {
+			query.Set(name, "true")
+		}
+	}
+	return query
 }
 
 func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
 	if yes, _ := s.Cmd.Flags().GetBool("yes"); !yes && (b.File == standard || b.File == "/dev/stdin") {
 		return cli.Usagef("the standard input holds the backup, so nobody can confirm: pass --yes")
 	}
-	undo, err := r.saveUndo(ctx, s, b)
+	undo, err := r.saveUndo(ctx, s, b, file)
 	if err != nil {
 		return err
 	}
@@ -95,19 +130,24 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		apiv1.RestoreResult
 		UndoFile string `json:"undoFile"`
 	}{UndoFile: undo}
-	query := api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "reason", r.reason)
-	if r.keepAccounts { // only then: older nodes refuse the parameter
-		query.Set("keepAccounts", "true")
-	}
 	err = s.API.Do(ctx, api.Request{
 		Method: http.MethodPost, Path: api.Path("backup", "restore"), Timeout: transferTimeout,
-		Query: query,
+		Query: r.query(),
 		Upload: func() (io.ReadCloser, error) {
 			return io.NopCloser(withProgress(s, "restoring", io.NewSectionReader(file, 0, file.Size()), file.Size())), nil
 		},
 	}, &result)
 	if err != nil {
 		return err
+	}
+	if result.KeptLive && r.exact {
+		return cli.Exitf(cli.ExitDiffers, "restored %s, but not exactly, because the feature level rose meanwhile: run the command again", b.File)
+	}
+	if result.KeptLive {
+		s.Note("the cluster kept the instances of running clients and Dubbo's mappings")
+	}
+	if len(result.MemoryUnknown) > 0 {
+		s.Note("the memory of %s is unknown, so the backup may not fit there: check with `rollcall members`", strings.Join(result.MemoryUnknown, ", "))
 	}
 	switch {
 	case r.keepAccounts:
@@ -123,7 +163,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	return done(s, undo, result, "restored %s: %s", b.File, b.summary())
 }
 
-func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error {
+func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
 	now, err := liveManifest(ctx, s)
 	if err != nil {
 		return err
@@ -131,6 +171,32 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(now, b.Manifest))
 	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
 		return err
+	}
+	r.onlyExact = now.Level < command.LevelLiveClients
+	exact := r.exact || r.onlyExact
+	changes, err := changesOf(ctx, s, file, outline.Restore{Exact: exact, KeepAccounts: r.keepAccounts, NowMs: now.Created.UnixMilli()})
+	if err != nil {
+		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
+	}
+	if !changes.None() || len(changes.SkippedOverrides) > 0 {
+		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
+	}
+	r.warn(s, now, b, changes)
+	if exact {
+		return s.Confirm("Replace everything in the cluster by the backup?")
+	}
+	return s.Confirm("Restore the backup, and keep the instances of running clients?")
+}
+
+func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes outline.Changes) {
+	const harm = "consumers lose the providers that registered since the backup until those register again, and Dubbo's newer mappings are deleted"
+	if r.onlyExact {
+		s.Note("the cluster is at feature level %d, and below %d every restore is exact: %s", now.Level, command.LevelLiveClients, harm)
+	} else if r.exact {
+		s.Note("with --exact, %s", harm)
+	}
+	if changes.EndsHold {
+		s.Note("listeners hold configurations that this cluster has never had: they delete those that the backup lacks")
 	}
 	if now.Level < command.LevelRestore {
 		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)
@@ -141,7 +207,6 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	if now.Configs > 0 && b.Level < command.LevelConfigs {
 		s.Note("the backup is older than the configuration service, so the cluster keeps its configurations")
 	}
-	return s.Confirm("Replace everything in the cluster by the backup?")
 }
 
 func comparison(now, backup archive.Manifest) string {

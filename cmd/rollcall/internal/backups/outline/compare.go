@@ -1,0 +1,170 @@
+package outline
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// Restore says how a backup would be restored.
+type Restore struct {
+	Exact, KeepAccounts bool
+	// NowMs is the cluster's time. Overrides that have ended by then do not count.
+	NowMs int64
+}
+
+// Changes are what a restore would do. The lists are sorted.
+type Changes struct {
+	// Changed, Deleted and Created are configurations.
+	Changed, Deleted, Created []config.Key
+	// Removed are persistent instances.
+	Removed []registry.InstanceKey
+	// Others names each further part of the state that differs.
+	Others []string
+
+	// SkippedOverrides are those of the backup that a running instance would not get.
+	SkippedOverrides []registry.InstanceKey
+	// EndsHold says that listeners would lose the configurations that the backup lacks.
+	EndsHold bool
+}
+
+// None reports whether the cluster has all that the restore would give it.
+func (c *Changes) None() bool {
+	return len(c.Changed)+len(c.Deleted)+len(c.Created)+len(c.Removed)+len(c.Others) == 0
+}
+
+type comparison struct {
+	Restore
+	Changes
+	live, backup *Outline
+	foreign      bool
+}
+
+// Compare follows the rules of a restore in package state. For an exact one, Others leaves out what
+// running clients have registered.
+func Compare(live, backup *Outline, r Restore) Changes {
+	c := comparison{Restore: r, live: live, backup: backup, foreign: live.globals.ClusterID != backup.globals.ClusterID}
+	if backup.globals.Level >= command.LevelConfigs {
+		c.configs()
+		hold := live.globals.ConfigHold
+		c.EndsHold = hold == config.HoldSet && hold.AfterRestore(backup.globals.ConfigHold) != hold
+	}
+	c.other("accounts", !r.KeepAccounts && backup.hasAccounts && live.accounts != backup.accounts)
+	c.other("namespaces, quotas or switches", live.settings != backup.settings)
+	c.other("settings of services", c.services())
+	c.other("persistent instances", c.persistent())
+	c.other("ephemeral instances", c.neverAdded())
+	c.other("overrides", c.overrides())
+	return c.Changes
+}
+
+func (c *comparison) other(what string, differs bool) {
+	if differs {
+		c.Others = append(c.Others, what)
+	}
+}
+
+// keysOf are the keys of two maps, sorted.
+func keysOf[K interface {
+	comparable
+	Compare(K) int
+}, V any](a, b map[K]V) []K {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.SortFunc(keys, K.Compare)
+	return slices.Compact(keys)
+}
+
+func (c *comparison) configs() {
+	for _, k := range keysOf(c.live.contents, c.backup.contents) {
+		switch present, saved := c.live.contents[k], c.backup.contents[k]; {
+		case present == nil:
+			c.Created = append(c.Created, k)
+		case k.IsMapping() && !c.Exact:
+			if text := c.live.mappings[k]; c.foreign && config.JoinMappings(text, c.backup.mappings[k]) != text {
+				c.Changed = append(c.Changed, k)
+			}
+		case saved == nil:
+			c.Deleted = append(c.Deleted, k)
+		case !maps.Equal(present, saved):
+			c.Changed = append(c.Changed, k)
+		}
+	}
+}
+
+func (c *comparison) kept(k registry.InstanceKey) bool {
+	_, found := c.live.ephemeral[k]
+	return found && !c.Exact
+}
+
+// services allows for those that come and go with their instances.
+func (c *comparison) services() (differ bool) {
+	for _, k := range keysOf(c.live.services, c.backup.services) {
+		switch present, saved := c.live.services[k], c.backup.services[k]; {
+		case present == nil:
+			differ = differ || saved.manual
+		case saved == nil:
+			differ = differ || present.manual && len(present.inUse) == 0
+		default:
+			differ = differ || present.settings != saved.settings || clustersDiffer(present, saved)
+		}
+	}
+	return differ
+}
+
+// clustersDiffer allows for those that only the kept instances have.
+func clustersDiffer(present, saved *service) (differ bool) {
+	for name := range present.clusters {
+		differ = differ || !present.inUse[name] && present.cluster(name) != saved.cluster(name)
+	}
+	for name := range saved.clusters {
+		differ = differ || present.cluster(name) != saved.cluster(name)
+	}
+	return differ
+}
+
+func (c *comparison) persistent() (differ bool) {
+	for _, k := range keysOf(c.live.persistent, c.backup.persistent) {
+		if saved, found := c.backup.persistent[k]; !found {
+			c.Removed = append(c.Removed, k)
+		} else {
+			differ = differ || !c.kept(k) && c.live.persistent[k] != saved
+		}
+	}
+	return differ
+}
+
+// neverAdded reports ephemeral instances that a restore would add. They do not count once the cluster has
+// had a restore since the backup was taken: those without a client then time out.
+func (c *comparison) neverAdded() bool {
+	if last := c.live.globals.LastRestore; last != "" && last != c.backup.globals.LastRestore {
+		return false
+	}
+	for k, connection := range c.backup.ephemeral {
+		if present := c.live.services[k.Service]; !c.kept(k) && (present == nil || !present.healthy) && (c.foreign || !connection) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *comparison) overrides() (differ bool) {
+	inForce := func(o override) override {
+		if o.until != 0 && o.until <= c.NowMs {
+			return override{}
+		}
+		return o
+	}
+	for _, k := range keysOf(c.live.overrides, c.backup.overrides) {
+		switch saved := inForce(c.backup.overrides[k]); {
+		case saved == inForce(c.live.overrides[k]):
+		case c.Exact || !c.kept(k) && !c.live.edited[k]:
+			differ = true
+		case saved != override{}:
+			c.SkippedOverrides = append(c.SkippedOverrides, k)
+		}
+	}
+	return differ
+}

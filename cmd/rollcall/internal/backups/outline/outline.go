@@ -1,0 +1,175 @@
+// Package outline works out what a restore would change, from the backup and a backup of the present
+// state. It keeps names and checksums and no contents, because the command may share its memory limit
+// with a node. It is pure.
+package outline
+
+import (
+	"bufio"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/fsm/intern"
+	"github.com/rollcall-io/rollcall/fsm/snapshot"
+	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+type checksum = [sha256.Size]byte
+
+func sumOf(values ...any) checksum {
+	hash := sha256.New()
+	for _, v := range values {
+		fmt.Fprintf(hash, "%#v\n", v)
+	}
+	return checksum(hash.Sum(nil))
+}
+
+// Outline is one state, without what changes by itself: health, revisions, histories and the timeline.
+type Outline struct {
+	globals            codec.Globals
+	settings, accounts state.Sum
+	hasAccounts        bool
+	services           map[registry.ServiceKey]*service
+	persistent         map[registry.InstanceKey]checksum
+	// ephemeral tells of each whether a connection owns it.
+	ephemeral map[registry.InstanceKey]bool
+	edited    map[registry.InstanceKey]bool
+	overrides map[registry.InstanceKey]override
+	// contents are the formal and gray contents of each key, by gray name; mappings are formal texts.
+	contents map[config.Key]map[string]checksum
+	mappings map[config.Key]string
+
+	texts intern.Table
+}
+
+type service struct {
+	settings checksum
+	clusters map[string]checksum
+	// inUse are the clusters that have an ephemeral instance.
+	inUse           map[string]bool
+	manual, healthy bool
+}
+
+type override struct {
+	values checksum
+	until  int64
+}
+
+// Read reads a backup file as a stream.
+func Read(file io.Reader) (*Outline, error) {
+	from := bufio.NewReader(file)
+	for range 2 { // the format and the manifest
+		if _, err := from.ReadSlice('\n'); err != nil {
+			return nil, fmt.Errorf("read the head of the backup: %w", err)
+		}
+	}
+	r, _, err := snapshot.NewReader(from)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	o := &Outline{
+		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]checksum{},
+		ephemeral: map[registry.InstanceKey]bool{}, edited: map[registry.InstanceKey]bool{}, overrides: map[registry.InstanceKey]override{},
+		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
+	}
+	for {
+		frame, block, err := r.Frame()
+		if err != nil || frame != snapshot.FrameBlock {
+			return o, err
+		}
+		if err := o.addBlock(string(block)); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (o *Outline) addBlock(block string) error {
+	for block != "" {
+		text, rest, err := codec.NextRecord(block)
+		if err != nil {
+			return err
+		}
+		r, err := codec.DecodeRecord(text)
+		if err != nil {
+			return err
+		}
+		o.add(&r, text)
+		block = rest
+	}
+	return nil
+}
+
+func (o *Outline) add(r *codec.Record, text string) {
+	switch r.Kind {
+	case codec.RecordGlobals:
+		o.globals = r.Globals
+	case codec.RecordSwitches, codec.RecordNamespace, codec.RecordQuota:
+		o.settings.Add(state.HashOf([]byte(text)))
+	case codec.RecordService:
+		o.addService(r.Service)
+	case codec.RecordInstance:
+		o.addInstance(o.texts.InstanceKey(r.Instance.In(r.Key)), r.Instance)
+	case codec.RecordEdit:
+		o.edited[o.texts.InstanceKey(r.Edit.Key)] = true
+	case codec.RecordOverride:
+		o.overrides[o.texts.InstanceKey(r.Override.Key)] = override{sumOf(text), r.Override.Until}
+	case codec.RecordConfigVersion:
+		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
+	}
+	if r.Kind.Info().Domain == codec.DomainAccounts {
+		o.accounts.Add(state.HashOf([]byte(text)))
+		o.hasAccounts = o.hasAccounts || r.Kind == codec.RecordAuthKey
+	}
+}
+
+func (o *Outline) addService(s *registry.Service) {
+	added := &service{settings: sumOf(s.ServiceSpec, s.Manual, s.Ephemeral), manual: s.Manual, clusters: map[string]checksum{}, inUse: map[string]bool{}}
+	for _, c := range s.Clusters {
+		added.clusters[o.texts.Get(c.Name)] = sumOf(c)
+	}
+	o.services[o.texts.ServiceKey(s.Key)] = added
+}
+
+// cluster is the settings of a cluster. One that is absent has those that a registration would give it.
+func (s *service) cluster(name string) checksum {
+	if sum, found := s.clusters[name]; found {
+		return sum
+	}
+	return sumOf(registry.NewCluster(name))
+}
+
+func (o *Outline) addInstance(k registry.InstanceKey, in *registry.Instance) {
+	if s := o.services[k.Service]; s != nil {
+		if s.healthy = s.healthy || in.Healthy; in.Ephemeral {
+			s.inUse[k.Cluster] = true
+		}
+	}
+	if in.Ephemeral {
+		o.ephemeral[k] = in.Session != ""
+		return
+	}
+	in.Healthy = false // probes decide that
+	o.persistent[k] = sumOf(in.Spec)
+}
+
+// addVersion is given the versions of a key in their order.
+func (o *Outline) addVersion(k config.Key, v *config.Version) {
+	if k.IsMapping() && v.Gray.Name == "" {
+		o.mappings[k] = strings.Clone(v.Content)
+	}
+	if v.Deleted() {
+		if delete(o.contents[k], v.Gray.Name); len(o.contents[k]) == 0 {
+			delete(o.contents, k)
+		}
+		return
+	}
+	if o.contents[k] == nil {
+		o.contents[k] = map[string]checksum{}
+	}
+	o.contents[k][strings.Clone(v.Gray.Name)] = sumOf(sha256.Sum256([]byte(v.Content)), v.EncryptedDataKey, v.Attributes, v.Gray.Rule)
+}

@@ -1,0 +1,61 @@
+package backups
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+type verifier struct{ live, exact, keepAccounts bool }
+
+func verifyCommand() *cobra.Command {
+	var v verifier
+	cmd := cli.Remote(&cobra.Command{
+		Use: "verify FILE", Short: "Check that a backup is intact and can be restored",
+		Long: `Check the checksums, the manifest and every record of a backup. Only --live needs a cluster.
+It allows for what a restore keeps, such as the instances of running clients, and for what changes
+by itself, such as health.`,
+		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak\n  rollcall backup verify monday.rcbak.age --identity key.txt",
+	}, withFile(v.run))
+	f := cmd.Flags()
+	f.BoolVar(&v.live, "live", false, "also compare with the cluster; exit 7 if a restore would change it")
+	f.BoolVar(&v.exact, "exact", false, "with --live, allow for nothing: the digests must be equal")
+	f.BoolVar(&v.keepAccounts, "keep-accounts", false, "with --live, allow for the cluster's own accounts")
+	cmd.MarkFlagsMutuallyExclusive("exact", "keep-accounts")
+	addIdentityFlag(cmd)
+	return cmd
+}
+
+func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
+	if !v.live && (v.exact || v.keepAccounts) {
+		return cli.Usagef("--exact and --keep-accounts say how --live compares: add --live")
+	}
+	if !v.live {
+		return s.Done(b.described, "%s is intact: %s", b.File, b.summary())
+	}
+	now, err := liveManifest(ctx, s)
+	if err != nil {
+		return err
+	}
+	if now.Digest == b.Digest {
+		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
+	}
+	differences := comparison(now, b.Manifest)
+	// Below that level a restore keeps no instance, so the digests are equal after one.
+	if !v.exact && (now.Level >= command.LevelLiveClients || v.keepAccounts) {
+		changes, err := changesOf(ctx, s, file, outline.Restore{KeepAccounts: v.keepAccounts, NowMs: now.Created.UnixMilli()})
+		if err != nil {
+			return err
+		}
+		if changes.None() {
+			return s.Done(b.described, "the cluster holds %s, apart from what a restore keeps: %s", b.File, b.summary())
+		}
+		differences += "\n\n" + listChanges(changes)
+	}
+	return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster differs:\n%s", b.File, differences)
+}

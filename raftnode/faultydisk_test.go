@@ -252,6 +252,21 @@ func TestDiskSpace_LimitsActByThemselves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := startFaulty(t, func(o *Options) { o.MinFreeWrites, o.MinFreeLead = 512<<20, 128<<20 })
 		l := f.leader()
+		tight, roomy := (l+1)%3, (l+2)%3
+		f.frees[tight].Store(500 << 20)
+		<-time.After(2 * maintenance.DiskInterval)
+		f.frees[l].Store(500 << 20)
+		<-time.After(maintenance.DiskInterval + time.Second)
+		if i := f.leader(); i != roomy || f.write(l) != nil {
+			t.Fatalf("node %d leads, want %d, which takes writes: %v", i, roomy, f.failed)
+		}
+		// One that is elected although it would refuse writes hands over at once.
+		Campaign(t.Context(), f.nodes[tight].Node)
+		<-time.After(500 * time.Millisecond)
+		if i := f.leader(); i != roomy {
+			t.Fatalf("node %d leads, want %d", i, roomy)
+		}
+		l = roomy
 		f.frees[l].Store(500 << 20)
 		eventually(t, 20*time.Second, "writes are refused", func() error {
 			for i := range f.nodes {
@@ -266,7 +281,7 @@ func TestDiskSpace_LimitsActByThemselves(t *testing.T) {
 			if i := f.leader(); i == l {
 				return errors.New("it still leads")
 			}
-			return f.write(l)
+			return nil
 		})
 		// Everywhere too little: leadership stays where it is, and does not go round.
 		for i := range f.frees {

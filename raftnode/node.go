@@ -185,7 +185,7 @@ func (n *Node) assemble() (err error) {
 	})
 	n.disk = maintenance.NewDiskSpace(maintenance.DiskOptions{
 		Dir: o.DataDir, MinWrites: o.MinFreeWrites, MinLead: o.MinFreeLead, FreeSpace: o.FreeSpace, Leads: n.leadership.leads,
-		Roomier: n.readiness.Roomier, Transfer: n.transfer, Log: n.log, Warn: n.faults.warnOnce,
+		Roomier: n.readiness.Roomier, Writable: n.readiness.Writable, Transfer: n.transfer, Log: n.log, Warn: n.faults.warnOnce,
 	})
 	n.membership = newMembership(n)
 	n.assembleWays()

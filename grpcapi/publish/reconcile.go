@@ -49,7 +49,7 @@ func (s *session) attempt(call context.Context, timeout time.Duration) (failed b
 	}
 	resets := s.m.resets.Load()
 	err := s.propose(call, w, change, version, timeout)
-	if errors.Is(err, registry.ErrTooManyInstances) {
+	if errors.Is(err, registry.ErrTooManyInstances) || errors.Is(err, registry.ErrDiskFull) {
 		err = cmp.Or(s.keepAccepted(call, w, change, timeout), err)
 	}
 	failed = s.settle(w, change, version, err)

@@ -1070,7 +1070,9 @@ type ProgressResponse struct {
 	Version string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
 	Level   uint32 `protobuf:"varint,11,opt,name=level,proto3" json:"level,omitempty"`
 	// The node's roster.Condition; 0 from older nodes.
-	Condition     uint32 `protobuf:"varint,12,opt,name=condition,proto3" json:"condition,omitempty"`
+	Condition uint32 `protobuf:"varint,12,opt,name=condition,proto3" json:"condition,omitempty"`
+	// Whether the node would refuse clients' writes as a leader, for want of disk space. Older nodes do not say.
+	DiskFull      bool `protobuf:"varint,13,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1187,6 +1189,13 @@ func (x *ProgressResponse) GetCondition() uint32 {
 		return x.Condition
 	}
 	return 0
+}
+
+func (x *ProgressResponse) GetDiskFull() bool {
+	if x != nil {
+		return x.DiskFull
+	}
+	return false
 }
 
 // Member is one node as another sees it.
@@ -2045,7 +2054,7 @@ const file_peer_proto_rawDesc = "" +
 	"leaseAgeMs\x12\x19\n" +
 	"\bgiven_ms\x18\a \x03(\rR\agivenMs\"?\n" +
 	"\x0fProgressRequest\x12,\n" +
-	"\x04from\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04from\"\xcf\x02\n" +
+	"\x04from\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04from\"\xec\x02\n" +
 	"\x10ProgressResponse\x12\x14\n" +
 	"\x05leads\x18\x01 \x01(\bR\x05leads\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x18\n" +
@@ -2059,7 +2068,8 @@ const file_peer_proto_rawDesc = "" +
 	"\aversion\x18\n" +
 	" \x01(\tR\aversion\x12\x14\n" +
 	"\x05level\x18\v \x01(\rR\x05level\x12\x1c\n" +
-	"\tcondition\x18\f \x01(\rR\tcondition\"j\n" +
+	"\tcondition\x18\f \x01(\rR\tcondition\x12\x1b\n" +
+	"\tdisk_full\x18\r \x01(\bR\bdiskFull\"j\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +

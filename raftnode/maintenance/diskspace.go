@@ -12,7 +12,10 @@ import (
 // DiskInterval is how often the disk is measured.
 const DiskInterval = 3 * time.Second
 
-// DiskOptions make a DiskSpace. All are needed.
+// handOverInterval is how often a node with little space looks whether it leads.
+const handOverInterval = 100 * time.Millisecond
+
+// DiskOptions make a DiskSpace. All but Writable are needed.
 type DiskOptions struct {
 	Dir string
 	// Under MinWrites bytes of free disk clients' writes are refused, under MinLead a
@@ -23,7 +26,9 @@ type DiskOptions struct {
 	// Leads is the term that this node leads, 0 without one.
 	Leads func() uint64
 	// Roomier is another voter that has room and can lead; false without one.
-	Roomier  func() (raft.Server, bool)
+	Roomier func() (raft.Server, bool)
+	// Writable is another voter that would take clients' writes; false without one.
+	Writable func() (raft.Server, bool)
 	Transfer *Transfer
 	Log      hclog.Logger
 	// Warn logs a line that repeats itself.
@@ -58,41 +63,51 @@ func (d *DiskSpace) Note(free uint64) {
 	d.low.Store(free < d.opts.MinLead)
 }
 
-// Run measures every few seconds. A leader whose disk is nearly full hands over:
-// what fails next is the vote, and with it the process. It returns when ctx ends.
+// Run measures every few seconds. A leader that would refuse writes hands over to a voter that would
+// take them. It returns when ctx ends.
 func (d *DiskSpace) Run(ctx context.Context) {
 	tick := time.NewTicker(DiskInterval)
 	defer tick.Stop()
-	for {
-		free, err := d.opts.FreeSpace(d.opts.Dir)
-		if err != nil {
-			d.opts.Warn("free disk space is not known", "err", err)
-		} else {
-			was := d.RefusesWrites()
-			d.Note(free)
-			if now := d.RefusesWrites(); now != was {
-				d.opts.Log.Warn("free disk space", "bytes", free, "min", d.opts.MinWrites, "writes_refused", now)
-			}
-			d.handOverIfLow(ctx)
+	// An attempt holds writes back, so there is at most one for each measurement.
+	tried := false
+	for d.measure(); ; {
+		var again <-chan time.Time
+		if !tried && (d.RefusesWrites() || d.Low()) {
+			tried, again = d.handOver(ctx), time.After(handOverInterval)
 		}
 		select {
 		case <-ctx.Done():
 			return
+		case <-again:
 		case <-tick.C:
+			d.measure()
+			tried = false
 		}
 	}
 }
 
-// handOverIfLow hands leadership to a voter with more room, if there is one: among nodes
-// whose disks are all nearly full it would only go round.
-func (d *DiskSpace) handOverIfLow(ctx context.Context) {
-	if !d.low.Load() || d.opts.Leads() == 0 {
+func (d *DiskSpace) measure() {
+	free, err := d.opts.FreeSpace(d.opts.Dir)
+	if err != nil {
+		d.opts.Warn("free disk space is not known", "err", err)
 		return
 	}
-	to, found := d.opts.Roomier()
+	was := d.RefusesWrites()
+	d.Note(free)
+	if now := d.RefusesWrites(); now != was {
+		d.opts.Log.Warn("free disk space", "bytes", free, "min", d.opts.MinWrites, "writes_refused", now)
+	}
+}
+
+// handOver reports whether this node leads and has tried to hand over.
+func (d *DiskSpace) handOver(ctx context.Context) bool {
+	if d.opts.Leads() == 0 {
+		return false
+	}
+	to, found := d.successor()
 	if !found {
-		d.opts.Warn("disk is nearly full, but no other node can lead", "bytes", d.free.Load())
-		return
+		d.opts.Warn("disk is nearly full, but no other voter has enough space", "bytes", d.free.Load())
+		return false
 	}
 	d.opts.Log.Warn("disk is nearly full, handing leadership over", "bytes", d.free.Load(), "to", to.ID)
 	ctx, cancel := context.WithTimeout(ctx, Wait)
@@ -100,4 +115,17 @@ func (d *DiskSpace) handOverIfLow(ctx context.Context) {
 	if err := d.opts.Transfer.Hand(ctx, &to); err != nil {
 		d.opts.Log.Warn("leadership stays", "err", err)
 	}
+	return true
+}
+
+// successor is a voter that is above a threshold which this node is below. Among nodes that are
+// equally full, leadership would only go round.
+func (d *DiskSpace) successor() (to raft.Server, found bool) {
+	if d.opts.Writable != nil {
+		to, found = d.opts.Writable()
+	}
+	if !found && d.Low() { // what fails next here is the vote, and with it the process
+		return d.opts.Roomier()
+	}
+	return to, found
 }

@@ -68,9 +68,6 @@ func (r *Router) trace(c tracing.Commit, commands []Pending, outcomes []peermsg.
 }
 
 func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) ([]peermsg.Outcome, error) {
-	if r.opts.Full() {
-		return nil, registry.ErrDiskFull
-	}
 	outcomes := make([]peermsg.Outcome, len(commands))
 	switch r.answerUnchanged(ctx, commands, sender, outcomes) + r.admit(commands, outcomes) {
 	case len(commands):
@@ -84,11 +81,14 @@ func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb
 // admit gives each command without an outcome a ticket or a refusal, and counts the refusals. The state
 // of a node that does not lead may be old, so it leaves the decision to the leader.
 func (r *Router) admit(commands []Pending, outcomes []peermsg.Outcome) (refused int) {
+	full := r.opts.Full()
 	for i := range commands {
 		if outcomes[i].Result.Index != 0 {
 			continue
 		}
-		if commands[i].ticket, outcomes[i].Err = r.opts.Gate.Admit(commands[i].Cmd); outcomes[i].Err == nil {
+		if full && !r.opts.Gate.Upkeep(commands[i].Cmd) {
+			outcomes[i].Err = registry.ErrDiskFull
+		} else if commands[i].ticket, outcomes[i].Err = r.opts.Gate.Admit(commands[i].Cmd); outcomes[i].Err == nil {
 			continue
 		}
 		if refused++; r.proposer.Term() == 0 {

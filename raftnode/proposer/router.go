@@ -31,7 +31,7 @@ type RouterOptions struct {
 	Leads     func() uint64
 	Verify    func(ctx context.Context) error
 	Confirmed func(sender *peerpb.TermResponse) bool
-	// Full tells whether clients' writes are refused for want of disk space.
+	// Full tells whether clients' writes are refused for want of disk space, except the Gate's Upkeep.
 	Full func() bool
 	// Visible waits until all members in contact have applied an index of Raft's log, or for a moment.
 	Visible func(ctx context.Context, index uint64)

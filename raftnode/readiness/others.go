@@ -27,8 +27,13 @@ func (t *Tracker) HeardOf(id string) (http, state string) {
 	return p.answer.GetHttp(), report.MemberUp
 }
 
-// Roomier is another voter that was ready and had room on its disk by its last word.
-func (t *Tracker) Roomier() (raft.Server, bool) {
+// Roomier is another voter that was ready and had room on its disk to lead by its last word.
+func (t *Tracker) Roomier() (raft.Server, bool) { return t.voterWithRoom(false) }
+
+// Writable is a Roomier voter that would also take clients' writes.
+func (t *Tracker) Writable() (raft.Server, bool) { return t.voterWithRoom(true) }
+
+func (t *Tracker) voterWithRoom(forWrites bool) (raft.Server, bool) {
 	for _, s := range t.opts.Local.Others() {
 		if s.Suffrage != raft.Voter {
 			continue
@@ -36,7 +41,7 @@ func (t *Tracker) Roomier() (raft.Server, bool) {
 		t.progress.mu.Lock()
 		p, known := t.progress.peers[member.NodeOf(s.ID)]
 		t.progress.mu.Unlock()
-		if known && p.answer.Ready && !p.answer.DiskLow && time.Since(p.heard) < 3*pollPeer {
+		if known && p.answer.Ready && !p.answer.DiskLow && (!forWrites || !p.answer.DiskFull) && time.Since(p.heard) < 3*pollPeer {
 			return s, true
 		}
 	}

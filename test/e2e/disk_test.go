@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -44,19 +43,21 @@ func TestLeadersDiskFull_WritesGoOnElsewhereAndNoneIsLost(t *testing.T) {
 	c.WaitReady(c.Nodes()...)
 	writers := c.Write(4, 20*time.Millisecond, c.Nodes)
 	full := c.Leader()
+
+	full.LeaveFree(400 << 20) // it would refuse writes, so it hands over
+	c.Within(10*time.Second, "another leader", func() bool { return c.Leader() != full })
+	full.MustRegister(nodes.Instance{Service: "svc", IP: "127.0.0.2", Port: 80}.Lasting())
+	full = c.Leader()
 	before := full.Log()
 
-	full.LeaveFree(400 << 20) // under 512 MiB are free: refused clearly, while it leads
-	c.Within(10*time.Second, "refusal for want of disk", func() bool {
-		a, err := full.Register(nodes.Instance{Service: "svc", IP: "10.0.0.1", Port: 80}.Lasting())
-		return err == nil && a.Status == http.StatusServiceUnavailable && strings.Contains(a.Body, "disk")
-	})
-
-	filled := time.Now()
 	full.FillDisk()
+	filled := time.Now()
+	// Appends may succeed until the file has to grow.
+	c.Within(10*time.Second, "a leader with room", func() bool { return c.Leader() != full })
+	replaced := time.Now()
 	var back time.Time
 	c.Within(20*time.Second, "write after the leader's disk was full", func() bool {
-		back = writers.SentAfter(filled)
+		back = writers.SentAfter(replaced)
 		return !back.IsZero()
 	})
 	if outage := back.Sub(filled); c.Exceeds(filled, outage, 10*time.Second) {

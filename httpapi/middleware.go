@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -38,7 +39,7 @@ func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 // admit is what every request passes before its handler. read reads its parameters.
 func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.Context) error) error {
 	if rt.Access.State != request.NeedNothing {
-		if err := s.ready(); err != nil {
+		if err := s.readyFor(r, rt); err != nil {
 			return err
 		}
 	}
@@ -50,7 +51,7 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 	}
 	if err := s.auth.authorize(r, rt.Access); err != nil {
 		// A node that has not caught up may not know the account yet: the caller should ask another.
-		return cmp.Or(s.ready(), err)
+		return cmp.Or(s.readyFor(r, rt), err)
 	}
 	if rt.Access.State == request.NeedConsistent {
 		if s.opts.AwaitCurrent != nil {
@@ -106,6 +107,16 @@ func (s *Server) ready() error {
 		return registry.ErrNotReady
 	}
 	return nil
+}
+
+// readyFor is ready, except for a read that asks a replaced node for its old data.
+func (s *Server) readyFor(r *request.Context, rt request.Route) error {
+	err := s.ready()
+	if err != nil && r.Native && rt.Access.State == request.NeedConsistent && s.opts.Salvageable != nil &&
+		r.Gin.GetHeader(apiv1.SalvageHeader) == "true" && s.opts.Salvageable() {
+		return nil
+	}
+	return err
 }
 
 // traced gives each request to a known route a span.

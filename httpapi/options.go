@@ -124,6 +124,9 @@ type Options struct {
 
 	// Condition decides whether clients are served. If it is nil they are once Cluster.Ready has passed.
 	Condition func() roster.Condition
+	// Salvageable, unless nil, reports whether a node that serves nobody may respond to native reads that
+	// have the header X-Rollcall-Salvage.
+	Salvageable func() bool
 	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)

@@ -21,6 +21,7 @@ import (
 type core struct {
 	opts     *Options
 	fsm      FSM
+	applier  raft.BatchingFSM // takes Raft's entries to fsm
 	local    *member.Local
 	store    *store.Store
 	mux      *mux.Mux
@@ -40,7 +41,7 @@ func (c *core) start(notify chan<- bool) (*raft.Raft, error) {
 		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
 	}
 	c.transportOnce().Opened(log, snapshot)
-	r, err := raft.NewRaft(config, proposer.WithTerms(c.fsm, c.visible), c.store.Log, c.store.Stable, c.store.Snapshots, c.transport)
+	r, err := raft.NewRaft(config, proposer.WithTerms(c.applier, c.visible), c.store.Log, c.store.Stable, c.store.Snapshots, c.transport)
 	if err != nil {
 		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
 	}

@@ -25,6 +25,7 @@ type testFSM struct {
 	writing func()                        // runs while a snapshot is written
 	held    atomic.Pointer[chan struct{}] // holds up registrations until it is closed
 	removed atomic.Pointer[roster.Record]
+	level   atomic.Uint32
 }
 
 type testState struct {
@@ -162,7 +163,7 @@ func (f *testFSM) Digest() (uint64, registry.Digest) {
 	return at, registry.Digest{byte(at), byte(at >> 8)}
 }
 
-func (f *testFSM) FeatureLevel() uint32 { return 1 }
+func (f *testFSM) FeatureLevel() uint32 { return max(1, f.level.Load()) }
 
 func (f *testFSM) Members() roster.Roster {
 	if r := f.removed.Load(); r != nil {

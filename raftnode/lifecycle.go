@@ -29,14 +29,11 @@ func (n *Node) Start(ctx context.Context) error {
 	n.group.Go(func() { n.disk.Run(n.ctx) })
 	// State that is there is opened at once, so that what is wrong with it is an error
 	// of Start; a cluster may be long in coming.
-	if n.bootstrap.Decided() {
+	if n.bootstrap.Decided() && !n.onTrial() {
 		return n.run()
 	}
 	n.group.Go(func() {
-		err := n.bootstrap.Form(n.ctx)
-		if err == nil {
-			err = n.run()
-		}
+		err := n.enter()
 		if errors.Is(err, store.ErrDamaged) {
 			n.faults.fatal(ExitDamage, err)
 		} else if err != nil && !errors.Is(err, context.Canceled) {
@@ -44,6 +41,20 @@ func (n *Node) Start(ctx context.Context) error {
 		}
 	})
 	return nil
+}
+
+// enter runs Raft once the node has found or formed its cluster. A recovered node whose old cluster
+// still works never does.
+func (n *Node) enter() error {
+	if n.onTrial() {
+		if passed, err := n.passTrial(n.ctx); !passed || err != nil {
+			return err
+		}
+	}
+	if err := n.bootstrap.Form(n.ctx); err != nil {
+		return err
+	}
+	return n.run()
 }
 
 // run runs Raft and what needs it.
@@ -70,6 +81,8 @@ func (n *Node) run() error {
 	n.group.Go(func() { n.observer.Run(n.ctx, r) })
 	n.group.Go(func() { n.failover.Run(n.ctx) })
 	n.group.Go(func() { n.readiness.Run(n.ctx) })
+	n.group.Go(func() { n.lastRun.Run(n.ctx, n.readiness) })
+	n.group.Go(func() { n.loadIfReplaced(n.ctx) })
 	n.group.Go(func() { compaction.Run(n.ctx, r) })
 	n.group.Go(func() { n.faults.state(n.bootstrap.KeepClusterID(n.ctx, n.fsm.ClusterID)) })
 	n.group.Go(func() { n.faults.state(bootstrap.WatchForDuplicate(n.ctx, n.bootstrap)) })

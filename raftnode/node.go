@@ -27,6 +27,8 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/failover"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/internal/resume"
+	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
@@ -52,6 +54,8 @@ type Node struct {
 
 	store      *store.Store
 	identity   *identity.Keeper
+	guard      *succession.Guard
+	lastRun    *resume.Keeper
 	callers    bootstrap.Callers
 	mux        *mux.Mux
 	peers      *transport.Peers
@@ -128,6 +132,9 @@ func (n *Node) openStore() error {
 	n.identity, err = identity.Open(identity.Options{
 		Dir: n.opts.DataDir, NodeID: n.opts.NodeID, Clustered: n.opts.clustered(), Store: s, Log: n.log,
 	})
+	if err == nil {
+		n.guard, err = succession.Open(succession.Options{Dir: n.opts.DataDir, Identity: n.identity, Members: n.local, Join: n.opts.Join, Log: n.log})
+	}
 	if err != nil {
 		return errors.Join(err, s.Close())
 	}
@@ -149,7 +156,9 @@ func (n *Node) openPort() error {
 	n.mux = mux.New(mux.Options{
 		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload,
 		Self: guard.self, Admit: guard.admits, Dial: n.opts.Dial, Log: n.log.Named("peer"), Refused: n.m.refused,
+		Referee: n.guard,
 		Greeted: func(peer, target mux.Identity) {
+			n.guard.Greeted(peer)
 			n.callers.Greeted(peer)
 			n.identity.Meet(peer, target)
 		},
@@ -167,7 +176,12 @@ func (n *Node) assemble() (err error) {
 		Others: n.local.Others, Wait: o.VisibleWait, Metrics: o.Metrics,
 		Dial: func(address string) (visibility.Opener, error) { return n.peers.Client(address) },
 	})
-	n.core = &core{opts: o, fsm: n.fsm, local: n.local, store: n.store, mux: n.mux, visible: n.visible.Committed, log: n.log}
+	applier := resume.NewFSM(n.fsm, n.position, n.store.Log)
+	n.lastRun = resume.Open(resume.Options{
+		Dir: o.DataDir, Identity: n.identity, Local: n.local, FSM: applier, State: n.fsm,
+		Window: o.StaleRestartWindow, Wall: o.WallClock, Log: n.log,
+	})
+	n.core = &core{opts: o, fsm: n.fsm, applier: applier, local: n.local, store: n.store, mux: n.mux, visible: n.visible.Committed, log: n.log}
 	n.bootstrap, err = bootstrap.New(bootstrap.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Store: n.store, Identity: n.identity,
 		Expect: o.BootstrapExpect, Join: o.Join, Clustered: o.clustered(), Write: n.core.bootstrap, Log: n.log, Warn: n.faults.warnOnce,
@@ -180,7 +194,8 @@ func (n *Node) assemble() (err error) {
 	n.transfer = maintenance.NewTransfer(n.local, max(2*o.ElectionTimeout, 5*time.Second), n.faults.stuck)
 	n.readiness = readiness.New(readiness.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,
-		Members: n.fsm.Members, Removed: n.bootstrap.Removed, LoneRestore: n.HoldsLoneRestore, Second: n.identity.Second, Entry: n.bootstrap,
+		Members: n.fsm.Members, Removed: n.bootstrap.Removed, LoneRestore: n.HoldsLoneRestore, Second: n.halted, Entry: entry{n.bootstrap, n.guard},
+		LastRun:         n.earlierRun(),
 		ElectionTimeout: o.ElectionTimeout, Stopping: n.stopping.Load, Stalled: n.leadership.stalled,
 	})
 	n.disk = maintenance.NewDiskSpace(maintenance.DiskOptions{
@@ -194,6 +209,14 @@ func (n *Node) assemble() (err error) {
 	n.server = newServer(n)
 	observe(n, o.Metrics)
 	return nil
+}
+
+// earlierRun is nil for a node that has never been a member.
+func (n *Node) earlierRun() readiness.LastRun {
+	if n.identity.Cluster() == "" {
+		return nil
+	}
+	return n.lastRun
 }
 
 // assembleWays builds the ways of a command into the log, and of a question to the leader.

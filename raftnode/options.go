@@ -106,6 +106,10 @@ type Options struct {
 	// DeadMemberTimeout is the silence after which a leader drops a member; 0 means never.
 	DeadMemberTimeout time.Duration
 
+	// StaleRestartWindow is the longest downtime after which a node that finds no leader serves stale
+	// reads; 0 means never.
+	StaleRestartWindow time.Duration
+
 	// DigestInterval is how often replicas are compared at most.
 	DigestInterval time.Duration
 
@@ -116,8 +120,8 @@ type Options struct {
 	VisibleWait time.Duration
 	// MaxHolders bounds the writes that wait for a leader.
 	MaxHolders int
-	// Under MinFreeWrites bytes of free disk client writes are refused, under
-	// MinFreeLead a leader hands over. 0 switches each off.
+	// Under MinFreeWrites bytes of free disk a leader hands over to a voter with that much, or else refuses
+	// client writes. Under MinFreeLead it also hands over to one with MinFreeLead. 0 switches each off.
 	MinFreeWrites, MinFreeLead uint64
 
 	// OnBeats handles a batch of beats on the leader.
@@ -159,7 +163,7 @@ func DefaultOptions() Options {
 		ElectionTimeout: 700 * time.Millisecond, CommitTimeout: 50 * time.Millisecond, MaxAppendEntries: 256,
 		SnapshotInterval: 30 * time.Second, SnapshotEntries: 30_000, SnapshotBytes: 64 << 20,
 		TrailingLogs: 60_000, TrailingBytes: 256 << 20,
-		DigestInterval: time.Minute, WriteTimeout: 3 * time.Second, MaxHolders: 1000,
+		DigestInterval: time.Minute, WriteTimeout: 3 * time.Second, MaxHolders: 1000, StaleRestartWindow: 10 * time.Minute,
 		MinFreeWrites: 512 << 20, MinFreeLead: 128 << 20, VisibleWait: 10 * time.Millisecond,
 	}
 }

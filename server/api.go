@@ -28,6 +28,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
+	apiOpts.Salvageable = n.raft.Salvageable
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
 	apiOpts.StrictPasswordChange, apiOpts.ContextPath = n.opts.AuthStrictPasswordChange, n.opts.ContextPath
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {

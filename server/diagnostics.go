@@ -25,8 +25,8 @@ func (n *Node) diagnoser() diagnostics.Node {
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
 				ConfigServiceOff: n.opts.NoConfigService, WideRoles: n.wideRoles(),
-				OversizedLists: n.oversizedLists(),
-				FoundsAlone:    n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(),
+				OversizedLists: n.oversizedLists(), OldMembers: n.raft.OldMembers(),
+				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(),
 			}
 		},
 	}

@@ -54,7 +54,7 @@ func (o Options) effective() []any {
 		"cluster_secret_file", o.ClusterSecretFile, "tls_cert_file", o.TLSCertFile, "tls_ca_file", o.TLSCAFile,
 		"election_timeout", o.ElectionTimeout, "snapshot_interval", o.SnapshotInterval,
 		"snapshot_entries", o.SnapshotEntries, "trailing_logs", o.TrailingLogs,
-		"dead_member_timeout", o.DeadMemberTimeout, "max_feature_level", o.featureLevel(),
+		"dead_member_timeout", o.DeadMemberTimeout, "stale_restart_window", o.StaleRestartWindow, "max_feature_level", o.featureLevel(),
 		"health_scan_interval", o.HealthScanInterval, "session_ttl", o.SessionTTL, "client_pause_limit", o.ClientPauseLimit,
 		"push_budget_mib", o.pushBudget() >> 20, "grpc_max_list_mib", o.GRPCMaxListMiB,
 		"empty_service_ttl", o.EmptyServiceTTL,

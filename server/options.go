@@ -99,6 +99,9 @@ type Options struct {
 	// DeadMemberTimeout is the silence after which the leader drops a member, if enough
 	// healthy ones remain; 0 means never.
 	DeadMemberTimeout time.Duration
+	// StaleRestartWindow is the longest downtime after which a node that finds no leader serves stale
+	// reads; 0 means never.
+	StaleRestartWindow time.Duration
 	// MaxFeatureLevel keeps the cluster from rising above a feature level, so that an upgrade
 	// can be undone; 0 means the highest that this build knows.
 	MaxFeatureLevel uint32
@@ -164,6 +167,8 @@ func DefaultOptions() Options {
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,
 		SnapshotEntries: 30_000, TrailingLogs: 60_000, LogStore: string(store.WAL),
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
+		StaleRestartWindow: 10 * time.Minute,
+
 		ClientPauseLimit: grpcapi.DefaultClientPause,
 		GRPCMaxListMiB:   grpcapi.DefaultMaxListBytes >> 20,
 		AuthTokenTTL:     auth.DefaultTokenTTL,

@@ -23,6 +23,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.SnapshotInterval, o.SnapshotEntries = n.opts.SnapshotInterval, n.opts.SnapshotEntries
 	o.Version, o.Level, o.DeadMemberTimeout = n.opts.Version, n.opts.featureLevel(), n.opts.DeadMemberTimeout
 	o.TrailingLogs, o.LogStore = n.opts.trailingLogs(n.log), store.Backend(n.opts.LogStore)
+	o.StaleRestartWindow = n.opts.StaleRestartWindow
 	o.OnBeats = func(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 		return n.monitor.HandleBeats(ctx, b)
 	}

@@ -146,6 +146,9 @@ func (o Options) validateNumbers(add complain) {
 	if o.GRPCMaxListMiB < 0 || o.GRPCMaxListMiB > 1024 {
 		add("--grpc-max-list-size %d: must be from 1 to 1024 MiB", o.GRPCMaxListMiB)
 	}
+	if o.StaleRestartWindow < 0 {
+		add("--stale-restart-window %s: must not be negative; 0 turns stale reads after a restart off", o.StaleRestartWindow)
+	}
 	if o.DeadMemberTimeout != 0 && o.DeadMemberTimeout < 5*time.Second {
 		add("--dead-member-timeout %s: must be 0 (never) or at least 5s", o.DeadMemberTimeout)
 	}

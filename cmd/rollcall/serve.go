@@ -112,6 +112,8 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 		"`MiB` a second that the services share for their pushes to this node's gRPC clients (default: 24 for each core)")
 	f.IntVar(&o.GRPCMaxListMiB, "grpc-max-list-size", o.GRPCMaxListMiB,
 		"`MiB` beyond which an instance list is not sent over gRPC; Python clients get at most 4")
+	f.DurationVar(&o.StaleRestartWindow, "stale-restart-window", o.StaleRestartWindow,
+		"a restarted node that finds no leader serves stale reads if it was down for at most this long; 0 never does")
 	f.DurationVar(&o.DeadMemberTimeout, "dead-member-timeout", o.DeadMemberTimeout,
 		"drop a member that is silent for this long, if three voters remain; 0 never does")
 	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,

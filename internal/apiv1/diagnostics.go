@@ -49,6 +49,7 @@ type NodeDiagnostics struct {
 
 	OversizedLists []OversizedList `json:"oversizedLists,omitempty" doc:"At most 100."`
 
+	OldMembers   []string `json:"oldMembers,omitempty" doc:"Nodes that dial it with the data of a cluster that a recovery replaced."`
 	OutOfContact []string `json:"outOfContact,omitempty" doc:"On the leader: the members that writes do not wait for."`
 
 	ConfigServiceOff bool     `json:"configServiceOff,omitempty"`

@@ -40,6 +40,8 @@ func explain(err error) string {
 	switch text := err.Error(); {
 	case strings.Contains(text, "cluster secret"):
 		return "does not accept the cluster secret: check --cluster-secret-file"
+	case strings.Contains(text, " was replaced by "):
+		return "is of the other side of a recovery: empty the data directories of the old cluster's members"
 	case strings.Contains(text, " is of cluster "):
 		return "is of another cluster: check --join and --data-dir; after a recovery, empty this node's data directory"
 	case strings.Contains(text, "TLS"), strings.Contains(text, "tls: "), strings.Contains(text, "x509: "):

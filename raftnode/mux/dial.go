@@ -55,10 +55,13 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind
 	}
 	self := m.opts.Self()
 	theirs, err := dialHandshake(c, own.Secret, greeting{kind: kind, self: self, target: target})
+	if theirs.refusal != "" && m.opts.Referee != nil {
+		m.opts.Referee.Refused(address, theirs.self, theirs.refusal)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if err := foreign(self, theirs.self); err != nil {
+	if err := m.apart(self, theirs.self); err != nil {
 		return nil, err
 	}
 	if err := mismatch(target, theirs.self); err != nil {

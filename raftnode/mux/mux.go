@@ -205,7 +205,7 @@ func (m *Mux) judge(theirs greeting) greeting {
 		m.opts.Greeted(theirs.self, theirs.target)
 	}
 	mine := greeting{kind: theirs.kind, self: m.opts.Self()}
-	if err := foreign(mine.self, theirs.self); err != nil {
+	if err := m.apart(mine.self, theirs.self); err != nil {
 		mine.refusal = err.Error()
 		return mine
 	}

@@ -29,6 +29,8 @@ type Options struct {
 	Admit func(kind Kind, peer, target Identity) error
 	// Greeted, if set, is told of each peer that proved itself, also of one that is then refused.
 	Greeted func(peer, target Identity)
+	// Referee, if set, is asked before the cluster ids are compared.
+	Referee Referee
 	// Dial makes outgoing TCP connections; nil means a net.Dialer, which looks the name
 	// up each time. Tests put faulty links here.
 	Dial func(ctx context.Context, address string) (net.Conn, error)

@@ -30,7 +30,8 @@ func boundSilence(raw net.Conn, kind Kind) {
 }
 
 // watchAddresses closes connections from addresses that this node has lost: no answer
-// finds its way to them, and it would be found out only when a call has waited for one.
+// finds its way to them, and it would be found out only when a call has waited for one. It also
+// closes those with nodes of other clusters.
 func (m *Mux) watchAddresses() {
 	defer m.group.Done()
 	tick := time.NewTicker(addressLook)
@@ -42,6 +43,7 @@ func (m *Mux) watchAddresses() {
 		case <-tick.C:
 		}
 		m.closeLost()
+		m.closeApart()
 	}
 }
 

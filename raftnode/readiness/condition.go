@@ -15,18 +15,21 @@ func (t *Tracker) Condition() roster.Condition {
 		return roster.Expelled
 	case t.opts.Second() != nil, t.opts.LoneRestore():
 		return roster.LeftBehind
-	case !t.progress.caught.Load():
+	case !t.caughtUp() && !t.restart.resumed.Load():
 		return roster.Starting
 	case t.progress.behind.Load():
 		return roster.LeftBehind
-	case t.opts.Observer.Load().ID == "":
+	case t.opts.Observer.Load().ID == "" || !t.caughtUp():
 		return roster.Stale
 	}
 	return roster.Serving
 }
 
-// Ready tells whether new clients should be sent to this node: its Condition serves, it is not
-// about to stop and its log store does not hang. The error says why not, and matches
+// caughtUp reports whether this node has reached a leader's state since its start, and has asked the others.
+func (t *Tracker) caughtUp() bool { return t.progress.caught.Load() && t.restart.asked.Load() }
+
+// Ready tells whether new clients should be sent to this node: its Condition serves, it has caught up
+// since its start, it is not about to stop and its log store does not hang. The error says why not, and matches
 // registry.ErrNotReady or registry.ErrShuttingDown.
 func (t *Tracker) Ready() error {
 	if t.opts.Stopping() {
@@ -35,10 +38,11 @@ func (t *Tracker) Ready() error {
 	switch t.Condition() {
 	case roster.Expelled:
 		return registry.ErrNotReady.Because(roster.Refusal(t.opts.Local.Node))
-	case roster.Starting:
-		return registry.ErrNotReady.Because("node is not ready: " + t.missing())
 	case roster.LeftBehind:
 		return registry.ErrNotReady.Because(t.whyBehind())
+	}
+	if !t.caughtUp() {
+		return registry.ErrNotReady.Because("node is not ready: " + t.missing())
 	}
 	if t.opts.Stalled() {
 		return registry.ErrNotReady.Because(storeHangs)
@@ -60,9 +64,11 @@ func (t *Tracker) missing() string {
 	applied, leaderless, obstacle := t.opts.Applied(), t.opts.Observer.Load().ID == "", entry.Obstacle()
 	switch {
 	case leaderless && obstacle != "":
-		return "no leader, and " + obstacle
+		return "no leader, and " + obstacle + t.restart.staleReads()
 	case leaderless:
-		return "no leader, is there a majority?"
+		return "no leader, is there a majority?" + t.restart.staleReads()
+	case !t.restart.asked.Load():
+		return fmt.Sprintf("waiting up to %v for silent members, which may know of a recovery", silentWait)
 	case target == 0 || applied < target:
 		return fmt.Sprintf("catching up, %d of %d entries applied", applied, target)
 	case !t.replicated():

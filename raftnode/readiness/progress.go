@@ -76,6 +76,13 @@ func (p *progress) startOver() {
 	p.target, p.doubted = 0, time.Time{}
 }
 
+// wasCurrent notes a time at which this node was current, from before its start.
+func (p *progress) wasCurrent(at time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.current = later(p.current, at)
+}
+
 // lead notes that this node leads: nothing is newer than what it has.
 func (p *progress) lead(now time.Time) {
 	p.mu.Lock()

@@ -43,8 +43,11 @@ type Options struct {
 	// Members are the member records; Removed tells that the others refuse this node as removed.
 	Members func() roster.Roster
 	Removed func() bool
-	// Second, if set, returns an error once this node is known to be of a second cluster.
+	// Second, if set, returns an error once this node is known to be of a cluster that must not serve.
 	Second func() error
+	// LastRun is set for a node that was a member before this start. It asks the other members before it
+	// serves, and may serve stale reads if it finds no leader.
+	LastRun LastRun
 	// LoneRestore, if set, reports whether this node holds a restore that the cluster did not take.
 	LoneRestore func() bool
 	// ElectionTimeout is Raft's; 0 stands for one of at most a second.
@@ -61,6 +64,7 @@ type Tracker struct {
 	opts     Options
 	started  time.Time
 	progress progress
+	restart  restart
 }
 
 // New makes a tracker.
@@ -74,7 +78,9 @@ func New(opts Options) *Tracker {
 	if opts.Entry == nil {
 		opts.Entry = countedEntry{opts.Reached, opts.Expect}
 	}
-	return &Tracker{opts: opts, started: time.Now()}
+	t := &Tracker{opts: opts, started: time.Now()}
+	t.restart.asked.Store(opts.LastRun == nil)
+	return t
 }
 
 // Started notes that the node starts now. It comes before all else.
@@ -83,6 +89,7 @@ func (t *Tracker) Started() { t.started = time.Now() }
 // Run asks the leader now and then how far it is, and the others how they are.
 func (t *Tracker) Run(ctx context.Context) {
 	var others time.Time
+	t.restart.began, t.restart.led = time.Now(), time.Now()
 	for {
 		now := time.Now()
 		v := t.opts.Observer.Load()
@@ -92,12 +99,14 @@ func (t *Tracker) Run(ctx context.Context) {
 			t.poll(ctx, v.Address)
 		}
 		t.assess()
-		if now.Sub(others) >= pollPeer {
+		if asked := t.restart.asked.Load(); !asked || now.Sub(others) >= pollPeer {
 			others = now
 			t.pollOthers(ctx, v)
+			t.restart.asked.Store(asked || t.askedAll())
 		}
+		t.resumeIfLeaderless(ctx)
 		pace := pollSlow
-		if !t.progress.caught.Load() || t.progress.behind.Load() && v.ID != "" {
+		if !t.caughtUp() || t.progress.behind.Load() && v.ID != "" {
 			pace = pollFast
 		}
 		select {
@@ -112,6 +121,7 @@ func (t *Tracker) Run(ctx context.Context) {
 func (t *Tracker) assess() {
 	if t.opts.Removed() {
 		t.progress.startOver()
+		t.restart.resumed.Store(false)
 		return
 	}
 	v, applied := t.opts.Observer.Load(), t.opts.Applied()

@@ -1,6 +1,6 @@
 // Package recovery makes a new cluster of one node out of the data directory of a stopped
 // member, when the majority is lost for good. The new cluster has a new id, so the former
-// members cannot disturb it.
+// members cannot disturb it, and they stop serving when they reach it.
 package recovery
 
 import (
@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 )
@@ -72,7 +73,7 @@ func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
 	if err := s.Check(); err != nil {
 		return report, err
 	}
-	report, self, err := inspect(s, id)
+	report, self, dropped, err := inspect(s, id)
 	if err != nil {
 		return report, err
 	}
@@ -81,7 +82,9 @@ func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
 		report.Index += offsetOf(state)
 		return report, err
 	}
-	id.Cluster = identity.NewCluster()
+	if id.Cluster, err = succession.Begin(dir, id.Cluster, dropped); err != nil {
+		return report, err
+	}
 	report.NewCluster = id.Cluster
 	if err := rewrite(s, &refounded{FSM: state, cluster: id.Cluster, now: report.Time}, self); err != nil {
 		return report, fmt.Errorf("recover %s: %w", dir, err)
@@ -93,15 +96,15 @@ func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
 	return report, appendLog(dir, report)
 }
 
-// inspect reports on a store and returns the node as the voter that it will be.
-func inspect(s *store.Store, id identity.Identity) (Report, raft.Server, error) {
+// inspect reports on a store, and returns the node as the voter that it will be and the others' addresses.
+func inspect(s *store.Store, id identity.Identity) (report Report, self raft.Server, dropped []string, err error) {
 	// A leader corrects its own address, so any will do for a node that was removed.
-	self := raft.Server{ID: member.ServerID(id.Node, id.Incarnation), Address: "unknown:0", Suffrage: raft.Voter}
+	self = raft.Server{ID: member.ServerID(id.Node, id.Incarnation), Address: "unknown:0", Suffrage: raft.Voter}
 	end, err := endOfLog(s)
 	if err == nil && end.Index == 0 {
 		err = fmt.Errorf("node %s has no state to recover", id.Node)
 	}
-	report := Report{
+	report = Report{
 		Time: time.Now().UTC(), Node: id.Node, Term: end.Term, Index: end.Index, OldCluster: id.Cluster, Dropped: []string{},
 	}
 	for _, server := range end.Configuration.Servers {
@@ -109,9 +112,10 @@ func inspect(s *store.Store, id identity.Identity) (Report, raft.Server, error) 
 			self.Address = server.Address
 		} else {
 			report.Dropped = append(report.Dropped, member.NodeOf(server.ID))
+			dropped = append(dropped, string(server.Address))
 		}
 	}
-	return report, self, err
+	return report, self, dropped, err
 }
 
 // endOfLog returns the last index and term of a store, and its newest configuration.

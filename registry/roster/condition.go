@@ -8,7 +8,7 @@ type Condition uint8
 const (
 	// UnknownCondition is that of a member that does not respond or runs an older version.
 	UnknownCondition Condition = iota
-	// Starting has not caught up with a leader since its start, or since it was allowed back.
+	// Starting has not caught up with a leader since its start, or since it was allowed back, and serves no stale reads.
 	Starting
 	// Serving follows a leader or leads.
 	Serving

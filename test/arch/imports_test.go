@@ -52,7 +52,7 @@ var allowed = map[string][]string{
 	"fsm/snapshot":                  {"registry", "internal/codec"},
 	"fsm/state":                     {"internal/config", "internal/usage", "registry", "internal/codec", "fsm/intern", "fsm/snapshot", "fsm/table"},
 	"fsm/table":                     {"registry"},
-	"raftnode":                      {"internal/quickio", "internal/admission", "internal/tracing", "internal/atomicfile", "internal/note", "registry", "internal/codec", "internal/codec/peermsg", "internal/peerpb", "raft", "raftnode/..."},
+	"raftnode":                      {"internal/clock", "internal/quickio", "internal/admission", "internal/tracing", "internal/atomicfile", "internal/note", "registry", "internal/codec", "internal/codec/peermsg", "internal/peerpb", "raft", "raftnode/..."},
 	"health":                        {"internal/note", "registry", "internal/clock", "health/..."},
 	"health/checkpoint":             {"registry"},
 	"health/forward":                {"registry", "health/checkpoint"},

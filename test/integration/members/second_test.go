@@ -138,7 +138,7 @@ func TestRecoveredCluster_IsNotStoppedByAFormerMember(t *testing.T) {
 	n2.Start()
 	awaitRejoin(t, c, n2)
 	n3.Start() // with its old data: it dials both, and wants n2 as it was before
-	awaitNotReady(t, n3, "another cluster", "--data-dir")
+	awaitNotReady(t, n3, "was replaced", "empty its data directory")
 	wait.Throughout(t, 3*time.Second, "the recovered cluster serves", func() bool { return lists(n1) == 1 && lists(n2) == 1 })
 }
 

@@ -12,6 +12,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // maxAnswer bounds a JSON answer, in bytes.
@@ -28,6 +30,9 @@ type Request struct {
 	Upload func() (io.ReadCloser, error)
 	// Local marks a read that needs no leader, whatever Config.Stale says.
 	Local bool
+	// Salvage lets a stale read be served by a node that a recovery has replaced, if it is the only one named.
+	// Among several, such a node refuses, so that the read goes on to the recovered cluster.
+	Salvage bool
 	// Repeatable marks a write that does no harm when it is applied twice, such as a beat.
 	Repeatable bool
 	// Timeout replaces Config.Timeout, for calls that take long.
@@ -104,6 +109,9 @@ func (c *Client) build(ctx context.Context, base string, r Request) (*http.Reque
 	}
 	if r.reads() && !r.Local && !c.cfg.Stale {
 		req.Header.Set("X-Rollcall-Consistency", "linearizable")
+	}
+	if r.Salvage && c.cfg.Stale && len(c.bases) == 1 {
+		req.Header.Set(apiv1.SalvageHeader, "true")
 	}
 	if c.cfg.Token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.cfg.Token)

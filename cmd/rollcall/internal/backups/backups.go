@@ -90,7 +90,7 @@ It holds the accounts and the configurations: keep it secret, or encrypt it with
 
 // reachable fails within --timeout where a transfer would wait long for a node or a leader.
 func reachable(ctx context.Context, s *cli.Session) error {
-	return s.API.Get(ctx, api.Path("namespaces"), nil, nil)
+	return s.API.Do(ctx, api.Request{Path: api.Path("namespaces"), Salvage: true}, nil)
 }
 
 func save(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
@@ -126,7 +126,7 @@ func download(ctx context.Context, s *cli.Session, to io.Writer) (size int64, er
 func withDownload(ctx context.Context, s *cli.Session, label string, read func(io.Reader) error) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
-	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout})
+	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout, Salvage: true})
 	if err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ warnings do not count.`,
 		if err := s.API.Do(ctx, survey("diagnostics"), &d); err != nil {
 			return err
 		}
-		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes),
+		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
 			checkLists(d.Nodes), checkConfigs(d.Nodes), reachAll(ctx, s.API, d.Nodes))
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
 			return err

@@ -14,7 +14,10 @@ import (
 const recoverHelp = `Make a stopped node the only member of a new cluster, when the majority is lost for good.
 
 Stop all survivors and copy their data directories. Run this with --dry-run on each, and recover
-the one with the highest term, then the highest index. Writes that never reached it are lost.`
+the one with the highest term, then the highest index. Writes that never reached it are lost.
+
+Old members that return stop serving when they reach the new cluster. If they still have a leader
+when this node first starts, it refuses to serve instead.`
 
 func newRecover() *cobra.Command {
 	var dir string
@@ -58,5 +61,6 @@ func renderRecovery(t *output.Text, r offline.Recovery) {
 		return
 	}
 	t.Line("Recovered as cluster %s. Dropped: %s", r.NewCluster, output.Cell(r.Dropped))
-	t.Line("Start %s as before, then the other nodes with empty data directories.", r.Node)
+	t.Line("Start %s as before and wait until `rollcall health` succeeds there; it says so if the old cluster still works.", r.Node)
+	t.Line("Then start the other nodes with empty data directories.")
 }

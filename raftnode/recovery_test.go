@@ -1,0 +1,224 @@
+package raftnode
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rollcall-io/rollcall/raftnode/recovery"
+)
+
+func (f *testFSM) Refound(cluster string) { f.state.Cluster = cluster }
+
+func (c *testCluster) recover(i int) {
+	c.t.Helper()
+	<-time.After(time.Millisecond) // snapshots are named by the time
+	if _, err := recovery.Recover(c.nodes[i].opts.DataDir, newTestFSM(), false); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// loseAllBut stops all nodes, recovers one and waits until it serves.
+func (c *testCluster) loseAllBut(survivor int) {
+	c.t.Helper()
+	for i := range c.nodes {
+		c.stop(i)
+	}
+	c.recover(survivor)
+	c.start(survivor)
+	c.waitReady()
+}
+
+func refuses(n *testNode, words string) error {
+	if err := n.Ready(); err == nil || !strings.Contains(err.Error(), words) || n.Condition().Serves() {
+		return fmt.Errorf("%s is %v and says: %v", n.opts.NodeID, n.Condition(), err)
+	}
+	return nil
+}
+
+// neverServe fails if one of the nodes serves at any time in the next 20 s, and wants words from each then.
+func neverServe(t *testing.T, words string, nodes ...*testNode) {
+	t.Helper()
+	stays(t, 20*time.Second, "nobody of them serves", func() error {
+		for _, n := range nodes {
+			if n.Condition().Serves() {
+				return fmt.Errorf("%s does", n.opts.NodeID)
+			}
+		}
+		return nil
+	})
+	for _, n := range nodes {
+		if err := refuses(n, words); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestRecovery_EndsTheReturningMajorityUntilThatIsLifted(t *testing.T) {
+	for _, size := range []int{3, 5} {
+		synctest.Test(t, func(t *testing.T) {
+			c := startCluster(t, size, nil)
+			last := size - 1
+			old := c.nodes[:last]
+			c.loseAllBut(last)
+			startOld := func() {
+				for i := range old {
+					c.start(i)
+				}
+			}
+			startOld()
+			neverServe(t, "was replaced", old...)
+			if got := c.nodes[last].OldMembers(); c.nodes[last].Ready() != nil || len(got) != len(old) {
+				t.Fatalf("the recovered node says %v, and names %v", c.nodes[last].Ready(), got)
+			}
+
+			for i := range c.nodes {
+				c.stop(i)
+			}
+			startOld()
+			neverServe(t, "was replaced", old...)
+			if slices.ContainsFunc(old, func(n *testNode) bool { return n.local.IsRaftLeader() }) {
+				t.Error("the replaced cluster has a leader, which would evict instances and save backups")
+			}
+
+			for i, n := range old {
+				c.stop(i)
+				if err := os.Remove(filepath.Join(n.opts.DataDir, "replaced")); err != nil {
+					t.Fatal(err)
+				}
+			}
+			startOld()
+			c.waitReady()
+		})
+	}
+}
+
+func TestRecovery_EndsAMajorityThatWasOnlyCutOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		c.cutOff(2, true)
+		c.stop(2)
+		c.recover(2)
+		c.start(2)
+		c.waitReady()
+		// n2 still cannot reach n3, and hears it from n1.
+		c.links.set(c.nodes[0].opts.PeerAddr, c.nodes[2].opts.PeerAddr, false)
+		for _, n := range c.nodes[:2] {
+			eventually(t, 3*time.Second, "it stops serving", func() error { return refuses(n, "was replaced") })
+		}
+	})
+}
+
+func TestRecovery_IsKnownToLaterMembersAndAfterASecondOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		c.loseAllBut(2)
+		if err := os.RemoveAll(c.nodes[1].opts.DataDir); err != nil {
+			t.Fatal(err)
+		}
+		c.start(1)
+		c.waitReady()
+		c.loseAllBut(1)
+		neverServe(t, "was replaced", c.start(0), c.start(2))
+	})
+}
+
+func TestRecovery_AStartingClusterWaitsForASlowMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, func(_ int, o *Options) { o.ElectionTimeout = 100 * time.Millisecond })
+		c.loseAllBut(2)
+		c.cutOff(2, true)
+		time.AfterFunc(2*time.Second, func() { c.cutOff(2, false) })
+		neverServe(t, "was replaced", c.start(0), c.start(1))
+	})
+}
+
+func TestStart_AMajorityServesSoonWithoutASilentMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		for i := range c.nodes {
+			c.stop(i)
+		}
+		c.start(0)
+		eventually(t, 3200*time.Millisecond, "ready", c.start(1).Ready)
+
+		// A node that joins members which serve does not wait again.
+		follower := c.follower()
+		c.stop(follower)
+		eventually(t, 2*time.Second, "ready", c.start(follower).Ready)
+	})
+}
+
+func TestRecovery_ByMistakeEndsNobody(t *testing.T) {
+	for _, ofLeader := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := startCluster(t, 3, nil)
+			mistaken := c.follower()
+			if ofLeader {
+				mistaken = c.leader()
+			}
+			others := []int{(mistaken + 1) % 3, (mistaken + 2) % 3}
+			c.stop(mistaken)
+			c.recover(mistaken)
+			c.recover(mistaken) // it still knows whom to ask
+			c.nodes[mistaken].opts.Join = nil
+			neverServe(t, "old cluster", c.start(mistaken))
+
+			// A restart while the others cannot be reached does not change its mind.
+			c.stop(mistaken)
+			c.cutOff(mistaken, true)
+			neverServe(t, "old cluster", c.start(mistaken))
+			c.cutOff(mistaken, false)
+			stays(t, 10*time.Second, "the majority serves", c.nodes[others[0]].Ready)
+
+			c.loseAllBut(mistaken) // now it is meant
+			neverServe(t, "was replaced", c.start(others[0]), c.start(others[1]))
+		})
+	}
+}
+
+func TestRecovery_OfASecondSurvivorServesNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		c.loseAllBut(0)
+		c.recover(1)
+		neverServe(t, "old cluster", c.start(1))
+		if err := c.nodes[0].Ready(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestRecovery_OfACopyElsewhereStopsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		c.stop(2)
+		copied := &testNode{opts: c.nodes[2].opts}
+		copied.opts.DataDir, copied.opts.PeerAddr = t.TempDir(), network.FreeAddress()
+		copied.opts.Dial = c.links.dialer(copied.opts.PeerAddr)
+		if err := os.CopyFS(copied.opts.DataDir, os.DirFS(c.nodes[2].opts.DataDir)); err != nil {
+			t.Fatal(err)
+		}
+		c.start(2)
+		c.nodes = append(c.nodes, copied)
+		c.recover(3)
+		c.cutOff(3, true)
+		c.start(3)
+		c.waitReady()
+		c.cutOff(3, false)
+
+		for _, n := range c.nodes[:3] {
+			if copied.ProbePeer(t.Context(), "", n.opts.PeerAddr) == nil || n.ProbePeer(t.Context(), "", copied.opts.PeerAddr) == nil {
+				t.Fatal("two clusters talk to each other")
+			}
+		}
+		for _, n := range c.nodes {
+			stays(t, 5*time.Second, "it serves", n.Ready)
+		}
+	})
+}

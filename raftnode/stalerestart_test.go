@@ -1,0 +1,187 @@
+package raftnode
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+// crash stops a node and takes away the snapshot that only an orderly stop makes.
+func (c *testCluster) crash(i int) {
+	c.t.Helper()
+	c.stop(i)
+	if err := os.RemoveAll(filepath.Join(c.nodes[i].opts.DataDir, "snapshots")); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// startAtLevel starts a node whose state has the feature level that stale reads after a restart need.
+func (c *testCluster) startAtLevel(i int) *testNode {
+	n := c.start(i)
+	n.fsm.level.Store(command.LevelRestore)
+	return n
+}
+
+// startWithSurvivor makes a cluster with three instances, and cuts its leader off from the others, which stop.
+func startWithSurvivor(t *testing.T) (c *testCluster, survivor int) {
+	c = startCluster(t, 3, nil)
+	survivor = c.leader()
+	for i := range 3 {
+		if _, err := c.nodes[survivor].Propose(t.Context(), instance(i)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.cutOff(survivor, true)
+	c.stop((survivor + 1) % 3)
+	c.stop((survivor + 2) % 3)
+	return c, survivor
+}
+
+func awaitStale(t *testing.T, n *testNode) {
+	t.Helper()
+	stays(t, 4900*time.Millisecond, "it looks for a leader first", func() error { return refuses(n, "no leader") })
+	eventually(t, time.Second, "stale reads", func() error {
+		if n.Condition() != roster.Stale {
+			return n.Ready()
+		}
+		return nil
+	})
+}
+
+func TestStaleRestart_ServesWhatWasAppliedAndCatchesUpLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := startWithSurvivor(t)
+		lost, before := time.Now(), c.nodes[s].local.Raft().LastIndex()
+		if _, err := c.nodes[s].Propose(t.Context(), instance(3)); err == nil || c.nodes[s].local.Raft().LastIndex() == before {
+			t.Fatalf("the log needs an entry that is not committed: %v", err)
+		}
+		var n *testNode
+		for range 3 { // each restart counts from the stale reads before it
+			<-time.After(time.Second)
+			c.crash(s)
+			<-time.After(9 * time.Minute)
+			n = c.startAtLevel(s)
+			awaitStale(t, n)
+			if got := n.fsm.count(); got != 3 {
+				t.Fatalf("it shows %d instances, want the 3 that were committed", got)
+			}
+			if off := (n.Lag() - time.Since(lost)).Abs(); off > 2*time.Second {
+				t.Errorf("its lag is %v, %v after the loss of the majority", n.Lag(), time.Since(lost))
+			}
+			if err := n.Ready(); err == nil || !strings.Contains(err.Error(), "serves stale reads") {
+				t.Errorf("readiness: %v", err)
+			}
+		}
+		if _, err := n.Propose(t.Context(), instance(4)); err == nil {
+			t.Error("a minority took a write")
+		}
+
+		c.cutOff(s, false)
+		c.start((s + 1) % 3)
+		eventually(t, 10*time.Second, "it is ready, and has served all the time", func() error {
+			if !n.Condition().Serves() {
+				t.Fatal(n.Ready())
+			}
+			return n.Ready()
+		})
+		for i := range 3 {
+			if times := n.fsm.times(instance(i)); times != 1 {
+				t.Errorf("instance %d was applied %d times", i, times)
+			}
+		}
+	})
+}
+
+func TestStaleRestart_AfterALongDowntimeNeedsALargerWindow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := startWithSurvivor(t)
+		<-time.After(time.Second)
+		c.crash(s)
+		<-time.After(11 * time.Minute)
+		for range 2 { // a start that serves nobody does not renew it
+			neverServe(t, "--stale-restart-window", c.startAtLevel(s))
+			c.crash(s)
+		}
+		c.nodes[s].opts.StaleRestartWindow = time.Hour
+		awaitStale(t, c.startAtLevel(s))
+	})
+}
+
+func TestStaleRestart_NeedsAnIntactRecord(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := startWithSurvivor(t)
+		<-time.After(time.Second)
+		c.crash(s)
+		path := filepath.Join(c.nodes[s].opts.DataDir, "applied")
+		record, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		record[7]++
+		if err := os.WriteFile(path, record, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		neverServe(t, "no record", c.startAtLevel(s))
+	})
+}
+
+func TestStaleRestart_NotWhileAPeerKnowsALeaderNorAfterwards(t *testing.T) {
+	for _, restartsFirst := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := startCluster(t, 3, nil)
+			f := c.follower()
+			<-time.After(time.Second)
+			for _, other := range c.nodes { // it hears the others' responses, but no leader reaches it
+				c.links.set(other.opts.PeerAddr, c.nodes[f].opts.PeerAddr, true)
+			}
+			if restartsFirst {
+				c.crash(f)
+				neverServe(t, "no leader", c.startAtLevel(f))
+			} else {
+				eventually(t, 10*time.Second, "left behind", func() error { return refuses(c.nodes[f], "left behind") })
+				<-time.After(time.Second)
+			}
+			c.cutOff(f, true)
+			c.crash(f)
+			neverServe(t, "gone on without it", c.startAtLevel(f))
+		})
+	}
+}
+
+func TestStaleRestart_NotAfterARemovalNorBelowAtomicRestores(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := startWithSurvivor(t)
+		<-time.After(time.Second)
+		c.crash(s)
+		neverServe(t, fmt.Sprint("feature level ", command.LevelRestore), c.start(s))
+		c.crash(s)
+		n := c.startAtLevel(s)
+		n.fsm.removed.Store(&roster.Record{ID: n.ID(), State: roster.Removed})
+		neverServe(t, "removed", n)
+	})
+}
+
+func TestStaleRestart_AStopSavesNoSnapshotUnderAnEarlierIndex(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := startWithSurvivor(t)
+		<-time.After(time.Second)
+		c.crash(s)
+		n := c.startAtLevel(s)
+		awaitStale(t, n)
+		if _, err := n.core.applier.Snapshot(); err == nil {
+			t.Error("there is a snapshot of a state that is ahead of Raft")
+		}
+		n.core.snapshot(context.Background())
+		if index := n.store.Snapshots.LastIndex(); index != 0 {
+			t.Errorf("a snapshot has index %d", index)
+		}
+	})
+}

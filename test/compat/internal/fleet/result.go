@@ -2,9 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
@@ -16,7 +13,6 @@ type result struct {
 	verdict  judge.Verdict
 	coverage coverage
 	faults   sdkFaults
-	timedOut int      // subscriptions that an SDK cancelled during an outage of its node
 	problems []string // what fails the seed besides wrong lists
 }
 
@@ -35,9 +31,6 @@ func (r *result) assess(h *history, err error) {
 	r.problems = append(r.problems, r.faults.excessive()...)
 	r.problems = append(r.problems, h.Configs.Problems(h.Start)...)
 	for _, c := range h.Consumers {
-		if strings.HasSuffix(c.Name, " cache") { // an SDK is two consumers
-			r.timedOut += len(slices.Concat(slices.Collect(maps.Values(c.Unsubscribed))...))
-		}
 		for _, service := range h.Plan.Services {
 			if seen := c.Lists[service]; len(seen) == 0 || h.End.Sub(seen[len(seen)-1].To) > pushLag {
 				r.problems = append(r.problems, fmt.Sprintf("%s has no current list of %s", c.Name, service))
@@ -53,8 +46,7 @@ func (r *result) passed() bool { return len(r.problems) == 0 && len(r.verdict.Fi
 type counts struct {
 	stale, missing, returned int
 	calls, lists             int
-	cut, expired             int // instances
-	timedOut                 int // subscriptions
+	cut                      int // instances
 	faults                   sdkFaults
 }
 
@@ -66,16 +58,14 @@ func (c *counts) add(r result) {
 	c.calls += r.coverage.calls
 	c.lists += v.Lists
 	c.cut += len(v.Excused[judge.Cut])
-	c.expired += len(v.Excused[judge.Expired])
-	c.timedOut += r.timedOut
 	c.faults.add(r.faults)
 }
 
 func (c counts) String() string {
 	return fmt.Sprintf("%d stale lists, %d live instances missing, %d returned (%d calls, %d lists checked)\n"+
-		"--- excused: %d instances absent after a cut by the test, %d edits expired in a gap of over 60 s, %d subscriptions timed out\n"+
+		"--- excused: %d instances absent after a cut by the test\n"+
 		"--- faults of SDKs: %s",
-		c.stale, c.missing, c.returned, c.calls, c.lists, c.cut, c.expired, c.timedOut, c.faults)
+		c.stale, c.missing, c.returned, c.calls, c.lists, c.cut, c.faults)
 }
 
 // totals sums the seeds of one invocation.

@@ -24,6 +24,8 @@ var sdkFaultKinds = [...]sdkFault{
 	// The Python clients of a run share the phase of their timers, so one stuck node can hit all that it serves.
 	{"clients whose Python task died while a node was stuck", 25},
 	{"clients whose Python task died at another time", 10},
+	{"subscriptions timed out", 25},
+	{"instances whose edit expired in a gap of over 60 s", 5},
 }
 
 // sdkFaults has a share for each of sdkFaultKinds.
@@ -42,8 +44,10 @@ func sdkFaultsOf(h *history, v judge.Verdict) sdkFaults {
 			}
 		}
 	}
+	subscriptions := 0
 	for _, links := range h.Links {
 		for _, l := range links {
+			subscriptions += len(l.Subscriptions)
 			if len(l.Sent) > 0 {
 				carriers++
 			}
@@ -51,7 +55,20 @@ func sdkFaultsOf(h *history, v judge.Verdict) sdkFaults {
 	}
 	stuck, other := deadTasks(h)
 	return sdkFaults{{len(closed), carriers}, {len(v.Excused[judge.LateRedo]), len(h.Instances)},
-		{len(v.Excused[judge.Rewound]), len(h.Instances)}, {stuck, len(h.Links)}, {other, len(h.Links)}}
+		{len(v.Excused[judge.Rewound]), len(h.Instances)}, {stuck, len(h.Links)}, {other, len(h.Links)},
+		{timedOut(h), subscriptions}, {len(v.Excused[judge.Expired]), len(h.Instances)}}
+}
+
+// timedOut counts the subscriptions that an SDK cancelled during an outage of its node.
+func timedOut(h *history) (n int) {
+	for _, c := range h.Consumers {
+		if strings.HasSuffix(c.Name, " cache") { // an SDK is two consumers
+			for _, spans := range c.Unsubscribed {
+				n += len(spans)
+			}
+		}
+	}
+	return n
 }
 
 // deadTasks counts the clients that lost a background task during a pause or partition, and at other times.

@@ -169,6 +169,11 @@ fleet-long:
 fleet-planted:
 	test/compat/planted/run
 
+# Every runbook with three seeds, under running Java and Dubbo applications. See test/compat/README.md.
+.PHONY: drills
+drills:
+	test/compat/run drills -seeds 3 $(FLAGS)
+
 # 300 unmodified SDK clients through a rolling restart and `rollcall clients rebalance`.
 .PHONY: rebalance-test
 rebalance-test:

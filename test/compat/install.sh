@@ -48,6 +48,20 @@ java_agent() { # version, more folders of sources...
   echo "$work/java-$version:$jars/*"
 }
 
+dubbo_example() { # folder
+  cp -R ../../examples/dubbo/. "$1" && (cd "$1" && mvn -B -ntp -q compile dependency:copy-dependencies)
+}
+
+# dubbo_agent prints the class path of the agent beside the Dubbo example, whose build test/examples/run shares.
+dubbo_agent() {
+  local example path
+  example=$(once example-dubbo "$(git ls-files -co --exclude-standard ../../examples/dubbo)" dubbo_example) || return 1
+  path="$example/target/classes:$example/target/dependency/*"
+  mkdir -p "$work/dubbo"
+  javac -nowarn -proc:none -cp "$path" -d "$work/dubbo" java/common/*.java java/dubbo/*.java >&2 || return 1
+  echo "$work/dubbo:$path"
+}
+
 python_venv() { # version, folder
   python3 -m venv --clear "$2" && "$2/bin/pip" install -q -r "python/requirements-$1.txt"
 }

@@ -17,6 +17,10 @@ type Account struct{ User, Password string }
 // Configs is one configuration client within an agent. Content is never empty, so "" stands for an
 // absent configuration, whatever the SDK returns for one.
 type Configs struct {
+	// Folder is a part of the path of this client's snapshots. It is needed only to tell them from those of
+	// the agent's other clients.
+	Folder string
+
 	agent *Agent
 	name  string
 }
@@ -77,12 +81,12 @@ func (c *Configs) Supervise(ctx context.Context) (*Feed, error) {
 	return f, err
 }
 
-// Snapshot reads the SDK's copy of a configuration on disk. Only one client of the agent may have read
-// that data ID. SDKs write in place, so a file is empty for a moment each time.
+// Snapshot reads the SDK's copy of a configuration on disk. Without Folder, only one client of the agent
+// may have read that data ID. SDKs write in place, so a file is empty for a moment each time.
 func (c *Configs) Snapshot(dataID string) (content string, found bool) {
 	// Every SDK has a layout of its own, but the file's name starts with the data ID in all of them.
 	_ = filepath.WalkDir(c.agent.cmd.Dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || strings.Contains(path, "encrypted-data-key") {
+		if err != nil || d.IsDir() || strings.Contains(path, "encrypted-data-key") || !strings.Contains(path, c.Folder) {
 			return nil
 		}
 		if rest, ok := strings.CutPrefix(d.Name(), dataID); !ok || rest != "" && !strings.Contains(rest, ConfigGroup) {

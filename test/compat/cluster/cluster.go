@@ -31,9 +31,12 @@ const grpcOffset = 1000
 
 // Node is one rollcall process. The cluster's lock guards cmd and ended.
 type Node struct {
-	ID, HTTP  string // HTTP is host:port; the gRPC port is 1000 above
-	DNS       string // host:port, or empty for none; see ServeDNS
-	Binary    string // what Start runs
+	ID, HTTP  string   // HTTP is host:port; the gRPC port is 1000 above
+	DNS       string   // host:port, or empty for none; see ServeDNS
+	Binary    string   // what Start runs
+	Flags     []string // more flags of `serve`, for this node's next start
+	Secret    string   // the file of its cluster secret
+	joins     bool     // it does not belong to the first three
 	peer, dir string
 	advertise string // peer, unless a Relay stands before it
 	cmd       *exec.Cmd
@@ -47,26 +50,46 @@ type Cluster struct {
 	Flags []string // more flags of `serve`; set them before the nodes start
 
 	binary string
-	mu     sync.Mutex // guards what the nodes say it guards
+	taken  map[int]bool // ports
+	spares []*Node
+	mu     sync.Mutex // guards taken, spares and what the nodes say it guards
 }
 
 // New prepares the nodes below dir; none runs yet.
 func New(binary, dir string) (*Cluster, error) {
-	c := &Cluster{binary: binary, Dir: dir}
-	taken := make(map[int]bool)
+	c := &Cluster{binary: binary, Dir: dir, taken: make(map[int]bool)}
 	for i := range nodeCount {
-		n := &Node{Binary: binary, ID: fmt.Sprintf("n%d", i+1), dir: filepath.Join(dir, fmt.Sprintf("n%d", i+1))}
-		var err error
-		if n.HTTP, err = freeAddress(taken, 0, grpcOffset); err != nil {
+		id := fmt.Sprintf("n%d", i+1)
+		n, err := c.newNode(id, id)
+		if err != nil {
 			return nil, err
 		}
-		if n.peer, err = freeAddress(taken, 0); err != nil {
-			return nil, err
-		}
-		n.advertise = n.peer
 		c.Nodes = append(c.Nodes, n)
 	}
 	return c, os.WriteFile(filepath.Join(dir, "secret"), []byte("a secret for tests only"), 0o600)
+}
+
+func (c *Cluster) newNode(id, folder string) (n *Node, err error) {
+	n = &Node{Binary: c.binary, ID: id, Secret: filepath.Join(c.Dir, "secret"), dir: filepath.Join(c.Dir, folder)}
+	if n.HTTP, err = freeAddress(c.taken, 0, grpcOffset); err != nil {
+		return nil, err
+	}
+	n.peer, err = freeAddress(c.taken, 0)
+	n.advertise = n.peer
+	return n, err
+}
+
+// Spare prepares one more machine, with addresses of its own. It is not in Nodes. It starts without
+// --bootstrap-expect, and with the first three and itself in --join.
+func (c *Cluster) Spare(id string) (*Node, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n, err := c.newNode(id, "spare-"+id)
+	if err != nil {
+		return nil, err
+	}
+	n.joins, c.spares = true, append(c.spares, n)
+	return n, nil
 }
 
 // ServeDNS gives each node a DNS address. Call it before they start.

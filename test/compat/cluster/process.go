@@ -3,10 +3,9 @@ package cluster
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -19,23 +18,12 @@ func (c *Cluster) Start(n *Node) error {
 	if n.cmd != nil {
 		return nil
 	}
-	var peers []string
-	for _, other := range c.Nodes {
-		peers = append(peers, other.advertise)
-	}
 	logFile, err := os.OpenFile(n.dir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 	defer logFile.Close()
-	cmd := exec.Command(n.Binary, "serve", "--node-id", n.ID, "--data-dir", n.dir,
-		"--http-addr", n.HTTP, "--peer-addr", n.peer, "--advertise", n.advertise,
-		"--bootstrap-expect", fmt.Sprint(nodeCount), "--join", strings.Join(peers, ","),
-		"--cluster-secret-file", filepath.Join(c.Dir, "secret"))
-	cmd.Args = append(cmd.Args, c.Flags...)
-	if n.DNS != "" {
-		cmd.Args = append(cmd.Args, "--dns-addr", n.DNS)
-	}
+	cmd := exec.Command(n.Binary, c.ServeArgs(n)...)
 	cmd.Stdout, cmd.Stderr = logFile, logFile
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
@@ -50,18 +38,33 @@ func (c *Cluster) Start(n *Node) error {
 	return nil
 }
 
+// ServeArgs is the command line that Start gives a node.
+func (c *Cluster) ServeArgs(n *Node) []string {
+	var peers []string
+	for _, other := range c.Nodes {
+		peers = append(peers, other.advertise)
+	}
+	args := []string{"serve", "--node-id", n.ID, "--data-dir", n.dir, "--http-addr", n.HTTP, "--peer-addr", n.peer,
+		"--advertise", n.advertise, "--cluster-secret-file", n.Secret}
+	if n.joins {
+		peers = append(peers, n.advertise)
+	} else {
+		args = append(args, "--bootstrap-expect", fmt.Sprint(nodeCount))
+	}
+	if n.DNS != "" {
+		args = append(args, "--dns-addr", n.DNS)
+	}
+	return slices.Concat(args, []string{"--join", strings.Join(peers, ",")}, c.Flags, n.Flags)
+}
+
 // Wipe deletes the data of a node that does not run.
 func (n *Node) Wipe() error { return os.RemoveAll(n.dir) }
 
 // Ready waits until a node answers its readiness probe.
 func (c *Cluster) Ready(n *Node) error {
 	return Poll(readyWithin, n.ID+" is not ready", func() bool {
-		resp, err := client.Get("http://" + n.HTTP + "/readyz")
-		if err != nil {
-			return false
-		}
-		resp.Body.Close()
-		return resp.StatusCode == http.StatusOK
+		ready, _ := n.Readiness()
+		return ready
 	})
 }
 
@@ -129,7 +132,10 @@ func (c *Cluster) Running(n *Node) bool {
 
 // Close kills all nodes.
 func (c *Cluster) Close() {
-	for _, n := range c.Nodes {
+	c.mu.Lock()
+	all := slices.Concat(c.Nodes, c.spares)
+	c.mu.Unlock()
+	for _, n := range all {
 		_ = c.Stop(n, syscall.SIGKILL)
 	}
 }

@@ -25,14 +25,14 @@ type configClient struct {
 }
 
 // openConfigs is world.open for a configuration client.
-func openConfigs(ctx context.Context, w *world, sdkName string, node int) (*configClient, error) {
+func openConfigs(ctx context.Context, w *world, sdkName, name string, node int) (*configClient, error) {
 	g, err := w.newGate()
 	if err != nil {
 		return nil, err
 	}
 	g.Steer(node)
 	p := w.processes[sdkName]
-	c, err := p.agent.OpenConfigs(ctx, sdkName+"-configs", g.Servers(), "", agent.Account{})
+	c, err := p.agent.OpenConfigs(ctx, name, g.Servers(), "", agent.Account{})
 	if err == nil && p.agent.Has("supervise") {
 		_, err = c.Supervise(ctx)
 	}

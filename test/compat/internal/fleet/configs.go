@@ -38,7 +38,7 @@ func (c *configs) start(ctx context.Context, w *world, sdks []sdk, log *faultLog
 	}
 	c.clients = make([]*configClient, len(sdks))
 	return each(sdks, func(i int, k sdk) (err error) {
-		if c.clients[i], err = openConfigs(ctx, w, k.name, node); err == nil {
+		if c.clients[i], err = openConfigs(ctx, w, k.name, k.name+"-configs", node); err == nil {
 			err = c.clients[i].listen(ctx)
 		}
 		return err

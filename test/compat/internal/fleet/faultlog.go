@@ -34,16 +34,22 @@ type faultEntry struct {
 
 // during records an entry for as long as do takes.
 func (l *faultLog) during(e faultEntry, do func() error) error {
+	defer l.begin(e)()
+	return do()
+}
+
+// begin records an entry that lasts until end is called.
+func (l *faultLog) begin(e faultEntry) (end func()) {
 	e.Span = judge.Span{From: time.Now(), To: judge.Never}
 	l.mu.Lock()
+	defer l.mu.Unlock()
 	i := len(l.entries)
 	l.entries = append(l.entries, e)
-	l.mu.Unlock()
-	err := do()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.entries[i].To = time.Now()
-	return err
+	return func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.entries[i].To = time.Now()
+	}
 }
 
 func (l *faultLog) all() []faultEntry {

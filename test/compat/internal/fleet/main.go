@@ -24,6 +24,9 @@ type settings struct {
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "drills" {
+		os.Exit(drillsMain(os.Args[2:]))
+	}
 	var s settings
 	flag.StringVar(&s.binary, "rollcall", "", "the rollcall `binary`")
 	flag.Uint64Var(&s.seed, "seed", rand.Uint64N(1_000_000), "the first `seed`; random by default")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
+	"github.com/rollcall-io/rollcall/test/compat/cluster"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
@@ -55,7 +56,7 @@ func run(ctx context.Context, s settings, dir string) (*history, error) {
 	}
 	f := &fleet{settings: s, start: time.Now(), plan: plan.New(s.seed, sdks), world: &world{}, log: &faultLog{}, consumers: &consumers{}, configs: &configs{}}
 	defer f.world.close()
-	if err := f.world.start(ctx, s, dir); err != nil {
+	if err := f.world.start(ctx, s, dir, func(c *cluster.Cluster) error { c.ServeDNS(); return nil }); err != nil {
 		return nil, err
 	}
 	ctx, fail := context.WithCancelCause(ctx)

@@ -45,14 +45,21 @@ func (s *subscriber) subscribe(ctx context.Context) (err error) {
 
 func (s *subscriber) follow(ctx context.Context) error {
 	for sleep(ctx, sampleEvery) {
-		for _, service := range s.services {
-			start := time.Now()
-			hosts, err := s.Cached(ctx, group, service)
-			if err != nil {
-				return errors.Join(err, ctx.Err())
-			}
-			s.cache.add(service, start, usable(hosts))
+		if err := s.sample(ctx); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+func (s *subscriber) sample(ctx context.Context) error {
+	for _, service := range s.services {
+		start := time.Now()
+		hosts, err := s.Cached(ctx, group, service)
+		if err != nil {
+			return errors.Join(err, ctx.Err())
+		}
+		s.cache.add(service, start, usable(hosts))
 	}
 	return nil
 }

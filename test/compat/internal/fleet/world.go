@@ -41,15 +41,17 @@ type client struct {
 	gate *gate.Gate
 }
 
-// start runs three nodes with default settings plus DNS, and the agents. Call close also after an error.
-func (w *world) start(ctx context.Context, s settings, dir string) (err error) {
+// start runs three nodes with default settings plus what prepare changes, and the agents. Call close also after an error.
+func (w *world) start(ctx context.Context, s settings, dir string, prepare func(*cluster.Cluster) error) (err error) {
 	if w.cluster, err = cluster.New(s.binary, dir); err != nil {
 		return err
 	}
 	if w.relay, err = cluster.NewRelay(w.cluster); err != nil {
 		return err
 	}
-	w.cluster.ServeDNS()
+	if err := prepare(w.cluster); err != nil {
+		return err
+	}
 	w.processes = map[string]*process{}
 	for _, k := range s.sdks {
 		w.processes[k.name] = &process{sdk: k}
@@ -130,11 +132,13 @@ func (w *world) restarts() map[string][]agent.Line {
 }
 
 // release lets all clients choose their nodes from now on.
-func (w *world) release() {
+func (w *world) release() { w.onGates(func(g *gate.Gate) { g.Steer(gate.Any) }) }
+
+func (w *world) onGates(do func(*gate.Gate)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, g := range w.gates {
-		g.Steer(gate.Any)
+		do(g)
 	}
 }
 

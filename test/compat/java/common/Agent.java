@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 
 /**
  * Lets the runner use the Java client: reads a request a line, in JSON, from its input, and
@@ -59,6 +60,8 @@ public final class Agent {
     // The client may print to the standard output; the lines must not be mixed with that.
     private static final PrintStream OUT = new PrintStream(System.out, false, StandardCharsets.UTF_8);
 
+    private static final Function<Request, Map<String, Object>> DUBBO = optional("DubboApplications");
+
     private Agent() {
     }
 
@@ -80,7 +83,11 @@ public final class Agent {
         long began = micros();
         Map<String, Object> line;
         try {
-            line = request.doing.startsWith("config-") ? configs.call(request) : clients.call(request);
+            if (request.doing.startsWith("dubbo-")) {
+                line = DUBBO.apply(request);
+            } else {
+                line = request.doing.startsWith("config-") ? configs.call(request) : clients.call(request);
+            }
         } catch (Exception | LinkageError e) {
             line = line("error", e.toString());
         }

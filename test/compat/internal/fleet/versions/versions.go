@@ -3,6 +3,7 @@ package versions
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -34,6 +35,13 @@ type Client struct {
 	Reads        []Sighting  // of a configuration that exists throughout
 	SnapshotLost []time.Time // when a snapshot file was missing
 	Snapshot     string      // of the changing configuration, at the end
+	Floor        int         // the oldest version that it may start with
+}
+
+// Restore is a backup that an operator put back.
+type Restore struct {
+	At      time.Time // when the command began
+	Version int       // what the backup holds
 }
 
 // History is one run.
@@ -41,6 +49,7 @@ type History struct {
 	Acknowledged int // publishes
 	Last         int // the version of the last one
 	Clients      []Client
+	Restores     []Restore
 }
 
 // Behind names the clients that do not hold the last version, in their callbacks and on disk.
@@ -57,20 +66,33 @@ func (h History) Behind() (problems []string) {
 	return problems
 }
 
+// SentBack has a line for each client that was called back with an older version or with none. A restore
+// may send it back once, to the backup's version.
+func (h History) SentBack(start time.Time) (problems []string) {
+	for _, c := range h.Clients {
+		held, restores := max(1, c.Floor), h.Restores
+		for _, s := range c.Callbacks {
+			version := number(s.Content)
+			if version < held {
+				i := slices.IndexFunc(restores, func(r Restore) bool { return r.Version == version && s.At.After(r.At) })
+				if i < 0 {
+					problems = append(problems, fmt.Sprintf("%s at %.2f s: called back with %q after version %d", c.Name, s.At.Sub(start).Seconds(), s.Content, held))
+					break
+				}
+				restores = restores[i+1:]
+			}
+			held = version
+		}
+	}
+	return problems
+}
+
 // Problems has the first fault of each kind for each client, with times since start.
 func (h History) Problems(start time.Time) []string {
-	problems := h.Behind()
+	problems := append(h.Behind(), h.SentBack(start)...)
 	for _, c := range h.Clients {
 		add := func(at time.Time, format string, args ...any) {
 			problems = append(problems, fmt.Sprintf("%s at %.2f s: %s", c.Name, at.Sub(start).Seconds(), fmt.Sprintf(format, args...)))
-		}
-		held := 1
-		for _, s := range c.Callbacks {
-			if number(s.Content) < held {
-				add(s.At, "called back with %q after version %d", s.Content, held)
-				break
-			}
-			held = number(s.Content)
 		}
 		for _, s := range c.Reads {
 			if number(s.Content) == 0 {

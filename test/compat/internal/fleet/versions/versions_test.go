@@ -38,3 +38,33 @@ func TestProblems_EachFaultIsFound(t *testing.T) {
 		}
 	}
 }
+
+func TestSentBack_AllowsOnlyTheRestoreThatWasAskedFor(t *testing.T) {
+	start := time.Unix(0, 0)
+	restores := []Restore{{At: start.Add(1500 * time.Millisecond), Version: 3}}
+	for name, c := range map[string]struct {
+		floor    int
+		heard    []int // one each second; 0 is a deletion
+		sentBack bool
+	}{
+		"to the backup":             {0, []int{4, 5, 3, 6}, false},
+		"before the restore":        {0, []int{5, 3, 6}, true},
+		"to another version":        {0, []int{4, 5, 4}, true},
+		"to nothing":                {0, []int{4, 5, 0, 3}, true},
+		"to the backup once more":   {0, []int{4, 5, 3, 6, 3}, true},
+		"a new client at its floor": {5, []int{5}, false},
+		"a new client below it":     {5, []int{4}, true},
+	} {
+		client := Client{Floor: c.floor}
+		for i, version := range c.heard {
+			s := Sighting{At: start.Add(time.Duration(i) * time.Second)}
+			if version > 0 {
+				s.Content = Content(version)
+			}
+			client.Callbacks = append(client.Callbacks, s)
+		}
+		if got := (History{Clients: []Client{client}, Restores: restores}).SentBack(start); (len(got) > 0) != c.sentBack {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}

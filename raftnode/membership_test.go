@@ -23,7 +23,8 @@ func TestMembership_LeaderDiesWhileAWipedNodeReturns(t *testing.T) {
 	for _, at := range []string{"removed", "without a vote"} {
 		t.Run(at, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := startCluster(t, 3, nil)
+				// Without a slow disk all steps would pass in one instant of virtual time.
+				c := startCluster(t, 3, func(_ int, o *Options) { o.Disk = (&faultyDisk{slow: 20 * time.Millisecond}).wrap })
 				c.fill(0, 0, 50, 0)
 				l, f := c.leader(), c.follower()
 				old := c.nodes[f].local.ID()
@@ -35,8 +36,8 @@ func TestMembership_LeaderDiesWhileAWipedNodeReturns(t *testing.T) {
 				eventually(t, 20*time.Second, at, func() error {
 					servers := c.nodes[l].local.Servers()
 					_, stays := member.Find(servers, old)
-					_, back := member.Find(servers, n.local.ID())
-					if stays || at == "without a vote" && !back {
+					now, back := member.Find(servers, n.local.ID())
+					if stays || back != (at == "without a vote") || back && now.Suffrage == raft.Voter {
 						return errors.New("not yet")
 					}
 					return nil

@@ -18,6 +18,9 @@ import (
 func TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := startFaulty(t, nil)
+		for _, disk := range f.disks {
+			disk.setSlow(7 * time.Millisecond) // so that each transfer meets writes in flight
+		}
 		stop := f.load(0, 1, 2, 0, 1, 2, 0, 1, 2, 0, 1, 2)
 		for round := range 15 {
 			eventually(t, 30*time.Second, "writes in between", func() error {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"flag"
 	"net/http"
+	"net/url"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -43,9 +45,13 @@ func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 	lives := c.KeepAlive(func(int) []*nodes.Node { return c.Nodes() }, fleet...)
 	writers := c.Write(8, 20*time.Millisecond, c.Nodes)
 
+	relayConfig(t, c, 0)
 	roll(t, c, []string{binary, "--grpc-addr=off", "--max-feature-level", strconv.Itoa(*previousLevel)})
+	relayConfig(t, c, 1)
 	roll(t, c, old)
+	relayConfig(t, c, 2)
 	upgrade(t, c)
+	relayConfig(t, c, 3)
 	pass(brief.Delete)
 
 	sights, _ := lives.Stop()
@@ -62,6 +68,25 @@ func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 	}
 	roll(t, c, old)
 	checkAcked(t, c, written)
+}
+
+// relayConfig expects on every node the configuration of the step before, which the other version
+// stored, and publishes that of this step. It does nothing if the earlier version has none.
+func relayConfig(t *testing.T, c *nodes.Cluster, step int) {
+	if *previousLevel < command.LevelConfigs {
+		return
+	}
+	const path = "/nacos/v1/cs/configs"
+	form := url.Values{"dataId": {"relayed"}, "group": {"upgrade"}, "consistency": {"linearizable"}}
+	for _, n := range c.Nodes() {
+		if a, err := n.Send(t.Context(), http.MethodGet, path, form); step > 0 && (err != nil || a.Body != strconv.Itoa(step-1)) {
+			t.Fatalf("configuration on %s at step %d: %d %s %v", n.ID, step, a.Status, a.Body, err)
+		}
+	}
+	form.Set("content", strconv.Itoa(step))
+	if a, err := c.Nodes()[0].Send(t.Context(), http.MethodPost, path, form); err != nil || a.Status != http.StatusOK {
+		t.Fatalf("publish at step %d: %d %s %v", step, a.Status, a.Body, err)
+	}
 }
 
 // previousCommand runs the earlier binary, without a gRPC port if it knows one.

@@ -22,7 +22,10 @@ import (
 const configsPath = "/nacos/v1/cs/configs"
 
 // fixedConfigs is a configservice.Replica whose state does not change.
-type fixedConfigs struct{ view *config.View }
+type fixedConfigs struct {
+	configservice.Proposer
+	view *config.View
+}
 
 func (f fixedConfigs) Configs() *config.View       { return f.view }
 func (fixedConfigs) CatchUp(context.Context) error { return nil }
@@ -38,7 +41,7 @@ func configServer(t testing.TB, n int, content string, change func(*Options)) *S
 	}
 	s, _ := newTestServer(t, func(o *Options) {
 		o.Writer = nothing{}
-		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{store.Freeze()}, Limits: configservice.Limits{Keys: 5000}})
+		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{view: store.Freeze()}, Limits: configservice.Limits{Keys: 5000}})
 		if change != nil {
 			change(o)
 		}

@@ -10,12 +10,15 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // newConfigs builds the configuration service, which HTTP and gRPC share.
 func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service {
-	s := configservice.New(configservice.Options{Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Metrics: metrics})
+	s := configservice.New(configservice.Options{
+		Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Log: n.log.Named("configs"), Metrics: metrics,
+	})
 	n.state.ObserveConfigs(s)
 	return s
 }
@@ -26,6 +29,10 @@ type configReplica struct{ n *Node }
 func (r configReplica) Configs() *config.View { return r.n.state.Configs() }
 
 func (r configReplica) AwaitCurrent(ctx context.Context) { r.n.catchUp.Await(ctx) }
+
+func (r configReplica) Propose(ctx context.Context, c command.Command) (command.Result, error) {
+	return r.n.raft.Propose(ctx, c)
+}
 
 func (r configReplica) CatchUp(ctx context.Context) error {
 	index, err := r.n.raft.ReadIndex(ctx)

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -58,6 +59,8 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.namespace("namespace.update", c.Namespace.ID)
 	case command.NamespaceDelete:
 		return w.namespace("namespace.delete", c.ID)
+	case config.HoldChange:
+		return subject{"config.hold.release", "cluster", noValue} // no request sets it
 	case command.QuotaSet:
 		return w.quota(c.Quota)
 	case command.SwitchSet:

@@ -157,3 +157,16 @@ type ConfigRollout struct {
 	Listeners  []ConfigListener `json:"listeners" doc:"Those that are behind first, up to the limit."`
 	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
 }
+
+// ConfigHold says whether listeners are left their copies of configurations that the cluster has never had.
+type ConfigHold struct {
+	Set        bool         `json:"set"`
+	Copies     []ConfigCopy `json:"copies" doc:"Of the clients that listen now, up to 1,000 keys from each node."`
+	Unanswered []string     `json:"unanswered,omitempty" doc:"Members whose listeners are missing."`
+}
+
+// ConfigCopy is a configuration that only clients have.
+type ConfigCopy struct {
+	ConfigKey
+	Address string `json:"address" doc:"One client that has it."`
+}

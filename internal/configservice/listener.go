@@ -93,7 +93,8 @@ func (s *Service) listen(client config.Client, n Notifier, connection bool) *Lis
 
 // Watch adds watches or replaces their checksums, and returns those that have changed already. Later
 // changes go to the Notifier. Without a majority, below the feature level or with the service off it
-// returns none and no error: the Notifier hears of them once they can be confirmed.
+// returns none and no error: the Notifier hears of them once they can be confirmed. Under the
+// hold, a key that the cluster knows nothing about has not changed; see config.Hold.
 //
 // A bad name is a *config.Violation and a limit a registry.ErrTooManyInstances. Then nothing is added.
 func (l *Listener) Watch(ctx context.Context, watches []Watch) (changed []Name, err error) {
@@ -125,7 +126,7 @@ func (l *Listener) Watch(ctx context.Context, watches []Watch) (changed []Name, 
 	// Read under the lock, so that a later change finds the watches marked as notified.
 	view = cmp.Or(s.replica.Configs(), view)
 	for _, w := range suspects {
-		if w.differs(view) {
+		if s.due(w, view) {
 			s.markNotified(w)
 			changed = append(changed, w.Name)
 		}

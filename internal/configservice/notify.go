@@ -38,7 +38,10 @@ func (s *Service) Observe(o Observer) {
 func (s *Service) ConfigsChanged(keys []config.Key) { s.changes.add(keys, false) }
 
 // ConfigsReset tells the service that any key may have changed. It does not block.
-func (s *Service) ConfigsReset() { s.changes.add(nil, true) }
+func (s *Service) ConfigsReset() {
+	s.changes.add(nil, true)
+	s.holdChanged()
+}
 
 // changes are the keys whose watches have to be looked at.
 type changes struct {
@@ -85,6 +88,9 @@ func (c *changes) take() (keys []config.Key, all bool) {
 
 // Run notifies listeners and observers until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
+	var tending sync.WaitGroup
+	defer tending.Wait()
+	tending.Go(func() { s.tendHold(ctx) })
 	tick := time.NewTicker(reminderTick)
 	defer tick.Stop()
 	for {
@@ -153,7 +159,7 @@ func (s *Service) outOfDate(view *config.View, suspects []*watch) (due []*watch)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range suspects {
-		if w.registered() && (w.notified || w.differs(view)) {
+		if w.registered() && (w.notified || s.due(w, view)) {
 			s.markNotified(w)
 			due = append(due, w)
 		}

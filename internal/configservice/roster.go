@@ -29,6 +29,8 @@ type ListenerQuery struct {
 	Address string     `json:"address,omitempty"`
 	// Ended adds the watches of Key that have ended lately. Pass the result of all nodes to Clients.
 	Ended bool `json:"ended,omitempty"`
+	// Held selects instead one watch of each key that the hold keeps from its listeners, up to a bound.
+	Held bool `json:"held,omitempty"`
 }
 
 // Listening is one watch: a client and the checksum that it last reported for a key.
@@ -117,6 +119,9 @@ func listening(client config.Client, w Watch, poll *Span) Listening {
 func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if q.Held {
+		return s.copies()
+	}
 	if q.Key == (config.Key{}) {
 		return s.listenersAt(q.Address)
 	}

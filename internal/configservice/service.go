@@ -1,16 +1,18 @@
 // Package configservice serves configurations on one node, for every protocol. It decides when this
 // node's state is good enough to tell: content is read locally, but "absent" makes a client delete its
 // last copy, and "changed" from a node that is behind takes it back to older content, so both wait for
-// a read index. Run is its only goroutine.
+// a read index. Its goroutines are those of Run.
 package configservice
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"sync"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -23,6 +25,8 @@ const confirmTimeout = 2 * time.Second
 
 // Replica is this node's part of the cluster. Its methods are safe for concurrent use.
 type Replica interface {
+	// Proposer commits what the service itself decides.
+	Proposer
 	// Configs is the applied state, nil below command.LevelConfigs. It does not block.
 	Configs() *config.View
 	// CatchUp returns once this node has applied every write that was acknowledged before the call.
@@ -39,7 +43,8 @@ type Options struct {
 	Disabled bool
 	// Limits that are zero have their defaults.
 	Limits Limits
-	// Metrics may be nil.
+	// Log and Metrics may be nil.
+	Log     hclog.Logger
 	Metrics prometheus.Registerer
 }
 
@@ -51,6 +56,8 @@ type Service struct {
 	metrics      metrics
 	changes      changes
 	small, large lane
+	log          hclog.Logger
+	holdDue      chan struct{}
 
 	mu        sync.Mutex
 	listeners map[*Listener]struct{}
@@ -59,6 +66,8 @@ type Service struct {
 	observers []Observer
 	reminders reminders
 	ended     endedListeners
+	// wantsHold says that a listener of this node has called for the hold.
+	wantsHold bool
 }
 
 // New makes a service. Listeners are notified while Run runs.
@@ -66,6 +75,7 @@ func New(o Options) *Service {
 	s := &Service{
 		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
 		small: newLane(smallLaneBytes), large: newLane(largeLaneBytes),
+		log: cmp.Or(o.Log, hclog.NewNullLogger()), holdDue: make(chan struct{}, 1),
 		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
 	}
 	s.metrics = newMetrics(o.Metrics, s)

@@ -38,6 +38,8 @@ func Endpoints(service *configservice.Service, roster configservice.Roster) []re
 		rest.JSON(rest.Get("/config", "getConfig", "Get a content: the formal one, a gray one or an earlier revision", request.Shared), h.get),
 		rest.JSON(rest.Get("/config/history", "listConfigHistory", "List the changes of a configuration", request.Shared), h.history),
 		rest.JSON(rest.Get("/config/rollout", "getConfigRollout", "Show which clients hold which revision", request.Shared), h.rollout),
+		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show the hold on configurations that only clients have", request.AdminReads), h.hold),
+		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Release that hold for good: listeners delete their copies", request.AdminWrite), h.release),
 		rest.JSON(change, h.change), rest.Stream(export, h.export), rest.JSON(upload, h.importZip))
 }
 

@@ -26,7 +26,7 @@ func Command() *cobra.Command {
   rollcall configs get shop.yaml > shop.yaml
   rollcall configs set shop.yaml -f shop.yaml --wait`
 	cmd.AddCommand(newList("list"), newGet(), newSet(), newEdit(), newDelete(), newHistory(), newDiff(), newRollback(), newPromote(),
-		newListeners(), newWatch(), newExport(), newImport(), newApply())
+		newListeners(), newWatch(), newExport(), newImport(), newApply(), newHold())
 	return cmd
 }
 

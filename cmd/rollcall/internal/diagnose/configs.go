@@ -7,9 +7,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
-// checkConfigs warns of nodes that do not serve configurations, and of roles that may read them only
-// because a permission names no kind of resource.
+// checkConfigs warns of the hold, of nodes that do not serve configurations, and of roles that may read them
+// only because a permission names no kind of resource.
 func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
+	if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ConfigHold }) {
+		findings = append(findings, finding{"configurations", "", warned,
+			"listeners reported configurations when this cluster had never had any, so it may have lost its data; they are left their copies",
+			"restore a backup, or publish what `rollcall configs hold` lists and then add --release"})
+	}
 	var roles []string
 	for _, n := range nodes {
 		if n.ConfigServiceOff {

@@ -18,3 +18,10 @@ func TestCheckConfigs_NamesANodeThatIsOffAndEachWideRoleOnce(t *testing.T) {
 		t.Errorf("a node with defaults: %+v", found)
 	}
 }
+
+func TestCheckConfigs_ReportsTheHoldOnce(t *testing.T) {
+	found := checkConfigs([]apiv1.NodeDiagnostics{{ID: "n1", ConfigHold: true}, {ID: "n2", ConfigHold: true}})
+	if len(found) != 1 || !strings.Contains(found[0].Detail, "left their copies") {
+		t.Errorf("got %+v", found)
+	}
+}

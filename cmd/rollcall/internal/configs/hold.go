@@ -1,0 +1,68 @@
+package configs
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+func newHold() *cobra.Command {
+	var release bool
+	cmd := cli.AddReason(&cobra.Command{
+		Use: "hold", Short: "Show or release the hold on configurations that only clients have",
+		Long: `A cluster that has never held a configuration sets the hold when a listener reports a content: it has
+probably lost its data. Listeners are then not told that a configuration without history is gone, so they
+keep their copies. A restore ends the hold. --release ends it for good, and the clients delete those copies.`,
+		Example: "  rollcall configs hold\n  rollcall configs hold --release",
+	})
+	cmd.Flags().BoolVar(&release, "release", false, "end the hold, and never set it again")
+	cli.AddYes(cmd)
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		var hold apiv1.ConfigHold
+		if err := s.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); err != nil {
+			return err
+		}
+		session{Session: s}.noteUnanswered(hold.Unanswered)
+		if release {
+			return releaseHold(ctx, s, hold)
+		}
+		return s.Print(hold, func(t *output.Text) { renderHold(t, hold) })
+	})
+}
+
+func renderHold(t *output.Text, hold apiv1.ConfigHold) {
+	switch {
+	case !hold.Set:
+		t.Line("The hold is not set.")
+	case len(hold.Copies) == 0:
+		t.Line("The hold is set. No client listens to a configuration that only it has.")
+	default:
+		t.Line("The hold is set. Only clients have these configurations:")
+		t.Row("CONFIGURATION", "A CLIENT THAT HAS IT")
+		for _, c := range hold.Copies {
+			t.Row(c.ConfigKey.String(), c.Address)
+		}
+	}
+}
+
+func releaseHold(ctx context.Context, s *cli.Session, hold apiv1.ConfigHold) error {
+	fmt.Fprintln(s.Cmd.ErrOrStderr(), strings.TrimSpace(output.Render(func(t *output.Text) { renderHold(t, hold) })))
+	if err := s.Confirm("Let clients delete their copies of configurations that the cluster lacks, now and later?"); err != nil {
+		return err
+	}
+	reason, _ := s.Cmd.Flags().GetString("reason")
+	var result apiv1.Result
+	request := api.Request{Method: http.MethodDelete, Path: api.Path("configs", "hold"), Query: api.Query("reason", reason)}
+	if err := s.API.Do(ctx, request, &result); err != nil {
+		return err
+	}
+	return s.Done(result, "released the hold")
+}

@@ -1,0 +1,93 @@
+package configservice
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// newCluster is a replica whose log takes the hold only once it is writable.
+type newCluster struct {
+	applied, committed atomic.Pointer[config.View]
+	writable           atomic.Bool
+}
+
+func viewWith(hold config.Hold, unused bool) *config.View {
+	v := config.NewStore().Freeze()
+	v.Hold, v.Unused = hold, unused
+	return v
+}
+
+func (c *newCluster) Configs() *config.View      { return c.applied.Load() }
+func (*newCluster) AwaitCurrent(context.Context) {}
+
+func (c *newCluster) CatchUp(context.Context) error {
+	c.applied.Store(c.committed.Load())
+	return nil
+}
+
+func (c *newCluster) Propose(context.Context, command.Command) (command.Result, error) {
+	if !c.writable.Load() {
+		return command.Result{}, registry.ErrUncertain
+	}
+	c.committed.Store(viewWith(config.HoldSet, false))
+	return command.Result{}, nil
+}
+
+type unheard struct{}
+
+func (unheard) Notify(Name) {}
+
+// withNewCluster runs a test on a node that has applied no configuration. isTold asks as a client with a copy.
+func withNewCluster(t *testing.T, committed *config.View, test func(c *newCluster, isTold func() bool)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := new(newCluster)
+		c.applied.Store(viewWith(config.HoldUnset, true))
+		c.committed.Store(committed)
+		s := New(Options{Replica: c})
+		ctx, stop := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer stop()
+		running.Go(func() { _ = s.Run(ctx) })
+		test(c, func() bool {
+			l := s.Listen(config.Client{}, unheard{})
+			defer l.Close()
+			changed, _ := l.Watch(ctx, []Watch{{Name{Group: "g", DataID: "db"}, config.MD5("last copy")}})
+			return len(changed) > 0
+		})
+	})
+}
+
+func TestHold_ActsBeforeItIsCommittedAndIsProposedUntilThen(t *testing.T) {
+	withNewCluster(t, viewWith(config.HoldUnset, true), func(c *newCluster, isTold func() bool) {
+		first := isTold()
+		c.committed.Store(viewWith(config.HoldUnset, false)) // a publish overtakes the hold
+		time.Sleep(time.Minute)
+		if first || isTold() {
+			t.Error("a listener is told before the hold is committed")
+		}
+		c.writable.Store(true)
+		time.Sleep(2 * holdRetry)
+		if c.committed.Load().Hold != config.HoldSet {
+			t.Error("the hold was not proposed again")
+		}
+	})
+}
+
+func TestHold_IsNotSetByANodeThatIsBehind(t *testing.T) {
+	withNewCluster(t, viewWith(config.HoldUnset, false), func(c *newCluster, isTold func() bool) {
+		c.writable.Store(true)
+		told := isTold()
+		if synctest.Wait(); !told || c.committed.Load().Hold != config.HoldUnset {
+			t.Errorf("told %t, hold %d", told, c.committed.Load().Hold)
+		}
+	})
+}

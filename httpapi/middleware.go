@@ -114,6 +114,7 @@ func (s *Server) readyFor(r *request.Context, rt request.Route) error {
 	err := s.ready()
 	if err != nil && r.Native && rt.Access.State == request.NeedConsistent && s.opts.Salvageable != nil &&
 		r.Gin.GetHeader(apiv1.SalvageHeader) == "true" && s.opts.Salvageable() {
+		r.Gin.Header(apiv1.SalvageHeader, "true")
 		return nil
 	}
 	return err

@@ -82,7 +82,7 @@ func (n *Node) run() error {
 	n.group.Go(func() { n.failover.Run(n.ctx) })
 	n.group.Go(func() { n.readiness.Run(n.ctx) })
 	n.group.Go(func() { n.lastRun.Run(n.ctx, n.readiness) })
-	n.group.Go(func() { n.loadIfReplaced(n.ctx) })
+	n.group.Go(func() { n.salvageIfReplaced(n.ctx) })
 	n.group.Go(func() { compaction.Run(n.ctx, r) })
 	n.group.Go(func() { n.faults.state(n.bootstrap.KeepClusterID(n.ctx, n.fsm.ClusterID)) })
 	n.group.Go(func() { n.faults.state(bootstrap.WatchForDuplicate(n.ctx, n.bootstrap)) })

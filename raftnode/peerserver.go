@@ -149,7 +149,7 @@ func (s *server) progress() *peerpb.ProgressResponse {
 	return &peerpb.ProgressResponse{
 		Leads: term != 0, Term: term, Applied: n.fsm.Applied(), Leader: n.observer.Load().Hint(),
 		Node: n.local.Node, Incarnation: n.local.Incarnation, Http: n.opts.HTTPAddr, Ready: n.Ready() == nil,
-		DiskLow: n.disk.Low(), DiskFull: n.disk.RefusesWrites(),
+		DiskLow: n.disk.Low(), DiskRoom: !n.disk.RefusesWrites(),
 		Version: n.opts.Version, Level: n.opts.Level, Condition: uint32(n.Condition()),
 	}
 }

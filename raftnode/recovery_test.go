@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
 	"github.com/rollcall-io/rollcall/raftnode/recovery"
 )
 
@@ -114,6 +115,24 @@ func TestRecovery_EndsAMajorityThatWasOnlyCutOff(t *testing.T) {
 	})
 }
 
+func TestRecovery_LeavesTheLastWritesOfAnOldMemberForABackup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, survivor := c.leader(), c.follower()
+		c.stop(survivor)
+		if _, err := c.nodes[leader].Propose(t.Context(), instance(1)); err != nil {
+			t.Fatal(err)
+		}
+		c.crash(leader) // before it has recorded that
+		c.loseAllBut(survivor)
+		old := c.start(leader)
+		neverServe(t, "was replaced", old)
+		if !old.Salvageable() || old.fsm.count() != 1 || c.nodes[survivor].fsm.count() != 0 {
+			t.Errorf("salvageable: %v, with %d instances", old.Salvageable(), old.fsm.count())
+		}
+	})
+}
+
 func TestRecovery_IsKnownToLaterMembersAndAfterASecondOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
@@ -175,6 +194,16 @@ func TestRecovery_ByMistakeEndsNobody(t *testing.T) {
 			neverServe(t, "old cluster", c.start(mistaken))
 			c.cutOff(mistaken, false)
 			stays(t, 10*time.Second, "the majority serves", c.nodes[others[0]].Ready)
+			if old := c.nodes[mistaken].OldMembers(); old != nil {
+				t.Errorf("it would have the healthy %v emptied", old)
+			}
+
+			// Nor does a recovery that was interrupted before it changed the data.
+			c.stop(mistaken)
+			if _, err := succession.Begin(c.nodes[mistaken].opts.DataDir, c.nodes[mistaken].identity.Cluster(), nil); err != nil {
+				t.Fatal(err)
+			}
+			neverServe(t, "old cluster", c.start(mistaken))
 
 			c.loseAllBut(mistaken) // now it is meant
 			neverServe(t, "was replaced", c.start(others[0]), c.start(others[1]))

@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -169,19 +168,27 @@ func TestStaleRestart_NotAfterARemovalNorBelowAtomicRestores(t *testing.T) {
 	})
 }
 
-func TestStaleRestart_AStopSavesNoSnapshotUnderAnEarlierIndex(t *testing.T) {
+func TestStaleRestart_LeavesClientsToAMemberWithNewerData(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, s := startWithSurvivor(t)
+		c := startCluster(t, 5, nil)
+		leader, early := c.leader(), c.follower()
 		<-time.After(time.Second)
-		c.crash(s)
-		n := c.startAtLevel(s)
-		awaitStale(t, n)
-		if _, err := n.core.applier.Snapshot(); err == nil {
-			t.Error("there is a snapshot of a state that is ahead of Raft")
+		c.crash(early)
+		if _, err := c.nodes[leader].Propose(t.Context(), instance(1)); err != nil {
+			t.Fatal(err)
 		}
-		n.core.snapshot(context.Background())
-		if index := n.store.Snapshots.LastIndex(); index != 0 {
-			t.Errorf("a snapshot has index %d", index)
+		for i := range c.nodes {
+			if i != leader {
+				c.stop(i)
+			}
+		}
+		<-time.After(2 * time.Second) // until the leader has stepped down
+		n := c.startAtLevel(early)
+		neverServe(t, "newer data", n)
+		c.stop(leader)
+		<-time.After(5 * time.Second)
+		if n.Condition() != roster.Stale {
+			t.Errorf("the last node says: %v", n.Ready())
 		}
 	})
 }

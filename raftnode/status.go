@@ -106,8 +106,8 @@ func (n *Node) Leader() (id string, term uint64, self bool) {
 // Condition is what this node can do for clients. It is cheap and takes no lock.
 func (n *Node) Condition() roster.Condition { return n.readiness.Condition() }
 
-// Ready tells whether new clients should be sent to this node: its Condition serves, it is not
-// about to stop and its log store does not hang. The error says why not, and matches
+// Ready tells whether new clients should be sent to this node: its Condition serves, it has caught up
+// since its start, it is not about to stop and its log store does not hang. The error says why not, and matches
 // registry.ErrNotReady or registry.ErrShuttingDown.
 func (n *Node) Ready() error { return n.readiness.Ready() }
 

@@ -3,6 +3,7 @@ package raftnode
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
@@ -49,21 +50,26 @@ func (e entry) Awaited() string {
 	return e.Entry.Awaited()
 }
 
-// loadIfReplaced gives a replaced node, which will never hear of a leader, the state that it had applied.
-// It returns then, or when ctx ends.
-func (n *Node) loadIfReplaced(ctx context.Context) {
-	for !n.guard.Replaced() {
-		if n.lastRun.Loaded() || !clock.Sleep(ctx, leadershipTick) {
-			return
-		}
+// salvageAfter is long enough for a replaced node to close its peer connections, so that its log stays as it is.
+const salvageAfter = time.Second
+
+// salvageIfReplaced loads all that a replaced node holds, for a backup. It returns then, or when ctx ends.
+func (n *Node) salvageIfReplaced(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+		return
+	case <-n.guard.Replaced():
 	}
-	if err := n.lastRun.Load(ctx); err != nil && ctx.Err() == nil && !n.lastRun.Loaded() {
+	if !clock.Sleep(ctx, salvageAfter) {
+		return
+	}
+	if err := n.lastRun.Salvage(ctx); err != nil && ctx.Err() == nil {
 		n.log.Warn("no backup can be saved from this node", "reason", err)
 	}
 }
 
 // Salvageable reports whether a recovery has replaced this node's cluster, and its state is loaded for a backup.
-func (n *Node) Salvageable() bool { return n.guard.Replaced() && n.lastRun.Loaded() }
+func (n *Node) Salvageable() bool { return n.lastRun.Salvaged() }
 
 // OldMembers are the sorted ids of the nodes that dial this one with the data of a cluster that it has replaced.
 func (n *Node) OldMembers() []string { return n.guard.OldMembers() }

@@ -1071,8 +1071,8 @@ type ProgressResponse struct {
 	Level   uint32 `protobuf:"varint,11,opt,name=level,proto3" json:"level,omitempty"`
 	// The node's roster.Condition; 0 from older nodes.
 	Condition uint32 `protobuf:"varint,12,opt,name=condition,proto3" json:"condition,omitempty"`
-	// Whether the node would refuse clients' writes as a leader, for want of disk space. Older nodes do not say.
-	DiskFull      bool `protobuf:"varint,13,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"`
+	// Whether the node has the disk space to take clients' writes as a leader. Older nodes never say so.
+	DiskRoom      bool `protobuf:"varint,13,opt,name=disk_room,json=diskRoom,proto3" json:"disk_room,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1191,9 +1191,9 @@ func (x *ProgressResponse) GetCondition() uint32 {
 	return 0
 }
 
-func (x *ProgressResponse) GetDiskFull() bool {
+func (x *ProgressResponse) GetDiskRoom() bool {
 	if x != nil {
-		return x.DiskFull
+		return x.DiskRoom
 	}
 	return false
 }
@@ -2069,7 +2069,7 @@ const file_peer_proto_rawDesc = "" +
 	" \x01(\tR\aversion\x12\x14\n" +
 	"\x05level\x18\v \x01(\rR\x05level\x12\x1c\n" +
 	"\tcondition\x18\f \x01(\rR\tcondition\x12\x1b\n" +
-	"\tdisk_full\x18\r \x01(\bR\bdiskFull\"j\n" +
+	"\tdisk_room\x18\r \x01(\bR\bdiskRoom\"j\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +

@@ -33,19 +33,18 @@ func (t *Tracker) Roomier() (raft.Server, bool) { return t.voterWithRoom(false) 
 // Writable is a Roomier voter that would also take clients' writes.
 func (t *Tracker) Writable() (raft.Server, bool) { return t.voterWithRoom(true) }
 
-func (t *Tracker) voterWithRoom(forWrites bool) (raft.Server, bool) {
+// voterWithRoom chooses the one that is furthest: a transfer to a voter that lags holds writes up, and may fail.
+func (t *Tracker) voterWithRoom(forWrites bool) (best raft.Server, found bool) {
+	var furthest uint64
 	for _, s := range t.opts.Local.Others() {
-		if s.Suffrage != raft.Voter {
-			continue
-		}
-		t.progress.mu.Lock()
-		p, known := t.progress.peers[member.NodeOf(s.ID)]
-		t.progress.mu.Unlock()
-		if known && p.answer.Ready && !p.answer.DiskLow && (!forWrites || !p.answer.DiskFull) && time.Since(p.heard) < 3*pollPeer {
-			return s, true
+		response, asked := t.LastProgress(member.NodeOf(s.ID))
+		fit := s.Suffrage == raft.Voter && response.GetReady() && time.Since(asked) < 3*pollPeer &&
+			!response.DiskLow && (response.DiskRoom || !forWrites)
+		if fit && (!found || response.Applied > furthest) {
+			best, furthest, found = s, response.Applied, true
 		}
 	}
-	return raft.Server{}, false
+	return best, found
 }
 
 // LastProgress is another node's newest answer, which callers must not change, and when it was

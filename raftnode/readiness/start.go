@@ -2,6 +2,7 @@ package readiness
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -66,9 +67,16 @@ func (t *Tracker) resumeIfLeaderless(ctx context.Context) {
 	if time.Since(r.led) < resumeAfter || t.Condition() != roster.Starting {
 		return
 	}
+	began := time.Now()
 	lag, err := t.opts.LastRun.Resume(ctx)
+	if err == nil && slices.ContainsFunc(t.opts.Local.Others(), t.servesNewer) {
+		err = errors.New("another member serves newer data")
+	}
 	if err != nil {
 		r.refusal.Store(&err)
+		return
+	}
+	if time.Since(began) > pollPeer { // a leader may have appeared meanwhile: ask again first
 		return
 	}
 	t.progress.wasCurrent(time.Now().Add(-lag))
@@ -78,6 +86,11 @@ func (t *Tracker) resumeIfLeaderless(ctx context.Context) {
 func (t *Tracker) knowsLeader(s raft.Server) bool {
 	response, asked := t.LastProgress(member.NodeOf(s.ID))
 	return response.GetLeader() != nil && time.Since(asked) < recent
+}
+
+func (t *Tracker) servesNewer(s raft.Server) bool {
+	response, asked := t.LastProgress(member.NodeOf(s.ID))
+	return roster.Condition(response.GetCondition()).Serves() && response.GetApplied() > t.opts.Applied() && time.Since(asked) < recent
 }
 
 // staleReads completes the reason why a node without a leader is not ready.

@@ -70,7 +70,7 @@ func TestLostSiteReturns_ServesNoSecondRegistry(t *testing.T) {
 	mustRun(t, c, 1, "a recovery replaced", "doctor", "--addr", n3.HTTP)
 
 	old, current := filepath.Join(t.TempDir(), "old.rcbak"), filepath.Join(t.TempDir(), "current.rcbak")
-	mustRun(t, c, 0, "saved", "backup", "save", "--stale", "--addr", n1.HTTP, old)
+	mustRun(t, c, 0, "that a recovery replaced", "backup", "save", "--stale", "--addr", n1.HTTP, old)
 	mustRun(t, c, 0, "saved", "backup", "save", "--stale", "--addr", n1.HTTP+","+n3.HTTP, current)
 	mustRun(t, c, 0, "", "backup", "verify", "--live", "--addr", n3.HTTP, current)
 	mustRun(t, c, 0, "", "backup", "restore", "--yes", "--allow-foreign", "--addr", n3.HTTP, "--undo-file", old+".undo", old)
@@ -82,6 +82,10 @@ func TestLostSiteReturns_ServesNoSecondRegistry(t *testing.T) {
 func TestSurvivorRestarts_ServesStaleReads(t *testing.T) {
 	t.Parallel()
 	c, _, _, n3 := startWithDB(t)
+	// The log to replay has a restore in it, after which the indexes differ from Raft's.
+	saved := filepath.Join(t.TempDir(), "saved.rcbak")
+	mustRun(t, c, 0, "saved", "backup", "save", "--addr", n3.HTTP, saved)
+	mustRun(t, c, 0, "", "backup", "restore", "--yes", "--addr", n3.HTTP, "--undo-file", saved+".undo", saved)
 	grpcclient.Dial(t, n3.GRPC).Register("orders", "127.0.0.2")
 	publishDB(t, n3, "url=latest")
 	pass(2 * time.Second)

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -52,12 +51,9 @@ type Options struct {
 // Keeper records how far a node has applied, and brings it back there. It is safe for concurrent use.
 type Keeper struct {
 	opts    Options
-	earlier mark        // of the last run; zero without one
-	barred  atomic.Bool // see Bar
+	earlier mark // of the last run; zero without one
 
-	loading sync.Mutex
-	loaded  atomic.Bool
-	failure error // of the replay, under loading
+	barred, salvaged atomic.Bool
 }
 
 // Open reads the mark of the last run. One that is missing or damaged only means that there is nothing to resume.
@@ -79,21 +75,21 @@ func (k *Keeper) owner() string {
 // Bar notes that the others have gone on without this node, so that its last run no longer counts.
 func (k *Keeper) Bar() { k.barred.Store(true) }
 
-// Resume is Load for a node that is to serve stale reads, and returns how old its state may be. The error
-// says why it may not.
+// Resume applies the log as far as the last run had applied it, and returns how old that state may be. The
+// error says why the node must not serve it.
 func (k *Keeper) Resume(ctx context.Context) (lag time.Duration, err error) {
 	// A clock that went back says as little about the downtime as one that went ahead.
 	down := k.opts.Wall().Sub(time.UnixMilli(k.earlier.servedMs)).Abs()
 	switch {
 	case k.earlier.index == 0:
-		return 0, errNoMark
+		return 0, errors.New("it has no record of having served")
 	case k.earlier.servedMs == 0 || k.barred.Load():
 		return 0, errors.New("the others had gone on without it")
 	case down > k.opts.Window:
 		return 0, fmt.Errorf("it last served %v ago: restart it with a --stale-restart-window above that (now %v) to accept such old data",
 			down.Round(time.Second), k.opts.Window)
 	}
-	if err := k.Load(ctx); err != nil {
+	if err := k.replay(ctx, k.earlier.index); err != nil {
 		return 0, err
 	}
 	switch {
@@ -105,33 +101,31 @@ func (k *Keeper) Resume(ctx context.Context) (lag time.Duration, err error) {
 	return max(down, k.opts.Wall().Sub(time.UnixMilli(k.earlier.contactMs))), nil
 }
 
-var errNoMark = errors.New("it has no record of having served")
+// Salvage applies the whole log, as a recovery would, on a node that serves nobody and is out of Raft until
+// it stops. Its last entries may have been acknowledged although the node never heard that they were committed.
+func (k *Keeper) Salvage(ctx context.Context) error {
+	k.opts.FSM.taint()
+	err := k.replay(ctx, k.opts.Local.Raft().LastIndex())
+	k.salvaged.Store(err == nil)
+	return err
+}
 
-// Load applies the log as far as the last run had applied it, once. Raft must run. It blocks for about as
-// long as a start takes.
-func (k *Keeper) Load(ctx context.Context) error {
-	if k.earlier.index == 0 {
-		return errNoMark
-	}
-	k.loading.Lock()
-	defer k.loading.Unlock()
-	if k.loaded.Load() || k.failure != nil {
-		return k.failure
-	}
+// Salvaged reports whether Salvage has succeeded.
+func (k *Keeper) Salvaged() bool { return k.salvaged.Load() }
+
+// replay blocks for about as long as a start takes, unless the state has come that far. Raft must run.
+func (k *Keeper) replay(ctx context.Context, last uint64) error {
 	// Unlike the newest snapshot on disk, this one is in the state for certain.
 	snapshot, err := strconv.ParseUint(k.opts.Local.Raft().Stats()["last_snapshot_index"], 10, 64)
 	if err == nil {
-		err = k.opts.FSM.replay(ctx, snapshot, k.earlier.index)
+		k.opts.FSM.skipTo(snapshot)
+		err = k.opts.FSM.replay(ctx, last)
 	}
 	if err != nil {
-		k.failure = fmt.Errorf("its log could not be applied: %w", err)
+		return fmt.Errorf("its log could not be applied: %w", err)
 	}
-	k.loaded.Store(err == nil)
-	return k.failure
+	return nil
 }
-
-// Loaded reports whether the state holds at least what this node had applied when it last served.
-func (k *Keeper) Loaded() bool { return k.loaded.Load() }
 
 // Run records the progress of node until ctx ends. Without fellow members there is no need.
 func (k *Keeper) Run(ctx context.Context, node Node) {
@@ -154,16 +148,14 @@ func (k *Keeper) Run(ctx context.Context, node Node) {
 
 // next is the mark that follows m.
 func (k *Keeper) next(m mark, node Node) mark {
+	applied := k.opts.FSM.position.Applied() // before the condition: a salvage follows the end of the service
 	switch condition := node.Condition(); {
 	case condition.Serves():
-		k.loaded.Store(true)
 		now, lag := k.opts.Wall(), node.Lag()
-		return mark{index: k.opts.FSM.position.Applied(), servedMs: now.UnixMilli(), contactMs: now.Add(-lag).UnixMilli()}
+		return mark{index: applied, servedMs: now.UnixMilli(), contactMs: now.Add(-lag).UnixMilli()}
 	case condition != roster.Starting || k.barred.Load():
 		k.Bar()
-		if m.index != 0 {
-			m.index, m.servedMs = max(m.index, k.opts.FSM.position.Applied()), 0
-		}
+		m.servedMs = 0
 	}
 	return m
 }

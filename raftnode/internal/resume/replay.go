@@ -25,6 +25,10 @@ type FSM struct {
 
 	mu    sync.Mutex // held during each call of state
 	ahead uint64     // the last entry that was replayed, until Raft has reached it
+	// done is how far the log is known to be in the state; a restored snapshot takes it back to 0.
+	done uint64
+	// tainted says that entries were replayed which may never be committed.
+	tainted bool
 }
 
 var _ raft.BatchingFSM = (*FSM)(nil)
@@ -54,11 +58,12 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return append(make([]any, replayed), f.state.ApplyBatch(logs[replayed:])...)
 }
 
-// Snapshot is raft.FSM. There is none while the state is ahead of the index that Raft would give it.
+// Snapshot is raft.FSM. There is none while the state is ahead of the index that Raft would give it,
+// and none of a tainted state.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.ahead != 0 {
+	if f.ahead != 0 || f.tainted {
 		return nil, raft.ErrNothingNewToSnapshot
 	}
 	return f.state.Snapshot()
@@ -70,32 +75,45 @@ func (f *FSM) Restore(snapshot io.ReadCloser) error {
 	defer f.mu.Unlock()
 	err := f.state.Restore(snapshot)
 	if err == nil {
-		f.ahead = 0
+		f.ahead, f.done = 0, 0
 	}
 	return err
 }
 
-// replay applies the entries up to last, which must be committed. snapshot is the index of a snapshot that
-// the state includes. After an error the state is that of an earlier committed entry.
-func (f *FSM) replay(ctx context.Context, snapshot, last uint64) (err error) {
-	for done := snapshot; done < last && err == nil; {
-		if err = ctx.Err(); err == nil {
-			done, err = f.replayBatch(done, last)
+// skipTo notes that the state includes a snapshot of this index, whose last entries may not have been for it.
+func (f *FSM) skipTo(snapshot uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.done = max(f.done, snapshot)
+}
+
+// taint allows a replay beyond what is committed, by keeping the state off the disk from now on.
+func (f *FSM) taint() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.tainted = true
+}
+
+// replay applies the entries up to last. After an error the state is that of an earlier entry.
+func (f *FSM) replay(ctx context.Context, last uint64) error {
+	for ctx.Err() == nil {
+		if reached, err := f.replayBatch(last); reached || err != nil {
+			return err
 		}
 	}
-	return err
+	return ctx.Err()
 }
 
-// replayBatch applies some of the entries after done, and returns the index that it has reached.
-func (f *FSM) replayBatch(done, last uint64) (uint64, error) {
+// replayBatch applies the next entries, and reports whether it has reached last.
+func (f *FSM) replayBatch(last uint64) (reached bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var batch []*raft.Log
-	done = max(done, f.position.Applied())
+	done := max(f.done, f.position.Applied())
 	for size := 0; done < last && size < replayBytes; done++ {
 		entry := new(raft.Log)
 		if err := f.log.GetLog(done+1, entry); err != nil {
-			return done, fmt.Errorf("read entry %d: %w", done+1, err)
+			return false, fmt.Errorf("read entry %d: %w", done+1, err)
 		}
 		if entry.Type == raft.LogCommand || entry.Type == raft.LogConfiguration { // as Raft chooses
 			batch, size = append(batch, entry), size+len(entry.Data)
@@ -105,5 +123,6 @@ func (f *FSM) replayBatch(done, last uint64) (uint64, error) {
 		f.state.ApplyBatch(batch)
 		f.ahead = batch[len(batch)-1].Index
 	}
-	return done, nil
+	f.done = done
+	return done >= last, nil
 }

@@ -21,9 +21,10 @@ type callers struct {
 	last map[string]time.Time
 }
 
-// Greeted notes a peer that has proved itself.
+// Greeted notes a peer that has proved itself. A node that is on trial or halted calls nobody old: its
+// callers may hold the only current data.
 func (g *Guard) Greeted(peer mux.Identity) {
-	if !replaces(g.opts.Identity.Cluster(), peer.Cluster) {
+	if g.OnTrial() || g.Halted() != nil || !replaces(g.opts.Identity.Cluster(), peer.Cluster) {
 		return
 	}
 	c := &g.callers

@@ -26,15 +26,25 @@ type replacement struct {
 
 // trial marks a recovered node that has not served yet.
 type trial struct {
-	Cluster string `json:"cluster"`
+	// Clusters are the ids that recoveries have chosen. After an interrupted one, the node still has the one before.
+	Clusters []string `json:"clusters"`
 	// Addresses are those of the members that the recovery dropped.
 	Addresses []string `json:"addresses"`
-	// Rival is set for good once a cluster with a leader was found.
+	// Rival is set once a cluster with a leader was found.
 	Rival *rival `json:"rival,omitempty"`
+}
+
+// rivalOf is the rival that was found while the node had this cluster id. A later recovery gets a new trial.
+func (t *trial) rivalOf(cluster string) *rival {
+	if t.Rival == nil || t.Rival.Of != cluster {
+		return nil
+	}
+	return t.Rival
 }
 
 // rival is a related cluster that has a leader, as one of its members said.
 type rival struct {
+	Of      string `json:"of"`
 	Cluster string `json:"cluster"`
 	Member  string `json:"member"`
 	Leader  string `json:"leader"`
@@ -44,16 +54,17 @@ type rival struct {
 // addresses the node must ask at its first start. It may be repeated: an interrupted recovery has
 // dropped the members already, so earlier addresses stay.
 func Begin(dir, old string, dropped []string) (cluster string, err error) {
-	var earlier trial
+	var open trial
 	var ended replacement
-	if err := errors.Join(load(dir, recoveredFile, &earlier), load(dir, replacedFile, &ended)); err != nil {
+	if err := errors.Join(load(dir, recoveredFile, &open), load(dir, replacedFile, &ended)); err != nil {
 		return "", err
 	}
 	if ended.Cluster == old {
 		old = ended.By
 	}
-	next := trial{Cluster: successorOf(old), Addresses: union(earlier.Addresses, dropped)}
-	return next.Cluster, save(dir, recoveredFile, next)
+	cluster = successorOf(old)
+	open.Clusters, open.Addresses = append(open.Clusters, cluster), union(open.Addresses, dropped)
+	return cluster, save(dir, recoveredFile, open)
 }
 
 func union(a, b []string) []string {

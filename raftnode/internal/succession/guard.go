@@ -32,6 +32,7 @@ type Options struct {
 type Guard struct {
 	opts     Options
 	replaced atomic.Pointer[replacement]
+	ended    chan struct{}         // closed when replaced is set
 	trial    atomic.Pointer[trial] // nil unless this node was recovered and has not served since
 	halted   atomic.Pointer[error]
 	callers  callers
@@ -39,21 +40,19 @@ type Guard struct {
 
 // Open reads what earlier runs and a recovery have noted in the data directory.
 func Open(opts Options) (*Guard, error) {
-	g := &Guard{opts: opts}
+	g := &Guard{opts: opts, ended: make(chan struct{})}
 	var ended replacement
 	var open trial
 	if err := errors.Join(load(opts.Dir, replacedFile, &ended), load(opts.Dir, recoveredFile, &open)); err != nil {
 		return nil, err
 	}
-	switch own := opts.Identity.Cluster(); own {
-	case "":
-	case ended.Cluster:
-		g.replaced.Store(&ended)
-		g.halt(g.replacedError(ended))
-	case open.Cluster:
+	switch own := opts.Identity.Cluster(); {
+	case own != "" && own == ended.Cluster:
+		g.end(ended)
+	case slices.Contains(open.Clusters, own):
 		g.trial.Store(&open)
-		if open.Rival != nil {
-			g.halt(rivalError(*open.Rival))
+		if r := open.rivalOf(own); r != nil {
+			g.halt(rivalError(*r))
 		}
 	}
 	return g, nil
@@ -67,8 +66,18 @@ func (g *Guard) Halted() error {
 	return nil
 }
 
-// Replaced reports whether a recovery has replaced this node's cluster.
-func (g *Guard) Replaced() bool { return g.replaced.Load() != nil }
+// Replaced is closed once a recovery is known to have replaced this node's cluster.
+func (g *Guard) Replaced() <-chan struct{} { return g.ended }
+
+// end reports whether r is the first replacement that this node hears of.
+func (g *Guard) end(r replacement) bool {
+	if !g.replaced.CompareAndSwap(nil, &r) {
+		return false
+	}
+	g.halt(g.replacedError(r))
+	close(g.ended)
+	return true
+}
 
 func (g *Guard) halt(reason error) {
 	g.halted.Store(&reason)
@@ -78,8 +87,8 @@ func (g *Guard) halt(reason error) {
 func (g *Guard) replacedError(r replacement) error {
 	return fmt.Errorf("this node's cluster %s was replaced by the recovered cluster %s: save what it holds with "+
 		"`rollcall backup save --stale --addr NODE FILE` if you need it, then stop it, empty its data directory and start it "+
-		"again; to go on with the old cluster instead, stop the recovered cluster and all old members, delete %s on each "+
-		"and start them", r.Cluster, r.By, filepath.Join(g.opts.Dir, replacedFile))
+		"again; to go on with the old cluster instead, stop all nodes, empty the data directories of the recovered "+
+		"cluster, delete %s on each old member and start them", r.Cluster, r.By, filepath.Join(g.opts.Dir, replacedFile))
 }
 
 // notice begins the refusal that ends a member of old. It is part of the peer protocol.
@@ -109,10 +118,9 @@ func (g *Guard) Refused(address string, peer mux.Identity, reason string) {
 		return
 	}
 	ended := replacement{Cluster: own, By: by}
-	if !g.replaced.CompareAndSwap(nil, &ended) {
+	if !g.end(ended) {
 		return
 	}
-	g.halt(g.replacedError(ended))
 	if err := save(g.opts.Dir, replacedFile, ended); err != nil {
 		g.opts.Log.Error("after a restart this node will serve unless it reaches the recovered cluster", "err", err)
 	}

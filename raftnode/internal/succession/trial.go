@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// TrialWait is for how long a recovered node asks old members that do not respond.
-	TrialWait    = 3 * time.Second
+	// trialWait is for how long a recovered node asks old members that do not respond.
+	trialWait    = 3 * time.Second
 	trialPause   = 100 * time.Millisecond
 	trialTimeout = time.Second
 )
@@ -29,22 +29,22 @@ func (g *Guard) OnTrial() bool { return g.trial.Load() != nil }
 // respond without one get three election timeouts more to elect it. A failure is for good, so that a
 // restart during a short outage of the old cluster does not end it. The error is that of ctx or of a file.
 func (g *Guard) Try(ctx context.Context, peers Peers, electionTimeout time.Duration) (passed bool, err error) {
-	t := *g.trial.Load()
-	if t.Rival != nil {
+	t, own := *g.trial.Load(), g.opts.Identity.Identity()
+	if t.rivalOf(own.Cluster) != nil {
 		return false, nil
 	}
 	addresses := union(t.Addresses, g.opts.Join)
 	// Time is counted by rounds, not by the clock: a process that is paused hears nobody.
-	for asked, wait := time.Duration(0), TrialWait; len(addresses) > 0 && asked < wait; {
+	for asked, wait := time.Duration(0), trialWait; len(addresses) > 0 && asked < wait; {
 		began := time.Now()
 		for _, old := range g.ask(ctx, peers, addresses) {
 			// A follower names a stopped leader for a moment, and that may have been this node.
-			if leader := old.Leader.GetId(); leader != "" && (leader != g.opts.Identity.Identity().Node || old.Node.GetId() == leader) {
-				t.Rival = &rival{Cluster: old.Cluster, Member: old.Node.GetId(), Leader: leader}
+			if leader := old.Leader.GetId(); leader != "" && (leader != own.Node || old.Node.GetId() == leader) {
+				t.Rival = &rival{Of: own.Cluster, Cluster: old.Cluster, Member: old.Node.GetId(), Leader: leader}
 				g.halt(rivalError(*t.Rival))
 				return false, save(g.opts.Dir, recoveredFile, t)
 			}
-			wait = TrialWait + 3*electionTimeout
+			wait = trialWait + 3*electionTimeout
 		}
 		asked += min(time.Since(began), trialTimeout) + trialPause
 		if !clock.Sleep(ctx, trialPause) {

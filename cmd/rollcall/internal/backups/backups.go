@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/agefile"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/atomicfile"
 )
 
@@ -131,6 +132,9 @@ func withDownload(ctx context.Context, s *cli.Session, label string, read func(i
 		return err
 	}
 	defer resp.Body.Close()
+	if resp.Header.Get(apiv1.SalvageHeader) != "" {
+		s.Note("Warning: this node is of a cluster that a recovery replaced. The backup holds its old data, not that of the running cluster.")
+	}
 	if err := read(withProgress(s, label, io.LimitReader(resp.Body, archive.MaxSize), resp.ContentLength)); err != nil {
 		return fmt.Errorf("download the backup: %w", err)
 	}

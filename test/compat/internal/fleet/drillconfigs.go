@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/versions"
@@ -25,7 +24,7 @@ type drillConfigs struct {
 	stop    context.CancelFunc // ends the publishes that come every second
 	running sync.WaitGroup
 
-	listeners []listener
+	listeners []*listener
 	opened    int // listeners, also those that were never served
 	saved     int // the version in the last backup
 	restores  []versions.Restore
@@ -35,9 +34,38 @@ type drillConfigs struct {
 	held      []heldVersion
 }
 
+// listener is an application that reads a configuration at its start, and then listens to it.
 type listener struct {
 	*configClient
 	floor int
+	first versions.Sighting
+}
+
+func (l *listener) start(ctx context.Context) error {
+	for {
+		content, err := l.Read(ctx, changingID)
+		if content != "" {
+			l.first = versions.Sighting{At: time.Now(), Content: content}
+			l.feed, err = l.Listen(ctx, changingID)
+			return err
+		}
+		if !sleep(ctx, attemptPause) { // a new gRPC client refuses calls until it has connected
+			return fmt.Errorf("%s read nothing: %w", l.sdk.name, cmp.Or(err, ctx.Err()))
+		}
+	}
+}
+
+func (l *listener) view() versions.Client {
+	v := l.configClient.view()
+	v.Floor, v.Callbacks = l.floor, slices.Insert(v.Callbacks, 0, l.first)
+	return v
+}
+
+func (l *listener) holds() string {
+	if since := l.feed.Since(0); len(since) > 0 {
+		return since[len(since)-1].Content
+	}
+	return l.first.Content
 }
 
 // heldVersion is what the cluster is known to have held from a time on.
@@ -54,7 +82,7 @@ func newDrillConfigs(w *world, log *faultLog) *drillConfigs {
 func (c *drillConfigs) start(ctx context.Context) error {
 	first, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	if err := errors.Join(c.publisher.insist(first, constantID), c.Publish(first)); err != nil {
+	if err := c.Publish(first); err != nil {
 		return err
 	}
 	for node := range c.world.nodes { // in turn, as drillServices.start explains
@@ -116,16 +144,13 @@ func (c *drillConfigs) Restoring(do func() error) error {
 
 func (c *drillConfigs) AwaitRestored() error {
 	return cluster.Poll(hearWithin, "not every listener holds the backup's version", func() bool {
-		return !slices.ContainsFunc(c.listeners, func(l listener) bool {
-			last := l.feed.Since(max(0, l.feed.Len()-1))
-			return len(last) == 0 || last[0].Content != versions.Content(c.saved)
-		})
+		return !slices.ContainsFunc(c.listeners, func(l *listener) bool { return l.holds() != versions.Content(c.saved) })
 	})
 }
 
-// arrive starts a listener at each of these nodes, and waits for its first callback.
+// arrive starts a listener at each of these nodes, and waits until it has a content.
 func (c *drillConfigs) arrive(ctx context.Context, asOf time.Time, nodes []int) error {
-	floor, arrived := c.oldestSince(asOf), make([]listener, len(nodes))
+	floor, arrived := c.oldestSince(asOf), make([]*listener, len(nodes))
 	err := each(nodes, func(i, node int) error {
 		name := fmt.Sprintf("listener-%d", c.opened+i+1)
 		client, err := openConfigs(ctx, c.world, drillSDK, name, node)
@@ -135,12 +160,8 @@ func (c *drillConfigs) arrive(ctx context.Context, asOf time.Time, nodes []int) 
 		defer client.gate.Steer(gate.Any)
 		// Java names the folder after the servers, and each gate has an address of its own.
 		ip, _, _ := strings.Cut(client.gate.Servers(), ":")
-		client.sdk.name, client.Folder, arrived[i] = name, ip+"_", listener{client, floor}
-		if err := client.listen(ctx); err != nil {
-			return err
-		}
-		_, err = client.feed.Await(ctx, 0, func(agent.Line) bool { return true })
-		return err
+		client.sdk.name, client.Folder, arrived[i] = name, ip+"_", &listener{configClient: client, floor: floor}
+		return arrived[i].start(ctx)
 	})
 	if c.opened += len(nodes); err == nil {
 		c.listeners = append(c.listeners, arrived...)
@@ -172,9 +193,7 @@ func (c *drillConfigs) history() versions.History {
 	defer c.turn.Unlock()
 	h := versions.History{Acknowledged: c.publisher.acknowledged, Last: c.publisher.last, Restores: c.restores}
 	for _, l := range c.listeners {
-		view := l.view()
-		view.Floor = l.floor
-		h.Clients = append(h.Clients, view)
+		h.Clients = append(h.Clients, l.view())
 	}
 	return h
 }

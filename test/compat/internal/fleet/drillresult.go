@@ -63,7 +63,7 @@ func (d *drill) assess(name string, seed uint64) drillResult {
 		lists: result{history: h, verdict: judge.Judge(h.Instances, h.Consumers)}}
 	r.lists.verdict.Findings = append(r.lists.verdict.Findings, d.firstLists...)
 	r.countClusters(d.census.Sightings(), h)
-	r.countProviders(h)
+	r.countProviders(h, d.selfClosed())
 	sentBack := h.Configs.SentBack(h.Start)
 	calls, missing, failures := d.dubbo.verdict(h.Start)
 	r.Problems = slices.Concat(r.Problems, sentBack, h.Configs.Behind(), failures)
@@ -92,7 +92,7 @@ func (r *drillResult) countClusters(sightings []census.Sighting, h *history) {
 }
 
 // countProviders counts a provider as missing also if a consumer never had it.
-func (r *drillResult) countProviders(h *history) {
+func (r *drillResult) countProviders(h *history, selfClosed map[string]bool) {
 	r.Counts.Lists = r.lists.verdict.Lists
 	for _, findings := range r.lists.byInstance() {
 		if slices.ContainsFunc(findings, func(f judge.Finding) bool { return f.Held == nil }) {
@@ -101,7 +101,11 @@ func (r *drillResult) countProviders(h *history) {
 		if slices.ContainsFunc(findings, func(f judge.Finding) bool { return f.Held != nil }) {
 			r.Counts.Dead++
 		}
-		r.Problems = append(r.Problems, fmt.Sprintf("%s (and %d more findings about it)", h.describe(findings[0]), len(findings)-1))
+		line := fmt.Sprintf("%s (and %d more findings about it)", h.describe(findings[0]), len(findings)-1)
+		if selfClosed[findings[0].IP] {
+			line += "; its " + string(judge.SelfClosed)
+		}
+		r.Problems = append(r.Problems, line)
 	}
 }
 

@@ -148,6 +148,16 @@ func (s *drillServices) histories() (all []judge.Instance) {
 	return all
 }
 
+// selfClosed has the providers that were absent after their SDK had closed its connection to a working node.
+// That explains a finding, and does not excuse it.
+func (s *drillServices) selfClosed() map[string]bool {
+	var all []judge.Instance
+	for _, in := range s.instances {
+		all = append(all, in.history())
+	}
+	return judge.Judge(all, s.views()).Excused[judge.SelfClosed]
+}
+
 func (s *drillServices) views() (all []judge.Consumer) {
 	for _, c := range s.subscribers {
 		for _, view := range c.views() {

@@ -21,6 +21,7 @@ type stream struct {
 	changed        sync.Cond
 	unread         bytes.Buffer
 	reader, writer end
+	lost           time.Time // of the first write after the reader closed
 }
 
 // end is the reading or the writing side of a stream.
@@ -45,6 +46,16 @@ func newStream() *stream {
 	s := &stream{}
 	s.changed.L = &s.mu
 	return s
+}
+
+// reset reports whether a writer has learnt that the reader closed. In TCP that takes a write and a round
+// trip, so a client still reads why a server hung up on it.
+func (s *stream) reset() bool {
+	now := time.Now()
+	if s.lost.IsZero() {
+		s.lost = now
+	}
+	return now.After(s.lost) || s.unread.Len() >= window
 }
 
 // change calls f under the lock and wakes all who wait.
@@ -107,7 +118,7 @@ func (c *conn) Write(b []byte) (int, error) {
 		switch err := s.writer.err(); {
 		case err != nil:
 			return 0, failure("write", err)
-		case s.reader.closed:
+		case s.reader.closed && s.reset():
 			return 0, failure("write", syscall.EPIPE)
 		case s.unread.Len() < window:
 			s.changed.Broadcast()

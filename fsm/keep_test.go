@@ -171,20 +171,43 @@ func TestHold_EndsWithARestoreOrForGood(t *testing.T) {
 			t.Fatalf("hold %d, unused %t; want %d, %t", v.Hold, v.Unused, hold, unused)
 		}
 	}
+	empty := save(t, n.FSM)
+	n.restoreLive(empty)
 	want(config.HoldUnset, true)
 	n.all(writeOf(putConfig("overtakes", "x")), config.HoldChange{}, writeOf(putConfig("other", "x")))
 	want(config.HoldSet, false)
-	undo := save(t, n.FSM)
-	n.restoreLive(fixture(t, command.LevelConfigs-1))
-	want(config.HoldSet, false)
-	n.all(restoreSteps("exact", fixture(t, command.LevelConfigs), false)...)
+	underTheHold := save(t, n.FSM)
+	for _, withoutConfigs := range [][]byte{fixture(t, command.LevelConfigs-1), empty} {
+		n.restoreLive(withoutConfigs)
+		want(config.HoldSet, false)
+	}
+	n.restoreLive(underTheHold)
 	n.ok(config.HoldChange{})
-	want(config.HoldRestored, false)
-	n.restoreLive(undo)
-	want(config.HoldSet, false)
-	n.all(config.HoldChange{Release: true}, config.HoldChange{})
-	n.restoreLive(undo)
 	want(config.HoldReleased, false)
+
+	n = clusterNamed(t, "own")
+	n.all(config.HoldChange{}, config.HoldChange{Release: true}, config.HoldChange{})
+	want(config.HoldReleased, true)
+}
+
+func TestKeepLive_AddsNoInstanceBeyondTheLimitOfAService(t *testing.T) {
+	fill := func(n *node, ip string, count int) {
+		var all []command.Command
+		for port := range count {
+			all = append(all, changed(register("s", ip, uint16(port+1)), func(s *registry.Spec) { s.Healthy = false }))
+		}
+		for entry := range slices.Chunk(all, 256) {
+			n.Apply(n.entry(entry...))
+		}
+	}
+	source, n := clusterNamed(t, "own"), clusterNamed(t, "own")
+	fill(source, "127.0.1.1", 3)
+	source.ok(changed(register("s", "127.0.1.2", 80), persistent))
+	fill(n, "127.0.2.1", registry.MaxInstances-2)
+	n.all(keepingLive(restoreSteps("r", save(t, source.FSM), false))...)
+	if svc := n.Service(key("s")); svc.Len() != registry.MaxInstances || svc.Instance(spec("127.0.1.2", 80).Address) == nil {
+		t.Errorf("the service has %d instances, or lacks the persistent one", svc.Len())
+	}
 }
 
 // clientsOf is what running clients have registered, as consumers and the leader see it.

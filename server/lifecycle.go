@@ -40,6 +40,7 @@ func (n *Node) Start(ctx context.Context) error {
 	} else {
 		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
 	}
+	n.group.Go(func() error { return n.budgets.Run(n.base) })
 	n.group.Go(func() error { return n.catchUp.Run(n.base) })
 	n.group.Go(func() error { return n.followCondition(n.base) })
 	n.group.Go(func() error { return n.configs.Run(n.base) })

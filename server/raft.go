@@ -33,7 +33,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
 		func(ctx context.Context, _ uint64) { n.schedule.Lead(ctx) },
 		n.cleanEmptyServices,
-		func(ctx context.Context, _ uint64) { n.budgets.Lead(ctx) },
+		func(ctx context.Context, _ uint64) { n.budgets.Refresh(ctx) },
 		n.expireOverrides,
 		n.leadUpgrade,
 	}

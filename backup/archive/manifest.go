@@ -57,7 +57,7 @@ func CheckOrigin(backup, live Contents) error {
 		return nil
 	}
 	return registry.ErrInvalid.Because(fmt.Sprintf(
-		"the backup is of cluster %q, but this is cluster %q and it has %s: --allow-foreign replaces them",
+		"the backup is of cluster %q, but this is cluster %q and it has %s: pass --allow-foreign if it is the right one",
 		backup.ClusterID, live.ClusterID, strings.Join(lost, " and ")))
 }
 

@@ -136,16 +136,25 @@ func (k *keeper) place(key registry.ServiceKey, in *registry.Instance) {
 func (k *keeper) restoredOf(saved, present *registry.Service, kept []*registry.Instance) (restored []*registry.Instance) {
 	served := slices.ContainsFunc(present.Instances(), func(in *registry.Instance) bool { return in.Healthy })
 	ids := newSnowflakes(kept, saved.Instances())
+	room := registry.MaxInstances - len(kept) // for the backup's ephemeral instances
+	for _, in := range saved.Instances() {
+		if !in.Ephemeral {
+			room--
+		}
+	}
 	for _, shown := range saved.Instances() {
 		in := shown.Registered() // nobody else has it yet, so it may be changed
 		k.countInstance(saved.Key, in, -1)
-		if isEphemeral(present.Instance(in.Address)) || in.Ephemeral && (served || !k.revives(in.Session)) {
+		if isEphemeral(present.Instance(in.Address)) || in.Ephemeral && (served || room <= 0 || !k.revives(in.Session)) {
 			continue
 		}
 		if in.Lease != 0 {
 			if k.freeLeases--; k.freeLeases < 0 {
 				continue
 			}
+		}
+		if in.Ephemeral {
+			room--
 		}
 		in.SnowflakeID, restored = ids.beside(in.SnowflakeID), append(restored, in)
 		if k.live.Leases.Get(in.Lease).In != nil {

@@ -51,7 +51,7 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	if !hasConfigs {
 		s.adoptConfigs(live)
 	} else if globals.Level >= command.LevelLiveClients {
-		globals.ConfigHold = globals.ConfigHold.AfterRestore(s.Globals.ConfigHold)
+		globals.ConfigHold = globals.ConfigHold.AfterRestore(s.Globals.ConfigRevision)
 	}
 	globals.ConfigRevision = max(globals.ConfigRevision, s.Globals.ConfigRevision)
 	globals.DeletedStamp = max(live.highestStamp(), s.Globals.DeletedStamp)

@@ -158,6 +158,9 @@ type ConfigRollout struct {
 	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
 }
 
+// MaxConfigCopies is how many of the Copies of a ConfigHold one node names.
+const MaxConfigCopies = 1000
+
 // ConfigHold says whether listeners are left their copies of configurations that the cluster has never had.
 type ConfigHold struct {
 	Set        bool         `json:"set"`

@@ -12,8 +12,7 @@ const (
 	// HoldUnset is the state of a new cluster, and the only one that a listener can change.
 	HoldUnset Hold = iota
 	HoldSet
-	// HoldRestored follows a restore, and HoldReleased an operator's command.
-	HoldRestored
+	// HoldReleased follows a restore or an operator's command, and is final.
 	HoldReleased
 )
 
@@ -35,14 +34,11 @@ func (h Hold) After(c HoldChange) Hold {
 	return h
 }
 
-// AfterRestore is the hold after the restore of a backup's configurations. A backup that was taken
-// under the hold, such as the undo file, lacks what the listeners have, so it brings the hold along.
-func (h Hold) AfterRestore(backup Hold) Hold {
-	switch {
-	case h == HoldReleased:
+// AfterRestore is the hold after the restore of a backup with this highest revision of a configuration. One
+// that has never held any, such as the first backup of the emptied cluster, is no reason to delete the last copies.
+func (h Hold) AfterRestore(highestRevision uint64) Hold {
+	if highestRevision == 0 {
 		return h
-	case backup == HoldSet:
-		return HoldSet
 	}
-	return HoldRestored
+	return HoldReleased
 }

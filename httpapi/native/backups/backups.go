@@ -118,5 +118,8 @@ func (h handlers) restoreWith(ctx context.Context, from io.Reader, o apiv1.Resto
 	if o.KeepAccounts {
 		return apiv1.RestoreResult{}, registry.ErrUnsupported.Because("this node cannot keep the accounts")
 	}
+	if o.Exact {
+		return apiv1.RestoreResult{}, registry.ErrUnsupported.Because("this node cannot choose an exact restore")
+	}
 	return h.service.Restore(ctx, from, o.AllowForeign)
 }

@@ -49,15 +49,16 @@ func New(cluster Cluster, own int64, gate *admission.Gate) *Members {
 // Answer answers the question of Topic.
 func (m *Members) Answer() []byte { return strconv.AppendInt(nil, m.own, 10) }
 
-// Lead keeps the gate's budget up to date until ctx ends.
-func (m *Members) Lead(ctx context.Context) {
+// Run keeps the budgets up to date until ctx ends, and returns its error. Followers need them too: one may
+// receive a restore, or become the leader, while the smallest member is down.
+func (m *Members) Run(ctx context.Context) error {
 	ticker := time.NewTicker(askEvery)
 	defer ticker.Stop()
 	for {
 		m.Refresh(ctx)
 		select {
 		case <-ctx.Done():
-			return
+			return ctx.Err()
 		case <-ticker.C:
 		}
 	}

@@ -53,5 +53,6 @@ func listChanges(c outline.Changes) string {
 		for _, k := range c.SkippedOverrides {
 			t.Row("not restore", fmt.Sprint("the override of the running instance ", k))
 		}
+		configs("not restore", c.SkippedMappings)
 	}))
 }

@@ -59,8 +59,10 @@ func TestRestore_ListsItsChangesKeepsRunningClientsAndIsUndone(t *testing.T) {
 	for _, dataID := range []string{"same", "changed", "deleted"} {
 		s.publish("shop", dataID, "1")
 	}
+	s.publish("mapping", "shop.Cart", "a,b")
 	s.Must("backup save $DIR/a")
 
+	s.publish("mapping", "shop.Cart", "a")
 	s.commit(command.OverrideClear{Key: steady})
 	s.app.Deregister("retired", "127.0.0.1")
 	s.app.Register("newer", "127.0.0.2")
@@ -112,6 +114,7 @@ func TestVerify_TellsANewClusterFromARestoredOne(t *testing.T) {
 	lost.node.MustRegister("billing", "127.0.0.2", 80, cluster.Lasting)
 	admin := account.User{Name: "admin", Hash: "$2a$04$" + strings.Repeat("a", 53)}
 	lost.commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: admin})
+	lost.publish("shop", "other", "1")
 	lost.Must("backup save $DIR/a")
 
 	s, file := newSite(t, nil), lost.Dir+"/a"

@@ -178,7 +178,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded, file *
 	if err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
 	}
-	if !changes.None() || len(changes.SkippedOverrides) > 0 {
+	if !changes.None() || changes.Skips() {
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
 	}
 	r.warn(s, now, b, changes)
@@ -197,6 +197,9 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 	}
 	if changes.EndsHold {
 		s.Note("listeners hold configurations that this cluster has never had: they delete those that the backup lacks")
+	}
+	if changes.KeepsHold && len(changes.Deleted) > 0 {
+		s.Note("the backup has no configurations, so the hold stays: listeners keep the deleted ones until `rollcall configs hold --release`")
 	}
 	if now.Level < command.LevelRestore {
 		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)

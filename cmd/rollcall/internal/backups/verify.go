@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -47,12 +48,16 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	}
 	differences := comparison(now, b.Manifest)
 	// Below that level a restore keeps no instance, so the digests are equal after one.
-	if !v.exact && (now.Level >= command.LevelLiveClients || v.keepAccounts) {
-		changes, err := changesOf(ctx, s, file, outline.Restore{KeepAccounts: v.keepAccounts, NowMs: now.Created.UnixMilli()})
+	onlyExact := now.Level < command.LevelLiveClients
+	if !v.exact && (!onlyExact || v.keepAccounts) {
+		changes, err := changesOf(ctx, s, file, outline.Restore{Exact: onlyExact, KeepAccounts: v.keepAccounts, NowMs: now.Created.UnixMilli()})
 		if err != nil {
 			return err
 		}
 		if changes.None() {
+			if changes.Skips() {
+				fmt.Fprintln(s.Cmd.ErrOrStderr(), listChanges(changes))
+			}
 			return s.Done(b.described, "the cluster holds %s, apart from what a restore keeps: %s", b.File, b.summary())
 		}
 		differences += "\n\n" + listChanges(changes)

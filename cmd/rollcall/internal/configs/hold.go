@@ -50,6 +50,9 @@ func renderHold(t *output.Text, hold apiv1.ConfigHold) {
 		for _, c := range hold.Copies {
 			t.Row(c.ConfigKey.String(), c.Address)
 		}
+		if len(hold.Copies) >= apiv1.MaxConfigCopies {
+			t.Line("There may be more: a node names at most %d. Publish these, and ask again before you release the hold.", apiv1.MaxConfigCopies)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package outline
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
@@ -27,14 +28,20 @@ type Changes struct {
 
 	// SkippedOverrides are those of the backup that a running instance would not get.
 	SkippedOverrides []registry.InstanceKey
-	// EndsHold says that listeners would lose the configurations that the backup lacks.
-	EndsHold bool
+	// SkippedMappings would stay although the backup has them otherwise.
+	SkippedMappings []config.Key
+	// EndsHold says that listeners would lose the configurations that the backup lacks, and KeepsHold
+	// that they would not hear of deletions.
+	EndsHold, KeepsHold bool
 }
 
 // None reports whether the cluster has all that the restore would give it.
 func (c *Changes) None() bool {
 	return len(c.Changed)+len(c.Deleted)+len(c.Created)+len(c.Removed)+len(c.Others) == 0
 }
+
+// Skips reports whether the backup has something that the restore would leave out and an operator may want.
+func (c *Changes) Skips() bool { return len(c.SkippedOverrides)+len(c.SkippedMappings) > 0 }
 
 type comparison struct {
 	Restore
@@ -50,7 +57,8 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	if backup.globals.Level >= command.LevelConfigs {
 		c.configs()
 		hold := live.globals.ConfigHold
-		c.EndsHold = hold == config.HoldSet && hold.AfterRestore(backup.globals.ConfigHold) != hold
+		c.KeepsHold = hold.AfterRestore(backup.globals.ConfigRevision) == config.HoldSet
+		c.EndsHold = hold == config.HoldSet && !c.KeepsHold
 	}
 	c.other("accounts", !r.KeepAccounts && backup.hasAccounts && live.accounts != backup.accounts)
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)
@@ -83,14 +91,24 @@ func (c *comparison) configs() {
 		case present == nil:
 			c.Created = append(c.Created, k)
 		case k.IsMapping() && !c.Exact:
-			if text := c.live.mappings[k]; c.foreign && config.JoinMappings(text, c.backup.mappings[k]) != text {
-				c.Changed = append(c.Changed, k)
-			}
+			c.mapping(k)
 		case saved == nil:
 			c.Deleted = append(c.Deleted, k)
 		case !maps.Equal(present, saved):
 			c.Changed = append(c.Changed, k)
 		}
+	}
+}
+
+func (c *comparison) mapping(k config.Key) {
+	present, saved := c.live.mappings[k], c.backup.mappings[k]
+	switch {
+	case c.foreign && config.JoinMappings(present, saved) != present:
+		c.Changed = append(c.Changed, k)
+	case saved != "" && slices.ContainsFunc(strings.Split(saved, ","), func(application string) bool {
+		return !slices.Contains(strings.Split(present, ","), application)
+	}):
+		c.SkippedMappings = append(c.SkippedMappings, k)
 	}
 }
 
@@ -137,7 +155,7 @@ func (c *comparison) persistent() (differ bool) {
 }
 
 // neverAdded reports ephemeral instances that a restore would add. They do not count once the cluster has
-// had a restore since the backup was taken: those without a client then time out.
+// had a restore that the backup does not know, which may have been its own: those without a client then time out.
 func (c *comparison) neverAdded() bool {
 	if last := c.live.globals.LastRestore; last != "" && last != c.backup.globals.LastRestore {
 		return false

@@ -10,15 +10,20 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
+	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
-const dubboCallEvery = 250 * time.Millisecond
+const (
+	dubboCallEvery = 250 * time.Millisecond
+	// dubboHost is the name under which test/compat/run has the provider bind and register.
+	dubboHost = "provider.test"
+)
 
 // dubboPair is a Dubbo provider that lives through a drill, and a consumer that keeps calling it.
 type dubboPair struct {
-	world      *world
-	callerGate *gate.Gate
-	running    sync.WaitGroup
+	world                    *world
+	providerGate, callerGate *gate.Gate // nil until start
+	running                  sync.WaitGroup
 
 	mu       sync.Mutex
 	calls    int
@@ -37,15 +42,14 @@ func (f dubboFailure) noProvider() bool {
 }
 
 // start returns after the first call. The calls go on until the context ends.
-func (p *dubboPair) start(ctx context.Context) error {
+func (p *dubboPair) start(ctx context.Context) (err error) {
 	first, cancel := context.WithTimeout(ctx, 2*stepTimeout)
 	defer cancel()
 	a := p.world.processes[drillSDK].agent
-	g, err := p.world.newGate()
-	if err != nil {
+	if p.providerGate, err = p.world.newGate(); err != nil {
 		return err
 	}
-	if err := a.ProvideDubbo(first, "dubbo-greeter", g.Servers()); err != nil {
+	if err := a.ProvideDubbo(first, "dubbo-greeter", p.providerGate.Servers()); err != nil {
 		return err
 	}
 	if p.callerGate, err = p.world.newGate(); err != nil {
@@ -96,13 +100,16 @@ func (p *dubboPair) note(consumer string, err error) {
 }
 
 // verdict has a line for each consumer that failed, with times since start.
-func (p *dubboPair) verdict(start time.Time) (calls int, missing bool, lines []string) {
+func (p *dubboPair) verdict(start time.Time, closes *selfCloses) (calls int, missing bool, lines []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for i, f := range p.failures {
-		if slices.IndexFunc(p.failures, func(o dubboFailure) bool { return o.consumer == f.consumer }) == i {
+	failures := slices.DeleteFunc(slices.Clone(p.failures), func(f dubboFailure) bool {
+		return f.noProvider() && closes.explains(dubboHost, judge.Span{From: f.at, To: f.at})
+	})
+	for i, f := range failures {
+		if slices.IndexFunc(failures, func(o dubboFailure) bool { return o.consumer == f.consumer }) == i {
 			lines = append(lines, fmt.Sprintf("%s first failed at %.2f s: %.300s", f.consumer, f.at.Sub(start).Seconds(), f.err))
 		}
 	}
-	return p.calls, slices.ContainsFunc(p.failures, dubboFailure.noProvider), lines
+	return p.calls, slices.ContainsFunc(failures, dubboFailure.noProvider), lines
 }

@@ -20,6 +20,7 @@ const resultFile = "result.json"
 type drillCounts struct {
 	Seconds, Missing, SentBack int // clusters, providers, listeners
 	Dead                       int // providers that were listed after they had left
+	SelfClosed                 int // providers that were absent only as selfCloses explains
 	Apart                      map[census.Case]int
 	Lists, Callbacks, Calls    int // what was checked
 }
@@ -27,6 +28,7 @@ type drillCounts struct {
 func (c *drillCounts) add(more drillCounts) {
 	c.Seconds, c.Missing, c.SentBack, c.Dead = c.Seconds+more.Seconds, c.Missing+more.Missing, c.SentBack+more.SentBack, c.Dead+more.Dead
 	c.Lists, c.Callbacks, c.Calls = c.Lists+more.Lists, c.Callbacks+more.Callbacks, c.Calls+more.Calls
+	c.SelfClosed += more.SelfClosed
 	for limit, n := range more.Apart {
 		if c.Apart == nil {
 			c.Apart = map[census.Case]int{}
@@ -36,8 +38,9 @@ func (c *drillCounts) add(more drillCounts) {
 }
 
 func (c drillCounts) String() string {
-	text := fmt.Sprintf("%d second clusters that serve, %d live providers missing, %d listeners sent back, %d dead providers listed "+
-		"(%d lists, %d callbacks of listeners, %d Dubbo calls)", c.Seconds, c.Missing, c.SentBack, c.Dead, c.Lists, c.Callbacks, c.Calls)
+	text := fmt.Sprintf("%d second clusters that serve, %d live providers missing, %d listeners sent back, %d dead providers listed; "+
+		"%d providers absent after closing their own connection (%d lists, %d callbacks of listeners, %d Dubbo calls)",
+		c.Seconds, c.Missing, c.SentBack, c.Dead, c.SelfClosed, c.Lists, c.Callbacks, c.Calls)
 	if len(c.Apart) == 0 {
 		return text
 	}
@@ -61,15 +64,20 @@ func (d *drill) assess(name string, seed uint64) drillResult {
 	h := d.history()
 	r := drillResult{Drill: name, Seed: seed, Took: h.End.Sub(h.Start), Problems: d.problems,
 		lists: result{history: h, verdict: judge.Judge(h.Instances, h.Consumers)}}
-	r.lists.verdict.Findings = append(r.lists.verdict.Findings, d.firstLists...)
+	closes := findSelfCloses(d.log.outages(), h.Links)
+	r.lists.verdict.Findings = slices.DeleteFunc(append(r.lists.verdict.Findings, d.firstLists...),
+		func(f judge.Finding) bool { return f.Held == nil && closes.explains(f.IP, f.Span) })
 	r.countClusters(d.census.Sightings(), h)
-	r.countProviders(h, d.selfClosed())
+	r.countProviders(h)
 	sentBack := h.Configs.SentBack(h.Start)
-	calls, missing, failures := d.dubbo.verdict(h.Start)
+	calls, missing, failures := d.dubbo.verdict(h.Start, closes)
 	r.Problems = slices.Concat(r.Problems, sentBack, h.Configs.Behind(), failures)
 	r.Counts.SentBack, r.Counts.Calls = len(sentBack), calls
 	if missing {
 		r.Counts.Missing++
+	}
+	if r.Counts.SelfClosed = len(closes.absent); closes.excessive() {
+		r.Problems = append(r.Problems, fmt.Sprintf("%d providers were absent after closing their own connections, of which there were %d", len(closes.absent), closes.carriers))
 	}
 	for _, c := range h.Configs.Clients {
 		r.Counts.Callbacks += len(c.Callbacks)
@@ -92,7 +100,7 @@ func (r *drillResult) countClusters(sightings []census.Sighting, h *history) {
 }
 
 // countProviders counts a provider as missing also if a consumer never had it.
-func (r *drillResult) countProviders(h *history, selfClosed map[string]bool) {
+func (r *drillResult) countProviders(h *history) {
 	r.Counts.Lists = r.lists.verdict.Lists
 	for _, findings := range r.lists.byInstance() {
 		if slices.ContainsFunc(findings, func(f judge.Finding) bool { return f.Held == nil }) {
@@ -101,11 +109,7 @@ func (r *drillResult) countProviders(h *history, selfClosed map[string]bool) {
 		if slices.ContainsFunc(findings, func(f judge.Finding) bool { return f.Held != nil }) {
 			r.Counts.Dead++
 		}
-		line := fmt.Sprintf("%s (and %d more findings about it)", h.describe(findings[0]), len(findings)-1)
-		if selfClosed[findings[0].IP] {
-			line += "; its " + string(judge.SelfClosed)
-		}
-		r.Problems = append(r.Problems, line)
+		r.Problems = append(r.Problems, fmt.Sprintf("%s (and %d more findings about it)", h.describe(findings[0]), len(findings)-1))
 	}
 }
 

@@ -105,6 +105,9 @@ func (d *drill) wait() {
 func (d *drill) history() *history {
 	h := &history{Start: d.start, Faults: d.log.all(), Configs: d.drillConfigs.history()}
 	h.Instances, h.Consumers, h.Links = d.drillServices.histories(), d.drillServices.views(), d.drillServices.links()
+	if g := d.dubbo.providerGate; g != nil {
+		h.Links["dubbo-greeter"] = g.Links()
+	}
 	for _, n := range d.world.nodes {
 		h.Nodes = append(h.Nodes, n.ID)
 	}

@@ -138,7 +138,7 @@ func (s *drillServices) arrive(ctx context.Context, nodes []int) error {
 	return nil
 }
 
-// histories and views carry no excuses: a drill cuts no connection and pauses nobody.
+// histories and views carry no excuses: a drill cuts no connection and pauses nobody. See selfCloses for the one that applies.
 func (s *drillServices) histories() (all []judge.Instance) {
 	for _, in := range s.instances {
 		h := in.history()
@@ -146,16 +146,6 @@ func (s *drillServices) histories() (all []judge.Instance) {
 		all = append(all, h)
 	}
 	return all
-}
-
-// selfClosed has the providers that were absent after their SDK had closed its connection to a working node.
-// That explains a finding, and does not excuse it.
-func (s *drillServices) selfClosed() map[string]bool {
-	var all []judge.Instance
-	for _, in := range s.instances {
-		all = append(all, in.history())
-	}
-	return judge.Judge(all, s.views()).Excused[judge.SelfClosed]
 }
 
 func (s *drillServices) views() (all []judge.Consumer) {

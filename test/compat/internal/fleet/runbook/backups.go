@@ -67,7 +67,8 @@ func (o *Operator) allLost(ctx context.Context, twist string) error {
 	if twist == unattended {
 		// Nothing protects consumers here: an empty cluster lists only the providers that have registered again.
 		return inTurn(ctx, do(o.Clients.KeepConsumersAway), o.start(all...), o.ready(all...), wait(reactWithin),
-			o.restoring(o.command("backup", "restore", backupFile, "--yes", "--allow-foreign"), do(o.Clients.LetIn), o.over(),
+			o.restoring(o.command("backup", "restore", backupFile, "--yes", "--allow-foreign"),
+				o.expect(o.command("backup", "verify", "--live", backupFile)), do(o.Clients.LetIn), o.over(),
 				o.expect(func(context.Context) error { return o.Clients.AwaitRestored() })))
 	}
 	return inTurn(ctx, do(func() { o.Clients.KeepAway(all...) }),

@@ -78,6 +78,15 @@ func TestRecovery_EndsTheReturningMajorityUntilThatIsLifted(t *testing.T) {
 				t.Fatalf("the recovered node says %v, and names %v", c.nodes[last].Ready(), got)
 			}
 
+			c.stop(0)
+			dir := old[0].opts.DataDir
+			old[0].opts.DataDir = t.TempDir()
+			eventually(t, 5*time.Second, "an emptied member joins", c.start(0).Ready)
+			if got := c.nodes[last].OldMembers(); slices.Contains(got, "n1") {
+				t.Errorf("%v are to be emptied, although n1 has been", got)
+			}
+			old[0].opts.DataDir = dir
+
 			for i := range c.nodes {
 				c.stop(i)
 			}

@@ -68,6 +68,10 @@ func TestLostSiteReturns_ServesNoSecondRegistry(t *testing.T) {
 		})
 	}
 	mustRun(t, c, 1, "a recovery replaced", "doctor", "--addr", n3.HTTP)
+	all := n1.HTTP + "," + n2.HTTP + "," + n3.HTTP
+	mustRun(t, c, 0, "1 of 1 voter healthy", "members", "--addr", all)
+	mustRun(t, c, 1, "leader n3", "status", "--addr", all)
+	mustRun(t, c, 1, "which one to empty", "doctor", "--addr", n1.HTTP)
 
 	old, current := filepath.Join(t.TempDir(), "old.rcbak"), filepath.Join(t.TempDir(), "current.rcbak")
 	mustRun(t, c, 0, "that a recovery replaced", "backup", "save", "--stale", "--addr", n1.HTTP, old)

@@ -24,12 +24,14 @@ type callers struct {
 // Greeted notes a peer that has proved itself. A node that is on trial or halted calls nobody old: its
 // callers may hold the only current data.
 func (g *Guard) Greeted(peer mux.Identity) {
-	if g.OnTrial() || g.Halted() != nil || !replaces(g.opts.Identity.Cluster(), peer.Cluster) {
-		return
-	}
+	old := !g.OnTrial() && g.Halted() == nil && replaces(g.opts.Identity.Cluster(), peer.Cluster)
 	c := &g.callers
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if !old {
+		delete(c.last, peer.Node) // it has been emptied, and must not be again
+		return
+	}
 	if c.last == nil {
 		c.last = make(map[string]time.Time)
 	}

@@ -196,7 +196,8 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 		s.Note("with --exact, %s", harm)
 	}
 	if changes.EndsHold {
-		s.Note("listeners hold configurations that this cluster has never had: they delete those that the backup lacks")
+		s.Note("listeners hold configurations that this cluster has never had: they take the backup's contents, even if theirs " +
+			"are newer, and they delete those that the backup lacks. No undo brings these back; `rollcall configs hold` names them")
 	}
 	if changes.KeepsHold && len(changes.Deleted) > 0 {
 		s.Note("the backup has no configurations, so the hold stays: listeners keep the deleted ones until `rollcall configs hold --release`")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -37,8 +38,13 @@ func examine(st status, d apiv1.Diagnostics) []finding {
 
 func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	advice := "start the members that are down and read their logs; rollcall members remove drops a lost one"
-	if st.outside() {
-		advice = "to check the cluster, " + askAnother
+	switch {
+	case st.outside():
+		advice = "do what " + st.ID + " says above; to check the cluster, " + askAnother
+	case st.Leader == "":
+		advice = "start the members that are down and read their logs; if a majority is lost for good, see rollcall members recover --help"
+	case len(st.passed) > 0:
+		advice = "do what the nodes that are not ready say above"
 	}
 	for _, problem := range st.Problems {
 		findings = append(findings, finding{"cluster", "", failed, problem, advice})
@@ -49,7 +55,7 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	}
 	for _, id := range d.Unreachable {
 		findings = append(findings, finding{"cluster", id, warned,
-			"not checked: it is cut off or runs an older version",
+			"not checked: it is down, cut off or runs an older version",
 			"run rollcall doctor with the --addr of that member"})
 	}
 	return findings
@@ -87,6 +93,9 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 		switch {
 		case p.Error == "":
 			continue
+		case strings.Contains(p.Error, " is of cluster "):
+			f.Check = "handshake"
+			f.Advice = "the nodes are of different clusters, as after a recovery: rollcall health on each says which one to empty"
 		case p.ID == n.ID: // some NATs keep a node from reaching its own public address
 			f.Check, f.Result = "advertise", warned
 			f.Advice = "set --advertise of " + n.ID + " to an address that leads to its peer port"

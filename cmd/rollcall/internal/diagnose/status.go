@@ -35,6 +35,7 @@ type status struct {
 	Problems []string       `json:"problems"`
 
 	unreachable []string
+	passed      []apiv1.Status // nodes of --addr that the cluster goes on without
 }
 
 func newStatus() *cobra.Command {
@@ -89,7 +90,8 @@ func local(resource string, query ...string) api.Request {
 
 func readStatus(ctx context.Context, c *api.Client) (status, error) {
 	st := status{Peers: []apiv1.Status{}, Problems: []string{}}
-	if err := c.Do(ctx, local("status"), &st.Status); err != nil {
+	var err error
+	if st.Status, st.passed, err = c.Status(ctx); err != nil {
 		return st, err
 	}
 	slices.SortFunc(st.Members, func(a, b apiv1.StatusMember) int { return cmp.Compare(a.ID, b.ID) })
@@ -112,7 +114,7 @@ func (s *status) nodes() []apiv1.Status { return append([]apiv1.Status{s.Status}
 const askAnother = "give --addr of another member"
 
 // outside reports whether the cluster goes on without the node that responded.
-func (s *status) outside() bool { return s.Condition == "removed" || s.Condition == "left_behind" }
+func (s *status) outside() bool { return api.Outside(s.Status) }
 
 func (s *status) findProblems() {
 	add := func(wrong bool, format string, args ...any) {
@@ -126,6 +128,9 @@ func (s *status) findProblems() {
 		return
 	}
 	add(s.Leader == "", "no leader is known: writes are refused until a majority is up")
+	for _, n := range s.passed {
+		add(!slices.ContainsFunc(s.Peers, func(p apiv1.Status) bool { return p.ID == n.ID }), "%s is not ready: %s", n.ID, n.NotReady)
+	}
 	for _, n := range s.nodes() {
 		add(!n.Ready, "%s is not ready: %s", n.ID, n.NotReady)
 		add(n.Sessions.Fenced, "%s cannot renew its sessions with the leader: its publishers go elsewhere", n.ID)

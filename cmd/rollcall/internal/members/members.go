@@ -21,6 +21,16 @@ func Commands() []*cobra.Command {
 		Long:    "List the members as one node sees them, and how many more may fail. This needs no leader.",
 		Example: "  rollcall members\n  rollcall members remove n3",
 	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		node, passed, err := s.API.Status(ctx)
+		if err != nil {
+			return err
+		}
+		for _, n := range passed {
+			s.Note("%s is not ready: %s", n.ID, n.NotReady)
+		}
+		if api.Outside(node) {
+			s.Note("the cluster goes on without %s, so this list may be wrong: %s", node.ID, node.NotReady)
+		}
 		list, err := fetch(ctx, s)
 		if err != nil {
 			return err

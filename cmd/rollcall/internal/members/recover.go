@@ -46,7 +46,7 @@ func newRecover() *cobra.Command {
 
 func confirmAndRecover(s *cli.Session, dir string, found offline.Recovery) (offline.Recovery, error) {
 	warning := fmt.Sprintf("%s becomes the only member of a new cluster. Writes after index %d are lost. "+
-		"This cannot be undone.", found.Node, found.Index)
+		"This cannot be undone, and is only for a cluster whose majority is lost.", found.Node, found.Index)
 	if err := s.ConfirmName(warning, found.Node); err != nil {
 		return found, err
 	}

@@ -58,6 +58,7 @@ func TestTwoDisksWiped_TheSurvivorsDataIsKept(t *testing.T) {
 	c.Nodes()[0].MustRegister(all...)
 	survivor := c.Followers()[0]
 	c.Until("everything on the survivor", func() bool { return len(survivor.Keys("svc")) == len(all) })
+	pass(2 * time.Second) // its stale reads after the restart may lack what it applied last
 	for _, n := range c.Nodes() {
 		n.Kill()
 	}

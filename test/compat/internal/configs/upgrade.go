@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
@@ -35,7 +37,9 @@ func (s *suite) upgrade(ctx context.Context, previous string) error {
 		func() error { return u.upgradeNode(c.Nodes[1]) },
 		func() error { return s.check(ctx, "keep the snapshot beside one old member", "", u.keepsSnapshot) },
 		func() error { return u.upgradeNode(c.Nodes[2]) },
-		func() error { return s.check(ctx, "publish and hear of it after the last upgrade", "", u.publishes) },
+		func() error { return s.check(ctx, "keep the snapshot under the hold", "", u.isHeld) },
+		u.release,
+		func() error { return s.check(ctx, "publish and hear of it after the release", "", u.publishes) },
 	)
 }
 
@@ -92,7 +96,32 @@ func (u *upgrade) keepsSnapshot(ctx context.Context, i int, _ sdk) error {
 	return c.holds(ctx, plain)
 }
 
-// publishes starts with a deletion: nothing was imported, and the cluster can now tell.
+func (u *upgrade) hold(method string) (status int, body string, err error) {
+	return u.cluster.fetch(method, "http://"+u.first.HTTP+"/api/v1/configs/hold")
+}
+
+// isHeld does not read: the upgraded cluster would respond "absent".
+func (u *upgrade) isHeld(_ context.Context, i int, _ sdk) error {
+	c := u.clients[i]
+	err := cluster.Poll(patience, "the hold does not name "+c.dataID, func() bool {
+		_, body, _ := u.hold(http.MethodGet)
+		return strings.Contains(body, strconv.Quote(c.dataID))
+	})
+	if got, _ := c.Snapshot(c.dataID); err == nil && got != plain {
+		err = fmt.Errorf("snapshot of %s: %q, want %q", c.dataID, got, plain)
+	}
+	return err
+}
+
+func (u *upgrade) release() error {
+	status, body, err := u.hold(http.MethodDelete)
+	if err == nil && status != http.StatusOK {
+		err = fmt.Errorf("release the hold: %d %s", status, body)
+	}
+	return err
+}
+
+// publishes starts with a deletion: nothing was imported, and the hold has been released.
 func (u *upgrade) publishes(ctx context.Context, i int, _ sdk) error {
 	c := u.clients[i]
 	return inTurn(

@@ -78,6 +78,27 @@ func TestBeat_FullRegistersTheUnknown(t *testing.T) {
 	})
 }
 
+// "Unknown" makes a client register again, which replaces what an operator changed. A leader
+// that has a successor may lack the instance, so it must not say that.
+func TestBeat_OnlyAConfirmedLeaderCallsAnInstanceUnknown(t *testing.T) {
+	inWorld(t, func(w *world, n1, n2, _ *node) {
+		known, absent := w.register(specOf(address(1))), address(2).In(testService)
+		w.with(func() { w.verifyErr = registry.ErrNotLeader })
+		for _, n := range []*node{n1, n2} {
+			n.beat(known) // needs no confirmation
+			if reply, err := n.light(absent); !errors.Is(err, registry.ErrNoLeader) {
+				t.Errorf("without a majority, on %s: %+v, %v", n.id, reply, err)
+			}
+		}
+		w.with(func() { w.verifyErr = nil })
+		for _, n := range []*node{n1, n2} {
+			if reply, err := n.light(absent); err != nil || reply.Known {
+				t.Errorf("with a majority, on %s: %+v, %v", n.id, reply, err)
+			}
+		}
+	})
+}
+
 func TestBeat_Interval(t *testing.T) {
 	inWorld(t, func(w *world, n1, _, _ *node) {
 		w.set(func(s *registry.Switches) { s.ClientBeatInterval = 7000 })

@@ -103,8 +103,10 @@ func decided(v liveness.Verdict) bool { return v != liveness.BeatStale && v != l
 func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (liveness.Verdict, error) {
 	var verdict liveness.Verdict
 	var err error
-	if t := m.term.Load(); t == nil {
+	t := m.term.Load()
+	if t == nil {
 		verdict, err = m.collector.Submit(ctx, b)
+		t = m.term.Load() // a node that was elected meanwhile has judged the beat itself
 	} else {
 		ref := b.Known
 		if b.ByKey {
@@ -112,8 +114,12 @@ func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (liveness.Verdict
 		}
 		verdict = t.verdict(ref, b.Key, t.table.Now())
 	}
-	if t := m.term.Load(); t != nil && verdict == liveness.BeatRenewed {
+	switch {
+	case t == nil:
+	case verdict == liveness.BeatRenewed:
 		t.acks.Wait(ctx, b.Known.Number)
+	case verdict == liveness.BeatUnknown && !t.confirmed(ctx):
+		return 0, registry.ErrNoLeader
 	}
 	return verdict, err
 }

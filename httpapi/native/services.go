@@ -165,6 +165,10 @@ type putCluster struct {
 }
 
 func (h services) putCluster(c *rest.Call, in *putCluster) (apiv1.Result, error) {
+	// The secrets that are kept must be the current ones.
+	if err := c.Request.CatchUp(c); err != nil {
+		return apiv1.Result{}, err
+	}
 	var old registry.Cluster
 	if s := h.State.Service(in.ServiceKey()); s != nil {
 		old, _ = s.Cluster(in.Cluster)

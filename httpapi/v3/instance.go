@@ -123,23 +123,36 @@ func (h *Instances) locate(r *request.Context, key registry.ServiceKey) (registr
 	return address.In(key), form.UnlessInstanceExists(r, address.In(key), err)
 }
 
-// beat renews a lease. Code 21003 with status 200 tells the client to register again.
+// beat renews a lease. Code 21003 with status 200 tells the client to register again, which replaces
+// what an operator has changed. A node that is behind therefore catches up before it says so.
 func (h *Instances) beat(r *request.Context, key registry.ServiceKey) error {
-	target, err := h.locate(r, key)
-	if err != nil {
-		return err
+	renewed, err := h.renew(r, key)
+	if err == nil && !renewed {
+		if err = h.CatchUp(r.Context()); err == nil {
+			renewed, err = h.renew(r, key)
+		}
 	}
-	if in := h.V2.Reader.Instance(target); in == nil || in.Ephemeral {
-		reply, err := h.V2.Beater.Beat(r.Context(), liveness.Beat{Key: target})
-		if err != nil {
-			return err
-		}
-		// The leader also accepts a late beat of an instance that was just deregistered.
-		if reply.Known && h.V2.Reader.Instance(target) != nil {
-			return envelope.OK(r)
-		}
+	switch {
+	case err != nil:
+		return err
+	case renewed:
+		return envelope.OK(r)
 	}
 	return r.JSON(append(r.Buffer(), `{"code":21003,"message":"instance not found","data":null}`...))
+}
+
+// renew passes a heartbeat on, and reports whether this node has the instance that it renewed.
+func (h *Instances) renew(r *request.Context, key registry.ServiceKey) (bool, error) {
+	target, err := h.locate(r, key)
+	if err != nil {
+		return false, err
+	}
+	if in := h.V2.Reader.Instance(target); in != nil && !in.Ephemeral {
+		return false, nil
+	}
+	reply, err := h.V2.Beater.Beat(r.Context(), liveness.Beat{Key: target})
+	// The leader also accepts a late beat of an instance that was just deregistered.
+	return reply.Known && h.V2.Reader.Instance(target) != nil, err
 }
 
 // withdraw is the client API's DELETE, deregister the admin API's.
@@ -153,6 +166,12 @@ func (h *Instances) deregister(r *request.Context, key registry.ServiceKey) erro
 
 // remove answers ok for an unknown instance and refuses to remove the other kind.
 func (h *Instances) remove(r *request.Context, key registry.ServiceKey, byClient bool) error {
+	// The instance may be in another cluster, by a registration that this node has not applied yet.
+	if address, err := v2.ReadAddress(r); err == nil && h.V2.Reader.Instance(address.In(key)) == nil {
+		if err := h.CatchUp(r.Context()); err != nil {
+			return err
+		}
+	}
 	target, err := h.locate(r, key)
 	if err != nil {
 		return err

@@ -69,7 +69,11 @@ func (r *Router) trace(c tracing.Commit, commands []Pending, outcomes []peermsg.
 
 func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) ([]peermsg.Outcome, error) {
 	outcomes := make([]peermsg.Outcome, len(commands))
-	switch r.answerUnchanged(ctx, commands, sender, outcomes) + r.admit(commands, outcomes) {
+	unchanged, refused := r.answerUnchanged(ctx, commands, sender, outcomes), r.admit(commands, outcomes)
+	if refused > 0 {
+		r.confirmRefusals(ctx, commands, sender, outcomes)
+	}
+	switch unchanged + refused {
 	case len(commands):
 		return outcomes, nil
 	case 0:
@@ -96,6 +100,20 @@ func (r *Router) admit(commands []Pending, outcomes []peermsg.Outcome) (refused 
 		}
 	}
 	return refused
+}
+
+// confirmRefusals lets the final refusals stand only if a majority still follows this leader. It may
+// have been replaced, and its successor may have room; the commands then look for that leader.
+func (r *Router) confirmRefusals(ctx context.Context, commands []Pending, sender *peerpb.TermResponse, outcomes []peermsg.Outcome) {
+	final := func(o peermsg.Outcome) bool { return o.Err != nil && o.Err.Code == registry.ErrTooManyInstances.Code }
+	if !slices.ContainsFunc(outcomes, final) || r.leads(ctx, commands, sender) {
+		return
+	}
+	for i := range outcomes {
+		if final(outcomes[i]) {
+			outcomes[i].Err = registry.ErrNotLeader
+		}
+	}
 }
 
 // proposeRest proposes the commands that have no outcome yet.
@@ -127,7 +145,7 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender
 		_, same := r.unchanged(p.Cmd)
 		return same
 	})
-	if first < 0 || !r.opts.Confirmed(sender) && r.verify(ctx, commands) != nil {
+	if first < 0 || !r.leads(ctx, commands, sender) {
 		return 0
 	}
 	count, offset := 0, uint64(0)
@@ -150,11 +168,14 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender
 	return count
 }
 
-// verify checks leadership in the time that the commands have.
-func (r *Router) verify(ctx context.Context, commands []Pending) error {
+// leads checks leadership in the time that the commands have.
+func (r *Router) leads(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) bool {
+	if r.opts.Confirmed(sender) {
+		return true
+	}
 	ctx, cancel := context.WithDeadline(ctx, LastDeadline(commands))
 	defer cancel()
-	return r.opts.Verify(ctx)
+	return r.opts.Verify(ctx) == nil
 }
 
 func (r *Router) unchanged(cmd command.Command) (command.Result, bool) {

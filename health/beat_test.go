@@ -99,6 +99,47 @@ func TestBeat_OnlyAConfirmedLeaderCallsAnInstanceUnknown(t *testing.T) {
 	})
 }
 
+// A client that is told "unknown" registers again a moment later, possibly after its application has
+// deregistered. So a registration that is on its way counts.
+func TestBeat_SeesARegistrationDuringTheLeadershipCheck(t *testing.T) {
+	inWorld(t, func(w *world, n1, n2, _ *node) {
+		for i, n := range []*node{n1, n2} {
+			spec := specOf(address(i))
+			w.with(func() { w.verifying = func() { w.register(spec) } })
+			if reply, err := n.light(spec.In(testService)); err != nil || !reply.Known {
+				t.Errorf("on %s: %+v, %v", n.id, reply, err)
+			}
+		}
+	})
+}
+
+type resumedAt struct{ at time.Time }
+
+func (r *resumedAt) Resumed() time.Time { return r.at }
+
+// Java 1 starts its heartbeats before it registers. After a pause both wait in the node's sockets.
+func TestBeat_AfterAPauseWaitsForItsRegistration(t *testing.T) {
+	pauses := new(resumedAt)
+	inWorld(t, func(w *world, n1, n2, _ *node) {
+		for i, n := range []*node{n1, n2} {
+			late, absent := specOf(address(i)), address(9).In(testService)
+			pauses.at = time.Now()
+			time.AfterFunc(300*time.Millisecond, func() { w.register(late) })
+			if reply, err := n.light(late.In(testService)); err != nil || !reply.Known {
+				t.Errorf("on %s, with a registration on its way: %+v, %v", n.id, reply, err)
+			}
+			if reply, err := n.light(absent); err != nil || reply.Known {
+				t.Errorf("on %s, without one: %+v, %v", n.id, reply, err)
+			}
+			time.Sleep(2 * time.Second)
+			began := time.Now()
+			if reply, err := n.light(absent); err != nil || reply.Known || time.Since(began) >= backlogTime {
+				t.Errorf("on %s, long after the pause: %+v, %v after %v", n.id, reply, err, time.Since(began))
+			}
+		}
+	}, func(o *Options) { o.Pauses = pauses })
+}
+
 func TestBeat_Interval(t *testing.T) {
 	inWorld(t, func(w *world, n1, _, _ *node) {
 		w.set(func(s *registry.Switches) { s.ClientBeatInterval = 7000 })

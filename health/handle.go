@@ -18,8 +18,8 @@ const applyPatience = 500 * time.Millisecond
 // HandleBeats is the leader's side of a batch: it waits until this node has applied
 // what the sender had, and gives a verdict for each beat. The beats count from the
 // moment when it judges them. ErrNotLeader when this node has no complete table, or lost
-// it meanwhile, or when it would call an instance unknown and no majority confirms that it
-// leads; the sender then keeps the beats.
+// it meanwhile, or when it lacks an instance and no majority confirms that it leads; the
+// sender then keeps the beats.
 func (m *Monitor) HandleBeats(ctx context.Context, b liveness.BeatBatch) (liveness.BeatAnswer, error) {
 	t := m.term.Load()
 	if t == nil {
@@ -30,10 +30,10 @@ func (m *Monitor) HandleBeats(ctx context.Context, b liveness.BeatBatch) (livene
 			return liveness.BeatAnswer{}, fmt.Errorf("beats of %s: wait for index %d: %w", b.Node, b.Applied, err)
 		}
 	}
-	a := t.judge(b)
-	if slices.Contains(a.Keys, liveness.BeatUnknown) && !t.confirmed(ctx) {
+	if !t.mayJudge(ctx, b.Keys...) {
 		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	}
+	a := t.judge(b)
 	a.Silent, a.HasSilent = t.silentFor(b.Node)
 	a.Term = t.number
 	if m.term.Load() != t {
@@ -70,10 +70,13 @@ func (t *leaderTerm) judge(b liveness.BeatBatch) liveness.BeatAnswer {
 	return a
 }
 
-// confirmed reports whether a majority still follows this leader. It must hold before an instance is
-// called unknown: a leader that was paused or cut off lacks what its successor registered, and a client
-// that is told so registers again, which replaces what an operator has changed since.
-func (t *leaderTerm) confirmed(ctx context.Context) bool { return t.proposer.Verify(ctx) == nil }
+// mayJudge reports whether this leader has all the instances, or else a majority still follows it. One
+// that was paused or cut off lacks what its successor registered, and a client that is told so registers
+// again, which replaces what an operator has changed since. It blocks for the leadership check.
+func (t *leaderTerm) mayJudge(ctx context.Context, keys ...registry.InstanceKey) bool {
+	lacks := func(key registry.InstanceKey) bool { return t.state.Instance(key) == nil }
+	return !slices.ContainsFunc(keys, lacks) || t.proposer.Verify(ctx) == nil
+}
 
 // verdict judges the beat of a lease, or of a key when ref is zero.
 func (t *leaderTerm) verdict(ref registry.LeaseRef, key registry.InstanceKey, now time.Duration) liveness.Verdict {

@@ -14,8 +14,14 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
-// pendingPoll is how often a beat asks for the outcome of an eviction in flight.
-const pendingPoll = 20 * time.Millisecond
+const (
+	// pendingPoll is how often a beat asks for the outcome of an eviction in flight.
+	pendingPoll = 20 * time.Millisecond
+	// For backlogWindow after a pause of this node, the beat of an unknown instance waits backlogTime
+	// for its registration.
+	backlogWindow = 2 * time.Second
+	backlogTime   = 500 * time.Millisecond
+)
 
 // Beat takes a client's beat on any node and returns what the leader says to it. It
 // blocks for one exchange with the leader, at most a second or so, except for the routine
@@ -32,6 +38,10 @@ func (m *Monitor) Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply
 		return m.reply(in, b.Full), nil // it needs no beats; it may send them
 	}
 	verdict, err := m.ask(ctx, b.Key, in)
+	if verdict == liveness.BeatUnknown && b.Full == nil && m.awaitBacklog(ctx) {
+		in = m.state.Instance(b.Key)
+		verdict, err = m.ask(ctx, b.Key, in)
+	}
 	if err != nil {
 		m.metrics.beatRefused.Inc()
 		return liveness.BeatReply{}, err
@@ -51,6 +61,13 @@ func (m *Monitor) Beat(ctx context.Context, b liveness.Beat) (liveness.BeatReply
 		in = m.caughtUp(ctx, b)
 	}
 	return m.reply(in, b.Full), nil
+}
+
+// awaitBacklog waits if this node has just been paused, and reports whether it did. The requests of that
+// time are all handled at once, so a beat can overtake its own registration. Told that the instance is
+// unknown, the client would register a second time, possibly after its application has deregistered.
+func (m *Monitor) awaitBacklog(ctx context.Context) bool {
+	return m.opts.Pauses != nil && time.Since(m.opts.Pauses.Resumed()) < backlogWindow && clock.Sleep(ctx, backlogTime)
 }
 
 // beats tells whether an instance lives by its beats: it is ephemeral and no session owns it.
@@ -103,23 +120,20 @@ func decided(v liveness.Verdict) bool { return v != liveness.BeatStale && v != l
 func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (liveness.Verdict, error) {
 	var verdict liveness.Verdict
 	var err error
-	t := m.term.Load()
-	if t == nil {
+	if t := m.term.Load(); t == nil {
 		verdict, err = m.collector.Submit(ctx, b)
-		t = m.term.Load() // a node that was elected meanwhile has judged the beat itself
 	} else {
 		ref := b.Known
 		if b.ByKey {
 			ref = registry.LeaseRef{}
 		}
+		if ref.Number == 0 && !t.mayJudge(ctx, b.Key) {
+			return 0, registry.ErrNoLeader
+		}
 		verdict = t.verdict(ref, b.Key, t.table.Now())
 	}
-	switch {
-	case t == nil:
-	case verdict == liveness.BeatRenewed:
+	if t := m.term.Load(); t != nil && verdict == liveness.BeatRenewed {
 		t.acks.Wait(ctx, b.Known.Number)
-	case verdict == liveness.BeatUnknown && !t.confirmed(ctx):
-		return 0, registry.ErrNoLeader
 	}
 	return verdict, err
 }

@@ -64,6 +64,12 @@ type Peers interface {
 	TellRenewed(ctx context.Context, refs []registry.LeaseRef)
 }
 
+// Pauses knows when this process did not run.
+type Pauses interface {
+	// Resumed is when it went on after its last pause, the zero time if it had none. It does not block.
+	Resumed() time.Time
+}
+
 // Options make a Monitor.
 type Options struct {
 	// Node is this node's id.
@@ -71,7 +77,9 @@ type Options struct {
 	State   State
 	Cluster Cluster
 	// Peers is nil where there are no other nodes.
-	Peers  Peers
+	Peers Peers
+	// Pauses may be nil. With it, a beat that waited out a pause does not overtake its registration.
+	Pauses Pauses
 	Logger hclog.Logger
 	// Registerer takes the metrics; nil keeps them unregistered.
 	Registerer prometheus.Registerer

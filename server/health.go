@@ -18,6 +18,7 @@ func (n *Node) newMonitor(metrics prometheus.Registerer) (*health.Monitor, error
 	o := health.DefaultOptions()
 	o.Node, o.State, o.Cluster = n.raft.ID(), n.state, n.raft
 	o.Peers = peers.Leases{Query: n.raft.QueryPeers, Log: n.log}
+	o.Pauses = n.catchUp
 	o.Logger, o.Registerer = n.log, metrics
 	o.Probe.Concurrency = n.share.Probes
 	o.ScanInterval = n.opts.HealthScanInterval

@@ -59,6 +59,9 @@ func (g *Gate) Current() bool {
 	return !g.pauses.Resumed(time.Now()).After(caughtUp) && !g.silent.Load().After(caughtUp)
 }
 
+// Resumed is when the process went on after its last pause, the zero time if it had none.
+func (g *Gate) Resumed() time.Time { return g.pauses.Resumed(time.Now()) }
+
 // Await holds a read back right after a pause until the node has caught up, for MaxHold at most.
 func (g *Gate) Await(ctx context.Context) {
 	for {

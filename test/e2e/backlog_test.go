@@ -1,0 +1,41 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+)
+
+// Java 1 starts its heartbeats before it registers, so after a pause both wait in the sockets. A 20404
+// would make it register a second time, which can land after its application's deregistration.
+func TestAllPaused_NoHeartbeatOvertakesItsRegistration(t *testing.T) {
+	c := nodes.Start(t, binary, 1)
+	node := c.Nodes()[0]
+	node.Signal(syscall.SIGSTOP)
+	resume := time.Now().Add(2500 * time.Millisecond)
+	var requests sync.WaitGroup
+	for i := range 8 {
+		in := nodes.Instance{Service: "svc", IP: fmt.Sprintf("127.9.0.%d", i+1), Port: 80}.Lasting()
+		requests.Go(func() {
+			if a, err := node.Register(in); err != nil || !a.OK() {
+				t.Errorf("registration of %s: %d %s %v", in.IP, a.Status, a.Body, err)
+			}
+		})
+		requests.Go(func() {
+			a, err := node.Do(http.MethodPut, "/instance/beat", in.Form())
+			// The node waits half a second for the registration, which a stalled disk may outlast.
+			if err != nil || !strings.Contains(a.Body, `"code":10200`) && time.Since(resume) < 500*time.Millisecond {
+				t.Errorf("heartbeat of %s: %d %s %v", in.IP, a.Status, a.Body, err)
+			}
+		})
+	}
+	pass(time.Until(resume))
+	node.Signal(syscall.SIGCONT)
+	requests.Wait()
+}

@@ -109,12 +109,9 @@ func (c *call) spec(key registry.ServiceKey, in *message.Instance, ephemeral boo
 
 // publish changes what the connection publishes in a service.
 func (c *call) publish(change publish.Change) error {
-	if len(change.Specs) > 0 {
-		if err := c.awaitBacklog(c.ctx); err != nil {
-			return err
-		}
-	}
-	return c.sessions.Submit(c.ctx, c.conn.ID(), change)
+	return c.inOrder(change.Service, len(change.Specs) > 0, func() error {
+		return c.sessions.Submit(c.ctx, c.conn.ID(), change)
+	})
 }
 
 // writes decodes a request and asks whether the caller may write its service.
@@ -199,9 +196,6 @@ func (c *call) persistent() (*payload.Payload, error) {
 	var change command.Command
 	switch r.Type {
 	case message.Register:
-		if err := c.awaitBacklog(c.ctx); err != nil {
-			return nil, err
-		}
 		change = command.Register{Service: key, Spec: spec}
 	case message.Deregister:
 		change = command.Deregister{Key: spec.Address.In(key), Kind: registry.KindPersistent}
@@ -210,7 +204,7 @@ func (c *call) persistent() (*payload.Payload, error) {
 	}
 	info, _ := c.conn.Info()
 	ctx := note.With(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
-	if err := c.sessions.Persist(ctx, change); err != nil {
+	if err := c.inOrder(key, r.Type == message.Register, func() error { return c.sessions.Persist(ctx, change) }); err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil

@@ -1,10 +1,10 @@
 package grpcapi
 
 import (
-	"context"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -33,11 +33,13 @@ func (s *Server) keepsInstances(why conn.Reason) bool {
 	return why.Keeps() || why == conn.ClientGone && time.Since(s.conns.Resumed()) < reconnectWindow
 }
 
-// awaitBacklog holds a registration back right after a pause of this node, and fails it if its
-// caller turns out to have given up. That client may since have deregistered, here or elsewhere.
-func (s *Server) awaitBacklog(ctx context.Context) error {
-	if read := s.conns.Resumed().Add(backlogTime); time.Now().Before(read) && !sleepUntil(ctx, read) {
-		return registry.ErrTimeout.Because("the caller gave up while this node was paused")
+// inOrder runs a write of the connection. Right after a pause of this node it holds a registration back,
+// and fails it if its caller turns out to have given up: that client may since have deregistered, here or
+// elsewhere. The connection's later writes to the service wait behind it, or it would undo them.
+func (c *call) inOrder(service registry.ServiceKey, registers bool, write func() error) error {
+	key := backlog.Key{Connection: c.conn.ID(), Service: service}
+	if registers {
+		return c.backlog.Hold(c.ctx, key, c.conns.Resumed().Add(backlogTime), write)
 	}
-	return nil
+	return c.backlog.Follow(key, write)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
@@ -31,6 +32,7 @@ type Server struct {
 	metrics  *metrics
 	conns    *conn.Table
 	sessions *publish.Manager
+	backlog  backlog.Queues
 	lists    *render.Cache
 	watches  *fuzzy.Watches
 	configs  *configs.Handler // nil without Options.Configs

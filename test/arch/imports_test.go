@@ -78,7 +78,7 @@ var allowed = map[string][]string{
 	"server/internal/checks":        {"registry", "internal/apiv1", "health/probe"},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
-	"grpcapi":                       {"internal/proxyhint", "internal/config", "internal/configservice", "internal/quickio", "internal/jsonscan", "internal/jsonwrite", "internal/usage", "internal/coalesce", "internal/fairshare", "internal/listsize", "internal/readyonce", "internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
+	"grpcapi":                       {"internal/clock", "internal/proxyhint", "internal/config", "internal/configservice", "internal/quickio", "internal/jsonscan", "internal/jsonwrite", "internal/usage", "internal/coalesce", "internal/fairshare", "internal/listsize", "internal/readyonce", "internal/pause", "internal/listcache", "internal/note", "internal/tlsconf", "registry", "grpcapi/..."},
 	"server/internal/rebalance":     {"registry", "internal/apiv1"},
 	"server/internal/catchup":       {"internal/clock", "internal/pause"},
 	"server":                        {"internal/contextpath", "internal/proxyhint", "internal/config", "internal/configservice", "internal/quickio", "internal/admission", "internal/memlimit", "grpcapi/conn", "grpcapi/publish", "server/internal/catchup", "internal/tracing", "backup", "backup/schedule", "internal/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/apiv1", "console", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 // Java 1 starts its heartbeats before it registers, so after a pause both wait in the sockets. A 20404
@@ -38,4 +40,37 @@ func TestAllPaused_NoHeartbeatOvertakesItsRegistration(t *testing.T) {
 	pass(time.Until(resume))
 	node.Signal(syscall.SIGCONT)
 	requests.Wait()
+}
+
+// A node holds registrations back after its pause. An SDK that repeats one in the background may
+// deregister meanwhile, on the same connection.
+func TestAllPaused_NoDeregistrationOvertakesAHeldRegistration(t *testing.T) {
+	t.Parallel()
+	node := startWithGRPC(t, 1).Nodes()[0]
+	client := grpcclient.Dial(t, node.GRPC)
+	kinds := []string{"InstanceRequest", "PersistentInstanceRequest"} // each is also the name of its service
+	call := func(kind, what string) {
+		body, _ := json.Marshal(grpcclient.InstanceBody(kind, what, ownedIP, 8080))
+		if got, err := client.Try(kind, body); err != nil || !strings.Contains(string(got.Body), `"resultCode":200`) {
+			t.Errorf("%s, %s: %v, %v", kind, what, got, err)
+		}
+	}
+	node.Signal(syscall.SIGSTOP)
+	var calls sync.WaitGroup
+	for _, kind := range kinds {
+		calls.Go(func() { call(kind, "registerInstance") })
+	}
+	pass(3 * time.Second)
+	node.Signal(syscall.SIGCONT)
+	client.OK("HealthCheckRequest", "{}")
+	pass(150 * time.Millisecond) // the registrations have reached their handlers
+	for _, kind := range kinds {
+		calls.Go(func() { call(kind, "deregisterInstance") })
+	}
+	calls.Wait()
+	for _, kind := range kinds {
+		if hosts, err := node.List(kind); err != nil || len(hosts) > 0 {
+			t.Errorf("%s, after the deregistration: %v, %v", kind, hosts, err)
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
@@ -109,7 +110,8 @@ func (c *call) spec(key registry.ServiceKey, in *message.Instance, ephemeral boo
 
 // publish changes what the connection publishes in a service.
 func (c *call) publish(change publish.Change) error {
-	return c.inOrder(change.Service, len(change.Specs) > 0, func() error {
+	replaces := backlog.Key{Connection: c.conn.ID(), Service: change.Service}
+	return c.backlog.Do(c.ctx, replaces, len(change.Specs) > 0, func() error {
 		return c.sessions.Submit(c.ctx, c.conn.ID(), change)
 	})
 }
@@ -204,7 +206,8 @@ func (c *call) persistent() (*payload.Payload, error) {
 	}
 	info, _ := c.conn.Info()
 	ctx := note.With(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
-	if err := c.inOrder(key, r.Type == message.Register, func() error { return c.sessions.Persist(ctx, change) }); err != nil {
+	replaces := backlog.Key{Connection: c.conn.ID(), Service: key, Persistent: spec.Address}
+	if err := c.backlog.Do(c.ctx, replaces, r.Type == message.Register, func() error { return c.sessions.Persist(ctx, change) }); err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil

@@ -4,8 +4,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // DefaultClientPause is the pause of a client that its connection outlives by default.
@@ -17,8 +15,6 @@ const (
 	// reconnectWindow is for how long after a pause of this node a connection that ends is taken
 	// for a reconnect. Clients that gave up on the node close their old connections in that time.
 	reconnectWindow = 10 * time.Second
-	// backlogTime is what this node takes after a pause to read what arrived meanwhile.
-	backlogTime = 500 * time.Millisecond
 )
 
 // TolerateClientPause sets the timeouts so that a client that stops running for up to d keeps
@@ -31,15 +27,4 @@ func (o *Options) TolerateClientPause(d time.Duration) {
 // keepsInstances reports whether the client of a connection that ended is expected back.
 func (s *Server) keepsInstances(why conn.Reason) bool {
 	return why.Keeps() || why == conn.ClientGone && time.Since(s.conns.Resumed()) < reconnectWindow
-}
-
-// inOrder runs a write of the connection. Right after a pause of this node it holds a registration back,
-// and fails it if its caller turns out to have given up: that client may since have deregistered, here or
-// elsewhere. The connection's later writes to the service wait behind it, or it would undo them.
-func (c *call) inOrder(service registry.ServiceKey, registers bool, write func() error) error {
-	key := backlog.Key{Connection: c.conn.ID(), Service: service}
-	if registers {
-		return c.backlog.Hold(c.ctx, key, c.conns.Resumed().Add(backlogTime), write)
-	}
-	return c.backlog.Follow(key, write)
 }

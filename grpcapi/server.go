@@ -32,7 +32,7 @@ type Server struct {
 	metrics  *metrics
 	conns    *conn.Table
 	sessions *publish.Manager
-	backlog  backlog.Queues
+	backlog  *backlog.Backlog
 	lists    *render.Cache
 	watches  *fuzzy.Watches
 	configs  *configs.Handler // nil without Options.Configs
@@ -68,9 +68,10 @@ func New(o Options) (*Server, error) {
 	})
 	s := &Server{opts: o, lists: lists, configs: newConfigs(o), fenceCh: make(chan struct{}, 1)}
 	s.assemble()
+	s.backlog = backlog.New(s.conns)
 	s.grpc = transport.NewServerWith(transport.ServerOptions{
 		Certs: certs, Strict: o.Strict, Watch: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
-		Logger: o.Logger,
+		Logger: o.Logger, Arrivals: s.backlog,
 	})
 	payload.Register(s.grpc, s)
 	return s, nil

@@ -30,10 +30,13 @@ func (m *Monitor) HandleBeats(ctx context.Context, b liveness.BeatBatch) (livene
 			return liveness.BeatAnswer{}, fmt.Errorf("beats of %s: wait for index %d: %w", b.Node, b.Applied, err)
 		}
 	}
-	if !t.mayJudge(ctx, b.Keys...) {
-		return liveness.BeatAnswer{}, registry.ErrNotLeader
+	a := t.judge(b) // the known instances do not wait for the check
+	if slices.ContainsFunc(a.Keys, absent) {
+		if !t.confirmed(ctx) {
+			return liveness.BeatAnswer{}, registry.ErrNotLeader
+		}
+		a.Keys = t.judge(liveness.BeatBatch{Keys: b.Keys}).Keys
 	}
-	a := t.judge(b)
 	a.Silent, a.HasSilent = t.silentFor(b.Node)
 	a.Term = t.number
 	if m.term.Load() != t {
@@ -70,13 +73,15 @@ func (t *leaderTerm) judge(b liveness.BeatBatch) liveness.BeatAnswer {
 	return a
 }
 
-// mayJudge reports whether this leader has all the instances, or else a majority still follows it. One
-// that was paused or cut off lacks what its successor registered, and a client that is told so registers
-// again, which replaces what an operator has changed since. It blocks for the leadership check.
-func (t *leaderTerm) mayJudge(ctx context.Context, keys ...registry.InstanceKey) bool {
-	lacks := func(key registry.InstanceKey) bool { return t.state.Instance(key) == nil }
-	return !slices.ContainsFunc(keys, lacks) || t.proposer.Verify(ctx) == nil
+// absent reports whether a verdict rests on the leader not having the instance.
+func absent(v liveness.Verdict) bool {
+	return v == liveness.BeatUnknown || v == liveness.BeatTombstoned
 }
+
+// confirmed reports whether a majority still follows this leader; it blocks for that check. One that was
+// paused or cut off lacks what its successor registered, and a client that is told so registers again,
+// which replaces what an operator has changed since. Judge again afterwards: a registration may have arrived.
+func (t *leaderTerm) confirmed(ctx context.Context) bool { return t.proposer.Verify(ctx) == nil }
 
 // verdict judges the beat of a lease, or of a key when ref is zero.
 func (t *leaderTerm) verdict(ref registry.LeaseRef, key registry.InstanceKey, now time.Duration) liveness.Verdict {

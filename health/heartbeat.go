@@ -127,10 +127,12 @@ func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (liveness.Verdict
 		if b.ByKey {
 			ref = registry.LeaseRef{}
 		}
-		if ref.Number == 0 && !t.mayJudge(ctx, b.Key) {
-			return 0, registry.ErrNoLeader
+		if verdict = t.verdict(ref, b.Key, t.table.Now()); absent(verdict) {
+			if !t.confirmed(ctx) {
+				return 0, registry.ErrNoLeader
+			}
+			verdict = t.verdict(ref, b.Key, t.table.Now())
 		}
-		verdict = t.verdict(ref, b.Key, t.table.Now())
 	}
 	if t := m.term.Load(); t != nil && verdict == liveness.BeatRenewed {
 		t.acks.Wait(ctx, b.Known.Number)

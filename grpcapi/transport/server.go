@@ -2,12 +2,14 @@ package transport
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/stats"
+	"google.golang.org/grpc/tap"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/proxyhint"
@@ -60,6 +62,20 @@ type ServerOptions struct {
 	MaxMessage int
 	// Logger gets hints about proxies that are set up wrongly. It may be nil.
 	Logger hclog.Logger
+	// Arrivals may be nil. Arrive gives each call its context before its handler starts, in the order in
+	// which its connection sent the calls. It must not block.
+	Arrivals interface {
+		Arrive(context.Context) context.Context
+	}
+}
+
+func (o ServerOptions) arrivals() grpc.ServerOption {
+	if o.Arrivals == nil {
+		return grpc.EmptyServerOption{}
+	}
+	return grpc.InTapHandle(func(ctx context.Context, _ *tap.Info) (context.Context, error) {
+		return o.Arrivals.Arrive(ctx), nil
+	})
 }
 
 // NewServerWith is NewServer with options.
@@ -70,6 +86,7 @@ func NewServerWith(o ServerOptions) *grpc.Server {
 		grpc.ForceServerCodecV2(payload.Codec{}),
 		grpc.StatsHandler(roomyCalls{o.Watch, hints}),
 		boundUnzipped(),
+		o.arrivals(),
 		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),

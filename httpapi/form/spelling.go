@@ -8,15 +8,10 @@ import (
 )
 
 // AsRegistered is the address under which an edit or a deregistration finds its instance. An IPv6
-// address may be registered with or without brackets, and a hook need not know which. It may wait
-// for the leader.
+// address may be registered with or without brackets, and a hook need not know which.
 func AsRegistered(r *request.Context, key registry.ServiceKey, a registry.Address) registry.Address {
 	if !strings.Contains(a.IP, ":") {
 		return a
-	}
-	if s := r.Catalog.Service(key); r.CatchUp != nil && (s == nil || s.Instance(a) == nil) {
-		// Another node may have registered it a moment ago. Without a leader the write that follows fails too.
-		_ = r.CatchUp(r.Context())
 	}
 	other := a
 	if other.IP = registry.BareIP(a.IP); other.IP == a.IP {
@@ -26,4 +21,13 @@ func AsRegistered(r *request.Context, key registry.ServiceKey, a registry.Addres
 		return other
 	}
 	return a
+}
+
+// AwaitSpelling comes before AsRegistered. For an IPv6 address it waits until this node has applied what
+// was acknowledged anywhere before, since the instance may just have been registered at another node.
+func AwaitSpelling(r *request.Context, a registry.Address) error {
+	if !strings.Contains(a.IP, ":") {
+		return nil
+	}
+	return r.CatchUp(r.Context())
 }

@@ -91,6 +91,9 @@ func (h *Instances) update(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := form.AwaitSpelling(r, spec.Address); err != nil {
+		return err
+	}
 	spec.Address = form.AsRegistered(r, key, spec.Address)
 	err = envelope.Commit(r, h.Writer, form.Nacos2Update(r, key, spec))
 	switch {
@@ -123,6 +126,9 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := form.AwaitSpelling(r, address); err != nil {
+		return err
+	}
 	return envelope.Commit(r, h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
 }
 
@@ -140,6 +146,9 @@ func (h *Instances) patch(r *request.Context) error {
 	}
 	address, err := form.Address(r, form.Cluster(r))
 	if err != nil {
+		return err
+	}
+	if err := form.AwaitSpelling(r, address); err != nil {
 		return err
 	}
 	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key), Merge: true}

@@ -167,10 +167,8 @@ func (h *Instances) deregister(r *request.Context, key registry.ServiceKey) erro
 // remove answers ok for an unknown instance and refuses to remove the other kind.
 func (h *Instances) remove(r *request.Context, key registry.ServiceKey, byClient bool) error {
 	// The instance may be in another cluster, by a registration that this node has not applied yet.
-	if address, err := v2.ReadAddress(r); err == nil && h.V2.Reader.Instance(address.In(key)) == nil {
-		if err := h.CatchUp(r.Context()); err != nil {
-			return err
-		}
+	if err := h.CatchUp(r.Context()); err != nil {
+		return err
 	}
 	target, err := h.locate(r, key)
 	if err != nil {

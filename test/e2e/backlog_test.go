@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -20,7 +21,7 @@ func TestAllPaused_NoHeartbeatOvertakesItsRegistration(t *testing.T) {
 	c := nodes.Start(t, binary, 1)
 	node := c.Nodes()[0]
 	node.Signal(syscall.SIGSTOP)
-	resume := time.Now().Add(2500 * time.Millisecond)
+	var resumed atomic.Pointer[time.Time]
 	var requests sync.WaitGroup
 	for i := range 8 {
 		in := nodes.Instance{Service: "svc", IP: fmt.Sprintf("127.9.0.%d", i+1), Port: 80}.Lasting()
@@ -32,45 +33,55 @@ func TestAllPaused_NoHeartbeatOvertakesItsRegistration(t *testing.T) {
 		requests.Go(func() {
 			a, err := node.Do(http.MethodPut, "/instance/beat", in.Form())
 			// The node waits half a second for the registration, which a stalled disk may outlast.
-			if err != nil || !strings.Contains(a.Body, `"code":10200`) && time.Since(resume) < 500*time.Millisecond {
+			waited := strings.Contains(a.Body, `"code":20404`) && time.Since(*resumed.Load()) >= 500*time.Millisecond
+			if err != nil || !strings.Contains(a.Body, `"code":10200`) && !waited {
 				t.Errorf("heartbeat of %s: %d %s %v", in.IP, a.Status, a.Body, err)
 			}
 		})
 	}
-	pass(time.Until(resume))
+	pass(2500 * time.Millisecond)
+	resumed.Store(new(time.Now()))
 	node.Signal(syscall.SIGCONT)
 	requests.Wait()
 }
 
-// A node holds registrations back after its pause. An SDK that repeats one in the background may
-// deregister meanwhile, on the same connection.
-func TestAllPaused_NoDeregistrationOvertakesAHeldRegistration(t *testing.T) {
+// The calls that waited out a pause are handled at once, and registrations are held back. An SDK that
+// repeats a registration in the background may have sent a deregistration before or after it.
+func TestAllPaused_TheCallThatWasSentLastCounts(t *testing.T) {
 	t.Parallel()
 	node := startWithGRPC(t, 1).Nodes()[0]
 	client := grpcclient.Dial(t, node.GRPC)
-	kinds := []string{"InstanceRequest", "PersistentInstanceRequest"} // each is also the name of its service
-	call := func(kind, what string) {
-		body, _ := json.Marshal(grpcclient.InstanceBody(kind, what, ownedIP, 8080))
-		if got, err := client.Try(kind, body); err != nil || !strings.Contains(string(got.Body), `"resultCode":200`) {
-			t.Errorf("%s, %s: %v, %v", kind, what, got, err)
+	type pair struct{ kind, first, last string }
+	services := map[string]pair{}
+	for i := range 8 {
+		for _, kind := range []string{"InstanceRequest", "PersistentInstanceRequest"} {
+			services[fmt.Sprint("gone-", kind, i)] = pair{kind, "registerInstance", "deregisterInstance"}
+			services[fmt.Sprint("back-", kind, i)] = pair{kind, "deregisterInstance", "registerInstance"}
 		}
 	}
-	node.Signal(syscall.SIGSTOP)
 	var calls sync.WaitGroup
-	for _, kind := range kinds {
-		calls.Go(func() { call(kind, "registerInstance") })
+	send := func(service, kind, what string) {
+		body, _ := json.Marshal(grpcclient.InstanceBody(service, what, ownedIP, 8080))
+		calls.Go(func() {
+			if got, err := client.Try(kind, body); err != nil || !strings.Contains(string(got.Body), `"resultCode":200`) {
+				t.Errorf("%s, %s: %v, %v", service, what, got, err)
+			}
+		})
 	}
-	pass(3 * time.Second)
+	node.Signal(syscall.SIGSTOP)
+	for service, p := range services {
+		send(service, p.kind, p.first)
+	}
+	pass(2 * time.Second)
+	for service, p := range services {
+		send(service, p.kind, p.last)
+	}
+	pass(time.Second)
 	node.Signal(syscall.SIGCONT)
-	client.OK("HealthCheckRequest", "{}")
-	pass(150 * time.Millisecond) // the registrations have reached their handlers
-	for _, kind := range kinds {
-		calls.Go(func() { call(kind, "deregisterInstance") })
-	}
 	calls.Wait()
-	for _, kind := range kinds {
-		if hosts, err := node.List(kind); err != nil || len(hosts) > 0 {
-			t.Errorf("%s, after the deregistration: %v, %v", kind, hosts, err)
+	for service, p := range services {
+		if hosts, err := node.List(service); err != nil || (len(hosts) == 1) != (p.last == "registerInstance") {
+			t.Errorf("%s, after %s: %v, %v", service, p.last, hosts, err)
 		}
 	}
 }

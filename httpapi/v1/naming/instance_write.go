@@ -101,6 +101,9 @@ func (h *Instances) update(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := form.AwaitSpelling(r, spec.Address); err != nil {
+		return err
+	}
 	spec.Address = form.AsRegistered(r, key, spec.Address)
 	named := form.Named(r)
 	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" {
@@ -156,6 +159,9 @@ func (h *Instances) patch(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := form.AwaitSpelling(r, address); err != nil {
+		return err
+	}
 	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key)}
 	if err := form.PatchFields(r, &p); err != nil {
 		return err
@@ -192,6 +198,9 @@ func (h *Instances) deregister(r *request.Context) error {
 		if request.IsTrue(v) {
 			kind = registry.KindEphemeral
 		}
+	}
+	if err := form.AwaitSpelling(r, address); err != nil {
+		return err
 	}
 	err = r.Commit(h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
 	if errors.Is(err, registry.ErrKindMismatch) {

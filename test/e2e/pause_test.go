@@ -42,8 +42,8 @@ func TestLoneNodePaused_ThePauseMakesNobodyOlder(t *testing.T) {
 	c := nodes.Start(t, binary, 1)
 	n := c.Nodes()[0]
 	alive := block("alive", "10.9.0.1", 2000, 20, brief)
-	n.MustRegister(alive...)
 	stopBeats := c.KeepBeating(alive...)
+	n.MustRegister(alive...)
 	defer stopBeats()
 	n.Signal(syscall.SIGSTOP)
 	pass(brief.Delete + 2*time.Second) // nobody can beat meanwhile

@@ -19,9 +19,9 @@ func TestAllPaused_NobodyWhoBeatsIsCalledUnhealthyAfterwards(t *testing.T) {
 	row := figures.Track(t, "all nodes stand still")
 	c := nodes.Start(t, binary, 3)
 	alive := block("alive", "10.9.0.1", 2000, 50, brief)
-	c.Nodes()[0].MustRegister(alive...)
-	stopBeats := c.KeepBeating(alive...)
+	stopBeats := c.KeepBeating(alive...) // first: on a busy machine the registrations outlast the timeout
 	defer stopBeats()
+	c.Nodes()[0].MustRegister(alive...)
 	for range either(1, 3) {
 		notes := c.Watch("alive", len(alive))
 		stopped := time.Now()

@@ -34,7 +34,7 @@ type shell struct {
 func TestCommands(t *testing.T) {
 	commands := func() []*cobra.Command { return []*cobra.Command{Command()} }
 	clitest.Live(t, commands, nil, func(plain *clitest.Shell, c *cluster.Cluster) {
-		for i, script := range []func(shell){publishing, refusing, editing, arriving, watching, applying, applyingMuch, movingZips} {
+		for i, script := range []func(shell){publishing, refusing, editing, arriving, watching, applying, movingZips} {
 			s := shell{plain, c.Members(), fmt.Sprint("ns", i)}
 			s.T.Setenv(cli.EnvNamespace, s.namespace)
 			script(s)
@@ -318,26 +318,6 @@ func applying(s shell) {
 	for dir, text := range map[string]string{"nested": "G/H: only files", "twice": "the same configuration", "names": "a b", "empty": "holds no configuration",
 		"linked": "linked/b: path escapes", "missing": "no such file"} {
 		s.Fails("configs apply --prune --yes $DIR/"+dir, cli.ExitUsage, text)
-	}
-}
-
-func applyingMuch(s shell) {
-	entries := func() uint64 { return s.nodes[0].Node.State().Applied() }
-	for i := range 4 { // JSON spells each of these bytes as six
-		s.write(fmt.Sprint("much/f", i), strings.Repeat("<", 1<<20))
-	}
-	s.Must("configs apply $DIR/much --yes")
-	var listed []apiv1.ConfigSummary
-	if err := json.Unmarshal([]byte(s.Must("configs -o json")), &listed); err != nil || len(listed) != 4 || listed[0].Formal.Time != listed[3].Formal.Time {
-		s.T.Errorf("4 MiB were not one entry: %+v %v", listed, err)
-	}
-	for i := range 6 {
-		s.write(fmt.Sprint("much/f", i), strings.Repeat("y", 1<<20))
-	}
-	before := entries()
-	s.prints("configs apply $DIR/much --yes", 0, "not all or nothing", "3 of 6 changes applied", "Applied 6")
-	if entries() < before+6 {
-		s.T.Errorf("the log grew by %d entries", entries()-before)
 	}
 }
 

@@ -81,5 +81,7 @@ func TestRestore_TakesNoLiveProviderFromAConsumer(t *testing.T) {
 	nodes[0].Stop()
 	nodes[0].Start()
 	r.WaitReady()
+	// The challenge of the twin's claim is in backups until the leader's next scan.
+	r.Until("the challenges decided", func() bool { return len(nodes[1].Node.State().Challenges()) == 0 })
 	r.holds(r.save(nodes[1]))
 }

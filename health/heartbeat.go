@@ -26,7 +26,8 @@ const (
 // Beat takes a client's beat on any node and returns what the leader says to it. It
 // blocks for one exchange with the leader, at most a second or so, except for the routine
 // beat of a healthy instance, which a follower answers at once. A full beat of an
-// unknown instance registers it through the log.
+// unknown instance registers it through the log. The beat of an unknown instance also waits
+// for a leadership check, and right after a pause for half a second and a second exchange.
 //
 // Errors: ErrNoLeader when none was heard for too long, ErrOverloaded, ErrShuttingDown,
 // ErrNotReady before Run, ctx's, and those of a registration.

@@ -52,7 +52,8 @@ func Shorten(s string) string {
 	return s[:maxEcho-3] + "..."
 }
 
-// LateRead is 504 for a read whose deadline passed; nobody gets it who did not ask to wait.
+// LateRead is 504 for a wait for the current state whose deadline passed: that of a read that
+// asked for it, or of a write that depends on it.
 func LateRead(err error, text string) error {
 	if errors.Is(err, registry.ErrTimeout) || errors.Is(err, context.DeadlineExceeded) {
 		return &Error{Status: http.StatusGatewayTimeout, Text: text}

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -56,6 +57,8 @@ type Options struct {
 	// Configs serves configurations, and writes them through Writer. If it is nil their requests are
 	// of unknown types.
 	Configs *configservice.Service
+	// Memory bounds what clients may make the node hold; the node shares it with its other ports.
+	Memory inflight.Allowance
 	// Node is the id of this node, Epoch the time of its start in milliseconds, never the
 	// same twice.
 	Node  string

@@ -42,7 +42,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	n.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
 	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.grpcWriter(), n.streams, n.raft.Ready
-	o.Condition, o.Configs = n.raft.Condition, n.configs
+	o.Condition, o.Configs, o.Memory = n.raft.Condition, n.configs, n.memory
 	if n.opts.Auth {
 		o.Access = auth.Calls{Authority: n.authority, Refused: n.audit.Refused}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/memlimit"
 )
 
@@ -43,6 +44,13 @@ func appendEntries(usual int) int {
 func (o Options) stateBudget() int64 {
 	bytes, _ := memlimit.Detect().StateBudget(o.StateBudget)
 	return bytes
+}
+
+// allowance is what clients may make this node hold beside the state. The options are valid.
+func (o Options) allowance() inflight.Allowance {
+	requests, _ := memlimit.Detect().RequestMemory(o.RequestMemory)
+	subscriptions, _ := memlimit.Detect().SubscriptionMemory(o.SubscriptionMemory)
+	return inflight.New(requests, subscriptions)
 }
 
 func answerRoom(context.Context, []byte) ([]byte, error) {

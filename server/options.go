@@ -96,6 +96,9 @@ type Options struct {
 	// StateBudget bounds the memory of the replicated state: a size such as "512MiB", "off", or "auto",
 	// which derives it from the memory limit. Empty means "auto".
 	StateBudget string
+	// RequestMemory bounds the memory of requests and responses in flight, and SubscriptionMemory that of
+	// listeners, subscriptions and fuzzy watches: a size, or "auto" for a share of the memory limit. Empty means "auto".
+	RequestMemory, SubscriptionMemory string
 	// DeadMemberTimeout is the silence after which the leader drops a member, if enough
 	// healthy ones remain; 0 means never.
 	DeadMemberTimeout time.Duration
@@ -162,6 +165,7 @@ const MinSecret = peerauth.MinSecret
 func DefaultOptions() Options {
 	return Options{
 		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, ContextPath: contextpath.Default, V1Compat: "1.4", StateBudget: "auto",
+		RequestMemory: "auto", SubscriptionMemory: "auto",
 
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
 		ElectionTimeout: 700 * time.Millisecond, SnapshotInterval: 30 * time.Second,

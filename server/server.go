@@ -28,6 +28,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -50,6 +51,7 @@ type Node struct {
 	state     *fsm.FSM
 	raft      *raftnode.Node
 	budgets   *budgets.Members
+	memory    inflight.Allowance
 	catchUp   *catchup.Gate
 	configs   *configservice.Service
 	monitor   *health.Monitor
@@ -98,7 +100,7 @@ func New(opts Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log), transition: make(chan struct{}, 1)}
+	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log), memory: opts.allowance(), transition: make(chan struct{}, 1)}
 	if n.tracer, err = tracing.New(opts.Trace, opts.NodeID, opts.Version, log.Named("trace")); err != nil {
 		return nil, err
 	}

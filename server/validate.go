@@ -155,6 +155,12 @@ func (o Options) validateNumbers(add complain) {
 	if _, err := memlimit.Detect().StateBudget(o.StateBudget); err != nil {
 		add("--state-budget %q: %v", o.StateBudget, err)
 	}
+	if _, err := memlimit.Detect().RequestMemory(o.RequestMemory); err != nil {
+		add("--request-memory %q: %v", o.RequestMemory, err)
+	}
+	if _, err := memlimit.Detect().SubscriptionMemory(o.SubscriptionMemory); err != nil {
+		add("--subscription-memory %q: %v", o.SubscriptionMemory, err)
+	}
 	if o.EmptyServiceTTL < 0 {
 		add("--empty-service-ttl %s: must not be negative", o.EmptyServiceTTL)
 	}

@@ -120,6 +120,10 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 		"hold the cluster at this feature level, so that an upgrade can be undone; 0 does not")
 	f.StringVar(&o.StateBudget, "state-budget", o.StateBudget,
 		"memory that the registry's state may take: a `size` such as 512MiB, off, or auto for about a third of the memory limit")
+	f.StringVar(&o.RequestMemory, "request-memory", o.RequestMemory,
+		"memory that requests and responses in flight may take: a `size`, or auto for a sixth of the memory limit")
+	f.StringVar(&o.SubscriptionMemory, "subscription-memory", o.SubscriptionMemory,
+		"memory that listeners, subscriptions and fuzzy watches may take: a `size`, or auto for an eighth of the memory limit")
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,

@@ -101,29 +101,23 @@ func scopeOf(name string) scope {
 	return scope{signed: true, service: name}
 }
 
-// covers keeps a captured signature from being used for another service. Clients sign no service
-// when they list services, so such a signature only reads.
+// covers reports whether a signature, if there is one, names a resource of a known kind.
 func (s scope) covers(r Resource, action Action) bool {
-	switch {
-	case !s.signed:
-		return true
-	case s.kind != r.Kind:
-		return false
-	case s.kind == KindConfig:
-		return s.coversConfig(r, action)
-	case s.service == "":
+	return !s.signed || s.kind == r.Kind && r.Kind.rules().signed(s, r, action)
+}
+
+// coversService keeps a captured signature from being used for another service. Clients sign no service
+// when they list services, so such a signature only reads.
+func (s scope) coversService(r Resource, action Action) bool {
+	if s.service == "" {
 		return action == Read
 	}
 	return s.service == r.Service && (s.group == "" || s.group == r.Group)
 }
 
-// tokenAllows grants configurations only to a token that was made for them: they hold secrets.
-func tokenAllows(t *account.APIToken, r Resource, action Action) bool {
-	actions := t.Action
-	if r.Kind != KindNaming {
-		actions = t.ConfigAction
-	}
-	return strings.IndexByte(actions, byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
-		return id == account.AllNamespaces || plainNamespace(id) == plainNamespace(r.Namespace)
+// tokenAllows grants a known kind only to a token that was made for it: configurations hold secrets.
+func tokenAllows(t *account.APIToken, r Resource, action Action, need extent) bool {
+	return strings.IndexByte(r.Kind.rules().tokenActions(t), byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
+		return id == account.AllNamespaces || need.namespace(plainNamespace(id), plainNamespace(r.Namespace))
 	})
 }

@@ -110,20 +110,26 @@ func (a *Authority) Authorize(id Identity, action Action, r Resource) error {
 }
 
 // permission is Authorize, and also returns the permission of a role if one was needed.
-func (a *Authority) permission(id Identity, action Action, r Resource) (by account.Permission, err error) {
+func (a *Authority) permission(id Identity, action Action, r Resource) (account.Permission, error) {
+	return a.decide(id, action, r, allOf)
+}
+
+func (a *Authority) decide(id Identity, action Action, r Resource, need extent) (by account.Permission, err error) {
 	accounts, err := a.present(id)
-	var allowed bool
+	kind, allowed := r.Kind.rules(), false
 	switch {
 	case err != nil:
 		return by, err
-	case id.token != "" && r.Kind == KindConfig && accounts.Token(id.token).ConfigAction == "":
-		return by, errNoConfigAccess
+	case kind == nil:
+		return by, ErrDenied
+	case id.token != "" && kind.noTokenActions != nil && kind.tokenActions(accounts.Token(id.token)) == "":
+		return by, kind.noTokenActions
 	case !id.scope.covers(r, action):
 		return by, ErrSignatureInvalid
 	case id.token != "":
-		allowed = tokenAllows(accounts.Token(id.token), r, action)
+		allowed = tokenAllows(accounts.Token(id.token), r, action, need)
 	default:
-		by, allowed = allowedBy(accounts, id.Name, r, action)
+		by, allowed = allowedBy(accounts, id.Name, r, action, need)
 	}
 	if !allowed {
 		return by, ErrDenied

@@ -112,3 +112,23 @@ func TestAPIToken_CoversNoConfiguration(t *testing.T) {
 		}
 	}
 }
+
+func TestKind_UnknownIsRefusedToEverybody(t *testing.T) {
+	w := newWorld(t)
+	r := Resource{Namespace: "dev", Group: "G", Service: "a", Kind: KindConfig + 1}
+	for _, pattern := range []string{"*", "dev:*", "dev:G:config/*"} {
+		if Covers(pattern, r) {
+			t.Errorf("%q covers it", pattern)
+		}
+	}
+	token := account.APIToken{Name: "all", Namespaces: []string{account.AllNamespaces}, Action: "rw", ConfigAction: "rw",
+		Expires: w.clock.Add(time.Hour).UnixMilli()}
+	secret := w.Mint(&token)
+	w.apply(t, command.TokenCreate{Token: token})
+	if err := w.try(Credentials{Token: secret}, Read, r); !errors.Is(err, ErrDenied) {
+		t.Errorf("an API token: %v", err)
+	}
+	if Allowed(&account.Accounts{Bindings: []account.RoleBinding{{Role: account.RoleAdmin, User: "root"}}}, "root", r, Read) {
+		t.Error("an administrator may read it")
+	}
+}

@@ -12,23 +12,6 @@ import (
 // Any, as a part of a Resource, is all there are: a permission covers it only with a `*`.
 const Any = "*"
 
-// Kind is the type of a Resource. A permission for one kind says nothing about the other.
-type Kind uint8
-
-// The kinds of resources.
-const (
-	KindNaming Kind = iota // services and their instances
-	KindConfig             // configurations
-)
-
-// prefix stands before the name of a resource in a permission.
-func (k Kind) prefix() string {
-	if k == KindNaming {
-		return "naming/"
-	}
-	return "config/"
-}
-
 // Resource is what a request touches: a service or a configuration, a whole namespace with Any as
 // group and service, or all namespaces.
 type Resource struct {
@@ -66,21 +49,21 @@ func Admin(a *account.Accounts, user string) bool { return a.Has(user, account.R
 
 // Allowed tells whether one of the user's roles permits an action on a resource.
 func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
-	_, allowed := allowedBy(a, user, r, action)
+	_, allowed := allowedBy(a, user, r, action, allOf)
 	return allowed
 }
 
 // allowedBy is Allowed with the permission that decides; an administrator needs none.
-func allowedBy(a *account.Accounts, user string, r Resource, action Action) (by account.Permission, allowed bool) {
+func allowedBy(a *account.Accounts, user string, r Resource, action Action, need extent) (by account.Permission, allowed bool) {
 	if Admin(a, user) {
-		return by, true
+		return by, r.Kind.rules() != nil
 	}
 	for _, b := range a.Bindings {
 		if b.User != user {
 			continue
 		}
 		for _, p := range a.PermissionsOf(b.Role) {
-			if strings.IndexByte(p.Action, byte(action)) >= 0 && Covers(p.Resource, r) {
+			if strings.IndexByte(p.Action, byte(action)) >= 0 && need.permission(p.Resource, r) {
 				return p, true
 			}
 		}
@@ -98,22 +81,18 @@ func allowedBy(a *account.Accounts, user string, r Resource, action Action) (by 
 //
 // A pattern that contains `naming/` covers no configuration, whatever that is called.
 func Covers(pattern string, r Resource) bool {
-	config, kind := r.Kind != KindNaming, r.Kind.prefix()
-	if config && strings.Contains(pattern, KindNaming.prefix()) {
+	rules := r.Kind.rules()
+	if rules.excludes(pattern) {
 		return false
 	}
+	kind := rules.prefix
 	namespace, rest, found := strings.Cut(pattern, ":")
 	if !found {
 		return wildcard.Match(pattern, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
 	}
 	namespace = plainNamespace(namespace)
-	at := strings.Index(rest, ":"+kind)
-	if at < 0 {
-		at = strings.LastIndexByte(rest, ':')
-	}
-	switch {
-	case config && strings.HasSuffix(namespace, "*") && strings.HasPrefix(rest, kind) && strings.Contains(r.Service, ":"):
-		// The star of `*:config/a` also stands for the group. Dubbo's dataIds have colons.
+	switch at := nameAt(rest, rules); {
+	case rules.spansGroup(namespace, rest) && strings.Contains(r.Service, ":"):
 		return wildcard.Match(namespace, plainNamespace(r.Namespace)) && wildcard.Match(rest, kind+r.Service)
 	case at >= 0:
 		return wildcard.Match(namespace, plainNamespace(r.Namespace)) && wildcard.Match(rest[:at], r.Group) && wildcard.Match(rest[at+1:], kind+r.Service)
@@ -121,6 +100,19 @@ func Covers(pattern string, r Resource) bool {
 		return wildcard.Match(namespace, plainNamespace(r.Namespace)) && wildcard.Match(rest, r.Group+":"+kind+r.Service)
 	}
 	return wildcard.Match(namespace+":"+rest, plainNamespace(r.Namespace)+":"+r.Group+":"+kind+r.Service)
+}
+
+// nameAt is the index of the colon between group and name in a permission without its namespace, or -1.
+func nameAt(rest string, kind *kindRules) int {
+	if at := strings.Index(rest, ":"+kind.prefix); at >= 0 {
+		return at
+	}
+	return strings.LastIndexByte(rest, ':')
+}
+
+// spansGroup reports whether a permission is like `*:config/a`, whose star also stands for the group.
+func (k *kindRules) spansGroup(namespace, rest string) bool {
+	return k.starSpansGroup && strings.HasSuffix(namespace, "*") && strings.HasPrefix(rest, k.prefix)
 }
 
 func plainNamespace(id string) string {

@@ -20,3 +20,19 @@ func Match(pattern, text string) bool {
 	}
 	return false
 }
+
+// Overlap reports whether some text matches both patterns.
+func Overlap(a, b string) bool {
+	headA, _, starA := strings.Cut(a, "*")
+	headB, _, starB := strings.Cut(b, "*")
+	switch {
+	case !starA:
+		return Match(b, a)
+	case !starB:
+		return Match(a, b)
+	}
+	// Whatever lies between the stars of one pattern fits into a star of the other.
+	tailA, tailB := a[strings.LastIndexByte(a, '*')+1:], b[strings.LastIndexByte(b, '*')+1:]
+	return (strings.HasPrefix(headA, headB) || strings.HasPrefix(headB, headA)) &&
+		(strings.HasSuffix(tailA, tailB) || strings.HasSuffix(tailB, tailA))
+}

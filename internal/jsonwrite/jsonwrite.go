@@ -44,3 +44,20 @@ func String(b []byte, s string) []byte {
 	}
 	return append(append(b, s[start:]...), '"')
 }
+
+// Size is at least the number of bytes that String appends.
+func Size(s string) int {
+	size := len(s) + 2
+	for i := range len(s) {
+		switch c := s[i]; {
+		case c == '"', c == '\\', c == '\n', c == '\r', c == '\t':
+			size++
+		case c < ' ':
+			size += len(`u0000`)
+		}
+	}
+	if !utf8.ValidString(s) {
+		size += 2 * len(s)
+	}
+	return size
+}

@@ -1,0 +1,67 @@
+package jsonscan
+
+// Shape is what the cost of decoding a JSON text depends on.
+type Shape struct {
+	// Values counts scalars, arrays and objects, and Members those of them that have a name.
+	Values, Members int
+	// Depth is the deepest nesting, 0 for a scalar. Counting stops when it exceeds 64.
+	Depth int
+	// LongestArray is the most elements that one array has.
+	LongestArray int
+	// StringBytes is the length of all strings and names as they are spelled, and EscapedBytes that of
+	// those with a backslash, which a decoder must rewrite.
+	StringBytes, EscapedBytes int
+}
+
+// Measure counts in one pass and without allocating. It does not validate: of a broken text it counts at
+// least what a decoder builds before it fails.
+func Measure(text string) Shape {
+	var (
+		s        = Shape{Values: 1}
+		depth    int
+		elements [maxDepth + 1]int // by depth; 0 for an object
+	)
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; c {
+		case '"':
+			n, escaped := spelledLen(text[i+1:])
+			if s.StringBytes += n; escaped {
+				s.EscapedBytes += n
+			}
+			i += n + 1
+		case ':':
+			s.Members++
+		case '[', '{':
+			depth++
+			if s.Depth = max(s.Depth, depth); depth > maxDepth {
+				return s
+			}
+			elements[depth] = 0
+			if rest := SkipSpace(text[i+1:]); rest == "" || rest[0] == ']' || rest[0] == '}' {
+				continue
+			}
+			if s.Values++; c == '[' {
+				elements[depth], s.LongestArray = 1, max(s.LongestArray, 1)
+			}
+		case ',':
+			if s.Values++; elements[depth] > 0 {
+				elements[depth]++
+				s.LongestArray = max(s.LongestArray, elements[depth])
+			}
+		case ']', '}':
+			depth = max(depth-1, 0)
+		}
+	}
+	return s
+}
+
+// spelledLen is the length of a string up to its closing quote, or to the end of s.
+func spelledLen(s string) (n int, escaped bool) {
+	for ; n < len(s) && s[n] != '"'; n++ {
+		if s[n] == '\\' {
+			escaped = true
+			n++
+		}
+	}
+	return min(n, len(s)), escaped
+}

@@ -28,11 +28,11 @@ func (c *Client) GetConfig(ctx context.Context, name ConfigName) (Config, error)
 }
 
 // PublishConfig creates or replaces a configuration with the Name, Content and Type of config. Servers
-// reset its description. It blocks for Options.Timeout at most, and repeats a request that got no
-// response, so it may overwrite a concurrent publish; SwapConfig does not.
+// reset its description. It blocks for Options.Timeout at most. It repeats a request only when that is
+// proven to have had no effect, as at a node that is down or has no leader, so it is applied at most once.
 //
-// Errors: *InvalidError; *ServerError; ErrUnavailable and ErrClosed, after which the write may or may
-// not have taken effect. Nothing goes on in the background.
+// Errors: *InvalidError; *ServerError; ErrUnavailable; ErrClosed. The write has had no effect unless the
+// error also matches ErrOutcomeUnknown. Nothing goes on in the background.
 func (c *Client) PublishConfig(ctx context.Context, config Config) error {
 	config.Absent = false
 	return c.configs.Write(ctx, naming.ConfigWrite{Config: config})

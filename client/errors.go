@@ -26,6 +26,9 @@ var (
 	ErrAbsent = naming.ErrAbsent
 	// ErrConflict: SwapConfig found another content, and changed nothing.
 	ErrConflict = naming.ErrConflict
+	// ErrOutcomeUnknown: a write of a configuration may have taken effect, or may still do so, and was
+	// not repeated. Read before you write again. It comes together with ErrUnavailable or ErrClosed.
+	ErrOutcomeUnknown = naming.ErrOutcomeUnknown
 )
 
 // InvalidError is a value that the client refuses before it asks a server, with the Field,

@@ -58,7 +58,8 @@ type Options struct {
 
 	// Timeout bounds a call over all servers and repeats, its login included; 10 s when 0.
 	// A context may bound it further. AttemptTimeout bounds one request; 4 s when 0, which
-	// is more than rollcall takes to say that it cannot answer.
+	// is more than rollcall takes to say that it cannot answer. Over HTTP a write of a
+	// configuration waits for its response until Timeout.
 	Timeout, AttemptTimeout time.Duration
 
 	// BeatWorkers is how many beats may be on their way at once; 4 when 0, at most 64.

@@ -49,6 +49,8 @@ func (s routes) admit(w http.ResponseWriter, r *http.Request) bool {
 	defer s.mu.Unlock()
 	s.requests[r.Method+" "+r.URL.Path]++
 	switch {
+	case s.status == http.StatusServiceUnavailable: // in the words that prove to a client that nothing was written
+		http.Error(w, "server is DOWNnow, made to fail", s.status)
 	case s.status != 0:
 		http.Error(w, "made to fail", s.status)
 	case s.user != "" && !strings.HasSuffix(r.URL.Path, "/login") && r.Header.Get("Authorization") != "Bearer "+s.token():

@@ -101,8 +101,7 @@ func (s *Set) read(ctx context.Context, name naming.ConfigName) (naming.Config, 
 	return naming.Config{}, fmt.Errorf("%s: %w", name, err)
 }
 
-// Write publishes or deletes. A compare-and-swap that is lost after an attempt of unknown outcome is
-// no conflict: it may have lost against that attempt.
+// Write publishes or deletes.
 func (s *Set) Write(ctx context.Context, w naming.ConfigWrite) (err error) {
 	if w.Name, err = naming.NormalConfigName(s.opts.Namespace, w.Name); err == nil && !w.Absent {
 		err = naming.CheckContent(w.Config)
@@ -113,10 +112,8 @@ func (s *Set) Write(ctx context.Context, w naming.ConfigWrite) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.opts.Timeout)
 	defer cancel()
 	err = s.opts.Servers.WriteConfig(ctx, &w)
-	switch lost := w.IfMD5 != "" && nacosapi.HasStatus(err, http.StatusConflict); {
-	case lost && w.Uncertain:
-		return fmt.Errorf("%s: %w: the content has changed, possibly by an attempt of this call that got no response", w.Name, naming.ErrUnavailable)
-	case lost:
+	switch {
+	case w.IfMD5 != "" && nacosapi.HasStatus(err, http.StatusConflict):
 		return fmt.Errorf("%s: %w", w.Name, naming.ErrConflict)
 	case err != nil:
 		return fmt.Errorf("%s: %w", w.Name, err)

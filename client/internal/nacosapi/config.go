@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -95,18 +94,9 @@ func (a *API) WriteConfig(ctx context.Context, w *naming.ConfigWrite) error {
 		}
 		return resp.StatusCode
 	}
-	q.failed = func(err error) { w.Uncertain = w.Uncertain || MayHaveApplied(err) }
+	q.atMostOnce, q.hold = true, a.opts.Timeout // after giving up on a slow response, it could ask nobody else
 	_, err := a.do(ctx, q)
 	return err
-}
-
-// MayHaveApplied reports whether a write can have taken effect although it ended with this error.
-func MayHaveApplied(err error) bool {
-	if e, ok := errors.AsType[*ServerError](err); ok {
-		return e.Status >= 500
-	}
-	e, ok := errors.AsType[*net.OpError](err)
-	return err != nil && !(ok && e.Op == "dial")
 }
 
 // AwaitConfigs holds one long poll at one server, for the checksums in held, until wait ends at the

@@ -29,7 +29,7 @@ const (
 	longestPause = time.Second
 )
 
-// call is one request as any server may answer it. All calls may be repeated.
+// call is one request as any server may answer it.
 type call struct {
 	op     string
 	method string
@@ -45,8 +45,8 @@ type call struct {
 	hold   time.Duration // how long the server may wait before it responds
 	// status, if not nil, returns the status that a response stands for.
 	status func(resp *http.Response, body []byte) int
-	// failed, if not nil, gets the error of each request.
-	failed func(error)
+	// atMostOnce marks a write that is repeated only after a request that is proven to have had no effect.
+	atMostOnce bool
 }
 
 // reply is a success.
@@ -67,6 +67,7 @@ func (a *API) do(ctx context.Context, q call) (r reply, err error) {
 }
 
 // Retry repeats attempt until it succeeds or Options.Timeout is over; with once it makes one attempt.
+// It stops after an attempt that fails with naming.ErrOutcomeUnknown, which its error then matches too.
 // Errors: *ServerError when the answer is a refusal or rights are lacking, ErrClosed once the API
 // has ended, otherwise naming.ErrUnavailable with the last failure, which may be the context's.
 func (a *API) Retry(ctx context.Context, op string, once bool, attempt func(context.Context) error) error {
@@ -79,20 +80,23 @@ func (a *API) Retry(ctx context.Context, op string, once bool, attempt func(cont
 		if err == nil || Refused(err) || Denied(err) { // rights do not change within a call
 			return err
 		}
-		if last = telling(ctx, last, err); once {
+		if last = telling(ctx, last, err); once || errors.Is(err, naming.ErrOutcomeUnknown) {
 			break
 		}
 		backoff.Pause(ctx, pause)
 	}
-	if a.ctx.Err() != nil {
+	if a.ctx.Err() != nil && errors.Is(last, naming.ErrOutcomeUnknown) {
+		return fmt.Errorf("%s: %w: %w", op, naming.ErrClosed, last)
+	} else if a.ctx.Err() != nil {
 		return fmt.Errorf("%s: %w", op, naming.ErrClosed)
 	}
 	return fmt.Errorf("%s: %w: %w", op, naming.ErrUnavailable, cmp.Or(last, ctx.Err()))
 }
 
-// telling picks the error to report: one that our own deadline caused says less than the one before.
+// telling picks the error to report: one that our own deadline caused says less than the one before,
+// unless it leaves the outcome of a write open.
 func telling(ctx context.Context, before, now error) error {
-	if ctx.Err() != nil && before != nil {
+	if ctx.Err() != nil && before != nil && !errors.Is(now, naming.ErrOutcomeUnknown) {
 		return before
 	}
 	return now
@@ -105,7 +109,7 @@ func (a *API) round(ctx context.Context, q call) (_ reply, last error) {
 	}
 	for _, at := range a.servers.order() {
 		r, err := a.ask(ctx, at, q)
-		if err == nil || Refused(err) {
+		if err == nil || Refused(err) || errors.Is(err, naming.ErrOutcomeUnknown) {
 			return r, err
 		}
 		if last = telling(ctx, last, err); ctx.Err() != nil {
@@ -121,21 +125,24 @@ func (a *API) ask(ctx context.Context, at *server, q call) (r reply, err error) 
 		return a.send(ctx, at, q, "")
 	}
 	err = a.Authorized(ctx, func(token string) (err error) {
-		if r, err = a.send(ctx, at, q, token); err != nil && q.failed != nil {
-			q.failed(err)
-		}
+		r, err = a.send(ctx, at, q, token)
 		return err
 	})
 	return r, err
 }
 
 // send is one request to one server; it keeps the server's mark and the metrics.
-func (a *API) send(ctx context.Context, at *server, q call, token string) (reply, error) {
+func (a *API) send(ctx context.Context, at *server, q call, token string) (_ reply, err error) {
 	ctx, cancel := context.WithTimeout(ctx, q.hold+a.opts.AttemptTimeout)
 	defer cancel()
 	req, err := a.request(ctx, at, q, token)
 	if err != nil {
 		return reply{}, err
+	}
+	if q.atMostOnce {
+		var d delivery
+		req, q.status = req.WithContext(d.trace(ctx)), d.observe(q.status)
+		defer func() { err = d.classify(err) }()
 	}
 	resp, err := a.http.Do(req)
 	if err != nil {

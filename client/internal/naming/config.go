@@ -13,6 +13,8 @@ var (
 	ErrAbsent = errors.New("no such configuration")
 	// ErrConflict: a compare-and-swap found another content, and changed nothing.
 	ErrConflict = errors.New("the configuration has changed")
+	// ErrOutcomeUnknown: a write has failed in a way that leaves open whether it took effect.
+	ErrOutcomeUnknown = errors.New("outcome unknown, the write may or may not take effect")
 )
 
 // ConfigName is a configuration within the client's namespace. Both parts are case-sensitive, and
@@ -39,8 +41,6 @@ type Config struct {
 type ConfigWrite struct {
 	Config
 	IfMD5 string // the condition of a publish; empty for none
-	// Uncertain is set by a transport after an attempt that failed but may have taken effect.
-	Uncertain bool
 }
 
 // Op names the write in errors and metrics.

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/client/internal/nacosapi"
@@ -111,6 +112,16 @@ func (c *Conn) invoke(
 	defer context.AfterFunc(ctx, cancel)()
 	defer time.AfterFunc(c.opts.Timeout, cancel).Stop()
 	var answer envelope
+	var declined bool
+	if r.atMostOnce() {
+		var reached peer.Peer // stays empty unless the call gets a stream
+		more = append(more, grpc.Peer(&reached))
+		defer func() {
+			if err != nil && reached.Addr != nil && !declined {
+				err = nacosapi.UnknownOutcome(err)
+			}
+		}()
+	}
 	err = c.channel.Invoke(attempt, "/Request/request", c.envelope(r.kind, headers, r.body), &answer, more...)
 	if err == nil {
 		err = json.Unmarshal(answer.body, &m)
@@ -120,8 +131,10 @@ func (c *Conn) invoke(
 		c.opts.Count(r.op, "200")
 		return m, nil
 	case err == nil:
+		declined = declines(c.Rollcall, answer.kind, m)
 		return m, c.serverError(r.op, statusOf(answer.kind, m), m.Message)
 	case status.Code(err) == codes.ResourceExhausted:
+		declined = true
 		return m, c.serverError(r.op, http.StatusRequestEntityTooLarge, err.Error())
 	case ctx.Err() != nil:
 		err = ctx.Err()

@@ -3,13 +3,16 @@ package rpc
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/client/internal/nacosapi"
 	"github.com/rollcall-io/rollcall/client/internal/naming"
 )
 
 const (
-	kindConfigQuery = "ConfigQueryRequest"
+	kindConfigQuery   = "ConfigQueryRequest"
+	kindConfigPublish = "ConfigPublishRequest"
+	kindConfigRemove  = "ConfigRemoveRequest"
 	// codeAbsent and codeUnavailable are error codes in a response to a query. Elsewhere they mean
 	// "starting" and "invalid".
 	codeAbsent, codeUnavailable = 300, 400
@@ -26,6 +29,21 @@ func statusOf(response string, m message) int {
 		return http.StatusConflict
 	}
 	return httpStatus(m.ErrorCode)
+}
+
+// atMostOnce reports whether a failure is naming.ErrOutcomeUnknown unless it is proven to have had no effect.
+func (r request) atMostOnce() bool { return r.kind == kindConfigPublish || r.kind == kindConfigRemove }
+
+// declines reports whether a failure proves that a write had no effect. Only rollcall keeps its
+// ErrorResponse for that, apart from a panic; Nacos sends one for any exception.
+func declines(rollcall bool, response string, m message) bool {
+	switch {
+	case statusOf(response, m) != http.StatusInternalServerError:
+		return true
+	case response == "ErrorResponse":
+		return rollcall && m.Message != "internal error"
+	}
+	return rollcall && strings.HasPrefix(m.Message, "the configuration service ") // is off, or needs a feature level
 }
 
 // configCall sends an authenticated request about a configuration, or about several when the name is
@@ -51,12 +69,11 @@ func (c *Conn) ReadConfig(ctx context.Context, name naming.ConfigName) (naming.C
 
 // WriteConfig publishes or deletes. A lost compare-and-swap has the status 409.
 func (c *Conn) WriteConfig(ctx context.Context, w *naming.ConfigWrite) error {
-	r := request{op: w.Op(), kind: "ConfigRemoveRequest", body: object{}}
+	r := request{op: w.Op(), kind: kindConfigRemove, body: object{}}
 	if !w.Absent {
-		r.kind, r.body = "ConfigPublishRequest", object{"content": w.Content, "casMd5": w.IfMD5, "additionMap": object{"type": w.Type}}
+		r.kind, r.body = kindConfigPublish, object{"content": w.Content, "casMd5": w.IfMD5, "additionMap": object{"type": w.Type}}
 	}
 	_, err := c.configCall(ctx, w.Name, r)
-	w.Uncertain = w.Uncertain || nacosapi.MayHaveApplied(err)
 	return err
 }
 

@@ -23,8 +23,8 @@ type Limit struct {
 
 const sourceRuntime = "GOMEMLIMIT"
 
-// Detect returns the lowest of GOMEMLIMIT, the limit of the cgroup, the limit on the data segment and
-// the memory of the machine, as they were at the first call.
+// Detect returns the lowest of GOMEMLIMIT, the limits of the cgroup, what the limit on the data segment
+// leaves of resident memory, and the memory of the machine, as they were at the first call.
 func Detect() Limit { return detected() }
 
 var detected = sync.OnceValue(func() Limit {
@@ -33,7 +33,8 @@ var detected = sync.OnceValue(func() Limit {
 	machine, _ := automemlimit.FromSystem()
 	return lowest(
 		Limit{debug.SetMemoryLimit(-1), sourceRuntime}, Limit{signed(cgroup), "cgroup"},
-		Limit{signed(dataLimit()), "ulimit -d"}, Limit{signed(machine), "machine"})
+		Limit{signed(cgroupHigh(os.DirFS("/"))), "cgroup"},
+		Limit{signed(residentUnder(dataLimit(), threadStacks())), "ulimit -d"}, Limit{signed(machine), "machine"})
 })
 
 func signed(bytes uint64) int64 { return int64(min(bytes, math.MaxInt64)) }

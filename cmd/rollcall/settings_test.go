@@ -178,7 +178,7 @@ func TestHealth_AsksEveryNodeOfAList(t *testing.T) {
 }
 
 func TestHealth_AListHasTheDefaultPort(t *testing.T) {
-	if got, want := strings.Join(nodesIn("r1, r2:9000"), " "), "http://r1:8848 http://r2:9000"; got != want {
+	if got, want := strings.Join(nodesIn("r1, r2:9000"), " "), "r1:8848 r2:9000"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -55,13 +55,13 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{cfg: cfg}
 	for _, addr := range cfg.Addrs {
-		base, err := BaseURL(addr, cfg.CAFile != "" || cfg.CertFile != "")
+		base, err := BaseURL(addr, cfg.Secure())
 		if err != nil {
 			return nil, err
 		}
 		c.bases = append(c.bases, base)
 	}
-	tlsConfig, err := cfg.tls()
+	tlsConfig, err := cfg.TLS()
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,11 @@ func BaseURL(addr string, secure bool) (string, error) {
 	return strings.TrimRight(u.String(), "/"), nil
 }
 
-func (cfg Config) tls() (*tls.Config, error) {
+// Secure reports whether addresses without a scheme use HTTPS.
+func (cfg Config) Secure() bool { return cfg.CAFile != "" || cfg.CertFile != "" }
+
+// TLS reads the certificate files.
+func (cfg Config) TLS() (*tls.Config, error) {
 	t := &tls.Config{MinVersion: tls.VersionTLS12}
 	if cfg.CAFile != "" {
 		var err error

@@ -38,7 +38,7 @@ func newExport() *cobra.Command {
 		Use:     "export",
 		GroupID: cli.GroupInspect,
 		Short:   "Print what operators have configured, as YAML for apply",
-		Long: `Print namespaces, service settings, persistent instances, overrides, users and permissions.
+		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, users and permissions.
 Passwords and ephemeral instances are left out: for a full copy, use rollcall backup.`,
 		Example: "  rollcall export > registry.yaml\n  rollcall export -n prod | rollcall diff -f - --context staging",
 	}
@@ -48,10 +48,13 @@ Passwords and ephemeral instances are left out: for a full copy, use rollcall ba
 			return err
 		}
 		l, err := readLive(ctx, s.API, *scope)
+		if err == nil {
+			err = l.exportQuotas(ctx, s.API, *scope)
+		}
 		if err == nil && *scope == "" {
 			if err = l.readAccounts(ctx, s.API); api.Status(err) == http.StatusForbidden {
 				err = nil
-				s.Note("You are no administrator: the export has no accounts, and only the services that you may read.")
+				s.Note("You are no administrator: the export has no accounts, and only the services and quotas that you may read.")
 			}
 		}
 		if err != nil {
@@ -101,13 +104,19 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if err == nil && (want.Users != nil || want.Permissions != nil) {
 			err = l.readAccounts(ctx, s.API)
 		}
+		if err == nil && (want.Quotas != nil || *prune && want.Namespaces != nil) {
+			err = l.readQuotas(ctx, s.API, *scope)
+		}
 		if err != nil {
 			return err
+		}
+		if len(want.Quotas) > 0 && l.Quotas == nil {
+			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
 		if err := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l)); err != nil {
 			return cli.Usagef("%s: %w", *file, err)
 		}
-		return run(ctx, s, plan(want, l, *prune))
+		return run(ctx, s, withQuotas(plan(want, l, *prune), want.Quotas, l.Quotas, *prune))
 	})
 }
 
@@ -171,6 +180,9 @@ would delete and asks first; it never touches ephemeral instances or administrat
 		total := output.Count(len(changes), "change")
 		if *dryRun {
 			return result{Changes: changes}.print(s, "Would apply "+total+" (dry run).")
+		}
+		if err := checkQuotaPermission(ctx, s.API, changes); err != nil {
+			return err
 		}
 		if err := confirmDeletions(s, changes); err != nil {
 			return err

@@ -18,6 +18,7 @@ const version = "rollcall/v1"
 type manifest struct {
 	APIVersion  string       `json:"apiVersion"`
 	Namespaces  []namespace  `json:"namespaces,omitzero"`
+	Quotas      []quota      `json:"quotas,omitzero"`
 	Services    []service    `json:"services,omitzero"`
 	Instances   []instance   `json:"instances,omitzero"`
 	Overrides   []override   `json:"overrides,omitzero"`

@@ -27,6 +27,7 @@ func (m *manifest) checkNewNames(l *live) error {
 func (m *manifest) eachName(visit func(kind, name string) error) error {
 	return errors.Join(
 		each(m.lines, "namespaces", m.Namespaces, "", func(n *namespace, _ string) error { return visit("namespace", n.ID) }),
+		each(m.lines, "quotas", m.Quotas, "", func(q *quota, _ string) error { return visit("namespace", q.Namespace) }),
 		each(m.lines, "services", m.Services, "", func(s *service, _ string) error { return visit("namespace", s.Namespace) }),
 		each(m.lines, "instances", m.Instances, "", func(in *instance, _ string) error { return visit("namespace", in.Namespace) }),
 		each(m.lines, "overrides", m.Overrides, "", func(o *override, _ string) error { return visit("namespace", o.Namespace) }),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"net/http"
 	"slices"
 	"strings"
@@ -24,6 +25,7 @@ func (m *manifest) normalize(scope string) error {
 	}
 	err := errors.Join(
 		each(m.lines, "namespaces", m.Namespaces, scope, (*namespace).normalize),
+		each(m.lines, "quotas", m.Quotas, scope, (*quota).normalize),
 		each(m.lines, "services", m.Services, scope, (*service).normalize),
 		each(m.lines, "instances", m.Instances, scope, (*instance).normalize),
 		each(m.lines, "overrides", m.Overrides, scope, (*override).normalize),
@@ -31,13 +33,25 @@ func (m *manifest) normalize(scope string) error {
 		each(m.lines, "permissions", m.Permissions, scope, (*permission).normalize),
 	)
 	seen := map[string]bool{}
-	for r := range m.resources(&live{}) {
+	for r := range m.listed() {
 		if seen[r.id()] {
 			err = errors.Join(err, fmt.Errorf("%s %s is listed twice", r.kind, r.name))
 		}
 		seen[r.id()] = true
 	}
 	return err
+}
+
+// listed is all that m describes.
+func (m *manifest) listed() iter.Seq[resource] {
+	return func(yield func(resource) bool) {
+		for _, q := range m.Quotas {
+			if !yield(q.resource()) {
+				return
+			}
+		}
+		m.resources(&live{})(yield)
+	}
 }
 
 func each[T any](lines entryLines, section string, entries []T, scope string, normalize func(*T, string) error) error {

@@ -54,7 +54,7 @@ func flatten(spec any) map[string]any {
 }
 
 // resources lists what m describes, each after what it depends on. An override precedes its
-// instance, so that a drained instance never takes traffic.
+// instance, so that a drained instance never takes traffic. Quotas have no such place: see withQuotas.
 func (m *manifest) resources(l *live) iter.Seq[resource] {
 	return func(yield func(resource) bool) {
 		more := true

@@ -24,7 +24,7 @@ func (n *Node) openAudit() (err error) {
 	if n.audit, err = audit.Open(o, n.raft.ID(), n.opts.wallClock, n.log.Named("audit")); err != nil {
 		return err
 	}
-	n.recorder = &audit.Recorder{Log: n.audit, Next: n.raft, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas}
+	n.recorder = &audit.Recorder{Log: n.audit, Next: n.quotas, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas}
 	return nil
 }
 

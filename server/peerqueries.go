@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -31,6 +32,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		pushTopic:          func(_ context.Context, question []byte) ([]byte, error) { return n.pusher.Answer(question) },
 		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },
 		budgets.RoomTopic:  answerRoom,
+		quotaedit.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return n.quotas.Answer(ctx, q) },
 		levelTopic:         n.offerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),

@@ -29,6 +29,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -51,6 +52,7 @@ type Node struct {
 	state     *fsm.FSM
 	raft      *raftnode.Node
 	budgets   *budgets.Members
+	quotas    *quotaedit.Editor // the writer of HTTP requests
 	memory    inflight.Allowance
 	catchUp   *catchup.Gate
 	configs   *configservice.Service
@@ -128,6 +130,7 @@ func (n *Node) assemble() (err error) {
 	if n.raft, err = raftnode.Open(raftOpts, n.state); err != nil {
 		return err
 	}
+	n.quotas = quotaedit.New(n.raft, n.state)
 	n.budgets = budgets.New(n.raft, n.opts.stateBudget(), raftOpts.Gate)
 	n.catchUp = catchup.New(replica{n.raft, n.state})
 	n.configs = n.newConfigs(metrics)

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -35,6 +37,8 @@ func (h Quotas) Endpoints() []rest.Endpoint {
 	return rest.Tagged("namespaces",
 		rest.JSON(rest.Get("/quotas", "listQuotas", "List the quotas and the usage of namespaces", request.Shared), h.list),
 		rest.JSON(rest.Put("/quota", "putQuota", "Replace the quota of a namespace", request.AdminWrite), h.put),
+		rest.JSON(rest.Op{ID: "patchQuota", Method: http.MethodPatch, Path: "/quota",
+			Summary: "Change some limits of a namespace's quota, atomically", Access: request.AdminWrite}, h.patch),
 		rest.JSON(rest.Delete("/quota", "deleteQuota", "Remove the quota of a namespace", request.AdminWrite), h.delete),
 		rest.JSON(rest.Get("/budget", "getBudget", "Show the size of the state and its budget", request.Shared), h.budget),
 	)
@@ -67,7 +71,18 @@ type putQuota struct {
 }
 
 func (h Quotas) put(c *rest.Call, in *putQuota) (apiv1.Result, error) {
-	q := registry.Quota{Namespace: in.Namespace, Limit: registry.Amount(in.Body)}
+	q := in.Body
+	return h.patch(c, &patchQuota{in.QuotaRef, apiv1.QuotaPatch{Instances: &q.Instances, Services: &q.Services, Bytes: &q.Bytes}})
+}
+
+type patchQuota struct {
+	QuotaRef
+	Body apiv1.QuotaPatch
+}
+
+// patch needs a quotaedit.Editor behind the call's writer, unless it names all limits.
+func (h Quotas) patch(c *rest.Call, in *patchQuota) (apiv1.Result, error) {
+	q := registry.Quota{Namespace: in.Namespace, Limit: registry.Amount(in.Body.Over(apiv1.Quota{}))}
 	if err := q.Validate(); err != nil {
 		return apiv1.Result{}, err
 	}
@@ -76,6 +91,7 @@ func (h Quotas) put(c *rest.Call, in *putQuota) (apiv1.Result, error) {
 		return apiv1.Result{}, &apiv1.Error{Code: apiv1.CodeConflict, Message: fmt.Sprintf(
 			"quotas need feature level %d, the cluster's is %d: upgrade all members and remove --max-feature-level", command.LevelQuotas, level)}
 	}
+	q.Limit = registry.Amount(in.Body.Over(apiv1.Quota{Instances: quotaedit.Keep, Services: quotaedit.Keep, Bytes: quotaedit.Keep}))
 	return c.Commit(command.QuotaSet{Quota: q})
 }
 

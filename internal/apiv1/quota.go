@@ -1,10 +1,24 @@
 package apiv1
 
+import "cmp"
+
 // Quota limits the growth of a namespace.
 type Quota struct {
 	Instances int64 `json:"instances,omitempty" minimum:"0" doc:"0 or absent: no limit."`
 	Services  int64 `json:"services,omitempty" minimum:"0" doc:"0 or absent: no limit. Empty services count until they are removed."`
 	Bytes     int64 `json:"bytes,omitempty" minimum:"0" doc:"Estimated memory. 0 or absent: no limit."`
+}
+
+// QuotaPatch changes some limits of a quota.
+type QuotaPatch struct {
+	Instances *int64 `json:"instances,omitempty" minimum:"0" doc:"0: no limit. Absent: unchanged."`
+	Services  *int64 `json:"services,omitempty" minimum:"0" doc:"0: no limit. Absent: unchanged."`
+	Bytes     *int64 `json:"bytes,omitempty" minimum:"0" doc:"0: no limit. Absent: unchanged."`
+}
+
+// Over returns q with the limits that the patch names.
+func (p QuotaPatch) Over(q Quota) Quota {
+	return Quota{*cmp.Or(p.Instances, &q.Instances), *cmp.Or(p.Services, &q.Services), *cmp.Or(p.Bytes, &q.Bytes)}
 }
 
 // Usage is what a namespace holds.

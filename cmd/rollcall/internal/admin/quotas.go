@@ -62,27 +62,38 @@ func newQuotaSet() *cobra.Command {
 		if !f.Changed("instances") && !f.Changed("services") && !f.Changed("bytes") {
 			return cli.Usagef("give at least one of --instances, --services and --bytes")
 		}
-		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
-			return err
-		}
-		q, err := quotaOf(ctx, s, args[0])
-		if err != nil {
-			return err
-		}
+		var patch apiv1.QuotaPatch
 		if f.Changed("instances") {
-			q.Instances = int64(*instances)
+			patch.Instances = new(int64(*instances))
 		}
 		if f.Changed("services") {
-			q.Services = int64(*services)
+			patch.Services = new(int64(*services))
 		}
 		if f.Changed("bytes") {
 			n, err := humanize.ParseBytes(*bytes)
-			if q.Bytes = int64(n); err != nil || q.Bytes < 0 {
+			if patch.Bytes = new(int64(n)); err != nil || *patch.Bytes < 0 {
 				return cli.Usagef("--bytes %q: must be a size such as 64MiB", *bytes)
 			}
 		}
-		return s.Change(ctx, write(http.MethodPut, "quota", q, "namespace", args[0]), "Set the quota of namespace %s", args[0])
+		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
+			return err
+		}
+		return setQuota(ctx, s, args[0], patch)
 	})
+}
+
+// setQuota reads and replaces the quota on an older server, which can do no better.
+func setQuota(ctx context.Context, s *cli.Session, namespace string, patch apiv1.QuotaPatch) error {
+	const done = "Set the quota of namespace %s"
+	err := s.Change(ctx, write(http.MethodPatch, "quota", patch, "namespace", namespace), done, namespace)
+	if api.Status(err) != http.StatusMethodNotAllowed {
+		return err
+	}
+	q, err := quotaOf(ctx, s, namespace)
+	if err != nil {
+		return err
+	}
+	return s.Change(ctx, write(http.MethodPut, "quota", patch.Over(q), "namespace", namespace), done, namespace)
 }
 
 func quotaOf(ctx context.Context, s *cli.Session, namespace string) (apiv1.Quota, error) {

@@ -1,0 +1,168 @@
+// Package quotaedit changes single limits of a quota without losing a concurrent change. The log has only
+// a command that replaces all limits, so the leader reads and replaces them, one change at a time. It
+// starts no goroutines.
+package quotaedit
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// Keep, as a limit of a command.QuotaSet that passes an Editor, stands for the present value. Apply
+// refuses it.
+const Keep = -1
+
+// Topic is the question that has the leader change a quota. Unlike others it must not be repeated.
+const Topic = "change quota"
+
+const (
+	// patience bounds the wait for a leader, and on the leader that for the turn.
+	patience = 3 * time.Second
+	// leaderPause lets a node learn of the next leader.
+	leaderPause = 50 * time.Millisecond
+)
+
+// Cluster is the part of raftnode.Node that is used here.
+type Cluster interface {
+	Leader() (id string, term uint64, self bool)
+	ReadIndex(context.Context) (uint64, error)
+	Propose(context.Context, command.Command) (command.Result, error)
+	ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error)
+	QueryLeader(ctx context.Context, topic string, payload []byte) ([]byte, error)
+}
+
+// State is this node's applied state.
+type State interface{ Quotas() registry.Quotas }
+
+// Editor is a proposer that has the leader decide on quotas. It is safe for concurrent use.
+type Editor struct {
+	cluster Cluster
+	state   State
+	turn    chan struct{} // held from reading a quota until its replacement has an outcome
+}
+
+// New makes the Editor of a node.
+func New(cluster Cluster, state State) *Editor {
+	return &Editor{cluster: cluster, state: state, turn: make(chan struct{}, 1)}
+}
+
+// outcome is the leader's response.
+type outcome struct {
+	Index   uint64
+	Changed bool
+	Err     *registry.Error
+}
+
+// Propose is Cluster.Propose, with Keep allowed in a command.QuotaSet.
+func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
+	set, ok := cmd.(command.QuotaSet)
+	if !ok {
+		return e.cluster.Propose(ctx, cmd)
+	}
+	finding, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for {
+		// A question to a leader that has died would leave the outcome unknown.
+		if _, err := e.cluster.ReadIndex(finding); err != nil {
+			return command.Result{}, err
+		}
+		result, err := e.askLeader(ctx, set)
+		if !errors.Is(err, registry.ErrNotLeader) && !errors.Is(err, registry.ErrNoLeader) {
+			return result, err
+		}
+		select {
+		case <-finding.Done():
+			return command.Result{}, registry.ErrNoLeader
+		case <-time.After(leaderPause):
+		}
+	}
+}
+
+func (e *Editor) askLeader(ctx context.Context, set command.QuotaSet) (command.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, 3*patience)
+	defer cancel()
+	question, _ := json.Marshal(set.Quota) // a text and numbers
+	response, err := e.cluster.QueryLeader(ctx, Topic, question)
+	var o outcome
+	switch {
+	case errors.Is(err, registry.ErrNoLeader):
+		return command.Result{}, err
+	case errors.Is(err, registry.ErrInvalid): // an older leader: nothing can order the changes
+		if err := e.catchUp(ctx); err != nil {
+			return command.Result{}, err
+		}
+		return e.cluster.Propose(ctx, e.complete(set.Quota))
+	case err != nil || json.Unmarshal(response, &o) != nil:
+		return command.Result{}, registry.ErrUncertain.Because("the leader's response was lost: the quota may or may not have changed")
+	case o.Err != nil:
+		return command.Result{}, o.Err
+	case e.catchUp(ctx) != nil: // as after any write, reads on all members must see it
+		return command.Result{}, registry.ErrUncertain.Because("committed, but not applied on this node before the deadline")
+	}
+	return command.Result{Index: o.Index, Changed: o.Changed}, nil
+}
+
+// Answer serves Topic.
+func (e *Editor) Answer(ctx context.Context, question []byte) ([]byte, error) {
+	var q registry.Quota
+	if err := json.Unmarshal(question, &q); err != nil {
+		return nil, err
+	}
+	result, err := e.decide(ctx, q)
+	o := outcome{Index: result.Index, Changed: result.Changed}
+	if err != nil && !errors.As(err, &o.Err) {
+		return nil, err
+	}
+	return json.Marshal(o)
+}
+
+// decide reads and replaces a quota within one term, so no other leader can have changed it in between.
+func (e *Editor) decide(ctx context.Context, q registry.Quota) (command.Result, error) {
+	waiting, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	select {
+	case e.turn <- struct{}{}:
+		defer func() { <-e.turn }()
+	case <-waiting.Done():
+		return command.Result{}, registry.ErrOverloaded.Because("too many quotas are being changed")
+	}
+	_, term, leads := e.cluster.Leader()
+	if !leads {
+		return command.Result{}, registry.ErrNotLeader
+	}
+	if err := e.catchUp(waiting); err != nil {
+		return command.Result{}, err
+	}
+	return e.cluster.ProposeAsLeader(context.WithoutCancel(ctx), term, e.complete(q))
+}
+
+// catchUp waits until all that is in the log has been applied, also a change whose outcome was unknown.
+func (e *Editor) catchUp(ctx context.Context) error {
+	_, err := e.cluster.Propose(ctx, command.NoOp{})
+	if errors.Is(err, registry.ErrUncertain) { // of the empty command only
+		return registry.ErrNoLeader
+	}
+	return err
+}
+
+// complete replaces Keep by the limits in this node's state.
+func (e *Editor) complete(q registry.Quota) command.QuotaSet {
+	present, _ := e.state.Quotas().Of(q.Namespace)
+	keep := func(limit, present int64) int64 {
+		if limit == Keep {
+			return present
+		}
+		return limit
+	}
+	q.Limit = registry.Amount{
+		Instances: keep(q.Limit.Instances, present.Instances),
+		Services:  keep(q.Limit.Services, present.Services),
+		Bytes:     keep(q.Limit.Bytes, present.Bytes),
+	}
+	return command.QuotaSet{Quota: q}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
@@ -35,7 +36,7 @@ func newConfigs(o Options) *configs.Handler {
 		access = noConfigAccess{}
 	}
 	return configs.New(configs.Options{
-		Service: o.Configs, Writer: o.Writer, Access: access, WriteTimeout: o.Publish.Hold, Fuzzy: o.Fuzzy, Logger: o.Logger,
+		Gate: configgate.New(o.Configs, o.Writer, access, o.Fuzzy), WriteTimeout: o.Publish.Hold, Logger: o.Logger,
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // defaultMaxPolls is half of a node's default number of connections.
@@ -46,7 +47,7 @@ func (s *Server) configEndpoints() []rest.Endpoint {
 	if s.opts.Configs.Service == nil || len(s.opts.Native) == 0 {
 		return nil
 	}
-	return nativeconfigs.Endpoints(s.opts.Configs.Service, s.opts.Configs.roster())
+	return nativeconfigs.Endpoints(s.configCallers())
 }
 
 func (s *Server) newConfigAPI() *configapi.API {
@@ -55,8 +56,7 @@ func (s *Server) newConfigAPI() *configapi.API {
 		return nil
 	}
 	return configapi.New(configapi.Options{
-		Service: o.Service, Roster: o.roster(), MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls),
-		Writer: s.opts.Writer, Namespaces: s.opts.Reader.Namespaces, Callers: configCallers{s.auth}, Ready: s.ready,
+		Callers: s.configCallers(), MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls), Namespaces: s.opts.Reader.Namespaces, Ready: s.ready,
 	})
 }
 
@@ -99,8 +99,39 @@ func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 	return err
 }
 
-// configCallers is configapi.Callers.
-type configCallers struct{ *authorizer }
+// configCallers is all that the handlers of configurations get: configapi.Callers and nativeconfigs.Binder.
+type configCallers struct {
+	*authorizer
+	gate *configservice.Gate
+}
+
+func (s *Server) configCallers() configCallers {
+	return configCallers{s.auth, s.opts.Configs.Service.Gate(s.opts.Writer, s.opts.Configs.roster())}
+}
+
+func (c configCallers) Bind(r *request.Context) configservice.Access {
+	if !c.enforce {
+		return c.gate.For(configservice.Principal{Admin: true})
+	}
+	// Nacos' routes have nothing for administrators, and skip the question.
+	return c.gate.For(configservice.Principal{Caller: requestCaller{r}, Admin: r.Native && c.authority.Administer(r.Caller) == nil})
+}
+
+// requestCaller is the account.Caller of a request. It gives no grants, since a request keeps none.
+type requestCaller struct{ r *request.Context }
+
+func (c requestCaller) Name() string { return c.r.Caller.Name }
+
+func (c requestCaller) Config(namespace, group, dataID string, write bool) (account.Grant, error) {
+	if c.r.Rights == nil { // the route asks for no account
+		return nil, auth.ErrUnknownUser
+	}
+	action := auth.Read
+	if write {
+		action = auth.Write
+	}
+	return nil, c.r.Rights.Authorize(c.r.Caller, action, auth.Config(namespace, group, dataID))
+}
 
 func (c configCallers) Address(r *request.Context) string { return c.clientAddress(r) }
 

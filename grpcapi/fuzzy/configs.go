@@ -47,14 +47,17 @@ type ConfigWatch struct {
 
 // Watch is Watches.Watch for configurations. While the service is unavailable the watch waits.
 func (c *Configs) Watch(ctx context.Context, to Sender, r ConfigWatch) error {
-	view, _ := c.service.Local(ctx)                        // only for the limit on matches
+	var present iter.Seq[*config.Config] // only for the limit on matches
+	if view, err := c.service.Gate(nil, nil).For(configservice.Principal{}).Local(ctx); err == nil {
+		present = view.Search(config.Query{Namespace: r.Pattern.Namespace})
+	}
 	namespace, readable := r.Pattern.Namespace, r.Readable // r.Known may be part of a large request
 	one := &watch{to: to, initial: r.Initial, stage: unconfirmed, visible: func(groupKey string) bool {
 		dataID, rest, _ := strings.Cut(groupKey, "+")
 		group, _, _ := strings.Cut(rest, "+")
 		return readable(config.Key{Namespace: namespace, Group: group, DataID: dataID})
 	}}
-	err := c.watches.add(one, r.Pattern, r.Known, configsOf(view, r.Pattern))
+	err := c.watches.add(one, r.Pattern, r.Known, configsOf(present, r.Pattern))
 	c.service.ConfigsChanged(nil) // starts a round
 	return err
 }
@@ -86,7 +89,7 @@ func (c *Configs) KeysChanged(view *config.View, keys []config.Key, all bool) {
 	defer w.mu.Unlock()
 	for _, pat := range w.patterns {
 		if pat.advance(confirming, confirmed) || all || pat.outdated(view, keys) {
-			pat.fill(configsOf(view, pat.Pattern), w.opts.MaxMatches)
+			pat.fill(configsOf(view.In(pat.Namespace), pat.Pattern), w.opts.MaxMatches)
 			w.due(pat)
 		}
 	}
@@ -112,13 +115,13 @@ func (p *pattern) outdated(view *config.View, keys []config.Key) bool {
 	return false
 }
 
-// configsOf yields the keys that match. A nil view has none.
-func configsOf(view *config.View, p Pattern) iter.Seq[string] {
+// configsOf yields the keys that match. all may be nil.
+func configsOf(all iter.Seq[*config.Config], p Pattern) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		if view == nil {
+		if all == nil {
 			return
 		}
-		for c := range view.In(p.Namespace) {
+		for c := range all {
 			if p.matchesConfig(c.Key) && !yield(p.groupKey(c.Key)) {
 				return
 			}

@@ -58,9 +58,9 @@ func withNewCluster(t *testing.T, committed *config.View, test func(c *newCluste
 		defer stop()
 		running.Go(func() { _ = s.Run(ctx) })
 		test(c, func() bool {
-			l := s.Listen(config.Client{}, unheard{})
+			l := s.Gate(nil, nil).Listen(config.Client{}, unheard{})
 			defer l.Close()
-			changed, _ := l.Watch(ctx, []Watch{{Name{Group: "g", DataID: "db"}, config.MD5("last copy")}})
+			changed, _ := l.watch(ctx, []Watch{{Name{Group: "g", DataID: "db"}, config.MD5("last copy")}})
 			return len(changed) > 0
 		})
 	})

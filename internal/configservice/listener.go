@@ -77,11 +77,6 @@ type Listener struct {
 	connection bool
 }
 
-// Listen starts a listener without watches. The caller closes it, and must not change client.Labels.
-func (s *Service) Listen(client config.Client, n Notifier) *Listener {
-	return s.listen(client, n, true)
-}
-
 func (s *Service) listen(client config.Client, n Notifier, connection bool) *Listener {
 	client.Address, client.Tag = strings.Clone(client.Address), strings.Clone(client.Tag)
 	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), began: time.Now(), connection: connection}
@@ -91,13 +86,8 @@ func (s *Service) listen(client config.Client, n Notifier, connection bool) *Lis
 	return l
 }
 
-// Watch adds watches or replaces their checksums, and returns those that have changed already. Later
-// changes go to the Notifier. Without a majority, below the feature level or with the service off it
-// returns none and no error: the Notifier hears of them once they can be confirmed. Under the
-// hold, a key that the cluster knows nothing about has not changed; see config.Hold.
-//
-// A bad name is a *config.Violation and a limit a registry.ErrTooManyInstances. Then nothing is added.
-func (l *Listener) Watch(ctx context.Context, watches []Watch) (changed []Name, err error) {
+// watch is Access.Watch for keys that the caller may read. A bad name is a *config.Violation.
+func (l *Listener) watch(ctx context.Context, watches []Watch) (changed []Name, err error) {
 	s := l.service
 	// Watches are registered before they are compared, so no change falls in between.
 	added, err := l.add(watches)
@@ -117,7 +107,7 @@ func (l *Listener) Watch(ctx context.Context, watches []Watch) (changed []Name, 
 	if len(suspects) == 0 {
 		return nil, nil
 	}
-	if view, err = s.Confirmed(ctx); err != nil {
+	if view, err = s.confirmed(ctx); err != nil {
 		s.changes.addWatches(suspects)
 		return nil, nil
 	}

@@ -120,7 +120,7 @@ func (s *Service) notify(ctx context.Context, keys []config.Key, all bool) bool 
 	if observers = slices.DeleteFunc(observers, func(o Observer) bool { return !o.Watching() }); len(suspects)+len(observers) == 0 {
 		return true
 	}
-	if view, err = s.Confirmed(ctx); err != nil {
+	if view, err = s.confirmed(ctx); err != nil {
 		return false
 	}
 	s.send(s.outOfDate(view, suspects))

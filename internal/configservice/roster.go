@@ -87,18 +87,6 @@ func (e *endedListeners) expire(now time.Time) {
 	}
 }
 
-// ListenPoll is Listen for one long poll. The caller ends it with EndPoll.
-func (s *Service) ListenPoll(client config.Client, n Notifier) *Listener {
-	return s.listen(client, n, false)
-}
-
-// EndPoll is Close for a long poll. left says that the client did not wait for the response.
-func (l *Listener) EndPoll(left bool) {
-	l.service.mu.Lock()
-	defer l.service.mu.Unlock()
-	l.close(left)
-}
-
 // remember keeps the watches of a listener that ends. It needs the service's lock.
 func (l *Listener) remember(left bool) {
 	if len(l.watches) == 0 {

@@ -52,8 +52,8 @@ func TestClients_KeepsOneThatDisconnectsWhileBehind(t *testing.T) {
 	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
 		connect := func(address, holds string) *Listener {
 			time.Sleep(time.Second)
-			l := s.Listen(config.Client{Address: address}, make(inbox, 100))
-			if _, err := l.Watch(t.Context(), []Watch{{nameA, config.MD5(holds)}}); err != nil {
+			l := s.Gate(nil, nil).Listen(config.Client{Address: address}, make(inbox, 100))
+			if _, err := l.watch(t.Context(), []Watch{{nameA, config.MD5(holds)}}); err != nil {
 				t.Fatal(err)
 			}
 			return l

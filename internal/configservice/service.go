@@ -1,7 +1,8 @@
 // Package configservice serves configurations on one node, for every protocol. It decides when this
 // node's state is good enough to tell: content is read locally, but "absent" makes a client delete its
 // last copy, and "changed" from a node that is behind takes it back to older content, so both wait for
-// a read index. Its goroutines are those of Run.
+// a read index. Requests reach it only through an Access, which checks the caller's permission for each
+// key. Its goroutines are those of Run.
 package configservice
 
 import (
@@ -118,15 +119,14 @@ func (s *Service) applied() (*config.View, error) {
 	return nil, errLevel
 }
 
-// Local is this node's state, which may be stale. It proves that something exists, but not that it is
-// absent. The error is Unavailable.
-func (s *Service) Local(ctx context.Context) (*config.View, error) {
+// local is the state behind Access.Local.
+func (s *Service) local(ctx context.Context) (*config.View, error) {
 	s.replica.AwaitCurrent(ctx)
 	return s.applied()
 }
 
-// Confirmed is a state that holds every write acknowledged before the call. The error is Unavailable.
-func (s *Service) Confirmed(ctx context.Context) (*config.View, error) {
+// confirmed is the state behind Access.Confirmed.
+func (s *Service) confirmed(ctx context.Context) (*config.View, error) {
 	if _, err := s.applied(); err != nil {
 		return nil, err
 	}
@@ -139,22 +139,12 @@ func (s *Service) Confirmed(ctx context.Context) (*config.View, error) {
 	return s.applied()
 }
 
-// Read is the content that a client gets for a key, and all that is stored there. A nil content
-// without an error says that it is absent for certain. Errors: *config.Violation and Unavailable.
-func (s *Service) Read(ctx context.Context, k config.Key, client *config.Client) (*config.Version, *config.Config, error) {
-	return s.read(ctx, k, func(c *config.Config) *config.Version { return c.For(client) })
-}
-
-// ReadNamed is Read for one gray content, or with "" for the formal one, whoever asks.
-func (s *Service) ReadNamed(ctx context.Context, k config.Key, grayName string) (*config.Version, *config.Config, error) {
-	return s.read(ctx, k, func(c *config.Config) *config.Version { return c.Content(grayName) })
-}
-
+// read is what pick finds under a key. It is nil only if a confirmed state has none.
 func (s *Service) read(ctx context.Context, k config.Key, pick func(*config.Config) *config.Version) (*config.Version, *config.Config, error) {
 	if err := k.Validate(); err != nil {
 		return nil, nil, err
 	}
-	view, err := s.Local(ctx)
+	view, err := s.local(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -162,7 +152,7 @@ func (s *Service) read(ctx context.Context, k config.Key, pick func(*config.Conf
 	if v := pick(c); v != nil {
 		return v, c, nil
 	}
-	if view, err = s.Confirmed(ctx); err != nil {
+	if view, err = s.confirmed(ctx); err != nil {
 		return nil, nil, err
 	}
 	c = view.Get(k)

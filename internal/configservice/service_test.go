@@ -101,6 +101,8 @@ func (f *follower) Propose(_ context.Context, c command.Command) (command.Result
 	return command.Result{}, f.commit(c.(config.Write).Ops...)
 }
 
+func opened(s *Service, k config.Key) Entry { return Entry{s.Gate(nil, nil), k} }
+
 func put(dataID, content string) config.Op {
 	return config.Op{Action: config.Put, Key: config.NewKey("", "g", dataID), Value: config.Value{Content: content}}
 }
@@ -153,7 +155,7 @@ var nameA = Name{Group: "g", DataID: "a"}
 func listen(t *testing.T, s *Service, n Name, holds string, changed ...Name) inbox {
 	t.Helper()
 	heard := make(inbox, 100)
-	got, err := s.Listen(config.Client{}, heard).Watch(t.Context(), []Watch{{n, config.MD5(holds)}})
+	got, err := s.Gate(nil, nil).Listen(config.Client{}, heard).watch(t.Context(), []Watch{{n, config.MD5(holds)}})
 	if err != nil || !slices.Equal(got, changed) {
 		t.Fatalf("changed are %v, %v; want %v", got, err, changed)
 	}
@@ -163,14 +165,14 @@ func listen(t *testing.T, s *Service, n Name, holds string, changed ...Name) inb
 func TestRead_SaysAbsentOnlyWithAMajority(t *testing.T) {
 	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
 		f.publish(t, 0, "1")
-		if v, _, err := s.Read(t.Context(), nameA.Key(), &config.Client{}); err != nil || v == nil {
+		if v, _, err := opened(s, nameA.Key()).Read(t.Context(), &config.Client{}); err != nil || v == nil {
 			t.Fatalf("a follower that is behind reads %v, %v", v, err)
 		}
 		f.cut(true)
-		if v, _, err := s.Read(t.Context(), nameA.Key(), &config.Client{}); err != nil || v.Content != "1" || f.catchUps != 1 {
+		if v, _, err := opened(s, nameA.Key()).Read(t.Context(), &config.Client{}); err != nil || v.Content != "1" || f.catchUps != 1 {
 			t.Errorf("present content without a majority: %v, %v, %d read indexes", v, err, f.catchUps)
 		}
-		if _, _, err := s.ReadNamed(t.Context(), config.NewKey("", "g", "b"), ""); !Unavailable(err) {
+		if _, _, err := opened(s, config.NewKey("", "g", "b")).ReadNamed(t.Context(), ""); !Unavailable(err) {
 			t.Errorf("an absent key without a majority: %v", err)
 		}
 	})
@@ -183,8 +185,8 @@ func TestService_OffOrBelowItsLevelRefusesReadsAndKeepsListenersWaiting(t *testi
 			if !disabled {
 				f.view = nil
 			}
-			_, _, err := s.Read(t.Context(), nameA.Key(), &config.Client{})
-			if written := s.Write(t.Context(), f, config.Write{Ops: []config.Op{put("a", "1")}}); !Unavailable(err) || !Unavailable(written) {
+			_, _, err := opened(s, nameA.Key()).Read(t.Context(), &config.Client{})
+			if _, written := s.write(t.Context(), f, config.Write{Ops: []config.Op{put("a", "1")}}); !Unavailable(err) || !Unavailable(written) {
 				t.Errorf("read: %v; write: %v", err, written)
 			}
 			heard := listen(t, s, nameA, "held")
@@ -254,11 +256,11 @@ func TestListener_HearsOfARollbackToTheChecksumThatItReported(t *testing.T) {
 func TestListener_IsRemindedAFewTimesUnlessItListensAgain(t *testing.T) {
 	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
 		forgetful, attentive := listen(t, s, nameA, ""), make(inbox, 100)
-		l := s.Listen(config.Client{}, attentive)
-		_, before := l.Watch(t.Context(), []Watch{{nameA, ""}})
+		l := s.Gate(nil, nil).Listen(config.Client{}, attentive)
+		_, before := l.watch(t.Context(), []Watch{{nameA, ""}})
 		f.publish(t, 1, "1")
 		time.Sleep(reminderTick * 3 / 4)
-		_, after := l.Watch(t.Context(), []Watch{{nameA, config.MD5("1")}})
+		_, after := l.watch(t.Context(), []Watch{{nameA, config.MD5("1")}})
 		time.Sleep(time.Hour)
 		if len(forgetful) != 1+maxReminders || len(attentive) != 1 || before != nil || after != nil {
 			t.Errorf("%d and %d notifications; %v, %v", len(forgetful), len(attentive), before, after)
@@ -273,10 +275,10 @@ func TestListener_BeyondALimitAddsNothingAndCloseMakesRoom(t *testing.T) {
 			for id := range strings.SplitSeq(dataIDs, " ") {
 				watches = append(watches, Watch{Name: Name{Group: "g", DataID: id}})
 			}
-			_, err := l.Watch(t.Context(), watches)
+			_, err := l.watch(t.Context(), watches)
 			return err
 		}
-		one, two := s.Listen(config.Client{Address: "127.0.0.1"}, nil), s.Listen(config.Client{Address: "127.0.0.2"}, nil)
+		one, two := s.Gate(nil, nil).Listen(config.Client{Address: "127.0.0.1"}, nil), s.Gate(nil, nil).Listen(config.Client{Address: "127.0.0.2"}, nil)
 		if err := errors.Join(watch(one, "a b"), watch(one, "b a")); err != nil {
 			t.Fatal(err)
 		}
@@ -301,10 +303,10 @@ func TestWrite_LargeOnesGoOneAtATimeAndSmallOnesPassThem(t *testing.T) {
 		large, began := put("a", strings.Repeat("x", largeLaneBytes)), time.Now()
 		errs := make(chan error, 4)
 		for range cap(errs) {
-			go func() { errs <- s.Write(t.Context(), f, config.Write{Ops: []config.Op{large}}) }()
+			go func() { _, err := s.write(t.Context(), f, config.Write{Ops: []config.Op{large}}); errs <- err }()
 		}
 		synctest.Wait()
-		if err := s.Write(t.Context(), f, config.Write{Ops: []config.Op{put("b", "1")}}); err != nil || time.Since(began) != f.commitTime {
+		if _, err := s.write(t.Context(), f, config.Write{Ops: []config.Op{put("b", "1")}}); err != nil || time.Since(began) != f.commitTime {
 			t.Errorf("the small write: %v after %s", err, time.Since(began))
 		}
 		overloaded := 0
@@ -328,7 +330,7 @@ func TestWriteEach_FollowsItsPolicyAlsoForAKeyThatIsCreatedMeanwhile(t *testing.
 				ops = append(ops, put(fmt.Sprint(i), "imported"))
 			}
 			f.beforeCommit = func() { _ = f.commit(put(fmt.Sprint(taken), "theirs")) }
-			out, err := s.WriteEach(t.Context(), f, registry.Origin{}, ops, policy)
+			out, err := s.Gate(f, nil).For(Principal{}).Writer().WriteEach(t.Context(), registry.Origin{}, ops, policy)
 			if got := [2]int{len(out.Written), len(out.Skipped)}; err != nil || got != want || (out.Conflict != nil) != (policy == Abort) {
 				t.Errorf("policy %d: written and skipped %v, want %v; conflict %v, %v", policy, got, want, out.Conflict, err)
 			}

@@ -32,15 +32,13 @@ type Proposer interface {
 	Propose(ctx context.Context, c command.Command) (command.Result, error)
 }
 
-// Write commits a write and returns when this node has applied it. A condition that does not hold is
-// a registry.ErrGuardFailed. Other errors: *config.Violation, Unavailable and those of the proposer;
-// Apply refuses the eleventh gray content with a registry.ErrInvalid of the field "grays".
-func (s *Service) Write(ctx context.Context, via Proposer, w config.Write) error {
+// write is Writer.Write for a write that is permitted.
+func (s *Service) write(ctx context.Context, via Proposer, w config.Write) (none command.Result, _ error) {
 	if err := w.Validate(); err != nil {
-		return err
+		return none, err
 	}
 	if _, err := s.applied(); err != nil {
-		return err
+		return none, err
 	}
 	way, size := s.small, int64(w.Size())
 	if size >= largeWrite {
@@ -48,12 +46,11 @@ func (s *Service) Write(ctx context.Context, via Proposer, w config.Write) error
 	}
 	room := min(max(size, leastWrite), way.bytes)
 	if err := way.enter(ctx, room); err != nil {
-		return err
+		return none, err
 	}
 	defer way.Release(room)
 	w.Author = w.Author.Clean()
-	_, err := via.Propose(ctx, w)
-	return err
+	return via.Propose(ctx, w)
 }
 
 // lane bounds the bytes of writes in flight. A write that is larger has it alone.
@@ -94,23 +91,16 @@ type Outcome struct {
 	Conflict *config.Key
 }
 
-// WriteEach commits any number of operations on formal contents, as an import, a clone or a batch
-// delete does, in as many log entries as it takes. Nothing is written unless all are valid. After any
-// other error of Write the outcome says how far it came.
-func (s *Service) WriteEach(ctx context.Context, via Proposer, author registry.Origin, ops []config.Op, p Policy) (out Outcome, err error) {
-	for i := range ops {
-		if err := ops[i].Validate(); err != nil {
-			return out, err
-		}
-	}
+// writeEach is Writer.WriteEach for operations that are valid and permitted.
+func (s *Service) writeEach(ctx context.Context, via Proposer, author registry.Origin, ops []config.Op, p Policy) (out Outcome, err error) {
 	for len(ops) > 0 {
-		view, err := s.Confirmed(ctx)
+		view, err := s.confirmed(ctx)
 		if err != nil {
 			return out, err
 		}
 		b := nextBatch(view, ops, p)
 		if len(b.ops) > 0 {
-			err = s.Write(ctx, via, config.Write{Author: author, Ops: b.ops})
+			_, err = s.write(ctx, via, config.Write{Author: author, Ops: b.ops})
 		}
 		if p != Overwrite && errors.Is(err, registry.ErrGuardFailed) {
 			continue // someone created a key meanwhile, which the next view shows

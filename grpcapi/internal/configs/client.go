@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
@@ -50,7 +51,7 @@ func (h *Handler) leave(c *client) {
 	h.mu.Lock()
 	delete(h.clients, c.conn)
 	h.mu.Unlock()
-	h.patterns.Leave(c.conn)
+	h.opts.Gate.Leave(c.conn)
 	c.mu.Lock()
 	c.left = true
 	listener := c.listener
@@ -67,14 +68,14 @@ func (h *Handler) clientOf(c *conn.Conn) *client {
 }
 
 // listenerAt returns the connection's listener, nil once it has left.
-func (c *client) listenerAt(s *configservice.Service) *configservice.Listener {
+func (c *client) listenerAt(g *configgate.Gate) *configservice.Listener {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.left {
 		return nil
 	}
 	if c.listener == nil {
-		c.listener = s.Listen(c.gray, c)
+		c.listener = g.Listen(c.gray, c)
 	}
 	return c.listener
 }

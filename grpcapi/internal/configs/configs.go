@@ -12,13 +12,12 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 const (
@@ -29,29 +28,20 @@ const (
 	largeRequest, heldBytes = 32 << 10, 64 << 20
 )
 
-// Access proves callers. It does not block.
-type Access interface {
-	Caller(p account.Proof) (account.Caller, error)
-}
-
 // Options configure a Handler.
 type Options struct {
-	Service *configservice.Service
-	Writer  configservice.Proposer
-	// Access is nil when everybody may do everything.
-	Access Access
+	// Gate is the only way to configurations.
+	Gate *configgate.Gate
 	// WriteTimeout bounds the wait for the commit of a small write.
 	WriteTimeout time.Duration
-	Fuzzy        fuzzy.Options
 	Logger       hclog.Logger
 }
 
 // Handler serves the requests of all connections. It is safe for concurrent use.
 type Handler struct {
-	opts     Options
-	quotes   quotes
-	patterns *fuzzy.Configs
-	held     *semaphore.Weighted
+	opts   Options
+	quotes quotes
+	held   *semaphore.Weighted
 
 	mu      sync.RWMutex
 	clients map[*conn.Conn]*client
@@ -59,10 +49,7 @@ type Handler struct {
 
 // New makes a Handler without connections.
 func New(o Options) *Handler {
-	return &Handler{
-		opts: o, patterns: fuzzy.NewConfigs(o.Fuzzy, o.Service),
-		held: semaphore.NewWeighted(heldBytes), clients: make(map[*conn.Conn]*client),
-	}
+	return &Handler{opts: o, held: semaphore.NewWeighted(heldBytes), clients: make(map[*conn.Conn]*client)}
 }
 
 // call is one request.
@@ -104,15 +91,25 @@ func (h *Handler) Serve(ctx context.Context, from *conn.Conn, in *payload.Payloa
 	return c.fuzzyWatch()
 }
 
+// open is the key of a query.
+func (c *call) open() (configservice.Entry, error) {
+	who, err := c.prove(c.Tenant, c.Group)
+	if err != nil {
+		return configservice.Entry{}, err
+	}
+	return who.Open(c.Key())
+}
+
 func (c *call) query() (*payload.Payload, error) {
-	if _, err := c.authorize(false); err != nil {
-		return nil, cmp.Or(c.opts.Service.Available(), err)
+	entry, err := c.open()
+	if err != nil {
+		return nil, cmp.Or(c.opts.Gate.Available(), err)
 	}
 	reader := c.client.gray
 	if c.Tag != "" {
 		reader.Tag = c.Tag
 	}
-	content, stored, err := c.opts.Service.Read(c.ctx, c.Key(), &reader)
+	content, stored, err := entry.Read(c.ctx, &reader)
 	switch {
 	case err != nil:
 		return nil, err

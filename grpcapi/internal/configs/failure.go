@@ -36,7 +36,7 @@ func Failure(request string, err error) (*payload.Payload, Outcome) {
 	var known *registry.Error
 	errors.As(err, &known)
 	switch {
-	case errors.As(err, new(denied)):
+	case errors.As(err, new(*configservice.Denied)):
 		return configmsg.Failed(request, message.ErrorDenied, err.Error()), Denied
 	case errors.Is(err, registry.ErrGuardFailed):
 		return configmsg.Failed(request, message.ErrorServer, "Cas publish fail, server md5 may have changed."), Refused

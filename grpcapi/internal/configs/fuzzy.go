@@ -9,12 +9,11 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Run sends the pushes of fuzzy watches until ctx ends, and returns its error.
-func (h *Handler) Run(ctx context.Context) error { return h.patterns.Run(ctx) }
+func (h *Handler) Run(ctx context.Context) error { return h.opts.Gate.Run(ctx) }
 
 // fuzzyWatch begins or ends a watch of which configurations exist, among those that the caller may read.
 func (c *call) fuzzyWatch() (*payload.Payload, error) {
@@ -24,7 +23,7 @@ func (c *call) fuzzyWatch() (*payload.Payload, error) {
 	}
 	switch c.WatchType {
 	case message.CancelWatch:
-		c.patterns.Cancel(c.client.conn, pattern.Text)
+		c.opts.Gate.CancelPattern(c.client.conn, pattern.Text)
 		return configmsg.Done(c.in.Type), nil
 	case message.Watch:
 		return c.watchPattern(pattern)
@@ -37,13 +36,7 @@ func (c *call) watchPattern(pattern fuzzy.Pattern) (*payload.Payload, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = c.patterns.Watch(c.ctx, who.conn, fuzzy.ConfigWatch{
-		Pattern: pattern, Known: c.Received, Initial: c.Initializing,
-		Readable: func(k config.Key) bool { return who.may(k, false) == nil },
-	})
-	if who.conn.Ended() { // it may have left before the watch was added
-		c.patterns.Leave(who.conn)
-	}
+	err = c.opts.Gate.WatchPattern(c.ctx, who, c.client.conn, fuzzy.ConfigWatch{Pattern: pattern, Known: c.Received, Initial: c.Initializing})
 	if limit, is := errors.AsType[*fuzzy.LimitError](err); is {
 		return configmsg.Failed(c.in.Type, limit.Code, limit.Text), nil
 	}

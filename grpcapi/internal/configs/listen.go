@@ -1,9 +1,7 @@
 package configs
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
@@ -15,57 +13,33 @@ import (
 const noticeCost = 2 << 10
 
 // listen adds watches to the connection, or ends some. Ending needs no permission.
+//
+// Forbidden and malformed names are left out. SDKs send all their keys in one request, so a failure would
+// silence the rest; and to report such a key as changed would make them read and listen in a loop.
 func (c *call) listen() (*payload.Payload, error) {
-	if !c.Stop {
-		if err := c.dropRefused(); err != nil {
-			return nil, err
-		}
-	}
-	listener := c.client.listenerAt(c.opts.Service)
+	listener := c.client.listenerAt(c.opts.Gate)
 	if listener == nil {
 		return nil, conn.ErrEnded
 	}
-	if c.Stop {
+	if c.Stop || len(c.Watches) == 0 {
 		c.unwatch(listener)
 		return configmsg.Changed(nil), nil
 	}
-	changed, err := listener.Watch(c.ctx, c.Watches)
+	who, err := c.prove(c.Watches[0].Tenant, "")
+	if err != nil {
+		return nil, err
+	}
+	changed, dropped, err := who.Watch(c.ctx, listener, c.Watches)
+	if dropped.Err != nil {
+		c.client.warned.Do(func() {
+			c.opts.Logger.Warn("a client listens to a configuration that it cannot read, and will not be notified of it",
+				"config", fmt.Sprintf("%.512s", dropped.Key().String()), "connection", c.client.conn.ID(), "err", dropped.Err)
+		})
+	}
 	if err != nil {
 		return nil, err
 	}
 	return configmsg.Changed(changed), nil
-}
-
-// dropRefused removes the forbidden and malformed names from a listen, and fails only if no other is
-// left. SDKs send all their keys in one request, so a failure would silence the rest; and to report
-// such a key as changed would make them read and listen in a loop.
-func (c *call) dropRefused() error {
-	if len(c.Watches) == 0 {
-		return nil
-	}
-	who, err := c.prove(c.Watches[0].Tenant, "")
-	if err != nil {
-		return err
-	}
-	var first error
-	var name configservice.Name
-	c.Watches = slices.DeleteFunc(c.Watches, func(w configservice.Watch) bool {
-		err := cmp.Or(who.may(w.Key(), false), w.Key().Validate())
-		if first == nil {
-			first, name = err, w.Name
-		}
-		return err != nil
-	})
-	if len(c.Watches) == 0 {
-		return first
-	}
-	if first != nil {
-		c.client.warned.Do(func() {
-			c.opts.Logger.Warn("a client listens to a configuration that it cannot read, and will not be notified of it",
-				"config", fmt.Sprintf("%.512s", name.Key().String()), "connection", c.client.conn.ID(), "err", first)
-		})
-	}
-	return nil
 }
 
 func (c *call) unwatch(listener *configservice.Listener) {

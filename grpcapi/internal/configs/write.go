@@ -56,14 +56,14 @@ func (c *call) delete() config.Op {
 }
 
 func (c *call) write(op config.Op) (*payload.Payload, error) {
-	who, err := c.authorize(true)
+	who, err := c.prove(c.Tenant, c.Group)
 	if err != nil {
 		return nil, err
 	}
 	info, _ := c.client.conn.Info()
 	origin := registry.Origin{Addr: c.client.gray.Address, Agent: info.Version}
 	author := origin
-	if who.Caller != nil {
+	if c.opts.Gate.Enforced() {
 		origin.User, author.User = who.Name(), who.Name()
 	} else {
 		author.User = c.Additions["src_user"] // unproven, so the audit log does not name it
@@ -74,7 +74,7 @@ func (c *call) write(op config.Op) (*payload.Payload, error) {
 	}
 	ctx, cancel := context.WithTimeout(note.With(c.ctx, command.Note{Origin: origin}), timeout)
 	defer cancel()
-	if err := c.opts.Service.Write(ctx, c.opts.Writer, config.Write{Author: author, Ops: []config.Op{op}}); err != nil {
+	if _, err := who.Writer().Write(ctx, config.Write{Author: author, Ops: []config.Op{op}}); err != nil {
 		return nil, err
 	}
 	return configmsg.Done(c.in.Type), nil

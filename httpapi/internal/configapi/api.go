@@ -2,9 +2,8 @@
 // translates; the rules are in packages config and configservice. It starts no goroutines: a long poll
 // waits in that of its request.
 //
-// Routes declare only that they need an account, since one path may act on one key or on many. A handler
-// of one key is given it by call.key, which checks the permission. The others check each key that they
-// touch with call.permit, or leave out what call.readable refuses.
+// Routes declare only that they need an account, since one path may act on one key or on many. Handlers
+// reach configurations only through call.configs, which checks the caller's permission for each key.
 package configapi
 
 import (
@@ -30,6 +29,8 @@ const (
 
 // Callers knows who sends requests. It is safe for concurrent use.
 type Callers interface {
+	// Bind is the configuration service as the proven caller may use it.
+	Bind(*request.Context) configservice.Access
 	// Address is the client's IP address, as far as proxies are trusted.
 	Address(*request.Context) string
 	// Refused counts and records that the caller was refused a key.
@@ -38,10 +39,7 @@ type Callers interface {
 
 // Options configure an API. All are required.
 type Options struct {
-	Service *configservice.Service
-	Writer  configservice.Proposer
 	Callers Callers
-	Roster  configservice.Roster
 	// Namespaces are the records of namespaces.
 	Namespaces func() []registry.Namespace
 	// Ready is nil while this node serves clients.

@@ -5,11 +5,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -57,11 +55,14 @@ func (c call) exported() ([]*config.Config, error) {
 	if len(ids) == 0 {
 		selected = slices.Collect(s.Search(q))
 	} else {
-		selected = slices.Collect(maps.Values(s.ByID(ids)))
-	}
-	for _, stored := range selected {
-		if err := c.permit(auth.Read, stored.Key); err != nil {
-			return nil, err
+		known := s.ByID(ids)
+		for _, id := range ids {
+			switch stored, err := known.Get(id); {
+			case err != nil:
+				return nil, err
+			case stored != nil:
+				selected = append(selected, stored)
+			}
 		}
 	}
 	if len(selected) < max(1, len(ids)) {
@@ -119,9 +120,14 @@ func importZip(namespaceParam string) handler {
 }
 
 func (c call) store(archive *configzip.Archive, t target) error {
-	out, err := c.writeEach(envelope.Map(archive.Items, func(item configzip.Item) config.Op {
-		return item.Op(t.namespace, t.view.Get(config.NewKey(t.namespace, item.Group, item.DataID)).Content(""))
-	}), t.policy)
+	ops, writer := make([]config.Op, 0, len(archive.Items)), c.configs().Writer()
+	for _, item := range archive.Items {
+		key, denied := writer.Target(config.Put, config.NewKey(t.namespace, item.Group, item.DataID))
+		if ops = append(ops, item.Op(t.namespace, t.view.Present(key).Content(""))); denied != nil {
+			return cmp.Or(firstInvalid(ops), denied)
+		}
+	}
+	out, err := c.writeEach(ops, t.policy)
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -49,7 +48,7 @@ type target struct {
 	exists    bool
 	policy    configservice.Policy
 	// view is confirmed.
-	view *config.View
+	view configservice.View
 }
 
 var policies = map[string]configservice.Policy{"ABORT": configservice.Abort, "SKIP": configservice.Skip, "OVERWRITE": configservice.Overwrite}
@@ -64,24 +63,28 @@ func (c call) target(namespaceParam string) (t target, err error) {
 		return t, err
 	}
 	t.policy = policy
-	t.view, err = c.api.Service.Confirmed(c.Context()) // which brings the namespaces up to date too
+	t.view, err = c.configs().Confirmed(c.Context()) // which brings the namespaces up to date too
 	_, t.exists = form.NamespaceRecord(c.api.Namespaces(), t.namespace)
 	return t, err
 }
 
-// writeEach stores nothing unless every operation is valid and permitted.
-func (c call) writeEach(ops []config.Op, policy configservice.Policy) (configservice.Outcome, error) {
+// firstInvalid is the response to the first operation that is not valid, nil if there is none.
+func firstInvalid(ops []config.Op) error {
 	for i := range ops {
 		op := &ops[i]
 		if v, ok := errors.AsType[*config.Violation](op.Validate()); ok {
-			return configservice.Outcome{}, request.Illegal(fmt.Sprintf("nothing was stored: configuration %q: %s",
-				request.Shorten(op.Key.Group+"/"+op.Key.DataID), v))
-		}
-		if err := c.permit(auth.Write, op.Key); err != nil {
-			return configservice.Outcome{}, err
+			return request.Illegal(fmt.Sprintf("nothing was stored: configuration %q: %s", request.Shorten(op.Key.Group+"/"+op.Key.DataID), v))
 		}
 	}
-	out, err := c.api.Service.WriteEach(c.Context(), c.api.Writer, c.author(), ops, policy)
+	return nil
+}
+
+// writeEach stores nothing unless every operation is valid and permitted.
+func (c call) writeEach(ops []config.Op, policy configservice.Policy) (configservice.Outcome, error) {
+	out, err := c.configs().Writer().WriteEach(c.Context(), c.author(), ops, policy)
+	if errors.As(err, new(*config.Violation)) {
+		err = cmp.Or(firstInvalid(ops), err)
+	}
 	if err != nil && len(out.Written) > 0 {
 		err = &request.Error{Status: http.StatusServiceUnavailable,
 			Text: fmt.Sprintf("stopped after writing %d of %d configurations: %s", len(out.Written), len(ops), err)}
@@ -123,15 +126,18 @@ func removeByIDs(c call) error {
 	if err := cmp.Or(c.require("ids"), err); err != nil {
 		return err
 	}
-	view, err := c.api.Service.Confirmed(c.Context())
+	view, err := c.configs().Confirmed(c.Context())
 	if err != nil {
 		return err
 	}
 	var ops []config.Op
 	known := view.ByID(ids)
 	for _, id := range ids {
-		if stored := known[id]; stored != nil {
-			ops = append(ops, config.Op{Action: config.Delete, Key: stored.Key})
+		switch t, found, err := known.Target(config.Delete, id); {
+		case err != nil:
+			return err
+		case found:
+			ops = append(ops, config.Op{Action: config.Delete, Key: t.Key()})
 		}
 	}
 	if _, err := c.writeEach(ops, configservice.Overwrite); err != nil {

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -73,43 +73,28 @@ func (c call) namespace(param string) (string, error) {
 	return id, config.ValidateNamespace(id)
 }
 
-// key is the key that the request names, if it is valid and the caller may act on it.
-func (c call) key(action auth.Action) (config.Key, error) {
-	return c.keyIn(c.param(c.names().namespace), action)
-}
+// configs is the service as the caller may use it.
+func (c call) configs() configservice.Access { return c.api.Callers.Bind(c.exchange) }
 
-func (c call) keyIn(namespace string, action auth.Action) (config.Key, error) {
+// keyIn is the valid key that the request names in a namespace.
+func (c call) keyIn(namespace string) (config.Key, error) {
 	group := c.names().group
 	if err := c.require("dataId", group); err != nil {
 		return config.Key{}, err
 	}
-	return c.checked(config.NewKey(namespace, c.param(group), c.param("dataId")), action)
+	k := config.NewKey(namespace, c.param(group), c.param("dataId"))
+	return k, k.Validate()
 }
 
-func (c call) checked(k config.Key, action auth.Action) (config.Key, error) {
-	if err := k.Validate(); err != nil {
-		return k, err
-	}
-	return k, c.permit(action, k)
-}
+// entry opens the key that the request names.
+func (c call) entry() (configservice.Entry, error) { return c.entryIn(c.param(c.names().namespace)) }
 
-// permit is nil if the caller may act on a key, as the accounts are now.
-func (c call) permit(action auth.Action, k config.Key) error {
-	err := c.authorize(action, k)
+func (c call) entryIn(namespace string) (configservice.Entry, error) {
+	k, err := c.keyIn(namespace)
 	if err != nil {
-		c.api.Callers.Refused(c.exchange, err)
+		return configservice.Entry{}, err
 	}
-	return err
-}
-
-// readable is the filter of lists.
-func (c call) readable(k config.Key) bool { return c.authorize(auth.Read, k) == nil }
-
-func (c call) authorize(action auth.Action, k config.Key) error {
-	if c.Rights == nil {
-		return nil
-	}
-	return c.Rights.Authorize(c.Caller, action, auth.Config(k.Namespace, k.Group, k.DataID))
+	return c.configs().Open(k)
 }
 
 // client is what gray rules know of the caller.

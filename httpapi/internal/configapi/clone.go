@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -104,12 +103,12 @@ func (c call) copies(orders []copyOrder, t target) (ops []config.Op, err error) 
 	sources := t.view.ByID(envelope.Map(orders, func(o copyOrder) uint64 { return o.id }))
 	bytes := 0
 	for _, o := range orders {
-		source := sources[o.id]
+		source, err := sources.Get(o.id)
+		if err != nil {
+			return nil, err
+		}
 		if source == nil {
 			continue
-		}
-		if err := c.permit(auth.Read, source.Key); err != nil {
-			return nil, err
 		}
 		item := configzip.ItemOf(source)
 		item.Group, item.DataID = cmp.Or(o.group, item.Group), cmp.Or(o.dataID, item.DataID)

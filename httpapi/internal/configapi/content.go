@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
@@ -28,20 +27,20 @@ const absentText = "config data not exist"
 // read is the content that the caller gets for the request's key, nil if it is absent for certain.
 func (c call) read() (*config.Version, *config.Config, error) {
 	// For this route alone Nacos takes either name of the namespace.
-	k, err := c.keyIn(cmp.Or(c.param(c.names().namespace), c.param("namespaceId"), c.param("tenant")), auth.Read)
+	e, err := c.entryIn(cmp.Or(c.param(c.names().namespace), c.param("namespaceId"), c.param("tenant")))
 	if err != nil {
 		return nil, nil, err
 	}
 	tag := c.param("tag")
 	if tag != "" {
-		if err := (&config.Op{Action: config.Delete, Key: k, Gray: config.Tag(tag)}).Validate(); err != nil {
+		if err := (&config.Op{Action: config.Delete, Key: e.Key(), Gray: config.Tag(tag)}).Validate(); err != nil {
 			return nil, nil, err
 		}
 	}
 	client := c.client()
-	v, stored, err := c.api.Service.Read(c.Context(), k, &client)
+	v, stored, err := e.Read(c.Context(), &client)
 	if tag != "" && v != nil && v == stored.Formal { // unlike the header, the parameter does not fall back
-		return c.api.Service.ReadNamed(c.Context(), k, config.Tag(tag).Name)
+		return e.ReadNamed(c.Context(), config.Tag(tag).Name)
 	}
 	return v, stored, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -24,11 +23,12 @@ func beta(present presenter) handler {
 }
 
 func (c call) present(grayName string, present presenter) error {
-	k, err := c.key(auth.Read)
+	e, err := c.entry()
 	if err != nil {
 		return err
 	}
-	v, _, err := c.api.Service.ReadNamed(c.Context(), k, grayName)
+	k := e.Key()
+	v, _, err := e.ReadNamed(c.Context(), grayName)
 	switch {
 	case err != nil:
 		return err

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 )
 
 // maxHistoryPage is where Nacos caps pageSize.
@@ -16,7 +16,7 @@ const maxHistoryPage = 500
 var errOtherKey = envelope.Failure(http.StatusForbidden, envelope.CodeDenied, "Please check dataId, group or namespaceId.")
 
 func listHistory(c call) error {
-	k, err := c.key(auth.Read)
+	e, err := c.entry()
 	if err != nil {
 		return err
 	}
@@ -28,16 +28,16 @@ func listHistory(c call) error {
 	if err != nil {
 		return err
 	}
-	changes := s.Get(k).History()
+	changes := s.Get(e).History()
 	if len(changes) == 0 && s.unconfirmed != nil {
 		return s.unconfirmed
 	}
 	p.size = min(p.size, maxHistoryPage)
 	rows, err := pageOf(p, slices.Values(changes), func(change config.Change) any {
 		if c.V3 {
-			return entry{k, change}.basic()
+			return entry{e.Key(), change}.basic()
 		}
-		return entry{k, change}.row()
+		return entry{e.Key(), change}.row()
 	})
 	if err != nil {
 		return err
@@ -48,18 +48,18 @@ func listHistory(c call) error {
 // selector finds a history entry by a parameter that holds an id of the version that the entry made.
 type selector struct {
 	param string
-	id    func(*config.Version) uint64
+	id    configservice.VersionID
 }
 
 var (
-	byEntry  = selector{"nid", func(v *config.Version) uint64 { return v.Revision }}
-	byConfig = selector{"id", func(v *config.Version) uint64 { return v.ID }}
+	byEntry  = selector{"nid", configservice.ByRevision}
+	byConfig = selector{"id", configservice.ByConfigID}
 )
 
 // historyEntry serves the newest entry of the request's key that a selector finds.
 func historyEntry(by selector, row func(call, entry) any) handler {
 	return func(c call) error {
-		k, err := c.key(auth.Read)
+		e, err := c.entry()
 		if err != nil {
 			return err
 		}
@@ -71,17 +71,14 @@ func historyEntry(by selector, row func(call, entry) any) handler {
 		if err != nil {
 			return err
 		}
-		wanted := func(v *config.Version) bool { return by.id(v) == id }
-		for _, change := range s.Get(k).History() {
-			if wanted(change.After) {
+		for _, change := range s.Get(e).History() {
+			if by.id.Of(change.After) == id {
 				size := cmp.Or(change.Before, change.After).Size() + change.After.Size()
-				return c.Building(size, func() error { return c.respond(row(c, entry{k, change})) })
+				return c.Building(size, func() error { return c.respond(row(c, entry{e.Key(), change})) })
 			}
 		}
-		for other := range s.Stored() {
-			if other.Key != k && slices.ContainsFunc(other.Versions, wanted) {
-				return errOtherKey
-			}
+		if s.Elsewhere(e, by.id, id) {
+			return errOtherKey
 		}
 		if s.unconfirmed != nil {
 			return s.unconfirmed

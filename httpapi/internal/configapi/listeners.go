@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/registry"
@@ -16,11 +15,19 @@ func listenersOfKey(c call) error {
 	if err := c.require("dataId", n.group); err != nil {
 		return err
 	}
-	k, err := c.checked(config.NewKey(c.param(n.namespace), cmp.Or(c.param(n.group), registry.DefaultGroup), c.param("dataId")), auth.Read)
+	k := config.NewKey(c.param(n.namespace), cmp.Or(c.param(n.group), registry.DefaultGroup), c.param("dataId"))
+	if err := k.Validate(); err != nil {
+		return err
+	}
+	e, err := c.configs().Open(k)
 	if err != nil {
 		return err
 	}
-	return c.respondListeners("config", configservice.ListenerQuery{Key: k}, func(l configservice.Listening) string { return l.Address })
+	if _, err := c.configs().Local(c.Context()); err != nil {
+		return err
+	}
+	found, _ := e.Listeners(c.Context(), false) // Nacos' response has no place for missing members
+	return c.respondListeners("config", found, func(l configservice.Listening) string { return l.Address })
 }
 
 // listenersAtAddress lists the keys that an address listens to: as in Nacos those of the default namespace
@@ -31,10 +38,13 @@ func listenersAtAddress(c call) error {
 	if err := cmp.Or(c.require("ip"), badNamespace, badFlag); err != nil {
 		return err
 	}
-	return c.respondListeners("ip", configservice.ListenerQuery{Address: c.Optional("ip", "")}, func(l configservice.Listening) string {
+	if _, err := c.configs().Local(c.Context()); err != nil {
+		return err
+	}
+	return c.respondListeners("ip", c.configs().ListenersAt(c.Context(), c.Optional("ip", "")), func(l configservice.Listening) string {
 		k, tenant := l.Key, tenantOf(l.Key)
 		switch {
-		case !all && tenant != "" && k.Namespace != namespace, !c.readable(k):
+		case !all && tenant != "" && k.Namespace != namespace:
 			return ""
 		case tenant == "" && !c.V3:
 			return k.DataID + "+" + k.Group
@@ -44,12 +54,8 @@ func listenersAtAddress(c call) error {
 }
 
 // respondListeners leaves out the listeners whose label is "".
-func (c call) respondListeners(queryType string, q configservice.ListenerQuery, label func(configservice.Listening) string) error {
-	if _, err := c.api.Service.Local(c.Context()); err != nil {
-		return err
-	}
+func (c call) respondListeners(queryType string, found []configservice.Listening, label func(configservice.Listening) string) error {
 	md5s := make(map[string]string)
-	found, _ := c.api.Roster.Listeners(c.Context(), q) // Nacos' response has no place for missing members
 	for _, l := range found {
 		if name := label(l); name != "" {
 			md5s[name] = l.MD5

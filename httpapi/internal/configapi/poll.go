@@ -1,17 +1,14 @@
 package configapi
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/registry"
@@ -39,10 +36,9 @@ func poll(c call) error {
 	if err != nil {
 		return err
 	}
-	news := &inbox{arrived: make(chan struct{})}
-	listener := c.api.Service.ListenPoll(c.client(), news)
-	defer func() { listener.EndPoll(c.Context().Err() != nil) }()
-	changed, err := c.watch(listener)
+	watches := c.configs().Poll(c.client())
+	defer func() { watches.End(c.Context().Err() != nil) }()
+	changed, err := c.watch(watches)
 	if err != nil {
 		return err
 	}
@@ -54,7 +50,7 @@ func poll(c call) error {
 		return c.respondChanged(nil)
 	}
 	if len(changed) == 0 && !strings.EqualFold(c.header("Long-Pulling-Timeout-No-Hangup"), "true") {
-		if changed, err = c.await(news, c.Start.Add(wait)); err != nil {
+		if changed, err = c.await(watches, c.Start.Add(wait)); err != nil {
 			return err
 		}
 	}
@@ -75,18 +71,13 @@ func pollWait(timeout string) (time.Duration, error) {
 }
 
 // watch registers the request's keys and returns those that have changed already.
-func (c call) watch(listener *configservice.Listener) ([]configservice.Name, error) {
+func (c call) watch(p *configservice.Poll) ([]configservice.Name, error) {
 	list, _ := c.Get("Listening-Configs")
 	watches, err := parseWatches(list)
 	if err != nil {
 		return nil, err
 	}
-	for _, w := range watches {
-		if _, err := c.checked(w.Key(), auth.Read); err != nil {
-			return nil, err
-		}
-	}
-	changed, err := listener.Watch(c.Context(), watches)
+	changed, err := p.Watch(c.Context(), watches)
 	if errors.Is(err, registry.ErrTooManyInstances) { // after a 400 a client would ask this node again at once
 		return nil, &request.Error{Status: http.StatusServiceUnavailable, Retry: true, Text: err.Error()}
 	}
@@ -94,7 +85,7 @@ func (c call) watch(listener *configservice.Listener) ([]configservice.Name, err
 }
 
 // await returns the first changes, or none at the deadline, when the client leaves or the node stops.
-func (c call) await(news *inbox, deadline time.Time) ([]configservice.Name, error) {
+func (c call) await(p *configservice.Poll, deadline time.Time) ([]configservice.Name, error) {
 	room := c.api.polls
 	if err := room.enter(); err != nil {
 		return nil, err
@@ -105,14 +96,8 @@ func (c call) await(news *inbox, deadline time.Time) ([]configservice.Name, erro
 	// A writer without deadlines has none to move.
 	control := http.NewResponseController(c.Gin.Writer)
 	_, _ = control.SetReadDeadline(time.Time{}), control.SetWriteDeadline(deadline.Add(pollMargin))
-	c.sleep(news.arrived, deadline)
-	changed := news.names()
-	for _, name := range changed {
-		if err := c.permit(auth.Read, name.Key()); err != nil {
-			return nil, err // revoked during the wait
-		}
-	}
-	return changed, nil
+	c.sleep(p.Arrived(), deadline)
+	return p.Changed()
 }
 
 // sleep also ends when this node has stopped serving, since it may hear of no change any more. The
@@ -139,33 +124,6 @@ func (c call) respondChanged(changed []configservice.Name) error {
 		c.Out = append(append(c.Out, formatChanged(changed)...), '\n')
 	}
 	return c.Write(http.StatusOK, typeText, c.Out)
-}
-
-// inbox is the configservice.Notifier of one long poll.
-type inbox struct {
-	arrived chan struct{} // closed at the first change
-
-	mu      sync.Mutex
-	changed []configservice.Name
-}
-
-func (b *inbox) Notify(name configservice.Name) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.changed = append(b.changed, name); len(b.changed) == 1 {
-		close(b.arrived)
-	}
-}
-
-// names are those that have changed so far, each once.
-func (b *inbox) names() []configservice.Name {
-	b.mu.Lock()
-	names := slices.Clone(b.changed)
-	b.mu.Unlock()
-	slices.SortFunc(names, func(a, b configservice.Name) int {
-		return cmp.Or(a.Key().Compare(b.Key()), strings.Compare(a.Tenant, b.Tenant))
-	})
-	return slices.Compact(names)
 }
 
 // waitingRoom bounds the long polls that wait, and ends them when the node stops.

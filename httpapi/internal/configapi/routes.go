@@ -1,9 +1,11 @@
 package configapi
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/configzip"
 )
 
@@ -139,6 +141,10 @@ func (a *API) delete(path string, h handler) request.Route {
 func (a *API) serve(h handler) func(*request.Context) error {
 	return func(r *request.Context) error {
 		r.Gin.Writer.Header()["Cache-Control"] = noStore
-		return translate(h(call{r, a}))
+		err := h(call{r, a})
+		if denied, is := errors.AsType[*configservice.Denied](err); is {
+			a.Callers.Refused(r, denied.Cause)
+		}
+		return translate(err)
 	}
 }

@@ -28,7 +28,7 @@ var (
 	filtersV3 = filters{"namespaceId", "groupName", "configTags", "type", "configDetail"}
 )
 
-// query selects what the request asks for and the caller may read.
+// query selects what the request asks for.
 func (c call) query(f filters, wildcards bool) (q config.Query, err error) {
 	if q.Namespace, err = c.namespace(f.namespace); err != nil {
 		return q, err
@@ -46,7 +46,7 @@ func (c call) query(f filters, wildcards bool) (q config.Query, err error) {
 		return strings.FieldsFunc(filter(name), func(r rune) bool { return r == ',' })
 	}
 	q.Group, q.DataID, q.AppName, q.Content = filter(f.group), filter("dataId"), filter("appName"), filter(f.content)
-	q.Tags, q.Types, q.Wildcards, q.Allowed = list(f.tags), list(f.types), wildcards, c.readable
+	q.Tags, q.Types, q.Wildcards = list(f.tags), list(f.types), wildcards
 	if !wildcards { // an empty name selects any
 		err = cmp.Or(config.NewKey(q.Namespace, cmp.Or(q.Group, "any"), cmp.Or(q.DataID, "any")).Validate(), err)
 	}
@@ -119,7 +119,7 @@ func listNamespace(c call) error {
 	if err != nil {
 		return err
 	}
-	all := slices.Collect(s.Search(config.Query{Namespace: namespace, Allowed: c.readable}))
+	all := slices.Collect(s.Search(config.Query{Namespace: namespace}))
 	switch {
 	case len(all) == 0 && s.unconfirmed != nil:
 		return s.unconfirmed
@@ -141,11 +141,11 @@ func (c call) listed(stored *config.Config) any {
 
 // Count is the number of configurations in a namespace that the caller may read, 0 if this node cannot tell.
 func (a *API) Count(r *request.Context, namespace string) (n int) {
-	view, err := a.Service.Local(r.Context())
+	view, err := a.Callers.Bind(r).Local(r.Context())
 	if err != nil {
 		return 0
 	}
-	for range view.Search(config.Query{Namespace: config.NewKey(namespace, "", "").Namespace, Allowed: call{r, a}.readable}) {
+	for range view.Search(config.Query{Namespace: config.NewKey(namespace, "", "").Namespace}) {
 		n++
 	}
 	return n
@@ -153,7 +153,7 @@ func (a *API) Count(r *request.Context, namespace string) (n int) {
 
 // health says whether the service is on.
 func health(c call) error {
-	if _, err := c.api.Service.Local(c.Context()); err != nil {
+	if _, err := c.configs().Local(c.Context()); err != nil {
 		return c.Text(http.StatusServiceUnavailable, "DOWN:"+err.Error())
 	}
 	return c.Text(http.StatusOK, "UP")

@@ -5,23 +5,23 @@ import (
 	"iter"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 )
 
 // state is the newest view that this node can get.
 type state struct {
-	*config.View
+	configservice.View
 	// unconfirmed is nil if the view is confirmed. Otherwise it is the response in place of "absent".
 	unconfirmed error
 }
 
 // state is confirmed if there is a majority, and otherwise this node's own.
 func (c call) state() (state, error) {
-	view, unconfirmed := c.api.Service.Confirmed(c.Context())
+	view, unconfirmed := c.configs().Confirmed(c.Context())
 	if unconfirmed == nil {
 		return state{View: view}, nil
 	}
-	view, err := c.api.Service.Local(c.Context())
+	view, err := c.configs().Local(c.Context())
 	return state{view, unconfirmed}, err
 }
 

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/rollcall-io/rollcall/internal/configservice"
 )
 
 func TestPollWait_EndsBeforeTheClientsTimeoutWithinBounds(t *testing.T) {
@@ -18,18 +16,6 @@ func TestPollWait_EndsBeforeTheClientsTimeoutWithinBounds(t *testing.T) {
 		if got, err := pollWait(timeout); got != want || err != nil {
 			t.Errorf("%s: got %v, %v, want %v", timeout, got, err, want)
 		}
-	}
-}
-
-func TestInbox_HasEachSpellingOnce(t *testing.T) {
-	b := &inbox{arrived: make(chan struct{})}
-	bare, public := configservice.Name{Group: "g", DataID: "a"}, configservice.Name{Tenant: "public", Group: "g", DataID: "a"}
-	for _, name := range []configservice.Name{public, bare, public} {
-		b.Notify(name)
-	}
-	<-b.arrived
-	if got := b.names(); !slices.Equal(got, []configservice.Name{bare, public}) {
-		t.Error(got)
 	}
 }
 

@@ -5,14 +5,22 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
+// keyToWrite is the key that the request names. A refusal comes before the errors of other parameters.
+func (c call) keyToWrite(action config.Action) (config.Key, error) {
+	k, err := c.keyIn(c.param(c.names().namespace))
+	if err == nil {
+		_, err = c.configs().Writer().Target(action, k)
+	}
+	return k, err
+}
+
 func publish(c call) error {
-	k, err := c.key(auth.Write)
+	k, err := c.keyToWrite(config.Put)
 	if err != nil {
 		return err
 	}
@@ -88,7 +96,7 @@ func stopBeta(c call) error {
 }
 
 func (c call) remove(gray config.Gray) error {
-	k, err := c.key(auth.Write)
+	k, err := c.keyIn(c.param(c.names().namespace))
 	if err != nil {
 		return err
 	}
@@ -96,5 +104,6 @@ func (c call) remove(gray config.Gray) error {
 }
 
 func (c call) write(op config.Op) error {
-	return c.api.Service.Write(c.Context(), c.api.Writer, config.Write{Author: c.author(), Ops: []config.Op{op}})
+	_, err := c.configs().Writer().Write(c.Context(), config.Write{Author: c.author(), Ops: []config.Op{op}})
+	return err
 }

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -25,15 +25,15 @@ type exportInput struct {
 	Filter
 }
 
-func (h handlers) export(c *rest.Call, in *exportInput) error {
-	state, err := h.service.Local(c)
+func (h handlers) export(c *call, in *exportInput) error {
+	state, err := c.configs.Local(c)
 	if err != nil {
 		return err
 	}
 	if err := config.ValidateNamespace(in.Namespace); err != nil {
 		return err
 	}
-	selected := slices.DeleteFunc(in.selected(c, state, in.Namespace, false), func(s *config.Config) bool { return s.Formal == nil })
+	selected := slices.DeleteFunc(in.selected(state, in.Namespace, false), func(s *config.Config) bool { return s.Formal == nil })
 	size := 0
 	for _, stored := range selected {
 		size += len(stored.Formal.Content)
@@ -66,12 +66,12 @@ type importInput struct {
 	Force     bool   `query:"force" doc:"Store YAML, JSON or XML that does not parse."`
 }
 
-func (h handlers) importZip(c *rest.Call, in *importInput) (out apiv1.ConfigImport, err error) {
+func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, err error) {
 	archive, err := readZip(c)
 	if err != nil {
 		return out, err
 	}
-	state, err := h.service.Confirmed(c)
+	state, err := c.configs.Confirmed(c)
 	if err != nil {
 		return out, err
 	}
@@ -94,7 +94,7 @@ func (h handlers) importZip(c *rest.Call, in *importInput) (out apiv1.ConfigImpo
 	}
 	stored := 0
 	for _, w := range writes {
-		if _, err := h.write(c, w); err != nil && stored > 0 {
+		if _, err := c.write(w); err != nil && stored > 0 {
 			return out, rest.Errorf(apiv1.CodeOutcomeUnknown, "the import stopped after %d of %d configurations; import again for the rest: %s",
 				stored, len(ops), rest.Translate(err).Message)
 		} else if err != nil {
@@ -111,7 +111,7 @@ var ignoredReasons = map[configzip.Reason]string{
 	configzip.NoEntry:           ".metadata.yml lists it, but the zip has no such file",
 }
 
-func readZip(c *rest.Call) (*configzip.Archive, error) {
+func readZip(c *call) (*configzip.Archive, error) {
 	if c.Request.Gin.ContentType() != zipType { // which no page of another origin can send
 		return nil, rest.Errorf(apiv1.CodeMediaType, "send the zip with Content-Type: %s", zipType)
 	}
@@ -132,12 +132,12 @@ func readZip(c *rest.Call) (*configzip.Archive, error) {
 }
 
 // planItem decides what becomes of an item. The operation applies only to the revision that it was planned on.
-func (h handlers) planItem(c *rest.Call, state *config.View, in *importInput, item configzip.Item) (op config.Op, out apiv1.ConfigImportItem, err error) {
-	k, err := Ref{in.Namespace, item.Group, item.DataID}.key(c, auth.Write)
+func (h handlers) planItem(c *call, state configservice.View, in *importInput, item configzip.Item) (op config.Op, out apiv1.ConfigImportItem, err error) {
+	t, err := Ref{in.Namespace, item.Group, item.DataID}.target(c, config.Put)
 	if err != nil {
 		return op, out, err
 	}
-	stored := state.Get(k)
+	k, stored := t.Key(), state.Present(t)
 	present := stored.Content("")
 	op, out = item.Op(k.Namespace, present), apiv1.ConfigImportItem{Name: item.Name(), Outcome: apiv1.ImportCreated}
 	if op.IfRevision = new(uint64); present != nil {

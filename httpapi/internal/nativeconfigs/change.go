@@ -1,72 +1,76 @@
 package nativeconfigs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/configsyntax"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 type changeInput struct{ Body apiv1.ConfigChanges }
 
-func (h handlers) change(c *rest.Call, in *changeInput) (out apiv1.ConfigResult, err error) {
+func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err error) {
 	changes := in.Body.Changes
 	if len(changes) == 0 {
 		return out, registry.Invalid("changes", "", "must not be empty")
 	}
-	keys, err := writableKeys(c, changes)
+	targets, err := targetsOf(c, changes)
 	if err != nil {
 		return out, err
 	}
-	state, err := h.service.Confirmed(c)
+	state, err := c.configs.Confirmed(c)
 	if err != nil {
 		return out, err
 	}
 	var ops, firsts []config.Op
+	differs := false
 	for i, change := range changes {
-		stored := state.Get(keys[i])
-		own, err := operations(keys[i], stored, change)
+		k, stored := targets[i].Key(), state.Present(targets[i])
+		own, err := operations(k, stored, change)
 		if err == nil {
 			err = h.check(c, own[0], stored, change.Action == apiv1.ConfigPublish && !in.Body.Force)
 		}
 		if err != nil {
-			return out, about(keys[i].Group+"/"+keys[i].DataID, err)
+			return out, about(k.Group+"/"+k.DataID, err)
 		}
 		ops, firsts = append(ops, own...), append(firsts, own[0])
+		differs = differs || slices.ContainsFunc(own, func(op config.Op) bool { return op.Changes(stored) })
 	}
 	out.Index = c.Request.Index
-	if slices.ContainsFunc(ops, func(op config.Op) bool { return op.Changes(state.Get(op.Key)) }) {
-		if out.Result, err = h.write(c, ops); err != nil {
+	if differs {
+		if out.Result, err = c.write(ops); err != nil {
 			return out, err
 		}
 		// The write is done, so no error may be reported any more.
-		after, _ := h.service.Local(c)
-		state = cmp.Or(after, state)
+		if after, err := c.configs.Local(c); err == nil {
+			state = after
+		}
 	}
-	out.Revisions = rest.Map(firsts, func(op config.Op) uint64 { return revisionOf(op, state.Get(op.Key)) })
+	for i, op := range firsts {
+		out.Revisions = append(out.Revisions, revisionOf(op, state.Present(targets[i])))
+	}
 	return out, nil
 }
 
-func writableKeys(c *rest.Call, changes []apiv1.ConfigChange) (keys []config.Key, err error) {
+func targetsOf(c *call, changes []apiv1.ConfigChange) (targets []configservice.Target, err error) {
 	for _, change := range changes {
-		k, err := Ref{change.Namespace, change.Group, change.DataID}.key(c, auth.Write)
+		ref, action := Ref{change.Namespace, change.Group, change.DataID}, config.Put
+		if change.Action == apiv1.ConfigPurge {
+			action = config.Purge
+		}
+		t, err := ref.target(c, action)
 		if err != nil {
-			return nil, about(k.Group+"/"+k.DataID, err)
+			return nil, about(ref.key().Group+"/"+ref.DataID, err)
 		}
-		if change.Action == apiv1.ConfigPurge && !c.Admin() {
-			return nil, rest.Errorf(apiv1.CodeForbidden, "only an administrator may erase the history of a configuration")
-		}
-		keys = append(keys, k)
+		targets = append(targets, t)
 	}
-	return keys, nil
+	return targets, nil
 }
 
 // operations carry out a change of what is stored. The first is the one whose revision is reported.
@@ -170,21 +174,9 @@ func (h handlers) check(ctx context.Context, op config.Op, stored *config.Config
 	return nil
 }
 
-func (h handlers) write(c *rest.Call, ops []config.Op) (apiv1.Result, error) {
-	p := committer{call: c}
-	err := h.service.Write(c, &p, config.Write{Author: c.Request.Origin, Ops: ops})
-	return p.result, err
-}
-
-// committer is a configservice.Proposer that keeps the result.
-type committer struct {
-	call   *rest.Call
-	result apiv1.Result
-}
-
-func (p *committer) Propose(_ context.Context, cmd command.Command) (_ command.Result, err error) {
-	p.result, err = p.call.Commit(cmd)
-	return command.Result{Index: p.result.Index, Changed: p.result.Changed}, err
+func (c *call) write(ops []config.Op) (apiv1.Result, error) {
+	result, err := c.configs.Writer().Write(c, config.Write{Author: c.Request.Origin, Ops: ops})
+	return apiv1.Result{Index: result.Index, Changed: result.Changed}, err
 }
 
 // revisionOf is the newest revision that holds what an operation has put. Others may have followed it already.

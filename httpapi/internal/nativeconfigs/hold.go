@@ -4,28 +4,26 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 )
 
-func (h handlers) hold(c *rest.Call, _ *struct{}) (apiv1.ConfigHold, error) {
-	out := apiv1.ConfigHold{Set: h.service.Holds(), Copies: []apiv1.ConfigCopy{}}
-	if !out.Set {
-		return out, nil
+func (handlers) hold(c *call, _ *struct{}) (apiv1.ConfigHold, error) {
+	held, err := c.configs.Held(c)
+	if err != nil {
+		return apiv1.ConfigHold{}, err
 	}
-	watches, unanswered := h.roster.Listeners(c, configservice.ListenerQuery{Held: true})
-	slices.SortFunc(watches, func(a, b configservice.Listening) int {
+	out := apiv1.ConfigHold{Set: held.Set, Copies: []apiv1.ConfigCopy{}, Unanswered: held.Unanswered}
+	slices.SortFunc(held.Copies, func(a, b configservice.Listening) int {
 		return cmp.Or(a.Key.Compare(b.Key), cmp.Compare(a.Address, b.Address))
 	})
-	for _, w := range slices.CompactFunc(watches, func(a, b configservice.Listening) bool { return a.Key == b.Key }) {
+	for _, w := range slices.CompactFunc(held.Copies, func(a, b configservice.Listening) bool { return a.Key == b.Key }) {
 		out.Copies = append(out.Copies, apiv1.ConfigCopy{ConfigKey: apiv1.ConfigKey(w.Key), Address: w.Address})
 	}
-	out.Unanswered = unanswered
 	return out, nil
 }
 
-func (handlers) release(c *rest.Call, _ *struct{}) (apiv1.Result, error) {
-	return c.Commit(config.HoldChange{Release: true})
+func (handlers) release(c *call, _ *struct{}) (apiv1.Result, error) {
+	result, err := c.configs.Writer().ReleaseHold(c)
+	return apiv1.Result{Index: result.Index, Changed: result.Changed}, err
 }

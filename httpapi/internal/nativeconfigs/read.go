@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 )
 
 // Filter selects among the configurations that the caller may read.
@@ -19,19 +19,15 @@ type Filter struct {
 }
 
 // selected lists what the filter selects in a namespace, or in all, in the order of keys.
-func (f Filter) selected(c *rest.Call, state *config.View, namespace string, deleted bool) (found []*config.Config) {
-	all, search := state.Stored(), strings.ToLower(f.Search)
-	if namespace != "" {
-		all = state.StoredIn(namespace)
-	}
+func (f Filter) selected(state configservice.View, namespace string, deleted bool) (found []*config.Config) {
+	search := strings.ToLower(f.Search)
 	named := func(name string) bool { return strings.Contains(strings.ToLower(name), search) }
 	holds := func(v *config.Version) bool { return v != nil && strings.Contains(v.Content, f.Content) }
-	for stored := range all {
+	for stored := range state.Stored(namespace) {
 		k := stored.Key
 		switch {
 		case stored.Live() == deleted, f.Group != "" && f.Group != k.Group:
 		case search != "" && !named(k.DataID) && !named(k.Group) && (stored.Formal == nil || !named(stored.Formal.AppName)):
-		case !may(c, auth.Read, k):
 		case f.Content == "" || holds(stored.Formal) || slices.ContainsFunc(stored.Grays, holds):
 			found = append(found, stored)
 		}
@@ -46,12 +42,12 @@ type listInput struct {
 	rest.Paging
 }
 
-func (h handlers) list(c *rest.Call, in *listInput) (apiv1.Page[apiv1.ConfigSummary], error) {
-	state, err := h.service.Local(c)
+func (h handlers) list(c *call, in *listInput) (apiv1.Page[apiv1.ConfigSummary], error) {
+	state, err := c.configs.Local(c)
 	if err != nil {
 		return apiv1.Page[apiv1.ConfigSummary]{}, err
 	}
-	return rest.Paginate(in.Paging, slices.Values(in.selected(c, state, in.Namespace, in.Deleted)),
+	return rest.Paginate(in.Paging, slices.Values(in.selected(state, in.Namespace, in.Deleted)),
 		func(key []byte, s *config.Config) []byte {
 			return rest.AppendKey(key, s.Key.Namespace, s.Key.Group, s.Key.DataID)
 		},
@@ -64,8 +60,8 @@ type getInput struct {
 	Revision uint64 `query:"revision" doc:"A revision from the history."`
 }
 
-func (h handlers) get(c *rest.Call, in *getInput) (apiv1.Config, error) {
-	stored, err := h.stored(c, in.Ref)
+func (h handlers) get(c *call, in *getInput) (apiv1.Config, error) {
+	_, stored, err := c.stored(in.Ref)
 	if err != nil {
 		return apiv1.Config{}, err
 	}
@@ -77,21 +73,21 @@ func (h handlers) get(c *rest.Call, in *getInput) (apiv1.Config, error) {
 	if err != nil {
 		return apiv1.Config{}, err
 	}
-	c.SetETag(v.Revision)
+	c.etag.SetETag(v.Revision)
 	return apiv1.Config{ConfigSummary: summary(c, stored), Version: version(v), Content: v.Content, EncryptedDataKey: v.EncryptedDataKey}, nil
 }
 
 // stored is nil for a key that holds nothing.
-func (h handlers) stored(c *rest.Call, ref Ref) (*config.Config, error) {
-	k, err := ref.key(c, auth.Read)
+func (c *call) stored(ref Ref) (configservice.Entry, *config.Config, error) {
+	e, err := ref.open(c)
 	if err != nil {
-		return nil, err
+		return e, nil, err
 	}
-	state, err := h.service.Local(c)
+	state, err := c.configs.Local(c)
 	if err != nil {
-		return nil, err
+		return e, nil, err
 	}
-	return state.Get(k), nil
+	return e, state.Get(e), nil
 }
 
 // content is the present gray content of a name, or for "" the formal one.
@@ -127,9 +123,9 @@ type historyInput struct {
 }
 
 // history lists every stored version, so also a present content that is older than the last 100 changes.
-func (h handlers) history(c *rest.Call, in *historyInput) (apiv1.Feed[apiv1.ConfigVersion], error) {
+func (h handlers) history(c *call, in *historyInput) (apiv1.Feed[apiv1.ConfigVersion], error) {
 	var versions []apiv1.ConfigVersion
-	stored, err := h.stored(c, in.Ref)
+	_, stored, err := c.stored(in.Ref)
 	if err != nil {
 		return apiv1.Feed[apiv1.ConfigVersion]{}, err
 	}
@@ -144,10 +140,10 @@ func (h handlers) history(c *rest.Call, in *historyInput) (apiv1.Feed[apiv1.Conf
 	return rest.Feed(in.Paging, versions, func(v apiv1.ConfigVersion) uint64 { return v.Revision }), err
 }
 
-func summary(c *rest.Call, stored *config.Config) apiv1.ConfigSummary {
+func summary(c *call, stored *config.Config) apiv1.ConfigSummary {
 	k := stored.Key
 	s := apiv1.ConfigSummary{ConfigKey: apiv1.ConfigKey(k), Grays: rest.Map(stored.Grays, version),
-		Encrypted: config.Encrypted(k.DataID), Writable: may(c, auth.Write, k)}
+		Encrypted: config.Encrypted(k.DataID), Writable: c.configs.Writer().Allows(k)}
 	if stored.Formal != nil {
 		s.Formal = new(version(stored.Formal))
 	}

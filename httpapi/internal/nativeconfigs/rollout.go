@@ -16,12 +16,12 @@ type rolloutInput struct {
 	Limit int `query:"limit" default:"1000" minimum:"1" maximum:"100000"`
 }
 
-func (h handlers) rollout(c *rest.Call, in *rolloutInput) (apiv1.ConfigRollout, error) {
-	stored, err := h.stored(c, in.Ref)
+func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error) {
+	e, stored, err := c.stored(in.Ref)
 	if err != nil {
 		return apiv1.ConfigRollout{}, err
 	}
-	watches, unanswered := h.roster.Listeners(c, configservice.ListenerQuery{Key: config.NewKey(in.Namespace, in.Group, in.DataID), Ended: true})
+	watches, unanswered := e.Listeners(c, true)
 	all := rest.Map(configservice.Clients(watches), func(w configservice.Listening) apiv1.ConfigListener { return listener(stored, w) })
 	slices.SortFunc(all, func(a, b apiv1.ConfigListener) int {
 		if a.Current != b.Current {

@@ -1,0 +1,76 @@
+package configservice
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// Listen starts a connection's listener, without watches: an Access adds those. The caller closes it, and
+// must not change client.Labels.
+func (g *Gate) Listen(client config.Client, n Notifier) *Listener {
+	return g.service.listen(client, n, true)
+}
+
+// Dropped is the first name that Watch left out, and why: a *Denied or a *config.Violation. It is zero for none.
+type Dropped struct {
+	Name
+	Err error
+}
+
+// Watch adds watches to a listener or replaces their checksums, and returns those that have changed already.
+// Later changes go to the Notifier. Without a majority, below the feature level or with the service off it
+// returns none and no error: the Notifier hears of them once they can be confirmed. Under the
+// hold, a key that the cluster knows nothing about has not changed; see config.Hold.
+//
+// Forbidden and malformed names are deleted from watches, which is an error only if no other is left.
+// A limit is a registry.ErrTooManyInstances. After an error nothing is added.
+func (a Access) Watch(ctx context.Context, l *Listener, watches []Watch) (changed []Name, dropped Dropped, err error) {
+	watches = slices.DeleteFunc(watches, func(w Watch) bool {
+		k := w.Key()
+		err := cmp.Or(a.permit(k, false), k.Validate())
+		if err != nil && dropped.Err == nil {
+			dropped = Dropped{w.Name, err}
+		}
+		return err != nil
+	})
+	if len(watches) == 0 {
+		return nil, Dropped{}, dropped.Err
+	}
+	changed, err = l.watch(ctx, watches)
+	return changed, dropped, err
+}
+
+// Listeners lists the watches of the key in the cluster, and the members that did not respond. With ended
+// it adds those that have ended lately; pass them to Clients.
+func (e Entry) Listeners(ctx context.Context, ended bool) (found []Listening, unanswered []string) {
+	return e.gate.roster.Listeners(ctx, ListenerQuery{Key: e.key, Ended: ended})
+}
+
+// ListenersAt lists the watches of a client address in the cluster, of the keys that the caller may read.
+func (a Access) ListenersAt(ctx context.Context, address string) []Listening {
+	found, _ := a.gate.roster.Listeners(ctx, ListenerQuery{Address: address})
+	return slices.DeleteFunc(found, func(l Listening) bool { return !a.Readable(l.Key) })
+}
+
+// Held is the state of the hold.
+type Held struct {
+	// Set says that this node leaves listeners their copies of configurations that it lacks.
+	Set bool
+	// Copies has a watch of each such key from each member, up to a bound.
+	Copies     []Listening
+	Unanswered []string
+}
+
+// Held is for administrators. The error is a *Denied.
+func (a Access) Held(ctx context.Context) (h Held, err error) {
+	if !a.who.Admin {
+		return h, &Denied{Cause: ErrHold}
+	}
+	if h.Set = a.gate.service.Holds(); h.Set {
+		h.Copies, h.Unanswered = a.gate.roster.Listeners(ctx, ListenerQuery{Held: true})
+	}
+	return h, nil
+}

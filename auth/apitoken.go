@@ -75,14 +75,15 @@ func (a *Authority) bySignature(s account.Signature) (Identity, error) {
 	}
 	what := readSigned(s.Data)
 	ms, err := strconv.ParseInt(what.stamp, 10, 64)
-	if err != nil || !what.matches([]byte(secretKey(accounts, t)), s.MAC) {
+	key := []byte(secretKey(accounts, t))
+	if err != nil || !what.matches(key, s.MAC) {
 		return Identity{}, ErrSignatureInvalid
 	}
 	if a.now().Sub(time.UnixMilli(ms)).Abs() > ReplayWindow {
 		return Identity{}, ErrSignatureExpired
 	}
 	id := machine(t)
-	id.scope = what.scope
+	id.scope = what.scopeProvenBy(key, s.MAC)
 	return a.confirmed(id)
 }
 
@@ -91,6 +92,7 @@ type scope struct {
 	signed         bool
 	kind           Kind
 	namespace      string // of a configuration
+	timeOnly       bool   // the client of a configuration signed no namespace
 	group, service string // each "" when the client did not sign it
 }
 

@@ -53,6 +53,15 @@ func (s signedData) matches(key []byte, mac string) bool {
 	return slices.ContainsFunc(s.texts, func(text string) bool { return hmac.Equal([]byte(mac), []byte(macOf(key, text))) })
 }
 
+// scopeProvenBy is the scope of a signature that matches. Most SDKs sign only the time of a listen.
+func (s signedData) scopeProvenBy(key []byte, mac string) scope {
+	proven := s.scope
+	if proven.kind == KindConfig && proven.group == "" {
+		proven.timeOnly = hmac.Equal([]byte(mac), []byte(macOf(key, s.stamp)))
+	}
+	return proven
+}
+
 // macOf signs a text. The protocol prescribes HMAC-SHA1.
 func macOf(key []byte, text string) string {
 	mac := hmac.New(sha1.New, key)
@@ -60,11 +69,12 @@ func macOf(key []byte, text string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// coversConfig keeps a captured signature from being used for another group. One without a group
-// only reads. No SDK signs the dataId.
+// coversConfig keeps a captured signature from being used for another namespace or group. One without
+// a group only reads. No SDK signs the dataId.
 func (s scope) coversConfig(r Resource, action Action) bool {
+	there := plainNamespace(s.namespace) == plainNamespace(r.Namespace)
 	if s.group == "" {
-		return action == Read
+		return action == Read && (there || s.timeOnly)
 	}
-	return s.group == r.Group && plainNamespace(s.namespace) == plainNamespace(r.Namespace)
+	return there && s.group == r.Group
 }

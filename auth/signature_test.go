@@ -63,6 +63,9 @@ func TestConfigSignature_CoversWhatItNames(t *testing.T) {
 		"a listen's for a query": {"", "dev", "G", Read, dev, ErrSignatureInvalid},
 		"another group":          {"dev+G+", "dev", "G", Read, Config("dev", "H", "a"), ErrSignatureInvalid},
 		"another namespace":      {"G+", "", "G", Read, dev, ErrSignatureInvalid},
+		"a query's for a listen": {"G+", "G", "", Read, dev, ErrSignatureInvalid},
+		"a search elsewhere":     {"public++", "public", "", Read, dev, ErrSignatureInvalid},
+		"the time alone":         {"", "", "", Read, dev, nil},
 		"a service":              {"dev+G+", "dev", "G", Read, Service(orders), ErrSignatureInvalid},
 		"a namespace not listed": {"prod+G+", "prod", "G", Read, Config("prod", "G", "a"), ErrDenied},
 	} {

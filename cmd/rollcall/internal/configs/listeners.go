@@ -101,7 +101,7 @@ func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) (u
 	var users []string
 	for _, l := range r.Listeners {
 		if gray == "" || l.Gray != nil && l.Gray.Name == gray {
-			users = append(users, address(l)+" on "+l.Node)
+			users = append(users, output.Escape(address(l)+" on "+l.Node))
 		}
 	}
 	if len(users) > 0 {
@@ -165,7 +165,7 @@ func (s session) reportArrival(keys []apiv1.ConfigKey, rollouts []apiv1.ConfigRo
 		}
 		for _, l := range r.Listeners {
 			if !l.Current {
-				behind = append(behind, fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(keys[i])))
+				behind = append(behind, output.Escape(fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(keys[i]))))
 			}
 		}
 	}

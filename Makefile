@@ -161,6 +161,12 @@ robustness:
 robustness-ci:
 	test/robustness/run
 
+# The costliest requests against three full nodes of 450 MiB, for five minutes; FLAGS='-for 45s -shapes grpc-*'. See docs/testing.md.
+.PHONY: flood
+flood:
+	[ -n "$$ROLLCALL_BINARY" ] || scripts/build.sh bin/rollcall
+	set -f; ROLLCALL_BINARY=$${ROLLCALL_BINARY:-$(CURDIR)/bin/rollcall} go test ./test/internal/flood -run '^$$' -bench Requests -benchtime 1x -timeout 0 $(FLAGS)
+
 # Unmodified SDKs through faults: for half an hour, and against planted faults. See test/compat/README.md.
 .PHONY: fleet-long fleet-planted rollout-test
 fleet-long:

@@ -149,6 +149,7 @@ var allowed = map[string][]string{
 	"internal/configzip":     {"internal/config"},
 	"internal/configservice": {"internal/inflight", "registry", "internal/config", "internal/clock"},
 
+	"test/internal/flood":            {},
 	"test/internal/linear":           {},
 	"test/internal/robustness":       {"internal/apiv1", "internal/pki", "test/e2e/netns", "test/e2e/nodes", "test/internal/linear", "test/internal/robustness/...", "test/wait"},
 	"test/internal/robustness/judge": {"test/internal/linear"},

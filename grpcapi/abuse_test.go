@@ -2,22 +2,16 @@ package grpcapi_test
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
-	"sync"
 	"testing"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/encoding/gzip"
 
-	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestAbuse_OversizedPartsAreRefusedAndKeepNothing(t *testing.T) {
@@ -55,39 +49,6 @@ func TestAbuse_AGzipBombIsRefused(t *testing.T) {
 			t.Errorf("%d bytes compressed: %v", size, err)
 		}
 	}
-}
-
-// A client without an account could hold 10 MiB on each of 256 streams by never finishing a message.
-func TestAbuse_UnfinishedMessagesEndTheConnection(t *testing.T) {
-	w := start(t, func(o *grpcapi.Options) { o.Access = keys{} })
-	honest, body := w.dial(), make([]byte, 8<<20)
-	for range 3 { // finished messages do not add up
-		if _, err := honest.Try("HealthCheckRequest", body); err != nil {
-			t.Fatal(err)
-		}
-	}
-	h2c := &http.Transport{Protocols: new(http.Protocols)}
-	h2c.Protocols.SetUnencryptedHTTP2(true)
-	attacker, err := h2c.NewClientConn(t.Context(), "http", w.server.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	stall, release := io.Pipe()
-	var calls sync.WaitGroup
-	defer func() { release.Close(); attacker.Close(); calls.Wait() }()
-	prefix := binary.BigEndian.AppendUint32([]byte{0}, transport.MaxMessage)
-	for range 3 {
-		req, _ := http.NewRequest(http.MethodPost, "http://node"+payload.MethodRequest,
-			io.MultiReader(bytes.NewReader(prefix), bytes.NewReader(body), stall))
-		req.Header.Set("Content-Type", "application/grpc")
-		calls.Go(func() {
-			if resp, err := attacker.RoundTrip(req); err == nil {
-				resp.Body.Close()
-			}
-		})
-	}
-	wait.Until(t, "the attacker's end", func() bool { return gauge(w, "rollcall_grpc_sockets_dropped_total") > 0 })
-	honest.OK("HealthCheckRequest", object{})
 }
 
 // Dubbo names services after interfaces, with `$` for a nested one and `*` for any version.

@@ -8,8 +8,9 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
+	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -40,39 +41,22 @@ func newConfigs(o Options) *configs.Handler {
 	})
 }
 
-// maxMessage bounds what a client may send. Beyond transport.MaxMessage that is only a publish of a
-// configuration; see oversized.
-func (s *Server) maxMessage() int {
-	if s.configs == nil {
-		return transport.MaxMessage
-	}
-	return configs.MaxPublish
-}
-
-var errOversized = registry.ErrInvalid.Because("the message is larger than the limit of 10 MiB")
-
-func oversized(p *payload.Payload) bool {
-	return len(p.Body) > transport.MaxMessage && p.Type != configmsg.TypePublish
-}
-
 var configOutcomes = [...]string{configs.Refused: outcomeRefused, configs.Denied: outcomeDenied, configs.Failed: outcomeFailed}
 
 // configRequest responds to a request about configurations. A node that is not ready sends readers to
 // their snapshots and lets listeners wait; its health checks move the clients.
-func (s *Server) configRequest(ctx context.Context, p *payload.Payload) *payload.Payload {
-	c := conn.From(ctx)
+func (s *Server) configRequest(ctx context.Context, in *wire.Call) *payload.Payload {
+	c, p := conn.From(ctx), in.In
 	var response *payload.Payload
 	var err error
 	switch {
-	case oversized(p):
-		err = errOversized
 	case !s.ready() && p.Type != configmsg.TypeListen && p.Type != configmsg.TypeFuzzyWatch:
 		err = registry.ErrNotReady.Because(starting)
 	case c == nil || !setUp(ctx, c, s.opts.SetupWait):
 		err = conn.ErrEnded
 	default:
 		c.Touch()
-		response, err = s.configs.Serve(ctx, c, p, token(p))
+		response, err = (&call{s, ctx, c, p, in}).serve((*call).config)
 	}
 	switch {
 	case err == nil:
@@ -81,7 +65,19 @@ func (s *Server) configRequest(ctx context.Context, p *payload.Payload) *payload
 	case errors.Is(err, conn.ErrEnded):
 		return s.unregistered(p.Type, c)
 	}
+	if no, is := errors.AsType[denied](err); is {
+		s.metrics.count(p.Type, outcomeDenied)
+		return configmsg.Failed(p.Type, message.ErrorDenied, no.Error())
+	}
 	response, outcome := configs.Failure(p.Type, err)
 	s.metrics.count(p.Type, configOutcomes[outcome])
 	return response
+}
+
+func (c *call) config() (*payload.Payload, error) {
+	response, err := c.configs.Serve(c.ctx, c.conn, c.in, token(c.in))
+	if err == nil && len(response.More) > 0 {
+		err = c.wire.Memory.Share(response.More[0], 0)
+	}
+	return response, err
 }

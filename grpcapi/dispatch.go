@@ -14,9 +14,11 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -30,6 +32,7 @@ type call struct {
 	ctx  context.Context
 	conn *conn.Conn
 	in   *payload.Payload
+	wire *wire.Call
 }
 
 // handlers serve the types of unary calls that need a known connection.
@@ -44,8 +47,9 @@ var handlers = map[string]func(*call) (*payload.Payload, error){
 	message.TypeFuzzyWatch:         (*call).fuzzyWatch,
 }
 
-// Request is payload.Handler. It always answers with a payload, whatever happens.
-func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *payload.Payload) {
+// respond always answers with a payload, whatever happens.
+func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Payload) {
+	p := in.In
 	defer func() {
 		if fault := recover(); fault != nil {
 			s.metrics.panics.Inc()
@@ -54,10 +58,13 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 		}
 	}()
 	if s.configs != nil && configmsg.IsRequest(p.Type) {
-		return s.configRequest(ctx, p)
+		return s.configRequest(ctx, in)
 	}
 	handler, known := handlers[p.Type]
 	switch {
+	case p.Type == "" && in.Refused != nil:
+		s.metrics.count("other", outcomeFailed)
+		return message.Error(message.ErrorServer, in.Refused.Error())
 	case p.Type != message.TypeServerCheck && !known:
 		s.metrics.count("other", outcomeUnknown)
 		return message.Error(message.ErrorNoHandler, fmt.Sprintf("%.128s is not served here", p.Type))
@@ -75,15 +82,26 @@ func (s *Server) Request(ctx context.Context, p *payload.Payload) (answer *paylo
 		return s.unregistered(p.Type, c)
 	}
 	c.Touch()
-	if oversized(p) {
-		return s.failure(p.Type, c, errOversized)
-	}
-	answer, err := handler(&call{s, ctx, c, p})
+	answer, err := (&call{s, ctx, c, p, in}).serve(handler)
 	if err != nil {
-		return s.failure(p.Type, c, err)
+		return s.failure(ctx, p.Type, c, err)
 	}
 	s.metrics.count(p.Type, outcomeOK)
 	return answer
+}
+
+// serve runs a handler if the call is admitted. A health check is never refused for memory: it needs
+// no body, and its failure would make the client give up its connection.
+func (c *call) serve(handler func(*call) (*payload.Payload, error)) (*payload.Payload, error) {
+	if err := c.admit(); err != nil && (c.in.Type != message.TypeHealthCheck || !lacksMemory(err)) {
+		return nil, err
+	}
+	return handler(c)
+}
+
+// lacksMemory reports whether an error is of the kind that a pool returns.
+func lacksMemory(err error) bool {
+	return errors.Is(err, registry.ErrOverloaded) || errors.As(err, new(*inflight.TooLargeError))
 }
 
 // setUp tells whether a connection's client has told who it is, and waits a moment for it.
@@ -117,7 +135,7 @@ type denied struct{ error }
 
 // failure answers an error in the way that makes clients do what helps; see the package's
 // comment.
-func (s *Server) failure(kind string, c *conn.Conn, err error) *payload.Payload {
+func (s *Server) failure(ctx context.Context, kind string, c *conn.Conn, err error) *payload.Payload {
 	var no denied
 	var syntax *json.SyntaxError
 	switch {
@@ -126,6 +144,9 @@ func (s *Server) failure(kind string, c *conn.Conn, err error) *payload.Payload 
 		return message.Typed(kind, message.ErrorDenied, no.Error())
 	case errors.Is(err, registry.ErrSessionClosed), errors.Is(err, conn.ErrEnded):
 		return s.unregistered(kind, c)
+	case lacksMemory(err) && !largeTypes[kind].writes:
+		s.metrics.count(kind, outcomeFailed)
+		return c.Refuse(ctx, kind, err)
 	case errors.As(err, &syntax):
 		s.metrics.count(kind, outcomeFailed)
 		return message.Error(message.ErrorBadBody, err.Error())
@@ -195,5 +216,6 @@ func (c *call) judged(grant account.Grant, err error) error {
 		return denied{err}
 	}
 	c.conn.Proven(grant)
+	c.identify()
 	return nil
 }

@@ -3,8 +3,8 @@
 //
 // A connection is handled by the node that holds it, out of that node's own state; only
 // what publishes goes through the log. The parts are packages of their own: payload the
-// envelope and the two gRPC services, message the JSON in it, transport the port, conn the
-// connections with their subscriptions and pushes, publish what connections bring into the
+// envelope and the two gRPC services, message the JSON in it, transport the port,
+// internal/wire the memory of messages, conn the connections with their subscriptions and pushes, publish what connections bring into the
 // registry, fuzzy the watches of 3.x, render the lists, internal/configs the requests about
 // configurations. This package puts them together
 // and answers calls.

@@ -31,7 +31,7 @@ func newMetrics(reg prometheus.Registerer, s *Server) *metrics {
 	f.NewCounterFunc(prometheus.CounterOpts{Name: "rollcall_grpc_sockets_refused_total", Help: "TCP connections closed at once because all places were taken."},
 		func() float64 { return listening(s, (*transport.Listener).Refused) })
 	f.NewCounterFunc(prometheus.CounterOpts{
-		Name: "rollcall_grpc_sockets_dropped_total", Help: "TCP connections closed for too many bytes of unfinished messages.",
+		Name: "rollcall_grpc_sockets_dropped_total", Help: "TCP connections closed for sending more than their HTTP/2 window allows.",
 	}, func() float64 { return listening(s, (*transport.Listener).Dropped) })
 	return &metrics{
 		calls: f.NewCounterVec(prometheus.CounterOpts{

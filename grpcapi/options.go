@@ -57,7 +57,8 @@ type Options struct {
 	// Configs serves configurations, and writes them through Writer. If it is nil their requests are
 	// of unknown types.
 	Configs *configservice.Service
-	// Memory bounds what clients may make the node hold; the node shares it with its other ports.
+	// Memory bounds what clients may make the node hold; the node shares it with its other ports. The zero
+	// value means what a node with 4 GiB has.
 	Memory inflight.Allowance
 	// Node is the id of this node, Epoch the time of its start in milliseconds, never the
 	// same twice.
@@ -101,6 +102,8 @@ type Options struct {
 
 // DefaultMaxListBytes is the largest message that the Java and Go SDKs accept by default.
 const DefaultMaxListBytes = 10 << 20
+
+const defaultRequestMemory, defaultSubscriptionMemory = 683 << 20, 512 << 20
 
 // DefaultOptions are the settings of a production node, without its collaborators.
 func DefaultOptions() Options {

@@ -3,11 +3,13 @@ package grpcapi
 import (
 	"errors"
 	"slices"
+	"strconv"
 
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
+	"github.com/rollcall-io/rollcall/internal/jsonwrite"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -24,16 +26,18 @@ func (c *call) query() (*payload.Payload, error) {
 		return nil, registry.TooLong("cluster", string(r.Cluster), maxClusterList)
 	}
 	v := message.View{Clusters: string(r.Cluster), HealthyOnly: r.HealthyOnly.Value}
-	list, err := c.conn.List(c.conns.Present(key), v)
-	if err != nil {
+	list, err := c.conn.Lend(c.ctx, c.conns.Present(key), v, &c.wire.Memory)
+	if lacksMemory(err) {
+		return nil, err
+	} else if err != nil {
 		return c.conn.Refuse(c.ctx, c.in.Type, err), nil
 	}
 	return message.List(c.in.Type, "", list), nil
 }
 
 // subscribe begins or ends a subscription; both are answered with the present list. A subscription
-// whose list is too large gets an error, but is made: the Go SDK may not repeat it, and would never
-// hear that the list fits again.
+// whose list is too large or finds no memory gets an error, but is made: the Go SDK may not repeat it,
+// and would never hear that the list fits again.
 func (c *call) subscribe() (*payload.Payload, error) {
 	var r message.SubscribeRequest
 	key, err := c.reads(&r, &r.Service)
@@ -48,17 +52,19 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	if shown == nil {
 		shown = c.conns.Present(key)
 	}
-	list, tooLarge := c.conn.List(shown, message.View{Clusters: string(r.Clusters)})
+	list, withheld := c.conn.Lend(c.ctx, shown, message.View{Clusters: string(r.Clusters)}, &c.wire.Memory)
 	if !r.Subscribe.Value {
 		c.conn.Unsubscribe(key, string(r.Clusters))
 	} else if err := c.conn.Subscribe(key, string(r.Clusters), service); err != nil {
 		return nil, err
 	}
 	switch {
-	case tooLarge == nil:
+	case withheld == nil:
 		return message.List(c.in.Type, "success", list), nil
+	case r.Subscribe.Value && lacksMemory(withheld):
+		return nil, withheld
 	case r.Subscribe.Value:
-		return c.conn.Refuse(c.ctx, c.in.Type, tooLarge), nil
+		return c.conn.Refuse(c.ctx, c.in.Type, withheld), nil
 	}
 	return message.Answer(message.Answers[c.in.Type], message.Done()), nil
 }
@@ -73,8 +79,18 @@ func (c *call) list() (*payload.Payload, error) {
 	if err := c.mayScan(namespace); err != nil {
 		return nil, err
 	}
-	names := make([]string, 0)
-	for _, s := range c.opts.State.Services(namespace) {
+	services, count := c.opts.State.Services(namespace), 0
+	for _, s := range services {
+		if s.Key.Group() == group {
+			count++
+		}
+	}
+	const stringBytes = 16
+	if err := c.wire.Memory.Wait(c.ctx, int64(count)*stringBytes); err != nil {
+		return nil, err
+	}
+	names := make([]string, 0, count)
+	for _, s := range services {
 		if s.Key.Group() == group {
 			names = append(names, s.Key.Name())
 		}
@@ -82,10 +98,27 @@ func (c *call) list() (*payload.Payload, error) {
 	slices.Sort(names)
 	size := int(min(max(r.PageSize.Value, 0), 1<<20))
 	from := min(int(min(max(r.PageNo.Value, 1), 1<<20)-1)*size, len(names))
-	page := names[from:min(from+size, len(names))]
-	return message.Answer(message.Answers[c.in.Type], message.ServiceListResponse{
-		Result: message.Done(), Count: len(names), ServiceNames: page,
-	}), nil
+	return c.page(names[from:min(from+size, len(names))], count)
+}
+
+// page is a message.ServiceListResponse, written into a buffer that is reserved first.
+func (c *call) page(names []string, count int) (*payload.Payload, error) {
+	size := len("]}")
+	for _, name := range names {
+		size += jsonwrite.Size(name) + len(",")
+	}
+	if err := c.wire.Memory.Wait(c.ctx, int64(size)); err != nil {
+		return nil, err
+	}
+	b := make([]byte, 0, size)
+	for i, name := range names {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = jsonwrite.String(b, name)
+	}
+	head := `{"resultCode":200,"errorCode":0,"success":true,"count":` + strconv.Itoa(count) + `,"serviceNames":[`
+	return &payload.Payload{Type: message.Answers[c.in.Type], Body: []byte(head), More: [][]byte{append(b, "]}"...)}}, nil
 }
 
 // fuzzyWatch begins or ends a watch of which services there are.

@@ -15,10 +15,11 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/readyonce"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
@@ -54,6 +55,9 @@ func New(o Options) (*Server, error) {
 	if o.Condition == nil {
 		o.Condition = readyonce.Condition(o.Ready)
 	}
+	if o.Memory == (inflight.Allowance{}) {
+		o.Memory = inflight.New(defaultRequestMemory, defaultSubscriptionMemory)
+	}
 	var certs *tlsconf.Certificates
 	if o.TLS.Cert != "" {
 		var err error
@@ -73,7 +77,7 @@ func New(o Options) (*Server, error) {
 		Certs: certs, Strict: o.Strict, Watch: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
 		Logger: o.Logger, Arrivals: s.backlog,
 	})
-	payload.Register(s.grpc, s)
+	wire.Register(s.grpc, port{s}, wire.Limits{Message: s.maxMessage(), Unzipped: transport.MaxUnzipped})
 	return s, nil
 }
 
@@ -92,7 +96,7 @@ func (s *Server) assemble() {
 	o := s.opts
 	p := o.Publish
 	p.State, p.Writer, p.Node, p.Epoch = o.State, o.Writer, o.Node, o.Epoch
-	p.Logger, p.Metrics = o.Logger, o.Metrics
+	p.Logger, p.Metrics, p.Memory = o.Logger, o.Metrics, o.Memory.Requests
 	p.Closed = func(id string) {
 		if c := s.conns.ByID(id); c != nil {
 			c.CloseSoon(conn.SessionClosed) // a call may be about to be answered
@@ -104,7 +108,8 @@ func (s *Server) assemble() {
 	s.watches = fuzzy.New(f)
 	c := o.Conn
 	c.State, c.Pushes, c.Lists, c.Node, c.Epoch = o.State, o.Pushes, s.lists, o.Node, o.Epoch
-	c.Logger, c.Metrics = o.Logger, o.Metrics
+	c.Logger, c.Metrics, c.Memory = o.Logger, o.Metrics, o.Memory
+	c.Publishes = func(c *conn.Conn) bool { return s.sessions.Publishes(c.ID()) }
 	c.Opened = func(c *conn.Conn) {
 		info, _ := c.Info()
 		s.sessions.Open(c.ID(), info.ClientIP, info.App, info.Version)

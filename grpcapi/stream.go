@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"context"
 	"fmt"
 	"runtime/debug"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 )
 
 // Abilities of a node, by the names that clients look for.
@@ -19,17 +21,19 @@ const (
 	abilityFuzzyWatch = "fuzzyWatch"
 )
 
-// Stream is payload.Handler: the stream of a connection, whose first message tells who the
-// client is. Nothing here waits for anything but the client: a first call that comes
-// before the connection is known would be answered 301.
-func (s *Server) Stream(stream payload.Stream) error {
+// serveStream is the stream of a connection, whose first message tells who the client is; loan holds
+// that message. Nothing here waits for anything but the client: a first call that comes before the
+// connection is known would be answered 301.
+func (s *Server) serveStream(stream payload.Stream, loan *inflight.Loan) error {
 	c := conn.From(stream.Context())
 	if c == nil {
 		return status.Error(codes.FailedPrecondition, "the connection is not known")
 	}
 	defer s.survive(c)
 	first, err := stream.Recv()
-	if err != nil {
+	if status.Code(err) == codes.ResourceExhausted {
+		return err
+	} else if err != nil {
 		return nil
 	}
 	var setup message.ConnectionSetup
@@ -37,9 +41,14 @@ func (s *Server) Stream(stream payload.Stream) error {
 		c.Close(conn.Unregistered)
 		return status.Error(codes.InvalidArgument, "the first message must be a "+message.TypeConnectionSetup)
 	}
-	if oversized(first) {
-		c.Close(conn.Unregistered)
-		return status.Error(codes.ResourceExhausted, errOversized.Error())
+	if err = checkSize(first.Type, len(first.Body)); err == nil {
+		err = reserveParsed(stream.Context(), first, loan)
+	}
+	if err != nil {
+		if !c.IsSetUp() {
+			c.Close(conn.Unregistered)
+		}
+		return status.Error(codes.ResourceExhausted, err.Error())
 	}
 	if err := message.Decode(first.Body, &setup); err != nil {
 		c.Close(conn.Unregistered)
@@ -57,7 +66,7 @@ func (s *Server) Stream(stream payload.Stream) error {
 	if setup.AbilityTable != nil {
 		begun = func() { s.acknowledge(c, info) }
 	}
-	if err := c.Serve(stream, info, begun, func(p *payload.Payload) { s.took(c, p) }); err != nil {
+	if err := c.Serve(stream, info, begun, func(p *payload.Payload) { s.took(c, p, loan) }); err != nil {
 		return status.Error(codes.FailedPrecondition, err.Error())
 	}
 	return nil
@@ -75,8 +84,9 @@ func (s *Server) acknowledge(c *conn.Conn, info conn.Info) {
 
 // took takes what a client sends after the first message: acknowledgements. Whatever it is,
 // it shows that the client is there; what cannot be read is nothing more.
-func (s *Server) took(c *conn.Conn, p *payload.Payload) {
-	if !strings.HasSuffix(p.Type, "Response") || oversized(p) {
+func (s *Server) took(c *conn.Conn, p *payload.Payload, loan *inflight.Loan) {
+	defer loan.Release()
+	if !strings.HasSuffix(p.Type, "Response") || checkSize(p.Type, len(p.Body)) != nil || reserveParsed(context.Background(), p, loan) != nil {
 		return
 	}
 	var ack message.Ack

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
 	"github.com/rollcall-io/rollcall/push"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/grpcport"
 )
 
@@ -31,6 +32,20 @@ func (o Options) pushBudget() int64 {
 	return cmp.Or(int64(o.PushBudgetMiB)<<20, conn.DefaultPushBudget())
 }
 
+// grpcAccess is a grpcapi.WriteAccess.
+type grpcAccess struct{ auth.Calls }
+
+func (a grpcAccess) WritesAny(p account.Proof, configs bool) error {
+	id, err := a.Authority.Authenticate(context.Background(), auth.Credentials{Token: p.Token, Signature: p.Signature})
+	if err != nil {
+		return err
+	}
+	if configs {
+		return a.Authority.AuthorizeAny(id, auth.Write, auth.KindConfig)
+	}
+	return a.Authority.AuthorizeAny(id, auth.Write, auth.KindNaming)
+}
+
 // newGRPC builds the gRPC face and what tells it of changes; both stay nil when it is off.
 func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	settings := n.opts.grpcSettings()
@@ -44,7 +59,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.grpcWriter(), n.streams, n.raft.Ready
 	o.Condition, o.Configs, o.Memory = n.raft.Condition, n.configs, n.memory
 	if n.opts.Auth {
-		o.Access = auth.Calls{Authority: n.authority, Refused: n.audit.Refused}
+		o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused}}
 	}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()

@@ -7,8 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/coalesce"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -25,11 +27,14 @@ type Conn struct {
 	table    *Table
 	proven   atomic.Bool
 	grants   grants
-	refusals atomic.Int64  // subscriptions whose list was too large
+	refusals atomic.Int64  // subscriptions that were refused
 	known    chan struct{} // closed when the client has told who it is
 
-	// writer is the goroutine that sends, while there is one.
-	writer sync.WaitGroup
+	peer *wire.Peer
+
+	// writer is the goroutine that sends, while there is one. pushing holds its present message.
+	writer  sync.WaitGroup
+	pushing inflight.Loan
 
 	// mu guards all below. The table's locks may be taken under it.
 	mu      sync.Mutex
@@ -46,6 +51,7 @@ type Conn struct {
 	ready   coalesce.Queue[*delivery, struct{}] // for the writer
 	subs    subscriptions
 	views   int
+	kept    inflight.Hold // subscriptions and fuzzy watches
 	notices map[Notice]*notice
 	acks    map[string]*awaited
 	later   map[*delivery]time.Time // those that are to be sent again
@@ -87,8 +93,10 @@ func (c *Conn) Close(why Reason) {
 		c.drop(n)
 	}
 	c.subs, c.acks, c.control, c.later, c.views = nil, nil, nil, nil, 0
+	c.kept.Release()
 	c.mu.Unlock()
 	_ = c.socket.Close() // whatever became of it, it is of no use any more
+	c.peer.Close()
 	for _, s := range subs {
 		if s.cancel != nil {
 			s.cancel()

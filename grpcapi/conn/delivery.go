@@ -23,6 +23,7 @@ type rendered struct {
 	shared   []byte
 	deflated []byte // shared as payload.Deflate returns it; nil to send it uncompressed
 	followUp int    // the cost of the calls that the message causes
+	starved  bool   // there is no memory for the message now
 }
 
 // size is what sending takes, without the envelope.
@@ -38,8 +39,8 @@ func (r rendered) size() int {
 func (r rendered) cost() int { return max(r.size(), len(r.shared)/4) + r.followUp }
 
 // delivery keeps a client up to date with a source. Changes merge while it waits: for the end of
-// a hold, for the acknowledgement of its last message, for the budget or for the writer. A message
-// that is not acknowledged is sent again. The connection's lock guards all that changes.
+// a hold, for the acknowledgement of its last message, for the budget, for memory or for the writer.
+// A message that is not acknowledged is sent again. The connection's lock guards all that changes.
 type delivery struct {
 	conn   *Conn
 	source source
@@ -142,7 +143,7 @@ func (c *Conn) prepare(d *delivery) (*payload.Payload, *awaited, time.Time) {
 	behind := ok && late && !c.table.current()
 
 	c.mu.Lock()
-	if behind && !d.gone {
+	if (behind || m.starved) && !d.gone {
 		c.hold(d)
 	}
 	now := time.Now()

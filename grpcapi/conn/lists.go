@@ -2,12 +2,14 @@ package conn
 
 import (
 	"context"
+	"errors"
 	"math"
 	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -21,20 +23,25 @@ const (
 	refusalDelay   = time.Second
 )
 
-// boundedLists are Lists that refuse large lists and compress; render.Cache documents the methods.
+// boundedLists are Lists that refuse large lists, compress and reserve memory; render.Cache documents the methods.
 type boundedLists interface {
 	Within(s *registry.Service, v message.View, accepted int) ([]byte, error)
-	Pushed(s *registry.Service, v message.View, accepted int, deflate bool) (plain, deflated []byte, err error)
+	Lend(ctx context.Context, s *registry.Service, v message.View, accepted int, loan *inflight.Loan) ([]byte, error)
+	LendPushed(s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan) (plain, deflated []byte, err error)
 }
 
-// plainLists are Lists that do neither.
+// plainLists are Lists that do none of that.
 type plainLists struct{ Lists }
 
 func (l plainLists) Within(s *registry.Service, v message.View, _ int) ([]byte, error) {
 	return l.List(s, v), nil
 }
 
-func (l plainLists) Pushed(s *registry.Service, v message.View, _ int, _ bool) (plain, deflated []byte, err error) {
+func (l plainLists) Lend(_ context.Context, s *registry.Service, v message.View, _ int, _ *inflight.Loan) ([]byte, error) {
+	return l.List(s, v), nil
+}
+
+func (l plainLists) LendPushed(s *registry.Service, v message.View, _ int, _ bool, _ *inflight.Loan) (plain, deflated []byte, err error) {
 	return l.List(s, v), nil, nil
 }
 
@@ -51,15 +58,25 @@ func (c *Conn) List(s *registry.Service, v message.View) ([]byte, error) {
 	return c.table.lists.Within(s, v, info.maxMessage())
 }
 
-// Refuse is the response to a request whose list is too large, in the form that the client's SDK
-// reports as an error. It may wait for a second, or until ctx ends.
+// Lend is List for a response, whose loan reserves the list. The error may also be the loan's.
+func (c *Conn) Lend(ctx context.Context, s *registry.Service, v message.View, loan *inflight.Loan) ([]byte, error) {
+	info, _ := c.Info()
+	return c.table.lists.Lend(ctx, s, v, info.maxMessage(), loan)
+}
+
+// Refuse is the response to a read whose list is too large or that finds no memory, in the form that the
+// client's SDK reports as an error. All retry after a registry.ErrOverloaded. It may wait for a second, or
+// until ctx ends.
 //
 // The Go SDK takes a failure in a response of the request's type for an empty list, so it gets an
 // ErrorResponse, as unknown clients do. It then checks its connection, keeps it, and repeats all its
 // subscriptions, the refused one too. The delay slows that loop down.
-func (c *Conn) Refuse(ctx context.Context, request string, tooLarge error) *payload.Payload {
-	if info, _ := c.Info(); info.checksResultCodes() {
-		return message.Typed(request, errorTooLarge, tooLarge.Error())
+func (c *Conn) Refuse(ctx context.Context, request string, why error) *payload.Payload {
+	code := errorTooLarge
+	if errors.Is(why, registry.ErrOverloaded) {
+		code = message.ErrorServer
+	} else if info, _ := c.Info(); info.checksResultCodes() {
+		return message.Typed(request, code, why.Error())
 	}
 	if request == message.TypeSubscribe && c.refusals.Add(1) > promptRefusals {
 		select {
@@ -67,7 +84,7 @@ func (c *Conn) Refuse(ctx context.Context, request string, tooLarge error) *payl
 		case <-ctx.Done():
 		}
 	}
-	return message.Error(errorTooLarge, tooLarge.Error())
+	return message.Error(code, why.Error())
 }
 
 // is reports whether the client has this name.

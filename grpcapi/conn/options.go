@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -46,6 +47,10 @@ type Options struct {
 	// Ended once for each of these, when it ended. Both must not block.
 	Opened func(c *Conn)
 	Ended  func(c *Conn, why Reason)
+	// Publishes, unless nil, tells whether a connection holds instances. It must not block.
+	Publishes func(c *Conn) bool
+	// Memory bounds messages and subscriptions; the zero value does not.
+	Memory inflight.Allowance
 
 	Logger  hclog.Logger
 	Metrics prometheus.Registerer

@@ -1,6 +1,7 @@
 package conn
 
 import (
+	"errors"
 	"strings"
 	"time"
 
@@ -37,7 +38,10 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 		return m, false
 	}
 	info, _ := v.conn.Info()
-	list, deflated, err := t.lists.Pushed(s, message.View{Clusters: v.clusters}, info.maxMessage(), v.conn.gzip)
+	list, deflated, err := t.lists.LendPushed(s, message.View{Clusters: v.clusters}, info.maxMessage(), v.conn.gzip, &v.conn.pushing)
+	if errors.Is(err, registry.ErrOverloaded) || isTooLarge(err) {
+		return rendered{version: s.Stamp, starved: true}, true
+	}
 	// Of a list that is too large the client keeps what it has. The change after which it fits is pushed.
 	return rendered{version: s.Stamp, shared: list, deflated: deflated}, err == nil
 }
@@ -49,8 +53,8 @@ func (v *view) envelop(id string, list []byte) *payload.Payload {
 
 // Subscribe adds a service in a list of clusters to what the client hears of. told is the
 // service as the client is about to be answered, nil for an unknown one: what changed since
-// is pushed after headStart, and the present list after half a second in any case. The error, an
-// ErrInvalid, says that the connection has too many. The strings are copied.
+// is pushed after headStart, and the present list after half a second in any case. The error is an
+// ErrInvalid if the connection has too many, or that of Reserve. The strings are copied.
 func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registry.Service) error {
 	stamp := c.table.stamp(told)
 	c.mu.Lock()
@@ -63,6 +67,10 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 		if c.views >= c.table.opts.MaxSubscriptions {
 			c.mu.Unlock()
 			return registry.Invalid("serviceName", key.String(), "the connection has too many subscriptions")
+		}
+		if err := c.reserve(viewBytes(key, clusters)); err != nil {
+			c.mu.Unlock()
+			return err
 		}
 		sub, v = c.add(sub, key, clusters)
 	}
@@ -144,6 +152,7 @@ func (c *Conn) Unsubscribe(key registry.ServiceKey, clusters string) {
 	for _, other := range sub.views {
 		if v == nil || other == v {
 			c.end(&other.delivery)
+			c.kept.Give(viewBytes(key, other.clusters))
 			continue
 		}
 		kept = append(kept, other)

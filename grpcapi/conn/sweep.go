@@ -89,6 +89,9 @@ func (t *Table) examine(now time.Time) {
 		if why == "" && !c.grants.hold() {
 			why = Revoked
 		}
+		if why == "" && t.hoards(c, now) {
+			why = Blocked
+		}
 		if why != "" {
 			t.opts.Logger.Info("connection ended by this node", "connection", c.id, "reason", string(why))
 			c.Close(why)

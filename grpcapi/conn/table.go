@@ -11,8 +11,10 @@ import (
 
 	"google.golang.org/grpc/stats"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/internal/fairshare"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/pause"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -27,6 +29,7 @@ type Table struct {
 	lists         boundedLists
 	budget        *fairshare.Budget
 	holds         *holds
+	memory        *inflight.Port
 
 	// mu guards the connections. No other lock is taken under it.
 	mu        sync.RWMutex
@@ -46,7 +49,7 @@ var _ stats.Handler = (*Table)(nil)
 func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), watched: make(map[*Conn]struct{})}
 	t.pauses.Shortest = longPause
-	t.lists, t.holds = bounded(o.Lists), newHolds()
+	t.lists, t.holds, t.memory = bounded(o.Lists), newHolds(), inflight.NewPort(o.Memory.Requests)
 	t.budget = fairshare.New(cmp.Or(o.PushBudget, DefaultPushBudget()))
 	t.metrics = newMetrics(o.Metrics, t)
 	return t
@@ -61,6 +64,8 @@ func (t *Table) TagConn(ctx context.Context, info *stats.ConnTagInfo) context.Co
 	now := time.Now()
 	c := &Conn{identity: identity{addr: peer.AddrPort(), socket: peer.Socket, opened: now}, table: t, known: make(chan struct{})}
 	c.active.Store(now.UnixNano())
+	c.peer = wire.NewPeer(t.memory.Connect(c.addr.Addr().WithZone("").String()))
+	c.pushing, c.kept = c.peer.Loan(), t.opts.Memory.Subscriptions.Hold(c.peer.Client())
 	t.mu.Lock()
 	t.lastMs = max(t.lastMs+1, now.UnixMilli())
 	c.id = fmt.Sprintf("%d_%s_%d_%s_%d", t.lastMs, plainAddr(c), c.addr.Port(), t.opts.Node, t.opts.Epoch)
@@ -86,14 +91,8 @@ func (t *Table) HandleConn(ctx context.Context, s stats.ConnStats) {
 // TagRPC takes no part.
 func (t *Table) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }
 
-// HandleRPC takes each decoded message out of its connection's backlog.
-func (t *Table) HandleRPC(ctx context.Context, s stats.RPCStats) {
-	if in, decoded := s.(*stats.InPayload); decoded {
-		if c := From(ctx); c != nil {
-			c.socket.Decoded(in.WireLength)
-		}
-	}
-}
+// HandleRPC takes no part.
+func (*Table) HandleRPC(context.Context, stats.RPCStats) {}
 
 // setUp makes a connection known under its id; false when it has ended meanwhile.
 func (t *Table) setUp(c *Conn, info Info) bool {

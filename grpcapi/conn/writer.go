@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 )
 
@@ -58,9 +59,10 @@ func (c *Conn) write() {
 			return
 		}
 		if p == nil {
+			c.pushing.Release()
 			continue
 		}
-		if err := c.stream.Send(p); err != nil {
+		if err := c.send(p); err != nil {
 			c.mu.Lock()
 			c.writing = false
 			c.mu.Unlock()
@@ -69,6 +71,15 @@ func (c *Conn) write() {
 		}
 		c.sent(wait, since)
 	}
+}
+
+// send hands a message to the stream, with the memory that holds it.
+func (c *Conn) send(p *payload.Payload) error {
+	defer c.pushing.Release()
+	if s, lends := c.stream.(*wire.Stream); lends && (c.pushing.Bytes() > 0 || c.pushing.Shares()) {
+		return s.SendLent(p, &c.pushing)
+	}
+	return c.stream.Send(p)
 }
 
 // next is the next message, nil when what waited needs none; more is false when nothing

@@ -13,8 +13,12 @@ type Codec struct{}
 
 var _ encoding.CodecV2 = Codec{}
 
-// Marshal is the wire form of a *Payload. The parts of More are handed on, not copied.
+// Marshal is the wire form of a *Payload. The parts of More are handed on, not copied. A
+// *mem.BufferSlice is taken for a wire form already.
 func (Codec) Marshal(v any) (mem.BufferSlice, error) {
+	if encoded, is := v.(*mem.BufferSlice); is {
+		return *encoded, nil
+	}
 	p, ok := v.(*Payload)
 	if !ok {
 		return nil, fmt.Errorf("payload: cannot encode a %T", v)

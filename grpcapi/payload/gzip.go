@@ -23,12 +23,15 @@ const gzipHeader = GzipMagic + "\x08\x00\x00\x00\x00\x00\x00\xff"
 const lastBlock = "\x01\x00\x00\xff\xff"
 
 // UseGzip switches a server's stream to gzip if its client offers that and nothing was sent yet.
-// gRPC then passes every message through the compressor; see Gzipped.
+// Every message must then come from Gzipped.
 func UseGzip(s Stream) bool {
-	if _, ours := s.(serverStream); !ours {
-		return false
+	switch s := s.(type) {
+	case serverStream:
+		return grpc.SetSendCompressor(s.Context(), "gzip") == nil
+	case interface{ UseGzip() bool }:
+		return s.UseGzip()
 	}
-	return grpc.SetSendCompressor(s.Context(), "gzip") == nil
+	return false
 }
 
 var deflaters = sync.Pool{New: func() any {

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -19,7 +20,6 @@ type Manager struct {
 	gate        chan struct{}
 	reconcilers sync.WaitGroup
 	held        atomic.Int64
-	backlog     atomic.Int64 // of all sessions
 	closer      closer
 
 	// mu guards all below. The closer's lock may be taken under it, and no other.
@@ -55,7 +55,7 @@ func New(o Options) *Manager {
 // Open makes a connection known that may publish.
 func (m *Manager) Open(id, clientIP, app, agent string) {
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &session{m: m, ctx: ctx, cancel: cancel, info: registry.SessionInfo{
+	s := &session{m: m, ctx: ctx, cancel: cancel, memory: m.opts.Memory.Hold(inflight.Client{}), info: registry.SessionInfo{
 		ID: id, Node: m.opts.Node, Epoch: m.opts.Epoch, ClientIP: clientIP, App: app, Agent: agent,
 	}}
 	m.mu.Lock()
@@ -133,6 +133,8 @@ type Change struct {
 	Specs     []registry.Spec
 	Withdrawn []registry.Address
 	Batch     bool
+	// Client is charged for the connection's sets until they are committed.
+	Client inflight.Client
 }
 
 // Submit is Publish with all that the client's request tells.
@@ -218,6 +220,14 @@ func (m *Manager) Publishing() int {
 		}
 	}
 	return n
+}
+
+// Publishes tells whether an open connection has something in the registry, or waits for a commit.
+func (m *Manager) Publishes(id string) bool {
+	m.mu.Lock()
+	s := m.open[id]
+	m.mu.Unlock()
+	return s != nil && s.publishes()
 }
 
 // lateFor is for how long a command that nobody waits for any more may still take effect.

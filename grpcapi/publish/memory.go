@@ -7,19 +7,14 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// Bounds of the sets that wait for their commit, in bytes. The state budget does not count them yet.
-const (
-	// freeBacklog is what every connection may have waiting.
-	freeBacklog = 64 << 10
-	// No more than that is taken from a connection that has connectionBacklog waiting, nor from any
-	// while all together have nodeBacklog.
-	connectionBacklog, nodeBacklog = 8 << 20, 32 << 20
-)
+// connectionBacklog is the size of the sets waiting for their commit at which no more is taken from a
+// connection. The state budget does not count them yet, so they are request memory.
+const connectionBacklog = 8 << 20
 
 // sharedFrom is the size of metadata from which a committed set uses the state's copy.
 const sharedFrom = 256
 
-var errBacklog = registry.ErrOverloaded.Because("too many registrations wait for their commit on this node; this one was not taken")
+var errBacklog = registry.ErrOverloaded.Because("too many registrations of this connection wait for their commit; this one was not taken")
 
 func sizeOf(specs []registry.Spec) (bytes int64) {
 	for i := range specs {
@@ -28,23 +23,32 @@ func sizeOf(specs []registry.Spec) (bytes int64) {
 	return bytes
 }
 
-// hasRoom reports whether a set of some bytes may wait in place of w, which may be nil. It needs mu.
-func (s *session) hasRoom(w *want, bytes int64) bool {
+// reserve takes the memory for a set of some bytes that is to wait in place of w, which may be nil.
+// setBacklog or trim must follow. It needs mu.
+func (s *session) reserve(w *want, bytes int64) error {
 	others := s.backlog
 	if w != nil {
-		if others -= w.backlog; bytes <= w.backlog {
-			return true
-		}
+		others -= w.backlog
 	}
-	return bytes == 0 || others+bytes <= freeBacklog || others < connectionBacklog && s.m.backlog.Load() < nodeBacklog
+	switch more := others + bytes - s.backlog; {
+	case more <= 0:
+		return nil
+	case others >= connectionBacklog:
+		return errBacklog
+	default:
+		return s.memory.Take(more)
+	}
 }
 
 // setBacklog notes how many bytes of a want wait for their commit. It needs mu.
 func (s *session) setBacklog(w *want, bytes int64) {
 	s.backlog += bytes - w.backlog
-	s.m.backlog.Add(bytes - w.backlog)
 	w.backlog = bytes
+	s.trim()
 }
+
+// trim returns the memory that no set needs. It needs mu.
+func (s *session) trim() { s.memory.Give(s.memory.Bytes() - s.backlog) }
 
 // shared is a committed set that uses the state's copy of large metadata. Otherwise the node of a
 // connection would hold its instances twice.

@@ -37,7 +37,7 @@ func TestRefusedSet_IsNeitherKeptNorRepeated(t *testing.T) {
 		t.Fatalf("got %v, want the refusal", err)
 	}
 	r.manager.reconcilers.Wait()
-	if wants, bytes := len(r.manager.open["c1"].wants), r.manager.backlog.Load(); wants != 0 || bytes != 0 {
+	if wants, bytes := len(r.manager.open["c1"].wants), r.manager.open["c1"].memory.Bytes(); wants != 0 || bytes != 0 {
 		t.Errorf("%d sets of %d bytes are kept", wants, bytes)
 	}
 }
@@ -60,8 +60,8 @@ func TestBacklog_IsBoundedAndLeavesRoomForSmallClients(t *testing.T) {
 		kept += int64(len(s.wants)) * sizeOf(set)
 		s.mu.Unlock()
 	}
-	if kept > nodeBacklog+sizeOf(set) {
-		t.Errorf("%d bytes wait, the limit is %d", kept, nodeBacklog)
+	if limit := m.opts.Memory.Stats().Limit; kept > limit {
+		t.Errorf("%d bytes wait, the limit is %d", kept, limit)
 	}
 	m.Open("small", "", "", "")
 	if err := m.Publish(t.Context(), "small", orders, large(1)); !errors.Is(err, registry.ErrTimeout) {
@@ -70,8 +70,8 @@ func TestBacklog_IsBoundedAndLeavesRoomForSmallClients(t *testing.T) {
 	for _, id := range ids {
 		m.Close(id, true)
 	}
-	if m.reconcilers.Wait(); m.backlog.Load() != 0 {
-		t.Errorf("%d bytes are counted after all connections ended", m.backlog.Load())
+	if m.reconcilers.Wait(); m.opts.Memory.Stats().Used != 0 {
+		t.Errorf("%d bytes are counted after all connections ended", m.opts.Memory.Stats().Used)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -49,6 +50,8 @@ type Options struct {
 	// Closed is told of a session that the cluster closed: its connection is to be ended. It
 	// must not block.
 	Closed func(id string)
+	// Memory bounds the sets that wait for their commit; nil does not.
+	Memory *inflight.Pool
 
 	Logger  hclog.Logger
 	Metrics prometheus.Registerer
@@ -72,6 +75,6 @@ func DefaultOptions() Options {
 		Closed: func(string) {}, Logger: hclog.NewNullLogger(),
 		Hold: 2500 * time.Millisecond, CommandTimeout: 3 * time.Second,
 		RetryFirst: 100 * time.Millisecond, RetryMost: 2 * time.Second,
-		AtOnce: 512, CloseDelay: 20 * time.Millisecond,
+		Memory: inflight.New(40<<20, 0).Requests, AtOnce: 512, CloseDelay: 20 * time.Millisecond,
 	}
 }

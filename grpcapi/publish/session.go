@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -23,7 +24,7 @@ type session struct {
 	// sequence is the number of the last command; only the reconciler uses it.
 	sequence uint64
 
-	// mu guards all below. No other lock is taken under it but the state's.
+	// mu guards all below. No other lock is taken under it but the state's and the pool's.
 	mu      sync.Mutex
 	wants   map[registry.ServiceKey]*want
 	queue   []*want
@@ -32,8 +33,9 @@ type session struct {
 	// unsure tells that a command may or may not have taken effect since the last that did.
 	unsure bool
 	warned bool
-	// backlog is the sum of those of the wants.
+	// backlog is the sum of those of the wants, and memory holds it.
 	backlog int64
+	memory  inflight.Hold
 }
 
 // want is the set that a client wants in one service.
@@ -74,9 +76,11 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 		return nil, false, registry.ErrSessionClosed
 	}
 	w, size := s.wants[key], sizeOf(specs)
-	if !s.hasRoom(w, size) {
-		return nil, false, errBacklog
+	s.memory.MoveTo(change.Client)
+	if err := s.reserve(w, size); err != nil {
+		return nil, false, err
 	}
+	defer s.trim()
 	if w == nil {
 		if len(specs)+len(change.Withdrawn) == 0 {
 			return nil, false, nil
@@ -246,7 +250,7 @@ func (s *session) forget(key registry.InstanceKey) {
 func permanent(err error) bool {
 	var e *registry.Error
 	if !errors.As(err, &e) {
-		return false
+		return errors.As(err, new(*inflight.TooLargeError))
 	}
 	return e.Code < registry.CodeNotLeader && e.Code != registry.CodeUnsupported && e.Code != registry.CodeSessionClosed
 }

@@ -3,8 +3,10 @@
 package render
 
 import (
+	"hash/maphash"
 	"math"
 	"strings"
+	"sync"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,6 +20,9 @@ import (
 
 // minDeflated is the size from which a list is worth compressing.
 const minDeflated = 16 << 10
+
+// selectionBytes is what choosing one host for a list allocates.
+const selectionBytes = 80
 
 // State is the applied state of this node.
 type State interface {
@@ -41,6 +46,9 @@ type Cache struct {
 	lists      *listcache.Cache[form, list]
 	maxMessage int
 	refused    *refusals
+	// misses let one caller at a time render a service, so that only one reserves for it.
+	misses [256]sync.Mutex
+	seed   maphash.Seed
 }
 
 // form is one way to render a service.
@@ -65,6 +73,7 @@ func NewBounded(o Options) *Cache {
 	c := &Cache{
 		lists:      listcache.New[form, list](listcache.Options{Limit: func() int64 { return o.Bytes }}),
 		maxMessage: o.MaxMessage,
+		seed:       maphash.MakeSeed(),
 	}
 	c.refused = newRefusals(c, o)
 	return c
@@ -73,7 +82,7 @@ func NewBounded(o Options) *Cache {
 // List is the list of a service in a view, as AppendList of package message builds it. The
 // bytes are shared: do not modify them.
 func (c *Cache) List(s *registry.Service, v message.View) []byte {
-	if l := c.get(s, v, false); l.bytes != nil {
+	if l, _ := c.get(s, v, false, new(room)); l.bytes != nil {
 		return l.bytes
 	}
 	return message.AppendList(nil, s, v)
@@ -81,7 +90,15 @@ func (c *Cache) List(s *registry.Service, v message.View) []byte {
 
 // Within is List for a client that accepts messages of so many bytes. The error is an Oversized.
 func (c *Cache) Within(s *registry.Service, v message.View, accepted int) ([]byte, error) {
-	return c.check(s, v, c.get(s, v, false), accepted)
+	return c.within(s, v, accepted, new(room))
+}
+
+func (c *Cache) within(s *registry.Service, v message.View, accepted int, r *room) ([]byte, error) {
+	l, err := c.get(s, v, false, r)
+	if err != nil {
+		return nil, err
+	}
+	return c.check(s, v, l, accepted)
 }
 
 // Pushed is Within for a subscriber, whose view is always worth keeping. With deflate set, it also
@@ -89,12 +106,26 @@ func (c *Cache) Within(s *registry.Service, v message.View, accepted int) ([]byt
 func (c *Cache) Pushed(
 	s *registry.Service, v message.View, accepted int, deflate bool,
 ) (plain, deflated []byte, err error) {
-	plain, err = c.check(s, v, c.get(s, v, true), accepted)
+	return c.pushed(s, v, accepted, deflate, new(room))
+}
+
+func (c *Cache) pushed(s *registry.Service, v message.View, accepted int, deflate bool, r *room) (plain, deflated []byte, err error) {
+	l, err := c.get(s, v, true, r)
+	if err == nil {
+		plain, err = c.check(s, v, l, accepted)
+	}
 	if !deflate || len(plain) < minDeflated {
 		return plain, nil, err
 	}
+	if l, found := c.lists.Get(s, form{v, true}); found {
+		return plain, l.bytes, nil
+	}
+	defer c.lockMisses(s).Unlock()
 	l, found := c.lists.Get(s, form{v, true})
 	if !found {
+		if err := r.cover(cap(plain) + 2*len(plain)); err != nil {
+			return nil, nil, err
+		}
 		l = c.fill(s, form{v, true}, func() list { return list{bytes: payload.Deflate(plain)} })
 	}
 	return plain, l.bytes, nil
@@ -112,22 +143,51 @@ func (c *Cache) check(s *registry.Service, v message.View, l list, accepted int)
 // envelope is the most that a push or a response adds to a list. An escape takes up to six bytes.
 func envelope(key registry.ServiceKey) int { return 256 + 6*(len(key.Namespace)+len(key.Grouped)) }
 
-func (c *Cache) get(s *registry.Service, v message.View, keep bool) list {
+// get fails only if the room does.
+func (c *Cache) get(s *registry.Service, v message.View, keep bool, r *room) (list, error) {
 	if l, found := c.lists.Get(s, form{View: v}); found {
-		return l
+		return l, nil
+	}
+	defer c.lockMisses(s).Unlock()
+	if l, found := c.lists.Get(s, form{View: v}); found {
+		return l, nil
+	}
+	size, hosts := estimate(s, v)
+	size = min(size+size/32, c.maxMessage)
+	if err := r.cover(size + hosts*selectionBytes); err != nil {
+		return list{}, err
 	}
 	if !keep && !keepable(s, v) {
-		return c.render(s, v)
+		return c.render(s, v, size), nil
 	}
-	return c.fill(s, form{View: v}, func() list { return c.render(s, v) })
+	return c.fill(s, form{View: v}, func() list { return c.render(s, v, size) }), nil
 }
 
-func (c *Cache) render(s *registry.Service, v message.View) list {
-	room := 256 + 256*s.Len()
-	if v == (message.View{}) {
-		room = listsize.Service(s)
+func (c *Cache) lockMisses(s *registry.Service) *sync.Mutex {
+	mu := &c.misses[maphash.Comparable(c.seed, s.Key)%uint64(len(c.misses))]
+	mu.Lock()
+	return mu
+}
+
+// estimate is about the size of a list, and the number of its hosts.
+func estimate(s *registry.Service, v message.View) (size, hosts int) {
+	var q registry.Query
+	for name := range strings.SplitSeq(v.Clusters, ",") {
+		if name = strings.TrimSpace(name); name != "" {
+			q.Clusters = append(q.Clusters, name)
+		}
 	}
-	bytes, size := message.AppendListWithin(make([]byte, 0, min(room+room/32, c.maxMessage)), s, v, c.maxMessage)
+	size = listsize.Service(nil) + len(s.Key.Grouped) + len(v.Clusters)
+	for _, in := range s.Instances() {
+		if in.Enabled && (in.Healthy || !v.HealthyOnly) && q.Wants(in) {
+			size, hosts = size+listsize.Instance(s.Key, in), hosts+1
+		}
+	}
+	return size, hosts
+}
+
+func (c *Cache) render(s *registry.Service, v message.View, room int) list {
+	bytes, size := message.AppendListWithin(make([]byte, 0, room), s, v, c.maxMessage)
 	return list{bytes, size}
 }
 

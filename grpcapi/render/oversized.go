@@ -121,7 +121,8 @@ func (r *refusals) current() (all []Oversized) {
 	for _, key := range slices.SortedFunc(maps.Keys(services), registry.ServiceKey.Compare) {
 		last, size := services[key], 0
 		if s := r.state.Service(key); s != nil {
-			size = r.cache.get(s, last.view, true).size + envelope(key)
+			l, _ := r.cache.get(s, last.view, true, new(room))
+			size = l.size + envelope(key)
 		}
 		if size > last.limit {
 			all = append(all, Oversized{key, size, last.limit})

@@ -23,8 +23,7 @@ type Listener struct {
 	free    time.Time     // when the pace is used up to; Accept's alone
 	stopCh  chan struct{}
 	stop    sync.Once
-
-	backlogs backlogs
+	dropped atomic.Uint64
 }
 
 // acceptBurst is how many connections come in at once before the pace counts.
@@ -34,7 +33,6 @@ const acceptBurst = 512
 func Listen(l net.Listener, max int, perSecond float64) *Listener {
 	return &Listener{
 		Listener: l, max: int64(max), gap: time.Duration(float64(time.Second) / perSecond), stopCh: make(chan struct{}),
-		backlogs: backlogs{limit: sharedBacklog, held: make(map[*Socket]int64)},
 	}
 }
 
@@ -49,7 +47,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		if l.open.Add(1) <= l.max {
-			return &Socket{Conn: quickio.Wrap(c), open: &l.open, backlogs: &l.backlogs}, nil
+			return &Socket{Conn: quickio.Wrap(c), open: &l.open, dropped: &l.dropped}, nil
 		}
 		l.open.Add(-1)
 		l.refused.Add(1)
@@ -90,6 +88,9 @@ func (l *Listener) Open() int64 { return l.open.Load() }
 // Refused is how many connections were closed at once because max were open.
 func (l *Listener) Refused() uint64 { return l.refused.Load() }
 
+// Dropped is how many connections were closed for sending more than their window allows.
+func (l *Listener) Dropped() uint64 { return l.dropped.Load() }
+
 // Socket is an accepted connection. Its RemoteAddr is a *Peer that leads back to it.
 type Socket struct {
 	net.Conn
@@ -97,11 +98,8 @@ type Socket struct {
 	once sync.Once
 	err  error
 	// secure is set by the handshake when the client chose TLS.
-	secure atomic.Bool
-	closed atomic.Bool
-	// backlog is the bytes of messages that were read and not yet decoded.
-	backlog  atomic.Int64
-	backlogs *backlogs
+	secure  atomic.Bool
+	dropped *atomic.Uint64
 }
 
 // Close closes the connection and frees its place; it does so once and may be called by
@@ -109,12 +107,15 @@ type Socket struct {
 func (s *Socket) Close() error {
 	s.once.Do(func() {
 		s.open.Add(-1)
-		s.closed.Store(true)
-		s.backlogs.update(s)
 		s.err = s.Conn.Close()
 	})
 	return s.err
 }
+
+// Decoded does nothing.
+//
+// Deprecated: messages are reserved before they are read.
+func (*Socket) Decoded(int) {}
 
 // Secure tells whether the client chose TLS.
 func (s *Socket) Secure() bool { return s.secure.Load() }

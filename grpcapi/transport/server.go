@@ -29,8 +29,8 @@ const (
 	// headerTable turns HPACK's dynamic table off. Each call of a Go client adds its own value of
 	// grpc-timeout to it, so the health checks of an idle connection would fill it.
 	headerTable = 0
-	// window is how much a client may send ahead, in bytes.
-	window = 64 << 10
+	// window is how much a client may send ahead on a stream and connWindow on all together, in bytes.
+	window, connWindow = 64 << 10, 256 << 10
 
 	// pingAfter and pingWait find clients that vanished without closing their connection.
 	pingAfter, pingWait = 10 * time.Second, 12 * time.Second
@@ -57,8 +57,7 @@ type ServerOptions struct {
 	Strict      bool
 	Watch       stats.Handler
 	PingTimeout time.Duration
-	// MaxMessage replaces the constant of that name unless it is 0. A connection may hold twice the
-	// constant in unfinished messages.
+	// MaxMessage replaces the constant of that name unless it is 0.
 	MaxMessage int
 	// Logger gets hints about proxies that are set up wrongly. It may be nil.
 	Logger hclog.Logger
@@ -69,13 +68,12 @@ type ServerOptions struct {
 	}
 }
 
-func (o ServerOptions) arrivals() grpc.ServerOption {
-	if o.Arrivals == nil {
-		return grpc.EmptyServerOption{}
+// tap sees each call before its handler starts.
+func (o ServerOptions) tap(ctx context.Context, info *tap.Info) (context.Context, error) {
+	if ctx = withHeaderBytes(ctx, info.Header); o.Arrivals != nil {
+		ctx = o.Arrivals.Arrive(ctx)
 	}
-	return grpc.InTapHandle(func(ctx context.Context, _ *tap.Info) (context.Context, error) {
-		return o.Arrivals.Arrive(ctx), nil
-	})
+	return ctx, nil
 }
 
 // NewServerWith is NewServer with options.
@@ -86,7 +84,7 @@ func NewServerWith(o ServerOptions) *grpc.Server {
 		grpc.ForceServerCodecV2(payload.Codec{}),
 		grpc.StatsHandler(roomyCalls{o.Watch, hints}),
 		boundUnzipped(),
-		o.arrivals(),
+		grpc.InTapHandle(o.tap),
 		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),
@@ -94,7 +92,7 @@ func NewServerWith(o ServerOptions) *grpc.Server {
 		grpc.ReadBufferSize(readBuffer),
 		grpc.WriteBufferSize(writeBuffer),
 		grpc.StaticStreamWindowSize(window),
-		grpc.StaticConnWindowSize(4*window),
+		grpc.StaticConnWindowSize(connWindow),
 		grpc.ConnectionTimeout(handshakeTimeout),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingAfter, Timeout: cmp.Or(o.PingTimeout, pingWait)}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: minPing, PermitWithoutStream: true}),

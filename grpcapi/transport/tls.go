@@ -28,7 +28,7 @@ var errPlain = errors.New("plain text on a port that takes TLS only")
 func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	conn, info, err := s.handshake(raw)
 	if socket, ok := raw.(*Socket); ok && err == nil {
-		conn = &metered{Conn: conn, socket: socket, left: prefaceSize, opening: s.hints.GRPCOpening()}
+		conn = newMetered(conn, socket, s.hints.GRPCOpening())
 	}
 	return conn, info, err
 }

@@ -61,7 +61,7 @@ func Decode(body []byte) (r Request, err error) {
 		return r, nil
 	}
 	var field string
-	rest, ok := jsonscan.ReadObject(strings.ToValidUTF8(string(body), "\uFFFD"), func(name string, v jsonscan.Value) bool {
+	rest, ok := jsonscan.ReadObject(strings.ToValidUTF8(bodyText(body), "\uFFFD"), func(name string, v jsonscan.Value) bool {
 		if !v.IsNull() {
 			field, err = name, r.read(name, v)
 		}

@@ -1,12 +1,15 @@
 package configmsg
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/jsonwrite"
 )
 
 // Error codes of a query.
@@ -27,6 +30,9 @@ var responses = map[string]string{
 
 // IsRequest reports whether clients send messages of a type about configurations.
 func IsRequest(kind string) bool { return responses[kind] != "" }
+
+// Requests are the types for which IsRequest holds.
+func Requests() []string { return slices.Sorted(maps.Keys(responses)) }
 
 const success = `{"resultCode":200,"errorCode":0,"success":true`
 
@@ -52,8 +58,11 @@ func Failed(request string, code int, text string) *payload.Payload {
 
 // Quote is a content as the end of a Found response.
 func Quote(content string) []byte {
-	return append(message.AppendString(make([]byte, 0, len(content)+len(content)/8+8), content), '}')
+	return append(message.AppendString(make([]byte, 0, QuotedSize(content)), content), '}')
 }
+
+// QuotedSize is what Quote allocates.
+func QuotedSize(content string) int { return jsonwrite.Size(content) + 1 }
 
 // Found is the response to a query. quoted is Quote(v.Content), which is shared and not copied.
 // There is no `tag`: the Go and Python SDKs declare it as a boolean, Java as text.
@@ -69,7 +78,12 @@ func Found(v *config.Version, contentType string, quoted []byte) *payload.Payloa
 
 // Changed is the response to a listen.
 func Changed(names []configservice.Name) *payload.Payload {
-	b := []byte(success + `,"changedConfigs":[`)
+	const start, entry = success + `,"changedConfigs":[`, `{"dataId":,"group":,"tenant":},`
+	size := len(start + "]}")
+	for _, n := range names {
+		size += len(entry) + jsonwrite.Size(n.DataID) + jsonwrite.Size(n.Group) + jsonwrite.Size(n.Tenant)
+	}
+	b := append(make([]byte, 0, size), start...)
 	for i, n := range names {
 		if i > 0 {
 			b = append(b, ',')

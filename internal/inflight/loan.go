@@ -1,0 +1,168 @@
+package inflight
+
+import (
+	"context"
+	"sync/atomic"
+)
+
+// Connection is a connection that carries many requests at a time, whose Loans share its Free bytes.
+// It is safe for concurrent use.
+type Connection struct {
+	port *Port
+	addr string
+	user atomic.Pointer[string]
+	free atomic.Int64 // how much of Free is in use
+}
+
+// Connect makes a Connection from an IP address.
+func (p *Port) Connect(addr string) *Connection { return &Connection{port: p, addr: addr} }
+
+// Identify names the connection's user. The first name stays.
+func (c *Connection) Identify(user string) { c.user.CompareAndSwap(nil, &user) }
+
+// Identified reports whether the user is known.
+func (c *Connection) Identified() bool { return c.user.Load() != nil }
+
+// Client is whose the connection's reservations are.
+func (c *Connection) Client() Client {
+	if user := c.user.Load(); user != nil {
+		return Client{User: *user, Addr: c.addr}
+	}
+	return Client{Addr: c.addr}
+}
+
+func (c *Connection) takeFree(bytes int64) bool {
+	for {
+		used := c.free.Load()
+		if used+bytes > Free {
+			return false
+		}
+		if c.free.CompareAndSwap(used, used+bytes) {
+			return true
+		}
+	}
+}
+
+// Loan is the memory of one request of a Connection. It lies either within the connection's Free bytes,
+// and then takes no lock, or wholly in the pool, so that large requests leave those bytes to small ones.
+// It is not safe for concurrent use.
+type Loan struct {
+	conn    *Connection
+	bytes   int64
+	counted bool
+	client  Client // to whom bytes are counted
+	shared  *shared
+	sharer  Client
+}
+
+// Loan starts an empty loan.
+func (c *Connection) Loan() Loan { return Loan{conn: c} }
+
+// Bytes is how much is held, without a shared buffer.
+func (l *Loan) Bytes() int64 { return l.bytes }
+
+// Counted reports whether the loan draws on the pool.
+func (l *Loan) Counted() bool { return l.counted || l.shared != nil }
+
+// Take reserves more bytes, or fails at once like Pool.Take.
+func (l *Loan) Take(bytes int64) error {
+	more, err := l.beyond(bytes)
+	if more == 0 {
+		return err
+	}
+	return l.count(bytes, l.conn.port.pool.Take(l.client, more))
+}
+
+// Try is Take for a caller who will Wait if it fails. It does not count as a refusal.
+func (l *Loan) Try(bytes int64) bool {
+	pool := l.conn.port.pool
+	if l.bytes+bytes > pool.Largest() {
+		return false
+	}
+	more, _ := l.beyond(bytes) // not too large
+	return more == 0 || pool.try(l.client, more) && l.count(bytes, nil) == nil
+}
+
+func (p *Pool) try(c Client, bytes int64) bool {
+	if p == nil {
+		return true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.grant(c, bytes)
+}
+
+// Wait reserves more bytes like Pool.Wait.
+func (l *Loan) Wait(ctx context.Context, bytes int64) error {
+	more, err := l.beyond(bytes)
+	if more == 0 {
+		return err
+	}
+	return l.count(bytes, l.conn.port.pool.Wait(ctx, l.client, more))
+}
+
+// beyond takes some bytes more from the free ones, or else tells how much the pool must grant.
+func (l *Loan) beyond(bytes int64) (more int64, err error) {
+	if bytes <= 0 || l.takeFree(bytes) {
+		return 0, nil
+	}
+	pool, client := l.conn.port.pool, l.conn.Client()
+	if l.bytes+bytes > pool.Largest() {
+		return 0, pool.tooLarge(l.bytes + bytes)
+	}
+	if l.counted && pool != nil && client != l.client {
+		pool.move(l.client, client, l.bytes)
+	}
+	if l.client = client; l.counted {
+		return bytes, nil
+	}
+	return l.bytes + bytes, nil
+}
+
+func (l *Loan) takeFree(bytes int64) bool {
+	if l.counted || !l.conn.takeFree(bytes) {
+		return false
+	}
+	l.bytes += bytes
+	return true
+}
+
+// count notes that the pool granted the loan with some bytes more, unless err says otherwise.
+func (l *Loan) count(bytes int64, err error) error {
+	if err != nil {
+		return err
+	}
+	if !l.counted {
+		l.conn.free.Add(-l.bytes)
+	}
+	l.bytes, l.counted = l.bytes+bytes, true
+	return nil
+}
+
+// Give returns some of the held bytes.
+func (l *Loan) Give(bytes int64) {
+	if bytes = min(bytes, l.bytes); bytes <= 0 {
+		return
+	}
+	if l.bytes -= bytes; l.counted {
+		l.conn.port.pool.Give(l.client, bytes)
+		l.counted = l.bytes > 0
+	} else {
+		l.conn.free.Add(-bytes)
+	}
+}
+
+// Resize takes or gives so that the loan holds so many bytes.
+func (l *Loan) Resize(bytes int64) error {
+	l.Give(l.bytes - bytes)
+	return l.Take(bytes - l.bytes)
+}
+
+// Release returns all that is held. The loan can be used again.
+func (l *Loan) Release() {
+	l.Give(l.bytes)
+	if l.shared != nil {
+		l.conn.port.leave(l.shared, l.sharer)
+		l.shared = nil
+	}
+}

@@ -2,6 +2,7 @@ package grpcapi_test
 
 import (
 	"fmt"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -296,4 +297,61 @@ func TestSubscriptions_BeyondTheShareAreRefusedAndTheRestStay(t *testing.T) {
 		c.Close()
 		wantEmpty(t, memory.Subscriptions, "after the connection ended")
 	})
+}
+
+func TestFuzzyWatches_DrawOnTheSubscriptionMemory(t *testing.T) {
+	var known []string
+	for i := range 500 {
+		known = append(known, "public@@g@@"+noise(i, 100))
+	}
+	for _, kind := range []string{"NamingFuzzyWatchRequest", "ConfigFuzzyWatchRequest"} {
+		synctest.Test(t, func(t *testing.T) {
+			memory := inflight.New(20<<20, 100<<10)
+			c := startConfigs(t, allow(memory)).dialConfigs()
+			watch := func(pattern, action string) object {
+				_, got := c.Call(kind, object{"groupKeyPattern": pattern, "watchType": action, "receivedGroupKeys": known})
+				return got
+			}
+			for range 3 {
+				if got := watch("public>>*>>a*", "WATCH"); got["success"] != true {
+					t.Fatalf("%s: a repeated watch: %v", kind, got)
+				}
+			}
+			if got := watch("public>>*>>b*", "WATCH"); !contains(fmt.Sprint(got["message"]), noSubscriptionMemory) {
+				t.Errorf("%s: a watch beyond the share: %v", kind, got)
+			}
+			watch("public>>*>>a*", "CANCEL_WATCH")
+			wantEmpty(t, memory.Subscriptions, "after the watch ended")
+		})
+	}
+}
+
+func TestSubscription_ReservesWhatItKeeps(t *testing.T) {
+	for _, clusters := range []string{"", noise(0, 1000)} {
+		synctest.Test(t, func(t *testing.T) {
+			const count = 1000
+			memory := inflight.New(20<<20, 20<<20)
+			w := startVirtual(t, func(o *grpcapi.Options) { o.Memory, o.ListCacheBytes = memory, 0 })
+			c, before := w.setUpRaw(), live()
+			for i := range count {
+				c.ok("SubscribeServiceRequest", object{"serviceName": noise(i, 8+len(clusters)/2), "subscribe": true, "clusters": clusters})
+			}
+			c.mu.Lock()
+			clear(c.streams)
+			c.mu.Unlock()
+			kept, reserved := live()-before, memory.Subscriptions.Stats().Used+inflight.Free
+			if t.Logf("%d bytes kept and %d reserved for each", kept/count, reserved/count); kept > reserved {
+				t.Error("subscriptions keep more than they reserve")
+			}
+		})
+	}
+}
+
+func live() int64 {
+	var m runtime.MemStats
+	synctest.Wait()
+	runtime.GC()
+	runtime.GC()
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
 }

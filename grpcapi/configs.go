@@ -75,9 +75,5 @@ func (s *Server) configRequest(ctx context.Context, in *wire.Call) *payload.Payl
 }
 
 func (c *call) config() (*payload.Payload, error) {
-	response, err := c.configs.Serve(c.ctx, c.conn, c.in, token(c.in))
-	if err == nil && len(response.More) > 0 {
-		err = c.wire.Memory.Share(response.More[0], 0)
-	}
-	return response, err
+	return c.configs.Serve(c.ctx, c.conn, c.in, token(c.in), &c.wire.Memory)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -192,7 +193,7 @@ func TestConfigPublish_OnlyWhatHadNoEffectIsRepeated(t *testing.T) {
 
 func TestConfigPublish_WaitingRequestsAreBoundedInBytes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startConfigs(t, nil)
+		w := startConfigs(t, allow(inflight.New(130<<20, 1<<20))) // a request and its log entry take 20 MiB
 		c, release := w.dialConfigs(), make(chan struct{})
 		w.set(func() { w.before = func(command.Command) error { <-release; return nil } })
 		body := []byte(`{"group":"G","dataId":"a","content":"x"` + strings.Repeat(" ", 11<<20) + `}`)
@@ -208,7 +209,7 @@ func TestConfigPublish_WaitingRequestsAreBoundedInBytes(t *testing.T) {
 		_, got := c.Call("ConfigPublishRequest", string(body))
 		close(release)
 		waiting.Wait()
-		equal(t, fmt.Sprint("the limit is named in ", got), contains(fmt.Sprint(got["message"]), "64 MiB"), true)
+		equal(t, fmt.Sprint("the limit is named in ", got), contains(fmt.Sprint(got["message"]), noRequestMemory), true)
 	})
 }
 

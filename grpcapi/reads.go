@@ -146,6 +146,8 @@ func (c *call) fuzzyWatch() (*payload.Payload, error) {
 		var limit *fuzzy.LimitError
 		if err := c.watches.Watch(c.conn, pattern, known, r.Initializing.Value); errors.As(err, &limit) {
 			return message.Answer(kind, message.Failed(limit.Code, limit.Text)), nil
+		} else if err != nil {
+			return nil, err
 		}
 		if c.conn.Ended() { // it may have left before it came
 			c.watches.Leave(c.conn)

@@ -24,12 +24,13 @@ type watch struct {
 	visible func(key string) bool
 	stage   stage
 	// known is what the client knows to be there, by the names of messages.
-	known   map[string]bool
-	sending int  // messages that are not acknowledged
-	first   bool // the first list is being told
-	initial bool // the client asked for the first list
-	misses  int
-	at      time.Time // when to look at it, zero when nothing is to be done
+	known    map[string]bool
+	sending  int  // messages that are not acknowledged
+	first    bool // the first list is being told
+	initial  bool // the client asked for the first list
+	misses   int
+	reserved int64     // bytes of subscription memory
+	at       time.Time // when to look at it, zero when nothing is to be done
 }
 
 // item is a service to tell of: that it is there, or that it went.

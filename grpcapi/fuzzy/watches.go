@@ -91,8 +91,8 @@ func New(o Options) *Watches {
 // heard of already, in the form `namespace@@group@@name`. initial says that it has just begun
 // to watch. Asked again, it begins anew with what the client knows now.
 //
-// The error is a *LimitError. With ErrorMatches the watch stands all the same, over the
-// services that fit.
+// The error is a *LimitError, or says that there is no memory for the watch. With ErrorMatches the
+// watch stands all the same, over the services that fit.
 func (w *Watches) Watch(to Sender, p Pattern, known []string, initial bool) error {
 	return w.add(&watch{to: to, initial: initial}, p, known, w.servicesOf(p))
 }
@@ -108,7 +108,6 @@ func (w *Watches) add(one *watch, p Pattern, known []string, keys iter.Seq[strin
 		}
 		pat = &pattern{Pattern: p, watches: make(map[Sender]*watch)}
 		pat.fill(keys, w.opts.MaxMatches)
-		w.patterns[p.Text] = pat
 	}
 	to := one.to
 	one.pattern, one.first, one.known = pat, true, make(map[string]bool)
@@ -117,6 +116,13 @@ func (w *Watches) add(one *watch, p Pattern, known []string, keys iter.Seq[strin
 			one.known[strings.Clone(key)] = true
 		}
 	}
+	if before := pat.watches[to]; before != nil {
+		one.reserved = before.reserved
+	}
+	if err := one.reserve(); err != nil {
+		return err
+	}
+	w.patterns[p.Text] = pat
 	one.at = time.Now().Add(w.opts.FirstDelay)
 	pat.watches[to] = one
 	if w.bySender[to] == nil {
@@ -176,6 +182,7 @@ func (w *Watches) cancel(to Sender, text string) {
 	if one == nil {
 		return
 	}
+	one.release()
 	delete(w.bySender[to], text)
 	if len(w.bySender[to]) == 0 {
 		delete(w.bySender, to)
@@ -284,6 +291,10 @@ func (w *Watches) tell(one *watch, now time.Time) {
 			w.finish(one, now)
 		}
 		one.first = one.first && one.initial
+		return
+	}
+	if one.reserve() != nil {
+		one.at = now.Add(w.opts.RetryDelay)
 		return
 	}
 	out := one.messages(w.dialect, items)

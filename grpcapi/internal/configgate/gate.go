@@ -42,6 +42,9 @@ func (g *Gate) Prove(from *conn.Conn, p account.Proof) (configservice.Access, er
 		if who.Caller, err = g.accounts.Caller(p); err != nil {
 			return configservice.Access{}, &configservice.Denied{Cause: err}
 		}
+		if memory := from.Memory(); !memory.Identified() {
+			memory.Identify(who.Caller.Name())
+		}
 	}
 	return g.gate.For(who), nil
 }
@@ -55,7 +58,7 @@ func (g *Gate) Listen(client config.Client, n configservice.Notifier) *configser
 }
 
 // WatchPattern tells a connection which configurations exist, among those that the caller may read.
-// It ignores w.Readable. The error is a *fuzzy.LimitError.
+// It ignores w.Readable. The error is that of fuzzy.Watches.Watch.
 func (g *Gate) WatchPattern(ctx context.Context, who configservice.Access, to *conn.Conn, w fuzzy.ConfigWatch) error {
 	w.Readable = who.Readable
 	err := g.patterns.Watch(ctx, to, w)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
@@ -17,15 +16,14 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 )
 
 const (
 	// MaxPublish bounds the message of a publish, in bytes. JSON may take six bytes for one of content.
 	MaxPublish = 6*config.MaxContent + 1<<20
-	// largeRequest is the size from which requests count against heldBytes, which bounds those that
-	// are being served. They wait for their turn in the log, or for a read index.
-	largeRequest, heldBytes = 32 << 10, 64 << 20
+	// largeRequest is the size from which a write may have to wait for its turn in the log.
+	largeRequest = 32 << 10
 )
 
 // Options configure a Handler.
@@ -41,7 +39,6 @@ type Options struct {
 type Handler struct {
 	opts   Options
 	quotes quotes
-	held   *semaphore.Weighted
 
 	mu      sync.RWMutex
 	clients map[*conn.Conn]*client
@@ -49,7 +46,7 @@ type Handler struct {
 
 // New makes a Handler without connections.
 func New(o Options) *Handler {
-	return &Handler{opts: o, held: semaphore.NewWeighted(heldBytes), clients: make(map[*conn.Conn]*client)}
+	return &Handler{opts: o, clients: make(map[*conn.Conn]*client)}
 }
 
 // call is one request.
@@ -60,20 +57,17 @@ type call struct {
 	client *client
 	in     *payload.Payload
 	token  string
+	memory *inflight.Loan
 }
 
-// Serve responds to a request for which configmsg.IsRequest holds. token is the caller's, if any.
-// Failure makes the response for an error other than conn.ErrEnded.
-func (h *Handler) Serve(ctx context.Context, from *conn.Conn, in *payload.Payload, token string) (_ *payload.Payload, err error) {
-	c := call{Handler: h, ctx: ctx, client: h.clientOf(from), in: in, token: token}
+// Serve responds to a request for which configmsg.IsRequest holds. token is the caller's, if any, and
+// memory holds the request and then the response. Failure makes the response for an error other than conn.ErrEnded.
+func (h *Handler) Serve(
+	ctx context.Context, from *conn.Conn, in *payload.Payload, token string, memory *inflight.Loan,
+) (_ *payload.Payload, err error) {
+	c := call{Handler: h, ctx: ctx, client: h.clientOf(from), in: in, token: token, memory: memory}
 	if c.client == nil {
 		return nil, conn.ErrEnded
-	}
-	if size := int64(len(in.Body)); size >= largeRequest {
-		if !h.held.TryAcquire(size) {
-			return nil, registry.ErrOverloaded.Because("this node is serving 64 MiB of large configuration requests; nothing was stored")
-		}
-		defer h.held.Release(size)
 	}
 	if c.Request, err = configmsg.Decode(in.Body); err != nil {
 		return nil, err
@@ -116,5 +110,9 @@ func (c *call) query() (*payload.Payload, error) {
 	case content == nil:
 		return configmsg.Failed(c.in.Type, configmsg.ErrorAbsent, "config data not exist"), nil
 	}
-	return configmsg.Found(content, stored.Type(), c.quotes.of(content)), nil
+	quoted, err := c.quotes.lend(c.ctx, content, c.memory)
+	if err != nil {
+		return nil, err
+	}
+	return configmsg.Found(content, stored.Type(), quoted), nil
 }

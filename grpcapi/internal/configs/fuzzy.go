@@ -39,6 +39,8 @@ func (c *call) watchPattern(pattern fuzzy.Pattern) (*payload.Payload, error) {
 	err = c.opts.Gate.WatchPattern(c.ctx, who, c.client.conn, fuzzy.ConfigWatch{Pattern: pattern, Known: c.Received, Initial: c.Initializing})
 	if limit, is := errors.AsType[*fuzzy.LimitError](err); is {
 		return configmsg.Failed(c.in.Type, limit.Code, limit.Text), nil
+	} else if err != nil {
+		return nil, err
 	}
 	return configmsg.Done(c.in.Type), nil
 }

@@ -1,10 +1,12 @@
 package configs
 
 import (
+	"context"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 )
 
 // sharedFrom is the size from which responses share a content's JSON. quotedBytes bounds what is kept.
@@ -22,6 +24,26 @@ type quotes struct {
 type quote struct {
 	once sync.Once
 	json []byte
+}
+
+// lend is of for a response, whose loan pays for the making and then shares the result.
+func (q *quotes) lend(ctx context.Context, v *config.Version, loan *inflight.Loan) ([]byte, error) {
+	var paid int64
+	if len(v.Content) >= sharedFrom && !q.has(v) {
+		paid = int64(configmsg.QuotedSize(v.Content))
+		if err := loan.Wait(ctx, paid); err != nil {
+			return nil, err
+		}
+	}
+	quoted := q.of(v)
+	return quoted, loan.Share(quoted, paid)
+}
+
+// has reports whether the JSON of a content is kept or being made.
+func (q *quotes) has(v *config.Version) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.entries[v] != nil
 }
 
 // of is configmsg.Quote of a content. The caller must not modify it.

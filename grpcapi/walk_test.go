@@ -154,10 +154,18 @@ func costliest(f fields, limit int) (all []costly) {
 			}
 		}
 	}
-	add(parsedSize, false)
-	add(transport.MaxUnzipped-512, true, "members", "text")
+	if raced() { // which makes parsing ten times slower
+		add(parsedSize/4, false)
+		add(parsedSize/4, true, "members")
+	} else {
+		add(parsedSize, false)
+		add(transport.MaxUnzipped-512, true, "members", "text")
+	}
 	if limit > parsedSize {
-		add(limit, false, "too many elements", "invalid runs")
+		add(limit, false, "invalid runs")
+	}
+	if limit > parsedSize && !raced() {
+		add(limit, false, "too many elements")
 	}
 	return append(all, costly{name: "headers", body: []byte("{" + f.start + "}"), headers: 7000})
 }

@@ -188,7 +188,7 @@ func TestLimits_OnlyAPublishExceeds10MiB(t *testing.T) {
 	expect(t, "content", c.QueryConfig(shop), content)
 	padded := "{}" + strings.Repeat(" ", 10<<20)
 	for _, kind := range []string{"ServiceListRequest", query} {
-		if code, got := c.Code(kind, padded); code != 400 || !strings.Contains(got["message"].(string), "10 MiB") {
+		if code, got := c.Code(kind, padded); code != 400 || !strings.Contains(got["message"].(string), "larger than the limit") {
 			t.Errorf("%s: %v", kind, got)
 		}
 	}

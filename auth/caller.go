@@ -41,8 +41,16 @@ func (c provenCaller) Config(namespace, group, dataID string, write bool) (accou
 	return c.may(action, Config(namespace, group, dataID))
 }
 
+// SomeConfig asks to read any one of the configurations that match, where `*` stands for any text.
+func (c provenCaller) SomeConfig(namespace, group, dataID string) (account.Grant, error) {
+	return c.granted(c.calls.Authority.permissionForSome(c.id, Read, Config(namespace, group, dataID)))
+}
+
 func (c provenCaller) may(action Action, r Resource) (account.Grant, error) {
-	by, err := c.calls.Authority.permission(c.id, action, r)
+	return c.granted(c.calls.Authority.permission(c.id, action, r))
+}
+
+func (c provenCaller) granted(by account.Permission, err error) (account.Grant, error) {
 	if err != nil {
 		c.report(err)
 		return nil, err

@@ -3,7 +3,9 @@ package fuzzy
 import (
 	"context"
 	"iter"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
@@ -41,23 +43,20 @@ type ConfigWatch struct {
 	Pattern Pattern
 	Known   []string
 	Initial bool
-	// Readable hides the keys for which it is false. It is called under a lock and must not block.
+	// Readable hides the keys for which it is false; they do not count against MaxMatches either. It is
+	// called under a lock and must not block.
 	Readable func(config.Key) bool
 }
 
 // Watch is Watches.Watch for configurations. While the service is unavailable the watch waits.
 func (c *Configs) Watch(ctx context.Context, to Sender, r ConfigWatch) error {
-	var present iter.Seq[*config.Config] // only for the limit on matches
+	one := &watch{to: to, initial: r.Initial, stage: unconfirmed, keys: new(keySet), readable: r.Readable}
+	var present []config.Key // only for the limit on matches
 	if view, err := c.service.Gate(nil, nil).For(configservice.Principal{}).Local(ctx); err == nil {
-		present = view.Search(config.Query{Namespace: r.Pattern.Namespace})
+		present = r.Pattern.among(view.Search(config.Query{Namespace: r.Pattern.Namespace}))
 	}
-	namespace, readable := r.Pattern.Namespace, r.Readable // r.Known may be part of a large request
-	one := &watch{to: to, initial: r.Initial, stage: unconfirmed, visible: func(groupKey string) bool {
-		dataID, rest, _ := strings.Cut(groupKey, "+")
-		group, _, _ := strings.Cut(rest, "+")
-		return readable(config.Key{Namespace: namespace, Group: group, DataID: dataID})
-	}}
-	err := c.watches.add(one, r.Pattern, r.Known, configsOf(present, r.Pattern))
+	one.keys.fill(one.visible(r.Pattern, present), c.watches.opts.MaxMatches)
+	err := c.watches.add(one, r.Pattern, r.Known)
 	c.service.ConfigsChanged(nil) // starts a round
 	return err
 }
@@ -77,7 +76,11 @@ func (c *Configs) Watching() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, pat := range w.patterns {
-		pat.advance(unconfirmed, confirming)
+		for _, one := range pat.watches {
+			if one.stage == unconfirmed {
+				one.stage = confirming
+			}
+		}
 	}
 	return len(w.patterns) > 0
 }
@@ -88,45 +91,60 @@ func (c *Configs) KeysChanged(view *config.View, keys []config.Key, all bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, pat := range w.patterns {
-		if pat.advance(confirming, confirmed) || all || pat.outdated(view, keys) {
-			pat.fill(configsOf(view.In(pat.Namespace), pat.Pattern), w.opts.MaxMatches)
-			w.due(pat)
+		changed := slices.DeleteFunc(slices.Clone(keys), func(k config.Key) bool { return !pat.matchesConfig(k) })
+		present := sync.OnceValue(func() []config.Key { return pat.among(view.In(pat.Namespace)) })
+		for _, one := range pat.watches {
+			anew := all
+			if one.stage == confirming {
+				one.stage, anew = confirmed, true
+			}
+			if anew || !c.follow(one, view, changed) {
+				one.keys.fill(one.visible(pat.Pattern, present()), w.opts.MaxMatches)
+				w.soon(one)
+			}
 		}
 	}
 }
 
-// advance moves the watches of one stage to another, and reports whether there were any.
-func (p *pattern) advance(from, to stage) (moved bool) {
-	for _, one := range p.watches {
-		if one.stage == from {
-			one.stage, moved = to, true
+// follow applies the creations and deletions among some keys to a watch. It is false if the watch must be
+// matched anew, because a deletion may have made room for a key that was left out. It needs the lock.
+func (c *Configs) follow(one *watch, view *config.View, changed []config.Key) bool {
+	for _, k := range changed {
+		key, there := one.pattern.groupKey(k), view.Get(k).Content("") != nil
+		switch {
+		case !there && one.keys.over && one.readable(k):
+			return false
+		case !there && one.keys.matched[key]:
+			delete(one.keys.matched, key)
+		case there && !one.keys.matched[key] && one.readable(k):
+			one.keys.put(key, c.watches.opts.MaxMatches)
+		default:
+			continue
 		}
+		c.watches.soon(one)
 	}
-	return moved
+	return true
 }
 
-// outdated reports whether one of some keys was created or deleted since the pattern was matched.
-func (p *pattern) outdated(view *config.View, keys []config.Key) bool {
-	for _, k := range keys {
-		if p.matchesConfig(k) && p.matched[p.groupKey(k)] != (view.Get(k).Content("") != nil) {
-			return true
-		}
-	}
-	return false
-}
-
-// configsOf yields the keys that match. all may be nil.
-func configsOf(all iter.Seq[*config.Config], p Pattern) iter.Seq[string] {
+// visible yields those of some keys that the client may read, as p spells them.
+func (w *watch) visible(p Pattern, keys []config.Key) iter.Seq[string] {
 	return func(yield func(string) bool) {
-		if all == nil {
-			return
-		}
-		for c := range all {
-			if p.matchesConfig(c.Key) && !yield(p.groupKey(c.Key)) {
+		for _, k := range keys {
+			if w.readable(k) && !yield(p.groupKey(k)) {
 				return
 			}
 		}
 	}
+}
+
+// among is the keys of the configurations that match.
+func (p Pattern) among(all iter.Seq[*config.Config]) (keys []config.Key) {
+	for c := range all {
+		if p.matchesConfig(c.Key) {
+			keys = append(keys, c.Key)
+		}
+	}
+	return keys
 }
 
 func (p Pattern) matchesConfig(k config.Key) bool {

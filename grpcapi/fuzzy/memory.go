@@ -22,7 +22,7 @@ func (w *watch) reserve() error {
 	for key := range w.known {
 		bytes += keyCost(key)
 	}
-	for key := range w.pattern.matched {
+	for key := range w.keys.matched {
 		if !w.known[key] {
 			bytes += keyCost(key)
 		}

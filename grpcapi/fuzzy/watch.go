@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/config"
 )
 
 // Sender is a connection that watches. Send queues a message, whose done is called once,
@@ -20,9 +21,10 @@ type Sender interface {
 type watch struct {
 	pattern *pattern
 	to      Sender
-	// visible, unless nil, hides keys from the client as if they did not exist.
-	visible func(key string) bool
-	stage   stage
+	// keys are the pattern's for services. A watch of configurations has its own: those that are readable.
+	keys     *keySet
+	readable func(config.Key) bool
+	stage    stage
 	// known is what the client knows to be there, by the names of messages.
 	known    map[string]bool
 	sending  int  // messages that are not acknowledged
@@ -39,24 +41,20 @@ type item struct {
 	there bool
 }
 
-func (w *watch) sees(key string) bool {
-	return w.pattern.matched[key] && (w.visible == nil || w.visible(key))
-}
-
 // missing is what the client does not know yet, in order. With too many matches nothing is
 // told to be gone, since it may be among those left out.
 func (w *watch) missing() []item {
 	var items []item
-	for _, key := range slices.Sorted(maps.Keys(w.pattern.matched)) {
-		if !w.known[key] && w.sees(key) {
+	for _, key := range slices.Sorted(maps.Keys(w.keys.matched)) {
+		if !w.known[key] {
 			items = append(items, item{key, true})
 		}
 	}
-	if w.pattern.over {
+	if w.keys.over {
 		return items
 	}
 	for _, key := range slices.Sorted(maps.Keys(w.known)) {
-		if !w.sees(key) {
+		if !w.keys.matched[key] {
 			items = append(items, item{key, false})
 		}
 	}

@@ -61,9 +61,14 @@ func (e *LimitError) Error() string { return e.Text }
 // pattern is a pattern that somebody watches, and the services that match it.
 type pattern struct {
 	Pattern
+	keySet
+	watches map[Sender]*watch
+}
+
+// keySet is the keys that match a pattern, up to a limit.
+type keySet struct {
 	matched map[string]bool
 	over    bool // more match than are kept
-	watches map[Sender]*watch
 }
 
 // Watches are all fuzzy watches of this node. All methods are safe for concurrent use and
@@ -94,11 +99,11 @@ func New(o Options) *Watches {
 // The error is a *LimitError, or says that there is no memory for the watch. With ErrorMatches the
 // watch stands all the same, over the services that fit.
 func (w *Watches) Watch(to Sender, p Pattern, known []string, initial bool) error {
-	return w.add(&watch{to: to, initial: initial}, p, known, w.servicesOf(p))
+	return w.add(&watch{to: to, initial: initial}, p, known)
 }
 
-// add completes and registers a watch. keys are read, under mu, if its pattern is new.
-func (w *Watches) add(one *watch, p Pattern, known []string, keys iter.Seq[string]) error {
+// add completes and registers a watch. One without keys of its own gets the services of its pattern.
+func (w *Watches) add(one *watch, p Pattern, known []string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	pat := w.patterns[p.Text]
@@ -107,7 +112,11 @@ func (w *Watches) add(one *watch, p Pattern, known []string, keys iter.Seq[strin
 			return &LimitError{message.ErrorPatterns, "too many patterns are watched, the limit is " + strconv.Itoa(w.opts.MaxPatterns)}
 		}
 		pat = &pattern{Pattern: p, watches: make(map[Sender]*watch)}
-		pat.fill(keys, w.opts.MaxMatches)
+	}
+	if one.keys == nil {
+		if one.keys = &pat.keySet; pat.matched == nil {
+			w.match(pat)
+		}
 	}
 	to := one.to
 	one.pattern, one.first, one.known = pat, true, make(map[string]bool)
@@ -130,7 +139,7 @@ func (w *Watches) add(one *watch, p Pattern, known []string, keys iter.Seq[strin
 	}
 	w.bySender[to][p.Text] = one
 	w.kick()
-	if pat.over {
+	if one.keys.over {
 		return &LimitError{message.ErrorMatches, "the pattern matches too many " + w.dialect.noun() + ", the limit is " + strconv.Itoa(w.opts.MaxMatches)}
 	}
 	return nil
@@ -149,14 +158,20 @@ func (w *Watches) servicesOf(p Pattern) iter.Seq[string] {
 	}
 }
 
-// fill replaces what the pattern matches.
-func (p *pattern) fill(keys iter.Seq[string], limit int) {
-	p.matched, p.over = make(map[string]bool), false
+// fill replaces the keys.
+func (s *keySet) fill(keys iter.Seq[string], limit int) {
+	s.matched, s.over = make(map[string]bool), false
 	for key := range keys {
-		if p.over = len(p.matched) >= limit; p.over {
+		if s.put(key, limit); s.over {
 			return
 		}
-		p.matched[key] = true
+	}
+}
+
+// put adds a key that is not in the set, if it fits.
+func (s *keySet) put(key string, limit int) {
+	if s.over = len(s.matched) >= limit; !s.over {
+		s.matched[key] = true
 	}
 }
 
@@ -229,11 +244,15 @@ func (w *Watches) ServiceChanged(task notify.ChangeTask) {
 
 // due has the watches of a pattern looked at soon. It needs mu.
 func (w *Watches) due(pat *pattern) {
-	at := time.Now().Add(w.opts.ChangeDelay)
 	for _, one := range pat.watches {
-		if one.at.IsZero() {
-			one.at = at
-		}
+		w.soon(one)
+	}
+}
+
+// soon is due for one watch.
+func (w *Watches) soon(one *watch) {
+	if one.at.IsZero() {
+		one.at = time.Now().Add(w.opts.ChangeDelay)
 	}
 	w.kick()
 }

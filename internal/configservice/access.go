@@ -90,6 +90,28 @@ func (a Access) Name() string {
 // Readable reports whether the caller may read a key.
 func (a Access) Readable(k config.Key) bool { return a.ask(k, false) == nil }
 
+// patternCaller is an account.Caller that can also judge a pattern, as those of package auth do.
+type patternCaller interface {
+	SomeConfig(namespace, group, dataID string) (account.Grant, error)
+}
+
+// Reaches refuses a pattern of which the caller may read no key, whichever exist. In group and dataID `*`
+// stands for any text. It never replaces Readable. The error is a *Denied.
+func (a Access) Reaches(namespace, group, dataID string) error {
+	caller, judges := a.who.Caller.(patternCaller)
+	if !judges {
+		return nil
+	}
+	grant, err := caller.SomeConfig(namespace, group, dataID)
+	if err != nil {
+		return &Denied{Cause: err}
+	}
+	if a.who.Connection != nil {
+		a.who.Connection.Proven(grant)
+	}
+	return nil
+}
+
 // Entry is a key that a caller may read. It is meant for one request.
 type Entry struct {
 	gate *Gate

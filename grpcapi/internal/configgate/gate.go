@@ -4,6 +4,7 @@ package configgate
 
 import (
 	"context"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
@@ -58,8 +59,14 @@ func (g *Gate) Listen(client config.Client, n configservice.Notifier) *configser
 }
 
 // WatchPattern tells a connection which configurations exist, among those that the caller may read.
-// It ignores w.Readable. The error is that of fuzzy.Watches.Watch.
+// It ignores w.Readable. The error is that of fuzzy.Watches.Watch, or a *configservice.Denied if the caller
+// may read nothing that could match.
 func (g *Gate) WatchPattern(ctx context.Context, who configservice.Access, to *conn.Conn, w fuzzy.ConfigWatch) error {
+	_, names, _ := strings.Cut(w.Pattern.Text, ">>")
+	group, dataID, _ := strings.Cut(names, ">>")
+	if err := who.Reaches(w.Pattern.Namespace, group, dataID); err != nil {
+		return err
+	}
 	w.Readable = who.Readable
 	err := g.patterns.Watch(ctx, to, w)
 	if to.Ended() { // it may have left before the watch was added

@@ -90,7 +90,7 @@ func reserveParsed(ctx context.Context, p *payload.Payload, loan *inflight.Loan)
 // namingCost is that of encoding/json, in bytes. A text with escapes gets a decoder of its own, and a
 // byte that is not UTF-8 becomes three in a buffer that doubles.
 func namingCost(p *payload.Payload, s jsonscan.Shape) int64 {
-	const element, member, decoder = 800, 160, 256
+	const element, member, decoder = 800, 224, 256
 	size, values, members, escaped := int64(len(p.Body)), int64(s.Values), int64(s.Members), int64(s.EscapedBytes)
 	cost := 3*size + element*max(values-members, 0) + member*members
 	if !utf8.Valid(p.Body) {

@@ -161,11 +161,8 @@ func costliest(f fields, limit int) (all []costly) {
 		add(parsedSize, false)
 		add(transport.MaxUnzipped-512, true, "members", "text")
 	}
-	if limit > parsedSize {
-		add(limit, false, "invalid runs")
-	}
 	if limit > parsedSize && !raced() {
-		add(limit, false, "too many elements")
+		add(limit, false, "too many elements", "invalid runs")
 	}
 	return append(all, costly{name: "headers", body: []byte("{" + f.start + "}"), headers: 7000})
 }

@@ -31,6 +31,8 @@ type authority interface {
 	Authorize(id auth.Identity, action auth.Action, r auth.Resource) error
 	Administer(id auth.Identity) error
 	Present(id auth.Identity) error
+	// AuthorizeAny is nil when the caller may act on some resource of a kind.
+	AuthorizeAny(id auth.Identity, action auth.Action, kind auth.Kind) error
 	// Claimed is the name under which credentials go into the audit log.
 	Claimed(c auth.Credentials) string
 }

@@ -76,7 +76,7 @@ func TestBody_LongOnesAreBounded(t *testing.T) {
 	}
 	w := postBody(s, strings.NewReader(long+long), -1)
 	wantAnswer(t, w, http.StatusServiceUnavailable, "caused: too many long request bodies at a time;")
-	if w.Header().Get("Retry-After") == "" || w.Header().Get("Connection") != "close" {
+	if w.Header().Get("Retry-After") == "" {
 		t.Errorf("headers %v", w.Header())
 	}
 	wantAnswer(t, postBody(s, strings.NewReader("x=1"), 3), http.StatusOK, "ok")

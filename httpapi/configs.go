@@ -88,6 +88,9 @@ func (c countingReader) ConfigCount(r *request.Context, namespace string) int {
 // runConfig is run for the configuration routes, which take larger bodies and check their own parameters.
 func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 	err := s.admit(r, rt, configapi.ReadParams)
+	if err == nil && rt.Method != http.MethodPost { // the handlers of documents reserve for themselves
+		err = r.HoldParsed()
+	}
 	if err == nil {
 		return rt.Handler(r)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -41,7 +42,7 @@ func configServer(t testing.TB, n int, content string, change func(*Options)) *S
 	}
 	s, _ := newTestServer(t, func(o *Options) {
 		o.Writer = nothing{}
-		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{view: store.Freeze()}, Limits: configservice.Limits{Keys: 5000}})
+		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{view: store.Freeze()}, Limits: configservice.Limits{Memory: inflight.New(0, 3<<20).Subscriptions}})
 		if change != nil {
 			change(o)
 		}
@@ -71,7 +72,9 @@ func TestLongPoll_EndsJustBeforeItsTimeoutAndHoldsNoBodyMeanwhile(t *testing.T) 
 		}
 		beyond := httptest.NewRecorder()
 		s.Handler().ServeHTTP(beyond, longPoll("", 3000))
-		wantAnswer(t, beyond, http.StatusServiceUnavailable, "caused: this node has reached its limit of 5000 configuration listeners;")
+		if beyond.Code != http.StatusServiceUnavailable || !strings.Contains(beyond.Body.String(), "--subscription-memory, 3.0 MiB") {
+			t.Errorf("beyond the memory of listeners: %d %s", beyond.Code, beyond.Body)
+		}
 		<-done
 		wantAnswer(t, w, http.StatusOK, "")
 		if took := time.Since(begin); took != 29500*time.Millisecond {
@@ -131,7 +134,7 @@ func TestConfigResponses_CountInTheMemoryOfResponses(t *testing.T) {
 	s := configServer(t, 1, content, func(o *Options) { o.MaxAnswers = budget.Free })
 	const key = "?dataId=0&group=g&groupName=g"
 	wantAnswer(t, do(s, http.MethodGet, configsPath+key), http.StatusOK, content)
-	for _, target := range []string{configsPath + key + "&show=all", configsPath + key + "&export=true", "/nacos/v2/cs/config" + key,
+	for _, target := range []string{configsPath + key + "&show=all", "/nacos/v2/cs/config" + key,
 		configsPath + key + "&search=blur&pageNo=1&pageSize=1", "/nacos/v3/client/cs/config" + key, "/nacos/v1/cs/history" + key + "&nid=1"} {
 		if w := do(s, http.MethodGet, target); w.Code != http.StatusServiceUnavailable || s.answers.InUse() != 0 {
 			t.Errorf("%s: %d, and %d bytes stay counted", target, w.Code, s.answers.InUse())

@@ -46,12 +46,13 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 	if s.origins.Check(r.Gin.Request) != nil {
 		return errCrossOrigin
 	}
-	if err := read(r); err != nil {
-		return err
-	}
-	if err := s.auth.authorize(r, rt.Access); err != nil {
+	refused, err := s.readAndAuthorize(r, rt, read)
+	if refused != nil {
 		// A node that has not caught up may not know the account yet: the caller should ask another.
-		return cmp.Or(s.readyFor(r, rt), err)
+		return cmp.Or(s.readyFor(r, rt), refused)
+	}
+	if err != nil {
+		return err
 	}
 	if rt.Access.State == request.NeedConsistent {
 		if s.opts.AwaitCurrent != nil {
@@ -65,6 +66,11 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 func (s *Server) run(r *request.Context, rt request.Route) error {
 	if err := s.admit(r, rt, (*request.Context).ReadParams); err != nil {
 		return err
+	}
+	if rt.Access.State != request.NeedNothing { // probes and unknown routes parse nothing
+		if err := r.HoldParsed(); err != nil {
+			return err
+		}
 	}
 	if r.V3 && !request.AcceptsJSON(r) {
 		return notAcceptable(r)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -172,6 +173,9 @@ type Options struct {
 	ReadTimeout time.Duration
 	// MaxBody bounds a request's body in bytes.
 	MaxBody int64
+	// Memory is the node's allowance, from which requests reserve what they take. The zero value gives
+	// them the sum of the next three bounds, which apply in any case.
+	Memory inflight.Allowance
 	// MaxBodies bounds the memory that all long bodies hold together, in bytes.
 	MaxBodies int64
 	// MaxAnswers bounds the memory that all long answers hold together while clients take
@@ -239,6 +243,15 @@ func (o Options) validate() error {
 	need(o.Heartbeat > 0, "Heartbeat must be positive")
 	need(o.ListCacheBytes >= 0, "ListCacheBytes must not be negative")
 	return errors.Join(errs...)
+}
+
+// requestMemory is the pool from which requests reserve.
+func (o Options) requestMemory() *inflight.Pool {
+	if o.Memory.Requests != nil {
+		return o.Memory.Requests
+	}
+	const most = 1 << 60
+	return inflight.New(min(o.MaxBodies, most)+min(o.MaxAnswers, most)+min(o.MaxStreams, most), 0).Requests
 }
 
 // listCacheLimit leaves room for about one view of every service. HTTP clients poll all services

@@ -19,6 +19,10 @@ func (s *Server) probeRoutes() []request.Route {
 
 // showMetrics is GET /metrics, in the text form of Prometheus.
 func (s *Server) showMetrics(r *request.Context) error {
+	const gathering = 1 << 20 // the memory of all metrics, as families and as text
+	if err := r.Reserve(gathering); err != nil {
+		return err
+	}
 	s.metrics.handler.ServeHTTP(r.Gin.Writer, r.Gin.Request)
 	return nil
 }

@@ -100,6 +100,7 @@ func New(opts Options) (*Server, error) {
 	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit, root: root}
 	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
+	s.env.ReserveFrom(opts.requestMemory(), s.auth)
 	s.pool.New = func() any {
 		r := request.New(s.env)
 		r.V1Compat2, r.Catalog, r.CatchUp = opts.V1Compat2, opts.Reader, s.reads.catchUp

@@ -18,6 +18,7 @@ import (
 func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service {
 	s := configservice.New(configservice.Options{
 		Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Log: n.log.Named("configs"), Metrics: metrics,
+		Limits: configservice.Limits{Memory: n.memory.Subscriptions},
 	})
 	n.state.ObserveConfigs(s)
 	return s

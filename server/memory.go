@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/memlimit"
 )
 
@@ -25,6 +24,8 @@ const (
 	logCacheBytes = 32 << 20
 	// minListCacheBytes holds the largest list that is sent over gRPC by default.
 	minListCacheBytes = 16 << 20
+	// unbounded turns a bound off.
+	unbounded = math.MaxInt64
 )
 
 // cacheBytes is the usual bound of a cache, or less on a node with little memory.
@@ -46,13 +47,6 @@ func (o Options) stateBudget() int64 {
 	return bytes
 }
 
-// allowance is what clients may make this node hold beside the state. The options are valid.
-func (o Options) allowance() inflight.Allowance {
-	requests, _ := memlimit.Detect().RequestMemory(o.RequestMemory)
-	subscriptions, _ := memlimit.Detect().SubscriptionMemory(o.SubscriptionMemory)
-	return inflight.New(requests, subscriptions)
-}
-
 func answerRoom(context.Context, []byte) ([]byte, error) {
 	return strconv.AppendInt(nil, memlimit.Detect().StateRoom(), 10), nil
 }
@@ -71,6 +65,7 @@ func (n *Node) describeMemory() *apiv1.NodeMemory {
 	limit, meter := memlimit.Detect(), n.state.Meter()
 	m := &apiv1.NodeMemory{
 		LimitBytes: limit.Bytes, LimitSource: limit.Source, BudgetBytes: n.opts.stateBudget(), StateBytes: meter.Summary().Bytes,
+		Pools: describePools(n.memory),
 	}
 	m.FullestQuota, m.FullestQuotaRatio = admission.FullestQuota(meter)
 	return m

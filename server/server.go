@@ -116,6 +116,7 @@ func New(opts Options) (*Node, error) {
 // through n, and nobody calls it before Start.
 func (n *Node) assemble() (err error) {
 	metrics := newMetrics(n.opts)
+	metrics.MustRegister(allowanceMetrics{n.memory})
 	n.metrics = metrics
 	n.certs = n.newCertificates()
 	n.state = fsm.New(fsm.Options{Logger: n.log.Named("fsm"), Metrics: metrics, Fatal: func(err error) { n.fatal(raftnode.ExitState, err) }})

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -50,13 +51,19 @@ type Shared struct {
 
 	mu      sync.Mutex
 	senders int
+	hold    inflight.Hold
 }
 
 // Sending is the Sending of a request for a body that is shared.
 func (b *Shared) Sending(answers *Budget, send func()) error {
+	return b.SendingFor(answers, inflight.Hold{}, send)
+}
+
+// SendingFor is Sending that also reserves the body in an empty hold, unless another request sends it already.
+func (b *Shared) SendingFor(answers *Budget, hold inflight.Hold, send func()) error {
 	if len(b.Bytes) > Free {
-		if !b.begin(answers) {
-			return ErrAnswers
+		if err := b.begin(answers, hold); err != nil {
+			return err
 		}
 		defer b.end(answers)
 	}
@@ -64,14 +71,21 @@ func (b *Shared) Sending(answers *Budget, send func()) error {
 	return nil
 }
 
-func (b *Shared) begin(answers *Budget) bool {
+func (b *Shared) begin(answers *Budget, hold inflight.Hold) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.senders == 0 && !answers.Take(int64(len(b.Bytes))) {
-		return false
+	if b.senders == 0 {
+		if err := hold.Take(int64(len(b.Bytes))); err != nil {
+			return err
+		}
+		if !answers.Take(int64(len(b.Bytes))) {
+			hold.Release()
+			return ErrAnswers
+		}
+		b.hold = hold
 	}
 	b.senders++
-	return true
+	return nil
 }
 
 func (b *Shared) end(answers *Budget) {
@@ -79,5 +93,6 @@ func (b *Shared) end(answers *Budget) {
 	defer b.mu.Unlock()
 	if b.senders--; b.senders == 0 {
 		answers.Give(int64(len(b.Bytes)))
+		b.hold.Release()
 	}
 }

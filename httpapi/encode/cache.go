@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -17,6 +18,8 @@ import (
 type Cache struct {
 	metrics Metrics
 	lists   *listcache.Cache[cacheKey, *budget.Shared]
+	// long is held while a long list is reserved and rendered, so that of many requests for it only one reserves.
+	long sync.Mutex
 }
 
 // Metrics count what a cache does: none of them may be nil.
@@ -41,15 +44,48 @@ func NewCache(limit func() int64, m Metrics) *Cache {
 
 // Rendered is the list of a service in a view.
 func (c *Cache) Rendered(s *registry.Service, v View) *budget.Shared {
-	if list, found := c.lists.Get(s, cacheKey{view: v}); found {
-		c.metrics.Hits.Inc()
+	if list := c.cached(s, v); list != nil {
 		return list
 	}
+	return c.render(s, v, ListSize(s))
+}
+
+// RenderedWithin is Rendered that reserves the memory of rendering a long list.
+func (c *Cache) RenderedWithin(s *registry.Service, v View, payer Payer) (*budget.Shared, error) {
+	if list := c.cached(s, v); list != nil {
+		return list, nil
+	}
+	size := ListSize(s)
+	if size > budget.Free {
+		c.long.Lock()
+		defer c.long.Unlock()
+		if list := c.cached(s, v); list != nil {
+			return list, nil
+		}
+		if err := payer.ReserveNow(2 * size); err != nil { // the list is copied to a buffer of its real size
+			return nil, err
+		}
+	}
+	return c.render(s, v, size), nil
+}
+
+// Payer reserves memory for the time of a request.
+type Payer interface{ ReserveNow(bytes int) error }
+
+func (c *Cache) cached(s *registry.Service, v View) *budget.Shared {
+	list, found := c.lists.Get(s, cacheKey{view: v})
+	if found {
+		c.metrics.Hits.Inc()
+	}
+	return list
+}
+
+func (c *Cache) render(s *registry.Service, v View, size int) *budget.Shared {
 	c.metrics.Misses.Inc()
 	checksum := c.Checksum(s)
 	v.Clusters = strings.Clone(v.Clusters) // the request that it is a part of may be large
 	return c.lists.Fill(s, cacheKey{view: v}, func() (*budget.Shared, int) {
-		body := AppendList(make([]byte, 0, 256+256*s.Len()), s, v, checksum)
+		body := AppendList(make([]byte, 0, size), s, v, checksum)
 		if spare := cap(body) - len(body); spare > len(body)/8 {
 			body = bytes.Clone(body)
 		}

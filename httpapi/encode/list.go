@@ -120,7 +120,8 @@ func appendInstanceID(b []byte, key registry.ServiceKey, in *registry.Instance) 
 // Checksum is a digest over everything of a service that a client can see: 32
 // hexadecimal digits, the same on every node.
 func Checksum(s *registry.Service) string {
-	b := make([]byte, 0, 128+192*s.Len())
+	const piece = 4 << 10
+	hash, b := sha256.New(), make([]byte, 0, min(128+192*s.Len(), 2*piece))
 	b = AppendString(b, s.Key.Grouped)
 	b = AppendFloat(b, s.ProtectThreshold)
 	b = AppendMetadata(b, s.Metadata)
@@ -135,8 +136,11 @@ func Checksum(s *registry.Service) string {
 		b = strconv.AppendBool(b, in.Healthy)
 		b = strconv.AppendBool(b, in.Enabled)
 		b = strconv.AppendBool(b, in.Ephemeral)
-		b = AppendMetadata(b, in.Metadata)
+		if b = AppendMetadata(b, in.Metadata); len(b) > piece {
+			hash.Write(b)
+			b = b[:0]
+		}
 	}
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:16])
+	hash.Write(b)
+	return hex.EncodeToString(hash.Sum(b[:0])[:16])
 }

@@ -36,6 +36,9 @@ func Commit(r *request.Context, w request.Proposer, c command.Command) error {
 
 // Data answers v, encoded as JSON, in the envelope.
 func Data(r *request.Context, v any) error {
+	if err := r.ReserveJSON(v); err != nil {
+		return err
+	}
 	b, err := encode.AppendValue(Begin(r), v)
 	if err != nil {
 		return err

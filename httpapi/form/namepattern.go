@@ -59,11 +59,26 @@ func programSize(text string) int {
 	if err != nil {
 		return 0
 	}
+	if size := expandedSize(parsed); size > 2*maxProgram { // compiling it would take megabytes
+		return size
+	}
 	program, err := syntax.Compile(parsed.Simplify())
 	if err != nil {
 		return 0
 	}
 	return len(program.Inst)
+}
+
+// expandedSize is about the number of an expression's parts once its repetitions are written out.
+func expandedSize(re *syntax.Regexp) int {
+	size := 0
+	for _, sub := range re.Sub {
+		size += expandedSize(sub)
+	}
+	if re.Op == syntax.OpRepeat {
+		size *= max(re.Min, re.Max)
+	}
+	return max(size, 1)
 }
 
 // Matches tells whether a name is selected; when the time is over none is.

@@ -34,7 +34,10 @@ type instanceQuery struct {
 func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {
 	key := func(b []byte, p placed) []byte { return appendInstanceKey(b, p.In(p.service)) }
 	page, err := rest.Paginate(q.Paging, h.instancesIn(c, &q.InstanceFilter), key, func(p placed) placed { return p })
-	return apiv1.Page[apiv1.Instance]{Items: h.describe(c, page.Items...), Total: page.Total, Next: page.Next}, err
+	if err != nil {
+		return apiv1.Page[apiv1.Instance]{}, err
+	}
+	return apiv1.Page[apiv1.Instance]{Items: h.describe(c, page.Items...), Total: page.Total, Next: page.Next}, nil
 }
 
 func (h instances) get(c *rest.Call, ref *rest.InstanceRef) (apiv1.Instance, error) {

@@ -53,14 +53,14 @@ func (a *answerHeaders) leaderHeader(id string) []string {
 }
 
 // Write sends an answer with the headers that every answer has. A body of 2 KiB or more
-// needs its length said, or net/http sends it in chunks. It is budget.ErrAnswers, and nothing is
-// sent, when long answers hold too much memory already.
+// needs its length said, or net/http sends it in chunks. It fails like Reserve, and nothing is
+// sent, when there is no room for the response to a read.
 func (r *Context) Write(status int, contentType []string, body []byte) error {
 	if len(body) < 2048 {
 		r.Send(status, contentType, nil, body)
 		return nil
 	}
-	return r.sending(len(body), func() { r.Send(status, contentType, []string{strconv.Itoa(len(body))}, body) })
+	return r.sending(max(len(body), cap(body)-maxPooled), func() { r.Send(status, contentType, []string{strconv.Itoa(len(body))}, body) })
 }
 
 // Send writes an answer whose length is said unless it is nil.
@@ -115,6 +115,9 @@ func (r *Context) JSON(body []byte) error {
 // Answer answers 200 with a value as encode.AppendValue writes it, for routes that are asked
 // seldom. It fails for values that JSON does not have.
 func Answer(r *Context, v any) error {
+	if err := r.ReserveJSON(v); err != nil {
+		return err
+	}
 	b, err := encode.AppendValue(r.Buffer(), v)
 	if err != nil {
 		return err

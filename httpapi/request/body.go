@@ -1,14 +1,16 @@
 package request
 
 import (
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
+	"time"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -16,23 +18,34 @@ import (
 // refusal, so that the client is there to read it instead of being cut off while sending.
 const drainFactor = 8
 
-// firstRead is how much memory the reading of a body starts with.
-const firstRead = 4 << 10
+const (
+	// firstRead is the least that is asked for in one read of a body.
+	firstRead = 4 << 10
+	// growth is the factor from one buffer for a body to the next.
+	growth = 4
+	// Unread discards at most so much for so long.
+	maxDiscarded, discardTime = 64 << 20, time.Second
+	// gzipReader is the memory of unpacking a body.
+	gzipReader = 48 << 10
+)
 
 // ReadParams reads the query and, on every verb, a form body.
 func (r *Context) ReadParams() error {
 	if err := r.readSources(); err != nil {
 		return err
 	}
-	if charset, found := r.Params.Get("encoding"); found {
-		r.Params.reread(charset)
-	}
-	return nil
+	return r.recode()
+}
+
+// ReadQuery reads the parameters of the query alone, in place of any that were read before.
+func (r *Context) ReadQuery() error {
+	r.Params.reset()
+	return r.Params.parse(r.Gin.Request.URL.RawQuery)
 }
 
 func (r *Context) readSources() error {
 	req := r.Gin.Request
-	if err := r.Params.parse(req.URL.RawQuery); err != nil {
+	if err := r.ReadQuery(); err != nil {
 		return err
 	}
 	if r.Native || req.ContentLength == 0 || req.Body == nil || req.Body == http.NoBody {
@@ -43,60 +56,98 @@ func (r *Context) readSources() error {
 		return &Error{Status: http.StatusUnsupportedMediaType, Closing: true, Text: "Content-Type " + Shorten(contentType) +
 			" is not supported: send parameters in the query or as application/x-www-form-urlencoded"}
 	}
-	text, err := r.ReadBody()
-	if err != nil {
-		return err
-	}
 	// Nacos reads parameters from forms alone; a JSON body is no error and says nothing. On
 	// the routes of the open API, which nobody sends JSON by accident, it counts.
 	switch {
 	case contentType == "" || contentType == "application/x-www-form-urlencoded":
-		err = r.Params.parse(text)
+		return r.parseBody(r.bodyLimit(), r.Params.parse)
 	case contentType == "application/json" && r.V2:
-		err = r.Params.parseJSON(text)
+		return r.parseBody(r.bodyLimit(), r.Params.parseJSON)
 	}
+	_, err := r.ReadBody()
 	return err
 }
 
 // ReadBody is the whole body as a string, refused when it is over the limit. Memory is
-// taken as the body comes, whatever length was announced, and a share of it is counted
-// while the request lasts: many long bodies at once are refused as an overload.
-func (r *Context) ReadBody() (string, error) { return r.readBody(r.env.maxBody) }
+// taken as the body comes, whatever length was announced, and is reserved while the
+// request lasts: it fails like HoldMore.
+func (r *Context) ReadBody() (string, error) { return r.readBody(r.bodyLimit()) }
+
+func (r *Context) bodyLimit() int64 { return min(cmp.Or(r.BodyLimit, r.env.maxBody), r.env.maxBody) }
 
 func (r *Context) readBody(limit int64) (string, error) {
-	body := r.Gin.Request.Body
-	if n := r.Gin.Request.ContentLength; n > limit {
-		if strings.EqualFold(r.Gin.Request.Header.Get("Expect"), "100-continue") {
+	req := r.Gin.Request
+	if req.ContentLength > limit {
+		if r.expectsContinue() {
 			return "", tooLarge(limit) // reading would ask for the body first
 		}
 		return "", r.drained(limit)
 	}
-	content, err := r.unpacked(io.LimitReader(body, limit+1))
+	content, err := r.unpacked(io.LimitReader(req.Body, limit+1))
 	if err != nil {
 		return "", err
 	}
-	b := r.Buffer()
-	for {
-		if len(b) == cap(b) {
-			size := min(max(firstRead, 2*int64(cap(b))), limit+1)
-			if err := r.hold(2 * size); err != nil { // the text is made of it in the end
-				r.HangUp = true // what is left of the body is not read
-				return "", err
-			}
-			b = append(make([]byte, 0, size), b...)
-		}
-		n, err := content.Read(b[len(b):cap(b)])
-		b = b[:len(b)+n]
-		r.Out = b
-		switch {
-		case int64(len(b)) > limit:
+	most := limit + 1
+	if _, zipped := content.(*gzip.Reader); !zipped && req.ContentLength > 0 {
+		most = req.ContentLength + 1 // one more, to see the end
+	}
+	var text strings.Builder
+	piece := slices.Grow(r.Buffer(), firstRead)
+	piece, r.Out = piece[:cap(piece)], piece
+	for room := int64(0); ; {
+		n, err := content.Read(piece)
+		if size := int64(text.Len() + n); size > limit {
 			return "", r.drained(limit)
+		} else if size > room {
+			larger := roomFor(size, most)
+			if err := r.holdBody(larger); err != nil {
+				text.Reset()
+				return "", r.Unread(err)
+			}
+			before := text.String()
+			text.Reset()
+			text.Grow(int(larger))
+			text.WriteString(before)
+			r.giveInput(room)
+			room = larger
+		}
+		text.Write(piece[:n])
+		switch {
 		case err == io.EOF:
-			return string(b), nil
+			return text.String(), nil
 		case err != nil:
 			return "", bodyError(err)
 		}
 	}
+}
+
+// roomFor is the size of the buffer for a body of which some bytes have come. The sizes lead up to the most
+// that it can have, so a sender reserves at most growth times what it has sent, and little is copied.
+func roomFor(size, most int64) int64 {
+	room := max(most, size)
+	for room/growth >= size {
+		room /= growth
+	}
+	return room
+}
+
+func (r *Context) expectsContinue() bool {
+	return strings.EqualFold(r.Gin.Request.Header.Get("Expect"), "100-continue")
+}
+
+// Unread returns the refusal of a request whose body has not been read to its end. It gives back the request's
+// memory and discards what arrives within a moment, since a client that is cut off while it sends sees no response.
+func (r *Context) Unread(refusal error) error {
+	r.letGo()
+	r.HangUp = true
+	if r.expectsContinue() {
+		return refusal
+	}
+	// A writer without deadlines has none to move.
+	_ = http.NewResponseController(r.Gin.Writer).SetReadDeadline(time.Now().Add(discardTime))
+	_, err := io.CopyN(io.Discard, r.Gin.Request.Body, maxDiscarded)
+	r.HangUp = err != io.EOF
+	return refusal
 }
 
 // unpacked is the body's content: itself, or what it holds when it was sent zipped.
@@ -105,6 +156,9 @@ func (r *Context) unpacked(body io.Reader) (io.Reader, error) {
 	case "", "identity":
 		return body, nil
 	case "gzip", "x-gzip":
+		if err := r.HoldMore(gzipReader); err != nil {
+			return nil, r.Unread(err)
+		}
 		content, err := gzip.NewReader(body)
 		if err != nil {
 			return nil, bodyError(err)
@@ -120,7 +174,8 @@ func (r *Context) unpacked(body io.Reader) (io.Reader, error) {
 // goes.
 func (r *Context) drained(limit int64) error {
 	// What is left unread is dropped with the connection; an error here changes nothing.
-	_, _ = io.CopyN(io.Discard, r.Gin.Request.Body, drainFactor*limit)
+	r.letGo()
+	_, _ = io.CopyN(io.Discard, r.Gin.Request.Body, drainFactor*max(limit, r.env.maxBody))
 	return tooLarge(limit)
 }
 
@@ -137,40 +192,4 @@ func bodyError(err error) error {
 		reason = "ended early"
 	}
 	return registry.Invalid("body", "", reason)
-}
-
-// hold counts what a request holds of the bodies' memory until it ends, in place of what
-// it held before. It is registry.ErrOverloaded when all requests hold too much.
-func (r *Context) hold(bytes int64) error {
-	more := bytes - budget.Free - r.held
-	if more <= 0 {
-		return nil
-	}
-	if !r.env.bodies.Take(more) {
-		return registry.ErrOverloaded.Because("too many long request bodies at a time")
-	}
-	r.held += more
-	return nil
-}
-
-// letGo gives back what the request holds.
-func (r *Context) letGo() {
-	if r.held > 0 {
-		r.env.bodies.Give(r.held)
-		r.held = 0
-	}
-}
-
-// sending runs send, which writes an answer of its own memory, and counts a long one until
-// the client has taken it. It is budget.ErrAnswers, and send is not run, when all together hold
-// too much.
-func (r *Context) sending(bytes int, send func()) error {
-	if bytes > budget.Free {
-		if !r.env.answers.Take(int64(bytes)) {
-			return budget.ErrAnswers
-		}
-		defer r.env.answers.Give(int64(bytes))
-	}
-	send()
-	return nil
 }

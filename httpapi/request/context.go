@@ -2,7 +2,7 @@
 // query and body as Nacos does (params.go, body.go), Java's spelling of numbers and
 // booleans (values.go), which client asks (agent.go), what a route declares (route.go,
 // access.go), and writing answers within the memory that all of them may hold
-// (answer.go). It knows no route and decides nothing. It starts no goroutines.
+// (answer.go, memory.go). It knows no route and decides nothing. It starts no goroutines.
 package request
 
 import (
@@ -16,6 +16,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/budget"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -31,6 +32,8 @@ type Env struct {
 	maxBody int64
 	bodies  *budget.Budget // what clients send
 	answers *budget.Budget // what they take
+	pool    *inflight.Pool // the node's, for both
+	clients Addresses
 	headers answerHeaders
 }
 
@@ -119,8 +122,9 @@ type Context struct {
 	Caller auth.Identity
 	// Rights decides what Caller may do; nil when accounts are off.
 	Rights Rights
-	// held is what the request counts for in the bodies' memory.
-	held int64
+	// BodyLimit, unless 0, lowers the server's limit for the body that ReadParams and ReadBody take.
+	BodyLimit int64
+	memory    memory
 	// out is the memory for a body, the request's and then the answer's.
 	Out []byte
 	env *Env
@@ -130,7 +134,9 @@ type Context struct {
 const maxPooled = 64 << 10
 
 // New is a request to be used again and again, between begin and release.
-func New(e *Env) *Context { return &Context{env: e} }
+func New(e *Env) *Context {
+	return &Context{env: e, memory: memory{hold: e.pool.Hold(inflight.Client{})}}
+}
 
 // Begin makes the request that of an exchange which starts now.
 func (r *Context) Begin(c *gin.Context, v2 bool) {
@@ -143,7 +149,7 @@ func (r *Context) Release() {
 	r.Params.reset()
 	r.letGo()
 	r.Base, r.Caller, r.Rights = nil, auth.Identity{}, nil
-	r.Gin, r.Index, r.HangUp, r.Native = nil, 0, false, false
+	r.Gin, r.Index, r.HangUp, r.Native, r.BodyLimit = nil, 0, false, false, 0
 	if cap(r.Out) > maxPooled {
 		r.Out = nil
 	}

@@ -1,12 +1,14 @@
 package request
 
 import (
+	"io"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/transform"
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
@@ -16,6 +18,33 @@ import (
 var charsets = map[string]encoding.Encoding{
 	"iso-8859-1": charmap.ISO8859_1, "latin1": charmap.ISO8859_1, "gbk": simplifiedchinese.GBK,
 	"gb2312": simplifiedchinese.GBK, "gb18030": simplifiedchinese.GB18030,
+}
+
+// recodedBytes is the most that one byte becomes in UTF-8.
+const recodedBytes = 3
+
+// recode applies the parameter `encoding`.
+func (r *Context) recode() error {
+	charset, found := r.Params.Get("encoding")
+	if !found || charsets[strings.ToLower(JavaTrim(charset))] == nil {
+		return nil
+	}
+	if err := r.HoldRepaired(); err != nil {
+		return err
+	}
+	r.Params.reread(charset)
+	return nil
+}
+
+// HoldRepaired is HoldMore for copies in UTF-8 of the parameters that are not.
+func (r *Context) HoldRepaired() error {
+	bytes := 0
+	for _, p := range r.Params.list {
+		if !utf8.ValidString(p.value) {
+			bytes += recodedBytes * len(p.value)
+		}
+	}
+	return r.HoldMore(int64(bytes))
 }
 
 // reread decodes the values that are no UTF-8 from the charset that the request says they
@@ -28,8 +57,11 @@ func (p *Params) reread(charset string) {
 	}
 	for i := range p.list {
 		if v := &p.list[i].value; !utf8.ValidString(*v) {
-			if text, err := known.NewDecoder().String(*v); err == nil {
-				*v = text
+			var text strings.Builder
+			text.Grow(recodedBytes * len(*v))
+			from := transform.NewReader(strings.NewReader(*v), known.NewDecoder())
+			if _, err := io.CopyBuffer(&text, from, make([]byte, min(len(*v), firstRead))); err == nil {
+				*v = text.String()
 			}
 		}
 	}

@@ -6,8 +6,6 @@ import (
 	"mime/multipart"
 	"net/http"
 	"strings"
-
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 )
 
 // Neither error repeats the body, which may hold a secret.
@@ -16,12 +14,15 @@ var (
 	errNoMultipart  = Illegal("the body must be a complete multipart form")
 )
 
+// The limits of one part's header, in bytes and lines. Clients send two or three short lines.
+const maxPartHeader, maxPartHeaderLines = 16 << 10, 16
+
 // ReadLargeParams is ReadParams for routes that carry documents, with their own limits in bytes for a
 // form and for a multipart form. Each part of the latter is a parameter, files too. A body of any other
 // type is left to the handler.
 func (r *Context) ReadLargeParams(maxForm, maxMultipart int64) error {
 	req := r.Gin.Request
-	if err := r.Params.parse(req.URL.RawQuery); err != nil {
+	if err := r.ReadQuery(); err != nil {
 		return err
 	}
 	contentType, _, _ := strings.Cut(req.Header.Get("Content-Type"), ";")
@@ -35,10 +36,10 @@ func (r *Context) ReadLargeParams(maxForm, maxMultipart int64) error {
 	case contentType == "multipart/form-data": // `encoding` does not apply to files
 		return r.parseBody(maxMultipart, func(text string) error { return r.Params.parseMultipart(text, req.Header.Get("Content-Type")) })
 	}
-	if charset, found := r.Params.Get("encoding"); found {
-		r.Params.reread(charset)
+	if err != nil {
+		return err
 	}
-	return err
+	return r.recode()
 }
 
 func (r *Context) parseBody(limit int64, parse func(string) error) error {
@@ -46,8 +47,8 @@ func (r *Context) parseBody(limit int64, parse func(string) error) error {
 	if err != nil {
 		return err
 	}
-	if cap(r.Out) > maxPooled {
-		r.Out = nil // what it counts for goes to the decoded values
+	if err := r.HoldMore(int64(len(text))); err != nil { // for the decoded values
+		return err
 	}
 	return parse(text)
 }
@@ -65,18 +66,23 @@ func (p *Params) parseMultipart(text, contentType string) error {
 	if err != nil {
 		return errNoMultipart
 	}
-	parts := multipart.NewReader(strings.NewReader(text), options["boundary"])
+	source := &io.LimitedReader{R: strings.NewReader(text)}
+	parts := multipart.NewReader(source, options["boundary"])
 	// All values share one buffer, which the body's size bounds.
 	var values strings.Builder
 	values.Grow(len(text))
 	for piece := make([]byte, firstRead); ; {
+		source.N = maxPartHeader
 		part, err := parts.NextRawPart()
+		source.N = int64(len(text))
 		switch {
 		case err == io.EOF: // a body that ends early gives a wrapped one
 			return nil
 		case len(p.list) == maxParams:
 			return errTooManyParams
 		case err != nil:
+			return errNoMultipart
+		case headerLines(part) > maxPartHeaderLines:
 			return errNoMultipart
 		}
 		start := values.Len()
@@ -85,6 +91,13 @@ func (p *Params) parseMultipart(text, contentType string) error {
 		}
 		p.list = append(p.list, param{part.FormName(), values.String()[start:]})
 	}
+}
+
+func headerLines(part *multipart.Part) (n int) {
+	for _, values := range part.Header {
+		n += len(values)
+	}
+	return n
 }
 
 // All are the values of a parameter that may be repeated.
@@ -100,23 +113,10 @@ func (p *Params) All(key string) (values []string) {
 // ReadBodyUpTo is ReadBody with a limit of the route's own, in bytes.
 func (r *Context) ReadBodyUpTo(limit int64) (string, error) { return r.readBody(limit) }
 
-// HoldMore counts memory that the handler makes of the body, such as an unpacked archive, until the
-// request ends. The error is a registry.ErrOverloaded.
-func (r *Context) HoldMore(bytes int64) error { return r.hold(r.held + budget.Free + bytes) }
-
 // DropBody forgets the parameters and gives back the memory of the body. A handler calls it before it
 // waits for long, and keeps no part of them.
 func (r *Context) DropBody() {
 	r.Params.reset()
 	r.Out = nil
 	r.letGo()
-}
-
-// Building runs build, which makes and sends a response of about some bytes, and counts them meanwhile
-// in the memory of responses. It is budget.ErrAnswers, and build is not run, when that is used up.
-func (r *Context) Building(bytes int, build func() error) (err error) {
-	if refused := r.sending(bytes, func() { err = build() }); refused != nil {
-		return refused
-	}
-	return err
 }

@@ -37,6 +37,9 @@ func (h *Services) catalogInstances(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.ReserveBuffer(encode.HostsSize(service.Key, kept[from:to])); err != nil {
+		return err
+	}
 	b := append(r.Buffer(), `{"instances":[`...)
 	for i, in := range kept[from:to] {
 		if i > 0 {

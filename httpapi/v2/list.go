@@ -59,6 +59,9 @@ func (h *Instances) list(r *request.Context) error {
 	if err := h.subscribe(r, key, view.Clusters, service); err != nil {
 		return err
 	}
+	if err := r.ReserveList(service); err != nil {
+		return err
+	}
 	if service != nil {
 		selection, stamp = registry.SelectV2(service, view.Query()), service.Stamp
 	}

@@ -177,6 +177,9 @@ func (h *Services) list(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.ReserveBuffer(encode.NamesSize(services[from:to])); err != nil {
+		return err
+	}
 	b := encode.AppendInt(append(envelope.Begin(r), `{"count":`...), int64(len(services)))
 	b = append(b, `,"services":[`...)
 	for i, service := range services[from:to] {

@@ -48,6 +48,9 @@ func (h *Instances) clientList(r *request.Context, key registry.ServiceKey) erro
 	}
 	var hosts []registry.Selected
 	if service := h.V2.Reader.Service(key); service != nil {
+		if err := r.ReserveList(service); err != nil {
+			return err
+		}
 		query := registry.Query{Clusters: registry.SplitClusters(r.Optional("clusterName", ""))}
 		hosts = registry.SelectV2(service, query).Hosts
 	}
@@ -70,6 +73,9 @@ func (h *Instances) adminList(r *request.Context, key registry.ServiceKey) error
 	}
 	if len(instances) == 0 {
 		return notFound("cluster " + cmp.Or(request.Shorten(cluster), registry.DefaultCluster))
+	}
+	if err := r.ReserveBuffer(encode.HostsSize(key, instances)); err != nil {
+		return err
 	}
 	hosts := envelope.Map(instances, asItIs)
 	hosts = slices.DeleteFunc(hosts, func(host registry.Selected) bool { return healthyOnly && !host.Healthy })

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -34,6 +35,8 @@ const (
 	// one event the rest waits its turn: queued for the processors, they would keep Raft's
 	// heartbeats from being sent.
 	rendersAtOnce = 4
+	// objectCopies is how often an object is in memory while it is sent: as rendered, and with its framing.
+	objectCopies, eventFraming = 2, 40
 )
 
 // errStreamMemory ends a stream whose client is to come back, when all together hold too much.
@@ -68,7 +71,7 @@ func (h *Watches) streamWatch(r *request.Context, stream Stream) error {
 		}
 		switch {
 		case err == nil:
-			err = out.batch(batch)
+			err = out.reservedBatch(r, batch)
 			stream.Sent(batch)
 		case errors.Is(err, context.DeadlineExceeded) && r.Context().Err() == nil:
 			err = out.comment("heartbeat", stream.Index())
@@ -85,12 +88,26 @@ func next(ctx context.Context, stream Stream, wait time.Duration) (notify.WatchB
 	return stream.Next(ctx)
 }
 
+// reservedBatch is batch within the request's memory. A refusal ends the stream, and its last comment says why.
+func (e *eventStream) reservedBatch(r *request.Context, batch notify.WatchBatch) error {
+	size, begun := encode.ObjectSize(batch), false
+	err := r.Building(objectCopies*size, func() error {
+		begun = true
+		return e.batch(batch, size)
+	})
+	if !begun {
+		_ = e.comment(err.Error(), 0) // the stream ends either way
+	}
+	return err
+}
+
 // batch writes a batch, one event for each object. Only the last has an id: who loses the
 // connection in between asks for the whole batch again.
-func (e *eventStream) batch(batch notify.WatchBatch) error {
+func (e *eventStream) batch(batch notify.WatchBatch, objectSize int) error {
 	e.turns <- struct{}{}
 	defer func() { <-e.turns }()
-	err := encode.EachObject(nil, batch, func(object []byte, last bool) error {
+	err := encode.EachObject(make([]byte, 0, objectSize), batch, func(object []byte, last bool) error {
+		e.b = slices.Grow(e.b, len(object)+eventFraming)
 		if last {
 			e.b = strconv.AppendUint(append(e.b, "id: "...), batch.Index, 10)
 			e.b = append(e.b, '\n')

@@ -155,6 +155,10 @@ func (h *Watches) pollWatch(r *request.Context, stream Stream, wait time.Duratio
 }
 
 func answerPoll(r *request.Context, stream Stream, batch notify.WatchBatch) error {
+	size := encode.ObjectSize(batch)
+	if err := r.Reserve(objectCopies * size); err != nil {
+		return err
+	}
 	r.Index = batch.Index
 	r.Head(http.StatusOK, request.TypeJSON)
 	b := encode.AppendInt(append(r.Buffer(), `{"index":`...), int64(batch.Index))
@@ -162,7 +166,7 @@ func answerPoll(r *request.Context, stream Stream, batch notify.WatchBatch) erro
 	r.Out = b
 	_, _ = r.Gin.Writer.Write(b)
 	first := true
-	err := encode.EachObject(nil, batch, func(object []byte, _ bool) error {
+	err := encode.EachObject(make([]byte, 0, size), batch, func(object []byte, _ bool) error {
 		if !first {
 			object = append([]byte{','}, object...)
 		}

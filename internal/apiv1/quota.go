@@ -44,10 +44,21 @@ type StateBudget struct {
 
 // NodeMemory is one member's memory limit and how much of it the state takes.
 type NodeMemory struct {
-	LimitBytes        int64   `json:"limitBytes" doc:"0 when no limit is known."`
-	LimitSource       string  `json:"limitSource" doc:"GOMEMLIMIT, cgroup, ulimit -d or machine."`
-	BudgetBytes       int64   `json:"budgetBytes" doc:"This member's own state budget, 0 when it is off."`
-	StateBytes        int64   `json:"stateBytes" doc:"Estimated memory of the state."`
-	FullestQuota      string  `json:"fullestQuota,omitempty" doc:"The namespace that is closest to a limit of its quota."`
-	FullestQuotaRatio float64 `json:"fullestQuotaRatio,omitempty" doc:"The used share of that limit."`
+	LimitBytes        int64        `json:"limitBytes" doc:"0 when no limit is known."`
+	LimitSource       string       `json:"limitSource" doc:"GOMEMLIMIT, cgroup, ulimit -d or machine."`
+	BudgetBytes       int64        `json:"budgetBytes" doc:"This member's own state budget, 0 when it is off."`
+	StateBytes        int64        `json:"stateBytes" doc:"Estimated memory of the state."`
+	FullestQuota      string       `json:"fullestQuota,omitempty" doc:"The namespace that is closest to a limit of its quota."`
+	FullestQuotaRatio float64      `json:"fullestQuotaRatio,omitempty" doc:"The used share of that limit."`
+	Pools             []MemoryPool `json:"pools,omitempty" doc:"What clients may make this member hold beside the state."`
+}
+
+// MemoryPool is the memory of one member for requests in flight, or for subscriptions.
+type MemoryPool struct {
+	Name              string   `json:"name" enum:"request,subscription"`
+	LimitBytes        int64    `json:"limitBytes"`
+	UsedBytes         int64    `json:"usedBytes"`
+	Refused           int64    `json:"refused" doc:"Refusals since the member started."`
+	LastRefusedAgo    Duration `json:"lastRefusedAgo,omitempty"`
+	LastRefusedClient Origin   `json:"lastRefusedClient,omitzero"`
 }

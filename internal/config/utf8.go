@@ -12,7 +12,11 @@ func RepairUTF8(text string) string {
 		return text
 	}
 	var b strings.Builder
-	b.Grow(len(text))
+	size := 0
+	for _, r := range text { // at least one replacement for each broken sequence
+		size += utf8.RuneLen(r)
+	}
+	b.Grow(size)
 	for text != "" {
 		r, size := utf8.DecodeRuneInString(text)
 		if r == utf8.RuneError && size == 1 {

@@ -8,17 +8,21 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Limits bound the listeners of one node.
 type Limits struct {
-	// KeysPerListener bounds the keys of one connection or long poll, Keys those of all together.
-	KeysPerListener, Keys int
+	// KeysPerListener bounds the keys of one connection or long poll.
+	KeysPerListener int
+	// Memory is the pool from which all listeners reserve, nil for no bound.
+	Memory *inflight.Pool
 }
 
 func (l Limits) orDefaults() Limits {
-	return Limits{KeysPerListener: cmp.Or(l.KeysPerListener, 10_000), Keys: cmp.Or(l.Keys, 1_000_000)}
+	l.KeysPerListener = cmp.Or(l.KeysPerListener, 10_000)
+	return l
 }
 
 // maxMD5 is as much of a client's checksum as is kept. One more than a real one has, so a longer one differs.
@@ -45,6 +49,8 @@ type watch struct {
 	notified bool
 	// reminders is how many are still to come.
 	reminders uint8
+	// cost is what the watch has reserved, in bytes.
+	cost uint16
 }
 
 // registered reports whether the watch has neither ended nor been replaced. It needs the service's lock.
@@ -75,11 +81,13 @@ type Listener struct {
 	began    time.Time
 	// connection is false for a long poll.
 	connection bool
+	memory     listenerMemory
 }
 
 func (s *Service) listen(client config.Client, n Notifier, connection bool) *Listener {
 	client.Address, client.Tag = strings.Clone(client.Address), strings.Clone(client.Tag)
-	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), began: time.Now(), connection: connection}
+	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), began: time.Now(), connection: connection,
+		memory: newListenerMemory(s.limits.Memory, client)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.listeners[l] = struct{}{}
@@ -151,7 +159,7 @@ func (l *Listener) add(watches []Watch) ([]*watch, error) {
 		return nil, err
 	}
 	for _, w := range added {
-		l.remove(w.Name)
+		l.unlink(w.Name)
 		key := w.Key()
 		if s.watchers[key] == nil {
 			s.watchers[key] = make(map[*watch]struct{})
@@ -166,34 +174,39 @@ func (s *Service) errKeysPerListener() error {
 	return registry.ErrTooManyInstances.Because(fmt.Sprintf("a client may listen to at most %d configurations", s.limits.KeysPerListener))
 }
 
-// admit checks the limits, under the service's lock.
+// admit checks the limits and reserves the memory of new watches, under the service's lock. A watch that
+// replaces another takes over its reservation, so it is never refused.
 func (l *Listener) admit(watches []*watch) error {
-	s, more := l.service, 0
+	s, more, bytes := l.service, 0, 0
 	for _, w := range watches {
-		if l.watches[w.Name] == nil {
-			more++
+		if present := l.watches[w.Name]; present != nil {
+			w.cost = present.cost
+		} else {
+			w.cost = s.costOf(w.Name)
+			more, bytes = more+1, bytes+int(w.cost)
 		}
 	}
-	switch {
-	case len(l.watches)+more > s.limits.KeysPerListener:
+	if len(l.watches)+more > s.limits.KeysPerListener {
 		return s.errKeysPerListener()
-	case s.watches+more > s.limits.Keys:
-		return registry.ErrTooManyInstances.Because(fmt.Sprintf("this node has reached its limit of %d configuration listeners", s.limits.Keys))
 	}
-	return nil
+	return l.memory.take(bytes)
 }
 
 // remove ends a watch, under the service's lock.
-func (l *Listener) remove(n Name) {
+func (l *Listener) remove(n Name) { l.memory.give(l.unlink(n)) }
+
+// unlink takes a watch out of the maps and returns its cost, which stays reserved.
+func (l *Listener) unlink(n Name) int {
 	s, w, key := l.service, l.watches[n], n.Key()
 	if w == nil {
-		return
+		return 0
 	}
 	delete(l.watches, n)
 	if delete(s.watchers[key], w); len(s.watchers[key]) == 0 {
 		delete(s.watchers, key)
 	}
 	s.watches--
+	return int(w.cost)
 }
 
 // Unwatch ends the watches of some names.
@@ -216,8 +229,9 @@ func (l *Listener) Close() {
 func (l *Listener) close(left bool) {
 	l.remember(left)
 	for n := range l.watches {
-		l.remove(n)
+		l.unlink(n)
 	}
+	l.memory.hold.Release()
 	l.watches = nil
 	delete(l.service.listeners, l)
 }

@@ -13,8 +13,9 @@ import (
 // the new content, and a client that hangs loses its connection. So listeners that have ended are remembered,
 // within these bounds.
 const (
-	endedMemory     = 45 * time.Second
-	maxEndedWatches = 100_000
+	endedMemory = 45 * time.Second
+	// A watch with a long name counts as several, so that the memory is bounded too.
+	maxEndedWatches, endedNameBytes = 100_000, 128
 )
 
 // Roster knows the listeners of a cluster. It is safe for concurrent use.
@@ -75,14 +76,21 @@ type endedListeners struct {
 	watches   int
 }
 
+func (p endedListener) weight() (n int) {
+	for _, w := range p.watches {
+		n += 1 + w.size()/endedNameBytes
+	}
+	return n
+}
+
 func (e *endedListeners) add(p endedListener) {
-	e.listeners, e.watches = append(e.listeners, p), e.watches+len(p.watches)
+	e.listeners, e.watches = append(e.listeners, p), e.watches+p.weight()
 	e.expire(p.ended)
 }
 
 func (e *endedListeners) expire(now time.Time) {
 	for len(e.listeners) > 0 && (e.watches > maxEndedWatches || now.Sub(e.listeners[0].ended) > endedMemory) {
-		e.watches -= len(e.listeners[0].watches)
+		e.watches -= e.listeners[0].weight()
 		e.listeners[0], e.listeners = endedListener{}, e.listeners[1:]
 	}
 }

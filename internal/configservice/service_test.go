@@ -268,8 +268,8 @@ func TestListener_IsRemindedAFewTimesUnlessItListensAgain(t *testing.T) {
 	})
 }
 
-func TestListener_BeyondALimitAddsNothingAndCloseMakesRoom(t *testing.T) {
-	run(t, Options{Limits: Limits{KeysPerListener: 2, Keys: 3}}, func(t *testing.T, _ *follower, s *Service) {
+func TestListener_BeyondALimitAddsNothing(t *testing.T) {
+	run(t, Options{Limits: Limits{KeysPerListener: 2}}, func(t *testing.T, _ *follower, s *Service) {
 		watch := func(l *Listener, dataIDs string) error {
 			var watches []Watch
 			for id := range strings.SplitSeq(dataIDs, " ") {
@@ -282,7 +282,7 @@ func TestListener_BeyondALimitAddsNothingAndCloseMakesRoom(t *testing.T) {
 		if err := errors.Join(watch(one, "a b"), watch(one, "b a")); err != nil {
 			t.Fatal(err)
 		}
-		for _, err := range []error{watch(one, "c"), watch(two, "a b")} {
+		for _, err := range []error{watch(one, "c"), watch(two, "a b c")} {
 			if !errors.Is(err, registry.ErrTooManyInstances) {
 				t.Errorf("beyond a limit: %v", err)
 			}

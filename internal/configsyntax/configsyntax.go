@@ -30,10 +30,7 @@ func (e *Error) Error() string {
 // Check parses YAML, JSON and XML, and accepts anything else. The type "text" is what clients send when they
 // name none, and frameworks go by the dataId's extension, so then the extension decides. The error is an *Error.
 func Check(dataID, contentType, content string) error {
-	if config.TypeOf(contentType) == config.TypeText {
-		contentType = config.TypeOfName(dataID)
-	}
-	switch content = strings.TrimPrefix(content, "\ufeff"); contentType {
+	switch content = strings.TrimPrefix(content, "\ufeff"); formatOf(dataID, contentType) {
 	case "yaml":
 		return checkYAML(content)
 	case "json":
@@ -42,6 +39,13 @@ func Check(dataID, contentType, content string) error {
 		return checkXML(content)
 	}
 	return nil
+}
+
+func formatOf(dataID, contentType string) string {
+	if config.TypeOf(contentType) == config.TypeText {
+		return config.TypeOfName(dataID)
+	}
+	return contentType
 }
 
 // at is an error at an offset in bytes.

@@ -38,6 +38,7 @@ var (
 	ErrDamaged   = errors.New("damaged zip file")
 	ErrMetadata  = errors.New("invalid metadata")
 	ErrTooLarge  = errors.New("zip file too large")
+	ErrNotUTF8   = errors.New("the text is not UTF-8")
 	ErrDuplicate = errors.New("two configurations have the same name")
 )
 

@@ -37,7 +37,7 @@ func unpack(t *testing.T, data string) (files []string) {
 		t.Fatal(err)
 	}
 	for _, f := range r.File {
-		text, err := entry{file: f}.text()
+		text, err := entry{file: f}.text(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -163,9 +163,25 @@ func TestRead_Refuses(t *testing.T) {
 }
 
 func TestRead_AsksBeforeItUnpacks(t *testing.T) {
-	full, asked := errors.New("full"), int64(0)
-	_, err := Read(pack("g/a", strings.Repeat("x", 1000)), Limits{1, 1000, func(bytes int64) error { asked = bytes; return full }})
-	same(t, []any{err, asked}, []any{full, int64(1000)})
+	const size = 100_000
+	full, data := errors.New("full"), pack("g/a", strings.Repeat("\xe9", size))
+	for room, want := range map[int64]error{size: full, 2 * size: full, 5 * size: nil} { // each byte is repaired as three
+		_, err := Read(data, Limits{Items: 1, Bytes: size, Reserve: func(bytes int64) error {
+			if room -= bytes; room < 0 {
+				return full
+			}
+			return nil
+		}})
+		same(t, err, want)
+	}
+}
+
+func TestRead_UnpacksNothingUnlessAllNamesAreAdmitted(t *testing.T) {
+	denied, reserved := errors.New("denied"), int64(0)
+	_, err := Read(pack("g/a", strings.Repeat("x", 100_000), "h/b", "x"), Limits{Items: 2, Bytes: 200_000,
+		Reserve: func(bytes int64) error { reserved += bytes; return nil },
+		Admit:   func(i *Item) error { return map[string]error{"h": denied}[i.Group] }})
+	same(t, []any{err, reserved < 10_000}, []any{denied, true})
 }
 
 func TestWrite_KeepsDotsFromBecomingPaths(t *testing.T) {

@@ -18,6 +18,9 @@ const (
 	entriesPerItem = 4
 	// directoryMark starts each record in a zip's directory.
 	directoryMark = "PK\x01\x02"
+	// bytesPerEntry is the memory of an entry without its names and its text, here and in the plan of an import.
+	bytesPerEntry = 1200
+	copyBuffer    = 16 << 10
 )
 
 // entry is a file in a zip. Its name has forward slashes and no folder above the groups.
@@ -29,8 +32,12 @@ type entry struct {
 // entriesOf lists the files of a zip without unpacking any.
 func entriesOf(data string, limits Limits) ([]entry, error) {
 	// Counted first, because zip.NewReader allocates for each.
-	if most := entriesPerItem * (limits.Items + 1); strings.Count(data, directoryMark) > most {
+	count := strings.Count(data, directoryMark)
+	if most := entriesPerItem * (limits.Items + 1); count > most {
 		return nil, fmt.Errorf("%w: it has more than %d entries", ErrTooLarge, most)
+	}
+	if err := limits.reserve(int64(count)*bytesPerEntry + namesSize(data)); err != nil {
+		return nil, err
 	}
 	r, err := zip.NewReader(strings.NewReader(data), int64(len(data)))
 	switch {
@@ -53,6 +60,19 @@ func entriesOf(data string, limits Limits) ([]entry, error) {
 		}
 	}
 	return entries, nil
+}
+
+// namesSize is the memory of the names, extra fields and comments in a zip's directory.
+func namesSize(data string) (size int64) {
+	const lengthsAt, lengths, nameCopies = 24, 3, 4 // from the end of the mark; two bytes each
+	for rest, found := data, true; ; {
+		if _, rest, found = strings.Cut(rest, directoryMark); !found || len(rest) < lengthsAt+2*lengths {
+			return nameCopies * min(size, int64(len(data)))
+		}
+		for i := range lengths {
+			size += int64(rest[lengthsAt+2*i]) | int64(rest[lengthsAt+2*i+1])<<8
+		}
+	}
 }
 
 // isResourceFork reports whether macOS made a file for the attributes of another.
@@ -102,26 +122,26 @@ func (e entry) names() (group, dataID string, ok bool) {
 	return unescapeName(group), unescapeName(dataID), ok
 }
 
-// unpackedSize is what the entries say they hold. archive/zip refuses to unpack more than that.
-func unpackedSize(entries []entry, limits Limits) (int64, error) {
+// checkSize refuses entries that say they hold too much. archive/zip refuses to unpack more than they say.
+func checkSize(entries []entry, limits Limits) error {
 	var total int64
 	for _, e := range entries {
 		if e.file.UncompressedSize64 > uint64(limits.Bytes-total) {
-			return 0, fmt.Errorf("%w: it unpacks to more than %d bytes", ErrTooLarge, limits.Bytes)
+			return fmt.Errorf("%w: it unpacks to more than %d bytes", ErrTooLarge, limits.Bytes)
 		}
 		total += int64(e.file.UncompressedSize64)
 	}
-	return total, nil
+	return nil
 }
 
-// text unpacks an entry.
-func (e entry) text() (string, error) {
+// text unpacks an entry, whose size the caller has reserved, through a buffer.
+func (e entry) text(buffer []byte) (string, error) {
 	var b strings.Builder
 	b.Grow(int(e.file.UncompressedSize64))
 	r, err := e.file.Open()
 	if err == nil {
 		defer r.Close()
-		_, err = io.CopyBuffer(&b, r, make([]byte, min(b.Cap()+1, 32<<10)))
+		_, err = io.CopyBuffer(&b, r, buffer)
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w: entry %.400q: %w", ErrDamaged, e.name, err)
@@ -129,12 +149,46 @@ func (e entry) text() (string, error) {
 	return b.String(), nil
 }
 
-// fill gives an item the text of an entry.
-func (e entry) fill(item *Item) error {
-	if e.file.UncompressedSize64 > config.MaxContent {
-		return fmt.Errorf("%w: entry %.400q has more than %d bytes", ErrTooLarge, e.name, config.MaxContent)
+// repair is config.RepairUTF8 within the limits.
+func repair(text string, limits Limits) (string, error) {
+	if utf8.ValidString(text) {
+		return text, nil
 	}
-	text, err := e.text()
-	item.Content, item.Repaired = config.RepairUTF8(text), !utf8.ValidString(text)
-	return err
+	if err := limits.reserve(int64(len(string(utf8.RuneError)) * len(text))); err != nil {
+		return "", err
+	}
+	return config.RepairUTF8(text), nil
+}
+
+// fill gives items the texts of their entries. It unpacks none until all are admitted and their memory is reserved.
+func fill(items []Item, entries []entry, limits Limits) error {
+	var size int64
+	for i, e := range entries {
+		if e.file.UncompressedSize64 > config.MaxContent {
+			return fmt.Errorf("%w: entry %.400q has more than %d bytes", ErrTooLarge, e.name, config.MaxContent)
+		}
+		if limits.Admit != nil {
+			if err := limits.Admit(&items[i]); err != nil {
+				return err
+			}
+		}
+		size += int64(e.file.UncompressedSize64)
+	}
+	if err := limits.reserve(size); err != nil {
+		return err
+	}
+	buffer := make([]byte, copyBuffer)
+	for i, e := range entries {
+		text, err := e.text(buffer)
+		if err != nil {
+			return err
+		}
+		if items[i].Repaired = !utf8.ValidString(text); items[i].Repaired && limits.OnlyUTF8 {
+			return fmt.Errorf("%.400s: %w", e.name, ErrNotUTF8)
+		}
+		if items[i].Content, err = repair(text, limits); err != nil {
+			return err
+		}
+	}
+	return nil
 }

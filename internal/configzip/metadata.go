@@ -8,15 +8,12 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configsyntax"
 )
 
-const (
-	// signsPerItem bounds the signs that can start a YAML node, and so the memory of parsing. An item
-	// needs six, and its texts may have some.
-	signsPerItem = 32
-	// bytesPerSign is the memory of the two nodes that a sign can start.
-	bytesPerSign = 400
-)
+// signsPerItem bounds the signs that can start a YAML node, and so the memory of parsing. An item
+// needs six, and its texts may have some.
+const signsPerItem = 32
 
 // describeV1 gives items their attributes from lines `GROUP.DATAID.app=NAME` and from their names.
 func describeV1(items []Item, metadata string) error {
@@ -51,7 +48,7 @@ func parseV2(metadata string, limits Limits) ([]Item, error) {
 	if signs > signsPerItem*(limits.Items+1) {
 		return nil, errMany
 	}
-	if err := limits.reserve(int64(signs) * bytesPerSign); err != nil {
+	if err := limits.reserve(int64(configsyntax.YAMLCost(metadata))); err != nil {
 		return nil, err
 	}
 	var document yaml.Node

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/rollcall-io/rollcall/internal/config"
 )
 
 // Limits bound what Read takes.
@@ -15,6 +13,10 @@ type Limits struct {
 	Bytes int64
 	// Reserve, unless nil, is told of memory before it is taken. Its error ends the reading.
 	Reserve func(bytes int64) error
+	// Admit, unless nil, is shown each item before any content is unpacked. Its error ends the reading.
+	Admit func(*Item) error
+	// OnlyUTF8 makes a content that would need repair an ErrNotUTF8.
+	OnlyUTF8 bool
 }
 
 func (l Limits) reserve(bytes int64) error {
@@ -56,14 +58,10 @@ func Read(data string, limits Limits) (*Archive, error) {
 	if err != nil {
 		return nil, err
 	}
-	size, err := unpackedSize(entries, limits)
-	if err != nil {
+	if err := checkSize(entries, limits); err != nil {
 		return nil, err
 	}
-	if err := limits.reserve(size); err != nil {
-		return nil, err
-	}
-	format, metadata, err := metadataOf(entries)
+	format, metadata, err := metadataOf(entries, limits)
 	if err != nil {
 		return nil, err
 	}
@@ -72,16 +70,22 @@ func Read(data string, limits Limits) (*Archive, error) {
 		return nil, err
 	}
 	if format == V1 {
-		return readV1(entries, metadata)
+		return readV1(entries, metadata, limits)
 	}
 	return readV2(entries, metadata, limits)
 }
 
-func metadataOf(entries []entry) (Format, string, error) {
+func metadataOf(entries []entry, limits Limits) (Format, string, error) {
 	for format, name := range [...]string{V2: metadataV2, V1: metadataV1} {
 		if i := slices.IndexFunc(entries, func(e entry) bool { return e.name == name }); i >= 0 {
-			text, err := entries[i].text()
-			return Format(format), strings.TrimPrefix(config.RepairUTF8(text), "\ufeff"), err
+			if err := limits.reserve(int64(entries[i].file.UncompressedSize64)); err != nil {
+				return 0, "", err
+			}
+			text, err := entries[i].text(make([]byte, copyBuffer))
+			if err == nil {
+				text, err = repair(text, limits)
+			}
+			return Format(format), strings.TrimPrefix(text, "\ufeff"), err
 		}
 	}
 	return V1, "", nil
@@ -103,8 +107,9 @@ func checkNames(entries []entry, limits Limits) error {
 	return nil
 }
 
-func readV1(entries []entry, metadata string) (*Archive, error) {
-	a := &Archive{Format: V1}
+func readV1(entries []entry, metadata string, limits Limits) (*Archive, error) {
+	a := &Archive{Format: V1, Items: make([]Item, 0, len(entries))}
+	var sources []entry
 	for _, e := range entries {
 		group, dataID, ok := e.names()
 		switch {
@@ -112,12 +117,11 @@ func readV1(entries []entry, metadata string) (*Archive, error) {
 		case !ok:
 			a.Ignored = append(a.Ignored, Ignored{e.name, NotGroupAndDataID})
 		default:
-			item := Item{Group: group, DataID: dataID}
-			if err := e.fill(&item); err != nil {
-				return nil, err
-			}
-			a.Items = append(a.Items, item)
+			a.Items, sources = append(a.Items, Item{Group: group, DataID: dataID}), append(sources, e)
 		}
+	}
+	if err := fill(a.Items, sources, limits); err != nil {
+		return nil, err
 	}
 	if err := describeV1(a.Items, metadata); err != nil {
 		return nil, err
@@ -149,16 +153,17 @@ func readV2(entries []entry, metadata string, limits Limits) (*Archive, error) {
 			a.Ignored = append(a.Ignored, Ignored{e.name, NotGroupAndDataID})
 		}
 	}
+	var sources []entry
 	for _, item := range listed {
 		e := files[item.Name()]
 		if e == nil {
 			a.Ignored = append(a.Ignored, Ignored{item.Name(), NoEntry})
 			continue
 		}
-		if err := e.fill(&item); err != nil {
-			return nil, err
-		}
-		a.Items = append(a.Items, item)
+		a.Items, sources = append(a.Items, item), append(sources, *e)
+	}
+	if err := fill(a.Items, sources, limits); err != nil {
+		return nil, err
 	}
 	return a, nil
 }

@@ -44,3 +44,10 @@ func (f Format) metadata(items []Item) (name, text string) {
 	}
 	return metadataV2, formatV2(items)
 }
+
+// WriteCost is about the memory that Write takes for some configurations with contents of so many bytes, the
+// buffer of the result included.
+func WriteCost(items, contents int) int {
+	const compressor, perItem = 1 << 20, 3 << 10
+	return compressor + items*perItem + min(contents, MaxPacked)*2
+}

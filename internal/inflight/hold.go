@@ -43,7 +43,7 @@ func (h *Hold) Wait(ctx context.Context, bytes int64) error {
 func (h *Hold) beyond(bytes int64) (int64, error) {
 	total := counted(h.bytes + bytes)
 	if total > 0 && total > h.pool.Largest() {
-		return 0, h.pool.tooLarge(total)
+		return 0, h.pool.tooLarge(h.client, total)
 	}
 	return total - counted(h.bytes), nil
 }

@@ -108,7 +108,7 @@ func (l *Loan) beyond(bytes int64) (more int64, err error) {
 	}
 	pool, client := l.conn.port.pool, l.conn.Client()
 	if l.bytes+bytes > pool.Largest() {
-		return 0, pool.tooLarge(l.bytes + bytes)
+		return 0, pool.tooLarge(client, l.bytes+bytes)
 	}
 	if l.counted && pool != nil && client != l.client {
 		pool.move(l.client, client, l.bytes)

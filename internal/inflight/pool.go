@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -34,6 +35,9 @@ type Pool struct {
 	waiters []*waiter
 	granted int64
 	refused int64
+	// The last refusal.
+	lastRefused time.Time
+	lastClient  Client
 }
 
 type waiter struct {
@@ -155,6 +159,7 @@ func (p *Pool) grant(c Client, bytes int64) bool {
 // refuse needs mu.
 func (p *Pool) refuse(c Client, bytes int64) error {
 	p.refused++
+	p.lastRefused, p.lastClient = time.Now(), Client{strings.Clone(c.User), strings.Clone(c.Addr)}
 	if bytes > p.Largest() {
 		return &TooLargeError{fmt.Sprintf("too large for this node: it needs %s of memory, and one client may use %s of the %s memory "+
 			"(--%s-memory, %s); send or ask for less at a time", size(bytes), size(p.Largest()), p.name, p.name, size(p.limit))}
@@ -164,10 +169,10 @@ func (p *Pool) refuse(c Client, bytes int64) error {
 }
 
 // tooLarge refuses work whose reservations add up to more than Largest.
-func (p *Pool) tooLarge(bytes int64) error {
+func (p *Pool) tooLarge(c Client, bytes int64) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.refuse(Client{}, bytes)
+	return p.refuse(c, bytes)
 }
 
 func size(bytes int64) string { return humanize.IBytes(uint64(bytes)) }
@@ -179,9 +184,9 @@ type Stats struct {
 	Limit, Used int64
 	// Granted is the sum of all reservations since the start, and Refused the number of refusals.
 	Granted, Refused int64
-	// Top is the client that holds most, and TopBytes how much.
-	Top      Client
-	TopBytes int64
+	// LastRefused is the time of the last refusal, and LastClient who got it.
+	LastRefused time.Time
+	LastClient  Client
 }
 
 // Stats are the pool's present figures.
@@ -191,11 +196,8 @@ func (p *Pool) Stats() Stats {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s := Stats{Name: p.name, Limit: p.limit, Used: p.used, Granted: p.granted, Refused: p.refused}
-	for c, bytes := range p.held {
-		if bytes > s.TopBytes {
-			s.Top, s.TopBytes = c, bytes
-		}
-	}
-	return s
+	return Stats{p.name, p.limit, p.used, p.granted, p.refused, p.lastRefused, p.lastClient}
 }
+
+// Stats are the figures of both pools.
+func (a Allowance) Stats() []Stats { return []Stats{a.Requests.Stats(), a.Subscriptions.Stats()} }

@@ -34,7 +34,7 @@ func TestPool_RefusesTheLargestHolderFirst(t *testing.T) {
 	if held := fill(p, neighbour); held != 16*mib {
 		t.Fatalf("a second client holds %d MiB of the other 20, want 16", held/mib)
 	}
-	if s := p.Stats(); s.Used != 96*mib || s.Refused != 3 || s.Top != flood || s.TopBytes != 80*mib {
+	if s := p.Stats(); s.Used != 96*mib || s.Refused != 3 || s.LastClient != neighbour {
 		t.Fatalf("stats: %+v", s)
 	}
 }

@@ -146,7 +146,7 @@ var allowed = map[string][]string{
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configsyntax":  {"internal/config"},
-	"internal/configzip":     {"internal/config"},
+	"internal/configzip":     {"internal/configsyntax", "internal/config"},
 	"internal/configservice": {"internal/inflight", "registry", "internal/config", "internal/clock"},
 
 	"test/internal/flood":            {},

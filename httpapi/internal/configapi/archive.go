@@ -36,7 +36,7 @@ func export(format configzip.Format) handler {
 		}
 		// In the order of their creation, as Nacos has them.
 		slices.SortFunc(selected, func(a, b *config.Config) int { return cmp.Compare(a.Formal.ID, b.Formal.ID) })
-		return c.Building(size+len(selected)*rowBytes, func() error { return c.sendZip(format, envelope.Map(selected, configzip.ItemOf)) })
+		return c.Building(configzip.WriteCost(len(selected), size), func() error { return c.sendZip(format, envelope.Map(selected, configzip.ItemOf)) })
 	}
 }
 
@@ -102,7 +102,14 @@ func importZip(namespaceParam string) handler {
 		if !t.exists {
 			return c.refuse(noNamespace)
 		}
-		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: configzip.MaxUnpacked, Reserve: c.HoldMore})
+		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: configzip.MaxUnpacked, Reserve: c.HoldMore,
+			Admit: func(item *configzip.Item) error {
+				key := config.NewKey(t.namespace, item.Group, item.DataID)
+				if _, denied := c.configs().Writer().Target(config.Put, key); denied != nil {
+					return cmp.Or(firstInvalid([]config.Op{{Action: config.Delete, Key: key}}), denied)
+				}
+				return nil
+			}})
 		switch {
 		case errors.Is(err, configzip.ErrNotZip), err == nil && len(archive.Items) == 0:
 			return c.refuse(noData)

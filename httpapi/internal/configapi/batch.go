@@ -81,6 +81,9 @@ func firstInvalid(ops []config.Op) error {
 
 // writeEach stores nothing unless every operation is valid and permitted.
 func (c call) writeEach(ops []config.Op, policy configservice.Policy) (configservice.Outcome, error) {
+	if err := c.HoldMore(int64(configservice.WritingEachCost(ops))); err != nil {
+		return configservice.Outcome{}, err
+	}
 	out, err := c.configs().Writer().WriteEach(c.Context(), c.author(), ops, policy)
 	if errors.As(err, new(*config.Violation)) {
 		err = cmp.Or(firstInvalid(ops), err)

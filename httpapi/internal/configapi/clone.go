@@ -23,6 +23,9 @@ type copyOrder struct {
 	group, dataID string
 }
 
+// The memory of a list while it is parsed, per byte, and of one order until it is written.
+const cloneListCopies, perOrder = 5, 1500
+
 // parseCloneList takes the members of v1 and the console as well as those of the admin API, and an id
 // as a number or a string.
 func parseCloneList(body string) (orders []copyOrder, err error) {
@@ -63,6 +66,9 @@ func clone(namespaceParam string) handler {
 		}
 		body, err := c.ReadBodyUpTo(maxForm)
 		if err != nil {
+			return err
+		}
+		if err := c.HoldMore(int64(cloneListCopies*len(body) + perOrder*min(strings.Count(body, "{"), maxBatch))); err != nil {
 			return err
 		}
 		orders, err := parseCloneList(body)

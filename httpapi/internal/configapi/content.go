@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/jsonwrite"
 )
 
 // Header values that all responses share.
@@ -60,10 +61,12 @@ func content(c call) error {
 		c.sendText(v.Content)
 		return nil
 	}
-	return c.Building(len(v.Content), func() error {
-		describe(c.Gin.Writer.Header(), v, stored)
-		return c.JSON(append(encode.AppendString(envelope.Begin(c.exchange), v.Content), '}'))
-	})
+	const around = 64
+	if err := c.ReserveBuffer(jsonwrite.Size(v.Content) + around); err != nil {
+		return err
+	}
+	describe(c.Gin.Writer.Header(), v, stored)
+	return c.JSON(append(encode.AppendString(envelope.Begin(c.exchange), v.Content), '}'))
 }
 
 // describe sets the headers of a content, spelled as Nacos spells them.
@@ -130,5 +133,5 @@ func clientContent(c call) error {
 	if v.Gray.Kind() == config.ByTag {
 		response.Tag = new(url.QueryEscape(v.Gray.Rule))
 	}
-	return c.Building(v.Size(), func() error { return c.respond(response) })
+	return c.respond(response)
 }

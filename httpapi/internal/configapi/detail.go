@@ -35,7 +35,7 @@ func (c call) present(grayName string, present presenter) error {
 	case v == nil:
 		return present(c, k, nil)
 	}
-	return c.Building(v.Size(), func() error { return present(c, k, v) })
+	return present(c, k, v)
 }
 
 // respondNull says that there is nothing: v1 sends no body.

@@ -1,7 +1,6 @@
 package configapi
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 
@@ -73,8 +72,7 @@ func historyEntry(by selector, row func(call, entry) any) handler {
 		}
 		for _, change := range s.Get(e).History() {
 			if by.id.Of(change.After) == id {
-				size := cmp.Or(change.Before, change.After).Size() + change.After.Size()
-				return c.Building(size, func() error { return c.respond(row(c, entry{e.Key(), change})) })
+				return c.respond(row(c, entry{e.Key(), change}))
 			}
 		}
 		if s.Elsewhere(e, by.id, id) {

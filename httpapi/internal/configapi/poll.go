@@ -73,6 +73,10 @@ func pollWait(timeout string) (time.Duration, error) {
 // watch registers the request's keys and returns those that have changed already.
 func (c call) watch(p *configservice.Poll) ([]configservice.Name, error) {
 	list, _ := c.Get("Listening-Configs")
+	lines := min(strings.Count(list, lineEnd)+strings.Count(list, "%01"), maxPollKeys)
+	if err := c.HoldMore(int64(configservice.WatchingCost(lines, len(list)))); err != nil {
+		return nil, err
+	}
 	watches, err := parseWatches(list)
 	if err != nil {
 		return nil, err

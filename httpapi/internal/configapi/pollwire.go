@@ -48,15 +48,24 @@ func parseWatches(list string) ([]configservice.Watch, error) {
 
 // formatChanged is `dataId ^B group [^B tenant] ^A` for each name, percent-encoded.
 func formatChanged(changed []configservice.Name) string {
+	const escapedWordEnd, escapedLineEnd = "%02", "%01"
 	var b strings.Builder
+	size := 0
 	for _, n := range changed {
-		b.WriteString(n.DataID + wordEnd + n.Group)
-		if n.Tenant != "" {
-			b.WriteString(wordEnd + n.Tenant)
-		}
-		b.WriteString(lineEnd)
+		size += len(n.DataID) + len(n.Group) + len(n.Tenant) + 3*len(escapedWordEnd)
 	}
-	return url.QueryEscape(b.String())
+	b.Grow(size)
+	for _, n := range changed {
+		b.WriteString(url.QueryEscape(n.DataID))
+		b.WriteString(escapedWordEnd)
+		b.WriteString(url.QueryEscape(n.Group))
+		if n.Tenant != "" {
+			b.WriteString(escapedWordEnd)
+			b.WriteString(url.QueryEscape(n.Tenant))
+		}
+		b.WriteString(escapedLineEnd)
+	}
+	return b.String()
 }
 
 // formatChangedOld is `dataId:group;` for each name.

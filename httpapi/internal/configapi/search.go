@@ -93,7 +93,7 @@ func search(f filters) handler {
 		if bytes > maxPageBytes {
 			return errLongPage
 		}
-		return c.Building(bytes+len(rows.Items)*rowBytes, func() error { return request.Answer(c.exchange, rows) })
+		return request.Answer(c.exchange, rows)
 	}
 }
 
@@ -102,7 +102,7 @@ func searchV3(c call) error {
 	if err != nil {
 		return err
 	}
-	return c.Building(len(rows.Items)*rowBytes, func() error { return c.respond(rows) })
+	return c.respond(rows)
 }
 
 // listNamespace lists every configuration of a namespace, without contents.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -28,6 +29,9 @@ func publish(c call) error {
 		return err
 	}
 	op := config.Op{Action: config.Put, Key: k, Gray: c.gray(), IfMD5: cmp.Or(c.header("Casmd5"), c.param("casMd5"))}
+	if err := c.HoldRepaired(); err != nil {
+		return err
+	}
 	op.Value, op.Keep = c.value()
 	// As a parameter too: a publish that was meant for a few clients must not reach all.
 	if addresses := cmp.Or(c.header("Betaips"), c.param("betaIps")); addresses != "" {
@@ -104,6 +108,10 @@ func (c call) remove(gray config.Gray) error {
 }
 
 func (c call) write(op config.Op) error {
-	_, err := c.configs().Writer().Write(c.Context(), config.Write{Author: c.author(), Ops: []config.Op{op}})
+	write := config.Write{Author: c.author(), Ops: []config.Op{op}}
+	if err := c.HoldMore(int64(configservice.WritingCost(write))); err != nil {
+		return err
+	}
+	_, err := c.configs().Writer().Write(c.Context(), write)
 	return err
 }

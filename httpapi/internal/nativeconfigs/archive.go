@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
@@ -45,7 +46,7 @@ func (h handlers) export(c *call, in *exportInput) error {
 		return errLargeExport
 	}
 	r := c.Request
-	return r.Building(size+len(selected)<<10, func() error {
+	return r.Building(configzip.WriteCost(len(selected), size), func() error {
 		var packed bytes.Buffer
 		if err := configzip.Write(&packed, configzip.V2, rest.Map(selected, configzip.ItemOf), r.Start); err != nil {
 			return err
@@ -67,7 +68,7 @@ type importInput struct {
 }
 
 func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, err error) {
-	archive, err := readZip(c)
+	archive, err := readZip(c, in.Namespace)
 	if err != nil {
 		return out, err
 	}
@@ -92,6 +93,9 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	if out.Entries = len(writes); in.DryRun {
 		return out, nil
 	}
+	if err := c.reserveWrites(writes...); err != nil {
+		return out, err
+	}
 	stored := 0
 	for _, w := range writes {
 		if _, err := c.write(w); err != nil && stored > 0 {
@@ -111,7 +115,7 @@ var ignoredReasons = map[configzip.Reason]string{
 	configzip.NoEntry:           ".metadata.yml lists it, but the zip has no such file",
 }
 
-func readZip(c *call) (*configzip.Archive, error) {
+func readZip(c *call, namespace string) (*configzip.Archive, error) {
 	if c.Request.Gin.ContentType() != zipType { // which no page of another origin can send
 		return nil, rest.Errorf(apiv1.CodeMediaType, "send the zip with Content-Type: %s", zipType)
 	}
@@ -119,10 +123,19 @@ func readZip(c *call) (*configzip.Archive, error) {
 	if err != nil {
 		return nil, err
 	}
-	archive, err := configzip.Read(file, configzip.Limits{Items: configzip.MaxItems, Bytes: configzip.MaxUnpacked, Reserve: c.Request.HoldMore})
+	var denied error
+	archive, err := configzip.Read(file, configzip.Limits{Items: configzip.MaxItems, Bytes: configzip.MaxUnpacked, Reserve: c.Request.HoldMore,
+		OnlyUTF8: true, Admit: func(item *configzip.Item) error {
+			if _, err := (Ref{namespace, item.Group, item.DataID}).target(c, config.Put); err != nil {
+				denied = about(item.Name(), err)
+			}
+			return denied
+		}})
 	switch {
-	case errors.Is(err, registry.ErrOverloaded):
+	case denied != nil, errors.Is(err, registry.ErrOverloaded), errors.As(err, new(*request.Error)):
 		return nil, err
+	case errors.Is(err, configzip.ErrNotUTF8):
+		return nil, rest.Errorf(apiv1.CodeInvalid, "%v: convert the file, for example with iconv -f GBK -t UTF-8", err)
 	case err != nil:
 		return nil, rest.Errorf(apiv1.CodeInvalid, "nothing was stored: %v", err)
 	case len(archive.Items) == 0:
@@ -144,8 +157,6 @@ func (h handlers) planItem(c *call, state configservice.View, in *importInput, i
 		*op.IfRevision, out.Outcome = present.Revision, apiv1.ImportUpdated
 	}
 	switch {
-	case item.Repaired:
-		err = rest.Errorf(apiv1.CodeInvalid, "the text is not UTF-8: convert the file, for example with iconv -f GBK -t UTF-8")
 	case !op.Changes(stored):
 		out.Outcome = apiv1.ImportUnchanged
 	case config.Encrypted(k.DataID):

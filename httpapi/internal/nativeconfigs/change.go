@@ -1,11 +1,11 @@
 package nativeconfigs
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
@@ -44,6 +44,9 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 	}
 	out.Index = c.Request.Index
 	if differs {
+		if err := c.reserveWrites(ops); err != nil {
+			return out, err
+		}
 		if out.Result, err = c.write(ops); err != nil {
 			return out, err
 		}
@@ -155,23 +158,37 @@ func value(change apiv1.ConfigChange, stored *config.Config) (v config.Value, ke
 }
 
 // check validates an operation, and with syntax also parses its content.
-func (h handlers) check(ctx context.Context, op config.Op, stored *config.Config, syntax bool) error {
+func (h handlers) check(c *call, op config.Op, stored *config.Config, syntax bool) error {
 	if err := op.Validate(); err != nil || !syntax || config.Encrypted(op.Key.DataID) {
 		return err
 	}
 	if formal := stored.Content(""); formal != nil && (op.Keep&config.FieldType != 0 || op.Gray.Name != "") {
 		op.Type = formal.Type
 	}
-	select {
-	case h.parser <- struct{}{}:
-		defer func() { <-h.parser }()
-	case <-ctx.Done():
-		return registry.ErrOverloaded.Because("too many configurations are being checked; nothing was stored")
+	var result error
+	err := c.Request.Building(configsyntax.Cost(op.Key.DataID, op.Type, op.Content), func() error {
+		result = configsyntax.Check(op.Key.DataID, op.Type, op.Content)
+		return nil
+	})
+	if never, ok := errors.AsType[*request.Error](err); ok {
+		return rest.Errorf(apiv1.CodeTooLarge, "%s/%s is too costly to check for syntax errors, so nothing was stored; "+
+			"--force (force=true) publishes it unchecked. The check is %s", op.Key.Group, op.Key.DataID, never.Text)
+	} else if err != nil {
+		return err
 	}
-	if bad, ok := errors.AsType[*configsyntax.Error](configsyntax.Check(op.Key.DataID, op.Type, op.Content)); ok {
+	if bad, ok := errors.AsType[*configsyntax.Error](result); ok {
 		return &apiv1.Error{Code: apiv1.CodeSyntax, Field: "content", Message: bad.Error(), Line: bad.Line, Column: bad.Column}
 	}
 	return nil
+}
+
+// reserveWrites reserves the memory of the costliest of some writes, so that none is refused after another took effect.
+func (c *call) reserveWrites(writes ...[]config.Op) error {
+	cost := 0
+	for _, ops := range writes {
+		cost = max(cost, configservice.WritingCost(config.Write{Ops: ops}))
+	}
+	return c.Request.HoldMore(int64(cost))
 }
 
 func (c *call) write(ops []config.Op) (apiv1.Result, error) {

@@ -18,14 +18,11 @@ import (
 // maxChanges bounds a body of changes, in which JSON may spell each byte as six.
 const maxChanges = 6*config.MaxWrite + 2<<20
 
-type handlers struct {
-	// parser is held while a content is parsed, which takes many times its size.
-	parser chan struct{}
-}
+type handlers struct{}
 
 // Endpoints returns the routes.
 func Endpoints(b Binder) []rest.Endpoint {
-	h := handlers{make(chan struct{}, 1)}
+	h := handlers{}
 	change := rest.Post("/configs/changes", "changeConfigs", "Publish, delete, promote or roll back configurations, all or none", request.UserWrite)
 	export := rest.Get("/configs/export", "exportConfigs", "Download configurations as a zip in Nacos' format", request.Shared)
 	upload := rest.Post("/configs/import", "importConfigs", "Store the configurations of a zip in Nacos' format", request.UserWrite)

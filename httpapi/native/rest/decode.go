@@ -68,15 +68,17 @@ func (d *decoder) decode(r *request.Context) (input any, err error) {
 	if condition := req.Header.Get("If-Match"); condition != "" && !d.conditional {
 		return nil, registry.Invalid("If-Match", condition, "this route takes no condition")
 	}
+	var body string
 	if d.op.RequestBody != nil {
-		body, err := jsonBody(r, d.maxBody)
-		if err != nil {
+		if body, err = jsonBody(r, d.maxBody); err != nil {
 			return nil, err
 		}
 		req.Header.Set("Content-Type", typeJSON) // huma does not know all valid spellings
 		req.Body = io.NopCloser(strings.NewReader(body))
 	}
-	d.run(humago.NewContext(d.op, req, discard{}))
+	if err := decodeWithin(r, body, func() { d.run(humago.NewContext(d.op, req, discard{})) }); err != nil {
+		return nil, err
+	}
 	return result.input, result.err
 }
 

@@ -151,6 +151,9 @@ func (e Endpoint) serve(env *Env) func(*request.Context) error {
 		if err != nil {
 			return err
 		}
+		if list, ok := in.(interface{ paidBy(*request.Context) }); ok {
+			list.paidBy(r)
+		}
 		c := &Call{Context: r.Context(), Request: r, env: env}
 		if err := c.admit(in, e.Access.Writes); err != nil {
 			return err

@@ -130,6 +130,11 @@ func Fail(r *request.Context, err error) (known bool) {
 
 // Write answers v as JSON. It fails, and sends nothing, when long answers hold too much memory.
 func Write(r *request.Context, status int, v any) error {
+	if status == http.StatusOK { // an error is short, and must get out whatever is held
+		if err := r.ReserveJSON(v); err != nil {
+			return err
+		}
+	}
 	body, err := json.Marshal(v)
 	if err != nil {
 		return fmt.Errorf("encode %T: %w", v, err)

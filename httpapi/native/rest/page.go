@@ -6,6 +6,8 @@ import (
 	"iter"
 	"strconv"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
+	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -14,6 +16,24 @@ import (
 type Paging struct {
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 	Cursor string `query:"cursor" doc:"The field next of the previous page."`
+	// request pays for the page. It is nil outside a request.
+	request *request.Context
+}
+
+func (p *Paging) paidBy(r *request.Context) { p.request = r }
+
+// rowCopies is the memory of a row per byte of its JSON.
+const rowCopies = 2
+
+// reserve reserves the memory of a row, and adds its size to that of the page. full reports that the node
+// could not build a larger page.
+func (p Paging) reserve(row any, pageBytes *int) (full bool, err error) {
+	if p.request == nil {
+		return false, nil
+	}
+	size := jsonsize.Of(row)
+	*pageBytes += size
+	return *pageBytes > p.request.MaxJSON(), p.request.Reserve(rowCopies * size)
 }
 
 // badCursor is the error for a cursor that the server did not issue.
@@ -23,7 +43,7 @@ func (p Paging) badCursor() error {
 
 // Paginate cuts one page out of items, which must ascend bytewise by the key that appendKey writes.
 // The cursor is the key of the page's last item, so it holds at every node, and an item that stays
-// in place is listed exactly once however the others change.
+// in place is listed exactly once however the others change. A page of large items may end before the limit.
 func Paginate[T, V any](
 	p Paging, items iter.Seq[T], appendKey func([]byte, T) []byte, view func(T) V,
 ) (apiv1.Page[V], error) {
@@ -33,11 +53,15 @@ func Paginate[T, V any](
 		return page, p.badCursor()
 	}
 	var key []byte
+	bytes, full := 0, false
 	for item := range items {
 		page.Total++
-		if len(page.Items) < p.Limit {
+		if len(page.Items) < p.Limit && !full {
 			if key = appendKey(key[:0], item); string(key) > string(after) {
 				page.Items = append(page.Items, view(item))
+				if full, err = p.reserve(&page.Items[len(page.Items)-1], &bytes); err != nil {
+					return page, err
+				}
 			}
 		} else if page.Next == "" {
 			page.Next = base64.RawURLEncoding.EncodeToString(key)

@@ -43,6 +43,9 @@ func (h *Catalog) catalogInstances(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.ReserveBuffer(encode.HostsSize(key, members[from:to])); err != nil {
+		return err
+	}
 	beats := h.lastBeats(r.Context(), members[from:to])
 	b := append(r.Buffer(), `{"list":[`...)
 	for i, in := range members[from:to] {

@@ -33,6 +33,9 @@ func (h *Instances) legacyList(r *request.Context) error {
 // legacyNames is GET /api/allDomNames: bare names by namespace. count is the number of
 // services.
 func (h *Instances) legacyNames(r *request.Context) error {
+	if err := reserveNames(r, h.Reader, h.Reader.NamespaceIDs()); err != nil {
+		return err
+	}
 	b := append(r.Buffer(), `{"count":`...)
 	services, _ := h.Reader.Counts()
 	b = append(encode.AppendInt(b, int64(services)), `,"doms":{`...)

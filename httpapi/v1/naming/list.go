@@ -1,7 +1,6 @@
 package naming
 
 import (
-	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -48,9 +47,15 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 		return r.JSON(append(r.Buffer(), "{}"...))
 	}
 	if !view.Cacheable(service) {
+		if err := r.ReserveList(service); err != nil {
+			return err
+		}
 		checksum := h.Lists.Checksum(service)
 		return r.JSON(encode.AppendList(r.Buffer(), service, view, checksum))
 	}
-	body := h.Lists.Rendered(service, view)
-	return body.Sending(h.Answers, func() { r.Send(http.StatusOK, request.TypeJSON, body.Length, body.Bytes) })
+	body, err := h.Lists.RenderedWithin(service, view, r)
+	if err != nil {
+		return err
+	}
+	return r.SendShared(body, h.Answers)
 }

@@ -26,6 +26,9 @@ func (h *Services) serviceList(r *request.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.ReserveBuffer(encode.NamesSize(services[from:to])); err != nil {
+		return err
+	}
 	b := append(r.Buffer(), `{"doms":[`...)
 	for i, service := range services[from:to] {
 		if i > 0 {
@@ -52,6 +55,9 @@ func (h *Services) serviceNames(r *request.Context) error {
 	if id := r.Optional("namespaceId", ""); id != "" {
 		ids = []string{id}
 	}
+	if err := reserveNames(r, h.Reader, ids); err != nil {
+		return err
+	}
 	b := append(r.Buffer(), `{"services":{`...)
 	for i, id := range ids {
 		if i > 0 {
@@ -66,6 +72,17 @@ func (h *Services) serviceNames(r *request.Context) error {
 	}
 	b = encode.AppendInt(append(b, `},"count":`...), int64(len(ids)))
 	return r.JSON(append(b, '}'))
+}
+
+// reserveNames makes room for the names of the services in some namespaces.
+func reserveNames(r *request.Context, state interface {
+	Services(string) []*registry.Service
+}, namespaces []string) error {
+	size := 0
+	for _, id := range namespaces {
+		size += len(id) + len(`"":[],`) + encode.NamesSize(state.Services(id))
+	}
+	return r.ReserveBuffer(size)
 }
 
 // appendNames appends the bare names of the services that match, each once.

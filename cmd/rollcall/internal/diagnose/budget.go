@@ -18,6 +18,9 @@ func checkBudgets(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 			continue
 		}
 		findings = append(findings, checkBudget(n.ID, n.Memory))
+		for _, p := range n.Memory.Pools {
+			findings = append(findings, checkPool(n.ID, p))
+		}
 		if n.Memory.FullestQuotaRatio > fullest.FullestQuotaRatio {
 			fullest = *n.Memory
 		}

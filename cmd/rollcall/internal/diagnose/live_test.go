@@ -86,9 +86,9 @@ func healthy(s *clitest.Shell) {
 	s.Mask(`yes +\d+ +\d+ +\d+ `, "yes  <n>  <n>  <n> ")
 	s.Mask(`("(lagMs|freeDiskBytes|compensatedMs|snapshot)": )\d+`, "${1}<n>")
 	s.Mask(` and \d+`, " and <port>")
-	s.Mask(`(?m)^((round trips|fsync|disk|open files|state budget) +n\d).*`, "${1}  <result>  <detail>")
+	s.Mask(`(?m)^((round trips|fsync|disk|open files|state budget|(?:request|subscription) memory) +n\d).*`, "${1}  <result>  <detail>")
 	s.Mask(`(?s)\nWhat to do:.*`, "")
-	s.Mask(`("check": "(round trips|fsync|disk|open files|state budget)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
+	s.Mask(`("check": "(round trips|fsync|disk|open files|state budget|(?:request|subscription) memory)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
 	s.Mask(`(?s)(\n *"members": \[).*?\]`, "${1}<members>]") // in the order of joining, and as last heard
 	// On a stalled machine a member can miss one round of questions.
 	stalled := matches(`not checked|timeout|advertise\b|[Cc]andidate|"leader": ""|` +

@@ -1,0 +1,100 @@
+package httpapi
+
+import (
+	"strings"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+const (
+	// smallBody is the size up to which a body is read and parsed for anybody. A caller without permission
+	// then gets the handler's own error, which names the resource.
+	smallBody = 4 << 10
+	// accountBody is the limit of the routes that take no more than names, passwords and a token.
+	accountBody = 8 << 10
+)
+
+// bodyLimit is a route's own limit, 0 for the server's.
+func bodyLimit(rt request.Route) int64 {
+	if rt.Access == request.Login || rt.Access == request.OwnWrite || rt.Path == apiv1.Prefix+"/whoami/password" {
+		return accountBody
+	}
+	return 0
+}
+
+// kindOf is the kind of permission that governs a route.
+func kindOf(rt request.Route) auth.Kind {
+	if isConfigPath(rt.Path) || strings.HasPrefix(rt.Path, apiv1.Prefix+"/config") {
+		return auth.KindConfig
+	}
+	return auth.KindNaming
+}
+
+// hasLargeBody reports whether a body is more than smallBody, or may be once it has been read and unpacked.
+func hasLargeBody(r *request.Context) bool {
+	req := r.Gin.Request
+	if req.ContentLength <= 0 || req.ContentLength > smallBody {
+		return req.ContentLength != 0
+	}
+	contentType := r.Gin.ContentType()
+	return req.Header["Content-Encoding"] != nil || contentType == "application/octet-stream" || strings.EqualFold(contentType, "multipart/form-data")
+}
+
+// readAndAuthorize reads a request's parameters and checks its caller. A large body is read only for a
+// caller who can have a use for it, unless the credentials may be inside it.
+func (s *Server) readAndAuthorize(r *request.Context, rt request.Route, read func(*request.Context) error) (refused, err error) {
+	r.BodyLimit = bodyLimit(rt)
+	screened := s.auth.enforce && rt.Access.Right != request.RightNone && r.BodyLimit == 0 && hasLargeBody(r)
+	if screened {
+		if err := r.ReadQuery(); err != nil {
+			return nil, err
+		}
+		if refused := s.auth.screenToken(r, rt); refused != nil {
+			return r.Unread(refused), nil
+		}
+	}
+	if err := read(r); err != nil {
+		return nil, err
+	}
+	if refused = s.auth.authorize(r, rt.Access); refused == nil && screened {
+		refused = s.auth.screen(r, rt)
+	}
+	if refused != nil && screened {
+		refused = r.Unread(refused) // a handler would have read it
+	}
+	return refused, nil
+}
+
+// screenToken is screen for a caller with a token in the header or the query, which no credential in the
+// body overrides. It passes any other.
+func (a *authorizer) screenToken(r *request.Context, rt request.Route) error {
+	c := a.credentials(r)
+	if c.Token == "" || r.V3 && c.Token == r.Gin.GetHeader("accessToken") { // that header yields to the body
+		return nil
+	}
+	if err := a.authorize(r, request.Access{Right: request.RightUser, Writes: rt.Access.Writes}); err != nil {
+		return err
+	}
+	return a.screen(r, rt)
+}
+
+// screen refuses an authenticated caller whom the route would refuse whatever the body says.
+func (a *authorizer) screen(r *request.Context, rt request.Route) (err error) {
+	switch {
+	case rt.Access.Right == request.RightAdmin:
+		err = a.authority.Administer(r.Caller)
+	case rt.Access.Writes:
+		err = a.authority.AuthorizeAny(r.Caller, auth.Write, kindOf(rt))
+	default:
+		err = a.authority.AuthorizeAny(r.Caller, auth.Read, kindOf(rt))
+	}
+	if err != nil {
+		a.metrics.refused(err)
+	}
+	return err
+}
+
+// Address implements request.Addresses.
+func (a *authorizer) Address(r *request.Context) string { return a.clientAddress(r) }

@@ -1,0 +1,205 @@
+package request
+
+import (
+	"errors"
+	"math"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/httpapi/budget"
+	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
+	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// encodingCopies is the memory that encoding/json takes per byte that it writes: a buffer that grows, and
+	// the result.
+	encodingCopies = 4
+	// A parameter is decoded, and copied into a command, the log and the state. If it is a list, each element
+	// takes perElement bytes more, which is not worth counting up to shortParam.
+	perParamByte, perElement, shortParam = 4, 320, 256
+)
+
+var errBodies = registry.ErrOverloaded.Because("too many long request bodies at a time")
+
+// Addresses tells where callers are. It is safe for concurrent use.
+type Addresses interface {
+	// Address is the client's IP address, as far as proxies are trusted.
+	Address(*Context) string
+}
+
+// ReserveFrom makes requests reserve their memory from a node's pool too. Call it before the first request.
+func (e *Env) ReserveFrom(pool *inflight.Pool, clients Addresses) { e.pool, e.clients = pool, clients }
+
+// memory is what a request has reserved.
+type memory struct {
+	hold inflight.Hold
+	// input is the part of hold that the body and what is made of it take. The rest is for the response.
+	input int64
+	// body is what the body counts for in the server's own bound of bodies.
+	body int64
+}
+
+// Client is whose share of the node's memory the request uses.
+func (r *Context) Client() inflight.Client {
+	if r.env.clients == nil {
+		return inflight.Client{}
+	}
+	return inflight.Client{User: r.Caller.Name, Addr: r.env.clients.Address(r)}
+}
+
+// reserve waits briefly for room.
+func (r *Context) reserve(bytes int64) error {
+	if r.memory.hold.Counts(bytes) {
+		r.memory.hold.MoveTo(r.Client())
+	}
+	return refusal(r.memory.hold.Wait(r.Base, bytes))
+}
+
+// refusal gives status 413 to work that can never fit.
+func refusal(err error) error {
+	if never, ok := errors.AsType[*inflight.TooLargeError](err); ok {
+		return &Error{Status: http.StatusRequestEntityTooLarge, Text: never.Error()}
+	}
+	return err
+}
+
+// HoldMore reserves memory that the handler makes of the body, such as an unpacked archive, until the
+// request ends. The error is a registry.ErrOverloaded, or an Error with status 413 if it can never fit.
+func (r *Context) HoldMore(bytes int64) error {
+	err := r.reserve(bytes)
+	if err == nil {
+		r.memory.input += bytes
+	}
+	return err
+}
+
+// holdBody is HoldMore for a buffer of the body, which replaces any earlier one in the bound of bodies.
+func (r *Context) holdBody(size int64) error {
+	if more := 2*size - budget.Free - r.memory.body; more > 0 { // twice, for the decoded values
+		if !r.env.bodies.Take(more) {
+			return errBodies
+		}
+		r.memory.body += more
+	}
+	return r.HoldMore(size)
+}
+
+// HoldParsed is HoldMore for what handlers make of ordinary parameters: lists, metadata and other JSON.
+func (r *Context) HoldParsed() error {
+	bytes := 0
+	for _, p := range r.Params.list {
+		if bytes += perParamByte * len(p.value); len(p.value) > shortParam {
+			bytes += perElement * (strings.Count(p.value, ",") + strings.Count(p.value, "=") + strings.Count(p.value, "&"))
+		}
+	}
+	return r.HoldMore(int64(bytes))
+}
+
+// giveInput takes back some of what HoldMore has reserved.
+func (r *Context) giveInput(bytes int64) {
+	r.memory.input -= bytes
+	r.memory.hold.Give(bytes)
+}
+
+// letGo gives back all that the request holds.
+func (r *Context) letGo() {
+	m := &r.memory
+	if m.body > 0 {
+		r.env.bodies.Give(m.body)
+	}
+	m.hold.Release()
+	m.input, m.body = 0, 0
+}
+
+// Building runs build, which takes about some bytes for a response or for passing work, and reserves them
+// meanwhile. It fails like HoldMore, and build is not run then.
+func (r *Context) Building(bytes int, build func() error) error {
+	m := &r.memory
+	before := m.hold.Bytes() - m.input
+	if err := r.Reserve(bytes); err != nil {
+		return err
+	}
+	defer func() { m.hold.Give(max(m.hold.Bytes()-m.input-before, 0)) }()
+	return build()
+}
+
+// Reserve reserves memory for building the response. Write gives back what the response does not keep. It
+// fails like HoldMore.
+func (r *Context) Reserve(bytes int) error { return r.reserve(int64(bytes)) }
+
+// ReserveBuffer is Reserve for a response that is built in Buffer, which then has room for it.
+func (r *Context) ReserveBuffer(bytes int) error {
+	if bytes <= cap(r.Out) {
+		return nil
+	}
+	err := r.Reserve(bytes)
+	if err == nil {
+		r.Out = slices.Grow([]byte(nil), bytes)
+	}
+	return err
+}
+
+// ReserveList is ReserveBuffer for a list of a service's instances. The service may be nil.
+func (r *Context) ReserveList(s *registry.Service) error { return r.ReserveBuffer(encode.ListSize(s)) }
+
+// ReserveJSON is Reserve for a value that encoding/json will write. It never refuses the result of a write.
+func (r *Context) ReserveJSON(v any) error {
+	if err := r.Reserve(encodingCopies * jsonsize.Of(v)); err != nil && r.reads() {
+		return err
+	}
+	return nil
+}
+
+// MaxJSON is the size of the largest JSON response that this node can build with room to spare.
+func (r *Context) MaxJSON() int {
+	return int(min(r.env.pool.Largest()/(2*encodingCopies), math.MaxInt32))
+}
+
+// reads reports whether the request changes nothing. A write may have taken effect by the time of its
+// response, and a refusal would say that it has not.
+func (r *Context) reads() bool {
+	method := r.Gin.Request.Method
+	return method == http.MethodGet || method == http.MethodHead
+}
+
+// sending runs send, which writes a response that takes some bytes, and holds just those until the client
+// has taken it. A read that cannot have them is refused, and send is not run.
+func (r *Context) sending(bytes int, send func()) error {
+	m, refusable := &r.memory, bytes > budget.Free && r.reads()
+	if more := m.input + int64(bytes) - m.hold.Bytes(); more <= 0 {
+		m.hold.Give(-more)
+	} else if err := r.ReserveNow(int(more)); err != nil && refusable {
+		return err
+	}
+	if refusable {
+		if !r.env.answers.Take(int64(bytes)) {
+			return budget.ErrAnswers
+		}
+		defer r.env.answers.Give(int64(bytes))
+	}
+	send()
+	return nil
+}
+
+// ReserveNow is Reserve without waiting, for a caller that holds the memory already, or a lock.
+func (r *Context) ReserveNow(bytes int) error {
+	if r.memory.hold.Counts(int64(bytes)) {
+		r.memory.hold.MoveTo(r.Client())
+	}
+	return refusal(r.memory.hold.Take(int64(bytes)))
+}
+
+// SendShared responds with JSON that many requests send. Its memory counts once, for the first of them.
+func (r *Context) SendShared(body *budget.Shared, answers *budget.Budget) error {
+	send := func() { r.Send(http.StatusOK, TypeJSON, body.Length, body.Bytes) }
+	if len(body.Bytes) <= budget.Free {
+		send()
+		return nil
+	}
+	r.memory.hold.Give(r.memory.hold.Bytes() - r.memory.input)
+	return refusal(body.SendingFor(answers, r.env.pool.Hold(r.Client()), send))
+}

@@ -1,0 +1,54 @@
+package server
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/memlimit"
+)
+
+// allowance is what clients may make this node hold beside the state. The options are valid.
+func (o Options) allowance() inflight.Allowance {
+	requests, _ := memlimit.Detect().RequestMemory(o.RequestMemory)
+	subscriptions, _ := memlimit.Detect().SubscriptionMemory(o.SubscriptionMemory)
+	return inflight.New(requests, subscriptions)
+}
+
+func poolDesc(name, help string) *prometheus.Desc {
+	return prometheus.NewDesc("rollcall_inflight_"+name, help, []string{"pool"}, nil)
+}
+
+var (
+	poolLimit   = poolDesc("limit_bytes", "Memory that requests in flight, or subscriptions, may take.")
+	poolUsed    = poolDesc("bytes", "Memory that requests in flight, or subscriptions, have reserved.")
+	poolRefused = poolDesc("refused_total", "Reservations that were refused for lack of memory.")
+)
+
+// allowanceMetrics is the prometheus.Collector of an allowance.
+type allowanceMetrics struct{ inflight.Allowance }
+
+func (m allowanceMetrics) Describe(out chan<- *prometheus.Desc) { prometheus.DescribeByCollect(m, out) }
+
+func (m allowanceMetrics) Collect(out chan<- prometheus.Metric) {
+	for _, s := range m.Stats() {
+		out <- prometheus.MustNewConstMetric(poolLimit, prometheus.GaugeValue, float64(s.Limit), s.Name)
+		out <- prometheus.MustNewConstMetric(poolUsed, prometheus.GaugeValue, float64(s.Used), s.Name)
+		out <- prometheus.MustNewConstMetric(poolRefused, prometheus.CounterValue, float64(s.Refused), s.Name)
+	}
+}
+
+// describePools is what doctor is told of an allowance.
+func describePools(a inflight.Allowance) (pools []apiv1.MemoryPool) {
+	for _, s := range a.Stats() {
+		p := apiv1.MemoryPool{Name: s.Name, LimitBytes: s.Limit, UsedBytes: s.Used, Refused: s.Refused}
+		if s.Refused > 0 {
+			p.LastRefusedAgo = apiv1.Millis(max(time.Since(s.LastRefused).Milliseconds(), 1))
+			p.LastRefusedClient = apiv1.Origin{User: s.LastClient.User, Address: s.LastClient.Addr}
+		}
+		pools = append(pools, p)
+	}
+	return pools
+}

@@ -1,0 +1,90 @@
+//go:build !race
+
+package server
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/internal/inflight"
+)
+
+// unreserved is what a request may allocate without a reservation: its free part, and the garbage of a few
+// lists of pointers.
+const unreserved = inflight.Free + 448<<10
+
+// garbage is by what factor allocations may exceed reservations. A reservation is for the peak, and a buffer
+// that has grown is garbage.
+const garbage = 1.5
+
+// check sends a request and compares what the process allocated with what the request reserved.
+func (w *walk) check(t *testing.T, r probe) (status int) {
+	t.Helper()
+	var m measured
+	unreserved, garbage := int64(unreserved), garbage
+	if r.shape.name == tinyEntries { // they are written in many log entries, one at a time
+		garbage *= 2.5
+	}
+	if r.route.method == http.MethodGet && r.body != "" { // a permission check of each item leaves garbage
+		unreserved += 1 << 20
+	}
+	if r.route.path == "/api/v1/diagnostics" { // for administrators, and doctor must work when the memory is used up
+		unreserved += 1 << 20
+	}
+	for range 2 { // the first may fill a cache, which has a bound of its own, or build a route's schema
+		if m = w.measure(r); m.allocated <= unreserved+int64(garbage*float64(m.reserved)) {
+			break
+		}
+	}
+	if m.allocated > unreserved+int64(garbage*float64(m.reserved)) {
+		t.Errorf("%s: status %d, allocated %d KiB, reserved %d KiB", r, m.status, m.allocated>>10, m.reserved>>10)
+	}
+	if size := int64(r.size()); r.caller != writer && r.caller != admin && m.allocated > unreserved+6*size {
+		t.Errorf("%s: status %d, allocated %d KiB for a caller without permissions who sent %d KiB", r, m.status, m.allocated>>10, size>>10)
+	}
+	if m.status == http.StatusServiceUnavailable && strings.Contains(m.start, "-memory") {
+		t.Errorf("%s: refused on an idle node: %s", r, m.start)
+	}
+	if used := w.node.memory.Requests.Stats().Used; used != 0 {
+		t.Fatalf("%s: %d bytes stay reserved", r, used)
+	}
+	return m.status
+}
+
+// TestEveryRoute_ReservesWhatItTakes walks the router's own table, so a new route is in it.
+func TestEveryRoute_ReservesWhatItTakes(t *testing.T) {
+	w := startWalk(t)
+	t.Run("responses", func(t *testing.T) {
+		served := 0
+		for _, rt := range w.routes() {
+			for _, variant := range readVariants(rt) {
+				if w.check(t, probe{route: rt, caller: admin, query: w.query(rt, large, variant)}) == http.StatusOK {
+					served++
+				}
+			}
+		}
+		if served < 100 {
+			t.Errorf("only %d reads were served", served)
+		}
+	})
+	t.Run("bodies", func(t *testing.T) {
+		for n, rt := range w.routes() {
+			limit := w.limitOf(rt)
+			for i, s := range shapesFor(rt) {
+				body := w.body(s, limit)
+				for _, caller := range []string{nobody, noRoles, writer} {
+					if !long && caller != writer && (i+n)%4 != 0 { // a short run gives each route a different quarter
+						continue
+					}
+					w.check(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s, body: body})
+				}
+			}
+		}
+	})
+}
+
+func (r probe) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%s %s as %q %s %s", r.route.method, r.route.path, r.caller, r.shape.name, r.query[:strings.IndexByte(r.query+"&", '&')]))
+}

@@ -42,7 +42,7 @@ func configServer(t testing.TB, n int, content string, change func(*Options)) *S
 	}
 	s, _ := newTestServer(t, func(o *Options) {
 		o.Writer = nothing{}
-		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{view: store.Freeze()}, Limits: configservice.Limits{Memory: inflight.New(0, 3<<20).Subscriptions}})
+		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{view: store.Freeze()}, Limits: configservice.Limits{Memory: inflight.New(0, 5<<19).Subscriptions}})
 		if change != nil {
 			change(o)
 		}
@@ -72,7 +72,7 @@ func TestLongPoll_EndsJustBeforeItsTimeoutAndHoldsNoBodyMeanwhile(t *testing.T) 
 		}
 		beyond := httptest.NewRecorder()
 		s.Handler().ServeHTTP(beyond, longPoll("", 3000))
-		if beyond.Code != http.StatusServiceUnavailable || !strings.Contains(beyond.Body.String(), "--subscription-memory, 3.0 MiB") {
+		if beyond.Code != http.StatusServiceUnavailable || !strings.Contains(beyond.Body.String(), "--subscription-memory, 2.5 MiB") {
 			t.Errorf("beyond the memory of listeners: %d %s", beyond.Code, beyond.Body)
 		}
 		<-done

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -21,6 +22,8 @@ const drainFactor = 8
 const (
 	// firstRead is the least that is asked for in one read of a body.
 	firstRead = 4 << 10
+	// longRead is that for a long body, which would take too many system calls otherwise.
+	longRead = 32 << 10
 	// growth is the factor from one buffer for a body to the next.
 	growth = 4
 	// Unread discards at most so much for so long.
@@ -92,10 +95,11 @@ func (r *Context) readBody(limit int64) (string, error) {
 		most = req.ContentLength + 1 // one more, to see the end
 	}
 	var text strings.Builder
+	source := bulk.Reader{From: content}
 	piece := slices.Grow(r.Buffer(), firstRead)
 	piece, r.Out = piece[:cap(piece)], piece
 	for room := int64(0); ; {
-		n, err := content.Read(piece)
+		n, err := source.Read(piece)
 		if size := int64(text.Len() + n); size > limit {
 			return "", r.drained(limit)
 		} else if size > room {
@@ -111,7 +115,9 @@ func (r *Context) readBody(limit int64) (string, error) {
 			r.giveInput(room)
 			room = larger
 		}
-		text.Write(piece[:n])
+		if text.Write(piece[:n]); len(piece) < longRead && room > maxPooled {
+			piece = make([]byte, longRead)
+		}
 		switch {
 		case err == io.EOF:
 			return text.String(), nil
@@ -145,7 +151,7 @@ func (r *Context) Unread(refusal error) error {
 	}
 	// A writer without deadlines has none to move.
 	_ = http.NewResponseController(r.Gin.Writer).SetReadDeadline(time.Now().Add(discardTime))
-	_, err := io.CopyN(io.Discard, r.Gin.Request.Body, maxDiscarded)
+	_, err := io.CopyN(io.Discard, &bulk.Reader{From: r.Gin.Request.Body}, maxDiscarded)
 	r.HangUp = err != io.EOF
 	return refusal
 }
@@ -175,7 +181,7 @@ func (r *Context) unpacked(body io.Reader) (io.Reader, error) {
 func (r *Context) drained(limit int64) error {
 	// What is left unread is dropped with the connection; an error here changes nothing.
 	r.letGo()
-	_, _ = io.CopyN(io.Discard, r.Gin.Request.Body, drainFactor*max(limit, r.env.maxBody))
+	_, _ = io.CopyN(io.Discard, &bulk.Reader{From: r.Gin.Request.Body}, drainFactor*max(limit, r.env.maxBody))
 	return tooLarge(limit)
 }
 

@@ -8,13 +8,14 @@ import (
 	"iter"
 	"net/http"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 )
 
 // Write responds 200 with items. After an error the caller must abort the connection.
 func Write[T any](r *request.Context, items iter.Seq[T]) error {
 	r.Head(http.StatusOK, request.TypeJSON)
-	out := bufio.NewWriterSize(r.Gin.Writer, 32<<10) // it keeps its first error
+	out := bufio.NewWriterSize(&bulk.Writer{To: r.Gin.Writer}, 32<<10) // it keeps its first error
 	encoder, separator := json.NewEncoder(out), ""
 	out.WriteString("[")
 	for item := range items {

@@ -19,7 +19,6 @@ func watchCode(c *grpcclient.Client, pattern string) int {
 }
 
 func TestFuzzyAccess_RefusesAPatternOutsideAllPermissions(t *testing.T) {
-	t.Parallel()
 	ann := startSecured(t).as("ann")
 	for i := range fuzzy.DefaultOptions().MaxPatterns {
 		expect(t, "another namespace", watchCode(ann, fmt.Sprintf("prod>>*>>%d*", i)), 403)
@@ -33,7 +32,6 @@ func TestFuzzyAccess_RefusesAPatternOutsideAllPermissions(t *testing.T) {
 }
 
 func TestFuzzyAccess_EndsWithTheAccountThoughNothingMatches(t *testing.T) {
-	t.Parallel()
 	for _, revoke := range []command.Command{command.UserDelete{Name: "ann"}, command.PermissionRemove{Permission: readsShop}} {
 		s := startSecured(t)
 		ann := s.as("ann")
@@ -44,7 +42,6 @@ func TestFuzzyAccess_EndsWithTheAccountThoughNothingMatches(t *testing.T) {
 }
 
 func TestFuzzyAccess_CountsOnlyReadableKeys(t *testing.T) {
-	t.Parallel()
 	s := startSecured(t)
 	admin, ann := s.as("admin"), s.as("ann")
 	for i := 0; i < fuzzy.DefaultOptions().MaxMatches; {

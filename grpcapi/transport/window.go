@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"net"
+	"runtime"
 	"sync/atomic"
 
 	"github.com/rollcall-io/rollcall/internal/proxyhint"
@@ -16,6 +17,10 @@ const (
 	firstWindow                                 = 1<<16 - 1
 )
 
+// yieldBytes is how much DATA a connection's reader takes before it lets other goroutines run. With a socket
+// that is never empty it would use whole time slices.
+const yieldBytes = 64 << 10
+
 var errWindow = errors.New("the client sent more than the connection's window allows")
 
 // metered enforces the flow control window of a connection, which gRPC announces but does not check.
@@ -27,6 +32,7 @@ type metered struct {
 	opening proxyhint.Opening
 	in, out frames
 	window  atomic.Int64
+	streak  int64 // bytes of DATA since the reader last yielded
 }
 
 func newMetered(c net.Conn, s *Socket, opening proxyhint.Opening) *metered {
@@ -39,9 +45,14 @@ func newMetered(c net.Conn, s *Socket, opening proxyhint.Opening) *metered {
 func (m *metered) Read(b []byte) (int, error) {
 	n, err := m.Conn.Read(b)
 	m.opening.Saw(m.Conn, b[:n])
-	if data, _ := m.in.scan(b[:n]); data > 0 && m.window.Add(-data) < 0 {
+	data, _ := m.in.scan(b[:n])
+	if data > 0 && m.window.Add(-data) < 0 {
 		m.socket.dropped.Add(1)
 		return 0, errWindow
+	}
+	if m.streak += data; m.streak >= yieldBytes {
+		m.streak = 0
+		runtime.Gosched()
 	}
 	return n, err
 }

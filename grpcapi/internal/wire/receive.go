@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 	"time"
 
@@ -204,8 +205,12 @@ func (r *receiver) refuse(head []byte, zipped bool) {
 	}
 }
 
+// skip drops the rest of a message. Like readRest it yields, so that a flood does not delay small calls.
 func (r *receiver) skip(scratch []byte, bytes int) error {
 	for ; bytes > 0; bytes -= len(scratch) {
+		if bytes >= window && bytes%window < len(scratch) {
+			runtime.Gosched()
+		}
 		if err := r.raw.ReadMessageHeader(scratch[:min(bytes, len(scratch))]); err != nil {
 			return err
 		}
@@ -218,6 +223,9 @@ func (r *receiver) readRest(head []byte, size int) ([]byte, error) {
 	for part := range slices.Chunk(b[copy(b, head):], chunk) {
 		if err := r.raw.ReadMessageHeader(part); err != nil {
 			return nil, err
+		}
+		if len(part) >= window {
+			runtime.Gosched()
 		}
 	}
 	r.Memory.Give(int64(min(size, chunk)))

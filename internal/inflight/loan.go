@@ -3,6 +3,16 @@ package inflight
 import (
 	"context"
 	"sync/atomic"
+	"time"
+)
+
+const (
+	// FreeCalls is how many requests of a Connection have a place at a time: callBytes of their own, which
+	// are not counted and which no other request can use up.
+	FreeCalls = 16 + freeWaiters
+	callBytes = 32 << 10
+	// freeWaiters is how many requests of a Connection may wait for the pool while they are not counted.
+	freeWaiters = 4
 )
 
 // Connection is a connection that carries many requests at a time, whose Loans share its Free bytes.
@@ -12,10 +22,15 @@ type Connection struct {
 	addr string
 	user atomic.Pointer[string]
 	free atomic.Int64 // how much of Free is in use
+
+	places  chan struct{} // has an element for each that is taken
+	waiters atomic.Int32  // see freeWaiters
 }
 
 // Connect makes a Connection from an IP address.
-func (p *Port) Connect(addr string) *Connection { return &Connection{port: p, addr: addr} }
+func (p *Port) Connect(addr string) *Connection {
+	return &Connection{port: p, addr: addr, places: make(chan struct{}, FreeCalls)}
+}
 
 // Identify names the connection's user. The first name stays.
 func (c *Connection) Identify(user string) { c.user.CompareAndSwap(nil, &user) }
@@ -43,12 +58,13 @@ func (c *Connection) takeFree(bytes int64) bool {
 	}
 }
 
-// Loan is the memory of one request of a Connection. It lies either within the connection's Free bytes,
-// and then takes no lock, or wholly in the pool, so that large requests leave those bytes to small ones.
+// Loan is the memory of one request of a Connection. It lies either within its place and the connection's
+// Free bytes, or wholly in the pool, so that large requests leave both to small ones.
 // It is not safe for concurrent use.
 type Loan struct {
 	conn    *Connection
 	bytes   int64
+	placed  bool
 	counted bool
 	client  Client // to whom bytes are counted
 	shared  *shared
@@ -57,6 +73,44 @@ type Loan struct {
 
 // Loan starts an empty loan.
 func (c *Connection) Loan() Loan { return Loan{conn: c} }
+
+// TryPlace gives an empty loan a place if one is free. It keeps it until Release or until it is counted.
+func (l *Loan) TryPlace() bool {
+	select {
+	case l.conn.places <- struct{}{}:
+		l.placed = true
+	default:
+	}
+	return l.placed
+}
+
+// WaitPlace is TryPlace that waits up to a second, or until ctx ends.
+func (l *Loan) WaitPlace(ctx context.Context) bool {
+	timer := time.NewTimer(maxWait)
+	defer timer.Stop()
+	select {
+	case l.conn.places <- struct{}{}:
+		l.placed = true
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return l.placed
+}
+
+func (l *Loan) leavePlace() {
+	if l.placed {
+		l.placed = false
+		<-l.conn.places
+	}
+}
+
+// ofFree is how much of the connection's Free bytes the loan needs to hold some bytes without the pool.
+func (l *Loan) ofFree(bytes int64) int64 {
+	if l.placed {
+		return max(bytes-callBytes, 0)
+	}
+	return bytes
+}
 
 // Bytes is how much is held, without a shared buffer.
 func (l *Loan) Bytes() int64 { return l.bytes }
@@ -92,13 +146,26 @@ func (p *Pool) try(c Client, bytes int64) bool {
 	return p.grant(c, bytes)
 }
 
-// Wait reserves more bytes like Pool.Wait.
+// Wait reserves more bytes like Pool.Wait. A loan moves into the pool to wait. Few of those that cannot may
+// wait, since they keep their places.
 func (l *Loan) Wait(ctx context.Context, bytes int64) error {
 	more, err := l.beyond(bytes)
 	if more == 0 {
 		return err
 	}
-	return l.count(bytes, l.conn.port.pool.Wait(ctx, l.client, more))
+	pool := l.conn.port.pool
+	switch {
+	case l.counted:
+	case l.bytes > 0 && pool.try(l.client, l.bytes):
+		l.enterPool()
+		more = bytes
+	default:
+		defer l.conn.waiters.Add(-1)
+		if l.conn.waiters.Add(1) > freeWaiters {
+			return l.count(bytes, pool.Take(l.client, more))
+		}
+	}
+	return l.count(bytes, pool.Wait(ctx, l.client, more))
 }
 
 // beyond takes some bytes more from the free ones, or else tells how much the pool must grant.
@@ -120,7 +187,7 @@ func (l *Loan) beyond(bytes int64) (more int64, err error) {
 }
 
 func (l *Loan) takeFree(bytes int64) bool {
-	if l.counted || !l.conn.takeFree(bytes) {
+	if l.counted || !l.conn.takeFree(l.ofFree(l.bytes+bytes)-l.ofFree(l.bytes)) {
 		return false
 	}
 	l.bytes += bytes
@@ -132,11 +199,18 @@ func (l *Loan) count(bytes int64, err error) error {
 	if err != nil {
 		return err
 	}
-	if !l.counted {
-		l.conn.free.Add(-l.bytes)
-	}
-	l.bytes, l.counted = l.bytes+bytes, true
+	l.enterPool()
+	l.bytes += bytes
 	return nil
+}
+
+// enterPool notes that the pool granted what the loan holds.
+func (l *Loan) enterPool() {
+	if !l.counted {
+		l.conn.free.Add(-l.ofFree(l.bytes))
+		l.leavePlace()
+		l.counted = true
+	}
 }
 
 // Give returns some of the held bytes.
@@ -148,7 +222,7 @@ func (l *Loan) Give(bytes int64) {
 		l.conn.port.pool.Give(l.client, bytes)
 		l.counted = l.bytes > 0
 	} else {
-		l.conn.free.Add(-bytes)
+		l.conn.free.Add(l.ofFree(l.bytes) - l.ofFree(l.bytes+bytes))
 	}
 }
 
@@ -161,6 +235,7 @@ func (l *Loan) Resize(bytes int64) error {
 // Release returns all that is held. The loan can be used again.
 func (l *Loan) Release() {
 	l.Give(l.bytes)
+	l.leavePlace()
 	if l.shared != nil {
 		l.conn.port.leave(l.shared, l.sharer)
 		l.shared = nil

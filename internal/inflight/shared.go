@@ -38,7 +38,12 @@ func (l *Loan) Share(buffer []byte, paid int64) error {
 		if l.Give(paid); l.takeFree(bytes) {
 			return nil
 		}
-		paid = 0
+		if paid = 0; l.bytes > 0 { // a large response may stay unsent for long, and must not keep a place
+			l.client = l.conn.Client()
+			if err := l.count(0, port.pool.Take(l.client, l.bytes)); err != nil {
+				return err
+			}
+		}
 	}
 	client, moved := l.conn.Client(), min(paid, bytes)
 	if client != l.client {

@@ -2,7 +2,6 @@ package wire
 
 import (
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/inflight"
@@ -11,9 +10,8 @@ import (
 // Peer is the request memory of one connection. It is safe for concurrent use.
 type Peer struct {
 	*inflight.Connection
-	// spare is set while a call that found no room is told so, or is a health check. Other such calls
-	// get a gRPC status, which costs nothing to keep.
-	spare atomic.Bool
+	// spare is for one call at a time that has no room, if the port's overflow is full too.
+	spare seats
 
 	mu     sync.Mutex
 	unsent map[*outgoing]time.Time // those that draw on the pool, with when gRPC got them

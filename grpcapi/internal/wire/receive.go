@@ -52,8 +52,8 @@ type receiver struct {
 	*service
 	raw      rawStream
 	peer     *Peer
-	overhead int64 // what the stream costs without its handler
-	spare    bool  // it has the peer's spare place instead of a reservation
+	overhead int64  // what the stream costs without its handler
+	seat     *seats // what it has instead of a reservation, or nil
 	timer    *time.Timer
 	prefix   [5]byte
 }
@@ -66,27 +66,55 @@ func (r *receiver) open(ctx context.Context, s *service) error {
 	if r.raw, known = grpc.ServerTransportStreamFromContext(ctx).(rawStream); !known {
 		return errVersion
 	}
-	if r.Refused = r.Memory.Take(r.overhead + stackBytes); r.Refused != nil {
-		if r.spare = r.peer.spare.CompareAndSwap(false, true); !r.spare {
+	if r.Refused = r.reserveStream(ctx); r.Refused == nil {
+		r.leaveSeat()
+	} else if r.seat == nil {
+		if r.seat = r.peer.spare.take(1); r.seat == nil {
 			return status.Error(codes.Unavailable, r.Refused.Error())
 		}
 	}
 	return plainResponses(ctx, r.raw)
 }
 
+// reserveStream takes one of the connection's places, or else room in the pool, or else a seat on which it
+// waits for a place.
+func (r *receiver) reserveStream(ctx context.Context) error {
+	bytes := r.overhead + stackBytes
+	if !r.Memory.TryPlace() {
+		if r.Memory.Try(bytes) {
+			return nil
+		}
+		if r.seat = r.overflow.take(maxOverflow); r.seat != nil {
+			r.Memory.WaitPlace(ctx)
+		}
+	}
+	return r.Memory.Take(bytes)
+}
+
+// stepAside leaves the place of a refused call to others, since skipping its message may take long.
+func (r *receiver) stepAside() {
+	if r.seat == nil && !r.Memory.Counted() {
+		if r.seat = r.overflow.take(maxOverflow); r.seat != nil {
+			r.Memory.Release()
+		}
+	}
+}
+
+func (r *receiver) leaveSeat() {
+	r.seat.leave()
+	r.seat = nil
+}
+
 // release returns all that the receiver holds.
 func (r *receiver) release() {
 	r.stopTimer()
 	r.Memory.Release()
-	if r.spare {
-		r.spare = false
-		r.peer.spare.Store(false)
-	}
+	r.leaveSeat()
 }
 
-// limitTime ends the stream if it holds more than the connection's free bytes for too long.
+// limitTime ends the stream if it holds a seat or a part of the pool for too long.
 func (r *receiver) limitTime() {
-	if raw := r.raw; r.timer == nil && (r.spare || r.Memory.Counted()) {
+	if raw := r.raw; r.timer == nil && (r.seat != nil || r.Memory.Counted()) {
 		r.timer = time.AfterFunc(MessageTimeout, func() {
 			// It fails only if the stream has ended anyway.
 			_ = raw.WriteStatus(status.Newf(codes.DeadlineExceeded, "the message was not complete after %v", MessageTimeout))
@@ -146,6 +174,9 @@ func (r *receiver) receive(ctx context.Context, first bool) error {
 			r.Refused = r.reserve(ctx, b, size, zipped, first)
 		}
 		if first {
+			if r.Refused != nil {
+				r.stepAside()
+			}
 			r.limitTime()
 		}
 		if r.Refused != nil {

@@ -19,7 +19,7 @@ type outgoing struct {
 	released atomic.Bool
 	peer     *Peer
 	loan     inflight.Loan
-	spare    bool
+	seat     *seats
 }
 
 // ownBytes is what a message keeps besides the buffer that its loan shares.
@@ -34,12 +34,12 @@ func ownBytes(p *payload.Payload, loan *inflight.Loan) int64 {
 }
 
 // lend encodes a message and takes its loan over, which is empty afterwards.
-func (o *outgoing) lend(peer *Peer, p *payload.Payload, loan *inflight.Loan, spare bool) {
+func (o *outgoing) lend(peer *Peer, p *payload.Payload, loan *inflight.Loan, seat *seats) {
 	o.buffers, _ = payload.Codec{}.Marshal(p) // it fails only for another type
 	last := &o.buffers[len(o.buffers)-1]
 	o.Buffer, *last = *last, o
 	o.refs.Store(1)
-	o.peer, o.loan, o.spare, *loan = peer, *loan, spare, peer.Loan()
+	o.peer, o.loan, o.seat, *loan = peer, *loan, seat, peer.Loan()
 	if o.loan.Counted() && !peer.add(o) {
 		o.release()
 	}
@@ -72,7 +72,5 @@ func (o *outgoing) release() {
 		o.peer.remove(o)
 	}
 	o.loan.Release()
-	if o.spare {
-		o.peer.spare.Store(false)
-	}
+	o.seat.leave()
 }

@@ -12,9 +12,7 @@ import (
 	"context"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding"
-	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/inflight"
@@ -47,13 +45,14 @@ type Call struct {
 type Limits struct{ Message, Unzipped int }
 
 type service struct {
-	handler Handler
-	limits  Limits
+	handler  Handler
+	limits   Limits
+	overflow seats
 }
 
 // Register adds both services of the protocol to a gRPC server that uses payload.Codec.
 func Register(to grpc.ServiceRegistrar, h Handler, limits Limits) {
-	s := &service{h, limits}
+	s := &service{handler: h, limits: limits}
 	const proto = "nacos_grpc_service.proto"
 	to.RegisterService(&grpc.ServiceDesc{ServiceName: "Request", Metadata: proto, Streams: []grpc.StreamDesc{
 		{StreamName: "request", Handler: s.unary},
@@ -79,13 +78,14 @@ func (s *service) unary(_ any, stream grpc.ServerStream) error {
 		return err
 	}
 	response := s.handler.Respond(ctx, &x.Call)
-	x.In = nil
 	// The goroutine is about to end, so a small response takes the place of its stack.
-	if err := x.Memory.Resize(x.overhead + ownBytes(response, &x.Memory)); err != nil && !x.spare {
-		return status.Error(codes.Unavailable, err.Error())
+	if err := x.Memory.Resize(x.overhead + ownBytes(response, &x.Memory)); err != nil && x.Refused == nil {
+		x.In, x.Refused = &payload.Payload{Type: x.In.Type}, err
+		response = s.handler.Respond(ctx, &x.Call)
 	}
-	x.out.lend(x.peer, response, &x.Memory, x.spare)
-	x.spare = false
+	x.In = nil
+	x.out.lend(x.peer, response, &x.Memory, x.seat)
+	x.seat = nil
 	return x.out.sent(ctx, stream.SendMsg(&x.out.buffers))
 }
 

@@ -81,7 +81,7 @@ func (s *Stream) Send(p *payload.Payload) error {
 // SendLent is Send for a payload that a loan holds. It takes the loan over, which is empty afterwards.
 func (s *Stream) SendLent(p *payload.Payload, loan *inflight.Loan) error {
 	o := new(outgoing)
-	o.lend(s.in.peer, p, loan, false)
+	o.lend(s.in.peer, p, loan, nil)
 	return o.sent(s.Context(), s.send(&o.buffers))
 }
 

@@ -90,6 +90,7 @@ var allowed = map[string][]string{
 	"server/diagnostics":            {"server/gather", "internal/config", "registry", "internal/apiv1"},
 	"test/cluster":                  {"internal/longform", "registry", "raftnode", "server", "test/freeport", "test/internal/retry", "test/wait", "raft"},
 	"test/grpcclient":               {"grpcapi/simclient", "test/wait", "grpcapi/payload"},
+	"test/twogroups":                {"auth", "internal/config", "registry", "server", "test/cluster", "test/grpcclient"},
 	"test/arch":                     {},
 	"client":                        {"client/internal/..."},
 	"client/internal/backoff":       {},

@@ -1,0 +1,42 @@
+package twogroups
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// State is what a user must leave as it is. The node replaces what it changes, so pointers compare.
+type State struct {
+	services []*registry.Service
+	configs  []*config.Config
+	settings []any
+}
+
+// Protected is the whole state, but for the Writer without the group Mine. A configuration into which a
+// secret has been copied is protected there too.
+func (w *World) Protected(from string) (s State) {
+	state := w.Node.State()
+	for _, service := range state.Services(registry.DefaultNamespace) {
+		if from != Writer || service.Key.Group() != Mine {
+			s.services = append(s.services, service)
+		}
+	}
+	for c := range state.Configs().Stored() {
+		if from != Writer || c.Key.Group != Mine || c.Formal != nil && Shows(c.Formal.Content) {
+			s.configs = append(s.configs, c)
+		}
+	}
+	s.settings = []any{state.Accounts(), state.Switches(), state.Namespaces(), state.Quotas()}
+	return s
+}
+
+// SameServices reports whether no service, instance or override differs.
+func (s State) SameServices(o State) bool { return slices.Equal(s.services, o.services) }
+
+// Same reports whether nothing differs.
+func (s State) Same(o State) bool {
+	return s.SameServices(o) && slices.Equal(s.configs, o.configs) && reflect.DeepEqual(s.settings, o.settings)
+}

@@ -1,0 +1,173 @@
+// Package twogroups is a node on which two groups share a namespace, for tests that try every request with
+// the permissions of the wrong group. The secrets of the group Theirs are texts that no request contains.
+package twogroups
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+)
+
+// The groups, both in the default namespace.
+const Mine, Theirs = "MINE", "THEIRS"
+
+// The users. Reader and Writer have permissions for Mine, Auditor reads everything and Owner also writes it.
+const Reader, Writer, Auditor, Owner, Admin = "reader", "writer", "auditor", "owner", "admin"
+
+// Secret is part of every content and metadata of Theirs, and of the names that requests do not spell.
+const Secret = "hush"
+
+const (
+	secretIP = "127.66.66.66"
+	content  = Secret + ": 2"
+)
+
+// Subject is a configuration and a service that a request names.
+type Subject struct{ DataID, Service string }
+
+// World is the node.
+type World struct {
+	*cluster.Member
+	// Full has a history, a beta and a listener, and instances, an override and a subscriber. Hollow is a
+	// deleted configuration and a service without instances. Absent never existed.
+	Full, Hollow, Absent Subject
+	// Port is that of the instance at 127.0.0.1. It belongs to the test, in case the node probes it.
+	Port int
+
+	t        *testing.T
+	tokens   map[string]string
+	client   *grpcclient.Client
+	renewals int
+}
+
+// Start makes the node, its users and both groups. A client of Theirs stays connected.
+func Start(t *testing.T) *World {
+	t.Helper()
+	probed := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(probed.Close)
+	nodes := cluster.StartCalm(t, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
+	w := &World{Member: nodes.Leader(), Port: probed.Listener.Addr().(*net.TCPAddr).Port, t: t, tokens: map[string]string{}}
+	state := w.Node.State()
+	nodes.Until("accounts and configurations", func() bool { return state.Accounts().Key != "" && state.Configs() != nil })
+	for user, p := range map[string][2]string{Reader: {":MINE:*", "r"}, Writer: {":MINE:*", "rw"}, Auditor: {"*", "r"}, Owner: {"*", "rw"}} {
+		w.commit(command.UserCreate{User: account.User{Name: user, Hash: state.Accounts().Users[0].Hash}},
+			command.RoleAdd{Binding: account.RoleBinding{Role: user, User: user}},
+			command.PermissionAdd{Permission: account.Permission{Role: user, Resource: p[0], Action: p[1]}})
+	}
+	issuer := auth.New(auth.Options{Accounts: state.Accounts})
+	for _, u := range state.Accounts().Users {
+		w.tokens[u.Name] = issuer.Token(u)
+	}
+	w.client = w.dial(Owner, grpcclient.Object{"AppName": Secret})
+	w.RenewServices()
+	w.RenewConfigs()
+	w.commit(write(config.Put, Secret+"-kept", content), write(config.Put, Secret+"-deleted", content), write(config.Delete, Secret+"-deleted", ""))
+	w.occupy(Secret + "-service")
+	w.client.ListenConfigs(grpcclient.Config{Group: Theirs, DataID: w.Full.DataID}.Holding(content),
+		grpcclient.Config{Group: Theirs, DataID: Secret + "-kept"}.Holding(content))
+	w.client.PublishConfig(grpcclient.Config{Group: Mine, DataID: w.Full.DataID}, "mine: 1", nil)
+	w.put("/service?group=MINE&service="+w.Full.Service, "{}")
+	return w
+}
+
+// occupy has the client register in a service of Theirs and subscribe to it.
+func (w *World) occupy(service string) {
+	w.client.OK("InstanceRequest", grpcclient.Object{"groupName": Theirs, "serviceName": service, "type": "registerInstance",
+		"instance": grpcclient.Object{"ip": secretIP, "port": 80}})
+	w.client.OK("SubscribeServiceRequest", grpcclient.Object{"groupName": Theirs, "serviceName": service, "subscribe": true, "clusters": Secret})
+}
+
+// Token is a user's login token.
+func (w *World) Token(user string) string { return w.tokens[user] }
+
+// Dial connects a user over gRPC.
+func (w *World) Dial(user string) *grpcclient.Client { return w.dial(user, nil) }
+
+func (w *World) dial(user string, labels grpcclient.Object) *grpcclient.Client {
+	c := grpcclient.Open(w.t, w.Node.GRPC().Addr().String(), nil)
+	c.SetUp(grpcclient.ConfigSetup(labels))
+	c.Headers = map[string]string{"accessToken": w.tokens[user]}
+	return c
+}
+
+// RenewServices gives the subjects new services, after a request has changed one.
+func (w *World) RenewServices() {
+	w.renewals++
+	named := func(name string) Subject { return Subject{name, fmt.Sprint(name, w.renewals)} }
+	w.Full, w.Hollow, w.Absent = named("full"), named("hollow"), named("absent")
+	const metadata = `"metadata":{"k":"` + Secret + `"}`
+	full := "?group=THEIRS&service=" + w.Full.Service
+	instance := fmt.Sprintf("%s&ip=127.0.0.1&port=%d", full, w.Port)
+	w.put("/service?group=THEIRS&service="+w.Hollow.Service, "{"+metadata+"}")
+	w.put("/service"+full, "{"+metadata+"}")
+	w.put("/service/cluster"+full, `{"checker":{"type":"NONE"},`+metadata+"}")
+	w.put("/instance"+instance, `{"ephemeral":false,`+metadata+"}")
+	w.put("/override"+instance, `{"reason":"`+Secret+`","metadata":{"o":"`+Secret+`"}}`)
+	w.occupy(w.Full.Service)
+}
+
+// RenewConfigs restores the configurations of Full and Hollow.
+func (w *World) RenewConfigs() {
+	beta := write(config.Put, w.Full.DataID, Secret+": beta")
+	beta.Ops[0].Gray = config.Gray{Name: "beta", Rule: secretIP}
+	w.commit(write(config.Put, w.Full.DataID, Secret+": 1"), write(config.Put, w.Full.DataID, content), beta,
+		write(config.Put, w.Hollow.DataID, content), write(config.Delete, w.Hollow.DataID, ""))
+}
+
+func write(action config.Action, dataID, content string) config.Write {
+	return config.Write{Author: registry.Origin{User: Secret}, Ops: []config.Op{{Action: action, Key: config.NewKey("", Theirs, dataID), Value: config.Value{Content: content}}}}
+}
+
+func (w *World) commit(commands ...command.Command) {
+	w.t.Helper()
+	for _, c := range commands {
+		if _, err := w.Node.Raft().Propose(w.t.Context(), c); err != nil {
+			w.t.Fatalf("%T: %v", c, err)
+		}
+	}
+}
+
+func (w *World) put(target, body string) {
+	w.t.Helper()
+	a, err := w.Call("PUT", "/api/v1"+target, body, "Content-Type: application/json", "Authorization: Bearer "+w.tokens[Admin])
+	if err != nil || a.Status >= http.StatusBadRequest {
+		w.t.Fatalf("%s: %d %s %v", target, a.Status, a.Body, err)
+	}
+}
+
+var secrets = []string{Secret, secretIP, config.MD5(content)}
+
+// Shows reports whether a text holds a secret.
+func Shows(text string) bool {
+	for _, secret := range secrets {
+		if strings.Contains(text, secret) {
+			return true
+		}
+	}
+	return false
+}
+
+// Aim is how a request names its subject.
+type Aim struct {
+	Group string
+	Subject
+}
+
+// Aims are at each subject, and at the service of Theirs under the name of another group.
+func (w *World) Aims() []Aim {
+	smuggled := Subject{w.Full.DataID, Theirs + "@@" + w.Full.Service}
+	return []Aim{{Theirs, w.Full}, {Theirs, w.Hollow}, {Theirs, w.Absent}, {Mine, smuggled}, {"", smuggled}}
+}

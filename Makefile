@@ -161,6 +161,11 @@ robustness:
 robustness-ci:
 	test/robustness/run
 
+# Every HTTP route with the costliest bodies at its full size limit.
+.PHONY: route-memory
+route-memory:
+	ROLLCALL_E2E=long scripts/test.sh ./server -run '^TestEveryRoute_Reserves'
+
 # The costliest requests against three full nodes of 450 MiB, for five minutes; FLAGS='-for 45s -shapes grpc-*'. See docs/testing.md.
 .PHONY: flood
 flood:

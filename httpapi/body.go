@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 )
 
 const (
@@ -14,11 +15,14 @@ const (
 	smallBody = 4 << 10
 	// accountBody is the limit of the routes that take no more than names, passwords and a token.
 	accountBody = 8 << 10
+	// largestHeartbeat is the memory of one that carries the most metadata, percent-encoded.
+	largestHeartbeat = 256 << 10
 )
 
 // bodyLimit is a route's own limit, 0 for the server's.
 func bodyLimit(rt request.Route) int64 {
-	if rt.Access == request.Login || rt.Access == request.OwnWrite || rt.Path == apiv1.Prefix+"/whoami/password" {
+	if rt.Access == request.Login || rt.Access == request.OwnWrite || rt.Path == apiv1.Prefix+"/whoami/password" ||
+		rt.Path == apiv1.Prefix+"/logout" {
 		return accountBody
 	}
 	return 0
@@ -55,6 +59,7 @@ func (s *Server) readAndAuthorize(r *request.Context, rt request.Route, read fun
 			return r.Unread(refused), nil
 		}
 	}
+	s.auth.exemptHeartbeat(r, rt)
 	if err := read(r); err != nil {
 		return nil, err
 	}
@@ -64,6 +69,7 @@ func (s *Server) readAndAuthorize(r *request.Context, rt request.Route, read fun
 	if refused != nil && screened {
 		refused = r.Unread(refused) // a handler would have read it
 	}
+	s.auth.exemptHeartbeat(r, rt)
 	return refused, nil
 }
 
@@ -96,5 +102,14 @@ func (a *authorizer) screen(r *request.Context, rt request.Route) (err error) {
 	return err
 }
 
-// Address implements request.Addresses.
-func (a *authorizer) Address(r *request.Context) string { return a.clientAddress(r) }
+// Client implements request.Clients.
+func (a *authorizer) Client(r *request.Context) inflight.Client {
+	return inflight.Client{User: r.Caller.Name, Addr: a.clientAddress(r), Stranger: a.enforce && r.Rights == nil}
+}
+
+// exemptHeartbeat keeps a known caller's heartbeat from being refused for memory, which would evict a live instance.
+func (a *authorizer) exemptHeartbeat(r *request.Context, rt request.Route) {
+	if rt.Audit == request.AuditNothing && (!a.enforce || r.Rights != nil) {
+		r.Exempt(largestHeartbeat)
+	}
+}

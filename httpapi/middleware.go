@@ -88,6 +88,7 @@ func (s *Server) run(r *request.Context, rt request.Route) error {
 func (s *Server) finish(r *request.Context, m *routeMetrics) {
 	if p := recover(); p != nil {
 		if p == http.ErrAbortHandler {
+			r.Release()
 			panic(p)
 		}
 		s.metrics.panics.Inc()

@@ -20,7 +20,10 @@ func (s *Server) probeRoutes() []request.Route {
 // showMetrics is GET /metrics, in the text form of Prometheus.
 func (s *Server) showMetrics(r *request.Context) error {
 	const gathering = 1 << 20 // the memory of all metrics, as families and as text
-	if err := r.Reserve(gathering); err != nil {
+	// One scrape at a time is not counted, since metrics matter most when the memory is used up.
+	if s.scrape.TryLock() {
+		defer s.scrape.Unlock()
+	} else if err := r.Reserve(gathering); err != nil {
 		return err
 	}
 	s.metrics.handler.ServeHTTP(r.Gin.Writer, r.Gin.Request)

@@ -62,6 +62,7 @@ type Server struct {
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes, as declared; not changed after New
 
+	scrape   sync.Mutex
 	requests atomic.Uint64 // counted for the access log's sampling
 }
 

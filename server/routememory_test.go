@@ -30,7 +30,7 @@ func (w *walk) check(t *testing.T, r probe) (status int) {
 	if r.route.method == http.MethodGet && r.body != "" { // a permission check of each item leaves garbage
 		unreserved += 1 << 20
 	}
-	if r.route.path == "/api/v1/diagnostics" { // for administrators, and doctor must work when the memory is used up
+	if r.route.path == "/api/v1/diagnostics" || r.route.path == "/metrics" { // they must work when the memory is used up
 		unreserved += 1 << 20
 	}
 	for range 2 { // the first may fill a cache, which has a bound of its own, or build a route's schema

@@ -123,7 +123,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.RequestMemory, "request-memory", o.RequestMemory,
 		"memory that requests and responses in flight may take: a `size`, or auto for a sixth of the memory limit")
 	f.StringVar(&o.SubscriptionMemory, "subscription-memory", o.SubscriptionMemory,
-		"memory that listeners, subscriptions and fuzzy watches may take: a `size`, or auto for an eighth of the memory limit")
+		"memory that listeners, subscriptions and fuzzy watches may take: a `size`, or auto for a seventh of the memory limit")
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,

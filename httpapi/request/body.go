@@ -86,6 +86,7 @@ func (r *Context) readBody(limit int64) (string, error) {
 		}
 		return "", r.drained(limit)
 	}
+	r.memory.begun = true
 	content, err := r.unpacked(io.LimitReader(req.Body, limit+1))
 	if err != nil {
 		return "", err
@@ -144,9 +145,10 @@ func (r *Context) expectsContinue() bool {
 // Unread returns the refusal of a request whose body has not been read to its end. It gives back the request's
 // memory and discards what arrives within a moment, since a client that is cut off while it sends sees no response.
 func (r *Context) Unread(refusal error) error {
+	begun := r.memory.begun
 	r.letGo()
 	r.HangUp = true
-	if r.expectsContinue() {
+	if r.expectsContinue() && !begun {
 		return refusal
 	}
 	// A writer without deadlines has none to move.

@@ -33,7 +33,7 @@ type Env struct {
 	bodies  *budget.Budget // what clients send
 	answers *budget.Budget // what they take
 	pool    *inflight.Pool // the node's, for both
-	clients Addresses
+	clients Clients
 	headers answerHeaders
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -21,18 +22,19 @@ const (
 	// A parameter is decoded, and copied into a command, the log and the state. If it is a list, each element
 	// takes perElement bytes more, which is not worth counting up to shortParam.
 	perParamByte, perElement, shortParam = 4, 320, 256
+	// commasPerElement is how many commas in JSON strings count as one element, should the text be split at them.
+	commasPerElement = 8
 )
 
 var errBodies = registry.ErrOverloaded.Because("too many long request bodies at a time")
 
-// Addresses tells where callers are. It is safe for concurrent use.
-type Addresses interface {
-	// Address is the client's IP address, as far as proxies are trusted.
-	Address(*Context) string
+// Clients tells whose share of a node's memory a request uses. It is safe for concurrent use.
+type Clients interface {
+	Client(*Context) inflight.Client
 }
 
 // ReserveFrom makes requests reserve their memory from a node's pool too. Call it before the first request.
-func (e *Env) ReserveFrom(pool *inflight.Pool, clients Addresses) { e.pool, e.clients = pool, clients }
+func (e *Env) ReserveFrom(pool *inflight.Pool, clients Clients) { e.pool, e.clients = pool, clients }
 
 // memory is what a request has reserved.
 type memory struct {
@@ -41,20 +43,24 @@ type memory struct {
 	input int64
 	// body is what the body counts for in the server's own bound of bodies.
 	body int64
+	// begun says that the body has been asked for.
+	begun bool
 }
 
-// Client is whose share of the node's memory the request uses.
-func (r *Context) Client() inflight.Client {
+func (r *Context) client() inflight.Client {
 	if r.env.clients == nil {
 		return inflight.Client{}
 	}
-	return inflight.Client{User: r.Caller.Name, Addr: r.env.clients.Address(r)}
+	return r.env.clients.Client(r)
 }
+
+// Exempt lets the request hold some bytes more without being counted, or refused.
+func (r *Context) Exempt(bytes int64) { r.memory.hold.Exempt(bytes) }
 
 // reserve waits briefly for room.
 func (r *Context) reserve(bytes int64) error {
 	if r.memory.hold.Counts(bytes) {
-		r.memory.hold.MoveTo(r.Client())
+		r.memory.hold.MoveTo(r.client())
 	}
 	return refusal(r.memory.hold.Wait(r.Base, bytes))
 }
@@ -93,10 +99,20 @@ func (r *Context) HoldParsed() error {
 	bytes := 0
 	for _, p := range r.Params.list {
 		if bytes += perParamByte * len(p.value); len(p.value) > shortParam {
-			bytes += perElement * (strings.Count(p.value, ",") + strings.Count(p.value, "=") + strings.Count(p.value, "&"))
+			bytes += perElement * elements(p.value)
 		}
 	}
 	return r.HoldMore(int64(bytes))
+}
+
+// elements is the most parts into which a handler takes a parameter: JSON, or a list of names or of pairs.
+// A text that is not quite JSON may be read as a list.
+func elements(value string) int {
+	terms := strings.Count(value, "&") // of a selector's expression
+	if _, rest, isJSON := jsonscan.ReadValue(value); isJSON && rest == "" {
+		return terms + jsonscan.Measure(value).Values + strings.Count(value, ",")/commasPerElement
+	}
+	return terms + strings.Count(value, ",") + strings.Count(value, "=")
 }
 
 // giveInput takes back some of what HoldMore has reserved.
@@ -112,7 +128,7 @@ func (r *Context) letGo() {
 		r.env.bodies.Give(m.body)
 	}
 	m.hold.Release()
-	m.input, m.body = 0, 0
+	m.input, m.body, m.begun = 0, 0, false
 }
 
 // Building runs build, which takes about some bytes for a response or for passing work, and reserves them
@@ -188,7 +204,7 @@ func (r *Context) sending(bytes int, send func()) error {
 // ReserveNow is Reserve without waiting, for a caller that holds the memory already, or a lock.
 func (r *Context) ReserveNow(bytes int) error {
 	if r.memory.hold.Counts(int64(bytes)) {
-		r.memory.hold.MoveTo(r.Client())
+		r.memory.hold.MoveTo(r.client())
 	}
 	return refusal(r.memory.hold.Take(int64(bytes)))
 }
@@ -201,5 +217,5 @@ func (r *Context) SendShared(body *budget.Shared, answers *budget.Budget) error 
 		return nil
 	}
 	r.memory.hold.Give(r.memory.hold.Bytes() - r.memory.input)
-	return refusal(body.SendingFor(answers, r.env.pool.Hold(r.Client()), send))
+	return refusal(body.SendingFor(answers, r.env.pool.Hold(r.client()), send))
 }

@@ -90,22 +90,28 @@ func next(ctx context.Context, stream Stream, wait time.Duration) (notify.WatchB
 
 // reservedBatch is batch within the request's memory. A refusal ends the stream, and its last comment says why.
 func (e *eventStream) reservedBatch(r *request.Context, batch notify.WatchBatch) error {
-	size, begun := encode.ObjectSize(batch), false
-	err := r.Building(objectCopies*size, func() error {
-		begun = true
-		return e.batch(batch, size)
+	var refused error
+	err := r.Building(0, func() error {
+		return e.batch(batch, func(bytes int) error {
+			refused = r.ReserveNow(bytes)
+			return refused
+		})
 	})
-	if !begun {
-		_ = e.comment(err.Error(), 0) // the stream ends either way
+	if refused != nil {
+		_ = e.comment(refused.Error(), 0) // the stream ends either way
 	}
 	return err
 }
 
 // batch writes a batch, one event for each object. Only the last has an id: who loses the
 // connection in between asks for the whole batch again.
-func (e *eventStream) batch(batch notify.WatchBatch, objectSize int) error {
+func (e *eventStream) batch(batch notify.WatchBatch, reserve func(bytes int) error) error {
 	e.turns <- struct{}{}
 	defer func() { <-e.turns }()
+	objectSize := encode.ObjectSize(batch)
+	if err := reserve(objectCopies * objectSize); err != nil {
+		return err
+	}
 	err := encode.EachObject(make([]byte, 0, objectSize), batch, func(object []byte, last bool) error {
 		e.b = slices.Grow(e.b, len(object)+eventFraming)
 		if last {

@@ -50,14 +50,14 @@ func TestEventStream_ClientsThatDoNotRead(t *testing.T) {
 	}
 	client := newSlowClient()
 	blocked, done := stream(client), make(chan error, 1)
-	go func() { done <- blocked.batch(longBatch(), 0) }()
+	go func() { done <- blocked.batch(longBatch(), unlimited) }()
 	<-client.begun
 
 	reader := httptest.NewRecorder()
-	if err := stream(reader).batch(batchOf(12, 1), 0); err != nil || !strings.Contains(reader.Body.String(), "id: 12\n") {
+	if err := stream(reader).batch(batchOf(12, 1), unlimited); err != nil || !strings.Contains(reader.Body.String(), "id: 12\n") {
 		t.Errorf("a client that reads: %v %s", err, reader.Body)
 	}
-	if err := stream(httptest.NewRecorder()).batch(longBatch(), 0); !errors.Is(err, errStreamMemory) {
+	if err := stream(httptest.NewRecorder()).batch(longBatch(), unlimited); !errors.Is(err, errStreamMemory) {
 		t.Errorf("one more long event: %v", err)
 	}
 	close(client.letGo)
@@ -67,7 +67,9 @@ func TestEventStream_ClientsThatDoNotRead(t *testing.T) {
 	if n := memory.InUse(); n != 0 || len(turns) != 0 || blocked.b != nil {
 		t.Errorf("%d bytes counted, %d turns taken, %d bytes kept", n, len(turns), cap(blocked.b))
 	}
-	if err := stream(httptest.NewRecorder()).batch(longBatch(), 0); err != nil {
+	if err := stream(httptest.NewRecorder()).batch(longBatch(), unlimited); err != nil {
 		t.Errorf("afterwards: %v", err)
 	}
 }
+
+func unlimited(int) error { return nil }

@@ -48,8 +48,6 @@ type Item struct {
 	Type, AppName, Desc    string
 	// Omitted are those of the three attributes that the zip says nothing about. Write ignores it.
 	Omitted config.Fields
-	// Repaired says that the file was not UTF-8, so Content has U+FFFD in place of some bytes.
-	Repaired bool
 }
 
 // ItemOf is the item of a configuration that has a formal content.

@@ -82,8 +82,8 @@ func exportOfNacos(t testing.TB, version string) string {
 func TestExportsOfNacos_AreReadAndWrittenAlike(t *testing.T) {
 	v1, v2 := read(t, exportOfNacos(t, "v1")), read(t, exportOfNacos(t, "v2"))
 	same(t, []any{v1.Format, len(v1.Items), v2.Format, len(v2.Items)}, []any{V1, 6, V2, 6})
-	same(t, v1.Items[1], Item{"DEFAULT_GROUP", "db.properties", "\ufeffpool.size=8\r\npool.name=main\r\n", "properties", "shop", "", config.FieldDesc, false})
-	same(t, v2.Items[3], Item{"RULES", "007", "a name that looks like a number", "text", "", "yes", 0, false})
+	same(t, v1.Items[1], Item{"DEFAULT_GROUP", "db.properties", "\ufeffpool.size=8\r\npool.name=main\r\n", "properties", "shop", "", config.FieldDesc})
+	same(t, v2.Items[3], Item{"RULES", "007", "a name that looks like a number", "text", "", "yes", 0})
 	same(t, v2.Items[2].Desc, "two\nlines")
 	same(t, unpack(t, write(t, V1, v1.Items...)), unpack(t, exportOfNacos(t, "v1")))
 	same(t, unpack(t, write(t, V2, v2.Items...)), unpack(t, exportOfNacos(t, "v2")))

@@ -183,7 +183,7 @@ func fill(items []Item, entries []entry, limits Limits) error {
 		if err != nil {
 			return err
 		}
-		if items[i].Repaired = !utf8.ValidString(text); items[i].Repaired && limits.OnlyUTF8 {
+		if limits.OnlyUTF8 && !utf8.ValidString(text) {
 			return fmt.Errorf("%.400s: %w", e.name, ErrNotUTF8)
 		}
 		if items[i].Content, err = repair(text, limits); err != nil {

@@ -48,9 +48,18 @@ func parseV2(metadata string, limits Limits) ([]Item, error) {
 	if signs > signsPerItem*(limits.Items+1) {
 		return nil, errMany
 	}
-	if err := limits.reserve(int64(configsyntax.YAMLCost(metadata))); err != nil {
-		return nil, err
+	if limits.Within == nil {
+		return listedItems(metadata, limits.Items, errMany)
 	}
+	var items []Item
+	err := limits.Within(configsyntax.YAMLCost(metadata), func() (err error) {
+		items, err = listedItems(metadata, limits.Items, errMany)
+		return err
+	})
+	return items, err
+}
+
+func listedItems(metadata string, most int, errMany error) ([]Item, error) {
 	var document yaml.Node
 	if yaml.Unmarshal([]byte(metadata), &document) != nil || len(document.Content) != 1 {
 		return nil, fmt.Errorf("%w: %s is not YAML", ErrMetadata, metadataV2)
@@ -59,7 +68,7 @@ func parseV2(metadata string, limits Limits) ([]Item, error) {
 	switch {
 	case list == nil || list.Kind != yaml.SequenceNode || len(list.Content) == 0:
 		return nil, fmt.Errorf("%w: %s lists no configuration under `metadata`", ErrMetadata, metadataV2)
-	case len(list.Content) > limits.Items:
+	case len(list.Content) > most:
 		return nil, errMany
 	}
 	items := make([]Item, len(list.Content))

@@ -13,6 +13,8 @@ type Limits struct {
 	Bytes int64
 	// Reserve, unless nil, is told of memory before it is taken. Its error ends the reading.
 	Reserve func(bytes int64) error
+	// Within, unless nil, runs work whose memory is free again afterwards. Its error ends the reading.
+	Within func(bytes int, work func() error) error
 	// Admit, unless nil, is shown each item before any content is unpacked. Its error ends the reading.
 	Admit func(*Item) error
 	// OnlyUTF8 makes a content that would need repair an ErrNotUTF8.

@@ -2,6 +2,7 @@ package configzip
 
 import (
 	"archive/zip"
+	"bytes"
 	"fmt"
 	"io"
 	"time"
@@ -45,9 +46,35 @@ func (f Format) metadata(items []Item) (name, text string) {
 	return metadataV2, formatV2(items)
 }
 
-// WriteCost is about the memory that Write takes for some configurations with contents of so many bytes, the
-// buffer of the result included.
-func WriteCost(items, contents int) int {
+// PackCost is about the memory that Pack takes for some items, beside what it reserves itself.
+func PackCost(items int) int {
 	const compressor, perItem = 1 << 20, 3 << 10
-	return compressor + items*perItem + min(contents, MaxPacked)*2
+	return compressor + items*perItem
+}
+
+// Pack is Write into memory, which it reserves as the zip grows. Beyond MaxPacked it fails with ErrTooLarge.
+func Pack(format Format, items []Item, modified time.Time, reserve func(bytes int) error) ([]byte, error) {
+	out := pieces{reserve: reserve}
+	if err := Write(&out, format, items, modified); err != nil {
+		return nil, err
+	}
+	return bytes.Join(out.list, nil), nil
+}
+
+// pieces is a buffer that never copies to grow.
+type pieces struct {
+	reserve func(bytes int) error
+	list    [][]byte
+	size    int
+}
+
+func (p *pieces) Write(b []byte) (int, error) {
+	if p.size += len(b); p.size > MaxPacked {
+		return 0, ErrTooLarge
+	}
+	if err := p.reserve(2 * len(b)); err != nil { // the pieces are joined in the end
+		return 0, err
+	}
+	p.list = append(p.list, bytes.Clone(b))
+	return len(b), nil
 }

@@ -34,4 +34,6 @@ type Client struct {
 	User string
 	// Addr is an IP address without a port.
 	Addr string
+	// Stranger marks a caller who must be authenticated and is not yet. It gets less.
+	Stranger bool
 }

@@ -18,6 +18,8 @@ const (
 	// A client must leave one byte free for every headroom bytes that it holds. So the largest holder is
 	// refused first, and a client that is alone gets four fifths of a pool.
 	headroom = 4
+	// A stranger must leave so many bytes free for each that it holds, so alone it gets a third.
+	strangerLeaves = 2
 	// maxWait lets a burst pass, and is short beside the 3 s timeout of the SDKs.
 	maxWait = time.Second
 	// maxWaiters bounds the work of each Give.
@@ -147,7 +149,7 @@ func (p *Pool) grant(c Client, bytes int64) bool {
 		return true
 	}
 	held := p.held[c] + bytes
-	if p.limit-p.used-bytes < held/headroom {
+	if p.limit-p.used-bytes < held/headroom || c.Stranger && p.limit-p.used-bytes < held*strangerLeaves {
 		return false
 	}
 	p.held[c] = held
@@ -159,13 +161,17 @@ func (p *Pool) grant(c Client, bytes int64) bool {
 // refuse needs mu.
 func (p *Pool) refuse(c Client, bytes int64) error {
 	p.refused++
-	p.lastRefused, p.lastClient = time.Now(), Client{strings.Clone(c.User), strings.Clone(c.Addr)}
+	p.lastRefused, p.lastClient = time.Now(), Client{User: strings.Clone(c.User), Addr: strings.Clone(c.Addr)}
 	if bytes > p.Largest() {
 		return &TooLargeError{fmt.Sprintf("too large for this node: it needs %s of memory, and one client may use %s of the %s memory "+
 			"(--%s-memory, %s); send or ask for less at a time", size(bytes), size(p.Largest()), p.name, p.name, size(p.limit))}
 	}
+	advice := "try again later"
+	if c.Stranger {
+		advice += ", or send a token in the header or the query: a caller gets more once it is authenticated"
+	}
 	return registry.ErrOverloaded.Because(fmt.Sprintf("not enough %s memory on this node (--%s-memory, %s): %s is in use, %s by this client, "+
-		"which asks for %s more; try again later", p.name, p.name, size(p.limit), size(p.used), size(p.held[c]), size(bytes)))
+		"which asks for %s more; %s", p.name, p.name, size(p.limit), size(p.used), size(p.held[c]), size(bytes), advice))
 }
 
 // tooLarge refuses work whose reservations add up to more than Largest.

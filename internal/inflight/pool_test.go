@@ -39,6 +39,12 @@ func TestPool_RefusesTheLargestHolderFirst(t *testing.T) {
 	}
 }
 
+func TestPool_AStrangerGetsAThird(t *testing.T) {
+	if held := fill(New(99*mib, 0).Requests, Client{Addr: "127.0.0.2", Stranger: true}); held != 33*mib {
+		t.Fatalf("%d MiB of 99", held/mib)
+	}
+}
+
 func TestPool_WaitEndsAfterASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, start := New(100*mib, 0).Requests, time.Now()
@@ -106,7 +112,7 @@ func TestHold_EverythingComesBack(t *testing.T) {
 		}
 		var sum int64
 		for i := range holds {
-			sum += counted(holds[i].Bytes())
+			sum += max(holds[i].Bytes()-Free, 0)
 		}
 		if s := p.Stats(); s.Used != sum || s.Used > s.Limit {
 			t.Fatalf("the holds count %d, the pool %+v", sum, s)

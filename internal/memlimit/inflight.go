@@ -10,7 +10,7 @@ import (
 
 const (
 	// Requests in flight take at most one part in requestParts of the limit, and subscriptions one in subscriptionParts.
-	requestParts, subscriptionParts = 6, 8
+	requestParts, subscriptionParts = 6, 7
 	// assumedLimit stands in for a limit that is not known.
 	assumedLimit = 4 << 30
 	// minShare is the least that can be set, so that a forgotten unit is an error.

@@ -1,7 +1,6 @@
 package configapi
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -36,7 +35,7 @@ func export(format configzip.Format) handler {
 		}
 		// In the order of their creation, as Nacos has them.
 		slices.SortFunc(selected, func(a, b *config.Config) int { return cmp.Compare(a.Formal.ID, b.Formal.ID) })
-		return c.Building(configzip.WriteCost(len(selected), size), func() error { return c.sendZip(format, envelope.Map(selected, configzip.ItemOf)) })
+		return c.Building(configzip.PackCost(len(selected)), func() error { return c.sendZip(format, envelope.Map(selected, configzip.ItemOf)) })
 	}
 }
 
@@ -72,16 +71,18 @@ func (c call) exported() ([]*config.Config, error) {
 }
 
 func (c call) sendZip(format configzip.Format, items []configzip.Item) error {
-	var packed bytes.Buffer
-	if err := configzip.Write(&packed, format, items, c.Start); err != nil {
-		return request.Illegal(err.Error()) // ids of several namespaces
-	}
-	if packed.Len() > maxArchive {
+	packed, err := configzip.Pack(format, items, c.Start, c.Reserve)
+	switch {
+	case errors.Is(err, configzip.ErrDuplicate): // ids of several namespaces
+		return request.Illegal(err.Error())
+	case errors.Is(err, configzip.ErrTooLarge):
 		return errLargeExport
+	case err != nil:
+		return err
 	}
 	h := c.Gin.Writer.Header()
 	h.Set("Content-Disposition", "attachment;filename=nacos_config_export_"+c.Start.Format("20060102150405")+".zip")
-	err := c.Write(http.StatusOK, typeZip, packed.Bytes())
+	err = c.Write(http.StatusOK, typeZip, packed)
 	if err != nil {
 		h.Del("Content-Disposition")
 	}
@@ -102,7 +103,7 @@ func importZip(namespaceParam string) handler {
 		if !t.exists {
 			return c.refuse(noNamespace)
 		}
-		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: configzip.MaxUnpacked, Reserve: c.HoldMore,
+		archive, err := configzip.Read(file, configzip.Limits{Items: maxBatch, Bytes: configzip.MaxUnpacked, Reserve: c.HoldMore, Within: c.Building,
 			Admit: func(item *configzip.Item) error {
 				key := config.NewKey(t.namespace, item.Group, item.DataID)
 				if _, denied := c.configs().Writer().Target(config.Put, key); denied != nil {

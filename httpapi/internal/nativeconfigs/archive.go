@@ -1,7 +1,6 @@
 package nativeconfigs
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"net/http"
@@ -46,17 +45,16 @@ func (h handlers) export(c *call, in *exportInput) error {
 		return errLargeExport
 	}
 	r := c.Request
-	return r.Building(configzip.WriteCost(len(selected), size), func() error {
-		var packed bytes.Buffer
-		if err := configzip.Write(&packed, configzip.V2, rest.Map(selected, configzip.ItemOf), r.Start); err != nil {
-			return err
-		}
-		if packed.Len() > configzip.MaxPacked {
+	return r.Building(configzip.PackCost(len(selected)), func() error {
+		packed, err := configzip.Pack(configzip.V2, rest.Map(selected, configzip.ItemOf), r.Start, r.Reserve)
+		if errors.Is(err, configzip.ErrTooLarge) {
 			return errLargeExport
+		} else if err != nil {
+			return err
 		}
 		r.Gin.Header("Cache-Control", "no-store")
 		r.Gin.Header(apiv1.CountHeader, fmt.Sprint(len(selected)))
-		return r.Write(http.StatusOK, []string{zipType}, packed.Bytes())
+		return r.Write(http.StatusOK, []string{zipType}, packed)
 	})
 }
 
@@ -125,7 +123,7 @@ func readZip(c *call, namespace string) (*configzip.Archive, error) {
 	}
 	var denied error
 	archive, err := configzip.Read(file, configzip.Limits{Items: configzip.MaxItems, Bytes: configzip.MaxUnpacked, Reserve: c.Request.HoldMore,
-		OnlyUTF8: true, Admit: func(item *configzip.Item) error {
+		Within: c.Request.Building, OnlyUTF8: true, Admit: func(item *configzip.Item) error {
 			if _, err := (Ref{namespace, item.Group, item.DataID}).target(c, config.Put); err != nil {
 				denied = about(item.Name(), err)
 			}

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/inflight"
@@ -91,10 +92,10 @@ func TestFullPool_CallsThatWaitInVainGetAnErrorResponse(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		c := startVirtual(t, allow(memory)).setUpRaw()
 		defer fill(memory.Requests)()
-		for range inflight.FreeCalls + 3 { // three fit in the free bytes
+		for range inflight.FreeCalls + 3 { // three get the free bytes once they have waited
 			c.open(payload.MethodRequest)
 		}
-		synctest.Wait()
+		time.Sleep(2 * time.Second)
 		var streams []*rawStream
 		for range 8 {
 			streams = append(streams, c.ask("ServiceQueryRequest", object{"serviceName": "orders"}))

@@ -137,6 +137,15 @@ func (l *Loan) Try(bytes int64) bool {
 	return more == 0 || pool.try(l.client, more) && l.count(bytes, nil) == nil
 }
 
+// TryPool is Try that leaves the connection's Free bytes alone: it moves the loan into the pool.
+func (l *Loan) TryPool(bytes int64) bool {
+	if l.counted {
+		return l.Try(bytes)
+	}
+	l.client = l.conn.Client()
+	return l.conn.port.pool.try(l.client, l.bytes+bytes) && l.count(bytes, nil) == nil
+}
+
 func (p *Pool) try(c Client, bytes int64) bool {
 	if p == nil {
 		return true
@@ -156,8 +165,7 @@ func (l *Loan) Wait(ctx context.Context, bytes int64) error {
 	pool := l.conn.port.pool
 	switch {
 	case l.counted:
-	case l.bytes > 0 && pool.try(l.client, l.bytes):
-		l.enterPool()
+	case l.bytes > 0 && l.TryPool(0):
 		more = bytes
 	default:
 		defer l.conn.waiters.Add(-1)
@@ -199,18 +207,12 @@ func (l *Loan) count(bytes int64, err error) error {
 	if err != nil {
 		return err
 	}
-	l.enterPool()
-	l.bytes += bytes
-	return nil
-}
-
-// enterPool notes that the pool granted what the loan holds.
-func (l *Loan) enterPool() {
 	if !l.counted {
 		l.conn.free.Add(-l.ofFree(l.bytes))
 		l.leavePlace()
-		l.counted = true
 	}
+	l.bytes, l.counted = l.bytes+bytes, true
+	return nil
 }
 
 // Give returns some of the held bytes.

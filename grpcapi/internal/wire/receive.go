@@ -81,7 +81,7 @@ func (r *receiver) open(ctx context.Context, s *service) error {
 func (r *receiver) reserveStream(ctx context.Context) error {
 	bytes := r.overhead + stackBytes
 	if !r.Memory.TryPlace() {
-		if r.Memory.Try(bytes) {
+		if r.Memory.TryPool(bytes) {
 			return nil
 		}
 		if r.seat = r.overflow.take(maxOverflow); r.seat != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -44,6 +45,8 @@ func Failure(request string, err error) (*payload.Payload, Outcome) {
 		return configmsg.Failed(request, message.ErrorInvalid, refusal(err)), Refused
 	case request == configmsg.TypeQuery:
 		return configmsg.Failed(request, configmsg.ErrorUseSnapshot, err.Error()), Failed
+	case errors.As(err, new(*inflight.TooLargeError)):
+		return configmsg.Failed(request, message.ErrorInvalid, err.Error()), Refused
 	case (request == configmsg.TypePublish || request == configmsg.TypeRemove) &&
 		known != nil && slices.Contains(notProposed, known.Code) && !configservice.Unavailable(err):
 		return message.Error(message.ErrorServer, err.Error()), Failed

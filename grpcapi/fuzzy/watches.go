@@ -197,7 +197,7 @@ func (w *Watches) cancel(to Sender, text string) {
 	if one == nil {
 		return
 	}
-	one.release()
+	one.shrink(0)
 	delete(w.bySender[to], text)
 	if len(w.bySender[to]) == 0 {
 		delete(w.bySender, to)
@@ -304,17 +304,17 @@ func (w *Watches) tell(one *watch, now time.Time) {
 	if one.sending > 0 || one.stage != confirmed {
 		return // the acknowledgement or the confirmation comes back to it
 	}
-	items := one.missing()
-	if len(items) == 0 {
+	missing := one.missing()
+	items := one.afford(missing)
+	if len(missing) == 0 {
 		if one.first && one.initial {
 			w.finish(one, now)
 		}
 		one.first = one.first && one.initial
 		return
 	}
-	if one.reserve() != nil {
+	if len(items) < len(missing) {
 		one.at = now.Add(w.opts.RetryDelay)
-		return
 	}
 	out := one.messages(w.dialect, items)
 	for _, m := range out[:min(len(out), maxFlight)] {
@@ -368,6 +368,7 @@ func (w *Watches) heard(one *watch, items []item, acked bool) {
 	case one.misses > 0:
 		delay = min(w.opts.RetryDelay<<min(one.misses-1, 6), time.Minute)
 	case !one.first && len(one.missing()) == 0:
+		one.shrink(one.needs())
 		return
 	case one.first && len(one.missing()) == 0:
 		delay = w.opts.FinishDelay

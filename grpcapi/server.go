@@ -66,8 +66,10 @@ func New(o Options) (*Server, error) {
 			return nil, fmt.Errorf("TLS of the gRPC port: %w", err)
 		}
 	}
+	// Rendering takes up to a third more than the list, and must fit into one client's request memory.
+	maxList := min(int64(cmp.Or(o.MaxListBytes, DefaultMaxListBytes)), o.Memory.Requests.Largest()/4*3)
 	lists := render.NewBounded(render.Options{
-		Bytes: o.ListCacheBytes, MaxMessage: cmp.Or(o.MaxListBytes, DefaultMaxListBytes),
+		Bytes: o.ListCacheBytes, MaxMessage: int(maxList),
 		State: o.State, Logger: o.Logger, Metrics: o.Metrics,
 	})
 	s := &Server{opts: o, lists: lists, configs: newConfigs(o), fenceCh: make(chan struct{}, 1)}

@@ -28,6 +28,7 @@ type view struct {
 	delivery
 	key      registry.ServiceKey
 	clusters string
+	starved  bool // the last push found no memory; only the writer uses it
 }
 
 // render implements source.
@@ -38,8 +39,9 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 		return m, false
 	}
 	info, _ := v.conn.Info()
+	v.conn.pushing.Again(v.starved)
 	list, deflated, err := t.lists.LendPushed(s, message.View{Clusters: v.clusters}, info.maxMessage(), v.conn.gzip, &v.conn.pushing)
-	if errors.Is(err, registry.ErrOverloaded) || isTooLarge(err) {
+	if v.starved = errors.Is(err, registry.ErrOverloaded); v.starved {
 		return rendered{version: s.Stamp, starved: true}, true
 	}
 	// Of a list that is too large the client keeps what it has. The change after which it fits is pushed.

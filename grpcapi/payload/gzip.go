@@ -54,28 +54,36 @@ func Deflate(shared []byte) []byte {
 
 // Gzipped returns a payload whose wire form is that of p as one gzip member, for a stream on which
 // UseGzip succeeded. The compressor of package transport passes it on unchanged. deflated is
-// Deflate(p.More[0]), or nil; it is shared, and the rest is stored without compression.
+// Deflate(p.More[0]), or nil. Neither it nor p.More[0] is copied. The rest is stored without compression.
 func (p *Payload) Gzipped(deflated []byte) *Payload {
 	head := p.head()
 	sum, size := crc32.ChecksumIEEE(head), len(head)
 	var tail []byte
+	more := [][]byte{deflated}
 	for i, part := range p.More {
 		sum, size = crc32.Update(sum, crc32.IEEETable, part), size+len(part)
-		if i > 0 || deflated == nil {
+		if i > 0 {
 			tail = appendStored(tail, part)
+		} else if deflated == nil {
+			for block := range slices.Chunk(part, math.MaxUint16) {
+				more = append(more, appendStoredHeader(nil, len(block)), block)
+			}
 		}
 	}
 	tail = binary.LittleEndian.AppendUint32(append(tail, lastBlock...), sum)
 	tail = binary.LittleEndian.AppendUint32(tail, uint32(size))
-	return &Payload{Type: p.Type, Body: appendStored([]byte(gzipHeader), head), More: [][]byte{deflated, tail}, gzipped: true}
+	return &Payload{Type: p.Type, Body: appendStored([]byte(gzipHeader), head), More: append(more, tail), gzipped: true}
 }
 
 // appendStored appends data as deflate blocks without compression.
 func appendStored(b, data []byte) []byte {
 	for block := range slices.Chunk(data, math.MaxUint16) {
-		b = binary.LittleEndian.AppendUint16(append(b, 0), uint16(len(block)))
-		b = binary.LittleEndian.AppendUint16(b, ^uint16(len(block)))
-		b = append(b, block...)
+		b = append(appendStoredHeader(b, len(block)), block...)
 	}
 	return b
+}
+
+func appendStoredHeader(b []byte, size int) []byte {
+	b = binary.LittleEndian.AppendUint16(append(b, 0), uint16(size))
+	return binary.LittleEndian.AppendUint16(b, ^uint16(size))
 }

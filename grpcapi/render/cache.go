@@ -102,7 +102,7 @@ func (c *Cache) within(s *registry.Service, v message.View, accepted int, r *roo
 }
 
 // Pushed is Within for a subscriber, whose view is always worth keeping. With deflate set, it also
-// returns payload.Deflate of a large list.
+// returns payload.Deflate of a large list if there is room for that.
 func (c *Cache) Pushed(
 	s *registry.Service, v message.View, accepted int, deflate bool,
 ) (plain, deflated []byte, err error) {
@@ -123,8 +123,8 @@ func (c *Cache) pushed(s *registry.Service, v message.View, accepted int, deflat
 	defer c.lockMisses(s).Unlock()
 	l, found := c.lists.Get(s, form{v, true})
 	if !found {
-		if err := r.cover(cap(plain) + 2*len(plain)); err != nil {
-			return nil, nil, err
+		if !r.offer(cap(plain) + len(plain)) { // a usual list deflates to below a third, in a buffer that doubles
+			return plain, nil, nil
 		}
 		l = c.fill(s, form{v, true}, func() list { return list{bytes: payload.Deflate(plain)} })
 	}

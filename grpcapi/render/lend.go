@@ -40,6 +40,15 @@ func (r *room) cover(bytes int) error {
 	return nil
 }
 
+// offer is cover for work that can be left out, so a lack of room is no refusal.
+func (r *room) offer(bytes int) bool {
+	optional := *r
+	optional.patient = true
+	err := optional.cover(bytes)
+	r.paid = optional.paid
+	return err == nil
+}
+
 // Lend is Within for a response. The loan pays for rendering, for which it may wait a moment, and then
 // shares the list. Errors other than Oversized are the loan's.
 func (c *Cache) Lend(ctx context.Context, s *registry.Service, v message.View, accepted int, loan *inflight.Loan) ([]byte, error) {
@@ -59,12 +68,18 @@ func (c *Cache) Lend(ctx context.Context, s *registry.Service, v message.View, a
 }
 
 // LendPushed is Pushed as Lend is Within, but does not wait. The loan shares the compressed list if there
-// is one, and stays empty for a small push.
+// is one, and stays empty for a small push. A list that the loan could never hold is reported as Oversized.
 func (c *Cache) LendPushed(
 	s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan,
 ) (plain, deflated []byte, err error) {
 	r := room{loan: loan}
 	plain, deflated, err = c.pushed(s, v, accepted, deflate, &r)
+	if errors.As(err, new(*inflight.TooLargeError)) {
+		size, _ := estimate(s, v)
+		tooLarge := Oversized{Service: s.Key, Size: size, Limit: min(accepted, c.maxMessage)}
+		c.refused.add(tooLarge, v)
+		err = tooLarge
+	}
 	sent := plain
 	if deflated != nil {
 		sent = deflated

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (
@@ -65,6 +67,7 @@ type Loan struct {
 	conn    *Connection
 	bytes   int64
 	placed  bool
+	again   bool // see Again
 	counted bool
 	client  Client // to whom bytes are counted
 	shared  *shared
@@ -124,7 +127,22 @@ func (l *Loan) Take(bytes int64) error {
 	if more == 0 {
 		return err
 	}
-	return l.count(bytes, l.conn.port.pool.Take(l.client, more))
+	return l.count(bytes, l.ask(l.client, more))
+}
+
+// Again says whether the loan is for work that was refused before, whose refusals are not counted again.
+func (l *Loan) Again(again bool) { l.again = again }
+
+// ask is Pool.Take.
+func (l *Loan) ask(c Client, bytes int64) error {
+	pool := l.conn.port.pool
+	switch {
+	case !l.again || bytes > pool.Largest():
+		return pool.Take(c, bytes)
+	case pool.try(c, bytes):
+		return nil
+	}
+	return registry.ErrOverloaded
 }
 
 // Try is Take for a caller who will Wait if it fails. It does not count as a refusal.

@@ -40,7 +40,7 @@ func (l *Loan) Share(buffer []byte, paid int64) error {
 		}
 		if paid = 0; l.bytes > 0 { // a large response may stay unsent for long, and must not keep a place
 			l.client = l.conn.Client()
-			if err := l.count(0, port.pool.Take(l.client, l.bytes)); err != nil {
+			if err := l.count(0, l.ask(l.client, l.bytes)); err != nil {
 				return err
 			}
 		}
@@ -49,7 +49,7 @@ func (l *Loan) Share(buffer []byte, paid int64) error {
 	if client != l.client {
 		moved = 0
 	}
-	s, first, err := port.join(&buffer[:1][0], bytes, moved, client)
+	s, first, err := port.join(l, &buffer[:1][0], bytes, moved, client)
 	if first {
 		l.bytes, paid = l.bytes-moved, paid-moved
 		l.counted = l.counted && l.bytes > 0
@@ -63,11 +63,11 @@ func (l *Loan) Share(buffer []byte, paid int64) error {
 func (l *Loan) Shares() bool { return l.shared != nil }
 
 // join adds a loan to a buffer. If it is the first, the client pays what it does not hold already.
-func (p *Port) join(start *byte, bytes, held int64, c Client) (s *shared, first bool, err error) {
+func (p *Port) join(l *Loan, start *byte, bytes, held int64, c Client) (s *shared, first bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if s = p.buffers[start]; s == nil {
-		if err := p.pool.Take(c, bytes-held); err != nil {
+		if err := l.ask(c, bytes-held); err != nil {
 			return nil, false, err
 		}
 		s, first = &shared{start: start, bytes: bytes, payer: c, loans: make(map[Client]int)}, true

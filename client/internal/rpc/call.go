@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -67,10 +68,13 @@ func healthCheck() request { return request{op: "health", kind: "HealthCheckRequ
 
 // Check sends a health check and retires the connection when that fails.
 func (c *Conn) Check(ctx context.Context) {
-	if _, err := c.invoke(ctx, healthCheck(), nil); err != nil {
+	if _, err := c.invoke(ctx, healthCheck(), nil); err != nil && !lacksMemory(err) {
 		c.retire(err)
 	}
 }
+
+// lacksMemory reports whether rollcall had no room for a call, which says nothing against the connection.
+func lacksMemory(err error) bool { return strings.Contains(err.Error(), "not enough request memory") }
 
 // call sends an authenticated request about a service, or about a group when the name is empty.
 func (c *Conn) call(ctx context.Context, name naming.ServiceName, r request) (message, error) {
@@ -136,6 +140,9 @@ func (c *Conn) invoke(
 	case status.Code(err) == codes.ResourceExhausted:
 		declined = true
 		return m, c.serverError(r.op, http.StatusRequestEntityTooLarge, err.Error())
+	case status.Code(err) == codes.Unavailable && lacksMemory(err):
+		declined = true
+		return m, c.serverError(r.op, http.StatusServiceUnavailable, err.Error())
 	case ctx.Err() != nil:
 		err = ctx.Err()
 	case attempt.Err() != nil:

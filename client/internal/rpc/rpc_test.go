@@ -13,7 +13,9 @@ import (
 
 	"go.uber.org/goleak"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"github.com/rollcall-io/rollcall/client/internal/nacosapi"
@@ -32,6 +34,7 @@ const (
 // oldServer negotiates no abilities, like Nacos before 2.3 and r-nacos, and is slow to process the setup.
 type oldServer struct {
 	batchAnswer string
+	failure     error // the gRPC status of every call, if set
 	mu          sync.Mutex
 	checks      int
 	writes      []string
@@ -51,6 +54,9 @@ func (s *oldServer) serve(_ any, stream grpc.ServerStream) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.failure != nil {
+		return s.failure
+	}
 	answer := `{"resultCode":200}`
 	if s.checks++; e.kind != "ServerCheckRequest" && s.checks < 4 {
 		answer = `{"resultCode":500,"errorCode":301}`
@@ -149,4 +155,19 @@ func FuzzCodec(f *testing.F) {
 			t.Errorf("%+v became %+v", first, second)
 		}
 	})
+}
+
+func TestUnavailable_ForLackOfMemoryKeepsTheConnection(t *testing.T) {
+	for text, kept := range map[string]bool{"not enough request memory on this node (--request-memory, 16 MiB)": true, "going away": false} {
+		s := new(oldServer)
+		conn := s.dial(t)
+		s.mu.Lock()
+		s.failure = status.Error(codes.Unavailable, text)
+		s.mu.Unlock()
+		err := conn.Withdraw(t.Context(), naming.Registration{Port: 1}, nil)
+		conn.Check(t.Context())
+		if err == nil || nacosapi.Refused(err) || (conn.Err() == nil) != kept {
+			t.Errorf("%s: got %v, retired by %v", text, err, conn.Err())
+		}
+	}
 }

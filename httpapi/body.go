@@ -1,9 +1,11 @@
 package httpapi
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/inflight"
@@ -98,6 +100,10 @@ func (a *authorizer) screen(r *request.Context, rt request.Route) (err error) {
 	}
 	if err != nil {
 		a.metrics.refused(err)
+	}
+	if r.Native && rt.Access == request.UserWrite && errors.Is(err, auth.ErrDenied) {
+		what := map[auth.Kind]string{auth.KindConfig: "configuration", auth.KindNaming: "service"}[kindOf(rt)]
+		return rest.Errorf(apiv1.CodeForbidden, "%s may not change any %s: ask an administrator for write permission", r.Caller.Name, what)
 	}
 	return err
 }

@@ -1,8 +1,10 @@
 package server
 
 import (
+	"context"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -15,6 +17,29 @@ func (o Options) allowance() inflight.Allowance {
 	requests, _ := memlimit.Detect().RequestMemory(o.RequestMemory)
 	subscriptions, _ := memlimit.Detect().SubscriptionMemory(o.SubscriptionMemory)
 	return inflight.New(requests, subscriptions)
+}
+
+// refusalLogEvery is how often a node logs that it has refused clients for memory.
+const refusalLogEvery = 10 * time.Second
+
+// logRefusals runs until ctx ends. It is the only trace of a refusal that outlasts a restart.
+func logRefusals(ctx context.Context, a inflight.Allowance, log hclog.Logger) {
+	ticker, logged := time.NewTicker(refusalLogEvery), map[string]int64{}
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		for _, s := range a.Stats() {
+			if s.Refused > logged[s.Name] {
+				log.Warn("clients are refused for lack of memory (--"+s.Name+"-memory)", "refused", s.Refused-logged[s.Name],
+					"used_mib", s.Used>>20, "limit_mib", s.Limit>>20, "last_user", s.LastClient.User, "last_address", s.LastClient.Addr)
+				logged[s.Name] = s.Refused
+			}
+		}
+	}
 }
 
 func poolDesc(name, help string) *prometheus.Desc {

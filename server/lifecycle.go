@@ -41,6 +41,10 @@ func (n *Node) Start(ctx context.Context) error {
 		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
 	}
 	n.group.Go(func() error { return n.budgets.Run(n.base) })
+	n.group.Go(func() error {
+		logRefusals(n.base, n.memory, n.log)
+		return nil
+	})
 	n.group.Go(func() error { return n.catchUp.Run(n.base) })
 	n.group.Go(func() error { return n.followCondition(n.base) })
 	n.group.Go(func() error { return n.configs.Run(n.base) })

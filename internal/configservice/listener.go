@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -96,15 +97,43 @@ func (s *Service) listen(client config.Client, n Notifier, connection bool) *Lis
 
 // watch is Access.Watch for keys that the caller may read. A bad name is a *config.Violation.
 func (l *Listener) watch(ctx context.Context, watches []Watch) (changed []Name, err error) {
-	s := l.service
 	// Watches are registered before they are compared, so no change falls in between.
 	added, err := l.add(watches)
-	if err != nil {
+	if err != nil && added == nil {
 		return nil, err
 	}
+	changed = l.compare(ctx, added)
+	if err == nil {
+		return changed, nil
+	}
+	if len(changed) == 0 {
+		return nil, err
+	}
+	// SDKs send a key that has changed together with those that were refused, and read it only after a success.
+	return append(changed, l.unaccepted(added)...), nil
+}
+
+// unaccepted are the refused watches of a connection whose keys have not changed. A client that is told to read
+// them too listens to them again, instead of taking them as accepted.
+func (l *Listener) unaccepted(watches []*watch) (names []Name) {
+	s := l.service
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	view := s.replica.Configs()
+	for _, w := range watches {
+		if l.connection && view != nil && !w.registered() && !w.notified && !w.differs(view) {
+			names = append(names, w.Name)
+		}
+	}
+	return names
+}
+
+// compare returns the names of the watches whose clients must read their keys.
+func (l *Listener) compare(ctx context.Context, added []*watch) (changed []Name) {
+	s := l.service
 	view, err := s.applied()
 	if err != nil {
-		return nil, nil
+		return nil
 	}
 	var suspects []*watch
 	for _, w := range added {
@@ -113,11 +142,14 @@ func (l *Listener) watch(ctx context.Context, watches []Watch) (changed []Name, 
 		}
 	}
 	if len(suspects) == 0 {
-		return nil, nil
+		return nil
 	}
 	if view, err = s.confirmed(ctx); err != nil {
+		s.mu.Lock()
+		suspects = slices.DeleteFunc(suspects, func(w *watch) bool { return !w.registered() })
+		s.mu.Unlock()
 		s.changes.addWatches(suspects)
-		return nil, nil
+		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,14 +157,17 @@ func (l *Listener) watch(ctx context.Context, watches []Watch) (changed []Name, 
 	view = cmp.Or(s.replica.Configs(), view)
 	for _, w := range suspects {
 		if s.due(w, view) {
-			s.markNotified(w)
+			if w.notified = true; w.registered() {
+				s.markNotified(w)
+			}
 			changed = append(changed, w.Name)
 		}
 	}
-	return changed, nil
+	return changed
 }
 
-// add registers watches and returns them, each name once.
+// add registers watches and returns them, each name once. Without memory for new names it registers only those
+// that the listener has already, and returns all with the error.
 func (l *Listener) add(watches []Watch) ([]*watch, error) {
 	s := l.service
 	if len(watches) > s.limits.KeysPerListener {
@@ -155,10 +190,15 @@ func (l *Listener) add(watches []Watch) ([]*watch, error) {
 	if l.watches == nil {
 		return nil, nil
 	}
-	if err := l.admit(added); err != nil {
+	bytes, err := l.admit(added)
+	if err != nil {
 		return nil, err
 	}
+	refusal := l.memory.take(bytes)
 	for _, w := range added {
+		if refusal != nil && l.watches[w.Name] == nil {
+			continue
+		}
 		l.unlink(w.Name)
 		key := w.Key()
 		if s.watchers[key] == nil {
@@ -167,16 +207,16 @@ func (l *Listener) add(watches []Watch) ([]*watch, error) {
 		s.watchers[key][w], l.watches[w.Name] = struct{}{}, w
 		s.watches++
 	}
-	return added, nil
+	return added, refusal
 }
 
 func (s *Service) errKeysPerListener() error {
 	return registry.ErrTooManyInstances.Because(fmt.Sprintf("a client may listen to at most %d configurations", s.limits.KeysPerListener))
 }
 
-// admit checks the limits and reserves the memory of new watches, under the service's lock. A watch that
+// admit checks the limit of keys and returns the memory of new watches, under the service's lock. A watch that
 // replaces another takes over its reservation, so it is never refused.
-func (l *Listener) admit(watches []*watch) error {
+func (l *Listener) admit(watches []*watch) (int, error) {
 	s, more, bytes := l.service, 0, 0
 	for _, w := range watches {
 		if present := l.watches[w.Name]; present != nil {
@@ -187,9 +227,9 @@ func (l *Listener) admit(watches []*watch) error {
 		}
 	}
 	if len(l.watches)+more > s.limits.KeysPerListener {
-		return s.errKeysPerListener()
+		return 0, s.errKeysPerListener()
 	}
-	return l.memory.take(bytes)
+	return bytes, nil
 }
 
 // remove ends a watch, under the service's lock.

@@ -27,6 +27,7 @@ type Dropped struct {
 //
 // Forbidden and malformed names are deleted from watches, which is an error only if no other is left.
 // A limit is a registry.ErrTooManyInstances. After an error nothing is added.
+// Without memory for new names the changed ones are still returned, if there are any, and then the new ones too.
 func (a Access) Watch(ctx context.Context, l *Listener, watches []Watch) (changed []Name, dropped Dropped, err error) {
 	watches = slices.DeleteFunc(watches, func(w Watch) bool {
 		k := w.Key()

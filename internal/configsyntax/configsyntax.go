@@ -137,6 +137,9 @@ func checkXML(content string) error {
 			if depth++; depth == 1 {
 				roots++
 			}
+			if depth > maxDepth {
+				return at("XML", content, start, fmt.Sprintf("elements are nested more than %d deep", maxDepth))
+			}
 			if roots > 1 {
 				return at("XML", content, start, "a second root element")
 			}

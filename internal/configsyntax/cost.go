@@ -13,7 +13,9 @@ const (
 	// perXMLSign is for an open element or an attribute.
 	perXMLSign = 260
 	// perJSONLevel is for one open array or object.
-	perJSONLevel, maxJSONDepth = 48, 10_000
+	perJSONLevel = 48
+	// maxDepth is where the parsers of JSON and YAML stop, and checkXML too.
+	maxDepth = 10_000
 )
 
 // Cost is about the most memory that Check takes, in bytes. It reads the content a few times and builds nothing.
@@ -22,27 +24,67 @@ func Cost(dataID, contentType, content string) int {
 	case "yaml":
 		return YAMLCost(content)
 	case "json":
-		return perByte*len(content) + perJSONLevel*min(len(content), maxJSONDepth)
+		return perByte*len(content) + perJSONLevel*min(len(content), maxDepth)
 	case "xml":
-		return perByte*len(content) + perXMLSign*(count(content, "<", "=")-count(content, "</"))
+		return perByte*len(content) + perXMLSign*(min(count(content, "<"), maxDepth)+mostAttributes(content))
 	}
 	return 0
 }
 
 // YAMLCost is Cost for parsing a text into YAML nodes.
 func YAMLCost(text string) int {
-	cost := perByte*len(text) + perComment*count(text, "#") + perBlockSign*count(text, ":", "?", "- ", "-\t", "-\n", "-\r")
+	cost := perByte*len(text) + perComment*count(text, "#") + perBlockSign*indicators(text)
 	return cost + perFlowSign*flowSigns(text)
 }
 
-// flowSigns counts brackets, and the commas after the first. A bracket in a string cannot be told from one
-// that ends a collection, so every later comma may be inside one.
-func flowSigns(text string) int {
-	first := strings.IndexAny(text, "[{")
-	if first < 0 {
-		return 0
+// mostAttributes is at least the number of attributes of any one element, plus the declarations of namespaces
+// and entities, which the parser keeps.
+func mostAttributes(text string) (most int) {
+	for tag := range strings.SplitSeq(text, "<") {
+		most = max(most, strings.Count(tag, "="))
 	}
-	return count(text[first:], "[", "{", ",")
+	return most + count(text, "xmlns", "<!ENTITY")
+}
+
+// printable reports whether a byte is a character of ASCII that is no blank. Some line breaks are not ASCII.
+func printable(c byte) bool { return c > ' ' && c < 0x7f }
+
+// indicators counts the signs that start a node in block style, which they do only before a blank.
+func indicators(text string) (n int) {
+	for i := range len(text) {
+		if c := text[i]; (c == ':' || c == '-' || c == '?') && (i+1 == len(text) || !printable(text[i+1])) {
+			n++
+		}
+	}
+	return n
+}
+
+// flowSigns counts the brackets and commas of flow collections, which begin only after a blank. A bracket in a
+// string, a tag or a comment cannot be told from one that ends a collection, so from the first collection that
+// has one of these, or spans lines, all that follow count.
+func flowSigns(text string) (n int) {
+	for i, depth := 0, 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case (c == '[' || c == '{') && (depth > 0 || i == 0 || !printable(text[i-1]) || opensAfter(text[:i])):
+			depth, n = depth+1, n+1
+		case depth == 0:
+		case c == ']' || c == '}':
+			depth--
+		case c == ',':
+			n++
+		case c != ' ' && !printable(c) || strings.IndexByte(`"'#!&*`, c) >= 0:
+			return n + count(text[i:], "[", "{", ",")
+		}
+	}
+	return n
+}
+
+// opensAfter reports whether a text ends in an anchor or a tag, which a collection may follow without a blank.
+func opensAfter(before string) bool {
+	const longest = 64 // a longer word is taken for one
+	word := before[max(len(before)-longest, 0):]
+	start := strings.LastIndexFunc(word, func(r rune) bool { return r >= 0x7f || r <= ' ' })
+	return start < 0 && len(word) == longest || strings.ContainsAny(word[start+1:], "&!")
 }
 
 func count(text string, signs ...string) (n int) {

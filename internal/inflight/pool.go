@@ -163,15 +163,15 @@ func (p *Pool) refuse(c Client, bytes int64) error {
 	p.refused++
 	p.lastRefused, p.lastClient = time.Now(), Client{User: strings.Clone(c.User), Addr: strings.Clone(c.Addr)}
 	if bytes > p.Largest() {
-		return &TooLargeError{fmt.Sprintf("too large for this node: it needs %s of memory, and one client may use %s of the %s memory "+
-			"(--%s-memory, %s); send or ask for less at a time", size(bytes), size(p.Largest()), p.name, p.name, size(p.limit))}
+		return &TooLargeError{fmt.Sprintf("too large for this node: it would hold %s of memory in all, and one client may use %s of the %s memory "+
+			"(--%s-memory, %s); ask for less, or raise that flag or the node's memory limit", size(bytes), size(p.Largest()), p.name, p.name, size(p.limit))}
 	}
 	advice := "try again later"
 	if c.Stranger {
 		advice += ", or send a token in the header or the query: a caller gets more once it is authenticated"
 	}
-	return registry.ErrOverloaded.Because(fmt.Sprintf("not enough %s memory on this node (--%s-memory, %s): %s is in use, %s by this client, "+
-		"which asks for %s more; %s", p.name, p.name, size(p.limit), size(p.used), size(p.held[c]), size(bytes), advice))
+	return registry.ErrOverloaded.Because(fmt.Sprintf("not enough %s memory on this node (--%s-memory, %s): %s is in use, %s by this account and address, "+
+		"which ask for %s more; %s", p.name, p.name, size(p.limit), size(p.used), size(p.held[c]), size(bytes), advice))
 }
 
 // tooLarge refuses work whose reservations add up to more than Largest.

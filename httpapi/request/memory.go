@@ -19,6 +19,8 @@ const (
 	// encodingCopies is the memory that encoding/json takes per byte that it writes: a buffer that grows, and
 	// the result.
 	encodingCopies = 4
+	// shortJSON is the size up to which escapes cannot take a response beyond the free part.
+	shortJSON = 2 << 10
 	// A parameter is decoded, and copied into a command, the log and the state. If it is a list, each element
 	// takes perElement bytes more, which is not worth counting up to shortParam.
 	perParamByte, perElement, shortParam = 4, 320, 256
@@ -164,10 +166,16 @@ func (r *Context) ReserveList(s *registry.Service) error { return r.ReserveBuffe
 
 // ReserveJSON is Reserve for a value that encoding/json will write. It never refuses the result of a write.
 func (r *Context) ReserveJSON(v any) error {
-	if err := r.Reserve(encodingCopies * jsonsize.Of(v)); err != nil && r.reads() {
-		return err
+	// Looking for escapes reads all texts, which only a request with room for them may do.
+	least := jsonsize.Least(v)
+	err := r.Reserve(encodingCopies * least)
+	if err == nil && least > shortJSON {
+		err = r.Reserve(encodingCopies * (jsonsize.Of(v) - least))
 	}
-	return nil
+	if !r.reads() {
+		return nil
+	}
+	return err
 }
 
 // MaxJSON is the size of the largest JSON response that this node can build with room to spare.

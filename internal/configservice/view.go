@@ -3,6 +3,7 @@ package configservice
 import (
 	"context"
 	"iter"
+	"runtime"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -36,6 +37,12 @@ func (v View) Present(t Target) *config.Config { return v.state.Get(t.key) }
 // Search yields what a query selects and the caller may read. It ignores q.Allowed.
 func (v View) Search(q config.Query) iter.Seq[*config.Config] {
 	q.Allowed = v.access.Readable
+	if q.Content != "" { // it reads each allowed content, and short requests should not wait for all of that
+		q.Allowed = func(k config.Key) bool {
+			runtime.Gosched()
+			return v.access.Readable(k)
+		}
+	}
 	return v.state.Search(q)
 }
 

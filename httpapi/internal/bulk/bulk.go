@@ -1,4 +1,4 @@
-// Package bulk keeps long transfers from delaying short requests. Go lets a busy goroutine run for 10 ms, so
+// Package bulk keeps long transfers and scans from delaying short requests. Go lets a busy goroutine run for 10 ms, so
 // behind a hundred large bodies each step of a heartbeat or of a commit would wait for half a second.
 package bulk
 
@@ -10,10 +10,12 @@ import (
 // slice is how many bytes a transfer moves before other goroutines get their turn.
 const slice = 32 << 10
 
-type counter int
+// Pace counts the bytes that a loop has worked on.
+type Pace int
 
-func (c *counter) moved(n int) {
-	if *c += counter(n); *c >= slice {
+// Did yields the processor after each slice of work.
+func (c *Pace) Did(n int) {
+	if *c += Pace(n); *c >= slice {
 		*c = 0
 		runtime.Gosched()
 	}
@@ -22,23 +24,23 @@ func (c *counter) moved(n int) {
 // Reader yields the processor at short intervals.
 type Reader struct {
 	From  io.Reader
-	since counter
+	since Pace
 }
 
 func (r *Reader) Read(b []byte) (int, error) {
 	n, err := r.From.Read(b)
-	r.since.moved(n)
+	r.since.Did(n)
 	return n, err
 }
 
 // Writer yields the processor at short intervals.
 type Writer struct {
 	To    io.Writer
-	since counter
+	since Pace
 }
 
 func (w *Writer) Write(b []byte) (int, error) {
 	n, err := w.To.Write(b)
-	w.since.moved(n)
+	w.since.Did(n)
 	return n, err
 }

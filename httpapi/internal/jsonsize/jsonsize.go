@@ -20,35 +20,43 @@ const (
 )
 
 // Of is about the size of v as encoding/json writes it, with HTML's characters escaped.
-func Of(v any) int { return size(reflect.ValueOf(v)) }
+func Of(v any) int { return sizer{escapes: true}.size(reflect.ValueOf(v)) }
 
-func size(v reflect.Value) (n int) {
+// Least is Of without escapes. It reads no text, so its time does not depend on their lengths.
+func Least(v any) int { return sizer{}.size(reflect.ValueOf(v)) }
+
+type sizer struct{ escapes bool }
+
+func (z sizer) size(v reflect.Value) (n int) {
 	switch v.Kind() {
 	case reflect.String:
-		return text(v.String())
+		return z.text(v.String())
 	case reflect.Pointer, reflect.Interface:
-		return size(v.Elem())
+		return z.size(v.Elem())
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() == reflect.Uint8 {
 			return 2 * v.Len()
 		}
 		for i := range v.Len() {
-			n += size(v.Index(i)) + len(",")
+			n += z.size(v.Index(i)) + len(",")
 		}
 		return n
 	case reflect.Map:
-		return entries(v)
+		return z.entries(v)
 	case reflect.Struct:
 		l := layoutOf(v.Type())
 		for _, i := range l.fields {
-			n += size(v.Field(i))
+			n += z.size(v.Field(i))
 		}
 		return n + l.names
 	}
 	return scalar
 }
 
-func text(s string) int {
+func (z sizer) text(s string) int {
+	if !z.escapes {
+		return len(s) + len(`""`)
+	}
 	n := jsonwrite.Size(s)
 	for _, escaped := range [...]string{"<", ">", "&", "\u2028", "\u2029"} {
 		n += len(`u0000`) * strings.Count(s, escaped)
@@ -56,20 +64,20 @@ func text(s string) int {
 	return n
 }
 
-func entries(v reflect.Value) (n int) {
+func (z sizer) entries(v reflect.Value) (n int) {
 	if v.Len() == 0 {
 		return scalar
 	}
 	if v.CanInterface() {
 		if texts, ok := v.Interface().(map[string]string); ok { // reflection would allocate for each
 			for key, value := range texts {
-				n += perEntry + text(key) + text(value)
+				n += perEntry + z.text(key) + z.text(value)
 			}
 			return n
 		}
 	}
 	for it := v.MapRange(); it.Next(); {
-		n += perEntry + size(it.Key()) + size(it.Value())
+		n += perEntry + z.size(it.Key()) + z.size(it.Value())
 	}
 	return n
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -22,7 +23,14 @@ type Filter struct {
 func (f Filter) selected(state configservice.View, namespace string, deleted bool) (found []*config.Config) {
 	search := strings.ToLower(f.Search)
 	named := func(name string) bool { return strings.Contains(strings.ToLower(name), search) }
-	holds := func(v *config.Version) bool { return v != nil && strings.Contains(v.Content, f.Content) }
+	var pace bulk.Pace
+	holds := func(v *config.Version) bool {
+		if v == nil {
+			return false
+		}
+		pace.Did(len(v.Content))
+		return strings.Contains(v.Content, f.Content)
+	}
 	for stored := range state.Stored(namespace) {
 		k := stored.Key
 		switch {

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"strconv"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -21,6 +22,9 @@ type Paging struct {
 }
 
 func (p *Paging) paidBy(r *request.Context) { p.request = r }
+
+// scanBytes is the work of looking at one item, as bytes read.
+const scanBytes = 64
 
 // rowCopies is the memory of a row per byte of its JSON.
 const rowCopies = 2
@@ -53,8 +57,10 @@ func Paginate[T, V any](
 		return page, p.badCursor()
 	}
 	var key []byte
+	var pace bulk.Pace
 	bytes, full := 0, false
 	for item := range items {
+		pace.Did(scanBytes)
 		page.Total++
 		if len(page.Items) < p.Limit && !full {
 			if key = appendKey(key[:0], item); string(key) > string(after) {

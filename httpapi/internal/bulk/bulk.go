@@ -1,5 +1,5 @@
-// Package bulk keeps long transfers and scans from delaying short requests. Go lets a busy goroutine run for 10 ms, so
-// behind a hundred large bodies each step of a heartbeat or of a commit would wait for half a second.
+// Package bulk keeps long transfers and scans from delaying short requests. Go has no priorities and lets a
+// busy goroutine run for 10 ms, so behind a hundred of them each step of a commit would wait for half a second.
 package bulk
 
 import (
@@ -7,40 +7,62 @@ import (
 	"runtime"
 )
 
-// slice is how many bytes a transfer moves before other goroutines get their turn.
+// slice is how many bytes are read or made before other goroutines get their turn.
 const slice = 32 << 10
-
-// Pace counts the bytes that a loop has worked on.
-type Pace int
-
-// Did yields the processor after each slice of work.
-func (c *Pace) Did(n int) {
-	if *c += Pace(n); *c >= slice {
-		*c = 0
-		runtime.Gosched()
-	}
-}
 
 // Reader yields the processor at short intervals.
 type Reader struct {
 	From  io.Reader
-	since Pace
+	since int
 }
 
 func (r *Reader) Read(b []byte) (int, error) {
 	n, err := r.From.Read(b)
-	r.since.Did(n)
+	if r.since += n; r.since >= slice {
+		r.since = 0
+		runtime.Gosched()
+	}
 	return n, err
 }
 
-// Writer yields the processor at short intervals.
+// turns lets long work have half of the processors. Like them, it belongs to the process.
+var turns = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
+
+// Work is a loop that only computes. After its first slice it takes turns with other such loops, so short work
+// never waits. The caller must call Pause before it blocks, and at the end.
+type Work struct {
+	since   int
+	hasTurn bool
+}
+
+// Did counts bytes, and after each slice waits for another turn.
+func (w *Work) Did(bytes int) {
+	if w.since += bytes; w.since < slice {
+		return
+	}
+	w.Pause()
+	runtime.Gosched() // or two loops would hand one time slice back and forth
+	turns <- struct{}{}
+	w.since, w.hasTurn = 0, true
+}
+
+// Pause gives up the turn.
+func (w *Work) Pause() {
+	if w.hasTurn {
+		w.hasTurn = false
+		<-turns
+	}
+}
+
+// Writer is the output of Work. It holds no turn while To blocks.
 type Writer struct {
-	To    io.Writer
-	since Pace
+	To io.Writer
+	Work
 }
 
 func (w *Writer) Write(b []byte) (int, error) {
+	w.Pause()
 	n, err := w.To.Write(b)
-	w.since.Did(n)
+	w.Did(n)
 	return n, err
 }

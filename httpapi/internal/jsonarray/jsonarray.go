@@ -15,7 +15,9 @@ import (
 // Write responds 200 with items. After an error the caller must abort the connection.
 func Write[T any](r *request.Context, items iter.Seq[T]) error {
 	r.Head(http.StatusOK, request.TypeJSON)
-	out := bufio.NewWriterSize(&bulk.Writer{To: r.Gin.Writer}, 32<<10) // it keeps its first error
+	paced := &bulk.Writer{To: r.Gin.Writer}
+	defer paced.Pause()
+	out := bufio.NewWriterSize(paced, 32<<10) // it keeps its first error
 	encoder, separator := json.NewEncoder(out), ""
 	out.WriteString("[")
 	for item := range items {

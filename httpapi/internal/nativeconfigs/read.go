@@ -23,12 +23,13 @@ type Filter struct {
 func (f Filter) selected(state configservice.View, namespace string, deleted bool) (found []*config.Config) {
 	search := strings.ToLower(f.Search)
 	named := func(name string) bool { return strings.Contains(strings.ToLower(name), search) }
-	var pace bulk.Pace
+	var work bulk.Work
+	defer work.Pause()
 	holds := func(v *config.Version) bool {
 		if v == nil {
 			return false
 		}
-		pace.Did(len(v.Content))
+		work.Did(len(v.Content))
 		return strings.Contains(v.Content, f.Content)
 	}
 	for stored := range state.Stored(namespace) {

@@ -57,13 +57,15 @@ func Paginate[T, V any](
 		return page, p.badCursor()
 	}
 	var key []byte
-	var pace bulk.Pace
+	var work bulk.Work
+	defer work.Pause()
 	bytes, full := 0, false
 	for item := range items {
-		pace.Did(scanBytes)
+		work.Did(scanBytes)
 		page.Total++
 		if len(page.Items) < p.Limit && !full {
 			if key = appendKey(key[:0], item); string(key) > string(after) {
+				work.Pause() // a view or a reservation may wait
 				page.Items = append(page.Items, view(item))
 				if full, err = p.reserve(&page.Items[len(page.Items)-1], &bytes); err != nil {
 					return page, err

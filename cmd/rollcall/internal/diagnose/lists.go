@@ -14,7 +14,7 @@ func checkLists(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 			findings = append(findings, finding{"list size", n.ID, warned,
 				fmt.Sprintf("%s@@%s in namespace %s: %s, and gRPC clients are sent %s at most",
 					l.Group, l.Service, l.Namespace, output.Bytes(l.Bytes), output.Bytes(l.Limit)),
-				"shrink its metadata or split the service; or raise the SDKs' limit, then --grpc-max-list-size"})
+				"shrink its metadata or split the service; or raise the SDKs' limit, then --grpc-max-list-size (and on a small node --request-memory)"})
 		}
 	}
 	return findings

@@ -124,6 +124,9 @@ func nativeShapes() []shape {
 		body("YAML keys", publish("a.yaml", `{`, `a,`, `}`)),
 		body("YAML list", publish("a.yaml", ``, `- %d\n`, ``)),
 		body("YAML nesting", publish("a.yaml", ``, `[`, ``)),
+		body("YAML list after a string", publish("a.yaml", `''[`, `1,`, ``)),
+		body("YAML strings", publish("a.yaml", ``, `'' `, ``)),
+		body("YAML tag prefix", upTo(60_000, publish("a.yaml", `%TAG !a! `+strings.Repeat("x", 30_000)+`\n---\n`, `- !a!b\n`, ``))),
 		body("XML nesting", publish("a.xml", ``, `<a>`, ``)),
 		body("XML attributes", publish("a.xml", `<a `, `a='' `, `/>`)),
 		body("JSON nesting", publish("a.json", ``, `[`, ``)))

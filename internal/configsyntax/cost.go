@@ -8,6 +8,8 @@ const (
 	perByte = 4
 	// A YAML node starts only after a sign. The parser looks ahead over all of a flow collection, so its signs take more.
 	perBlockSign, perFlowSign = 520, 1500
+	// perToken is for a quoted string, an anchor, an alias or a tag, of which the scanner may queue any number.
+	perToken = 400
 	// perComment is for a YAML comment, which is kept with its node.
 	perComment = 400
 	// perXMLSign is for an open element or an attribute.
@@ -34,7 +36,18 @@ func Cost(dataID, contentType, content string) int {
 // YAMLCost is Cost for parsing a text into YAML nodes.
 func YAMLCost(text string) int {
 	cost := perByte*len(text) + perComment*count(text, "#") + perBlockSign*indicators(text)
-	return cost + perFlowSign*flowSigns(text)
+	tokens := count(text, `"`, "'")/2 + count(text, "&", "*", "!")
+	return cost + perFlowSign*flowSigns(text) + perToken*tokens + 2*longestTagPrefix(text)*count(text, "!")
+}
+
+// longestTagPrefix is the length of the longest %TAG directive, whose prefix is copied into each node that uses it.
+func longestTagPrefix(text string) (longest int) {
+	for line := range strings.Lines(text) {
+		if i := strings.Index(line, "%TAG"); i >= 0 {
+			longest = max(longest, len(line)-i)
+		}
+	}
+	return longest
 }
 
 // mostAttributes is at least the number of attributes of any one element, plus the declarations of namespaces
@@ -79,12 +92,15 @@ func flowSigns(text string) (n int) {
 	return n
 }
 
-// opensAfter reports whether a text ends in an anchor or a tag, which a collection may follow without a blank.
+// opensAfter reports whether a text ends in a token that a collection may follow without a blank.
 func opensAfter(before string) bool {
+	if strings.IndexByte(`"']},`, before[len(before)-1]) >= 0 {
+		return true
+	}
 	const longest = 64 // a longer word is taken for one
 	word := before[max(len(before)-longest, 0):]
 	start := strings.LastIndexFunc(word, func(r rune) bool { return r >= 0x7f || r <= ' ' })
-	return start < 0 && len(word) == longest || strings.ContainsAny(word[start+1:], "&!")
+	return start < 0 && len(word) == longest || strings.ContainsAny(word[start+1:], "&!*")
 }
 
 func count(text string, signs ...string) (n int) {

@@ -40,7 +40,7 @@ func (o *outgoing) lend(peer *Peer, p *payload.Payload, loan *inflight.Loan, sea
 	o.Buffer, *last = *last, o
 	o.refs.Store(1)
 	o.peer, o.loan, o.seat, *loan = peer, *loan, seat, peer.Loan()
-	if o.loan.Counted() && !peer.add(o) {
+	if o.holdsShared() && !peer.add(o) {
 		o.release()
 	}
 }
@@ -68,9 +68,12 @@ func (o *outgoing) release() {
 	if o.released.Swap(true) {
 		return
 	}
-	if o.loan.Counted() {
+	if o.holdsShared() {
 		o.peer.remove(o)
 	}
 	o.loan.Release()
 	o.seat.leave()
 }
+
+// holdsShared reports whether the message keeps something that other connections need: a part of the pool, or a seat.
+func (o *outgoing) holdsShared() bool { return o.loan.Counted() || o.seat != nil }

@@ -5,5 +5,5 @@
 release_tags=nomsgpack,grpcnotrace,validator_novalidatefn
 # The compiler and linker are faster with fewer garbage collections, and without the DWARF that a release drops.
 go_tools="env GOGC=400"
-GOFLAGS="$(go env GOFLAGS) -trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false '-toolexec=$go_tools'"
+GOFLAGS="$(go env GOFLAGS) -trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false -gcflags=go.mongodb.org/...=-l '-toolexec=$go_tools'"
 export GOFLAGS CGO_ENABLED=0

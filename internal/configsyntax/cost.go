@@ -9,7 +9,7 @@ const (
 	// A YAML node starts only after a sign. The parser looks ahead over all of a flow collection, so its signs take more.
 	perBlockSign, perFlowSign = 520, 1500
 	// perToken is for a quoted string, an anchor, an alias or a tag, of which the scanner may queue any number.
-	perToken = 400
+	perToken = 640
 	// perComment is for a YAML comment, which is kept with its node.
 	perComment = 400
 	// perXMLSign is for an open element or an attribute.

@@ -16,8 +16,8 @@ import (
 const unreserved = inflight.Free + 448<<10
 
 // garbage is by what factor allocations may exceed reservations. A reservation is for the peak, and a buffer
-// that has grown is garbage.
-const garbage = 1.5
+// that has grown is garbage. encoding/json comes close to this when a collection has emptied its pool of buffers.
+const garbage = 2.0
 
 // check sends a request and compares what the process allocated with what the request reserved.
 func (w *walk) check(t *testing.T, r probe) (status int) {

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -60,9 +61,10 @@ type probe struct {
 	body          string
 }
 
+// size is that of the body once it is unpacked, which gzip states in its last four bytes.
 func (r probe) size() int {
 	if r.shape.zipped {
-		return 1 << 20
+		return int(binary.LittleEndian.Uint32([]byte(r.body[len(r.body)-4:])))
 	}
 	return len(r.body)
 }

@@ -13,16 +13,12 @@ import (
 )
 
 // fullServer has request memory of which a client at httptest's address gets no more.
-func fullServer(t *testing.T, change func(*Options)) *Server {
+func fullServer(t *testing.T) *Server {
 	memory := inflight.New(16<<20, 0)
 	if err := memory.Requests.Take(inflight.Client{Addr: "192.0.2.1"}, memory.Requests.Largest()); err != nil {
 		t.Fatal(err)
 	}
-	return configServer(t, 1, strings.Repeat("x", 1<<20), func(o *Options) {
-		if o.Memory = memory; change != nil {
-			change(o)
-		}
-	})
+	return configServer(t, 1, strings.Repeat("x", 1<<20), func(o *Options) { o.Memory = memory })
 }
 
 func sendForm(s *Server, method, target, form string) *httptest.ResponseRecorder {
@@ -33,7 +29,7 @@ func sendForm(s *Server, method, target, form string) *httptest.ResponseRecorder
 
 func TestFullMemory_SmallRequestsHeartbeatsAndMetricsAreServed(t *testing.T) {
 	t.Parallel()
-	s := fullServer(t, nil)
+	s := fullServer(t)
 	methods := url.QueryEscape(`{"methods":"` + strings.Repeat("get,", 700) + `"}`)
 	largest := url.QueryEscape(fmt.Sprintf(`{"ip":"127.0.0.2","port":1,"metadata":{"k":%q}}`, strings.Repeat("{", 16_000)))
 	for _, r := range [][3]string{
@@ -48,9 +44,11 @@ func TestFullMemory_SmallRequestsHeartbeatsAndMetricsAreServed(t *testing.T) {
 			t.Errorf("%s: %d %.200s", r[1], w.Code, w.Body)
 		}
 	}
-	w := sendForm(s, http.MethodGet, "/nacos/v2/cs/config?dataId=0&group=g", "")
-	if w.Code != http.StatusServiceUnavailable || w.Header().Get("Retry-After") == "" || !strings.Contains(w.Body.String(), "--request-memory, 16 MiB") {
-		t.Errorf("a large response: %d %v %.200s", w.Code, w.Header(), w.Body)
+	for _, target := range []string{"/nacos/v2/cs/config?dataId=0&group=g", configsPath + "?dataId=0&group=g&export=true"} {
+		w := sendForm(s, http.MethodGet, target, "")
+		if w.Code != http.StatusServiceUnavailable || w.Header().Get("Retry-After") == "" || !strings.Contains(w.Body.String(), "--request-memory, 16 MiB") {
+			t.Errorf("%s: %d %v %.200s", target, w.Code, w.Header(), w.Body)
+		}
 	}
 }
 

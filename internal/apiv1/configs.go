@@ -73,18 +73,23 @@ const (
 	ConfigPromote  = "promote"
 	ConfigRollback = "rollback"
 	ConfigPurge    = "purge"
+	ConfigClone    = "clone"
 )
 
 // ConfigChange is one change of one configuration. A publish keeps the attributes that it omits.
 type ConfigChange struct {
-	Action    string `json:"action" enum:"publish,delete,promote,rollback,purge" doc:"Deleting the formal content ends the gray ones. promote makes a gray content the formal one. purge, for administrators, also erases the history."`
+	Action    string `json:"action" enum:"publish,delete,promote,rollback,purge,clone" doc:"Deleting the formal content ends the gray ones. promote makes a gray content the formal one. purge, for administrators, also erases the history. clone copies the content and attributes of another configuration."`
 	Namespace string `json:"namespace,omitempty" doc:"public by default."`
 	Group     string `json:"group,omitempty" doc:"DEFAULT_GROUP by default."`
 	DataID    string `json:"dataId" example:"shop.yaml"`
 
 	Gray       *ConfigGray `json:"gray,omitempty" doc:"The gray content to publish, delete or promote. Only a publish needs its rule."`
-	Revision   uint64      `json:"revision,omitempty" doc:"For rollback the version to publish again. For promote the revision that the gray content must have."`
+	Revision   uint64      `json:"revision,omitempty" doc:"For rollback the version to publish again; by default the last formal content that differs. For promote the revision that the gray content must have."`
 	IfRevision *uint64     `json:"ifRevision,omitempty" doc:"The revision that the content to be replaced or deleted must have; 0 means that it must not exist."`
+
+	From         *ConfigSource `json:"from,omitempty" doc:"For clone."`
+	SkipExisting bool          `json:"skipExisting,omitempty" doc:"For publish and clone: leave a content that exists as it is."`
+	Force        bool          `json:"force,omitempty" doc:"Do not check the syntax of this content."`
 
 	Content          string  `json:"content,omitempty"`
 	EncryptedDataKey *string `json:"encryptedDataKey,omitempty" doc:"Required, even if empty, to publish a cipher- configuration: the caller has encrypted the content."`
@@ -101,12 +106,15 @@ type ConfigChange struct {
 type ConfigChanges struct {
 	Changes []ConfigChange `json:"changes" minItems:"1" maxItems:"4096" doc:"At most 5 MiB together."`
 	Force   bool           `json:"force,omitempty" doc:"Publish YAML, JSON or XML that does not parse."`
+	Strict  bool           `json:"strict,omitempty" doc:"Refuse a content that gets a warning about its syntax or type."`
+	Allow   []string       `json:"allow,omitempty" maxItems:"8" doc:"Codes of the warnings that should not stop the changes: later-change, similar-namespace."`
 }
 
 // ConfigResult is the response to ConfigChanges.
 type ConfigResult struct {
 	Result
 	Revisions []uint64 `json:"revisions" doc:"For each change the revision that holds its content; 0 for a deletion."`
+	ConfigPlan
 }
 
 // CountHeader holds the number of configurations in an export.
@@ -122,15 +130,20 @@ const (
 
 // ConfigImportItem is what becomes of one name in a zip.
 type ConfigImportItem struct {
-	Name    string `json:"name" doc:"GROUP/DATAID."`
-	Outcome string `json:"outcome" enum:"created,updated,unchanged,skipped"`
-	Reason  string `json:"reason,omitempty" doc:"Why it is skipped."`
+	Name    string      `json:"name" doc:"GROUP/DATAID."`
+	Outcome string      `json:"outcome" enum:"created,updated,unchanged,skipped"`
+	Reason  string      `json:"reason,omitempty" doc:"Why it is skipped."`
+	Step    *ConfigStep `json:"step,omitempty" doc:"Absent for an entry that is no configuration."`
+	Content string      `json:"content,omitempty" doc:"Only of the entry that the parameter show names."`
 }
 
 // ConfigImport is the plan or the result of an import.
 type ConfigImport struct {
-	Items   []ConfigImportItem `json:"items"`
-	Entries int                `json:"entries" doc:"Log entries that it takes. With one it is all or nothing."`
+	Items      []ConfigImportItem `json:"items"`
+	Entries    int                `json:"entries" doc:"Log entries that it takes. With one it is all or nothing."`
+	Namespace  ConfigTarget       `json:"namespace"`
+	AsOf       uint64             `json:"asOf" doc:"Pass it with the import, so that nothing is stored over a change that was made after this plan."`
+	Unanswered []string           `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are not counted."`
 }
 
 // ConfigListener is one client that listens to a configuration.

@@ -1,0 +1,85 @@
+package apiv1
+
+// The values of ConfigStep.Outcome. An import's outcomes are among them.
+const (
+	StepCreated   = ImportCreated
+	StepUpdated   = ImportUpdated
+	StepDeleted   = "deleted"
+	StepUnchanged = ImportUnchanged
+	StepSkipped   = ImportSkipped
+	StepRefused   = "refused"
+)
+
+// The values of ConfigWarning.Code. The first two stop a change unless ConfigChanges.Allow lists them.
+const (
+	WarnLaterChange      = "later-change"
+	WarnSimilarNamespace = "similar-namespace"
+	WarnNoListener       = "no-listener"
+	WarnSyntax           = "syntax"
+	WarnType             = "type"
+	WarnNote             = "note"
+)
+
+// ConfigWarning is something that the author of a change should know.
+type ConfigWarning struct {
+	Code    string `json:"code" enum:"later-change,similar-namespace,no-listener,syntax,type,note" doc:"later-change: a promotion undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
+	Message string `json:"message"`
+	Line    int    `json:"line,omitempty"`
+	Column  int    `json:"column,omitempty"`
+	Stops   bool   `json:"stops,omitempty" doc:"The change is refused for it, as the request stands."`
+}
+
+// ConfigStay is a gray content that a change leaves in place.
+type ConfigStay struct {
+	ConfigGray
+	Revision  uint64 `json:"revision"`
+	Listeners int    `json:"listeners" doc:"Those that it keeps the change from. Counted in a plan only."`
+}
+
+// ConfigReach counts the listeners of a configuration.
+type ConfigReach struct {
+	Total   int `json:"total"`
+	Reached int `json:"reached" doc:"Those that are served the new content afterwards, or that lose the deleted one."`
+}
+
+// ConfigStep is what one change would do, or in a result what it did.
+type ConfigStep struct {
+	ConfigKey
+	Action  string `json:"action"`
+	Outcome string `json:"outcome" enum:"created,updated,deleted,unchanged,skipped,refused"`
+	Reason  string `json:"reason,omitempty" doc:"Why it is skipped or refused."`
+	Error   *Error `json:"error,omitempty" doc:"Of a refused change: the response that its commit would get."`
+
+	Gray     *ConfigGray    `json:"gray,omitempty" doc:"The gray content that is published or deleted; absent for the formal one."`
+	MD5      string         `json:"md5,omitempty" doc:"Of the new content."`
+	Source   *ConfigVersion `json:"source,omitempty" doc:"The version that a rollback, a promotion or a clone publishes."`
+	Replaces *ConfigVersion `json:"replaces,omitempty" doc:"The present version; absent if there is none, or if the caller may not read it."`
+	Hidden   bool           `json:"hidden,omitempty" doc:"The caller may change the configuration but not read it, so the step says nothing about what is stored."`
+
+	Listeners *ConfigReach    `json:"listeners,omitempty" doc:"Counted in a plan only."`
+	Stays     []ConfigStay    `json:"stays,omitempty" doc:"Gray contents whose clients do not get the change."`
+	Warnings  []ConfigWarning `json:"warnings,omitempty"`
+}
+
+// ConfigTarget is a namespace that a plan changes.
+type ConfigTarget struct {
+	ID        string `json:"id"`
+	Name      string `json:"name,omitempty" doc:"Its display name, if it has one."`
+	New       bool   `json:"new,omitempty" doc:"It has no record, no configuration and no service yet."`
+	SimilarTo string `json:"similarTo,omitempty" doc:"For a new one, an existing namespace whose id differs only in case."`
+}
+
+// ConfigPlan says what ConfigChanges would do, or in a result what they did.
+type ConfigPlan struct {
+	Namespaces []ConfigTarget `json:"namespaces"`
+	Steps      []ConfigStep   `json:"steps" doc:"One for each change, in the same order."`
+	Unanswered []string       `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are not counted."`
+}
+
+// ConfigSource names the formal content that a clone copies.
+type ConfigSource struct {
+	Namespace string `json:"namespace,omitempty" doc:"public by default."`
+	Group     string `json:"group,omitempty" doc:"The change's by default."`
+	DataID    string `json:"dataId,omitempty" doc:"The change's by default."`
+	Revision  uint64 `json:"revision,omitempty" doc:"The revision that it must have."`
+}

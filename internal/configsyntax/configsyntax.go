@@ -27,6 +27,26 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("not valid %s at line %d, column %d: %.200s", e.Format, e.Line, e.Column, e.Problem)
 }
 
+// Report is what Examine found. With an error it has no findings.
+type Report struct {
+	Err      *Error
+	Findings []Finding
+}
+
+// Finding is something that an application may fail on or misread. Its message never quotes a value.
+type Finding struct {
+	Line, Column int
+	Message      string
+	// Note marks a finding that is for information only, and no error even for a strict caller.
+	Note bool
+}
+
+// Examine checks a content by its type, or by the extension of its dataId if the type is text.
+func Examine(dataID, kind, content string) Report {
+	bad, _ := errors.AsType[*Error](Check(dataID, kind, content))
+	return Report{Err: bad}
+}
+
 // Check parses YAML, JSON and XML, and accepts anything else. The type "text" is what clients send when they
 // name none, and frameworks go by the dataId's extension, so then the extension decides. The error is an *Error.
 func Check(dataID, contentType, content string) error {

@@ -35,6 +35,7 @@ Nothing is published over a change that someone makes after the plan.`,
 	dryRun := cmd.Flags().Bool("dry-run", false, "check the files and print the plan only")
 	showDiff := cmd.Flags().Bool("diff", false, "show the changed lines in the plan; they may hold passwords")
 	addForce(cmd)
+	addAllow(cmd, stopEmptyNamespace, stopHiddenLink, apiv1.WarnSimilarNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {

@@ -26,6 +26,7 @@ func newDiff() *cobra.Command {
 	}
 	path := cmd.Flags().StringP("file", "f", "", "compare with this file, or without NAME with this folder")
 	other := cmd.Flags().String("to-namespace", "", "compare with the namespace of this `id`")
+	addAllow(cmd, stopHiddenLink)
 	cmd.PreRunE = exclusive("file", "to-namespace")
 	cli.CompleteFlag(cmd, "to-namespace", cli.CompleteNamespaces())
 	return scoped(cmd, func(ctx context.Context, s session, args []string) (err error) {

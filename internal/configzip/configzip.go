@@ -1,6 +1,6 @@
 // Package configzip reads and writes the zip files in which Nacos exports configurations. A zip has one
 // entry GROUP/DATAID for each, with the exact content, and one entry of metadata. It has no namespace, no
-// search tags, no history and no encryptedDataKey. The package is pure: it works on memory.
+// gray contents, no history and no encryptedDataKey. The package is pure: it works on memory.
 package configzip
 
 import (
@@ -21,7 +21,10 @@ const (
 	V1
 )
 
-const metadataV2, metadataV1 = ".metadata.yml", ".meta.yml"
+// MetadataFile is the name of the metadata in V2.
+const MetadataFile = ".metadata.yml"
+
+const metadataV2, metadataV1 = MetadataFile, ".meta.yml"
 
 // The limits of one export or import, in configurations and bytes.
 const (
@@ -38,22 +41,23 @@ var (
 	ErrDamaged   = errors.New("damaged zip file")
 	ErrMetadata  = errors.New("invalid metadata")
 	ErrTooLarge  = errors.New("zip file too large")
-	ErrNotUTF8   = errors.New("the text is not UTF-8")
 	ErrDuplicate = errors.New("two configurations have the same name")
 )
 
-// Item is one configuration. Read does not check its names or its content; config.Op.Validate does.
+// Item is one configuration. Read checks its names and its content only with Limits.SkipBad.
 type Item struct {
 	Group, DataID, Content string
 	Type, AppName, Desc    string
 	// Omitted are those of the three attributes that the zip says nothing about. Write ignores it.
 	Omitted config.Fields
+	// Tags are in the format since Nacos 3. Older releases pass over them.
+	Tags string
 }
 
 // ItemOf is the item of a configuration that has a formal content.
 func ItemOf(c *config.Config) Item {
 	v := c.Formal
-	return Item{Group: c.Key.Group, DataID: c.Key.DataID, Content: v.Content, Type: v.Type, AppName: v.AppName, Desc: v.Desc}
+	return Item{Group: c.Key.Group, DataID: c.Key.DataID, Content: v.Content, Type: v.Type, AppName: v.AppName, Desc: v.Desc, Tags: v.Tags}
 }
 
 // Name is GROUP/DATAID.
@@ -65,13 +69,28 @@ func (i *Item) Name() string { return i.Group + "/" + i.DataID }
 func (i *Item) Op(namespace string, present *config.Version) config.Op {
 	op := config.Op{
 		Action: config.Put, Key: config.NewKey(namespace, i.Group, i.DataID),
-		Value: config.Value{Content: i.Content, Attributes: config.Attributes{Type: i.Type, AppName: i.AppName, Desc: i.Desc}},
-		Keep:  i.Omitted | config.FieldTags | config.FieldUse | config.FieldEffect | config.FieldSchema,
+		Value: config.Value{Content: i.Content, Attributes: config.Attributes{Type: i.Type, AppName: i.AppName, Desc: i.Desc, Tags: i.Tags}},
+		Keep:  i.Omitted | config.FieldUse | config.FieldEffect | config.FieldSchema,
+	}
+	if i.Tags == "" {
+		op.Keep |= config.FieldTags
 	}
 	if present != nil && present.Content == i.Content {
 		op.EncryptedDataKey = present.EncryptedDataKey
 	}
 	return op
+}
+
+func (i *Item) check() (why Ignored, bad bool) {
+	op := i.Op("", nil)
+	return Check(i.Name(), &op)
+}
+
+// followName gives the item the type of its file extension. Without one an existing type is kept.
+func (i *Item) followName() {
+	if i.Type = config.TypeOfName(i.DataID); i.Type == "" {
+		i.Omitted |= config.FieldType
+	}
 }
 
 // escapeName keeps the valid names `.` and `..` from leaving the folder into which a zip is unpacked.

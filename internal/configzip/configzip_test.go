@@ -82,8 +82,8 @@ func exportOfNacos(t testing.TB, version string) string {
 func TestExportsOfNacos_AreReadAndWrittenAlike(t *testing.T) {
 	v1, v2 := read(t, exportOfNacos(t, "v1")), read(t, exportOfNacos(t, "v2"))
 	same(t, []any{v1.Format, len(v1.Items), v2.Format, len(v2.Items)}, []any{V1, 6, V2, 6})
-	same(t, v1.Items[1], Item{"DEFAULT_GROUP", "db.properties", "\ufeffpool.size=8\r\npool.name=main\r\n", "properties", "shop", "", config.FieldDesc})
-	same(t, v2.Items[3], Item{"RULES", "007", "a name that looks like a number", "text", "", "yes", 0})
+	same(t, v1.Items[1], Item{"DEFAULT_GROUP", "db.properties", "\ufeffpool.size=8\r\npool.name=main\r\n", "properties", "shop", "", config.FieldDesc, ""})
+	same(t, v2.Items[3], Item{"RULES", "007", "a name that looks like a number", "text", "", "yes", 0, ""})
 	same(t, v2.Items[2].Desc, "two\nlines")
 	same(t, unpack(t, write(t, V1, v1.Items...)), unpack(t, exportOfNacos(t, "v1")))
 	same(t, unpack(t, write(t, V2, v2.Items...)), unpack(t, exportOfNacos(t, "v2")))
@@ -126,7 +126,60 @@ func TestRead_TellsATopFolderFromAGroup(t *testing.T) {
 
 func TestRead_ReportsWhatEntriesAndMetadataDisagreeOn(t *testing.T) {
 	a := read(t, pack("stray", "x", "g/unlisted", "x", ".metadata.yml", "metadata: [{group: g, dataId: lost, type: text}]"))
-	same(t, a, &Archive{Ignored: []Ignored{{"stray", NotGroupAndDataID}, {"g/unlisted", NotInMetadata}, {"g/lost", NoEntry}}})
+	same(t, a, &Archive{Ignored: []Ignored{{Name: "stray", Reason: NotGroupAndDataID}, {Name: "g/unlisted", Reason: NotInMetadata}, {Name: "g/lost", Reason: NoEntry}}})
+}
+
+func TestRead_AMissingTypeFollowsTheName(t *testing.T) {
+	a := read(t, pack("G/a.yml", "a: 1", "G/b", "x", ".metadata.yml", "metadata:\n- appName: ''\n  dataId: a.yml\n  group: G\n- {dataId: b, group: G, type: null}"))
+	same(t, []any{a.Items[0].Type, a.Items[1].Type, a.Items[1].Omitted & config.FieldType}, []any{"yaml", "", config.FieldType})
+}
+
+func TestTags_AreReadAndWritten(t *testing.T) {
+	const metadata = "metadata:\n- appName: ''\n  configTags: pay,core\n  dataId: a\n  group: G\n  type: text\n"
+	item := read(t, pack("G/a", "x", ".metadata.yml", metadata)).Items[0]
+	op := item.Op("", nil)
+	same(t, []any{op.Tags, op.Keep & config.FieldTags, formatV2([]Item{item})}, []any{"pay,core", config.Fields(0), metadata})
+}
+
+func TestRead_SkipsWhatCannotBeStoredAndTakesTheRest(t *testing.T) {
+	listing := func(more string) string { return "metadata:\n- {group: G, dataId: good, type: '', desc: 好}\n" + more }
+	for want, files := range map[string][]string{
+		"G/e: it is empty":                              {"G/e", " \n"},
+		"G/订单.yml: its dataId must be":                  {"G/订单.yml", "x"},
+		"G/b (1).yml: its dataId must be":               {"G/b (1).yml", "x"},
+		"a b/c: its group must be":                      {"a b/c", "x"},
+		"G/\ufffd: its dataId must be":                  {"G/\xd6", "x", "G/\xd7", "y"},
+		"G/b: the name occurs more than once":           {"G/b", "x", `G\b`, "y"},
+		"G/b: it is larger than the limit of 2 MiB":     {"G/b", strings.Repeat("x", 5<<20)},
+		"G/b: the text is not UTF-8 at line 2":          {"G/b", "a\n\xd6\xd0"},
+		"G/b: the text is UTF-16":                       {"G/b", "\xff\xfea\x00"},
+		"G/b: its metadata is not UTF-8 at line 3":      {"G/b", "x", ".metadata.yml", listing("- {group: G, dataId: b, desc: \xd6\xd0}")},
+		"G/b: its metadata is not UTF-8 at line 2":      {"G/b", "x", ".meta.yml", "G.good.app=a\r\nG.b.app=\xd6\xd0"},
+		"G/b: it has more than the limit of 5 tags":     {"G/b", "x", ".metadata.yml", listing("- {group: G, dataId: b, configTags: '1,2,3,4,5,6'}")},
+		"G/b: .metadata.yml does not list it: add it":   {"G/b", "x", ".metadata.yml", listing("")},
+		"G/b: the name occurs more than once: keep one": {"G/b", "x", ".metadata.yml", listing(strings.Repeat("- {group: G, dataId: b}\n", 2))},
+	} {
+		a, err := Read(pack(append(files, "G/good", "x")...), Limits{Items: 10, Bytes: 1 << 20, SkipBad: true})
+		if err != nil || len(a.Items) != 1 || a.Items[0].DataID != "good" || len(a.Ignored) != 1 {
+			t.Errorf("%s: got %+v, %v", want, a, err)
+		} else if got := a.Ignored[0].Name + ": " + a.Ignored[0].Explain(); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestRead_NamesTheLineOfBadMetadata(t *testing.T) {
+	for want, files := range map[string][]string{
+		"is not YAML at line 3":   {".metadata.yml", "metadata:\n- group: G\n\tdataId: a\n"},
+		"is not YAML at line 2":   {".metadata.yml", "metadata:\n- group: \x01\n"},
+		"the item at line 3":      {".metadata.yml", "metadata:\n- {group: G, dataId: a}\n- group: G\n"},
+		"line 2 of .meta.yml":     {".meta.yml", "G.a.app=b\r\nG\r\n"},
+		".metadata.yml is UTF-16": {".metadata.yml", "\xff\xfem\x00"},
+	} {
+		if _, err := Read(pack(files...), limits); !errors.Is(err, ErrMetadata) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
 }
 
 func TestRead_Refuses(t *testing.T) {
@@ -140,21 +193,21 @@ func TestRead_Refuses(t *testing.T) {
 		data string
 		want error
 	}{
-		"text":              {"secret", ErrNotZip},
-		"cut off":           {whole[:len(whole)-9], ErrDamaged},
-		"changed byte":      {whole[:36] + "\xff" + whole[37:], ErrDamaged},
-		"many files":        {pack(many[:22]...), ErrTooLarge},
-		"many folders":      {pack(folders...), ErrTooLarge},
-		"large entry":       {pack("g/a", large+"x"), ErrTooLarge},
-		"large together":    {pack("g/a", large, "g/b", large, "g/c", "x"), ErrTooLarge},
-		"many nodes":        {pack(".metadata.yml", strings.Repeat("[", 1000)), ErrTooLarge},
-		"many listed":       {pack(".metadata.yml", "metadata:\n"+strings.Repeat(item, 11)), ErrTooLarge},
-		"entry twice":       {pack("g/a", "x", `g\a`, "y"), ErrDuplicate},
-		"listed twice":      {pack(".metadata.yml", "metadata:\n"+item+item), ErrDuplicate},
-		"no line of V1":     {pack("g/a", "x", ".meta.yml", "secret"), ErrMetadata},
-		"no YAML":           {pack(".metadata.yml", "metadata: 'secret"), ErrMetadata},
-		"no list":           {pack(".metadata.yml", "metadata: secret"), ErrMetadata},
-		"item without type": {pack(".metadata.yml", "metadata: [{group: g, dataId: a}]"), ErrMetadata},
+		"text":           {"secret", ErrNotZip},
+		"cut off":        {whole[:len(whole)-9], ErrDamaged},
+		"changed byte":   {whole[:36] + "\xff" + whole[37:], ErrDamaged},
+		"many files":     {pack(many[:22]...), ErrTooLarge},
+		"many folders":   {pack(folders...), ErrTooLarge},
+		"large entry":    {pack("g/a", large+"x"), ErrTooLarge},
+		"large together": {pack("g/a", large, "g/b", large, "g/c", "x"), ErrTooLarge},
+		"many nodes":     {pack(".metadata.yml", strings.Repeat("[", 1000)), ErrTooLarge},
+		"many listed":    {pack(".metadata.yml", "metadata:\n"+strings.Repeat(item, 11)), ErrTooLarge},
+		"entry twice":    {pack("g/a", "x", `g\a`, "y"), ErrDuplicate},
+		"listed twice":   {pack(".metadata.yml", "metadata:\n"+item+item), ErrDuplicate},
+		"no line of V1":  {pack("g/a", "x", ".meta.yml", "secret"), ErrMetadata},
+		"no YAML":        {pack(".metadata.yml", "metadata: 'secret"), ErrMetadata},
+		"no list":        {pack(".metadata.yml", "metadata: secret"), ErrMetadata},
+		"blank type":     {pack(".metadata.yml", "metadata: [{group: g, dataId: a, type: ''}]"), ErrMetadata},
 	} {
 		if _, err := Read(c.data, limits); !errors.Is(err, c.want) || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
@@ -222,6 +275,13 @@ func FuzzReadEntries(f *testing.F) {
 	f.Fuzz(func(t *testing.T, first, second, text string) {
 		if strings.HasSuffix(first, "/") || strings.HasSuffix(second, "/") || len(first)+len(second) > 1000 {
 			return
+		}
+		if a, err := Read(pack(first, "x", second, text), Limits{Items: 10, Bytes: 1 << 20, SkipBad: true}); err == nil {
+			for _, item := range a.Items {
+				if op := item.Op("", nil); op.Validate() != nil {
+					t.Fatalf("invalid item %+v", item)
+				}
+			}
 		}
 		a, err := Read(pack(first, "x", second, text), limits)
 		if err != nil {

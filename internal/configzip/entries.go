@@ -8,7 +8,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -122,10 +121,15 @@ func (e entry) names() (group, dataID string, ok bool) {
 	return unescapeName(group), unescapeName(dataID), ok
 }
 
+func (e entry) tooLarge() bool { return e.file.UncompressedSize64 > config.MaxContent }
+
 // checkSize refuses entries that say they hold too much. archive/zip refuses to unpack more than they say.
 func checkSize(entries []entry, limits Limits) error {
 	var total int64
 	for _, e := range entries {
+		if limits.SkipBad && e.tooLarge() && !isMetadata(e.name) {
+			continue // never unpacked
+		}
 		if e.file.UncompressedSize64 > uint64(limits.Bytes-total) {
 			return fmt.Errorf("%w: it unpacks to more than %d bytes", ErrTooLarge, limits.Bytes)
 		}
@@ -147,48 +151,4 @@ func (e entry) text(buffer []byte) (string, error) {
 		return "", fmt.Errorf("%w: entry %.400q: %w", ErrDamaged, e.name, err)
 	}
 	return b.String(), nil
-}
-
-// repair is config.RepairUTF8 within the limits.
-func repair(text string, limits Limits) (string, error) {
-	if utf8.ValidString(text) {
-		return text, nil
-	}
-	if err := limits.reserve(int64(len(string(utf8.RuneError)) * len(text))); err != nil {
-		return "", err
-	}
-	return config.RepairUTF8(text), nil
-}
-
-// fill gives items the texts of their entries. It unpacks none until all are admitted and their memory is reserved.
-func fill(items []Item, entries []entry, limits Limits) error {
-	var size int64
-	for i, e := range entries {
-		if e.file.UncompressedSize64 > config.MaxContent {
-			return fmt.Errorf("%w: entry %.400q has more than %d bytes", ErrTooLarge, e.name, config.MaxContent)
-		}
-		if limits.Admit != nil {
-			if err := limits.Admit(&items[i]); err != nil {
-				return err
-			}
-		}
-		size += int64(e.file.UncompressedSize64)
-	}
-	if err := limits.reserve(size); err != nil {
-		return err
-	}
-	buffer := make([]byte, copyBuffer)
-	for i, e := range entries {
-		text, err := e.text(buffer)
-		if err != nil {
-			return err
-		}
-		if limits.OnlyUTF8 && !utf8.ValidString(text) {
-			return fmt.Errorf("%.400s: %w", e.name, ErrNotUTF8)
-		}
-		if items[i].Content, err = repair(text, limits); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -2,6 +2,7 @@ package configzip
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -15,88 +16,166 @@ import (
 // needs six, and its texts may have some.
 const signsPerItem = 32
 
-// describeV1 gives items their attributes from lines `GROUP.DATAID.app=NAME` and from their names.
-func describeV1(items []Item, metadata string) error {
-	byKey := make(map[string]*Item, len(items))
-	for i := range items {
-		item := &items[i]
-		item.Omitted, byKey[appKey(item.Group, item.DataID)] = config.FieldAppName|config.FieldDesc, item
-		if item.Type = config.TypeOfName(item.DataID); item.Type == "" {
-			item.Omitted |= config.FieldType
-		}
-	}
-	for line := range strings.FieldsFuncSeq(metadata, func(r rune) bool { return r == '\r' || r == '\n' }) {
-		key, app, _ := strings.Cut(line, "=")
-		if app == "" {
-			return fmt.Errorf("%w: each line of %s must be GROUP.DATAID.app=NAME", ErrMetadata, metadataV1)
-		}
-		if item := byKey[key]; item != nil {
-			item.AppName, item.Omitted = app, item.Omitted&^config.FieldAppName
-		}
-	}
-	return nil
+// Listed is an item as the metadata has it, without a content.
+type Listed struct {
+	Item
+	// garbledAt is the item's line if it has bytes that are not UTF-8.
+	garbledAt int
 }
 
-// parseV2 returns the items that the metadata lists, without contents. It reads nodes rather than
-// values, so `007` and `yes` stay texts and no alias is expanded.
-func parseV2(metadata string, limits Limits) ([]Item, error) {
-	signs := 0
-	for _, sign := range []string{":", ",", "[", "{", "?", "- ", "-\t", "-\n", "-\r"} {
-		signs += strings.Count(metadata, sign)
+// Check reports whether the names or the attributes cannot be stored as they were written, and why.
+func (l Listed) Check() (why Ignored, bad bool) {
+	if l.garbledAt > 0 {
+		return Ignored{Name: l.Name(), Reason: MetadataNotUTF8, Line: l.garbledAt}, true
 	}
-	errMany := fmt.Errorf("%w: %s is longer than %d configurations need", ErrTooLarge, metadataV2, limits.Items)
-	if signs > signsPerItem*(limits.Items+1) {
-		return nil, errMany
-	}
-	if limits.Within == nil {
-		return listedItems(metadata, limits.Items, errMany)
-	}
-	var items []Item
-	err := limits.Within(configsyntax.YAMLCost(metadata), func() (err error) {
-		items, err = listedItems(metadata, limits.Items, errMany)
-		return err
-	})
-	return items, err
+	l.Content = "any"
+	return l.Item.check()
 }
 
-func listedItems(metadata string, most int, errMany error) ([]Item, error) {
-	var document yaml.Node
-	if yaml.Unmarshal([]byte(metadata), &document) != nil || len(document.Content) != 1 {
-		return nil, fmt.Errorf("%w: %s is not YAML", ErrMetadata, metadataV2)
+// decode repairs the bytes of metadata, and reports whether that was needed.
+func decode(name, raw string, limits Limits) (text string, garbled bool, err error) {
+	if isUTF16(raw) {
+		return "", false, fmt.Errorf("%w: %s is UTF-16: convert it with iconv -f UTF-16 -t UTF-8", ErrMetadata, name)
 	}
-	list := member(document.Content[0], "metadata")
-	switch {
-	case list == nil || list.Kind != yaml.SequenceNode || len(list.Content) == 0:
-		return nil, fmt.Errorf("%w: %s lists no configuration under `metadata`", ErrMetadata, metadataV2)
-	case len(list.Content) > most:
-		return nil, errMany
+	text, err = repair(raw, limits)
+	return strings.TrimPrefix(text, "\ufeff"), text != raw, err
+}
+
+// parseV1 lists the entries, with attributes from lines `GROUP.DATAID.app=NAME` and from their names.
+func parseV1(entries []entry, raw string, limits Limits) ([]Listed, error) {
+	metadata, garbled, err := decode(metadataV1, raw, limits)
+	if err != nil {
+		return nil, err
 	}
-	items := make([]Item, len(list.Content))
-	for i, node := range list.Content {
-		var complete bool
-		if items[i], complete = itemOfNode(node); !complete {
-			return nil, fmt.Errorf("%w: the item at line %d of %s needs dataId, group and type", ErrMetadata, node.Line, metadataV2)
+	items, byKey := make([]Listed, 0, len(entries)), make(map[string]*Listed, len(entries))
+	for _, e := range entries {
+		if group, dataID, ok := e.names(); ok && !isLitter(e.name) {
+			items = append(items, Listed{Item: Item{Group: group, DataID: dataID, Omitted: config.FieldAppName | config.FieldDesc}})
+			item := &items[len(items)-1]
+			item.followName()
+			byKey[appKey(group, dataID)] = item
+		}
+	}
+	number := 0
+	for line := range strings.Lines(metadata) {
+		number++
+		for part := range strings.FieldsFuncSeq(line, func(r rune) bool { return r == '\r' || r == '\n' }) {
+			key, app, _ := strings.Cut(part, "=")
+			if app == "" {
+				return nil, fmt.Errorf("%w: line %d of %s must be GROUP.DATAID.app=NAME", ErrMetadata, number, metadataV1)
+			}
+			if item := byKey[key]; item != nil {
+				if item.AppName, item.Omitted = app, item.Omitted&^config.FieldAppName; garbled && wasRepaired(app) {
+					item.garbledAt = number
+				}
+			}
 		}
 	}
 	return items, nil
 }
 
-func itemOfNode(node *yaml.Node) (item Item, complete bool) {
-	text := func(key string, field config.Fields) string {
+// ParseMetadata returns the items that a MetadataFile lists. It reads nodes rather than values, so `007`
+// and `yes` stay texts and no alias is expanded.
+func ParseMetadata(raw string, limits Limits) ([]Listed, error) {
+	metadata, garbled, err := decode(metadataV2, raw, limits)
+	if err != nil {
+		return nil, err
+	}
+	signs := 0
+	for _, sign := range []string{":", ",", "[", "{", "?", "- ", "-\t", "-\n", "-\r"} {
+		signs += strings.Count(metadata, sign)
+	}
+	if signs > signsPerItem*(limits.Items+1) {
+		return nil, errLongMetadata(limits)
+	}
+	if limits.Within == nil {
+		return listedItems(metadata, garbled, limits)
+	}
+	var items []Listed
+	err = limits.Within(configsyntax.YAMLCost(metadata), func() (err error) {
+		items, err = listedItems(metadata, garbled, limits)
+		return err
+	})
+	return items, err
+}
+
+func errLongMetadata(limits Limits) error {
+	return fmt.Errorf("%w: %s is longer than %d configurations need", ErrTooLarge, metadataV2, limits.Items)
+}
+
+func listedItems(metadata string, garbled bool, limits Limits) ([]Listed, error) {
+	var document yaml.Node
+	if err := yaml.Unmarshal([]byte(metadata), &document); err != nil {
+		return nil, notYAML(metadata, err)
+	}
+	var list *yaml.Node
+	if len(document.Content) == 1 {
+		list = member(document.Content[0], "metadata")
+	}
+	switch {
+	case list == nil || list.Kind != yaml.SequenceNode || len(list.Content) == 0:
+		return nil, fmt.Errorf("%w: %s lists no configuration under `metadata`", ErrMetadata, metadataV2)
+	case len(list.Content) > limits.Items:
+		return nil, errLongMetadata(limits)
+	}
+	items := make([]Listed, len(list.Content))
+	for i, node := range list.Content {
+		item, lacks := itemOfNode(node, limits)
+		if lacks != "" {
+			return nil, fmt.Errorf("%w: the item at line %d of %s needs %s", ErrMetadata, node.Line, metadataV2, lacks)
+		}
+		if items[i].Item = item; garbled && wasRepaired(item.Group, item.DataID, item.AppName, item.Desc, item.Tags) {
+			items[i].garbledAt = node.Line
+		}
+	}
+	return items, nil
+}
+
+func notYAML(metadata string, err error) error {
+	bad, ok := errors.AsType[*yaml.LoadError](err)
+	if !ok {
+		return fmt.Errorf("%w: %s is not YAML", ErrMetadata, metadataV2)
+	}
+	line := bad.Mark.Line
+	if line == 0 { // a character that YAML forbids
+		line = 1 + strings.Count(metadata[:min(bad.Mark.Index, len(metadata))], "\n")
+	}
+	return fmt.Errorf("%w: %s is not YAML at line %d: %.200s", ErrMetadata, metadataV2, line, bad.Message)
+}
+
+func itemOfNode(node *yaml.Node, limits Limits) (item Item, lacks string) {
+	text := func(key string) (string, bool) {
 		value := member(node, key)
 		if value == nil || value.Kind != yaml.ScalarNode || value.Tag == "!!null" {
-			item.Omitted |= field
-			return ""
+			return "", false
 		}
-		return value.Value
+		return value.Value, true
 	}
-	item.Group, item.DataID = text("group", 0), text("dataId", 0)
-	item.AppName, item.Desc = text("appName", config.FieldAppName), text("desc", config.FieldDesc)
-	word := strings.TrimSpace(text("type", 0))
-	item.Type = cmp.Or(config.TypeOfWord(word), config.TypeText)
+	var given bool
+	item.Group, _ = text("group")
+	item.DataID, _ = text("dataId")
+	item.Tags, _ = text("configTags")
+	if item.AppName, given = text("appName"); !given {
+		item.Omitted |= config.FieldAppName
+	}
+	if item.Desc, given = text("desc"); !given {
+		item.Omitted |= config.FieldDesc
+	}
 	// Longer names are invalid anyway, and aliases could repeat a huge one.
 	named := func(name string) bool { return len(name) <= 4*config.MaxDataID && strings.TrimSpace(name) != "" }
-	return item, named(item.Group) && named(item.DataID) && word != ""
+	if !named(item.Group) || !named(item.DataID) {
+		return item, "dataId and group"
+	}
+	word, given := text("type")
+	switch word = strings.TrimSpace(word); {
+	case word != "":
+		item.Type = cmp.Or(config.TypeOfWord(word), config.TypeText)
+	case given && !limits.SkipBad: // as in Nacos
+		return item, "a type that is not blank"
+	default:
+		item.followName()
+	}
+	return item, ""
 }
 
 // member is the value of a key in a mapping, nil if there is none.
@@ -128,6 +207,9 @@ func formatV2(items []Item) string {
 	b := []byte("metadata:\n")
 	for _, item := range items {
 		b = appendScalar(b, "- appName: ", item.AppName)
+		if item.Tags != "" {
+			b = appendScalar(b, "  configTags: ", item.Tags)
+		}
 		b = appendScalar(b, "  dataId: ", item.DataID)
 		if item.Desc != "" {
 			b = appendScalar(b, "  desc: ", item.Desc)

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/rollcall-io/rollcall/internal/config"
 )
 
 // Limits bound what Read takes.
@@ -17,8 +20,10 @@ type Limits struct {
 	Within func(bytes int, work func() error) error
 	// Admit, unless nil, is shown each item before any content is unpacked. Its error ends the reading.
 	Admit func(*Item) error
-	// OnlyUTF8 makes a content that would need repair an ErrNotUTF8.
-	OnlyUTF8 bool
+	// SkipBad moves to Archive.Ignored whatever a node would refuse or could not store exactly, so that every
+	// item is valid. Without it Read is as Nacos: it repairs texts that are not UTF-8, and leaves the checks
+	// to its caller.
+	SkipBad bool
 }
 
 func (l Limits) reserve(bytes int64) error {
@@ -37,24 +42,16 @@ type Archive struct {
 	Ignored []Ignored
 }
 
-// Ignored is a name in a zip that gives no item.
-type Ignored struct {
-	Name   string
-	Reason Reason
+// candidate is an item before its content is unpacked.
+type candidate struct {
+	Listed
+	// entry is nil if the zip has no such file.
+	entry *entry
+	twice bool
 }
 
-// Reason says why a name was ignored.
-type Reason uint8
-
-// The reasons.
-const (
-	NotGroupAndDataID Reason = iota
-	NotInMetadata
-	NoEntry
-)
-
 // Read unpacks a zip of either format, also one that was unpacked and packed again on Windows or macOS.
-// Bytes that are not UTF-8 become U+FFFD. Without metadata an item's type follows its file extension.
+// An item's type follows its file extension unless the metadata gives one.
 func Read(data string, limits Limits) (*Archive, error) {
 	entries, err := entriesOf(data, limits)
 	if err != nil {
@@ -71,10 +68,27 @@ func Read(data string, limits Limits) (*Archive, error) {
 	if err := checkNames(entries, limits); err != nil {
 		return nil, err
 	}
+	var listed []Listed
 	if format == V1 {
-		return readV1(entries, metadata, limits)
+		listed, err = parseV1(entries, metadata, limits)
+	} else {
+		listed, err = ParseMetadata(metadata, limits)
 	}
-	return readV2(entries, metadata, limits)
+	if err != nil {
+		return nil, err
+	}
+	a := &Archive{Format: format}
+	candidates, err := a.match(listed, entries, limits)
+	if err == nil {
+		candidates, err = a.admit(candidates, limits)
+	}
+	if err == nil {
+		err = a.fill(candidates, limits)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a, nil
 }
 
 func metadataOf(entries []entry, limits Limits) (Format, string, error) {
@@ -84,88 +98,138 @@ func metadataOf(entries []entry, limits Limits) (Format, string, error) {
 				return 0, "", err
 			}
 			text, err := entries[i].text(make([]byte, copyBuffer))
-			if err == nil {
-				text, err = repair(text, limits)
-			}
-			return Format(format), strings.TrimPrefix(text, "\ufeff"), err
+			return Format(format), text, err
 		}
 	}
 	return V1, "", nil
 }
 
 func checkNames(entries []entry, limits Limits) error {
-	seen := make(map[string]bool, len(entries))
+	seen, count := make(map[string]bool, len(entries)), 0
 	for _, e := range entries {
 		switch {
 		case isLitter(e.name):
-		case seen[e.name]:
+		case seen[e.name] && !limits.SkipBad:
 			return fmt.Errorf("%w: %.400q", ErrDuplicate, e.name)
-		case len(seen) == limits.Items:
+		case count == limits.Items:
 			return fmt.Errorf("%w: it has more than %d configurations", ErrTooLarge, limits.Items)
 		default:
-			seen[e.name] = true
+			seen[e.name], count = true, count+1
 		}
 	}
 	return nil
 }
 
-func readV1(entries []entry, metadata string, limits Limits) (*Archive, error) {
-	a := &Archive{Format: V1, Items: make([]Item, 0, len(entries))}
-	var sources []entry
-	for _, e := range entries {
-		group, dataID, ok := e.names()
-		switch {
-		case isLitter(e.name):
-		case !ok:
-			a.Ignored = append(a.Ignored, Ignored{e.name, NotGroupAndDataID})
+// match finds the entry of each listed item, and ignores the other entries.
+func (a *Archive) match(listed []Listed, entries []entry, limits Limits) ([]candidate, error) {
+	candidates, byName := make([]candidate, 0, len(listed)), make(map[string]*candidate, len(listed))
+	for _, l := range listed {
+		switch first := byName[l.Name()]; {
+		case first == nil:
+			candidates = append(candidates, candidate{Listed: l})
+			byName[l.Name()] = &candidates[len(candidates)-1]
+		case limits.SkipBad:
+			first.twice = true
 		default:
-			a.Items, sources = append(a.Items, Item{Group: group, DataID: dataID}), append(sources, e)
+			return nil, fmt.Errorf("%w: %.400q", ErrDuplicate, l.Name())
 		}
-	}
-	if err := fill(a.Items, sources, limits); err != nil {
-		return nil, err
-	}
-	if err := describeV1(a.Items, metadata); err != nil {
-		return nil, err
-	}
-	return a, nil
-}
-
-func readV2(entries []entry, metadata string, limits Limits) (*Archive, error) {
-	listed, err := parseV2(metadata, limits)
-	if err != nil {
-		return nil, err
-	}
-	a, files := &Archive{Format: V2}, make(map[string]*entry, len(listed))
-	for i := range listed {
-		files[listed[i].Name()] = nil
-	}
-	if len(files) != len(listed) {
-		return nil, fmt.Errorf("%w in %s", ErrDuplicate, metadataV2)
 	}
 	for i, e := range entries {
 		group, dataID, ok := e.names()
-		switch _, wanted := files[group+"/"+dataID]; {
-		case ok && wanted:
-			files[group+"/"+dataID] = &entries[i]
+		switch c := byName[group+"/"+dataID]; {
+		case ok && c != nil:
+			c.entry, c.twice = &entries[i], c.twice || c.entry != nil
 		case isLitter(e.name):
 		case ok:
-			a.Ignored = append(a.Ignored, Ignored{e.name, NotInMetadata})
+			a.Ignored = append(a.Ignored, Ignored{Name: e.name, Reason: NotInMetadata})
 		default:
-			a.Ignored = append(a.Ignored, Ignored{e.name, NotGroupAndDataID})
+			a.Ignored = append(a.Ignored, Ignored{Name: e.name, Reason: NotGroupAndDataID})
 		}
 	}
-	var sources []entry
-	for _, item := range listed {
-		e := files[item.Name()]
-		if e == nil {
-			a.Ignored = append(a.Ignored, Ignored{item.Name(), NoEntry})
+	return candidates, nil
+}
+
+// admit leaves the candidates that are worth unpacking.
+func (a *Archive) admit(candidates []candidate, limits Limits) ([]candidate, error) {
+	admitted := candidates[:0]
+	for i := range candidates {
+		c := &candidates[i]
+		if why, bad := c.check(limits); bad {
+			a.Ignored = append(a.Ignored, why)
 			continue
 		}
-		a.Items, sources = append(a.Items, item), append(sources, *e)
+		if c.entry.tooLarge() {
+			return nil, fmt.Errorf("%w: entry %.400q has more than %d bytes", ErrTooLarge, c.entry.name, config.MaxContent)
+		}
+		if limits.Admit != nil {
+			if err := limits.Admit(&c.Item); err != nil {
+				return nil, err
+			}
+		}
+		admitted = append(admitted, *c)
 	}
-	if err := fill(a.Items, sources, limits); err != nil {
-		return nil, err
+	return admitted, nil
+}
+
+func (c *candidate) check(limits Limits) (why Ignored, bad bool) {
+	if limits.SkipBad {
+		if why, bad = c.Check(); bad {
+			return why, true
+		}
 	}
-	return a, nil
+	switch {
+	case c.entry == nil:
+		return Ignored{Name: c.Name(), Reason: NoEntry}, true
+	case limits.SkipBad && c.twice:
+		return Ignored{Name: c.Name(), Reason: Twice}, true
+	case limits.SkipBad && c.entry.tooLarge():
+		return Ignored{Name: c.Name(), Reason: TooLarge}, true
+	}
+	return why, false
+}
+
+// fill unpacks the candidates, none before the memory of all is reserved.
+func (a *Archive) fill(candidates []candidate, limits Limits) error {
+	var size int64
+	for _, c := range candidates {
+		size += int64(c.entry.file.UncompressedSize64)
+	}
+	if err := limits.reserve(size); err != nil {
+		return err
+	}
+	a.Items = slices.Grow(a.Items, len(candidates))
+	buffer := make([]byte, copyBuffer)
+	for _, c := range candidates {
+		var err error
+		if c.Content, err = c.entry.text(buffer); err != nil {
+			return err
+		}
+		if limits.SkipBad {
+			if why, bad := c.Item.check(); bad {
+				a.Ignored = append(a.Ignored, why)
+				continue
+			}
+		}
+		if c.Content, err = repair(c.Content, limits); err != nil {
+			return err
+		}
+		a.Items = append(a.Items, c.Item)
+	}
+	return nil
+}
+
+// repair is config.RepairUTF8 within the limits.
+func repair(text string, limits Limits) (string, error) {
+	if utf8.ValidString(text) {
+		return text, nil
+	}
+	if err := limits.reserve(int64(len(string(utf8.RuneError)) * len(text))); err != nil {
+		return "", err
+	}
+	return config.RepairUTF8(text), nil
+}
+
+// wasRepaired reports whether repair may have changed any of some texts.
+func wasRepaired(texts ...string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.ContainsRune(text, utf8.RuneError) })
 }

@@ -35,8 +35,15 @@ func export(format configzip.Format) handler {
 		}
 		// In the order of their creation, as Nacos has them.
 		slices.SortFunc(selected, func(a, b *config.Config) int { return cmp.Compare(a.Formal.ID, b.Formal.ID) })
-		return c.Building(configzip.PackCost(len(selected)), func() error { return c.sendZip(format, envelope.Map(selected, configzip.ItemOf)) })
+		return c.Building(configzip.PackCost(len(selected)), func() error { return c.sendZip(format, envelope.Map(selected, untagged)) })
 	}
+}
+
+// untagged leaves out the tags, as Nacos 2 does in an export and a clone.
+func untagged(c *config.Config) configzip.Item {
+	item := configzip.ItemOf(c)
+	item.Tags = ""
+	return item
 }
 
 // exported are the configurations that have the request's ids or, without any, that match its filters.
@@ -129,7 +136,12 @@ func importZip(namespaceParam string) handler {
 
 func (c call) store(archive *configzip.Archive, t target) error {
 	ops, writer := make([]config.Op, 0, len(archive.Items)), c.configs().Writer()
+	var unsealed []config.Key
 	for _, item := range archive.Items {
+		if config.Encrypted(item.DataID) { // a zip has no data keys, and Nacos' own has the clear text
+			unsealed = append(unsealed, config.NewKey(t.namespace, item.Group, item.DataID))
+			continue
+		}
 		key, denied := writer.Target(config.Put, config.NewKey(t.namespace, item.Group, item.DataID))
 		if ops = append(ops, item.Op(t.namespace, t.view.Present(key).Content(""))); denied != nil {
 			return cmp.Or(firstInvalid(ops), denied)
@@ -143,7 +155,7 @@ func (c call) store(archive *configzip.Archive, t target) error {
 	if c.V3 {
 		reasons = map[configzip.Reason]string{configzip.NotInMetadata: "Item not found in metadata: ", configzip.NoEntry: "Item not found in file: "}
 	}
-	outcome := tallyOf(out)
+	outcome := tallyOf(out, unsealed)
 	outcome.Ignored = len(archive.Ignored)
 	outcome.IgnoredNames = envelope.Map(archive.Ignored, func(i configzip.Ignored) nameRow {
 		return nameRow{reasons[i.Reason] + request.Shorten(i.Name)}

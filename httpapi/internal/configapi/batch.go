@@ -108,15 +108,22 @@ type tally struct {
 type keyRow struct {
 	DataID string `json:"dataId"`
 	Group  string `json:"group"`
+	Reason string `json:"reason,omitempty"`
 }
 
 type nameRow struct {
 	Name string `json:"itemName"`
 }
 
-func tallyOf(out configservice.Outcome) tally {
-	row := func(k config.Key) keyRow { return keyRow{k.DataID, k.Group} }
-	t := tally{Written: len(out.Written), Skipped: len(out.Skipped), SkippedKeys: envelope.Map(out.Skipped, row)}
+const reasonUnsealed = "rollcall does not encrypt: publish a cipher- configuration from a client that has Nacos' plug-in"
+
+// tallyOf also counts as skipped the encrypted configurations that were left out.
+func tallyOf(out configservice.Outcome, unsealed []config.Key) tally {
+	row := func(k config.Key) keyRow { return keyRow{DataID: k.DataID, Group: k.Group} }
+	t := tally{Written: len(out.Written), Skipped: len(out.Skipped) + len(unsealed), SkippedKeys: envelope.Map(out.Skipped, row)}
+	for _, k := range unsealed {
+		t.SkippedKeys = append(t.SkippedKeys, keyRow{k.DataID, k.Group, reasonUnsealed})
+	}
 	if out.Conflict != nil {
 		t.Conflicts = []keyRow{row(*out.Conflict)}
 	}

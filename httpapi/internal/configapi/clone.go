@@ -9,7 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configzip"
 )
 
 var (
@@ -90,41 +89,46 @@ func (c call) clone(orders []copyOrder, namespaceParam string) error {
 	if !t.exists {
 		return c.refuse(noNamespace)
 	}
-	ops, err := c.copies(orders, t)
+	ops, unsealed, err := c.copies(orders, t)
 	if err != nil {
 		return err
 	}
-	if len(ops) == 0 {
+	if len(ops)+len(unsealed) == 0 {
 		return c.refuse(noData)
 	}
 	out, err := c.writeEach(ops, t.policy)
 	if err != nil {
 		return err
 	}
-	return c.respondResult("Clone Completed Successfully", tallyOf(out))
+	return c.respondResult("Clone Completed Successfully", tallyOf(out, unsealed))
 }
 
 // copies carry what an export and an import would, and the encryptedDataKey. Unknown ids are passed over.
-func (c call) copies(orders []copyOrder, t target) (ops []config.Op, err error) {
+// unsealed are the encrypted names that would get a clear text.
+func (c call) copies(orders []copyOrder, t target) (ops []config.Op, unsealed []config.Key, err error) {
 	sources := t.view.ByID(envelope.Map(orders, func(o copyOrder) uint64 { return o.id }))
 	bytes := 0
 	for _, o := range orders {
 		source, err := sources.Get(o.id)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if source == nil {
 			continue
 		}
-		item := configzip.ItemOf(source)
+		item := untagged(source)
 		item.Group, item.DataID = cmp.Or(o.group, item.Group), cmp.Or(o.dataID, item.DataID)
+		if config.Encrypted(item.DataID) && !config.Encrypted(source.Key.DataID) {
+			unsealed = append(unsealed, config.NewKey(t.namespace, item.Group, item.DataID))
+			continue
+		}
 		if item.AppName == "" {
 			item.Omitted = config.FieldAppName
 		}
 		if bytes += len(item.Content); bytes > maxBatchBytes {
-			return nil, errCloneBytes
+			return nil, nil, errCloneBytes
 		}
 		ops = append(ops, item.Op(t.namespace, source.Formal))
 	}
-	return ops, nil
+	return ops, unsealed, nil
 }

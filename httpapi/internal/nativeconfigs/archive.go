@@ -85,7 +85,7 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 		}
 	}
 	for _, i := range archive.Ignored {
-		out.Items = append(out.Items, apiv1.ConfigImportItem{Name: i.Name, Outcome: apiv1.ImportSkipped, Reason: ignoredReasons[i.Reason]})
+		out.Items = append(out.Items, apiv1.ConfigImportItem{Name: i.Name, Outcome: apiv1.ImportSkipped, Reason: i.Explain()})
 	}
 	writes := config.Split(ops)
 	if out.Entries = len(writes); in.DryRun {
@@ -107,12 +107,6 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	return out, nil
 }
 
-var ignoredReasons = map[configzip.Reason]string{
-	configzip.NotGroupAndDataID: "its path is not GROUP/DATAID",
-	configzip.NotInMetadata:     ".metadata.yml does not list it",
-	configzip.NoEntry:           ".metadata.yml lists it, but the zip has no such file",
-}
-
 func readZip(c *call, namespace string) (*configzip.Archive, error) {
 	if c.Request.Gin.ContentType() != zipType { // which no page of another origin can send
 		return nil, rest.Errorf(apiv1.CodeMediaType, "send the zip with Content-Type: %s", zipType)
@@ -123,7 +117,7 @@ func readZip(c *call, namespace string) (*configzip.Archive, error) {
 	}
 	var denied error
 	archive, err := configzip.Read(file, configzip.Limits{Items: configzip.MaxItems, Bytes: configzip.MaxUnpacked, Reserve: c.Request.HoldMore,
-		Within: c.Request.Building, OnlyUTF8: true, Admit: func(item *configzip.Item) error {
+		Within: c.Request.Building, SkipBad: true, Admit: func(item *configzip.Item) error {
 			if _, err := (Ref{namespace, item.Group, item.DataID}).target(c, config.Put); err != nil {
 				denied = about(item.Name(), err)
 			}
@@ -132,11 +126,9 @@ func readZip(c *call, namespace string) (*configzip.Archive, error) {
 	switch {
 	case denied != nil, errors.Is(err, registry.ErrOverloaded), errors.As(err, new(*request.Error)):
 		return nil, err
-	case errors.Is(err, configzip.ErrNotUTF8):
-		return nil, rest.Errorf(apiv1.CodeInvalid, "%v: convert the file, for example with iconv -f GBK -t UTF-8", err)
 	case err != nil:
 		return nil, rest.Errorf(apiv1.CodeInvalid, "nothing was stored: %v", err)
-	case len(archive.Items) == 0:
+	case len(archive.Items)+len(archive.Ignored) == 0:
 		return nil, rest.Errorf(apiv1.CodeInvalid, "the zip holds no configuration: it needs files named GROUP/DATAID")
 	}
 	return archive, nil

@@ -32,10 +32,8 @@ func TestNativeImport(t *testing.T) {
 	c.await(upload("admin", "dryRun=true", file), 200,
 		`{"entries":1,"items":[{"name":"G/a.yaml","outcome":"created"},{"outcome":"skipped"},{"name":"loose.txt","outcome":"skipped"}]}`)
 	for bad, want := range map[string]string{
-		pack("G/a.yaml", "a: 1", "G/gbk.txt", "\xd6\xd0"): "G/gbk.txt: the text is not UTF-8",
-		pack("G/a.yaml", "a: 1", "G/b.xml", "<a>"):        "G/b.xml: not valid XML at line 1",
-		pack("G/a.yaml", "a: 1", "G/b c", "x"):            "G/b c: ",
-		"a: 1":                                            "not a zip",
+		pack("G/a.yaml", "a: 1", "G/b.xml", "<a>"): "G/b.xml: not valid XML at line 1",
+		"a: 1": "not a zip",
 	} {
 		if a := c.await(upload("admin", "", bad), 400, ""); !strings.Contains(a.Body, want) {
 			t.Errorf("%s, want %q", a.Body, want)

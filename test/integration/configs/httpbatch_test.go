@@ -19,10 +19,12 @@ func TestHTTP_HistoryAndBatches(t *testing.T) {
 		"an export can be imported":                  exportThenImport,
 		"types follow file extensions":               importTypes,
 		"an import keeps what the zip does not have": importKeeps,
-		"policies":                              policies,
-		"a bad import stores nothing":           badImports,
-		"clone":                                 clones,
-		"namespaces count their configurations": counts,
+		"an import stores tags and infers a type":    importTags,
+		"no clear text gets an encrypted name":       importEncrypted,
+		"policies":                                   policies,
+		"a bad import stores nothing":                badImports,
+		"clone":                                      clones,
+		"namespaces count their configurations":      counts,
 	})
 }
 
@@ -126,6 +128,26 @@ func importKeeps(c client) {
 	c.read("a&show=all").shows("type", "xml", "encryptedDataKey", "key")
 	c.upload(v1+"?import=true&policy=OVERWRITE", pack(c.group+"/a", "new", ".metadata.yml", "metadata: [{dataId: a, type: json, group: "+c.group+"}]"))
 	c.read("a&show=all").shows("content", "new", "type", "json", "desc", "d", "appName", "x", "configTags", "blue", "encryptedDataKey", "")
+}
+
+func importTags(c client) {
+	c.upload(v1+"?import=true", pack(c.group+"/a.yml", "a: 1", ".metadata.yml", "metadata: [{dataId: a.yml, configTags: 'pay,core', group: "+c.group+"}]"))
+	c.read("a.yml&show=all").shows("type", "yaml", "configTags", "pay,core")
+}
+
+func importEncrypted(c client) {
+	c.put("cipher-aes-a&encryptedDataKey=key", "sealed")
+	archive := pack(c.group+"/cipher-aes-a", "clear", c.group+"/cipher-aes-b", "clear", c.group+"/c", "clear")
+	for _, target := range []string{v1 + "?import=true&", v3Admin + "/import?"} {
+		c.upload(target+"policy=OVERWRITE", archive).
+			shows("data.succCount", "1", "data.skipCount", "2", "data.skipData.*.dataId", "cipher-aes-a cipher-aes-b").has(200, "does not encrypt")
+	}
+	c.clone("tenant=", c.id("c"), "cipher-aes-b").shows("data.succCount", "0", "data.skipData.*.dataId", "cipher-aes-b")
+	c.lacks("cipher-aes-b")
+	c.clone("tenant=", c.id("cipher-aes-a"), "cipher-aes-b").shows("data.succCount", "1")
+	for _, dataID := range []string{"cipher-aes-a", "cipher-aes-b"} {
+		c.read(dataID+"&show=all").shows("content", "sealed", "encryptedDataKey", "key")
+	}
 }
 
 func policies(c client) {

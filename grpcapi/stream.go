@@ -60,7 +60,7 @@ func (s *Server) serveStream(stream payload.Stream, loan *inflight.Loan) error {
 	}
 	info := conn.NewInfo(setup, first.ClientIP)
 	if s.configs != nil {
-		defer s.configs.Join(c, info.ClientIP, setup.Labels)()
+		defer s.configs.Join(c, info, setup.Labels)()
 	}
 	begun := func() {}
 	if setup.AbilityTable != nil {

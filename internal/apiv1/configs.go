@@ -151,6 +151,7 @@ type ConfigListener struct {
 	Node    string            `json:"node"`
 	Address string            `json:"address" doc:"As the client gives it, or else that of its connection."`
 	Via     string            `json:"via,omitempty" doc:"The address of the connection, if it differs."`
+	App     string            `json:"app,omitempty" doc:"The application's name, if the client gives one."`
 	Tag     string            `json:"tag,omitempty"`
 	Labels  map[string]string `json:"labels,omitempty"`
 

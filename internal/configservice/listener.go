@@ -60,7 +60,7 @@ func (w *watch) registered() bool { return w.listener.watches[w.Name] == w }
 // differs reports whether the client must read the key.
 func (w *watch) differs(v *config.View) bool {
 	var md5 string
-	if content := v.Get(w.Key()).For(&w.listener.client); content != nil {
+	if content := v.Get(w.Key()).For(&w.listener.client.Client); content != nil {
 		md5 = content.MD5
 	}
 	return md5 != w.MD5
@@ -76,7 +76,7 @@ type Notifier interface {
 // Listener is the watches of one long poll or one connection. It is safe for concurrent use.
 type Listener struct {
 	service  *Service
-	client   config.Client
+	client   listenerClient
 	notifier Notifier
 	watches  map[Name]*watch // under the service's lock; nil once closed
 	began    time.Time
@@ -85,9 +85,26 @@ type Listener struct {
 	memory     listenerMemory
 }
 
+// listenerClient is who listens. Only app changes, under the service's lock.
+type listenerClient struct {
+	config.Client
+	app string
+}
+
+// SetApp keeps the application's name as its client gives it, cut at the limit of a session's texts.
+func (l *Listener) SetApp(name string) {
+	if name == "" || name == "unknown" { // what SDKs send for none
+		return
+	}
+	name = strings.Clone(strings.ToValidUTF8(name[:min(len(name), registry.MaxSessionText)], ""))
+	l.service.mu.Lock()
+	defer l.service.mu.Unlock()
+	l.client.app = name
+}
+
 func (s *Service) listen(client config.Client, n Notifier, connection bool) *Listener {
 	client.Address, client.Tag = strings.Clone(client.Address), strings.Clone(client.Tag)
-	l := &Listener{service: s, client: client, notifier: n, watches: make(map[Name]*watch), began: time.Now(), connection: connection,
+	l := &Listener{service: s, client: listenerClient{Client: client}, notifier: n, watches: make(map[Name]*watch), began: time.Now(), connection: connection,
 		memory: newListenerMemory(s.limits.Memory, client)}
 	s.mu.Lock()
 	defer s.mu.Unlock()

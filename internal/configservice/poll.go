@@ -27,6 +27,9 @@ func (a Access) Poll(client config.Client) *Poll {
 	return p
 }
 
+// SetApp is Listener.SetApp.
+func (p *Poll) SetApp(name string) { p.listener.SetApp(name) }
+
 // Watch is Access.Watch, but refuses all watches if one is malformed or forbidden.
 func (p *Poll) Watch(ctx context.Context, watches []Watch) (changed []Name, err error) {
 	for _, w := range watches {

@@ -40,6 +40,10 @@ type Listening struct {
 	Key     config.Key    `json:"key"`
 	MD5     string        `json:"md5"`
 	Client  config.Client `json:"client"`
+	App     string        `json:"app,omitempty"`
+	// Current says whether the client holds what it is served. It is set in the response to a query by address,
+	// which has no Client, except by earlier releases.
+	Current *bool `json:"current,omitempty"`
 	// Node is left to the caller.
 	Node string `json:"node,omitempty"`
 	// Span is nil in the response to a query by address. Its key is the one that other releases read.
@@ -59,7 +63,7 @@ type Span struct {
 
 // endedListener is what is remembered of a long poll or a connection.
 type endedListener struct {
-	client       config.Client
+	client       listenerClient
 	watches      []endedWatch
 	began, ended time.Time
 	connection   bool
@@ -107,8 +111,8 @@ func (l *Listener) remember(left bool) {
 	l.service.ended.add(p)
 }
 
-func listening(client config.Client, w Watch, poll *Span) Listening {
-	return Listening{Address: cmp.Or(client.Claimed, client.Address), Key: w.Key(), MD5: w.MD5, Client: client, Span: poll}
+func listening(client listenerClient, w Watch, poll *Span) Listening {
+	return Listening{Address: cmp.Or(client.Claimed, client.Address), Key: w.Key(), MD5: w.MD5, Client: client.Client, App: client.app, Span: poll}
 }
 
 // Listeners lists the watches on this node that a query selects, in no order.
@@ -141,12 +145,13 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 }
 
 func (s *Service) listenersAt(address string) (found []Listening) {
+	view := s.replica.Configs()
 	for l := range s.listeners {
 		if l.client.Address != address && (l.client.Claimed == "" || l.client.Claimed != address) {
 			continue
 		}
 		for _, w := range l.watches {
-			found = append(found, Listening{Address: address, Key: w.Key(), MD5: w.MD5})
+			found = append(found, Listening{Address: address, Key: w.Key(), MD5: w.MD5, App: l.client.app, Current: new(view != nil && !w.differs(view))})
 		}
 	}
 	return found

@@ -6,7 +6,7 @@ func (l *Listener) Size(n Name) int {
 	if err != nil {
 		return 0
 	}
-	if content := view.Get(n.Key()).For(&l.client); content != nil {
+	if content := view.Get(n.Key()).For(&l.client.Client); content != nil {
 		return len(content.Content)
 	}
 	return 0

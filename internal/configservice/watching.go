@@ -50,10 +50,17 @@ func (e Entry) Listeners(ctx context.Context, ended bool) (found []Listening, un
 	return e.gate.roster.Listeners(ctx, ListenerQuery{Key: e.key, Ended: ended})
 }
 
-// ListenersAt lists the watches of a client address in the cluster, of the keys that the caller may read.
+// WatchesAt lists the watches of a client address in the cluster, of the keys that the caller may read, and the
+// members that did not respond.
+func (a Access) WatchesAt(ctx context.Context, address string) (found []Listening, unanswered []string) {
+	found, unanswered = a.gate.roster.Listeners(ctx, ListenerQuery{Address: address})
+	return slices.DeleteFunc(found, func(l Listening) bool { return !a.Readable(l.Key) }), unanswered
+}
+
+// ListenersAt is WatchesAt for a response that has no place for missing members.
 func (a Access) ListenersAt(ctx context.Context, address string) []Listening {
-	found, _ := a.gate.roster.Listeners(ctx, ListenerQuery{Address: address})
-	return slices.DeleteFunc(found, func(l Listening) bool { return !a.Readable(l.Key) })
+	found, _ := a.WatchesAt(ctx, address)
+	return found
 }
 
 // Held is the state of the hold.

@@ -76,7 +76,7 @@ var allowed = map[string][]string{
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"internal/wildcard", "registry"},
-	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/checks":        {"registry", "internal/apiv1", "health/probe"},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},

@@ -26,6 +26,7 @@ const (
 type client struct {
 	conn *conn.Conn
 	gray config.Client
+	app  string
 	// warned logs the first key that a listen leaves out.
 	warned sync.Once
 
@@ -34,10 +35,10 @@ type client struct {
 	left     bool
 }
 
-// Join makes a connection known, with the address and labels of its first message. leave ends its watches.
-func (h *Handler) Join(c *conn.Conn, claimed string, labels map[string]message.Text) (leave func()) {
-	one := &client{conn: c, gray: grayClient(c.Addr().Addr().Unmap().WithZone("").String(), labels)}
-	one.gray.Claimed = claimed
+// Join makes a connection known, with the address, name and labels of its first message. leave ends its watches.
+func (h *Handler) Join(c *conn.Conn, info conn.Info, labels map[string]message.Text) (leave func()) {
+	one := &client{conn: c, app: info.App, gray: grayClient(c.Addr().Addr().Unmap().WithZone("").String(), labels)}
+	one.gray.Claimed = info.ClientIP
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.clients[c] != nil {
@@ -76,6 +77,7 @@ func (c *client) listenerAt(g *configgate.Gate) *configservice.Listener {
 	}
 	if c.listener == nil {
 		c.listener = g.Listen(c.gray, c)
+		c.listener.SetApp(c.app)
 	}
 	return c.listener
 }

@@ -38,6 +38,7 @@ func poll(c call) error {
 	}
 	watches := c.configs().Poll(c.client())
 	defer func() { watches.End(c.Context().Err() != nil) }()
+	watches.SetApp(c.header("Client-Appname"))
 	changed, err := c.watch(watches)
 	if err != nil {
 		return err

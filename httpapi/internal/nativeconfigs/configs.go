@@ -32,6 +32,7 @@ func Endpoints(b Binder) []rest.Endpoint {
 		rest.JSON(rest.Get("/config", "getConfig", "Get a content: the formal one, a gray one or an earlier revision", request.Shared), bound(b, h.get)),
 		rest.JSON(rest.Get("/config/history", "listConfigHistory", "List the changes of a configuration", request.Shared), bound(b, h.history)),
 		rest.JSON(rest.Get("/config/rollout", "getConfigRollout", "Show which clients hold which revision", request.Shared), bound(b, h.rollout)),
+		rest.JSON(rest.Get("/configs/listeners", "listConfigWatches", "List the configurations that an address listens to", request.Shared), bound(b, h.listening)),
 		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show the hold on configurations that only clients have", request.AdminReads), bound(b, h.hold)),
 		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Release that hold for good: listeners delete their copies", request.AdminWrite), bound(b, h.release)),
 		rest.JSON(change, bound(b, h.change)), rest.Stream(export, boundStream(b, h.export)), rest.JSON(upload, bound(b, h.importZip)))

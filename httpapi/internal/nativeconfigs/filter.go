@@ -7,19 +7,19 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/wildcard"
 )
 
 // Filter selects among the configurations that the caller may read.
 type Filter struct {
 	Group   string `query:"group"`
-	Search  string `query:"search" maxLength:"1024" doc:"Part of the dataId, the group or the application's name, in any case."`
-	Content string `query:"content" maxLength:"1024" doc:"Part of the formal content or of a gray one, in this case."`
+	Search  string `query:"search" maxLength:"1024" doc:"Part of the dataId, the group, the application's name or a tag, in any case. With *, which stands for any text, the whole of one."`
+	Content string `query:"content" maxLength:"1024" doc:"Part of the formal content or of a gray one, in any case. * stands for any text."`
 }
 
 // selected lists what the filter selects in a namespace, or in all, in the order of keys.
 func (f Filter) selected(state configservice.View, namespace string, deleted bool) (found []*config.Config) {
-	search := strings.ToLower(f.Search)
-	named := func(name string) bool { return strings.Contains(strings.ToLower(name), search) }
+	search, content := newNamePattern(f.Search), wildcard.NewFinder(f.Content)
 	var work bulk.Work
 	defer work.Pause()
 	holds := func(v *config.Version) bool {
@@ -27,16 +27,44 @@ func (f Filter) selected(state configservice.View, namespace string, deleted boo
 			return false
 		}
 		work.Did(len(v.Content))
-		return strings.Contains(v.Content, f.Content)
+		return content.In(v.Content)
 	}
 	for stored := range state.Stored(namespace) {
-		k := stored.Key
 		switch {
-		case stored.Live() == deleted, f.Group != "" && f.Group != k.Group:
-		case search != "" && !named(k.DataID) && !named(k.Group) && (stored.Formal == nil || !named(stored.Formal.AppName)):
+		case stored.Live() == deleted, f.Group != "" && f.Group != stored.Key.Group:
+		case f.Search != "" && !search.finds(stored):
 		case f.Content == "" || holds(stored.Formal) || slices.ContainsFunc(stored.Grays, holds):
 			found = append(found, stored)
 		}
 	}
 	return found
+}
+
+// namePattern is a folded pattern for whole names.
+type namePattern string
+
+func newNamePattern(search string) namePattern {
+	if !strings.Contains(search, "*") {
+		search = "*" + search + "*"
+	}
+	return namePattern(wildcard.Fold(search))
+}
+
+func (p namePattern) matches(name string) bool { return wildcard.Match(string(p), wildcard.Fold(name)) }
+
+func (p namePattern) finds(c *config.Config) bool {
+	return p.matches(c.Key.DataID) || p.matches(c.Key.Group) || p.labels(c.Formal) || slices.ContainsFunc(c.Grays, p.labels)
+}
+
+// labels reports whether the pattern matches the application's name or a tag of a version, which may be nil.
+func (p namePattern) labels(v *config.Version) bool {
+	if v == nil {
+		return false
+	}
+	for tag := range strings.SplitSeq(v.Tags, ",") {
+		if p.matches(strings.TrimSpace(tag)) {
+			return true
+		}
+	}
+	return p.matches(v.AppName)
 }

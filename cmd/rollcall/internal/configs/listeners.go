@@ -32,12 +32,28 @@ func (s session) rollout(ctx context.Context, k apiv1.ConfigKey, limit int) (r a
 
 func newListeners() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "listeners NAME", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
+		Use: "listeners [NAME]", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
 		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
-			"and the rule by which it gets a gray content. A client that only reads is not listed.",
+			"and the rule by which it gets a gray content. A client that only reads is not listed.\n" +
+			"With --address instead of NAME, list the configurations that the clients there listen to, in all namespaces unless -n is given.",
+		Example: "  rollcall configs listeners shop.yaml -n prod\n  rollcall configs listeners --address 10.0.0.7",
 	}
 	addWait(cmd)
-	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+	at := cmd.Flags().String("address", "", "list the configurations that the clients at this `IP` listen to")
+	cmd.ValidArgsFunction = cli.Positional(cli.Complete(completeNames))
+	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
+		switch given := cmd.Flags().Changed; {
+		case (len(args) == 0) == (*at == ""), given("address") && *at == "":
+			return cli.Usagef("listeners needs either NAME or --address: see %s --help", cmd.CommandPath())
+		case *at != "" && (given("wait") || given("wait-timeout")):
+			return cli.Usagef("--wait needs NAME instead of --address")
+		case *at != "":
+			return s.printListening(ctx, *at)
+		}
+		k, err := s.key(args[0])
+		if err != nil {
+			return err
+		}
 		if err := s.await(ctx, k); err != nil {
 			return err
 		}
@@ -51,7 +67,7 @@ func newListeners() *cobra.Command {
 				t.Line("No client listens to %s.", k)
 				return
 			}
-			t.Row("ADDRESS", "NODE", "HOLDS", "SERVED", "CURRENT", "GRAY")
+			t.Row("ADDRESS", "NODE", "HOLDS", "SERVED", "CURRENT", "APP", "GRAY")
 			for _, l := range r.Listeners {
 				served, why := "nothing", ""
 				if l.Gets != 0 {
@@ -60,7 +76,7 @@ func newListeners() *cobra.Command {
 				if l.Gray != nil {
 					why = l.Gray.Name + ": " + audience(*l.Gray)
 				}
-				t.Row(address(l), l.Node, holds(l), served, l.Current, why)
+				t.Row(address(l), l.Node, holds(l), served, l.Current, l.App, why)
 			}
 			t.Line("%d of %s up to date.", r.Current, output.Count(r.Total, "listener"))
 		})

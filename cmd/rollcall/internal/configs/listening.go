@@ -1,0 +1,41 @@
+package configs
+
+import (
+	"context"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// printListening prints the configurations that the clients at an address listen to: in all namespaces, unless
+// -n names one.
+func (s session) printListening(ctx context.Context, address string) error {
+	namespace, where := "", ""
+	if s.Cmd.Flags().Changed("namespace") {
+		namespace, where = s.namespace, " in namespace "+s.namespace
+	}
+	var found apiv1.ConfigWatches
+	if err := s.API.Get(ctx, api.Path("configs", "listeners"), api.Query("address", address, "namespace", namespace, "limit", "100000"), &found); err != nil {
+		return err
+	}
+	s.noteUnanswered(found.Unanswered)
+	if found.Total > len(found.Items) {
+		s.Note("Only the first %d of %d are listed.", len(found.Items), found.Total)
+	}
+	if s.group != "" {
+		found.Items = slices.DeleteFunc(found.Items, func(w apiv1.ConfigWatch) bool { return w.Group != s.group })
+		found.Total, where = len(found.Items), where+" in group "+s.group
+	}
+	return s.Print(found, func(t *output.Text) {
+		if len(found.Items) == 0 {
+			t.Line("No client at %s listens to a configuration that you may read%s.", address, where)
+			return
+		}
+		t.Row("NAMESPACE", "NAME", "APP", "NODE", "CURRENT")
+		for _, w := range found.Items {
+			t.Row(w.Namespace, name(w.ConfigKey), w.App, w.Node, w.Current)
+		}
+	})
+}

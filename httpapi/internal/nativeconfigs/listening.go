@@ -1,0 +1,75 @@
+package nativeconfigs
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+type listeningInput struct {
+	Address   string `query:"address" required:"true" maxLength:"256" example:"10.0.0.7" doc:"Of the connection, or as the client gives it."`
+	Namespace string `query:"namespace" doc:"All namespaces by default."`
+	Limit     int    `query:"limit" default:"1000" minimum:"1" maximum:"100000"`
+}
+
+// listening lists the configurations that the clients at an address listen to.
+func (h handlers) listening(c *call, in *listeningInput) (apiv1.ConfigWatches, error) {
+	address, err := clientAddress(in.Address)
+	if err != nil {
+		return apiv1.ConfigWatches{}, err
+	}
+	state, err := c.configs.Local(c)
+	if err != nil {
+		return apiv1.ConfigWatches{}, err
+	}
+	watches, unanswered := c.configs.WatchesAt(c, address)
+	watches = slices.DeleteFunc(watches, func(w configservice.Listening) bool { return in.Namespace != "" && w.Key.Namespace != in.Namespace })
+	slices.SortFunc(watches, func(a, b configservice.Listening) int {
+		return cmp.Or(a.Key.Compare(b.Key), strings.Compare(a.App, b.App), strings.Compare(a.Node, b.Node), strings.Compare(a.MD5, b.MD5))
+	})
+	out := apiv1.ConfigWatches{Total: len(watches), Unanswered: unanswered}
+	watches = watches[:min(len(watches), in.Limit)]
+	const perItem = 96 // its texts are shared
+	if err := c.Request.Reserve(perItem * len(watches)); err != nil {
+		return out, err
+	}
+	out.Items = make([]apiv1.ConfigWatch, len(watches))
+	for i, w := range watches {
+		out.Items[i] = apiv1.ConfigWatch{ConfigKey: apiv1.ConfigKey(w.Key), App: w.App, Node: w.Node, Current: c.current(state, w)}
+	}
+	return out, nil
+}
+
+// clientAddress spells an IP address as listeners have it. Other text stays, since a client may claim any.
+func clientAddress(text string) (string, error) {
+	text = strings.TrimSpace(text)
+	if _, err := netip.ParseAddrPort(text); err == nil || text == "" {
+		return "", registry.Invalid("address", text, "must be an IP address without a port")
+	}
+	if ip, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
+		return ip.Unmap().WithZone("").String(), nil
+	}
+	return text, nil
+}
+
+// current reports whether a client holds what it is served. A member of an earlier release does not say, and
+// gives only the client's address.
+func (c *call) current(state configservice.View, w configservice.Listening) bool {
+	if w.Current != nil {
+		return *w.Current
+	}
+	e, err := c.configs.Open(w.Key)
+	if err != nil {
+		return false
+	}
+	if served := state.Get(e).For(&config.Client{Address: w.Address}); served != nil {
+		return served.MD5 == w.MD5
+	}
+	return w.MD5 == ""
+}

@@ -1,0 +1,16 @@
+package apiv1
+
+// ConfigWatch is a configuration that one client listens to.
+type ConfigWatch struct {
+	ConfigKey
+	App     string `json:"app,omitempty" doc:"The application's name, if the client gives one."`
+	Node    string `json:"node"`
+	Current bool   `json:"current" doc:"It holds what it is served."`
+}
+
+// ConfigWatches says which configurations the clients at an address listen to.
+type ConfigWatches struct {
+	Items      []ConfigWatch `json:"items" doc:"Those that the caller may read, by name, up to the limit."`
+	Total      int           `json:"total"`
+	Unanswered []string      `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
+}

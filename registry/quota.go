@@ -28,7 +28,12 @@ func (a Amount) Plus(b Amount) Amount {
 type Quota struct {
 	Namespace string
 	Limit     Amount
+	// ConfigBytes limits its configurations with their histories, which Limit does not count.
+	ConfigBytes int64
 }
+
+// Limits reports whether the quota has any limit.
+func (q Quota) Limits() bool { return q.Limit != Amount{} || q.ConfigBytes != 0 }
 
 // Quotas are sorted by namespace and immutable.
 type Quotas []Quota
@@ -36,6 +41,14 @@ type Quotas []Quota
 // Find is the position at which the quota of a namespace is or belongs.
 func (all Quotas) Find(namespace string) (i int, found bool) {
 	return slices.BinarySearchFunc(all, namespace, func(q Quota, id string) int { return cmp.Compare(q.Namespace, id) })
+}
+
+// Get is the quota of a namespace, without any limit if it has none.
+func (all Quotas) Get(namespace string) Quota {
+	if i, found := all.Find(namespace); found {
+		return all[i]
+	}
+	return Quota{Namespace: namespace}
 }
 
 // Of is the limit of a namespace, and whether it has one.
@@ -54,6 +67,7 @@ func (q Quota) Validate() error {
 		validateLimit("instances", q.Limit.Instances),
 		validateLimit("services", q.Limit.Services),
 		validateLimit("bytes", q.Limit.Bytes),
+		validateLimit("configBytes", q.ConfigBytes),
 	)
 }
 

@@ -12,11 +12,11 @@ func quotaSet(t *txn.Tx, c command.QuotaSet) command.Result {
 	if err := c.Quota.Validate(); err != nil {
 		return t.Refuse(err)
 	}
-	before, found := t.State.Quotas.Of(c.Quota.Namespace)
-	if before == c.Quota.Limit {
+	before := t.State.Quotas.Get(c.Quota.Namespace)
+	if before == c.Quota {
 		return t.Done(false)
 	}
-	if !found && len(t.State.Quotas) >= registry.MaxQuotas {
+	if !before.Limits() && len(t.State.Quotas) >= registry.MaxQuotas {
 		return t.Refuse(registry.Invalid("namespaceId", c.Quota.Namespace,
 			"at most "+strconv.Itoa(registry.MaxQuotas)+" namespaces can have a quota"))
 	}

@@ -116,7 +116,7 @@ func (b *builder) configVersion(r *codec.ConfigVersion) error {
 		return fmt.Errorf("configuration %s has the impossible revision %d", r.Key, v.Revision)
 	}
 	attributes := v.Each()
-	for _, text := range append(attributes[:], &v.Content, &v.EncryptedDataKey, &v.Gray.Name, &v.Gray.Rule) {
+	for _, text := range append(attributes[:], &v.Content, &v.EncryptedDataKey, &v.Gray.Name, &v.Gray.Rule, &v.Reason, &v.Cause.Gray) {
 		*text = strings.Clone(*text)
 	}
 	v.Author.User, v.Author.Addr, v.Author.Agent = b.texts.Get(v.Author.User), b.texts.Get(v.Author.Addr), b.texts.Get(v.Author.Agent)

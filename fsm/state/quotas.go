@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // SetQuota replaces the quota of a namespace, or removes it if q has no limit, and updates the digest.
@@ -18,7 +19,7 @@ func (s *State) SetQuota(q registry.Quota) {
 		after = after[1:]
 	}
 	var set registry.Quotas
-	if q.Limit != (registry.Amount{}) {
+	if q.Limits() {
 		q.Namespace = strings.Clone(q.Namespace)
 		s.Sum.Add(HashOf(codec.AppendQuota(nil, q)))
 		set = registry.Quotas{q}
@@ -31,8 +32,11 @@ func (b *builder) quota(q registry.Quota) error {
 	if err := q.Validate(); err != nil {
 		return fmt.Errorf("quota of namespace %q: %w", q.Namespace, err)
 	}
+	if q.ConfigBytes != 0 && b.state.Globals.Level < command.LevelHistory {
+		return fmt.Errorf("quota of namespace %q limits configurations below feature level %d", q.Namespace, command.LevelHistory)
+	}
 	all := b.state.Quotas
-	if q.Limit == (registry.Amount{}) || len(all) > 0 && all[len(all)-1].Namespace >= q.Namespace {
+	if !q.Limits() || len(all) > 0 && all[len(all)-1].Namespace >= q.Namespace {
 		return fmt.Errorf("quota of namespace %q has no limit or is out of order", q.Namespace)
 	}
 	q.Namespace = strings.Clone(q.Namespace)

@@ -39,7 +39,21 @@ type ConfigVersion struct {
 	ConfigAttributes
 	Time   time.Time `json:"time"`
 	Author Origin    `json:"author"`
+
+	Reason   string `json:"reason,omitempty" doc:"As the author gave it."`
+	Kind     string `json:"kind,omitempty" enum:"rollback,promote,restore,clone" doc:"Absent for a plain publish or deletion."`
+	From     uint64 `json:"from,omitempty" doc:"The revision that the content came from."`
+	FromGray string `json:"fromGray,omitempty" doc:"The gray content that it came from."`
+	Repeats  bool   `json:"repeats,omitempty" doc:"In a history: it equals the version before."`
 }
+
+// The values of ConfigVersion.Kind.
+const (
+	ConfigKindRollback = "rollback"
+	ConfigKindPromote  = "promote"
+	ConfigKindRestore  = "restore"
+	ConfigKindClone    = "clone"
+)
 
 // GrayName is empty for the formal content.
 func (v ConfigVersion) GrayName() string {

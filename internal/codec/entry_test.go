@@ -22,6 +22,7 @@ var entryFiles = map[uint32]string{
 	1: "entry-v1.hex", command.LevelSessions: "entry-v1-level2.hex", command.LevelClaims: "entry-v1-level5.hex",
 	command.LevelRestore: "entry-v1-level6.hex", command.LevelQuotas: "entry-v1-level7.hex",
 	command.LevelConfigs: "entry-v1-level8.hex", command.LevelLiveClients: "entry-v1-level9.hex",
+	command.LevelHistory: "entry-v1-level10.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -34,6 +35,9 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 		needs := command.LevelOf(samples[name])
 		if command.Version(samples[name]) == 2 {
 			needs = max(needs, command.LevelClaims)
+		}
+		if c, is := samples[name].(command.Evolving); is && c.Extended() {
+			needs = command.LevelHistory
 		}
 		if level == 0 || needs == level {
 			names = append(names, name)

@@ -4495,11 +4495,13 @@ func (x *RestoreSwitch) GetKeepLive() bool {
 
 // A limit of 0 is no limit.
 type Quota struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
-	Instances     int64                  `protobuf:"varint,2,opt,name=instances,proto3" json:"instances,omitempty"`
-	Services      int64                  `protobuf:"varint,3,opt,name=services,proto3" json:"services,omitempty"`
-	Bytes         int64                  `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Namespace string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Instances int64                  `protobuf:"varint,2,opt,name=instances,proto3" json:"instances,omitempty"`
+	Services  int64                  `protobuf:"varint,3,opt,name=services,proto3" json:"services,omitempty"`
+	Bytes     int64                  `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// From feature level 10 on; version 2 of quota_set.
+	ConfigBytes   int64 `protobuf:"varint,5,opt,name=config_bytes,json=configBytes,proto3" json:"config_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4562,12 +4564,22 @@ func (x *Quota) GetBytes() int64 {
 	return 0
 }
 
+func (x *Quota) GetConfigBytes() int64 {
+	if x != nil {
+		return x.ConfigBytes
+	}
+	return 0
+}
+
 type ConfigWrite struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Addr          string                 `protobuf:"bytes,2,opt,name=addr,proto3" json:"addr,omitempty"`
-	Agent         string                 `protobuf:"bytes,3,opt,name=agent,proto3" json:"agent,omitempty"`
-	Ops           []*ConfigOp            `protobuf:"bytes,4,rep,name=ops,proto3" json:"ops,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Addr  string                 `protobuf:"bytes,2,opt,name=addr,proto3" json:"addr,omitempty"`
+	Agent string                 `protobuf:"bytes,3,opt,name=agent,proto3" json:"agent,omitempty"`
+	Ops   []*ConfigOp            `protobuf:"bytes,4,rep,name=ops,proto3" json:"ops,omitempty"`
+	// From feature level 10 on; version 2 of config_write.
+	Reason        string         `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Bounds        []*ConfigBound `protobuf:"bytes,6,rep,name=bounds,proto3" json:"bounds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4630,6 +4642,81 @@ func (x *ConfigWrite) GetOps() []*ConfigOp {
 	return nil
 }
 
+func (x *ConfigWrite) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *ConfigWrite) GetBounds() []*ConfigBound {
+	if x != nil {
+		return x.Bounds
+	}
+	return nil
+}
+
+type ConfigBound struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for the whole cluster.
+	Namespace     string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	OnlyHistory   bool   `protobuf:"varint,2,opt,name=only_history,json=onlyHistory,proto3" json:"only_history,omitempty"`
+	Bytes         int64  `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigBound) Reset() {
+	*x = ConfigBound{}
+	mi := &file_log_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigBound) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigBound) ProtoMessage() {}
+
+func (x *ConfigBound) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigBound.ProtoReflect.Descriptor instead.
+func (*ConfigBound) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *ConfigBound) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ConfigBound) GetOnlyHistory() bool {
+	if x != nil {
+		return x.OnlyHistory
+	}
+	return false
+}
+
+func (x *ConfigBound) GetBytes() int64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
 type ConfigHold struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Release       bool                   `protobuf:"varint,1,opt,name=release,proto3" json:"release,omitempty"`
@@ -4639,7 +4726,7 @@ type ConfigHold struct {
 
 func (x *ConfigHold) Reset() {
 	*x = ConfigHold{}
-	mi := &file_log_proto_msgTypes[56]
+	mi := &file_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4651,7 +4738,7 @@ func (x *ConfigHold) String() string {
 func (*ConfigHold) ProtoMessage() {}
 
 func (x *ConfigHold) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[56]
+	mi := &file_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4664,7 +4751,7 @@ func (x *ConfigHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigHold.ProtoReflect.Descriptor instead.
 func (*ConfigHold) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{56}
+	return file_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ConfigHold) GetRelease() bool {
@@ -4690,19 +4777,24 @@ type ConfigOp struct {
 	Effect           string                 `protobuf:"bytes,12,opt,name=effect,proto3" json:"effect,omitempty"`
 	Schema           string                 `protobuf:"bytes,13,opt,name=schema,proto3" json:"schema,omitempty"`
 	Tags             string                 `protobuf:"bytes,14,opt,name=tags,proto3" json:"tags,omitempty"`
-	// 1 put, 2 delete, 3 purge.
+	// 1 put, 2 delete, 3 purge; in version 2 of config_write also 4 trim.
 	Action uint32 `protobuf:"varint,15,opt,name=action,proto3" json:"action,omitempty"`
 	// The attributes that stay: bit 0 for field 8, and so on.
-	Keep          uint32  `protobuf:"varint,16,opt,name=keep,proto3" json:"keep,omitempty"`
-	IfMd5         string  `protobuf:"bytes,17,opt,name=if_md5,json=ifMd5,proto3" json:"if_md5,omitempty"`
-	IfRevision    *Number `protobuf:"bytes,18,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`
+	Keep       uint32  `protobuf:"varint,16,opt,name=keep,proto3" json:"keep,omitempty"`
+	IfMd5      string  `protobuf:"bytes,17,opt,name=if_md5,json=ifMd5,proto3" json:"if_md5,omitempty"`
+	IfRevision *Number `protobuf:"bytes,18,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`
+	// From feature level 10 on; version 2 of config_write. 1 rolled back, 2 promoted, 3 restored, 4 cloned.
+	Cause         uint32 `protobuf:"varint,19,opt,name=cause,proto3" json:"cause,omitempty"`
+	CauseRevision uint64 `protobuf:"varint,20,opt,name=cause_revision,json=causeRevision,proto3" json:"cause_revision,omitempty"`
+	CauseGray     string `protobuf:"bytes,21,opt,name=cause_gray,json=causeGray,proto3" json:"cause_gray,omitempty"`
+	Through       uint64 `protobuf:"varint,22,opt,name=through,proto3" json:"through,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigOp) Reset() {
 	*x = ConfigOp{}
-	mi := &file_log_proto_msgTypes[57]
+	mi := &file_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4714,7 +4806,7 @@ func (x *ConfigOp) String() string {
 func (*ConfigOp) ProtoMessage() {}
 
 func (x *ConfigOp) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[57]
+	mi := &file_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4727,7 +4819,7 @@ func (x *ConfigOp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigOp.ProtoReflect.Descriptor instead.
 func (*ConfigOp) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{57}
+	return file_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ConfigOp) GetNamespace() string {
@@ -4854,6 +4946,34 @@ func (x *ConfigOp) GetIfRevision() *Number {
 		return x.IfRevision
 	}
 	return nil
+}
+
+func (x *ConfigOp) GetCause() uint32 {
+	if x != nil {
+		return x.Cause
+	}
+	return 0
+}
+
+func (x *ConfigOp) GetCauseRevision() uint64 {
+	if x != nil {
+		return x.CauseRevision
+	}
+	return 0
+}
+
+func (x *ConfigOp) GetCauseGray() string {
+	if x != nil {
+		return x.CauseGray
+	}
+	return ""
+}
+
+func (x *ConfigOp) GetThrough() uint64 {
+	if x != nil {
+		return x.Through
+	}
+	return 0
 }
 
 var File_log_proto protoreflect.FileDescriptor
@@ -5230,20 +5350,27 @@ const file_log_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x04R\x04size\x12#\n" +
 	"\rkeep_accounts\x18\x03 \x01(\bR\fkeepAccounts\x12\x1b\n" +
-	"\tkeep_live\x18\x04 \x01(\bR\bkeepLive\"u\n" +
+	"\tkeep_live\x18\x04 \x01(\bR\bkeepLive\"\x98\x01\n" +
 	"\x05Quota\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1c\n" +
 	"\tinstances\x18\x02 \x01(\x03R\tinstances\x12\x1a\n" +
 	"\bservices\x18\x03 \x01(\x03R\bservices\x12\x14\n" +
-	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\"x\n" +
+	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\x12!\n" +
+	"\fconfig_bytes\x18\x05 \x01(\x03R\vconfigBytes\"\xc6\x01\n" +
 	"\vConfigWrite\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04addr\x18\x02 \x01(\tR\x04addr\x12\x14\n" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12+\n" +
-	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\"&\n" +
+	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x124\n" +
+	"\x06bounds\x18\x06 \x03(\v2\x1c.rollcall.log.v1.ConfigBoundR\x06bounds\"d\n" +
+	"\vConfigBound\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12!\n" +
+	"\fonly_history\x18\x02 \x01(\bR\vonlyHistory\x12\x14\n" +
+	"\x05bytes\x18\x03 \x01(\x03R\x05bytes\"&\n" +
 	"\n" +
 	"ConfigHold\x12\x18\n" +
-	"\arelease\x18\x01 \x01(\bR\arelease\"\xef\x03\n" +
+	"\arelease\x18\x01 \x01(\bR\arelease\"\xe5\x04\n" +
 	"\bConfigOp\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
@@ -5264,7 +5391,12 @@ const file_log_proto_rawDesc = "" +
 	"\x04keep\x18\x10 \x01(\rR\x04keep\x12\x15\n" +
 	"\x06if_md5\x18\x11 \x01(\tR\x05ifMd5\x128\n" +
 	"\vif_revision\x18\x12 \x01(\v2\x17.rollcall.log.v1.NumberR\n" +
-	"ifRevisionb\x06proto3"
+	"ifRevision\x12\x14\n" +
+	"\x05cause\x18\x13 \x01(\rR\x05cause\x12%\n" +
+	"\x0ecause_revision\x18\x14 \x01(\x04R\rcauseRevision\x12\x1d\n" +
+	"\n" +
+	"cause_gray\x18\x15 \x01(\tR\tcauseGray\x12\x18\n" +
+	"\athrough\x18\x16 \x01(\x04R\athroughb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -5278,7 +5410,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 58)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -5336,8 +5468,9 @@ var file_log_proto_goTypes = []any{
 	(*RestoreSwitch)(nil),      // 53: rollcall.log.v1.RestoreSwitch
 	(*Quota)(nil),              // 54: rollcall.log.v1.Quota
 	(*ConfigWrite)(nil),        // 55: rollcall.log.v1.ConfigWrite
-	(*ConfigHold)(nil),         // 56: rollcall.log.v1.ConfigHold
-	(*ConfigOp)(nil),           // 57: rollcall.log.v1.ConfigOp
+	(*ConfigBound)(nil),        // 56: rollcall.log.v1.ConfigBound
+	(*ConfigHold)(nil),         // 57: rollcall.log.v1.ConfigHold
+	(*ConfigOp)(nil),           // 58: rollcall.log.v1.ConfigOp
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -5387,7 +5520,7 @@ var file_log_proto_depIdxs = []int32{
 	53, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
 	54, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
 	55, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
-	56, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
+	57, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
 	3,  // 48: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
 	4,  // 49: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
 	5,  // 50: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
@@ -5412,13 +5545,14 @@ var file_log_proto_depIdxs = []int32{
 	46, // 69: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
 	47, // 70: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
 	13, // 71: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	57, // 72: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	8,  // 73: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	74, // [74:74] is the sub-list for method output_type
-	74, // [74:74] is the sub-list for method input_type
-	74, // [74:74] is the sub-list for extension type_name
-	74, // [74:74] is the sub-list for extension extendee
-	0,  // [0:74] is the sub-list for field type_name
+	58, // 72: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	56, // 73: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 74: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	75, // [75:75] is the sub-list for method output_type
+	75, // [75:75] is the sub-list for method input_type
+	75, // [75:75] is the sub-list for extension type_name
+	75, // [75:75] is the sub-list for extension extendee
+	0,  // [0:75] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -5483,7 +5617,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   58,
+			NumMessages:   59,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

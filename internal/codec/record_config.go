@@ -26,6 +26,8 @@ func AppendConfigVersion(b []byte, k config.Key, v *config.Version) []byte {
 	e.Int(19, v.Created)
 	e.Int(20, v.Time)
 	value.WriteOrigin(e, 21, &v.Author)
+	e.Str(24, v.Reason)
+	value.WriteCause(e, 25, v.Cause)
 	e.End(mark)
 	return e.Buf
 }
@@ -36,5 +38,6 @@ func readConfigVersion(d *wire.Decoder) *ConfigVersion {
 	r.Key, v.Gray, v.Value = value.ReadConfig(d)
 	v.Revision, v.Number, v.Replaces, v.ID = d.Uint64(15), d.Uint64(16), d.Uint64(17), d.Uint64(18)
 	v.Created, v.Time, v.Author = d.Int(19), d.Int(20), value.ReadOrigin(d, 21)
+	v.Reason, v.Cause = d.Str(24), value.ReadCause(d, 25)
 	return r
 }

@@ -167,6 +167,7 @@ var records = map[string]struct {
 }
 
 var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.yaml"), Version: config.Version{
+	Reason: "why", Cause: config.Cause{Kind: config.Promoted, From: 250, Gray: "beta"},
 	Revision: 300, Number: 3, Replaces: 200, ID: 100, Created: 8, Time: 9, Gray: config.Beta("10.0.0.1"),
 	Author: registry.Origin{User: "ann", Addr: "10.0.0.7", Agent: "cli"},
 	Value: config.Value{Content: "a: 订单\r\n", EncryptedDataKey: "k", Attributes: config.Attributes{

@@ -99,6 +99,11 @@ var samples = map[string]command.Command{
 			Keep: config.FieldTags, IfMD5: "0", IfRevision: new(uint64(300))},
 		{Action: config.Delete, Key: sampleVersion.Key, IfRevision: new(uint64)}, {Action: config.Purge}, {},
 	}},
+	"config-write-bounded": config.Write{Reason: "工单 7", Ops: []config.Op{
+		{Action: config.Put, Key: sampleVersion.Key, Cause: config.Cause{Kind: config.Promoted, From: 300, Gray: "beta"}},
+		{Action: config.Trim, Key: sampleVersion.Key, Through: 200},
+	}, Bounds: []config.Bound{{Scope: config.Scope{OnlyHistory: true}, Bytes: 1 << 20}, {Scope: config.Scope{Namespace: "dev"}}}},
+	"quota-set-configs":    command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: 1 << 20}},
 	"token-create-configs": command.TokenCreate{Token: account.APIToken{Name: "deploy", ConfigAction: "rw"}},
 	"quota-set":            command.QuotaSet{Quota: sampleQuota},
 	"restore-switch":       command.RestoreSwitch{ID: "r1", Size: 4107, KeepAccounts: true},

@@ -2273,8 +2273,13 @@ type ConfigVersion struct {
 	User             string                 `protobuf:"bytes,21,opt,name=user,proto3" json:"user,omitempty"`
 	Addr             string                 `protobuf:"bytes,22,opt,name=addr,proto3" json:"addr,omitempty"`
 	Agent            string                 `protobuf:"bytes,23,opt,name=agent,proto3" json:"agent,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// From feature level 10 on, as in ConfigWrite and ConfigOp.
+	Reason        string `protobuf:"bytes,24,opt,name=reason,proto3" json:"reason,omitempty"`
+	Cause         uint32 `protobuf:"varint,25,opt,name=cause,proto3" json:"cause,omitempty"`
+	CauseRevision uint64 `protobuf:"varint,26,opt,name=cause_revision,json=causeRevision,proto3" json:"cause_revision,omitempty"`
+	CauseGray     string `protobuf:"bytes,27,opt,name=cause_gray,json=causeGray,proto3" json:"cause_gray,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigVersion) Reset() {
@@ -2464,6 +2469,34 @@ func (x *ConfigVersion) GetAddr() string {
 func (x *ConfigVersion) GetAgent() string {
 	if x != nil {
 		return x.Agent
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *ConfigVersion) GetCause() uint32 {
+	if x != nil {
+		return x.Cause
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetCauseRevision() uint64 {
+	if x != nil {
+		return x.CauseRevision
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetCauseGray() string {
+	if x != nil {
+		return x.CauseGray
 	}
 	return ""
 }
@@ -2684,7 +2717,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12\x17\n" +
-	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\xcd\x04\n" +
+	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\xc1\x05\n" +
 	"\rConfigVersion\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
@@ -2710,7 +2743,12 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x14 \x01(\x03R\x06timeMs\x12\x12\n" +
 	"\x04user\x18\x15 \x01(\tR\x04user\x12\x12\n" +
 	"\x04addr\x18\x16 \x01(\tR\x04addr\x12\x14\n" +
-	"\x05agent\x18\x17 \x01(\tR\x05agentb\x06proto3"
+	"\x05agent\x18\x17 \x01(\tR\x05agent\x12\x16\n" +
+	"\x06reason\x18\x18 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05cause\x18\x19 \x01(\rR\x05cause\x12%\n" +
+	"\x0ecause_revision\x18\x1a \x01(\x04R\rcauseRevision\x12\x1d\n" +
+	"\n" +
+	"cause_gray\x18\x1b \x01(\tR\tcauseGrayb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once

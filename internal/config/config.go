@@ -62,6 +62,8 @@ type Version struct {
 	// Time is in milliseconds since 1970.
 	Time   int64
 	Author registry.Origin
+	Reason string
+	Cause  Cause
 	Gray   Gray
 	// Value is zero in a deletion.
 	Value

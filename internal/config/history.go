@@ -43,11 +43,58 @@ func (c *Config) Version(revision uint64) *Version {
 	if c == nil {
 		return nil
 	}
-	i, found := slices.BinarySearchFunc(c.Versions, revision, func(v *Version, r uint64) int { return cmp.Compare(v.Revision, r) })
+	i, found := c.find(revision)
 	if !found {
 		return nil
 	}
 	return c.Versions[i]
+}
+
+// Previous is the newest stored version of a content, for "" the formal one, whose text differs from
+// the present one; after a deletion it is the one that was deleted. It is nil if there is none.
+func (c *Config) Previous(grayName string) *Version {
+	if c == nil {
+		return nil
+	}
+	present := c.Content(grayName)
+	for _, v := range slices.Backward(c.Versions) {
+		if v.Gray.Name == grayName && !v.Deleted() && (present == nil || !v.sameText(present)) {
+			return v
+		}
+	}
+	return nil
+}
+
+// Before is the version that v replaced or deleted, or if that is gone the last stored one before it.
+// It is nil for a creation, and where the history begins.
+func (c *Config) Before(v *Version) *Version {
+	if v.Replaces == 0 {
+		return nil
+	}
+	i, _ := c.find(v.Revision)
+	for _, earlier := range slices.Backward(c.Versions[:i]) {
+		switch {
+		case earlier.Gray.Name != v.Gray.Name:
+		case earlier.Deleted():
+			return nil
+		default:
+			return earlier
+		}
+	}
+	return nil
+}
+
+// Repeats reports whether a version changed nothing.
+func (c *Config) Repeats(v *Version) bool { return v.repeats(c.Before(v)) }
+
+func (v *Version) repeats(before *Version) bool {
+	return before != nil && v.sameText(before) && v.Gray == before.Gray && v.Value == before.Value
+}
+
+func (v *Version) sameText(o *Version) bool { return v.MD5 == o.MD5 && v.Content == o.Content }
+
+func (c *Config) find(revision uint64) (int, bool) {
+	return slices.BinarySearchFunc(c.Versions, revision, func(v *Version, r uint64) int { return cmp.Compare(v.Revision, r) })
 }
 
 // trimmed drops the versions that are neither present contents nor part of the history.

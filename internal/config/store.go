@@ -50,7 +50,7 @@ func (s *Store) Plan(w Write, nowMs int64, lastRevision uint64) ([]Replacement, 
 		return nil, 0, err
 	}
 	a := w.Author.Clean()
-	shared := stamp{registry.Origin{User: strings.Clone(a.User), Addr: strings.Clone(a.Addr), Agent: strings.Clone(a.Agent)}, nowMs, lastRevision}
+	shared := stamp{registry.Origin{User: strings.Clone(a.User), Addr: strings.Clone(a.Addr), Agent: strings.Clone(a.Agent)}, nowMs, lastRevision, strings.Clone(w.Reason)}
 	var plan []Replacement
 	planned := make(map[Key]int)
 	for i := range w.Ops {

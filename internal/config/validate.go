@@ -108,7 +108,7 @@ func (w Write) Validate() error {
 
 // Validate checks one operation.
 func (op *Op) Validate() error {
-	err := cmp.Or(op.Key.Validate(), text("casMd5", op.IfMD5, maxCondition), op.Gray.validate(op.Action == Put))
+	err := cmp.Or(op.Key.Validate(), text("casMd5", op.IfMD5, maxCondition), text("grayName", op.Cause.Gray, maxGrayName), op.Gray.validate(op.Action == Put))
 	switch {
 	case err != nil:
 		return err

@@ -14,6 +14,10 @@ type Write struct {
 	// Author goes into the history. With accounts its User is the one that was authenticated.
 	Author registry.Origin
 	Ops    []Op
+	// Reason goes into the history, cut to MaxReason.
+	Reason string
+	// Bounds are the leader's to set.
+	Bounds []Bound
 }
 
 // CommandKind is command.KindConfigWrite.
@@ -30,6 +34,8 @@ const (
 	Delete
 	// Purge removes everything under a key, its history too.
 	Purge
+	// Trim removes the spare repeats of a key, and its other spare versions up to Op.Through.
+	Trim
 )
 
 // Op is one operation on one key.
@@ -46,12 +52,16 @@ type Op struct {
 	IfMD5 string
 	// IfRevision, unless nil, must be the revision of the selected content; 0 says that it is absent.
 	IfRevision *uint64
+	// Cause goes into the history of a Put.
+	Cause Cause
+	// Through is a revision, for Trim.
+	Through uint64
 }
 
 // Size is the number of bytes that an operation carries.
 func (op *Op) Size() int {
 	return len(op.Key.Namespace) + len(op.Key.Group) + len(op.Key.DataID) + len(op.Gray.Name) + len(op.Gray.Rule) +
-		op.Value.size() + len(op.IfMD5)
+		op.Value.size() + len(op.IfMD5) + len(op.Cause.Gray)
 }
 
 // Size is the number of bytes that all operations carry.
@@ -67,6 +77,7 @@ type stamp struct {
 	author   registry.Origin
 	now      int64
 	revision uint64
+	reason   string
 }
 
 // after is c after an operation.
@@ -87,6 +98,7 @@ func (c *Config) after(op *Op, s *stamp) (*Config, error) {
 		Gray:  Gray{strings.Clone(op.Gray.Name), strings.Clone(op.Gray.Rule)},
 		Value: Value{strings.Clone(op.Content), strings.Clone(op.EncryptedDataKey), op.over(before, op.Keep)},
 		MD5:   MD5(op.Content),
+		Cause: Cause{op.Cause.Kind, op.Cause.From, strings.Clone(op.Cause.Gray)},
 	}), nil
 }
 
@@ -122,7 +134,7 @@ func (c *Config) without(grayName string, s *stamp) *Config {
 // with completes v as the successor of before, and is c with v.
 func (c *Config) with(k Key, before *Version, s *stamp, v *Version) *Config {
 	s.revision++
-	v.Revision, v.Time, v.Author = s.revision, s.now, s.author
+	v.Revision, v.Time, v.Author, v.Reason = s.revision, s.now, s.author, s.reason
 	v.ID, v.Created = v.Revision, v.Time
 	if before != nil {
 		v.Replaces, v.ID, v.Created = before.Revision, before.ID, before.Created

@@ -101,6 +101,10 @@ const LevelConfigs = 8
 // registered, and an empty cluster leaves them their copies of configurations.
 const LevelLiveClients = 9
 
+// LevelHistory is the feature level from which the history of configurations keeps reasons and causes
+// and gives way to what clients need, and configurations have a quota.
+const LevelHistory = 10
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

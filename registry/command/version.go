@@ -6,6 +6,16 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
+// Evolving is a command of another package to which a later feature level has added fields.
+type Evolving interface {
+	Command
+	// Extended reports whether the command uses such a field.
+	Extended() bool
+	// Level and AtLevel answer for the functions LevelOf and AtLevel.
+	Level() uint32
+	AtLevel(level uint32) Command
+}
+
 // Version is the version of c's body in the log: 2 when it uses a field that a later level added, else 1.
 func Version(c Command) uint64 {
 	newer := false
@@ -24,6 +34,10 @@ func Version(c Command) uint64 {
 		newer = c.Token.ConfigAction != ""
 	case RestoreSwitch:
 		newer = c.KeepLive
+	case QuotaSet:
+		newer = c.Quota.ConfigBytes != 0
+	case Evolving:
+		newer = c.Extended()
 	case SessionPublish:
 		newer = c.Sequence != 0 || c.Deadline != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
 	}
@@ -42,6 +56,12 @@ func LevelOf(c Command) uint32 {
 	if c, is := c.(RestoreSwitch); is && c.KeepLive {
 		return LevelLiveClients
 	}
+	if c, is := c.(QuotaSet); is && c.Quota.ConfigBytes != 0 {
+		return LevelHistory
+	}
+	if c, is := c.(Evolving); is {
+		return c.Level()
+	}
 	return c.CommandKind().Level()
 }
 
@@ -50,6 +70,9 @@ func hasID(s registry.Spec) bool { return s.InstanceID != "" }
 // AtLevel is c without the fields that a cluster at the feature level does not have. Callers
 // always build the newest form of a command; below its level it acts as its older form does.
 func AtLevel(c Command, level uint32) Command {
+	if c, is := c.(Evolving); is {
+		return c.AtLevel(level)
+	}
 	if level >= LevelClaims {
 		return c
 	}

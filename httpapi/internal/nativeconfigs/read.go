@@ -108,7 +108,7 @@ func (h handlers) history(c *call, in *historyInput) (apiv1.Feed[apiv1.ConfigVer
 	if stored != nil {
 		for _, v := range slices.Backward(stored.Versions) {
 			if before == 0 || v.Revision < before {
-				versions = append(versions, version(v))
+				versions = append(versions, historyEntry(stored, v))
 			}
 		}
 	}
@@ -131,7 +131,22 @@ func version(v *config.Version) apiv1.ConfigVersion {
 		ConfigAttributes: apiv1.ConfigAttributes{
 			Type: v.Type, AppName: v.AppName, Description: v.Desc, Tags: v.Tags, Use: v.Use, Effect: v.Effect, Schema: v.Schema},
 		Time: apiv1.Time(v.Time), Author: *view.Origin(&v.Author),
+		Reason: v.Reason, Kind: kinds[v.Cause.Kind], From: v.Cause.From, FromGray: v.Cause.Gray,
 	}
+}
+
+var kinds = map[config.CauseKind]string{
+	config.RolledBack: apiv1.ConfigKindRollback, config.Promoted: apiv1.ConfigKindPromote,
+	config.Restored: apiv1.ConfigKindRestore, config.Cloned: apiv1.ConfigKindClone,
+}
+
+// historyEntry is a version as a history shows it: it replaces one that can still be read, if there is any.
+func historyEntry(stored *config.Config, v *config.Version) apiv1.ConfigVersion {
+	entry := version(v)
+	if before := stored.Before(v); before != nil {
+		entry.Replaces, entry.Repeats = before.Revision, stored.Repeats(v)
+	}
+	return entry
 }
 
 func gray(v *config.Version) *apiv1.ConfigGray {

@@ -73,9 +73,9 @@ var bodies = [command.KindEnd]Body{
 	command.KindRestoreChunk:  row("restore_chunk", 1, writeRestoreChunk, readRestoreChunk),
 	command.KindRestoreSwitch: row("restore_switch", 2, writeRestoreSwitch, readRestoreSwitch),
 
-	command.KindQuotaSet: row("quota_set", 1, writeQuotaSet, readQuotaSet),
+	command.KindQuotaSet: row("quota_set", 2, writeQuotaSet, readQuotaSet),
 
-	command.KindConfigWrite: row("config_write", 1, writeConfigWrite, readConfigWrite),
+	command.KindConfigWrite: row("config_write", 2, writeConfigWrite, readConfigWrite),
 	command.KindConfigHold:  row("config_hold", 1, writeConfigHold, readConfigHold),
 }
 

@@ -20,6 +20,16 @@ func writeConfigWrite(e *wire.Encoder, c config.Write) {
 		if op.IfRevision != nil {
 			value.WriteNumber(e, 18, *op.IfRevision)
 		}
+		value.WriteCause(e, 19, op.Cause)
+		e.Uint(22, op.Through)
+		e.End(mark)
+	}
+	e.Str(5, c.Reason)
+	for _, b := range c.Bounds {
+		mark := e.Begin(6)
+		e.Str(1, b.Namespace)
+		e.Bool(2, b.OnlyHistory)
+		e.Int(3, b.Bytes)
 		e.End(mark)
 	}
 }
@@ -30,13 +40,20 @@ func readConfigWrite(d *wire.Decoder) config.Write {
 		var op config.Op
 		outer, _ := d.Begin(4)
 		op.Key, op.Gray, op.Value = value.ReadConfig(d)
-		op.Action, op.Keep = config.Action(d.Uint(15, uint64(config.Purge))), config.Fields(d.Uint(16, uint64(config.AllFields)))
+		op.Action, op.Keep = config.Action(d.Uint(15, uint64(config.Trim))), config.Fields(d.Uint(16, uint64(config.AllFields)))
 		op.IfMD5 = d.Str(17)
 		if d.Count(18) > 0 {
 			op.IfRevision = new(value.ReadNumber(d, 18, math.MaxUint64))
 		}
+		op.Cause, op.Through = value.ReadCause(d, 19), d.Uint64(22)
 		d.Finish("ConfigOp", outer)
 		c.Ops = append(c.Ops, op)
+	}
+	c.Reason = d.Str(5)
+	for range d.Count(6) {
+		outer, _ := d.Begin(6)
+		c.Bounds = append(c.Bounds, config.Bound{Scope: config.Scope{Namespace: d.Str(1), OnlyHistory: d.Bool(2)}, Bytes: d.Int(3)})
+		d.Finish("ConfigBound", outer)
 	}
 	return c
 }

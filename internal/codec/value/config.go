@@ -22,6 +22,18 @@ func ReadConfig(d *wire.Decoder) (k config.Key, g config.Gray, v config.Value) {
 	return k, g, v
 }
 
+// WriteCause writes a cause in three fields from first on.
+func WriteCause(e *wire.Encoder, first protowire.Number, c config.Cause) {
+	e.Uint(first, uint64(c.Kind))
+	e.Uint(first+1, c.From)
+	e.Str(first+2, c.Gray)
+}
+
+// ReadCause is the inverse of WriteCause.
+func ReadCause(d *wire.Decoder, first protowire.Number) config.Cause {
+	return config.Cause{Kind: config.CauseKind(d.Uint(first, uint64(config.Cloned))), From: d.Uint64(first + 1), Gray: d.Str(first + 2)}
+}
+
 func configTexts(k *config.Key, g *config.Gray, v *config.Value) [14]*string {
 	return [...]*string{
 		&k.Namespace, &k.Group, &k.DataID, &g.Name, &g.Rule, &v.Content, &v.EncryptedDataKey,

@@ -117,7 +117,7 @@ func (s session) compareFile(ctx context.Context, k apiv1.ConfigKey, path string
 		return nil, err
 	}
 	now, err := s.get(ctx, k)
-	return compare(sides{k: storedSide(k, now.Version)}, sides{k: fileSide(file{fileName(path), content})}), err
+	return compare(sides{k: storedSide(k, now.Version)}, sides{k: fileSide(file{path: fileName(path), content: content})}), err
 }
 
 // compareRevisions takes the last change for no revision, and the present formal content as the second of one.

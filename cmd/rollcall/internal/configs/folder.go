@@ -23,12 +23,20 @@ const maxFolder = 512 << 20
 // folder is the configurations that a directory holds.
 type folder struct {
 	files map[apiv1.ConfigKey]file
+	// leftOut have a file that is not published.
+	leftOut map[apiv1.ConfigKey]bool
+	// listed are those that the metadata of an unpacked export names.
+	listed map[apiv1.ConfigKey]bool
 	// groups are those that the directory speaks for, empty subdirectories too.
 	groups map[string]bool
 	bytes  int
 }
 
-type file struct{ path, content string }
+type file struct {
+	path, content string
+	// attributes are from the metadata, for a new configuration.
+	attributes config.Attributes
+}
 
 // readFolder reads DIR/GROUP/DATAID, and DIR/DATAID into the group of -g or the default one. With -g it leaves
 // out the other groups. It follows links only within the directory, since a repository may hold anybody's.
@@ -38,11 +46,18 @@ func (s session) readFolder(ctx context.Context, dir string) (*folder, error) {
 		return nil, cli.Usagef("%w", err)
 	}
 	defer root.Close()
-	f := &folder{files: map[apiv1.ConfigKey]file{}, groups: map[string]bool{}}
+	listed, err := s.readMetadata(ctx, root)
+	if err != nil {
+		return nil, err
+	}
+	f := &folder{files: map[apiv1.ConfigKey]file{}, leftOut: map[apiv1.ConfigKey]bool{}, listed: map[apiv1.ConfigKey]bool{}, groups: map[string]bool{}}
+	for _, l := range listed {
+		f.listed[s.keyOfListed(l)] = true
+	}
 	if err := s.readLevel(ctx, root, ".", f); err != nil {
 		return nil, err
 	}
-	if len(f.files) == 0 {
+	if s.describe(f, listed); len(f.files) == 0 {
 		return nil, cli.Usagef("%s holds no configuration: it needs files named DATAID or GROUP/DATAID", dir)
 	}
 	return f, nil
@@ -55,21 +70,12 @@ func (s session) readLevel(ctx context.Context, root *os.Root, level string, f *
 	}
 	var problems []error
 	for _, e := range entries {
-		if ignored(e.Name()) {
-			continue
-		}
 		inner := path.Join(level, e.Name())
-		shown := filepath.Join(root.Name(), inner)
-		switch info, err := root.Stat(inner); {
-		case err != nil:
-			problems = append(problems, cli.Usagef("%s: %w", shown, errors.Unwrap(err)))
-		case info.Mode().IsRegular():
-			problems = append(problems, s.readEntry(ctx, root, inner, f))
-		case !info.IsDir() || level != ".":
-			problems = append(problems, cli.Usagef("%s: only files named DATAID or GROUP/DATAID may be in the folder", shown))
-		case s.group == "" || s.group == inner:
-			f.groups[inner] = true
-			problems = append(problems, s.readLevel(ctx, root, inner, f))
+		// Beside the groups lie a repository's own files, which no metadata can ask for.
+		if k := s.keyOfPath(inner); ignored(e.Name()) && (level == "." || !f.listed[k]) {
+			f.leftOut[k] = true
+		} else {
+			problems = append(problems, s.readEntry(ctx, root, inner, e.Type(), f))
 		}
 	}
 	return errors.Join(problems...)
@@ -82,10 +88,42 @@ func ignored(name string) bool {
 		name == "Thumbs.db" || name == "desktop.ini" || name == "__MACOSX"
 }
 
-func (s session) readEntry(ctx context.Context, root *os.Root, inner string, f *folder) error {
-	shown := filepath.Join(root.Name(), inner)
+func (s session) keyOfPath(inner string) apiv1.ConfigKey {
 	group, dataID := path.Split(inner)
-	k := apiv1.ConfigKey{Namespace: s.namespace, Group: cmp.Or(strings.TrimSuffix(group, "/"), s.group, registry.DefaultGroup), DataID: dataID}
+	return apiv1.ConfigKey{Namespace: s.namespace, Group: cmp.Or(strings.TrimSuffix(group, "/"), s.group, registry.DefaultGroup), DataID: dataID}
+}
+
+// readEntry reads a file or a group. kind is that of the entry itself, which may be a link.
+func (s session) readEntry(ctx context.Context, root *os.Root, inner string, kind fs.FileMode, f *folder) error {
+	shown := filepath.Join(root.Name(), inner)
+	info, err := root.Stat(inner)
+	switch {
+	case err != nil:
+		return cli.Usagef("%s: %w", shown, errors.Unwrap(err))
+	case info.Mode().IsRegular():
+	case !info.IsDir() || path.Dir(inner) != ".":
+		return cli.Usagef("%s: only files named DATAID or GROUP/DATAID may be in the folder", shown)
+	case s.group != "" && s.group != inner:
+		return nil
+	}
+	if err := s.checkLink(root, inner, kind); err != nil {
+		return err
+	}
+	if info.IsDir() {
+		f.groups[inner] = true
+		return s.readLevel(ctx, root, inner, f)
+	}
+	err = s.addFile(ctx, root, inner, f)
+	if err != nil && ignored(path.Base(inner)) && f.bytes <= maxFolder && ctx.Err() == nil { // only the metadata asked for it
+		s.Note("%v", err)
+		f.leftOut[s.keyOfPath(inner)] = true
+		return nil
+	}
+	return err
+}
+
+func (s session) addFile(ctx context.Context, root *os.Root, inner string, f *folder) error {
+	shown, k := filepath.Join(root.Name(), inner), s.keyOfPath(inner)
 	if err := config.Key(k).Validate(); err != nil {
 		return cli.Usagef("%s: %w", shown, err)
 	}
@@ -95,12 +133,7 @@ func (s session) readEntry(ctx context.Context, root *os.Root, inner string, f *
 	if f.bytes > maxFolder {
 		return nil // reported below, once
 	}
-	in, err := root.Open(inner)
-	if err != nil {
-		return cli.Usagef("%s: %w", shown, errors.Unwrap(err))
-	}
-	defer in.Close()
-	raw, err := readAll(ctx, in, shown, config.MaxContent)
+	raw, err := readInside(ctx, root, inner, config.MaxContent)
 	if err != nil {
 		return err
 	}
@@ -108,6 +141,18 @@ func (s session) readEntry(ctx context.Context, root *os.Root, inner string, f *
 		return cli.Usagef("%s holds more than %s: apply it by group, with -g", root.Name(), output.Bytes(maxFolder))
 	}
 	content, err := s.content(shown, raw)
-	f.files[k], f.groups[k.Group] = file{shown, content}, true
+	if err == nil {
+		f.files[k], f.groups[k.Group] = file{path: shown, content: content}, true
+	}
 	return err
+}
+
+func readInside(ctx context.Context, root *os.Root, inner string, limit int) ([]byte, error) {
+	shown := filepath.Join(root.Name(), inner)
+	in, err := root.Open(inner)
+	if err != nil {
+		return nil, cli.Usagef("%s: %w", shown, errors.Unwrap(err))
+	}
+	defer in.Close()
+	return readAll(ctx, in, shown, limit)
 }

@@ -1,0 +1,54 @@
+package configs
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+)
+
+// link makes links below $DIR: names, each followed by its target.
+func (s shell) link(links ...string) {
+	for i := 0; i < len(links); i += 2 {
+		if err := os.Symlink(links[i+1], filepath.Join(s.Dir, links[i])); err != nil {
+			s.T.Fatal(err)
+		}
+	}
+}
+
+func followingLinks(s shell) {
+	const token = "checkout-token"
+	for dir, links := range map[string][]string{
+		"file":     {"file/G/notes.txt", "../.git/config"},
+		"group":    {"group/H", ".git"},
+		"chain":    {"chain/..data", ".git", "chain/notes.txt", "..data/config"},
+		"listed":   {"listed/G/.env", "../.env"},
+		"metadata": {"metadata/.metadata.yml", ".git/config"},
+	} {
+		s.write(dir+"/.git/config", token, dir+"/.env", token, dir+"/G/a", "x", "listed/.metadata.yml", "metadata: [{group: G, dataId: .env}]")
+		s.link(links...)
+		for _, command := range []string{"apply --yes --diff", "diff -f"} {
+			r := s.prints("configs "+command+" $DIR/"+dir, cli.ExitUsage, "is a link into the hidden path", "--allow hidden-link")
+			if strings.Contains(r.Stdout+r.Stderr, token) {
+				s.T.Errorf("%s printed the token of %s", command, dir)
+			}
+		}
+	}
+	s.serves("G", "a", "")
+	s.Must("configs apply $DIR/file --yes --allow hidden-link")
+	s.serves("G", "notes.txt", token)
+
+	s.write("asking/.git/config", token, "asking/.env", token, "asking/G/a", "x",
+		"asking/.metadata.yml", "metadata: [{group: .git, dataId: config}, {group: DEFAULT_GROUP, dataId: .env}]")
+	s.prints("configs apply $DIR/asking --yes", 0, `".git/config" is left out`, `"DEFAULT_GROUP/.env" is left out`)
+	s.serves(".git", "config", "")
+	s.serves(group, ".env", "")
+
+	const stamp = "..2026_01_02_03_04_05.123456789"
+	s.write(".mounted/"+stamp+"/shop.yaml", "a: 1", ".mounted/"+stamp+"/V/b", "b")
+	s.link(".mounted/..data", stamp, ".mounted/shop.yaml", "..data/shop.yaml", ".mounted/V", "..data/V")
+	s.Must("configs apply $DIR/.mounted --yes")
+	s.serves(group, "shop.yaml", "a: 1")
+	s.serves("V", "b", "b")
+}

@@ -147,6 +147,7 @@ var allowed = map[string][]string{
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configsyntax":  {"internal/config"},
+	"internal/nacosdump":     {"internal/config", "registry"},
 	"internal/configzip":     {"internal/configsyntax", "internal/config"},
 	"internal/configservice": {"internal/inflight", "registry", "internal/config", "internal/clock"},
 

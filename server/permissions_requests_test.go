@@ -174,6 +174,9 @@ func (q *requests) native(route gin.RouteInfo, a twogroups.Aim) (all []request) 
 	if a.DataID != "" {
 		stock["ip"], stock["port"] = "127.0.0.1", fmt.Sprint(q.world.Port)
 	}
+	if route.Path == "/api/v1/configs/listeners" {
+		stock["address"] = "127.0.0.1"
+	}
 	query, switches := url.Values{}, []string{""}
 	for _, ref := range op.Parameters {
 		switch p := ref.Value; {

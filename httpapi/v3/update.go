@@ -28,7 +28,7 @@ const (
 // override edits an instance's override, so that the change outlives the client's next
 // registration as it does in Nacos 3. The revision guard keeps concurrent edits of other
 // fields. It returns ErrInstanceNotFound when the instance is not there.
-func (h *Instances) override(ctx context.Context, key registry.InstanceKey, edit func(*registry.Override)) (err error) {
+func (h *Instances) override(ctx context.Context, key registry.InstanceKey, edit func(*registry.Override, beneath)) (err error) {
 	for range maxConflicts {
 		in := h.V2.Reader.Instance(key)
 		if in == nil {
@@ -39,7 +39,7 @@ func (h *Instances) override(ctx context.Context, key registry.InstanceKey, edit
 			o, revision = *old, old.Revision
 			o.Since, o.Revision = 0, 0
 		}
-		edit(&o)
+		edit(&o, beneathOverride(in))
 		var c command.Command = command.OverrideSet{Override: o}
 		if o.Weight == nil && o.Enabled == nil && len(o.Metadata) == 0 {
 			c = command.OverrideClear{Key: key}
@@ -90,16 +90,16 @@ func (h *Instances) overrideFields(
 	if err != nil {
 		return spec, err
 	}
-	return spec, h.override(r.Context(), form.AsRegistered(r, key, spec.Address).In(key), func(o *registry.Override) {
+	return spec, h.override(r.Context(), form.AsRegistered(r, key, spec.Address).In(key), func(o *registry.Override, b beneath) {
 		o.Author = author(r)
 		if chosen("weight") {
-			o.Weight = &spec.Weight
+			o.Weight = b.weight(spec.Weight)
 		}
 		if chosen("enabled") {
-			o.Enabled = &spec.Enabled
+			o.Enabled = b.enabled(spec.Enabled)
 		}
 		if chosen("metadata") {
-			o.Metadata = spec.Metadata
+			o.Metadata = b.metadata(spec.Metadata, spec.Metadata)
 		}
 	})
 }
@@ -121,8 +121,8 @@ func (h *Instances) batch(combine func(old, given registry.Metadata) registry.Me
 		group.SetLimit(batchWriters)
 		for _, t := range targets {
 			group.Go(func() error {
-				err := h.override(ctx, t.In(key), func(o *registry.Override) {
-					o.Metadata, o.Author = combine(o.Metadata, metadata), who
+				err := h.override(ctx, t.In(key), func(o *registry.Override, b beneath) {
+					o.Metadata, o.Author = b.metadata(combine(o.Metadata, metadata), metadata), who
 				})
 				if errors.Is(err, registry.ErrInstanceNotFound) {
 					return nil // it left meanwhile

@@ -33,12 +33,13 @@ func patchOf(k registry.ServiceKey, s registry.Spec, named command.Fields) *comm
 // edit adds the fields that a patch names to the key's edit.
 func edit(t *txn.Tx, p *command.Patch) command.Result {
 	e, named := currentEdit(t, p.Key), cmp.Or(p.Named, command.AllFields)
+	known := knownOf(t, p.Key)
 	if named&command.FieldWeight != 0 && p.Weight != nil {
 		weight := *p.Weight
 		if weight > 0 {
 			weight = registry.ClampWeight(weight)
 		}
-		e.Weight = &weight
+		e.Weight = known.weight(e.Weight, weight)
 	}
 	if named&command.FieldEnabled != 0 {
 		e.Enabled = switched(t, p.Key, e.Enabled, p.Enabled, func(s *registry.Spec) bool { return s.Enabled })
@@ -50,8 +51,9 @@ func edit(t *txn.Tx, p *command.Patch) command.Result {
 		e.App = cmp.Or(p.App, e.App)
 	}
 	if named&command.FieldMetadata != 0 && p.Metadata != nil {
-		setKeys(&e, *p.Metadata)
+		known.setKeys(&e, *p.Metadata)
 	}
+	known.dropRepeats(&e, p, named)
 	if err := e.Validate(); err != nil {
 		return t.Refuse(err)
 	}
@@ -86,13 +88,9 @@ func batchEdit(t *txn.Tx, c *command.MetadataBatch, in *registry.Instance) (regi
 	if c.Delete {
 		removeKeys(&e, c.Metadata, in.Metadata)
 	} else {
-		setKeys(&e, c.Metadata)
+		knownOf(t, e.Key).setKeys(&e, c.Metadata)
 	}
 	return e, e.Validate()
-}
-
-func setKeys(e *registry.InstanceEdit, pairs registry.Metadata) {
-	e.Metadata, e.Removed = e.Metadata.Merge(pairs), e.Removed.Without(pairs)
 }
 
 // removeKeys takes keys out of an edit, and hides those that the client registered itself.

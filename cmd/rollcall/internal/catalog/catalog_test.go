@@ -30,6 +30,7 @@ func TestCommands(t *testing.T) {
 		nameWithTwoSeparatorsKeepsItsGroup(s)
 		namespaceNameLeadsToItsID(s, c)
 		addressesAreInNumericOrder(s)
+		drainingAnAddress(s)
 		withoutLeader(s, c)
 	})
 }

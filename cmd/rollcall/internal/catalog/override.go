@@ -49,7 +49,8 @@ func newSet() *cobra.Command {
 		Short:   "Override the weight, enabled flag or metadata of an instance",
 		Long: `Override values of an instance; values that you overrode earlier stay. An override survives
 re-registration, eviction and restarts. It ends with --clear, after --for, or when the
-instance is deregistered.`,
+instance is deregistered, as most clients do at a clean shutdown. A value that equals the
+client's own is overridden too, and stays when the client changes it.`,
 		Example: `  rollcall set orders 10.0.0.1:8080 --weight 0.1 --for 1h --reason canary
   rollcall set orders 10.0.0.1:8080 -m lane=blue
   rollcall set orders 10.0.0.1:8080 --clear`,
@@ -70,31 +71,9 @@ instance is deregistered.`,
 			return cli.Usagef("set needs either --clear or some of --weight, --enabled and --metadata")
 		}
 		if *reset {
-			return undo(ctx, s, key, func(v *apiv1.OverrideValues) { *v = apiv1.OverrideValues{} })
+			return e.undo(ctx, s, key, func(v *apiv1.OverrideValues) { *v = apiv1.OverrideValues{} })
 		}
 		return e.apply(ctx, s, key, "Set")
-	})
-}
-
-func newDrain() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:     "drain SERVICE IP[:PORT]",
-		GroupID: cli.GroupChange,
-		Short:   "Take an instance out of traffic while it stays registered",
-		Long: `Hide an instance from consumers with an override; its client keeps running. The drain ends
-with --undo, after --for, or when the instance is deregistered. Draining the last serving
-instance of a service needs confirmation.`,
-		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump"
-  rollcall drain orders 10.0.0.1:8080 --undo`,
-	}
-	e := newEdit(cmd)
-	e.enabled = new(false)
-	back := cmd.Flags().Bool("undo", false, "end the drain; other overridden values stay")
-	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
-		if *back {
-			return undo(ctx, s, key, func(v *apiv1.OverrideValues) { v.Enabled = nil })
-		}
-		return e.apply(ctx, s, key, "Drained")
 	})
 }
 
@@ -114,33 +93,56 @@ func newEdit(cmd *cobra.Command) *edit {
 }
 
 func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, verb string) error {
-	if s.Cmd.Flags().Changed("for") && e.limit <= 0 {
-		return cli.Usagef("--for %s: must be positive", e.limit)
+	if err := e.checkLimit(s, false); err != nil {
+		return err
 	}
 	in, err := findInstance(ctx, s, key)
 	if err != nil {
 		return err
 	}
-	old := cmp.Or(in.Override, &apiv1.Override{InstanceKey: in.InstanceKey})
-	spec := apiv1.OverrideSpec{For: apiv1.Duration(e.limit), OverrideValues: apiv1.OverrideValues{
-		Weight: cmp.Or(e.weight, old.Weight), Enabled: cmp.Or(e.enabled, old.Enabled),
-		Reason: cmp.Or(s.Reason(), old.Reason),
-	}}
-	if spec.Metadata, err = editMetadata(old.Metadata, e.metadata); err != nil {
+	old := overrideOf(in)
+	spec, err := e.after(old, s.Reason())
+	if err != nil {
 		return err
 	}
-	if err := e.confirmLimit(s, old.OverrideValues); err != nil {
-		return err
+	if warning := e.limitWarning(old.OverrideValues); warning != "" {
+		if err := s.Confirm(warning + " Go on?"); err != nil {
+			return err
+		}
 	}
 	if err := e.confirmLast(ctx, s, in); err != nil {
 		return err
 	}
-	return store(ctx, s, *old, spec, verb)
+	return store(ctx, s, old, spec, verb)
 }
 
-// confirmLimit asks before the edit changes the end of values that it does not name: an
+func (e *edit) checkLimit(s *cli.Session, undoing bool) error {
+	switch given := s.Cmd.Flags().Changed("for"); {
+	case given && undoing:
+		return cli.Usagef("--for does not go with --undo or --clear")
+	case given && e.limit <= 0:
+		return cli.Usagef("--for %s: must be positive", e.limit)
+	}
+	return nil
+}
+
+// overrideOf is empty for an instance without one.
+func overrideOf(in apiv1.Instance) apiv1.Override {
+	return *cmp.Or(in.Override, &apiv1.Override{InstanceKey: in.InstanceKey})
+}
+
+// after is an override with the edit added.
+func (e *edit) after(old apiv1.Override, reason string) (spec apiv1.OverrideSpec, err error) {
+	spec = apiv1.OverrideSpec{For: apiv1.Duration(e.limit), OverrideValues: apiv1.OverrideValues{
+		Weight: cmp.Or(e.weight, old.Weight), Enabled: cmp.Or(e.enabled, old.Enabled), Reason: cmp.Or(reason, old.Reason),
+	}}
+	spec.Metadata, err = editMetadata(old.Metadata, e.metadata)
+	return spec, err
+}
+
+// limitWarning is "" unless the edit changes the end of values that it does not name: an
 // override has one time limit.
-func (e *edit) confirmLimit(s *cli.Session, old apiv1.OverrideValues) error {
+func (e *edit) limitWarning(old apiv1.OverrideValues) string {
 	if e.weight != nil {
 		old.Weight = nil
 	}
@@ -155,16 +157,17 @@ func (e *edit) confirmLimit(s *cli.Session, old apiv1.OverrideValues) error {
 	})
 	switch others := overridden(old, nil); {
 	case others != "" && e.limit > 0:
-		return s.Confirm(fmt.Sprintf("The earlier override %s will also end after %s. Go on?", others, e.limit))
+		return fmt.Sprintf("The earlier override %s will also end after %s.", others, e.limit)
 	case others != "" && !old.Until.IsZero():
-		return s.Confirm(fmt.Sprintf("The earlier override %s will lose its time limit. Go on?", others))
+		return fmt.Sprintf("The earlier override %s will lose its time limit.", others)
 	}
-	return nil
+	return ""
 }
+
+func serves(in apiv1.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
 
 // confirmLast asks before the edit leaves a service without a serving instance.
 func (e *edit) confirmLast(ctx context.Context, s *cli.Session, in apiv1.Instance) error {
-	serves := func(in apiv1.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
 	if stops := e.enabled != nil && !*e.enabled || e.weight != nil && *e.weight == 0; !stops || !serves(in) {
 		return nil
 	}
@@ -177,15 +180,11 @@ func (e *edit) confirmLast(ctx context.Context, s *cli.Session, in apiv1.Instanc
 }
 
 // undo removes values from an override. The override may have outlived its instance.
-func undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, remove func(*apiv1.OverrideValues)) error {
-	if s.Cmd.Flags().Changed("for") {
-		return cli.Usagef("--for does not go with --undo or --clear")
+func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, remove func(*apiv1.OverrideValues)) error {
+	if err := e.checkLimit(s, true); err != nil {
+		return err
 	}
-	found, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
-	found = slices.DeleteFunc(found, func(o apiv1.Override) bool {
-		return registry.BareIP(o.IP) != registry.BareIP(key.IP) || o.Port != cmp.Or(key.Port, o.Port) ||
-			o.Cluster != cmp.Or(key.Cluster, o.Cluster)
-	})
+	found, err := overridesAt(ctx, s, key)
 	found = preferSpelling(found, key.IP, func(o apiv1.Override) string { return o.IP })
 	switch {
 	case err != nil:
@@ -197,20 +196,37 @@ func undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, remove fun
 		if err != nil {
 			return err
 		}
-		found = append(found, *cmp.Or(in.Override, &apiv1.Override{InstanceKey: in.InstanceKey}))
+		found = append(found, overrideOf(in))
 	}
 	spec := apiv1.OverrideSpec{OverrideValues: found[0].OverrideValues}
 	remove(&spec.OverrideValues)
 	return store(ctx, s, found[0], spec, "Ended the drain of")
 }
 
-// store replaces old with spec, unless someone else changed it. An empty spec removes it.
-func store(ctx context.Context, s *cli.Session, old apiv1.Override, spec apiv1.OverrideSpec, verb string) error {
-	r, name := write(http.MethodPut, "override", old.InstanceKey, spec), instanceName(old.InstanceKey)
+// overridesAt lists the overrides that a key selects, of which all but the IP may be missing.
+func overridesAt(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) ([]apiv1.Override, error) {
+	found, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
+	return slices.DeleteFunc(found, func(o apiv1.Override) bool {
+		return registry.BareIP(o.IP) != registry.BareIP(key.IP) || o.Port != cmp.Or(key.Port, o.Port) ||
+			o.Cluster != cmp.Or(key.Cluster, o.Cluster)
+	}), err
+}
+
+// replacement replaces old with spec, unless someone else changed it. An empty spec removes it.
+func replacement(old apiv1.Override, spec apiv1.OverrideSpec) api.Request {
+	r := write(http.MethodPut, "override", old.InstanceKey, spec)
 	r.Header = api.IfMatch(old.Revision)
+	if overridden(spec.OverrideValues, nil) == "" {
+		r.Method, r.Body = http.MethodDelete, nil
+	}
+	return r
+}
+
+// store sends the replacement and says what it did.
+func store(ctx context.Context, s *cli.Session, old apiv1.Override, spec apiv1.OverrideSpec, verb string) error {
+	r, name := replacement(old, spec), instanceName(old.InstanceKey)
 	values := overridden(spec.OverrideValues, nil)
 	if values == "" {
-		r.Method, r.Body = http.MethodDelete, nil
 		return s.Change(ctx, r, "Cleared the override of %s", name)
 	}
 	if spec.For > 0 {

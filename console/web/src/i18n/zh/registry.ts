@@ -66,9 +66,9 @@ export default {
   Enable: '上线',
   Override: '覆盖',
   'Consumers will receive this instance again.': '消费者将重新获取到此实例。',
-  'Consumers stop receiving this instance, even if it registers again. It keeps running.':
-    '即使重新注册，消费者也不会再获取到此实例。实例本身继续运行。',
-  'Until it is changed back': '直到手动恢复',
+  'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.':
+    '消费者将不再获取到此实例，实例本身继续运行。多数客户端正常关闭时会注销，因此正常重启后实例会恢复上线；崩溃或重连则不会。',
+  'Until it is changed back or deregistered': '直到手动恢复或实例注销',
   'Duration of the override': '覆盖有效期',
   'Reset to registered values': '恢复为注册值',
   'Merged over the metadata that the client registered.': '合并到客户端注册的元数据之上。',

@@ -41,7 +41,7 @@ function useExpiry({ override }: Props['instance']) {
   const [choice, setChoice] = useInputState(override?.until ? 'keep' : '');
   const data = [
     ...(override?.until ? [{ value: 'keep', label: t('until {time}', { time: formatTime(override.until) }) }] : []),
-    { value: '', label: t('Until it is changed back') },
+    { value: '', label: t('Until it is changed back or deregistered') },
     ...['15m', '2h', '24h'].map((value) => ({ value, label: formatDuration(parseDuration(value)) })),
   ];
   return {
@@ -55,7 +55,9 @@ function DrainDialog({ instance }: Props) {
   return (
     <ChangeDialog
       action={t('Drain')}
-      effect={t('Consumers stop receiving this instance, even if it registers again. It keeps running.')}
+      effect={t(
+        'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.',
+      )}
       {...overrideChange(instance, { enabled: false, ...expiry.spec })}
     >
       {expiry.field}

@@ -1,0 +1,184 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// addressDrain drains an address in all services of a scope, or ends that.
+type addressDrain struct {
+	*cli.Session
+	edit *edit
+	// scope has an IP and no service.
+	scope apiv1.InstanceKey
+}
+
+// drainResult is what happened to one instance.
+type drainResult struct {
+	apiv1.InstanceKey
+	Changed bool `json:"changed"`
+	// Disabled says that consumers still do not get the instance after its drain has ended.
+	Disabled bool   `json:"stillDisabled,omitempty"`
+	Error    string `json:"error,omitempty"`
+
+	text string
+	err  error
+}
+
+func (d addressDrain) run(ctx context.Context, undoing bool) error {
+	if err := d.edit.checkLimit(d.Session, undoing); err != nil {
+		return err
+	}
+	instances, err := listInstances(ctx, d.Session, api.InstanceQuery(d.scope))
+	if err != nil {
+		return err
+	}
+	step := d.drain
+	if undoing {
+		step = d.undo
+	}
+	results, err := step(ctx, instances)
+	if err != nil {
+		return err
+	}
+	if len(results) == 0 {
+		where := ""
+		if d.scope.Namespace != "" {
+			where = " in namespace " + d.scope.Namespace + "; -A looks in all namespaces"
+		}
+		return cli.Exitf(cli.ExitNotFound, "no instance at %s that you may read%s", address(d.scope.IP, d.scope.Port), where)
+	}
+	if !undoing && slices.ContainsFunc(results, func(r drainResult) bool { return r.err == nil }) {
+		defer d.edit.noteEnd(d.Session)
+	}
+	return d.report(results)
+}
+
+func (d addressDrain) drain(ctx context.Context, instances []apiv1.Instance) (results []drainResult, err error) {
+	if err := d.confirm(ctx, instances); err != nil {
+		return nil, err
+	}
+	for _, in := range instances {
+		old := overrideOf(in)
+		spec, err := d.edit.after(old, d.Reason())
+		if err != nil {
+			return nil, err
+		}
+		r := d.send(ctx, old, spec, "drained")
+		if r.err == nil && drained(old) {
+			r.text = "already drained"
+		}
+		results = append(results, r)
+	}
+	return results, nil
+}
+
+func drained(o apiv1.Override) bool { return o.Enabled != nil && !*o.Enabled }
+
+// confirm asks once, before any change, if the drain has effects beyond its instances.
+func (d addressDrain) confirm(ctx context.Context, instances []apiv1.Instance) error {
+	var warnings []string
+	leaving, checked := map[apiv1.InstanceKey]bool{}, map[apiv1.ServiceKey]bool{}
+	for _, in := range instances {
+		leaving[in.InstanceKey] = true
+	}
+	for _, in := range instances {
+		if warning := d.edit.limitWarning(overrideOf(in).OverrideValues); warning != "" {
+			warnings = append(warnings, fmt.Sprintf("%s in namespace %s: %s", instanceName(in.InstanceKey), in.Namespace, warning))
+		}
+		if !serves(in) || checked[in.ServiceKey] {
+			continue
+		}
+		checked[in.ServiceKey] = true
+		all, err := api.List[apiv1.Instance](ctx, d.API, api.Path("instances"), api.ServiceQuery(in.ServiceKey))
+		if err != nil {
+			return err
+		}
+		if !slices.ContainsFunc(all, func(other apiv1.Instance) bool { return serves(other) && !leaving[other.InstanceKey] }) {
+			warnings = append(warnings, fmt.Sprintf("%s in namespace %s will have no serving instance.", serviceName(in.ServiceKey), in.Namespace))
+		}
+	}
+	if len(warnings) == 0 {
+		return nil
+	}
+	for _, warning := range warnings {
+		d.Note("%s", warning)
+	}
+	return d.Confirm("Go on?")
+}
+
+// undo also ends the drains that have outlived their instances.
+func (d addressDrain) undo(ctx context.Context, instances []apiv1.Instance) (results []drainResult, err error) {
+	overrides, err := overridesAt(ctx, d.Session, d.scope)
+	if err != nil {
+		return nil, err
+	}
+	overrides = slices.DeleteFunc(overrides, func(o apiv1.Override) bool { return !drained(o) })
+	ended := map[apiv1.InstanceKey]bool{}
+	for _, o := range overrides {
+		spec := apiv1.OverrideSpec{OverrideValues: o.OverrideValues}
+		spec.Enabled = nil
+		results, ended[o.InstanceKey] = append(results, d.send(ctx, o, spec, "drain ended")), true
+	}
+	for _, in := range instances {
+		if !ended[in.InstanceKey] {
+			results = append(results, drainResult{InstanceKey: in.InstanceKey, text: "was not drained"})
+		}
+	}
+	d.markDisabled(ctx, results)
+	return sortByInstance(results, func(r drainResult) apiv1.InstanceKey { return r.InstanceKey }), nil
+}
+
+// markDisabled marks the instances that something other than an override keeps out of traffic.
+func (d addressDrain) markDisabled(ctx context.Context, results []drainResult) {
+	filter := api.InstanceQuery(d.scope)
+	filter.Set("health", "disabled")
+	disabled, err := listInstances(ctx, d.Session, filter)
+	if err != nil {
+		d.Note("Cannot tell whether the instances take traffic again: %v", err)
+	}
+	for i := range results {
+		r := &results[i]
+		if r.err == nil && slices.ContainsFunc(disabled, func(in apiv1.Instance) bool { return in.InstanceKey == r.InstanceKey }) {
+			r.Disabled, r.text = true, r.text+"; still disabled by its registration or an edit"
+		}
+	}
+}
+
+func (d addressDrain) send(ctx context.Context, old apiv1.Override, spec apiv1.OverrideSpec, done string) drainResult {
+	result, err := d.Write(ctx, replacement(old, spec))
+	if err != nil {
+		return drainResult{InstanceKey: old.InstanceKey, Error: err.Error(), text: "failed: " + err.Error(), err: err}
+	}
+	return drainResult{InstanceKey: old.InstanceKey, Changed: result.Changed, text: done}
+}
+
+// report prints every result, and fails if one is a failure.
+func (d addressDrain) report(results []drainResult) error {
+	err := within(d.scope.ServiceKey, cli.Listing[drainResult]{
+		Header: []any{"ADDRESS", "CLUSTER", "RESULT"},
+		Row:    func(r drainResult) []any { return []any{address(r.IP, r.Port), r.Cluster, r.text} },
+	}, func(r drainResult) apiv1.ServiceKey { return r.ServiceKey }).Print(d.Session, results)
+	var cause error
+	failed, changed := 0, false
+	for _, r := range results {
+		if changed = changed || r.Changed; r.err != nil {
+			failed, cause = failed+1, cmp.Or(cause, r.err)
+		}
+	}
+	if failed == 0 {
+		return err
+	}
+	err = fmt.Errorf("%d of %d instances failed, the first with: %w", failed, len(results), cause)
+	if changed && errors.Is(cause, api.ErrUnavailable) { // whose exit code would say that nothing was changed
+		return cli.Exitf(cli.ExitFailure, "%v", err)
+	}
+	return err
+}

@@ -1,0 +1,41 @@
+package catalog
+
+import (
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+)
+
+func drainingAnAddress(s *clitest.Shell) {
+	for _, instance := range []string{"web 10.9.0.1:80 -n hosts", "web 10.9.0.2:80 -n hosts", "RPC@@cart 10.9.0.1:20880 -n hosts",
+		"RPC@@cart 10.9.0.1:20881 -n hosts", "web 10.9.0.1:80 -n hosts2"} {
+		s.Must("register " + instance + lasting)
+	}
+	expect := func(line string, code, disabled int, parts ...string) {
+		s.T.Helper()
+		r := s.Exec(line)
+		for _, part := range parts {
+			if r.Code != code || !strings.Contains(r.Stdout+r.Stderr, part) {
+				s.T.Errorf("%s: want exit code %d and %q: %+v", line, code, part, r)
+			}
+		}
+		if got := s.Must("instances -A --ip 10.9.0.1"); strings.Count(got, "disabled") != disabled {
+			s.T.Errorf("%s: want %d disabled in\n%s", line, disabled, got)
+		}
+	}
+	s.Must("set web 10.9.0.1 -n hosts --weight 5")
+	expect("drain --ip 10.9.0.1 -n hosts", cli.ExitFailure, 0, "RPC@@cart in namespace hosts will have no serving instance", "not confirmed")
+	expect("drain --ip 10.9.0.1 --port 80 -n hosts", 0, 1, "web", "clean shutdown")
+	expect("drain --ip 10.9.0.1 -n hosts --yes", 0, 3, "10.9.0.1:20880", "10.9.0.1:20881", "already drained")
+	expect("drain --ip 10.9.0.1 -A --yes --for 1h", 0, 4, "hosts2", "after 1h", "weight=5 will also end")
+	s.Must("register web 10.9.0.1:80 -n hosts2 --disabled" + lasting)
+	expect("drain --ip 10.9.0.1 -A --undo", 0, 1, "drain ended", "still disabled")
+	expect("overrides -n hosts", 0, 1, "weight=5")
+	expect("drain --ip 10.9.0.1 -n hosts --yes --reason "+strings.Repeat("x", 257), cli.ExitUsage, 1, "failed", "RPC@@cart", "3 of 3 instances")
+	expect("drain --ip 10.9.0.7 -n hosts", cli.ExitNotFound, 1, "no instance at 10.9.0.7")
+	expect("drain --ip 10.9.0.7 -A --undo", cli.ExitNotFound, 1, "no instance at 10.9.0.7")
+	for _, line := range []string{"drain", "drain web", "drain --ip= -A", "drain web 10.9.0.1 --ip 10.9.0.1", "drain web 10.9.0.1 -A"} {
+		expect(line, cli.ExitUsage, 1, "--ip")
+	}
+}

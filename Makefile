@@ -94,6 +94,11 @@ RNACOS ?= $(ROLLCALL_TEST_RNACOS)
 bench-configs:
 	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-configs.sh $(FLAGS)
 
+# The syntax check beside Spring's own loaders; FLAGS='-seed 2 -slips 5000 -v'. Needs a JDK and Maven.
+.PHONY: syntax-check
+syntax-check:
+	test/syntax/run $(FLAGS)
+
 # Needs r-nacos.
 .PHONY: rnacos-test
 rnacos-test:

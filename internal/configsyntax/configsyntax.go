@@ -1,17 +1,16 @@
 // Package configsyntax finds syntax errors in configurations, before an operator publishes them. It is pure.
+//
+// An error is what neither Go's parser nor Spring loads. A warning is what only Spring fails on, or what loads but
+// is probably not what its author meant. Properties and TOML only get warnings.
 package configsyntax
 
 import (
-	"encoding/json"
-	"encoding/xml"
-	"errors"
+	"cmp"
 	"fmt"
-	"io"
-	"regexp"
+	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
-
-	"go.yaml.in/yaml/v4"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -29,7 +28,8 @@ func (e *Error) Error() string {
 
 // Report is what Examine found. With an error it has no findings.
 type Report struct {
-	Err      *Error
+	Err *Error
+	// Findings are in the order of the text: at most maxWarnings warnings, one for a line, and a note.
 	Findings []Finding
 }
 
@@ -41,22 +41,34 @@ type Finding struct {
 	Note bool
 }
 
-// Examine checks a content by its type, or by the extension of its dataId if the type is text.
+// Examine checks YAML, JSON, XML, properties and TOML, and accepts anything else. The type "text" is what clients
+// send when they name none, and frameworks go by the dataId's extension, so then the extension decides.
 func Examine(dataID, kind, content string) Report {
-	bad, _ := errors.AsType[*Error](Check(dataID, kind, content))
-	return Report{Err: bad}
+	f := findings{content: strings.TrimPrefix(content, "\ufeff")}
+	var err *Error
+	switch formatOf(dataID, kind) {
+	case "yaml":
+		err = examineYAML(&f)
+	case "json":
+		err = examineJSON(&f)
+	case "xml":
+		err = examineXML(&f)
+	case "properties":
+		examineProperties(&f)
+	case "toml":
+		examineTOML(&f)
+	}
+	if err != nil {
+		return Report{Err: err}
+	}
+	slices.SortStableFunc(f.list, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
+	return Report{Findings: f.list}
 }
 
-// Check parses YAML, JSON and XML, and accepts anything else. The type "text" is what clients send when they
-// name none, and frameworks go by the dataId's extension, so then the extension decides. The error is an *Error.
+// Check is Examine without the findings. The error is an *Error.
 func Check(dataID, contentType, content string) error {
-	switch content = strings.TrimPrefix(content, "\ufeff"); formatOf(dataID, contentType) {
-	case "yaml":
-		return checkYAML(content)
-	case "json":
-		return checkJSON(content)
-	case "xml":
-		return checkXML(content)
+	if err := Examine(dataID, contentType, content).Err; err != nil {
+		return err
 	}
 	return nil
 }
@@ -68,111 +80,75 @@ func formatOf(dataID, contentType string) string {
 	return contentType
 }
 
-// at is an error at an offset in bytes.
-func at(format, content string, offset int64, problem string) *Error {
-	before := content[:min(max(offset, 0), int64(len(content)))]
-	line := before[strings.LastIndexByte(before, '\n')+1:]
-	return &Error{format, 1 + strings.Count(before, "\n"), 1 + utf8.RuneCountInString(line), problem}
+const maxWarnings = 10
+
+// findings collects the findings about a content. Offsets count bytes.
+type findings struct {
+	content string
+	list    []Finding
+	// warned are the lines that have a warning, by the offsets of their first byte and of their end.
+	warned [][2]int
 }
 
-func checkJSON(content string) error {
-	if bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(content), new(json.RawMessage))); ok {
-		return at("JSON", content, bad.Offset-1, bad.Error())
-	}
-	return nil
+// takes reports whether a warning at an offset would be kept.
+func (f *findings) takes(offset int) bool {
+	return len(f.warned) < maxWarnings && !slices.ContainsFunc(f.warned, func(line [2]int) bool { return line[0] <= offset && offset <= line[1] })
 }
 
-// checkYAML builds nodes only, so aliases are not expanded.
-func checkYAML(content string) error {
-	for documents := yaml.NewDecoder(strings.NewReader(content)); ; {
-		var document yaml.Node
-		err := documents.Decode(&document)
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if bad, ok := errors.AsType[*yaml.LoadError](err); ok {
-			return yamlError(content, bad)
-		} else if err != nil {
-			return &Error{"YAML", 1, 1, err.Error()}
-		}
-		if err := checkKeys(&document); err != nil {
-			return err
-		}
+func (f *findings) warn(offset int, message string) {
+	if offset = min(offset, len(f.content)); !f.takes(offset) {
+		return
+	}
+	f.warned = append(f.warned, [2]int{lineStart(f.content, offset), offset + len(firstLine(f.content[offset:]))})
+	line, column := position(f.content, offset)
+	f.list = append(f.list, Finding{Line: line, Column: column, Message: message})
+}
+
+// springFails warns of something that Spring's loader throws an exception for.
+func (f *findings) springFails(offset int, problem string) {
+	if f.takes(offset) {
+		f.warn(offset, "Spring cannot load "+problem)
 	}
 }
 
-func yamlError(content string, bad *yaml.LoadError) *Error {
-	problem := bad.Message
-	if from := bad.ContextMark.Line; from > 0 && from < bad.Mark.Line {
-		problem += fmt.Sprintf(" (in what begins at line %d)", from)
-	}
-	if bad.Mark.Line == 0 { // a character that YAML forbids
-		return at("YAML", content, int64(bad.Mark.Index), problem)
-	}
-	return &Error{"YAML", bad.Mark.Line, max(bad.Mark.Column, 1), problem}
+func (f *findings) note(line, column int, message string) {
+	f.list = append(f.list, Finding{line, column, message, true})
 }
 
-// checkKeys refuses a key that a mapping has twice, as Spring Boot does.
-func checkKeys(n *yaml.Node) error {
-	var lines map[string]int
-	if n.Kind == yaml.MappingNode {
-		lines = make(map[string]int, len(n.Content)/2)
-	}
-	for i, child := range n.Content {
-		if lines != nil && i%2 == 0 && child.Kind == yaml.ScalarNode && child.Value != "<<" {
-			key := child.ShortTag() + child.Value
-			if first := lines[key]; first > 0 {
-				return &Error{"YAML", child.Line, child.Column, fmt.Sprintf("the key %.60q is already at line %d", child.Value, first)}
-			}
-			lines[key] = child.Line
-		}
-		if err := checkKeys(child); err != nil {
-			return err
-		}
-	}
-	return nil
+func (f *findings) errorAt(format string, offset int, problem string) *Error {
+	line, column := position(f.content, offset)
+	return &Error{format, line, column, problem}
 }
 
-var entityDeclaration = regexp.MustCompile(`<!ENTITY\s+([^\s%]+)`)
+// position is the line and column of an offset. Lines end in LF, CRLF or CR.
+func position(content string, offset int) (line, column int) {
+	before := content[:min(max(offset, 0), len(content))]
+	line = 1 + count(before, "\n", "\r") - count(before, "\r\n")
+	return line, 1 + utf8.RuneCountInString(before[lineStart(before, len(before)):])
+}
 
-func checkXML(content string) error {
-	d := xml.NewDecoder(strings.NewReader(content))
-	d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil } // it is stored as UTF-8
-	d.Entity = map[string]string{}
-	for depth, roots := 0, 0; ; {
-		start := d.InputOffset()
-		token, err := d.Token()
-		switch bad, syntax := errors.AsType[*xml.SyntaxError](err); {
-		case errors.Is(err, io.EOF) && roots == 0:
-			return at("XML", content, start, "there is no root element")
-		case errors.Is(err, io.EOF):
-			return nil
-		case syntax:
-			return at("XML", content, d.InputOffset()-1, bad.Msg)
-		case err != nil:
-			return at("XML", content, start, err.Error())
-		}
-		switch token := token.(type) {
-		case xml.StartElement:
-			if depth++; depth == 1 {
-				roots++
-			}
-			if depth > maxDepth {
-				return at("XML", content, start, fmt.Sprintf("elements are nested more than %d deep", maxDepth))
-			}
-			if roots > 1 {
-				return at("XML", content, start, "a second root element")
-			}
-		case xml.EndElement:
-			depth--
-		case xml.CharData:
-			if text := strings.TrimLeft(content[start:], " \t\r\n"); depth == 0 && strings.TrimSpace(string(token)) != "" {
-				return at("XML", content, int64(len(content)-len(text)), "text outside the root element")
-			}
-		case xml.Directive:
-			for _, declared := range entityDeclaration.FindAllSubmatch(token, -1) {
-				d.Entity[string(declared[1])] = ""
-			}
-		}
+func lineStart(content string, offset int) int {
+	return strings.LastIndexAny(content[:offset], "\r\n") + 1
+}
+
+func firstLine(text string) string {
+	if end := strings.IndexAny(text, "\r\n"); end >= 0 {
+		return text[:end]
 	}
+	return text
+}
+
+const controlCharacter = "a control character; remove it"
+
+func isControl(r rune) bool { return r < ' ' && r != '\t' && r != '\n' && r != '\r' }
+
+// falseSpace reports whether a character looks like a space, or like nothing, but is text to a parser.
+func falseSpace(r rune) bool {
+	return r >= 0xa0 && (unicode.Is(unicode.Zs, r) || r == '\u200b' || r == '\u2060' || r == '\ufeff')
+}
+
+// falseSpaceAt warns of such a character.
+func (f *findings) falseSpaceAt(offset int) {
+	r, _ := utf8.DecodeRuneInString(f.content[offset:])
+	f.warn(offset, fmt.Sprintf("%U looks like a space or is invisible, but becomes part of the key or value; use plain spaces", r))
 }

@@ -1,12 +1,11 @@
 package configsyntax
 
 import (
-	"errors"
 	"strings"
 	"testing"
 )
 
-func TestCheck_NamesLineAndColumn(t *testing.T) {
+func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 	for _, c := range []struct {
 		dataID, kind, content string
 		line, column          int
@@ -18,7 +17,15 @@ func TestCheck_NamesLineAndColumn(t *testing.T) {
 		{"a", "yaml", "a: 1\nb: \x01\n", 2, 4, "control"},
 		{"a", "yaml", "a: *nowhere\n", 1, 4, "nowhere"},
 		{"a", "json", "{\n  \"名字\": 1,\n  \"名\": ,\n}", 3, 8, "invalid character ','"},
-		{"a.json", "text", "{\"a\": 1}\r\n{}", 2, 1, "after top-level value"},
+		{"a.json", "text", "[{\"a\": 1}]\r\n{}", 2, 1, "after top-level value"},
+		{"a", "yaml", "a: \"x\"#c\nb: [1\n", 3, 1, "lacks a comma"},
+		{"a", "yaml", "%TAG !e! tag:a\n%TAG !e! tag:a\n---\n", 2, 1, "duplicate"},
+		{"a", "yaml", "version: @project.version@\n", 1, 10, "cannot start any token"},
+		{"a", "yaml", "a:\n  b: 1\n\u00a0\u00a0c: d: e\n", 3, 7, "U+00A0"},
+		{"a", "json", "/* 名 */ {\"a\": 1, // b\n/* 名 */ }", 2, 9, "invalid character '}'"},
+		{"a", "json", "{\"a\": 1 /* b }", 1, 9, "invalid character '/'"},
+		{"a", "json", "// nothing", 1, 10, "unexpected end"},
+		{"a", "xml", "<?xml version='1.0'?><a>&#1;</a>", 1, 28, "illegal character"},
 		{"a", "json", "{\"a\": ", 1, 6, "unexpected end"},
 		{"a", "xml", "<a>\n  <b></c>\n</a>", 2, 9, "closed by </c>"},
 		{"a", "xml", "<a/>\n<b/>", 2, 1, "second root"},
@@ -26,14 +33,14 @@ func TestCheck_NamesLineAndColumn(t *testing.T) {
 		{"a", "xml", "<a>x &y z</a>", 1, 7, "entity"},
 		{"a", "xml", "<!-- nothing -->", 1, 17, "no root"},
 	} {
-		bad, ok := errors.AsType[*Error](Check(c.dataID, c.kind, c.content))
-		if !ok || bad.Line != c.line || bad.Column != c.column || !strings.Contains(bad.Problem, c.problem) {
+		bad := Examine(c.dataID, c.kind, c.content).Err
+		if bad == nil || bad.Line != c.line || bad.Column != c.column || !strings.Contains(bad.Problem, c.problem) {
 			t.Errorf("%q: %v, want %d:%d %s", c.content, bad, c.line, c.column, c.problem)
 		}
 	}
 }
 
-func TestCheck_AcceptsWhatFrameworksRead(t *testing.T) {
+func TestExamine_AcceptsWhatFrameworksRead(t *testing.T) {
 	laughs := "a0: &a0 [x, x]\n"
 	for i := 'a'; i < 'z'; i++ {
 		laughs += strings.NewReplacer("N", string(i+1), "P", string(i)).Replace("N0: &N0 [*P0, *P0, *P0, *P0, *P0, *P0]\n")
@@ -49,7 +56,7 @@ func TestCheck_AcceptsWhatFrameworksRead(t *testing.T) {
 		{"a.yaml", "properties", "a=[\n"},
 		{"a.properties", "text", "{ <"},
 	} {
-		if err := Check(c[0], c[1], c[2]); err != nil {
+		if err := Examine(c[0], c[1], c[2]).Err; err != nil {
 			t.Errorf("%.60q: %v", c[2], err)
 		}
 	}

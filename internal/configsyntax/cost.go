@@ -16,11 +16,13 @@ const (
 	perXMLSign = 260
 	// perJSONLevel is for one open array or object.
 	perJSONLevel = 48
-	// maxDepth is where the parsers of JSON and YAML stop, and checkXML too.
+	// perTOMLSign is for a key or an item. perTOMLByte allows for the excerpt in the parser's error.
+	perTOMLSign, perTOMLByte = 800, 12
+	// maxDepth is where the parsers of JSON and YAML stop, and examineXML too.
 	maxDepth = 10_000
 )
 
-// Cost is about the most memory that Check takes, in bytes. It reads the content a few times and builds nothing.
+// Cost is about the most memory that Examine takes, in bytes. It reads the content a few times and builds nothing.
 func Cost(dataID, contentType, content string) int {
 	switch formatOf(dataID, contentType) {
 	case "yaml":
@@ -29,6 +31,10 @@ func Cost(dataID, contentType, content string) int {
 		return perByte*len(content) + perJSONLevel*min(len(content), maxDepth)
 	case "xml":
 		return perByte*len(content) + perXMLSign*(min(count(content, "<"), maxDepth)+mostAttributes(content))
+	case "toml":
+		if content = strings.TrimPrefix(content, "\ufeff"); checksTOML(content) {
+			return perTOMLByte*len(content) + perTOMLSign*tomlSigns(content)
+		}
 	}
 	return 0
 }

@@ -146,10 +146,13 @@ var allowed = map[string][]string{
 	"internal/printable":     {},
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
-	"internal/configsyntax":  {"internal/config"},
+	"internal/configsyntax":  {"internal/config", "internal/configsyntax/snakeyaml"},
 	"internal/nacosdump":     {"internal/config", "registry"},
 	"internal/configzip":     {"internal/configsyntax", "internal/config"},
 	"internal/configservice": {"internal/inflight", "registry", "internal/config", "internal/clock"},
+
+	"internal/configsyntax/snakeyaml": {},
+	"test/syntax":                     {"internal/configsyntax"},
 
 	"test/internal/flood":            {},
 	"test/internal/linear":           {},

@@ -1,0 +1,113 @@
+package configsyntax
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"strings"
+)
+
+// jacksonDepth is how deep Spring's JSON parser lets arrays and objects nest.
+const jacksonDepth = 1000
+
+// examineJSON takes comments and, after an object, any text, as Spring does. An array is silent, although Spring
+// wants an object: Sentinel's rules and gateway routes are arrays.
+func examineJSON(f *findings) *Error {
+	o := outlineJSON(f.content)
+	root := bytes.TrimLeft(o.text, jsonSpace)
+	start, object := len(o.text)-len(root), bytes.HasPrefix(root, []byte("{"))
+	if object && o.values && o.end > 0 {
+		if rest := bytes.TrimLeft(o.text[o.end:], jsonSpace); len(rest) > 0 {
+			f.warn(len(o.text)-len(rest), "text after the end of the object, which Spring ignores and other parsers refuse; check the braces")
+			o.text = o.text[:o.end]
+		}
+	}
+	if bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(o.text, new(json.RawMessage))); ok {
+		return f.errorAt("JSON", int(bad.Offset)-1, bad.Error())
+	}
+	switch {
+	case object && !o.values:
+		f.springFails(start, "an object without any value; add one")
+	case !object && root[0] != '[':
+		f.springFails(start, "a single value; write an object, or use the type text")
+	case o.tooDeep > 0:
+		f.springFails(o.tooDeep, "more than 1,000 levels of nesting")
+	}
+	if o.comment >= 0 {
+		if i := strings.IndexFunc(f.content[:len(o.text)], isControl); i >= 0 {
+			f.springFails(i, controlCharacter)
+		}
+		line, column := position(f.content, o.comment)
+		f.note(line, column, "Spring and .NET load JSON with comments, but strict parsers refuse it")
+	}
+	return nil
+}
+
+const jsonSpace = " \t\r\n"
+
+// jsonOutline is what one pass tells of a text, if that is JSON but for its comments.
+type jsonOutline struct {
+	// text has spaces in place of the comments.
+	text []byte
+	// comment is the offset of the first comment, or -1.
+	comment int
+	// end is the offset after the first outermost array or object, and tooDeep that of one beyond jacksonDepth, or 0.
+	end, tooDeep int
+	// values is set if that array or object holds more than keys, arrays and objects.
+	values bool
+}
+
+func outlineJSON(content string) jsonOutline {
+	o := jsonOutline{text: []byte(content), comment: -1}
+	values := 0
+	for i, depth := 0, 0; i < len(content); i++ {
+		switch c := content[i]; c {
+		case '/':
+			if n := commentLength(content[i:]); n > 0 {
+				if o.comment < 0 {
+					o.comment = i
+				}
+				for j := range n {
+					o.text[i+j] = ' '
+				}
+				i += n - 1
+				continue
+			}
+			return o // an error, or text after the end
+		case '[', '{':
+			if depth++; depth > jacksonDepth && o.tooDeep == 0 && o.end == 0 {
+				o.tooDeep = i
+			}
+		case ']', '}':
+			if depth--; depth == 0 && o.end == 0 {
+				o.end, o.values = i+1, values > 0
+			}
+		case ':':
+			values-- // the string before it was a key
+		case ',', ' ', '\t', '\r', '\n':
+		case '"':
+			for i++; i < len(content) && content[i] != '"'; i++ {
+				if content[i] == '\\' {
+					i++
+				}
+			}
+			values++
+		default:
+			values++
+		}
+	}
+	return o
+}
+
+// commentLength is the length of the comment that a text begins with, or 0.
+func commentLength(text string) int {
+	if strings.HasPrefix(text, "//") {
+		return len(firstLine(text))
+	}
+	if rest, ok := strings.CutPrefix(text, "/*"); ok {
+		if end := strings.Index(rest, "*/"); end >= 0 {
+			return end + len("/**/")
+		}
+	}
+	return 0
+}

@@ -1,0 +1,112 @@
+package configsyntax
+
+import (
+	"regexp"
+	"strings"
+	"unicode/utf8"
+)
+
+const propertySpace = " \t\f"
+
+var (
+	conflictMarker = regexp.MustCompile(`^(?:(?:<{7}|>{7}|\|{7})(?: |$)|={7}$)`)
+	// badCommentStart is a bad \u escape in the two characters that Spring reads of the first comment line of
+	// a block, in search of #---.
+	badCommentStart = regexp.MustCompile(`^(?:[ \t]+[#!]|[#!]-{0,3}(?:[^\\]|\\[^u])?)(\\u)`)
+)
+
+// examineProperties goes through the lines in constant memory.
+func examineProperties(f *findings) {
+	continued, previous := false, ""
+	heading := -1 // the indentation of the last key, if its line was "key:" alone
+	for offset := 0; offset < len(f.content) && len(f.warned) < maxWarnings; {
+		line := firstLine(f.content[offset:])
+		text := strings.TrimLeft(line, propertySpace)
+		indent := len(line) - len(text)
+		switch start := offset + indent; {
+		case text == "":
+			continued = false
+		case strings.IndexByte("<=>|", line[0]) >= 0 && conflictMarker.MatchString(line):
+			f.warn(offset, "a conflict marker of Git; finish the merge")
+			continued = false
+		case continued:
+			continued = f.escapes(start, text)
+		case text[0] == '#' || text[0] == '!':
+			if m := badCommentStart.FindStringSubmatchIndex(line); m != nil && !isUnicodeEscape(line[m[2]:]) && !strings.HasPrefix(previous, text[:1]) {
+				f.springFails(offset+m[2], badUnicodeEscape)
+			}
+		default:
+			if heading >= 0 && indent > heading {
+				f.warn(start, "this looks like YAML, but indentation means nothing in properties; write the whole key, or use the type yaml")
+			}
+			continued, heading = f.escapes(start, text), -1
+			if key := f.propertyKey(start, text); strings.TrimRight(text[len(key):], propertySpace) == ":" {
+				heading = indent
+			}
+		}
+		offset, previous = offset+len(line)+1, text
+		if strings.HasPrefix(f.content[offset-1:], "\r\n") {
+			offset++
+		}
+	}
+}
+
+// propertyKey checks and returns the key that a line begins with.
+func (f *findings) propertyKey(offset int, line string) string {
+	end := 0
+	for ; end < len(line) && strings.IndexByte("=:"+propertySpace, line[end]) < 0; end++ {
+		if line[end] == '\\' {
+			end++
+		}
+	}
+	key := line[:min(end, len(line))]
+	rest := strings.TrimLeft(line[len(key):], propertySpace)
+	_, size := utf8.DecodeRuneInString(rest)
+	if i := strings.IndexAny(line[:len(line)-len(rest)+size], "＝："); i >= 0 {
+		f.warn(offset+i, "a full-width sign does not end a key; write =")
+	} else if i := strings.IndexFunc(key, falseSpace); i >= 0 {
+		f.falseSpaceAt(offset + i)
+	}
+	return key
+}
+
+const badUnicodeEscape = `\u without four hexadecimal digits; in a path write \\ or /`
+
+// escapes checks the backslashes of a line, and reports whether the last one continues it.
+func (f *findings) escapes(offset int, line string) (continued bool) {
+	lost := -1 // a line gets one warning, and a failure comes first
+	for i := 0; i < len(line); i++ {
+		if line[i] != '\\' {
+			continue
+		}
+		switch rest := line[i+1:]; {
+		case rest == "":
+			continued = true
+		case rest[0] == 'u':
+			if !isUnicodeEscape(line[i:]) {
+				f.springFails(offset+i, badUnicodeEscape)
+			}
+		case strings.TrimLeft(rest, propertySpace) == "" && (len(rest) > 1 || i > 0 && strings.IndexByte(", ", line[i-1]) >= 0):
+			f.warn(offset+i, "a backslash continues a line only as its last character; remove the spaces after it")
+		case lost >= 0:
+		case strings.IndexByte(`tnrf\=:#!"',/`+propertySpace, rest[0]) < 0, strings.IndexByte("tnrf", rest[0]) >= 0 && endsInDrive(line[:i]):
+			lost = i
+		}
+		i++
+	}
+	if lost >= 0 {
+		f.warn(offset+lost, `this backslash is read as an escape and is lost; write \\, or / in a path`)
+	}
+	return continued
+}
+
+func isUnicodeEscape(text string) bool {
+	return len(text) >= 6 && strings.Trim(text[2:6], "0123456789abcdefABCDEF") == ""
+}
+
+var drive = regexp.MustCompile(`[=:,;/ \t][A-Za-z]\\?:$`)
+
+// endsInDrive reports whether a text ends in a drive of Windows, such as C:.
+func endsInDrive(text string) bool {
+	return strings.HasSuffix(text, ":") && drive.MatchString(text[max(len(text)-4, 0):])
+}

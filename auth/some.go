@@ -11,7 +11,12 @@ import (
 // request before it knows what that names, and never replaces Authorize. It does not block, and
 // ignores what a signature names. Errors are those of Authorize.
 func (a *Authority) AuthorizeAny(id Identity, action Action, kind Kind) error {
-	_, err := a.permissionForSome(id, action, Resource{Any, Any, Any, kind})
+	return a.AuthorizeSome(id, action, Resource{Any, Any, Any, kind})
+}
+
+// AuthorizeSome is AuthorizeAny for the resources that match a pattern, in whose parts `*` stands for any text.
+func (a *Authority) AuthorizeSome(id Identity, action Action, pattern Resource) error {
+	_, err := a.permissionForSome(id, action, pattern)
 	return err
 }
 

@@ -33,6 +33,7 @@ type authority interface {
 	Present(id auth.Identity) error
 	// AuthorizeAny is nil when the caller may act on some resource of a kind.
 	AuthorizeAny(id auth.Identity, action auth.Action, kind auth.Kind) error
+	AuthorizeSome(auth.Identity, auth.Action, auth.Resource) error
 	// Claimed is the name under which credentials go into the audit log.
 	Claimed(c auth.Credentials) string
 }

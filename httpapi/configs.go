@@ -47,7 +47,7 @@ func (s *Server) configEndpoints() []rest.Endpoint {
 	if s.opts.Configs.Service == nil || len(s.opts.Native) == 0 {
 		return nil
 	}
-	return nativeconfigs.Endpoints(s.configCallers())
+	return nativeconfigs.Endpoints(s.configCallers(), s.opts.Reader)
 }
 
 func (s *Server) newConfigAPI() *configapi.API {
@@ -117,11 +117,14 @@ func (c configCallers) Bind(r *request.Context) configservice.Access {
 		return c.gate.For(configservice.Principal{Admin: true})
 	}
 	// Nacos' routes have nothing for administrators, and skip the question.
-	return c.gate.For(configservice.Principal{Caller: requestCaller{r}, Admin: r.Native && c.authority.Administer(r.Caller) == nil})
+	return c.gate.For(configservice.Principal{Caller: requestCaller{r, c.authority}, Admin: r.Native && c.authority.Administer(r.Caller) == nil})
 }
 
 // requestCaller is the account.Caller of a request. It gives no grants, since a request keeps none.
-type requestCaller struct{ r *request.Context }
+type requestCaller struct {
+	r         *request.Context
+	authority authority
+}
 
 func (c requestCaller) Name() string { return c.r.Caller.Name }
 
@@ -134,6 +137,10 @@ func (c requestCaller) Config(namespace, group, dataID string, write bool) (acco
 		action = auth.Write
 	}
 	return nil, c.r.Rights.Authorize(c.r.Caller, action, auth.Config(namespace, group, dataID))
+}
+
+func (c requestCaller) SomeConfig(namespace, group, dataID string) (account.Grant, error) {
+	return nil, c.authority.AuthorizeSome(c.r.Caller, auth.Read, auth.Config(namespace, group, dataID))
 }
 
 func (c configCallers) Address(r *request.Context) string { return c.clientAddress(r) }

@@ -204,9 +204,10 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 	switch {
 	case strings.HasSuffix(path, "/configs/import"):
 		return "application/octet-stream", []string{archive(a, "imported: natively")}
-	case strings.HasSuffix(path, "/configs/changes"):
+	case strings.HasSuffix(path, "/configs/changes"), strings.HasSuffix(path, "/configs/plan"):
 		for _, action := range []string{`"publish","content":"changed"`, `"delete"`, `"purge"`, `"promote","gray":{"name":"beta"}`,
-			fmt.Sprint(`"rollback","revision":`, q.version(a).Revision)} {
+			fmt.Sprint(`"rollback","revision":`, q.version(a).Revision), `"rollback"`,
+			fmt.Sprintf(`"clone","from":{"group":%q,"dataId":%q}`, twogroups.Theirs, twogroups.Secret+"-kept")} {
 			for _, force := range []bool{false, true} {
 				bodies = append(bodies, fmt.Sprintf(`{"force":%t,"changes":[{"group":%q,"dataId":%q,"action":%s}]}`, force, a.Group, a.DataID, action))
 			}

@@ -1,5 +1,7 @@
 package apiv1
 
+import "fmt"
+
 // The values of ConfigStep.Outcome. An import's outcomes are among them.
 const (
 	StepCreated   = ImportCreated
@@ -9,6 +11,9 @@ const (
 	StepSkipped   = ImportSkipped
 	StepRefused   = "refused"
 )
+
+// ReasonExists is that of a step that ConfigChange.SkipExisting skips.
+const ReasonExists = "it exists and differs"
 
 // The values of ConfigWarning.Code. The first two stop a change unless ConfigChanges.Allow lists them.
 const (
@@ -82,4 +87,26 @@ type ConfigSource struct {
 	Group     string `json:"group,omitempty" doc:"The change's by default."`
 	DataID    string `json:"dataId,omitempty" doc:"The change's by default."`
 	Revision  uint64 `json:"revision,omitempty" doc:"The revision that it must have."`
+}
+
+// Text is the message after its position, if it has one.
+func (w ConfigWarning) Text() string {
+	if w.Line == 0 {
+		return w.Message
+	}
+	return fmt.Sprintf("line %d, column %d: %s", w.Line, max(w.Column, 1), w.Message)
+}
+
+// Changes reports whether the step changes what is stored.
+func (s ConfigStep) Changes() bool {
+	return s.Outcome == StepCreated || s.Outcome == StepUpdated || s.Outcome == StepDeleted
+}
+
+// Imported is the step as the item of an import, which skips what is refused.
+func (s ConfigStep) Imported(name string) ConfigImportItem {
+	item := ConfigImportItem{Name: name, Outcome: s.Outcome, Step: &s}
+	if s.Outcome == StepRefused || s.Outcome == StepSkipped {
+		item.Outcome, item.Reason = ImportSkipped, s.Reason
+	}
+	return item
 }

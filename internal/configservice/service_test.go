@@ -322,7 +322,7 @@ func TestWrite_LargeOnesGoOneAtATimeAndSmallOnesPassThem(t *testing.T) {
 }
 
 func TestWriteEach_FollowsItsPolicyAlsoForAKeyThatIsCreatedMeanwhile(t *testing.T) {
-	const count, taken = batchOps + 10, 5
+	const count, taken = config.MaxOps + 10, 5
 	for policy, want := range map[Policy][2]int{Abort: {taken, count - taken - 1}, Skip: {count - 1, 1}, Overwrite: {count, 0}} {
 		run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
 			var ops []config.Op

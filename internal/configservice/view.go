@@ -34,6 +34,12 @@ func (v View) Get(e Entry) *config.Config { return v.state.Get(e.key) }
 // Present is Get for planning a write. The caller may lack the permission to read it.
 func (v View) Present(t Target) *config.Config { return v.state.Get(t.key) }
 
+// Inhabited reports whether a namespace has configurations, whoever may read them.
+func (v View) Inhabited(namespace string) bool { return v.state.Inhabited(namespace) }
+
+// Namespaces are the ids of those that have configurations, whoever may read them.
+func (v View) Namespaces() []string { return v.state.Namespaces() }
+
 // Search yields what a query selects and the caller may read. It ignores q.Allowed.
 func (v View) Search(q config.Query) iter.Seq[*config.Config] {
 	q.Allowed = v.access.Readable

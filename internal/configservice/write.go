@@ -23,8 +23,6 @@ const (
 	leastWrite = 1 << 10
 	// laneWait bounds the wait for room in a lane.
 	laneWait = 10 * time.Second
-	// batchBytes and batchOps are where WriteEach ends a log entry.
-	batchBytes, batchOps = 512 << 10, 256
 )
 
 // Proposer commits commands. Each protocol passes its own, which writes the audit log.
@@ -93,12 +91,12 @@ type Outcome struct {
 
 // writeEach is Writer.WriteEach for operations that are valid and permitted.
 func (s *Service) writeEach(ctx context.Context, via Proposer, author registry.Origin, ops []config.Op, p Policy) (out Outcome, err error) {
-	for len(ops) > 0 {
+	for pieces := config.Split(ops, config.LoadOf, config.Load{}); len(pieces) > 0; {
 		view, err := s.confirmed(ctx)
 		if err != nil {
 			return out, err
 		}
-		b := nextBatch(view, ops, p)
+		b := p.apply(view, pieces[0])
 		if len(b.ops) > 0 {
 			_, err = s.write(ctx, via, config.Write{Author: author, Ops: b.ops})
 		}
@@ -109,25 +107,25 @@ func (s *Service) writeEach(ctx context.Context, via Proposer, author registry.O
 			return out, err
 		}
 		out.Written, out.Skipped = appendKeys(out.Written, b.ops), append(out.Skipped, b.skipped...)
-		if ops = b.rest; b.aborted {
-			out.Conflict, out.Skipped = &ops[0].Key, appendKeys(out.Skipped, ops[1:])
+		if rest := ops[len(out.Written)+len(out.Skipped):]; b.aborted {
+			out.Conflict, out.Skipped = &rest[0].Key, appendKeys(out.Skipped, rest[1:])
 			break
 		}
+		pieces = pieces[1:]
 	}
 	return out, nil
 }
 
-// batch is the start of a list of operations. If it was aborted, rest begins with the conflict.
+// batch is what a policy makes of some operations. If it was aborted, it ends before the conflict.
 type batch struct {
-	ops, rest []config.Op
-	skipped   []config.Key
-	aborted   bool
+	ops     []config.Op
+	skipped []config.Key
+	aborted bool
 }
 
-func nextBatch(view *config.View, ops []config.Op, p Policy) batch {
-	b, bytes, taken := batch{rest: ops}, 0, make(map[config.Key]bool)
-	for ; len(b.rest) > 0 && bytes < batchBytes && len(b.ops) < batchOps; b.rest = b.rest[1:] {
-		op := b.rest[0]
+func (p Policy) apply(view *config.View, ops []config.Op) (b batch) {
+	taken := make(map[config.Key]bool)
+	for _, op := range ops {
 		switch exists := taken[op.Key] || view.Get(op.Key).Content("") != nil; {
 		case p == Overwrite:
 		case !exists:
@@ -139,7 +137,7 @@ func nextBatch(view *config.View, ops []config.Op, p Policy) batch {
 			b.aborted = true
 			return b
 		}
-		b.ops, bytes, taken[op.Key] = append(b.ops, op), bytes+op.Size(), true
+		b.ops, taken[op.Key] = append(b.ops, op), true
 	}
 	return b
 }

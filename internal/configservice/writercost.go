@@ -15,7 +15,11 @@ func WritingCost(w config.Write) int {
 	return writeCopies*min(w.Size(), config.MaxWrite) + perOp*len(w.Ops)
 }
 
-// WritingEachCost is that of Writer.WriteEach, which writes one batch at a time.
+// WritingEachCost is that of Writer.WriteEach, which writes one log entry at a time.
 func WritingEachCost(ops []config.Op) int {
-	return writeCopies*min(config.Write{Ops: ops}.Size(), batchBytes+config.MaxContent) + perOp*len(ops)
+	largest := 0
+	for _, piece := range config.Split(ops, config.LoadOf, config.Load{}) {
+		largest = max(largest, config.Write{Ops: piece}.Size())
+	}
+	return writeCopies*largest + perOp*len(ops)
 }

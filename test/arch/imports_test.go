@@ -76,7 +76,7 @@ var allowed = map[string][]string{
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"internal/wildcard", "registry"},
-	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configplan", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/checks":        {"registry", "internal/apiv1", "health/probe"},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
@@ -147,6 +147,7 @@ var allowed = map[string][]string{
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configsyntax":  {"internal/config", "internal/configsyntax/snakeyaml"},
+	"internal/configplan":    {"registry", "internal/apiv1", "internal/config", "internal/configsyntax"},
 	"internal/nacosdump":     {"internal/config", "registry"},
 	"internal/configzip":     {"internal/configsyntax", "internal/config"},
 	"internal/configservice": {"internal/inflight", "registry", "internal/config", "internal/clock"},
@@ -162,7 +163,7 @@ var allowed = map[string][]string{
 
 	cliTree + "admin":    commandsMay("internal/input", cliTree+"contexts"),
 	cliTree + "catalog":  commandsMay("registry"),
-	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configsyntax", "internal/configzip", "internal/input"),
+	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configplan", "internal/configsyntax", "internal/configzip", "internal/input"),
 	cliTree + "diagnose": commandsMay(),
 	cliTree + "manifest": commandsMay("registry", "internal/input", "internal/input/yamldoc"),
 	cliTree + "api":      {"internal/input", "internal/apiv1"},
@@ -183,7 +184,7 @@ var allowed = map[string][]string{
 	cliTree + "migrate/nacos":  {"registry", "internal/apiv1", "internal/config", cliTree + "api", cliTree + "migrate/plan"},
 	cliTree + "migrate/bridge": {"internal/apiv1", cliTree + "api", cliTree + "migrate/plan"},
 
-	cliTree + "migrate/configsync": {"internal/apiv1", "internal/config", cliTree + "api", cliTree + "migrate/plan", cliTree + "migrate/nacos"},
+	cliTree + "migrate/configsync": {"internal/apiv1", "internal/config", "internal/configplan", cliTree + "api", cliTree + "migrate/plan", cliTree + "migrate/nacos"},
 }
 
 // cliTree holds the packages of the command line.

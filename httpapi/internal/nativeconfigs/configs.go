@@ -18,15 +18,16 @@ import (
 // maxChanges bounds a body of changes, in which JSON may spell each byte as six.
 const maxChanges = 6*config.MaxWrite + 2<<20
 
-type handlers struct{}
+type handlers struct{ namespaces Namespaces }
 
 // Endpoints returns the routes.
-func Endpoints(b Binder) []rest.Endpoint {
-	h := handlers{}
-	change := rest.Post("/configs/changes", "changeConfigs", "Publish, delete, promote or roll back configurations, all or none", request.UserWrite)
+func Endpoints(b Binder, namespaces Namespaces) []rest.Endpoint {
+	h := handlers{namespaces}
+	plan := rest.Post("/configs/plan", "planConfigChanges", "Show what changes would do and whom they would reach, without making them", request.Shared)
+	change := rest.Post("/configs/changes", "changeConfigs", "Publish, delete, promote, roll back or clone configurations, all or none", request.UserWrite)
 	export := rest.Get("/configs/export", "exportConfigs", "Download configurations as a zip in Nacos' format", request.Shared)
 	upload := rest.Post("/configs/import", "importConfigs", "Store the configurations of a zip in Nacos' format", request.UserWrite)
-	change.MaxBody, export.Produces, upload.Consumes = maxChanges, zipType, zipType
+	plan.MaxBody, change.MaxBody, export.Produces, upload.Consumes = maxChanges, maxChanges, zipType, zipType
 	return rest.Tagged("configs",
 		rest.JSON(rest.Get("/configs", "listConfigs", "List and search configurations", request.Shared), bound(b, h.list)),
 		rest.JSON(rest.Get("/config", "getConfig", "Get a content: the formal one, a gray one or an earlier revision", request.Shared), bound(b, h.get)),
@@ -35,6 +36,8 @@ func Endpoints(b Binder) []rest.Endpoint {
 		rest.JSON(rest.Get("/configs/listeners", "listConfigWatches", "List the configurations that an address listens to", request.Shared), bound(b, h.listening)),
 		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show the hold on configurations that only clients have", request.AdminReads), bound(b, h.hold)),
 		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Release that hold for good: listeners delete their copies", request.AdminWrite), bound(b, h.release)),
+		rest.JSON(rest.Get("/configs/namespace", "getConfigNamespace", "Tell whether a namespace is new, or closed to the caller", request.Shared), bound(b, h.namespace)),
+		rest.JSON(plan, bound(b, h.plan)),
 		rest.JSON(change, bound(b, h.change)), rest.Stream(export, boundStream(b, h.export)), rest.JSON(upload, bound(b, h.importZip)))
 }
 
@@ -67,15 +70,21 @@ func (r Ref) target(c *call, action config.Action) (configservice.Target, error)
 
 // about puts a name before the message of an error, for a request with many configurations.
 func about(name string, err error) error {
-	e := rest.Translate(err)
+	e := explain(err)
 	if e.Code != apiv1.CodeInvalid && e.Code != apiv1.CodeSyntax {
 		return err
 	}
+	e.Message = request.Shorten(name) + ": " + e.Message
+	return &e
+}
+
+// explain is rest.Translate with this API's names of fields.
+func explain(err error) apiv1.Error {
+	e := rest.Translate(err)
 	if v, ok := errors.AsType[*config.Violation](err); ok {
 		e.Field = cmp.Or(fieldNames[v.Field], e.Field)
 	}
-	e.Message = request.Shorten(name) + ": " + e.Message
-	return &e
+	return e
 }
 
 // fieldNames translates the Nacos parameters that violations name.

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configplan"
 	"github.com/rollcall-io/rollcall/internal/configservice"
 )
 
@@ -41,9 +42,9 @@ func (h handlers) get(c *call, in *getInput) (apiv1.Config, error) {
 		return apiv1.Config{}, err
 	}
 	k := config.NewKey(in.Namespace, in.Group, in.DataID)
-	v, err := content(k, stored, in.Gray)
+	v, err := configplan.Content(k, stored, in.Gray)
 	if in.Revision != 0 {
-		v, err = earlier(k, stored, in.Revision)
+		v, err = configplan.Earlier(k, stored, in.Revision)
 	}
 	if err != nil {
 		return apiv1.Config{}, err
@@ -63,33 +64,6 @@ func (c *call) stored(ref Ref) (configservice.Entry, *config.Config, error) {
 		return e, nil, err
 	}
 	return e, state.Get(e), nil
-}
-
-// content is the present gray content of a name, or for "" the formal one.
-func content(k config.Key, stored *config.Config, gray string) (*config.Version, error) {
-	switch v := stored.Content(gray); {
-	case v != nil:
-		return v, nil
-	case gray != "":
-		return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s has no gray content %.70q", k, gray)
-	case stored.Live():
-		return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s has only gray contents, such as %s", k, stored.Grays[0].Gray.Name)
-	case stored != nil:
-		return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s was deleted; its history is kept", k)
-	}
-	return nil, rest.Errorf(apiv1.CodeNotFound, "configuration %s does not exist", k)
-}
-
-// earlier is a stored version that has a content.
-func earlier(k config.Key, stored *config.Config, revision uint64) (*config.Version, error) {
-	switch v := stored.Version(revision); {
-	case v == nil:
-		return nil, rest.Errorf(apiv1.CodeNotFound, "the history of configuration %s has no revision %d", k, revision)
-	case v.Deleted():
-		return nil, rest.Errorf(apiv1.CodeNotFound, "revision %d deleted configuration %s; the content is in revision %d", revision, k, v.Replaces)
-	default:
-		return v, nil
-	}
 }
 
 type historyInput struct {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // pack makes a zip of names, each followed by its content.
@@ -31,13 +33,8 @@ func TestNativeImport(t *testing.T) {
 	c.await(upload("bob", "", file), 403, "")
 	c.await(upload("admin", "dryRun=true", file), 200,
 		`{"entries":1,"items":[{"name":"G/a.yaml","outcome":"created"},{"outcome":"skipped"},{"name":"loose.txt","outcome":"skipped"}]}`)
-	for bad, want := range map[string]string{
-		pack("G/a.yaml", "a: 1", "G/b.xml", "<a>"): "G/b.xml: not valid XML at line 1",
-		"a: 1": "not a zip",
-	} {
-		if a := c.await(upload("admin", "", bad), 400, ""); !strings.Contains(a.Body, want) {
-			t.Errorf("%s, want %q", a.Body, want)
-		}
+	if a := c.await(upload("admin", "", "a: 1"), 400, ""); !strings.Contains(a.Body, "not a zip") {
+		t.Errorf("a text file: %s", a.Body)
 	}
 	c.await(read("/configs"), 200, `{"total":0}`)
 
@@ -51,6 +48,21 @@ func TestNativeImport(t *testing.T) {
 	c.await(upload("admin", "", changed), 200, `{"items":[{"outcome":"skipped"}]}`)
 	c.await(upload("admin", "overwrite=true&force=true", changed), 200, `{"items":[{"outcome":"updated"}]}`)
 	c.await(read("/config?group=G&dataId=a.yaml"), 200, `{"content":"a: ["}`)
+
+	// What cannot be taken is named, and the rest is stored.
+	mixed := pack("M/a.yaml", "a: 1", "M/b.xml", "<a>", "M/c.xml", "<c>")
+	c.await(upload("admin", "forceFile=M/c.xml&show=M/a.yaml", mixed), 200,
+		`{"items":[{"outcome":"created","content":"a: 1"},{"outcome":"skipped","step":{"error":{"code":"syntax","line":1}}},{"outcome":"created","content":null}]}`)
+	c.await(read("/configs?group=M"), 200, `{"total":2}`)
+	c.await(upload("admin", "namespace=DEV", mixed), 409, `{"error":{"field":"allow"}}`)
+	c.await(upload("admin", "namespace=DEV&allow=similar-namespace", mixed), 200, `{"namespace":{"id":"DEV","new":true,"similarTo":"dev"}}`)
+
+	// Nothing is stored over a change that was made after the plan.
+	planned := pack("M/a.yaml", "a: 2")
+	asOf := fmt.Sprint("overwrite=true&asOf=", decode[apiv1.ConfigImport](c.await(upload("admin", "overwrite=true&dryRun=true", planned), 200, "")).AsOf)
+	c.await(upload("admin", asOf, pack("M/a.yaml", "a: by hand")), 200, "")
+	c.await(upload("admin", asOf, planned), 412, "")
+	c.await(read("/config?group=M&dataId=a.yaml"), 200, `{"content":"a: by hand"}`)
 
 	var large []string
 	for i := range 6 {

@@ -66,6 +66,8 @@ func exampleOf(s *openapi3.Schema) any {
 // seed makes the instance that examples name, with an override and a subscriber.
 func seed(c *client) {
 	for _, r := range []call{
+		{method: "POST", target: "/configs/plan", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},
+		{method: "GET", target: "/configs/namespace"},
 		{method: "POST", target: "/configs/changes", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},
 		{method: "PUT", target: "/switch?name=check", body: `{"value":"false"}`},
 		{method: "PUT", target: "/instance?service=orders&ip=10.0.0.1&port=8080"},
@@ -83,7 +85,7 @@ var (
 	openToAnybody = []string{"POST /login", "GET /openapi.json"}
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
-		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/configs",
+		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/configs", "/configs/listeners",
 	}
 )
 

@@ -44,3 +44,12 @@ func (s session) allows(stop string) bool {
 	flag := s.Cmd.Flags().Lookup("allow")
 	return flag != nil && slices.Contains(*flag.Value.(*allowed), stop)
 }
+
+// checkNamedNamespace stops a deletion with an empty -n, which is most likely a shell variable that is not set.
+func (s session) checkNamedNamespace() error {
+	if flag := s.Cmd.Flags().Lookup("namespace"); !flag.Changed || flag.Value.String() != "" || s.allows(stopEmptyNamespace) {
+		return nil
+	}
+	return cli.Usagef("-n is empty, so this would delete in namespace %s. Nothing was changed: name the namespace, or pass --allow %s",
+		s.namespace, stopEmptyNamespace)
+}

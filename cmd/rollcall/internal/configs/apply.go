@@ -9,18 +9,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configsyntax"
+	"github.com/rollcall-io/rollcall/internal/configplan"
 )
 
 // applied is what apply prints. Applied counts the changes made, from the first.
 type applied struct {
-	Changes []difference `json:"changes"`
-	Applied int          `json:"applied"`
+	Namespace apiv1.ConfigTarget `json:"namespace"`
+	Changes   []difference       `json:"changes"`
+	Applied   int                `json:"applied"`
 }
 
 func newApply() *cobra.Command {
@@ -29,12 +29,13 @@ func newApply() *cobra.Command {
 		Long: `Publish the files DIR/GROUP/DATAID, and DIR/DATAID in the group of -g or DEFAULT_GROUP. Hidden files and a
 README are left out. Up to 4,096 changes of 4 MiB together are one log entry: all take effect or none.
 Nothing is published over a change that someone makes after the plan.`,
-		Example: "  rollcall configs apply ./configs -n prod --dry-run --diff\n  rollcall configs apply ./configs -n prod --prune --yes --wait",
+		Example: "  rollcall configs apply ./configs -n prod --strict --dry-run --diff\n  rollcall configs apply ./configs -n prod --strict --prune --yes --wait",
 	})
 	prune := cmd.Flags().Bool("prune", false, "also delete the configurations that have no file, in the groups that the folder has")
-	dryRun := cmd.Flags().Bool("dry-run", false, "check the files and print the plan only")
-	showDiff := cmd.Flags().Bool("diff", false, "show the changed lines in the plan; they may hold passwords")
-	addForce(cmd)
+	addDiffFlags(cmd)
+	addDryRun(cmd)
+	addChecks(cmd)
+	addForceFile(cmd)
 	addAllow(cmd, stopEmptyNamespace, stopHiddenLink, apiv1.WarnSimilarNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
@@ -43,128 +44,132 @@ Nothing is published over a change that someone makes after the plan.`,
 		if err != nil {
 			return err
 		}
-		plan, err := s.compareFolder(ctx, f, *prune)
+		entries, err := s.folderEntries(ctx, f, *prune)
 		if err != nil {
 			return err
 		}
-		ops, err := s.operations(plan)
-		if err == nil && *showDiff {
-			err = s.addDiffs(ctx, plan)
-		}
+		b, err := s.planBatch(ctx, entries)
 		if err != nil {
 			return err
 		}
-		if err := s.carryOut(ctx, plan, ops, *dryRun); err != nil || *dryRun {
+		if err := b.refusals(); err != nil {
 			return err
 		}
-		// Unchanged files count too: a run that is repeated after a missed --wait has nothing left to change.
-		keys := slices.Collect(maps.Keys(f.files))
-		for _, d := range plan {
-			if d.Action == actionDelete {
-				keys = append(keys, d.ConfigKey)
-			}
-		}
-		slices.SortFunc(keys, compareKeys)
-		return s.await(ctx, keys...)
+		return b.apply(ctx)
 	})
 }
 
-// carryOut shows a plan, asks, and commits its operations.
-func (s session) carryOut(ctx context.Context, plan []difference, ops []config.Op, dryRun bool) (err error) {
-	writes, result := config.Split(ops), applied{Changes: plan}
-	if err := s.showPlan(ctx, plan, len(writes)); err != nil {
-		return err
+// folderEntries publish each file, and with prune delete what has none.
+func (s session) folderEntries(ctx context.Context, f *folder, prune bool) (entries []entry, err error) {
+	stored, err := s.storedSides(ctx, s.namespace)
+	if err != nil {
+		return nil, err
 	}
-	switch {
-	case len(plan) == 0:
-		return s.Done(result, "No changes: namespace %s has all files of the folder.", s.namespace)
-	case dryRun:
-		return s.Done(result, "%s planned; nothing was changed.", output.Count(len(plan), "change"))
+	for _, k := range slices.SortedFunc(maps.Keys(f.files), compareKeys) {
+		one := f.files[k]
+		op := config.Op{Key: config.Key(k), Value: config.Value{Content: one.content}, Keep: config.AllFields}
+		if _, exists := stored[k]; !exists {
+			op.Attributes = one.attributes
+			for i, text := range op.Each() {
+				if *text != "" {
+					op.Keep &^= 1 << i
+				}
+			}
+		}
+		entries = append(entries, entry{change: configplan.Publish(op), label: one.path})
 	}
-	if err := s.Confirm(fmt.Sprintf("Apply %s to namespace %s?", output.Count(len(plan), "change"), s.namespace)); err != nil {
-		return err
+	if !prune {
+		return entries, nil
 	}
-	if result.Applied, err = s.commitAll(ctx, writes, len(ops)); err != nil {
-		return err
+	for _, k := range s.withoutFile(f, stored) {
+		if err := s.checkNamedNamespace(); err != nil {
+			return nil, err
+		}
+		entries = append(entries, entry{change: change(apiv1.ConfigDelete, k)})
 	}
-	return s.Done(result, "Applied %s.", output.Count(len(plan), "change"))
+	slices.SortFunc(entries, func(a, b entry) int { return compareKeys(keyOf(a.change), keyOf(b.change)) })
+	return entries, nil
 }
 
-// operations checks every file of a plan before any is sent, and reports all problems at once.
-func (s session) operations(plan []difference) (ops []config.Op, err error) {
+// withoutFile lists what --prune deletes. That is only in the folder's groups: frameworks such as Dubbo keep
+// configurations of their own in other groups. It is nothing that apply could not publish.
+func (s session) withoutFile(f *folder, stored sides) (doomed []apiv1.ConfigKey) {
+	others := map[string]bool{}
+	var encrypted, hidden []string
+	for _, k := range slices.SortedFunc(maps.Keys(stored), compareKeys) {
+		switch _, hasFile := f.files[k]; {
+		case hasFile:
+		case !f.groups[k.Group]:
+			others[k.Group] = true
+		case config.Encrypted(k.DataID):
+			encrypted = append(encrypted, name(k))
+		case f.leftOut[k] || ignored(k.DataID):
+			hidden = append(hidden, name(k))
+		default:
+			doomed = append(doomed, k)
+		}
+	}
+	if len(encrypted) > 0 {
+		s.Note("Encrypted configurations are left alone: %s.", someOf(encrypted, len(encrypted), ", "))
+	}
+	if len(hidden) > 0 {
+		s.Note("Configurations whose files apply does not publish are left alone: %s.", someOf(hidden, len(hidden), ", "))
+	}
+	if len(others) > 0 {
+		s.Note("Groups that the folder lacks are left alone: %s. An empty directory with a group's name empties that group.",
+			someOf(slices.Sorted(maps.Keys(others)), len(others), ", "))
+	}
+	return doomed
+}
+
+// refusals reports all problems of a folder at once.
+func (b *batch) refusals() error {
 	var problems []error
 	broken := false
-	for _, d := range plan {
-		op := config.Op{Action: config.Put, Key: config.Key(d.ConfigKey), Value: config.Value{Content: d.to.content}, IfRevision: &d.from.revision}
-		switch {
-		case d.Action == actionDelete:
-			op.Action = config.Delete
-		case config.Encrypted(d.DataID):
-			problems = append(problems, errEncrypted(d.ConfigKey))
-		case !s.forced():
-			if err := configsyntax.Check(d.DataID, d.from.kind, d.to.content); err != nil {
-				problems, broken = append(problems, cli.Usagef("%s: %w", d.to.label, err)), true
-			}
+	for _, e := range b.entries {
+		if e.step.Outcome == apiv1.StepRefused {
+			err := refusalOf(e.step)
+			problems, broken = append(problems, fmt.Errorf("%s: %w", e.label, err)), broken || isSyntaxError(err)
 		}
-		op.Type = config.TypeOfName(d.DataID) // the node will add it, so it counts toward the size
-		ops = append(ops, op)
 	}
 	if broken {
-		problems = append(problems, errors.New(forceAdvice))
+		problems = append(problems, errors.New("nothing was published; --force-file NAME publishes one file as it is, and --force all"))
 	}
-	return ops, errors.Join(problems...)
+	return errors.Join(problems...)
 }
 
-// showPlan prints the plan for people; scripts get it with the result.
-func (s session) showPlan(ctx context.Context, plan []difference, entries int) error {
-	if s.Format == output.Table {
-		err := s.Print(nil, func(t *output.Text) {
-			for _, d := range plan {
-				t.Row(d.Action, d.Group+"/"+d.DataID)
-			}
-		})
-		if err := errors.Join(err, s.writeDiffs(plan)); err != nil {
-			return err
-		}
+// apply shows the plan of a folder, asks, and commits it.
+func (b *batch) apply(ctx context.Context) (err error) {
+	result, where := applied{Namespace: b.namespaces[0], Changes: b.differences()}, namespacesText(b.namespaces)
+	if err := b.show(nil); err != nil {
+		return err
 	}
-	for _, d := range plan {
-		if d.Action == actionDelete {
-			if _, err := s.noteUse(ctx, d.ConfigKey, ""); err != nil {
+	if err := b.showDiffs(ctx, result.Changes); err != nil {
+		return err
+	}
+	for _, d := range result.Changes {
+		if l := d.Step.Listeners; d.Action == actionDelete && (l == nil || l.Total > 0) {
+			if _, err := b.noteUse(ctx, d.ConfigKey, ""); err != nil {
 				return err
 			}
 		}
 	}
-	s.noteEntries(entries)
-	return nil
-}
-
-func (s session) noteEntries(entries int) {
-	if entries > 1 {
-		s.Note("This is too large for one log entry and takes %d. It is not all or nothing: after a failure, run the command again.", entries)
+	switch changes := output.Count(len(result.Changes), "change"); {
+	case len(result.Changes) == 0:
+		err = b.Done(result, "No changes: namespace %s has all files of the folder.", b.namespace)
+	case b.given("dry-run"):
+		err = b.Done(result, "%s planned; nothing was changed. Namespace: %s.", changes, where)
+	default:
+		if err := b.Confirm(fmt.Sprintf("Apply %s to namespace %s?", changes, where)); err != nil {
+			return err
+		}
+		if result.Applied, err = b.commitAll(ctx); err != nil {
+			return err
+		}
+		err = b.Done(result, "Applied %s. Namespace: %s.", changes, where)
 	}
-}
-
-// commitAll sends the writes in turn and returns the number of operations that were committed.
-func (s session) commitAll(ctx context.Context, writes [][]config.Op, total int) (done int, err error) {
-	for _, ops := range writes {
-		changes := make([]apiv1.ConfigChange, len(ops))
-		for i, op := range ops {
-			changes[i] = change(apiv1.ConfigDelete, apiv1.ConfigKey(op.Key))
-			if changes[i].IfRevision = op.IfRevision; op.Action == config.Put {
-				changes[i].Action, changes[i].Content = apiv1.ConfigPublish, op.Content
-			}
-		}
-		switch _, err := s.commit(ctx, changes...); {
-		case err != nil && done == 0:
-			return 0, err
-		case errors.Is(err, api.ErrUnavailable): // whose exit code would say that nothing was changed
-			return done, cli.Exitf(cli.ExitFailure, "stopped after %d of %d changes: %v", done, total, err)
-		case err != nil:
-			return done, fmt.Errorf("stopped after %d of %d changes: %w", done, total, err)
-		}
-		if done += len(ops); len(writes) > 1 {
-			s.Note("%d of %d changes applied.", done, total)
-		}
+	if err != nil || b.given("dry-run") {
+		return err
 	}
-	return done, nil
+	return b.await(ctx)
 }

@@ -1,14 +1,11 @@
 package configs
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/configplan"
 	"github.com/rollcall-io/rollcall/internal/configzip"
 )
 
@@ -76,8 +74,11 @@ func newImport() *cobra.Command {
 		Example: "  rollcall configs import nacos_config_export.zip -n prod",
 	})
 	overwrite := cmd.Flags().Bool("overwrite", false, "replace the configurations that exist and differ; otherwise they are skipped")
-	dryRun := cmd.Flags().Bool("dry-run", false, "check the zip and print the plan only")
-	addForce(cmd)
+	addDiffFlags(cmd)
+	addDryRun(cmd)
+	addChecks(cmd)
+	addForceFile(cmd)
+	addAllow(cmd, apiv1.WarnSimilarNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	scoped(cmd, func(ctx context.Context, s session, args []string) error {
@@ -88,84 +89,30 @@ func newImport() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		result, err := s.upload(ctx, packed, *overwrite, true)
+		archive, err := configzip.Read(string(packed), configzip.Limits{Items: configzip.MaxItems, Bytes: configzip.MaxUnpacked, SkipBad: true})
 		if err != nil {
-			return err
+			return cli.Usagef("nothing was stored: %w", err)
+		} else if len(archive.Items)+len(archive.Ignored) == 0 {
+			return cli.Usagef("the zip holds no configuration: it needs files named GROUP/DATAID")
 		}
-		if err := s.showImport(result); err != nil {
-			return err
+		var (
+			entries []entry
+			skipped []apiv1.ConfigImportItem
+		)
+		for _, item := range archive.Items {
+			c := configplan.Publish(item.Op(s.namespace, nil))
+			c.SkipExisting = !*overwrite
+			entries = append(entries, entry{change: c})
 		}
-		counts, verb := outcomes(result), "Planned"
-		if changes := counts[apiv1.ImportCreated] + counts[apiv1.ImportUpdated]; changes > 0 && !*dryRun {
-			if err := s.Confirm(fmt.Sprintf("Store %s in namespace %s?", output.Count(changes, "configuration"), s.namespace)); err != nil {
-				return err
-			}
-			if result, err = s.upload(ctx, packed, *overwrite, false); err != nil {
-				return err
-			}
-			counts = outcomes(result)
+		for _, i := range archive.Ignored {
+			skipped = append(skipped, apiv1.ConfigImportItem{Name: i.Name, Outcome: apiv1.ImportSkipped, Reason: i.Explain()})
 		}
-		if !*dryRun {
-			verb = "Imported"
-		}
-		err = s.Done(result, "%s: %d created, %d updated, %d unchanged, %d skipped.", verb,
-			counts[apiv1.ImportCreated], counts[apiv1.ImportUpdated], counts[apiv1.ImportUnchanged], counts[apiv1.ImportSkipped])
-		if err == nil && !*dryRun {
-			err = s.await(ctx, s.imported(result)...)
-		}
-		if err == nil && counts[apiv1.ImportSkipped] > 0 {
-			err = cli.Exitf(cli.ExitDiffers, "%s of the zip skipped; --overwrite replaces those that exist", output.Count(counts[apiv1.ImportSkipped], "file"))
+		b, err := s.planBatch(ctx, entries)
+		if err == nil {
+			_, err = b.store(ctx, "Imported", skipped)
 		}
 		return err
 	})
 	cmd.Flags().Lookup("group").Hidden = true
 	return cmd
-}
-
-func (s session) upload(ctx context.Context, packed []byte, overwrite, dryRun bool) (result apiv1.ConfigImport, err error) {
-	err = s.API.Do(ctx, api.Request{
-		Method: http.MethodPost, Path: api.Path("configs", "import"), Repeatable: dryRun, Timeout: max(s.API.Config().Timeout, archiveTimeout),
-		Query: api.Query("namespace", s.namespace, "reason", s.Reason(),
-			"overwrite", fmt.Sprint(overwrite), "dryRun", fmt.Sprint(dryRun), "force", fmt.Sprint(s.forced())),
-		Upload: func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(packed)), nil },
-	}, &result)
-	return result, withForceAdvice(err)
-}
-
-// imported are the configurations that now have the zip's content.
-func (s session) imported(result apiv1.ConfigImport) (keys []apiv1.ConfigKey) {
-	for _, item := range result.Items {
-		if group, dataID, _ := strings.Cut(item.Name, "/"); item.Outcome != apiv1.ImportSkipped {
-			keys = append(keys, apiv1.ConfigKey{Namespace: s.namespace, Group: group, DataID: dataID})
-		}
-	}
-	return keys
-}
-
-func outcomes(result apiv1.ConfigImport) map[string]int {
-	counts := map[string]int{}
-	for _, item := range result.Items {
-		counts[item.Outcome]++
-	}
-	return counts
-}
-
-// showImport prints a plan for people; scripts get it with the result.
-func (s session) showImport(plan apiv1.ConfigImport) error {
-	defer s.noteEntries(plan.Entries)
-	if s.Format != output.Table {
-		return nil
-	}
-	return s.Print(nil, func(t *output.Text) {
-		for _, item := range plan.Items {
-			switch item.Outcome {
-			case apiv1.ImportCreated:
-				t.Row(actionCreate, item.Name)
-			case apiv1.ImportUpdated:
-				t.Row(actionUpdate, item.Name)
-			case apiv1.ImportSkipped:
-				t.Row("skip", item.Name+": "+item.Reason)
-			}
-		}
-	})
 }

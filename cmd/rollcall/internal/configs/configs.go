@@ -4,7 +4,6 @@ package configs
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"net/url"
 	"os"
 	"strings"
@@ -26,7 +25,7 @@ func Command() *cobra.Command {
   rollcall configs get shop.yaml > shop.yaml
   rollcall configs set shop.yaml -f shop.yaml --wait`
 	cmd.AddCommand(newList("list"), newGet(), newSet(), newEdit(), newDelete(), newHistory(), newDiff(), newRollback(), newPromote(),
-		newListeners(), newWatch(), newExport(), newImport(), newApply(), newHold())
+		newListeners(), newWatch(), newExport(), newImport(), newApply(), newClone(), newHold())
 	return cmd
 }
 
@@ -36,6 +35,8 @@ type session struct {
 	namespace string
 	// group is empty unless -g was given.
 	group string
+	// accepted are the stops that the user has passed by answering a question.
+	accepted []string
 }
 
 // scoped makes cmd a remote command with -n and -g.
@@ -54,7 +55,7 @@ func scoped(cmd *cobra.Command, run func(ctx context.Context, s session, args []
 
 func scopeOf(s *cli.Session) session {
 	flag := func(name string) string { return s.Cmd.Flags().Lookup(name).Value.String() }
-	return session{s, cmp.Or(flag("namespace"), os.Getenv(cli.EnvNamespace), s.Saved.Namespace, registry.DefaultNamespace), flag("group")}
+	return session{Session: s, namespace: cmp.Or(flag("namespace"), os.Getenv(cli.EnvNamespace), s.Saved.Namespace, registry.DefaultNamespace), group: flag("group")}
 }
 
 // named is scoped for a command whose first argument is NAME. run gets the other arguments.
@@ -109,7 +110,11 @@ func (s session) get(ctx context.Context, k apiv1.ConfigKey, more ...string) (c 
 
 // list lists the configurations of a namespace, in the group of -g if that was given.
 func (s session) list(ctx context.Context, namespace string) ([]apiv1.ConfigSummary, error) {
-	return api.List[apiv1.ConfigSummary](ctx, s.API, api.Path("configs"), api.Query("namespace", namespace, "group", s.group))
+	all, err := api.List[apiv1.ConfigSummary](ctx, s.API, api.Path("configs"), api.Query("namespace", namespace, "group", s.group))
+	if err == nil && len(all) == 0 {
+		err = s.checkOpen(ctx, namespace)
+	}
+	return all, err
 }
 
 // history holds the newest version first. A key without any is not found.
@@ -125,21 +130,10 @@ func change(action string, k apiv1.ConfigKey) apiv1.ConfigChange {
 	return apiv1.ConfigChange{Action: action, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID}
 }
 
-// commit sends changes that take effect together.
-func (s session) commit(ctx context.Context, changes ...apiv1.ConfigChange) (result apiv1.ConfigResult, err error) {
-	err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "changes"), Query: api.Query("reason", s.Reason()),
-		Body: apiv1.ConfigChanges{Changes: changes, Force: s.forced()}}, &result)
-	return result, withForceAdvice(err)
-}
-
-func addForce(cmd *cobra.Command) {
-	cmd.Flags().Bool("force", false, "publish YAML, JSON or XML that does not parse")
-}
-
-// forced is false for a command without --force.
-func (s session) forced() bool {
-	force, _ := s.Cmd.Flags().GetBool("force")
-	return force
+// given is false for a command without that boolean flag.
+func (s session) given(flag string) bool {
+	on, _ := s.Cmd.Flags().GetBool(flag)
+	return on
 }
 
 // exclusive refuses two flags together. Cobra's own check would not exit as for a bad command line.

@@ -1,9 +1,11 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +18,7 @@ func newDiff() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "diff [NAME] [REVISION] [REVISION]", Short: "Compare revisions, namespaces, or the cluster with files",
 		Long: "Print the differences of contents as a unified diff. The exit code is 7 if there are any.",
-		Example: `  rollcall configs diff shop.yaml                      # its last change
+		Example: `  rollcall configs diff shop.yaml                      # the last content that differs to the present one
   rollcall configs diff shop.yaml 120                  # revision 120 to the present one
   rollcall configs diff shop.yaml 120 135
   rollcall configs diff shop.yaml -f shop.yaml
@@ -49,7 +51,7 @@ func newDiff() *cobra.Command {
 		case len(args) == 0:
 			var f *folder
 			if f, err = s.readFolder(ctx, *path); err == nil {
-				differences, err = s.compareFolder(ctx, f, true)
+				differences, err = s.compareFolder(ctx, f)
 			}
 		default:
 			differences, err = s.compareFile(ctx, k, *path)
@@ -104,6 +106,7 @@ func (s session) compareNamespaces(ctx context.Context, other string, only apiv1
 		}
 		maps.DeleteFunc(all, func(k apiv1.ConfigKey, _ side) bool { return only.DataID != "" && k != only })
 		both[i] = all
+		s.noteGrays(all)
 	}
 	if only.DataID != "" && len(both[0])+len(both[1]) == 0 {
 		return nil, cli.Exitf(cli.ExitNotFound, "%s exists in neither namespace", name(only))
@@ -117,7 +120,10 @@ func (s session) compareFile(ctx context.Context, k apiv1.ConfigKey, path string
 		return nil, err
 	}
 	now, err := s.get(ctx, k)
-	return compare(sides{k: storedSide(k, now.Version)}, sides{k: fileSide(file{path: fileName(path), content: content})}), err
+	stored := storedSide(k, now.Version)
+	stored.grays = now.Grays
+	s.noteGrays(sides{k: stored})
+	return compare(sides{k: stored}, sides{k: fileSide(file{path: fileName(path), content: content})}), err
 }
 
 // compareRevisions takes the last change for no revision, and the present formal content as the second of one.
@@ -127,7 +133,7 @@ func (s session) compareRevisions(ctx context.Context, k apiv1.ConfigKey, typed 
 		return nil, err
 	}
 	if len(typed) == 0 {
-		replaced, err := lastReplaced(k, history)
+		replaced, err := lastDifferent(k, history)
 		if err != nil {
 			return nil, err
 		}
@@ -147,6 +153,11 @@ func (s session) compareRevisions(ctx context.Context, k apiv1.ConfigKey, typed 
 			return nil, cli.Exitf(cli.ExitNotFound, "the history of configuration %s has no revision %d", k, revision)
 		}
 		both[i] = storedSide(k, v)
+	}
+	if len(typed) < 2 {
+		now := present(history)
+		delete(now, "")
+		s.noteGrays(sides{k: {key: k, grays: slices.SortedFunc(maps.Values(now), func(a, b apiv1.ConfigVersion) int { return cmp.Compare(a.Revision, b.Revision) })}})
 	}
 	return compare(sides{k: both[0]}, sides{k: both[1]}), nil
 }

@@ -25,7 +25,7 @@ func newEdit() *cobra.Command {
 			"meanwhile, or anything else fails, nothing is published and your text stays in a file.",
 	})
 	gray := cmd.Flags().String("gray", "", "edit the gray content of this `name`")
-	addForce(cmd)
+	addChecks(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		before, err := s.get(ctx, k, "gray", *gray)
@@ -41,14 +41,15 @@ func newEdit() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		result, err := s.editDraft(ctx, before, path)
+		o := &single{session: s, change: change(apiv1.ConfigPublish, k)}
+		result, err := o.editDraft(ctx, before, path)
 		if text, _ := os.ReadFile(path); err != nil && string(text) != before.Content {
 			return fmt.Errorf("%w\nYour text is in %s", err, path)
 		}
 		if err := errors.Join(err, os.Remove(path)); err != nil {
 			return err
 		}
-		return s.published(ctx, k, before.Version.Gray, result, "Published")
+		return o.published(ctx, before.Version.Gray, result, "Published")
 	})
 }
 
@@ -63,8 +64,8 @@ func draft(c apiv1.Config) (path string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-func (s session) editDraft(ctx context.Context, before apiv1.Config, path string) (result apiv1.ConfigResult, err error) {
-	k, c := before.ConfigKey, change(apiv1.ConfigPublish, before.ConfigKey)
+func (o *single) editDraft(ctx context.Context, before apiv1.Config, path string) (result apiv1.ConfigResult, err error) {
+	s, k, c := o.session, before.ConfigKey, &o.change
 	c.Gray, c.IfRevision = before.Version.Gray, &before.Version.Revision
 	for {
 		if err := s.runEditor(path); err != nil {
@@ -73,9 +74,12 @@ func (s session) editDraft(ctx context.Context, before apiv1.Config, path string
 		if c.Content, err = s.readContent(ctx, path); err != nil || c.Content == before.Content {
 			return apiv1.ConfigResult{Revisions: []uint64{before.Version.Revision}}, err
 		}
-		switch result, err = s.commit(ctx, c); {
+		if err := o.plan(ctx); err != nil {
+			return result, err
+		}
+		switch result, err = o.run(ctx); {
 		case err == nil:
-			return result, writeText(s.Cmd.ErrOrStderr(), unified(label(k, before.Version.Revision), label(k, result.Revisions[0]), before.Content, c.Content))
+			return result, writeText(s.Cmd.ErrOrStderr(), s.unified(label(k, before.Version.Revision), label(k, result.Revisions[0]), before.Content, c.Content))
 		case api.Status(err) == http.StatusPreconditionFailed:
 			return result, cli.Exitf(cli.ExitFailure, "someone else has changed %s since revision %d, so nothing was published.\n"+
 				"rollcall configs diff %[1]s %[2]d shows their change", name(k), before.Version.Revision)

@@ -2,10 +2,8 @@ package configs
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,13 +14,10 @@ import (
 )
 
 const (
-	// rolloutInterval lies between two looks at the listeners.
-	rolloutInterval = 200 * time.Millisecond
-	// memberTimeout is how long a wait goes on for a member that does not respond. One that is down or
-	// partitioned keeps no clients, and must not fail every deployment.
-	memberTimeout = 5 * time.Second
 	// maxNamed bounds the listeners that a message names.
 	maxNamed = 20
+	// allListeners is the most that a node lists.
+	allListeners = 100_000
 )
 
 func (s session) rollout(ctx context.Context, k apiv1.ConfigKey, limit int) (r apiv1.ConfigRollout, err error) {
@@ -57,7 +52,7 @@ func newListeners() *cobra.Command {
 		if err := s.await(ctx, k); err != nil {
 			return err
 		}
-		r, err := s.rollout(ctx, k, 100_000)
+		r, err := s.rollout(ctx, k, allListeners)
 		if err != nil {
 			return err
 		}
@@ -113,7 +108,7 @@ func (s session) noteUnanswered(members []string) {
 // noteUse names the listeners that would lose a configuration, or its gray content of a name. It reports
 // whether there are any, or may be.
 func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) (used bool, err error) {
-	r, err := s.rollout(ctx, k, 100_000)
+	r, err := s.rollout(ctx, k, allListeners)
 	var users []string
 	for _, l := range r.Listeners {
 		if gray == "" || l.Gray != nil && l.Gray.Name == gray {
@@ -135,65 +130,4 @@ func someOf(names []string, total int, separator string) string {
 		text += fmt.Sprintf("%sand %d more", separator, total-shown)
 	}
 	return text
-}
-
-func addWait(cmd *cobra.Command) {
-	cmd.Flags().Bool("wait", false, "return when every listener holds the new content; otherwise name those that do not, with exit code 7")
-	cmd.Flags().Duration("wait-timeout", 30*time.Second, "how long --wait waits; it implies --wait")
-}
-
-// await does what --wait asks for.
-func (s session) await(ctx context.Context, keys ...apiv1.ConfigKey) error {
-	wait, _ := s.Cmd.Flags().GetBool("wait")
-	timeout, _ := s.Cmd.Flags().GetDuration("wait-timeout")
-	if len(keys) == 0 || !wait && !s.Cmd.Flags().Changed("wait-timeout") {
-		return nil
-	}
-	start := time.Now()
-	rollouts := make([]apiv1.ConfigRollout, len(keys))
-	err := api.Each(ctx, keys, func(ctx context.Context, i int, k apiv1.ConfigKey) error {
-		for {
-			r, err := s.rollout(ctx, k, maxNamed)
-			arrived := r.Current == r.Total && (len(r.Unanswered) == 0 || time.Since(start) > memberTimeout)
-			if rollouts[i] = r; err != nil || arrived || time.Since(start) > timeout {
-				return err
-			}
-			if !api.Pause(ctx, rolloutInterval) {
-				return ctx.Err()
-			}
-		}
-	})
-	if errors.Is(err, api.ErrUnavailable) { // whose exit code would say that nothing was changed
-		return cli.Exitf(cli.ExitDiffers, "cannot tell which listeners hold the content: %v", err)
-	} else if err != nil {
-		return err
-	}
-	return s.reportArrival(keys, rollouts, timeout)
-}
-
-func (s session) reportArrival(keys []apiv1.ConfigKey, rollouts []apiv1.ConfigRollout, timeout time.Duration) error {
-	var behind, unanswered []string
-	total, current := 0, 0
-	for i, r := range rollouts {
-		total, current = total+r.Total, current+r.Current
-		if len(r.Unanswered) > 0 {
-			unanswered = r.Unanswered
-		}
-		for _, l := range r.Listeners {
-			if !l.Current {
-				behind = append(behind, output.Escape(fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(keys[i]))))
-			}
-		}
-	}
-	s.noteUnanswered(unanswered)
-	switch {
-	case current < total:
-		return cli.Exitf(cli.ExitDiffers, "after %s the content has not reached %d of %s:\n  %s",
-			timeout, total-current, output.Count(total, "listener"), someOf(behind, total-current, "\n  "))
-	case total == 0:
-		s.Note("No client listens.")
-	default:
-		s.Note("%d of %s up to date.", current, output.Count(total, "listener"))
-	}
-	return nil
 }

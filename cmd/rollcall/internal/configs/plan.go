@@ -6,10 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/aymanbagabas/go-udiff"
-
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -21,7 +18,8 @@ type side struct {
 	key      apiv1.ConfigKey
 	revision uint64
 	content  string
-	kind     string
+	// grays stay beside a formal content.
+	grays []apiv1.ConfigVersion
 }
 
 func label(k apiv1.ConfigKey, revision uint64) string { return fmt.Sprintf("%s@%d", k, revision) }
@@ -30,7 +28,7 @@ func storedSide(k apiv1.ConfigKey, v apiv1.ConfigVersion) side {
 	if v.Deleted {
 		return side{}
 	}
-	return side{label: label(k, v.Revision), md5: v.MD5, key: k, revision: v.Revision, kind: v.Type}
+	return side{label: label(k, v.Revision), md5: v.MD5, key: k, revision: v.Revision}
 }
 
 func fileSide(f file) side {
@@ -46,7 +44,9 @@ func (s session) storedSides(ctx context.Context, namespace string) (sides, erro
 	all := sides{}
 	for _, c := range stored {
 		if c.Formal != nil {
-			all[apiv1.ConfigKey{Namespace: s.namespace, Group: c.Group, DataID: c.DataID}] = storedSide(c.ConfigKey, *c.Formal)
+			one := storedSide(c.ConfigKey, *c.Formal)
+			one.grays = c.Grays
+			all[apiv1.ConfigKey{Namespace: s.namespace, Group: c.Group, DataID: c.DataID}] = one
 		}
 	}
 	return all, err
@@ -64,7 +64,9 @@ type difference struct {
 	apiv1.ConfigKey
 	Action string `json:"action"`
 	// Diff is filled by addDiffs.
-	Diff     string `json:"diff,omitempty"`
+	Diff string `json:"diff,omitempty"`
+	// Step is set in a plan.
+	Step     *apiv1.ConfigStep `json:"step,omitempty"`
 	from, to side
 }
 
@@ -90,41 +92,31 @@ func compare(from, to sides) []difference {
 	return differences
 }
 
-// compareFolder lists what apply would do. It deletes only with prune, and only in the folder's groups:
-// frameworks such as Dubbo keep configurations of their own in other groups. It deletes no encrypted
-// configuration, since apply could not publish one.
-func (s session) compareFolder(ctx context.Context, f *folder, prune bool) ([]difference, error) {
+// compareFolder lists what apply --prune would do.
+func (s session) compareFolder(ctx context.Context, f *folder) ([]difference, error) {
 	stored, err := s.storedSides(ctx, s.namespace)
 	if err != nil {
 		return nil, err
 	}
-	wanted := sides{}
+	present, wanted := sides{}, sides{}
 	for k, one := range f.files {
-		wanted[k] = fileSide(one)
+		present[k], wanted[k] = stored[k], fileSide(one)
 	}
-	others := map[string]bool{}
-	var encrypted []string
-	maps.DeleteFunc(stored, func(k apiv1.ConfigKey, _ side) bool {
-		switch {
-		case wanted[k].md5 != "":
-			return false
-		case !f.groups[k.Group]:
-			others[k.Group] = true
-		case config.Encrypted(k.DataID):
-			encrypted = append(encrypted, name(k))
-		default:
-			return !prune
+	for _, k := range s.withoutFile(f, stored) {
+		present[k] = stored[k]
+	}
+	s.noteGrays(present)
+	return compare(present, wanted), nil
+}
+
+// noteGrays names the gray contents beside the formal ones that are compared.
+func (s session) noteGrays(compared sides) {
+	for _, k := range slices.SortedFunc(maps.Keys(compared), compareKeys) {
+		for _, v := range compared[k].grays {
+			s.Note("%s also has the gray content %s, which is not compared: its clients (%s) get revision %d instead.",
+				compared[k].key, v.Gray.Name, audience(*v.Gray), v.Revision)
 		}
-		return true
-	})
-	if slices.Sort(encrypted); prune && len(encrypted) > 0 {
-		s.Note("Encrypted configurations are left alone: %s.", someOf(encrypted, len(encrypted), ", "))
 	}
-	if prune && len(others) > 0 {
-		s.Note("Groups that the folder lacks are left alone: %s. An empty directory with a group's name empties that group.",
-			someOf(slices.Sorted(maps.Keys(others)), len(others), ", "))
-	}
-	return compare(stored, wanted), nil
 }
 
 func (s session) addDiffs(ctx context.Context, differences []difference) error {
@@ -139,11 +131,7 @@ func (s session) addDiffs(ctx context.Context, differences []difference) error {
 				}
 			}
 		}
-		differences[i].Diff = unified(d.from.label, d.to.label, d.from.content, d.to.content)
+		differences[i].Diff = s.unified(d.from.label, d.to.label, d.from.content, d.to.content)
 		return nil
 	})
-}
-
-func unified(fromLabel, toLabel, from, to string) string {
-	return udiff.Unified(output.Escape(fromLabel), output.Escape(toLabel), from, to)
 }

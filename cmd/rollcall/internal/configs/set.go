@@ -18,7 +18,7 @@ func newSet() *cobra.Command {
 		Use: "set NAME", Short: "Publish a file, for all clients or as a gray release",
 		Long: "Publish the exact bytes of a UTF-8 file. Attributes that you do not name stay as they are.\n" +
 			"YAML, JSON and XML must parse. A gray content reaches only some clients, until promote or delete --gray ends it.",
-		Example: `  rollcall configs set shop.yaml -f shop.yaml --wait
+		Example: `  rollcall configs set shop.yaml -f shop.yaml --strict --wait
   rollcall configs set shop.yaml -f next.yaml --gray-ips 10.0.0.7,10.0.0.8
   rollcall configs set shop.yaml -f next.yaml --gray east --gray-labels zone=east`,
 	})
@@ -33,7 +33,9 @@ func newSet() *cobra.Command {
 	f.String("gray-labels", "", "only for clients with all these `key=value` labels; needs --gray")
 	f.String("gray", "", "the `name` of the gray content of --gray-labels")
 	ifRevision := f.Uint64("if-revision", 0, "publish only over this `revision`; 0 only creates")
-	addForce(cmd)
+	addDryRun(cmd)
+	addChecks(cmd)
+	addAllow(cmd, apiv1.WarnSimilarNamespace)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		c, err := publishOf(f, k)
@@ -49,11 +51,11 @@ func newSet() *cobra.Command {
 		if c.Content, err = s.readContent(ctx, *file); err != nil {
 			return err
 		}
-		result, err := s.commit(ctx, c)
+		o, err := s.prepare(ctx, c)
 		if err != nil {
 			return err
 		}
-		return s.published(ctx, k, c.Gray, result, "Published")
+		return o.publish(ctx, c.Gray, "Published")
 	})
 }
 
@@ -102,25 +104,4 @@ func grayOf(ips, tag, labels, grayName *string) (*apiv1.ConfigGray, error) {
 		return nil, cli.Usagef("the gray rule or its name is empty; nothing was published")
 	}
 	return new(apiv1.ConfigGray(grays[0])), nil
-}
-
-// published reports a write that made one content, and then waits if asked to.
-func (s session) published(ctx context.Context, k apiv1.ConfigKey, gray *apiv1.ConfigGray, result apiv1.ConfigResult, verb string) error {
-	format, whom := "%s %s%s: revision %d", ""
-	if gray != nil {
-		whom = " as gray content " + gray.Name + " (" + audience(*gray) + ")"
-	}
-	if !result.Changed {
-		format += " (no change)"
-	}
-	if err := s.Done(result, format, verb, name(k), whom, result.Revisions[0]); err != nil {
-		return err
-	}
-	if gray == nil {
-		now, _ := s.get(ctx, k) // only for the note; the caller may lack the permission
-		for _, v := range now.Grays {
-			s.Note("The gray content %s stays: its clients (%s) do not get this revision.", v.Gray.Name, audience(*v.Gray))
-		}
-	}
-	return s.await(ctx, k)
 }

@@ -3,13 +3,11 @@ package configs
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -101,20 +99,6 @@ func forTerminal(text string) string {
 		b.WriteString(strings.Join(cells, "\t") + "\n")
 	}
 	return b.String()
-}
-
-const forceAdvice = "nothing was published; --force publishes it as it is"
-
-func isSyntaxError(err error) bool {
-	e, ok := errors.AsType[*api.Error](err)
-	return ok && e.Code == apiv1.CodeSyntax
-}
-
-func withForceAdvice(err error) error {
-	if isSyntaxError(err) {
-		return fmt.Errorf("%w\n%s", err, forceAdvice)
-	}
-	return err
 }
 
 func errEncrypted(k apiv1.ConfigKey) error {

@@ -2,6 +2,7 @@ package configs
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -33,9 +34,14 @@ func newDelete() *cobra.Command {
 	gray := cmd.Flags().String("gray", "", "end only the gray content of this `name`; its clients get the formal one")
 	purge := cmd.Flags().Bool("purge", false, "erase the history too, for example after a password was published by mistake (administrators)")
 	cmd.PreRunE = exclusive("gray", "purge")
+	addDryRun(cmd)
+	addAllow(cmd, stopEmptyNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+		if err := s.checkNamedNamespace(); err != nil {
+			return err
+		}
 		history, err := s.history(ctx, k)
 		if err != nil {
 			return err
@@ -52,22 +58,36 @@ func newDelete() *cobra.Command {
 		case len(now) == 0:
 			return cli.Exitf(cli.ExitNotFound, "configuration %s is already deleted", k)
 		}
-		used, err := s.noteUse(ctx, k, *gray)
-		if err == nil && (used || *purge) {
-			err = s.Confirm("Delete " + what + "?")
-		}
+		o, err := s.prepare(ctx, c)
 		if err != nil {
 			return err
 		}
-		result, err := s.commit(ctx, c)
-		if err != nil {
-			return err
-		}
-		if err := s.Done(result, "Deleted %s", what); err != nil {
-			return err
-		}
-		return s.await(ctx, k)
+		return o.delete(ctx, *gray, what)
 	})
+}
+
+// delete asks first if clients listen, or if the history goes too.
+func (o *single) delete(ctx context.Context, gray, what string) error {
+	k := keyOf(o.change)
+	o.tell()
+	used, err := o.noteUse(ctx, k, gray)
+	switch {
+	case err == nil && o.given("dry-run"):
+		return o.rehearse()
+	case err == nil && (used || o.change.Action == apiv1.ConfigPurge):
+		err = o.Confirm("Delete " + what + " in namespace " + k.Namespace + "?")
+	}
+	if err != nil {
+		return err
+	}
+	result, err := o.run(ctx)
+	if err != nil {
+		return err
+	}
+	if err := o.Done(result, "Deleted %s", what); err != nil {
+		return err
+	}
+	return o.await(ctx, k)
 }
 
 func parseRevision(text string) (uint64, error) {
@@ -81,43 +101,60 @@ func parseRevision(text string) (uint64, error) {
 func newRollback() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "rollback NAME [REVISION]", Short: "Publish an earlier revision again",
-		Long: "Publish the content and attributes of REVISION as a new revision. Without REVISION, undo the last change\n" +
-			"of the formal content, also a deletion. The revision of a gray content comes back as that gray content.",
+		Long: "Publish the content and attributes of REVISION as a new revision. Without REVISION, go back to the last formal\n" +
+			"content that differs, also after a deletion. The revision of a gray content comes back as that gray content.",
 	})
+	addDryRun(cmd)
 	addWait(cmd)
-	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) error {
-		history, err := s.history(ctx, k)
-		if err != nil {
-			return err
-		}
+	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) (err error) {
 		c := change(apiv1.ConfigRollback, k)
-		switch {
-		case len(args) > 0:
-			c.Revision, err = parseRevision(args[0])
-		case lastWasGray(history):
-			err = cli.Usagef("the last change of %s was to the gray content %s, so nothing was changed. "+
-				"Name a revision, or end the gray release with rollcall configs delete %[1]s --gray %[2]s", name(k), history[0].Gray.Name)
-		default:
-			c.Revision, err = lastReplaced(k, history)
+		if len(args) > 0 {
+			if c.Revision, err = parseRevision(args[0]); err != nil {
+				return err
+			}
 		}
+		o, err := s.prepare(ctx, c)
 		if err != nil {
 			return err
 		}
-		target, _ := versionOf(history, c.Revision) // the node explains one that is missing
-		c.IfRevision = new(present(history)[target.GrayName()].Revision)
-		result, err := s.commit(ctx, c)
+		source, err := o.chooseRevision(ctx)
 		if err != nil {
 			return err
 		}
-		return s.published(ctx, k, target.Gray, result, "Restored revision "+strconv.FormatUint(c.Revision, 10)+" of")
+		return o.publish(ctx, source.Gray, "Restored revision "+strconv.FormatUint(source.Revision, 10)+" of")
 	})
 }
 
-// lastWasGray is false for a promotion, which ends a gray content in the entry that changes the formal one.
-func lastWasGray(history []apiv1.ConfigVersion) bool {
-	last := history[0]
-	promoted := last.Deleted && len(history) > 1 && isFormal(history[1]) && history[1].Time.Equal(last.Time) && history[1].Revision+1 == last.Revision
-	return !isFormal(last) && !promoted
+// chooseRevision binds a rollback to the version that the plan has chosen, and to the one that it replaces.
+func (o *single) chooseRevision(ctx context.Context) (source apiv1.ConfigVersion, err error) {
+	step := o.step()
+	if step.Error != nil {
+		return source, refusalOf(step)
+	}
+	if step.Source != nil {
+		o.change.Revision, o.change.IfRevision = step.Source.Revision, revisionOf(step.Replaces)
+		return *step.Source, nil
+	}
+	// There is no plan, or the caller may not read the history, which then says so.
+	k := keyOf(o.change)
+	history, err := o.history(ctx, k)
+	if err == nil && o.change.Revision == 0 {
+		if !isFormal(history[0]) {
+			return source, cli.Usagef("the last change of %s was to a gray content, so nothing was changed. Name a revision", name(k))
+		}
+		o.change.Revision, err = lastDifferent(k, history)
+	}
+	source, _ = versionOf(history, o.change.Revision) // the node explains one that is missing
+	o.change.IfRevision = new(present(history)[source.GrayName()].Revision)
+	return source, err
+}
+
+// revisionOf is the condition that a version, or with nil none, is still the present one.
+func revisionOf(v *apiv1.ConfigVersion) *uint64 {
+	if v == nil {
+		return new(uint64)
+	}
+	return new(v.Revision)
 }
 
 func versionOf(history []apiv1.ConfigVersion, revision uint64) (apiv1.ConfigVersion, bool) {
@@ -127,20 +164,29 @@ func versionOf(history []apiv1.ConfigVersion, revision uint64) (apiv1.ConfigVers
 	return apiv1.ConfigVersion{}, false
 }
 
-// lastReplaced is the revision that the last change of the formal content replaced or deleted.
-func lastReplaced(k apiv1.ConfigKey, history []apiv1.ConfigVersion) (uint64, error) {
-	i := slices.IndexFunc(history, isFormal)
-	if i < 0 || history[i].Replaces == 0 {
+// lastDifferent is the revision of the last formal content that is not the present text. If the text has always been
+// the same, it is the revision before the present one.
+func lastDifferent(k apiv1.ConfigKey, history []apiv1.ConfigVersion) (uint64, error) {
+	now := present(history)[""]
+	earlier := slices.DeleteFunc(slices.Clone(history), func(v apiv1.ConfigVersion) bool {
+		return !isFormal(v) || v.Deleted || v.Revision == now.Revision
+	})
+	if len(earlier) == 0 {
 		return 0, cli.Exitf(cli.ExitNotFound, "nothing was replaced by the last change of %s: name a revision from rollcall configs history", name(k))
 	}
-	return history[i].Replaces, nil
+	i := slices.IndexFunc(earlier, func(v apiv1.ConfigVersion) bool { return v.MD5 != now.MD5 })
+	return earlier[max(i, 0)].Revision, nil
 }
 
 func newPromote() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "promote NAME [GRAY]", Short: "Give a gray content to all clients",
-		Long: "Make a gray content the formal one and end the gray release, in one step. GRAY is needed only if there are several.",
+		Long: "Make a gray content the formal one and end the gray release, in one step. GRAY is needed only if there are several.\n" +
+			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.",
 	})
+	addDryRun(cmd)
+	addAllow(cmd, apiv1.WarnLaterChange)
+	cli.AddYes(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) error {
 		history, err := s.history(ctx, k)
@@ -158,10 +204,28 @@ func newPromote() *cobra.Command {
 			return cli.Usagef("%s has several gray contents; name one of %s", name(k), strings.Join(args, ", "))
 		}
 		c.Gray, c.Revision, c.IfRevision = &apiv1.ConfigGray{Name: args[0]}, now[args[0]].Revision, new(now[""].Revision)
-		result, err := s.commit(ctx, c)
+		o, err := s.prepare(ctx, c)
+		if err == nil && stopsFor(o.step(), apiv1.WarnLaterChange) && !s.given("dry-run") {
+			err = o.confirmUndoing(ctx)
+		}
 		if err != nil {
 			return err
 		}
-		return s.published(ctx, k, nil, result, "Promoted the gray content "+args[0]+" of")
+		return o.publish(ctx, nil, "Promoted the gray content "+args[0]+" of")
 	})
+}
+
+// confirmUndoing asks before a promotion over a later change.
+func (o *single) confirmUndoing(ctx context.Context) error {
+	o.accepted = []string{apiv1.WarnLaterChange}
+	if err := o.plan(ctx); err != nil {
+		return err
+	}
+	o.tell()
+	k := keyOf(o.change)
+	o.Note("rollcall configs diff %s %d %d -n %s shows what all clients would get.", name(k), *o.change.IfRevision, o.change.Revision, k.Namespace)
+	if err := o.Confirm("Promote it all the same?"); err != nil {
+		return fmt.Errorf("%w\nAdd the later change to the gray content first, or pass --allow %s", err, apiv1.WarnLaterChange)
+	}
+	return nil
 }

@@ -9,14 +9,11 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configplan"
 )
 
 // A write holds this many keys or bytes of content, or one larger key.
-const (
-	batchKeys  = 100
-	batchBytes = 1 << 20
-)
-
 // namespace is one pass over one namespace.
 type namespace struct {
 	*Syncer
@@ -148,18 +145,14 @@ func (n *namespace) add(p pair) {
 func (n *namespace) writeAll(ctx context.Context, due []pair, progress Progress) error {
 	step, end := progress("writing", len(due))
 	defer end()
-	for len(due) > 0 {
-		count, bytes := 1, due[0].size()
-		for ; count < min(len(due), batchKeys) && bytes+due[count].size() <= batchBytes; count++ {
-			bytes += due[count].size()
-		}
-		if err := n.write(ctx, due[:count]); err != nil {
+	// The ledger goes with each batch, and may grow to the limit of a content.
+	for _, batch := range config.Split(due, pair.load, config.Load{Ops: 1, Bytes: config.MaxContent}) {
+		if err := n.write(ctx, batch); err != nil {
 			return err
 		}
-		for range count {
+		for range batch {
 			step()
 		}
-		due = due[count:]
 	}
 	if !n.mode.Copy || maps.Equal(n.entries, n.ledger.stored) {
 		return nil
@@ -167,12 +160,11 @@ func (n *namespace) writeAll(ctx context.Context, due []pair, progress Progress)
 	return n.commit(ctx, nil)
 }
 
-func (p pair) size() int {
-	bytes := len(p.theirs.Attributes.Schema)
-	for _, content := range p.theirs.Contents {
-		bytes += len(content.Text)
+func (p pair) load() (sum config.Load) {
+	for _, change := range changesOf(p.ConfigKey, p.theirs.Config, p.ours) {
+		sum = sum.Plus(configplan.SizeOf(change))
 	}
-	return bytes
+	return sum
 }
 
 // write writes a batch. It halves one that rollcall refuses, until the keys to blame are alone.

@@ -2,6 +2,7 @@ package configsync
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -69,10 +70,13 @@ func (r Rollcall) write(ctx context.Context, changes []apiv1.ConfigChange, reaso
 	if err := r.Limiter.Wait(ctx); err != nil {
 		return result, err
 	}
-	err = r.API.Do(ctx, api.Request{
-		Method: http.MethodPost, Path: api.Path("configs", "changes"), Query: api.Query("reason", reason), Repeatable: true,
-		Body: apiv1.ConfigChanges{Changes: changes, Force: true}, // Nacos never parses a content
-	}, &result)
+	body := &apiv1.ConfigChanges{Changes: changes, Force: true} // Nacos never parses a content
+	request := api.Request{Method: http.MethodPost, Path: api.Path("configs", "changes"), Query: api.Query("reason", reason), Repeatable: true, Body: body}
+	err = r.API.Do(ctx, request, &result)
+	if e, ok := errors.AsType[*api.Error](err); ok && e.Field == "allow" { // Nacos has these ids, and older nodes do not know the field
+		body.Allow = []string{apiv1.WarnSimilarNamespace}
+		err = r.API.Do(ctx, request, &result)
+	}
 	return result, err
 }
 

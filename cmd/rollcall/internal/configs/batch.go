@@ -1,0 +1,290 @@
+package configs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configplan"
+)
+
+// entry is one change among many. Its change names namespace and group.
+type entry struct {
+	change apiv1.ConfigChange
+	// label names where it comes from, such as a file. It may be empty.
+	label string
+	// copied is the size of what a clone copies.
+	copied int
+	step   apiv1.ConfigStep
+}
+
+func (e entry) load() config.Load {
+	return configplan.SizeOf(e.change).Plus(config.Load{Bytes: e.copied})
+}
+
+// batch is many changes, on their way from the plan to the listeners.
+type batch struct {
+	session
+	entries    []entry
+	namespaces []apiv1.ConfigTarget
+	unanswered []string
+}
+
+// planBatch plans any number of changes, in pieces. It fails if one meets a stop that is about its namespace.
+func (s session) planBatch(ctx context.Context, entries []entry) (*batch, error) {
+	if err := s.exempt(entries); err != nil {
+		return nil, err
+	}
+	b := &batch{session: s, entries: entries}
+	for _, piece := range config.Split(entries, entry.load, config.Load{}) {
+		plan, err := s.plan(ctx, changesOf(piece)...)
+		if errors.Is(err, errNoPlans) {
+			b.namespaces = []apiv1.ConfigTarget{{ID: entries[0].change.Namespace}}
+			return b, s.assumePlan(ctx, entries)
+		} else if err != nil {
+			return nil, err
+		}
+		for i, step := range plan.Steps {
+			if piece[i].step = step; stopsFor(step, apiv1.WarnSimilarNamespace) && step.Error.Code == apiv1.CodeConflict {
+				return nil, refusalOf(step)
+			}
+		}
+		for _, t := range plan.Namespaces {
+			if !slices.ContainsFunc(b.namespaces, func(known apiv1.ConfigTarget) bool { return known.ID == t.ID }) {
+				b.namespaces = append(b.namespaces, t)
+			}
+		}
+		b.unanswered = slices.Compact(slices.Sorted(slices.Values(append(b.unanswered, plan.Unanswered...))))
+	}
+	if len(b.namespaces) > 1 { // two that are new may be similar to each other, which only the second commit would find
+		b.accepted = []string{apiv1.WarnSimilarNamespace}
+	}
+	return b, nil
+}
+
+func changesOf(entries []entry) []apiv1.ConfigChange {
+	changes := make([]apiv1.ConfigChange, len(entries))
+	for i, e := range entries {
+		changes[i] = e.change
+	}
+	return changes
+}
+
+// nameOf is GROUP/DATAID, with the namespace if there are several and with the name of a gray content.
+func (b *batch) nameOf(e entry) string {
+	text := e.change.Group + "/" + e.change.DataID
+	if len(b.namespaces) > 1 {
+		text = e.change.Namespace + "/" + text
+	}
+	if e.change.Gray != nil {
+		text += " (gray content " + e.change.Gray.Name + ")"
+	}
+	return text
+}
+
+// due are the entries that change something, each bound to the revisions that the plan has shown.
+func (b *batch) due() (due []entry) {
+	for _, e := range b.entries {
+		if !e.step.Changes() {
+			continue
+		}
+		if !e.step.Hidden {
+			e.change.SkipExisting, e.change.IfRevision = false, revisionOf(e.step.Replaces)
+		}
+		if from := e.change.From; from != nil && e.step.Source != nil {
+			e.change.From = &apiv1.ConfigSource{Namespace: from.Namespace, Group: from.Group, DataID: from.DataID, Revision: e.step.Source.Revision}
+		}
+		due = append(due, e)
+	}
+	return due
+}
+
+// logEntries is the number of those that the changes take.
+func (b *batch) logEntries() int { return len(config.Split(b.due(), entry.load, config.Load{})) }
+
+var actionOfOutcome = map[string]string{apiv1.StepCreated: actionCreate, apiv1.StepUpdated: actionUpdate, apiv1.StepDeleted: actionDelete}
+
+// show prints the plan for people; scripts get it with the result. skipped never got into the plan.
+func (b *batch) show(skipped []apiv1.ConfigImportItem) error {
+	if len(b.namespaces) > 0 {
+		b.Note("Plan for namespace %s:", namespacesText(b.namespaces))
+	}
+	if b.Format == output.Table {
+		err := b.Print(nil, func(t *output.Text) {
+			for _, e := range b.entries {
+				if effect := effectText(e.step); e.step.Changes() && effect != "" {
+					t.Row(actionOfOutcome[e.step.Outcome], b.nameOf(e), effect)
+				} else if e.step.Changes() {
+					t.Row(actionOfOutcome[e.step.Outcome], b.nameOf(e))
+				}
+			}
+			for _, item := range slices.Concat(b.items(), skipped) {
+				if item.Outcome == apiv1.ImportSkipped {
+					t.Line("skip    %s: %s", item.Name, item.Reason)
+				}
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	for _, e := range b.entries {
+		if e.step.Outcome != apiv1.StepRefused {
+			b.noteStep(b.nameOf(e), e.step)
+		}
+	}
+	b.noteUnanswered(b.unanswered)
+	if n := b.logEntries(); n > 1 {
+		b.Note("This is too large for one log entry and takes %d. It is not all or nothing: after a failure, run the command again.", n)
+	}
+	return nil
+}
+
+func (b *batch) items() []apiv1.ConfigImportItem {
+	items := make([]apiv1.ConfigImportItem, len(b.entries))
+	for i, e := range b.entries {
+		items[i] = e.step.Imported(b.nameOf(e))
+	}
+	return items
+}
+
+// differences are the changes with both of their sides. The result is not nil.
+func (b *batch) differences() []difference {
+	differences := []difference{}
+	for i, e := range b.entries {
+		if !e.step.Changes() {
+			continue
+		}
+		d := difference{ConfigKey: e.step.ConfigKey, Action: actionOfOutcome[e.step.Outcome], Step: &b.entries[i].step}
+		if e.step.Replaces != nil {
+			d.from = storedSide(d.ConfigKey, *e.step.Replaces)
+		}
+		if e.step.Source != nil {
+			d.to = storedSide(apiv1.ConfigKey(configplan.SourceOf(e.change)), *e.step.Source)
+		} else {
+			d.to = side{label: cmp.Or(e.label, b.nameOf(e)), md5: e.step.MD5, content: e.change.Content}
+		}
+		differences = append(differences, d)
+	}
+	return differences
+}
+
+// showDiffs does what --diff asks for.
+func (b *batch) showDiffs(ctx context.Context, differences []difference) error {
+	if !b.given("diff") {
+		return nil
+	}
+	if err := b.addDiffs(ctx, differences); err != nil || b.Format != output.Table {
+		return err
+	}
+	return b.writeDiffs(differences)
+}
+
+// commitAll sends the changes in turn and returns the number of those that were committed.
+func (b *batch) commitAll(ctx context.Context) (done int, err error) {
+	due := b.due()
+	pieces := config.Split(due, entry.load, config.Load{})
+	for _, piece := range pieces {
+		result, err := b.commit(ctx, changesOf(piece)...)
+		switch {
+		case err != nil && done == 0:
+			return 0, err
+		case errors.Is(err, api.ErrUnavailable): // whose exit code would say that nothing was changed
+			return done, cli.Exitf(cli.ExitFailure, "stopped after %d of %d changes: %v", done, len(due), err)
+		case err != nil:
+			return done, fmt.Errorf("stopped after %d of %d changes: %w", done, len(due), err)
+		}
+		for i, step := range result.Steps {
+			b.correct(piece[i], step)
+		}
+		if done += len(piece); len(pieces) > 1 {
+			b.Note("%d of %d changes applied.", done, len(due))
+		}
+	}
+	return done, nil
+}
+
+// correct takes over what the plan could not know: the outcome for a key that the caller may not read, and a gray
+// release that began meanwhile.
+func (b *batch) correct(planned entry, done apiv1.ConfigStep) {
+	if done.Outcome == planned.step.Outcome && len(done.Stays) <= len(planned.step.Stays) {
+		return
+	}
+	for i, e := range b.entries {
+		if e.step.ConfigKey == done.ConfigKey && e.change.Gray == planned.change.Gray {
+			done.Warnings = nil
+			b.entries[i].step = done
+			b.noteStep(b.nameOf(e), done)
+		}
+	}
+}
+
+// await does what --wait asks for. Unchanged entries count too: a run that is repeated after a missed --wait has
+// nothing left to change.
+func (b *batch) await(ctx context.Context) error {
+	var arrivals []arrival
+	seen := map[apiv1.ConfigKey]bool{}
+	for _, e := range b.entries {
+		if k := e.step.ConfigKey; !seen[k] && (e.step.Changes() || e.step.Outcome == apiv1.StepUnchanged) {
+			arrivals, seen[k] = append(arrivals, arrival{key: k}), true
+		}
+	}
+	return b.awaitAll(ctx, arrivals)
+}
+
+// store is the end of an import or a clone: it shows the plan, asks, stores what it can and names the rest.
+// committed says that the user has agreed, also if nothing was left to change. verb begins the result.
+func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigImportItem) (committed bool, err error) {
+	if err := b.show(skipped); err != nil {
+		return false, err
+	}
+	if err := b.showDiffs(ctx, b.differences()); err != nil {
+		return false, err
+	}
+	result, where := apiv1.ConfigImport{Entries: b.logEntries(), Unanswered: b.unanswered}, namespacesText(b.namespaces)
+	if committed = !b.given("dry-run"); !committed {
+		verb = "Planned"
+	} else if changes := len(b.due()); changes > 0 {
+		if err := b.Confirm(fmt.Sprintf("Store %s in namespace %s?", output.Count(changes, "configuration"), where)); err != nil {
+			return false, err
+		}
+		if done, err := b.commitAll(ctx); err != nil {
+			return done > 0, err
+		}
+	}
+	counts := map[string]int{}
+	result.Items = append(b.items(), skipped...)
+	for _, item := range result.Items {
+		counts[item.Outcome]++
+	}
+	if len(b.namespaces) > 0 {
+		result.Namespace, where = b.namespaces[0], " Namespace: "+where+"."
+	}
+	err = b.Done(result, "%s: %d created, %d updated, %d unchanged, %d skipped.%s", verb,
+		counts[apiv1.ImportCreated], counts[apiv1.ImportUpdated], counts[apiv1.ImportUnchanged], counts[apiv1.ImportSkipped], where)
+	if err == nil && committed {
+		err = b.await(ctx)
+	}
+	if err == nil && counts[apiv1.ImportSkipped] > 0 {
+		err = cli.Exitf(cli.ExitDiffers, "%s skipped; the plan gives the reasons%s", output.Count(counts[apiv1.ImportSkipped], "configuration"), b.advice())
+	}
+	return committed, err
+}
+
+// advice names the flags that would take some of the skipped entries.
+func (b *batch) advice() (text string) {
+	if slices.ContainsFunc(b.entries, func(e entry) bool { return e.step.Outcome == apiv1.StepSkipped }) {
+		text += ". --overwrite replaces those that exist"
+	}
+	if slices.ContainsFunc(b.entries, func(e entry) bool { return e.step.Outcome == apiv1.StepRefused && isSyntaxError(refusalOf(e.step)) }) {
+		text += ". --force-file NAME stores one without checking its syntax"
+	}
+	return text
+}

@@ -1,0 +1,81 @@
+package configs
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// namespaceText names a namespace, and says if it is new.
+func namespaceText(t apiv1.ConfigTarget) string {
+	switch {
+	case t.New:
+		return t.ID + " (new)"
+	case t.Name != "":
+		return fmt.Sprintf("%s (%q)", t.ID, t.Name)
+	}
+	return t.ID
+}
+
+func namespacesText(targets []apiv1.ConfigTarget) string {
+	names := make([]string, len(targets))
+	for i, t := range targets {
+		names[i] = namespaceText(t)
+	}
+	return someOf(names, len(names), ", ")
+}
+
+// effectText says which revision a step replaces and how many listeners it reaches. It may be empty.
+func effectText(step apiv1.ConfigStep) string {
+	var parts []string
+	if v := step.Replaces; v != nil && step.Changes() {
+		verb := "replaces"
+		if step.Outcome == apiv1.StepDeleted {
+			verb = "ends"
+		}
+		parts = append(parts, fmt.Sprintf("%s revision %d by %s, %s", verb, v.Revision, cmp.Or(author(v.Author), "an unknown author"), output.Cell(v.Time)))
+	}
+	if l := step.Listeners; l != nil && (l.Total > 0 || step.Gray != nil) {
+		parts = append(parts, fmt.Sprintf("reaches %d of %s", l.Reached, output.Count(l.Total, "listener")))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// noteStep tells what keeps a step from listeners, and its warnings. subject goes before each line, unless it is empty.
+func (s session) noteStep(subject string, step apiv1.ConfigStep) {
+	if subject != "" {
+		subject += ": "
+	}
+	for _, stay := range step.Stays {
+		whom := "its clients"
+		if step.Listeners != nil {
+			whom = "its " + output.Count(stay.Listeners, "listener")
+		}
+		s.Note("%sThe gray content %s stays, so this content does not reach %s (%s).", subject, stay.Name, whom, audience(stay.ConfigGray))
+	}
+	for _, w := range step.Warnings {
+		switch {
+		case w.Code != apiv1.WarnNote:
+			s.Note("%sWarning: %s", subject, w.Text())
+		case step.Changes():
+			s.Note("%sNote: %s", subject, w.Text())
+		}
+	}
+}
+
+// noteOne tells the plan, or the result, of a single change. That of a node of an older release is empty.
+func (s session) noteOne(plan apiv1.ConfigPlan) {
+	if len(plan.Steps) == 0 {
+		return
+	}
+	if effect := effectText(plan.Steps[0]); effect != "" {
+		s.Note("In namespace %s this %s.", namespacesText(plan.Namespaces), effect)
+	} else {
+		s.Note("Namespace: %s.", namespacesText(plan.Namespaces))
+	}
+	s.noteStep("", plan.Steps[0])
+	s.noteUnanswered(plan.Unanswered)
+}

@@ -1,0 +1,116 @@
+package configs
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// single is one change, on its way from the plan to the listeners.
+type single struct {
+	session
+	change apiv1.ConfigChange
+	// planned has no step if the node could not plan; the commit then decides alone.
+	planned apiv1.ConfigPlan
+	// told says that the plan has been printed.
+	told bool
+}
+
+func addDryRun(cmd *cobra.Command) {
+	cmd.Flags().Bool("dry-run", false, "check everything and print the plan only")
+}
+
+func (s session) prepare(ctx context.Context, c apiv1.ConfigChange) (*single, error) {
+	o := &single{session: s, change: c}
+	return o, o.plan(ctx)
+}
+
+func (o *single) plan(ctx context.Context) (err error) {
+	o.planned, err = o.session.plan(ctx, o.change)
+	// A node reads a long request for a plan only from those who may read something.
+	if !o.given("dry-run") && (errors.Is(err, errNoPlans) || api.Status(err) == http.StatusForbidden) {
+		return nil
+	}
+	return err
+}
+
+// step is zero without a plan.
+func (o *single) step() (step apiv1.ConfigStep) {
+	if len(o.planned.Steps) > 0 {
+		step = o.planned.Steps[0]
+	}
+	return step
+}
+
+// tell prints the plan before a question.
+func (o *single) tell() {
+	if !o.told {
+		o.noteOne(o.planned)
+	}
+	o.told = true
+}
+
+// rehearse is the end of a dry run.
+func (o *single) rehearse() error {
+	step := o.step()
+	if step.Error != nil {
+		return withForceAdvice(refusalOf(step))
+	}
+	o.tell()
+	return o.Done(o.planned, "Planned: %s %s. Nothing was changed.", name(step.ConfigKey), step.Outcome)
+}
+
+// run commits the change. The result has what the node did, and the listeners that the plan counted.
+func (o *single) run(ctx context.Context) (apiv1.ConfigResult, error) {
+	result, err := o.commit(ctx, o.change)
+	if planned := o.step(); err == nil && len(result.Steps) == 1 && planned.Listeners != nil {
+		done := &result.Steps[0]
+		done.Listeners, done.Warnings, result.Unanswered = planned.Listeners, planned.Warnings, o.planned.Unanswered
+		if done.Gray != nil {
+			done.Stays = planned.Stays
+		}
+		for i := range done.Stays {
+			for _, counted := range planned.Stays {
+				if counted.Name == done.Stays[i].Name {
+					done.Stays[i].Listeners = counted.Listeners
+				}
+			}
+		}
+	}
+	return result, err
+}
+
+// publish carries out a change that makes one content. verb begins its result.
+func (o *single) publish(ctx context.Context, gray *apiv1.ConfigGray, verb string) error {
+	if o.given("dry-run") {
+		return o.rehearse()
+	}
+	result, err := o.run(ctx)
+	if err != nil {
+		return err
+	}
+	return o.published(ctx, gray, result, verb)
+}
+
+// published reports a write that made one content, and then waits if asked to.
+func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result apiv1.ConfigResult, verb string) error {
+	k, format, whom := keyOf(o.change), "%s %s%s: revision %d", ""
+	if gray != nil {
+		whom = " as gray content " + gray.Name + " (" + audience(*gray) + ")"
+	}
+	if !result.Changed {
+		format += " (no change)"
+	}
+	if err := o.Done(result, format, verb, name(k), whom, result.Revisions[0]); err != nil {
+		return err
+	}
+	if !o.told {
+		o.noteOne(result.ConfigPlan)
+	}
+	return o.awaitAll(ctx, []arrival{{k, gray}})
+}

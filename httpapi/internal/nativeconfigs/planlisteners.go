@@ -1,0 +1,34 @@
+package nativeconfigs
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configservice"
+)
+
+// countTime bounds the counting of listeners for one plan. Each key takes a round trip to all members, or a
+// second while one of them is partitioned.
+const countTime = 2 * time.Second
+
+// countListeners counts for as many steps as the time allows.
+func (p *planning) countListeners() {
+	start := time.Now()
+	for _, s := range p.steps {
+		if time.Since(start) > countTime || p.c.Err() != nil {
+			return
+		}
+		if !s.Countable() {
+			continue
+		}
+		entry, err := p.c.configs.Open(s.Key)
+		if err != nil {
+			continue
+		}
+		watches, unanswered := entry.Listeners(p.c, true)
+		s.Count(rest.Map(configservice.Clients(watches), func(l configservice.Listening) config.Client { return l.Client }))
+		p.unanswered = slices.Compact(slices.Sorted(slices.Values(append(p.unanswered, unanswered...))))
+	}
+}

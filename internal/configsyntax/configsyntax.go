@@ -7,8 +7,10 @@ package configsyntax
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
 
@@ -151,4 +153,9 @@ func falseSpace(r rune) bool {
 func (f *findings) falseSpaceAt(offset int) {
 	r, _ := utf8.DecodeRuneInString(f.content[offset:])
 	f.warn(offset, fmt.Sprintf("%U looks like a space or is invisible, but becomes part of the key or value; use plain spaces", r))
+}
+
+// pattern compiles an expression when it is first used, so that commands do not pay for it at their start.
+func pattern(expression string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expression) })
 }

@@ -1,7 +1,6 @@
 package configsyntax
 
 import (
-	"regexp"
 	"strings"
 	"unicode/utf8"
 )
@@ -9,10 +8,10 @@ import (
 const propertySpace = " \t\f"
 
 var (
-	conflictMarker = regexp.MustCompile(`^(?:(?:<{7}|>{7}|\|{7})(?: |$)|={7}$)`)
+	conflictMarker = pattern(`^(?:(?:<{7}|>{7}|\|{7})(?: |$)|={7}$)`)
 	// badCommentStart is a bad \u escape in the two characters that Spring reads of the first comment line of
 	// a block, in search of #---.
-	badCommentStart = regexp.MustCompile(`^(?:[ \t]+[#!]|[#!]-{0,3}(?:[^\\]|\\[^u])?)(\\u)`)
+	badCommentStart = pattern(`^(?:[ \t]+[#!]|[#!]-{0,3}(?:[^\\]|\\[^u])?)(\\u)`)
 )
 
 // examineProperties goes through the lines in constant memory.
@@ -26,13 +25,13 @@ func examineProperties(f *findings) {
 		switch start := offset + indent; {
 		case text == "":
 			continued = false
-		case strings.IndexByte("<=>|", line[0]) >= 0 && conflictMarker.MatchString(line):
+		case strings.IndexByte("<=>|", line[0]) >= 0 && conflictMarker().MatchString(line):
 			f.warn(offset, "a conflict marker of Git; finish the merge")
 			continued = false
 		case continued:
 			continued = f.escapes(start, text)
 		case text[0] == '#' || text[0] == '!':
-			if m := badCommentStart.FindStringSubmatchIndex(line); m != nil && !isUnicodeEscape(line[m[2]:]) && !strings.HasPrefix(previous, text[:1]) {
+			if m := badCommentStart().FindStringSubmatchIndex(line); m != nil && !isUnicodeEscape(line[m[2]:]) && !strings.HasPrefix(previous, text[:1]) {
 				f.springFails(offset+m[2], badUnicodeEscape)
 			}
 		default:
@@ -104,9 +103,9 @@ func isUnicodeEscape(text string) bool {
 	return len(text) >= 6 && strings.Trim(text[2:6], "0123456789abcdefABCDEF") == ""
 }
 
-var drive = regexp.MustCompile(`[=:,;/ \t][A-Za-z]\\?:$`)
+var drive = pattern(`[=:,;/ \t][A-Za-z]\\?:$`)
 
 // endsInDrive reports whether a text ends in a drive of Windows, such as C:.
 func endsInDrive(text string) bool {
-	return strings.HasSuffix(text, ":") && drive.MatchString(text[max(len(text)-4, 0):])
+	return strings.HasSuffix(text, ":") && drive().MatchString(text[max(len(text)-4, 0):])
 }

@@ -2,7 +2,6 @@ package configsyntax
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
@@ -23,7 +22,7 @@ func checksTOML(content string) bool {
 }
 
 // tomlQuotation finds where the parser's messages repeat the text.
-var tomlQuotation = regexp.MustCompile(`(?s)(?:(?: but got|:)? U\+|: ).*`)
+var tomlQuotation = pattern(`(?s)(?:(?: but got|:)? U\+|: ).*`)
 
 func examineTOML(f *findings) {
 	if !checksTOML(f.content) {
@@ -45,5 +44,5 @@ func examineTOML(f *findings) {
 	if strings.HasPrefix(problem, "key ") || strings.HasPrefix(problem, "table ") {
 		problem = "this key or table is already defined"
 	}
-	f.warn(offset, "not valid TOML: "+tomlQuotation.ReplaceAllString(problem, ""))
+	f.warn(offset, "not valid TOML: "+tomlQuotation().ReplaceAllString(problem, ""))
 }

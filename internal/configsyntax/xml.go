@@ -5,11 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 )
 
-var entityDeclaration = regexp.MustCompile(`<!ENTITY\s+([^\s%]+)`)
+var entityDeclaration = pattern(`<!ENTITY\s+([^\s%]+)`)
 
 // examineXML refuses what Go's parser refuses, as far as Java's does too, and warns of what only Java's refuses.
 func examineXML(f *findings) *Error {
@@ -58,19 +57,19 @@ func examineXML(f *findings) *Error {
 		case xml.ProcInst:
 			java.instruction(start, written, token.Target)
 		case xml.Directive:
-			for _, declared := range entityDeclaration.FindAllSubmatch(token, -1) {
+			for _, declared := range entityDeclaration().FindAllSubmatch(token, -1) {
 				d.Entity[string(declared[1])] = ""
 			}
 			java.directive(start, written, roots > 0)
-			in.anyEntity = in.anyEntity || externalDoctype.MatchString(written)
+			in.anyEntity = in.anyEntity || externalDoctype().MatchString(written)
 		}
 	}
 }
 
 var (
-	version11        = regexp.MustCompile(`^<\?xml\s+version\s*=\s*["']1\.1`)
-	controlReference = regexp.MustCompile(`^&#(?:0*(?:[1-9]|[12]\d|3[01])|x0*(?:[1-9a-fA-F]|1[[:xdigit:]]));`)
-	entityReference  = regexp.MustCompile(`^&[A-Za-z_][-\w.]*;`)
+	version11        = pattern(`^<\?xml\s+version\s*=\s*["']1\.1`)
+	controlReference = pattern(`^&#(?:0*(?:[1-9]|[12]\d|3[01])|x0*(?:[1-9a-fA-F]|1[[:xdigit:]]));`)
+	entityReference  = pattern(`^&[A-Za-z_][-\w.]*;`)
 )
 
 // lenientXML reads a text with single bytes replaced, so that Go's parser takes what Java's does: XML 1.1, names
@@ -85,7 +84,7 @@ type lenientXML struct {
 }
 
 func newLenientXML(text string) *lenientXML {
-	return &lenientXML{text: text, minorVersion: max(len(version11.FindString(text))-1, 0)}
+	return &lenientXML{text: text, minorVersion: max(len(version11().FindString(text))-1, 0)}
 }
 
 func (l *lenientXML) ReadByte() (byte, error) {
@@ -104,7 +103,7 @@ func (l *lenientXML) ReadByte() (byte, error) {
 		const longest = 64
 		l.afterColon = false
 		next := l.text[l.offset:min(l.offset+longest, len(l.text))]
-		if l.minorVersion > 0 && controlReference.MatchString(next) || l.anyEntity && entityReference.MatchString(next) {
+		if l.minorVersion > 0 && controlReference().MatchString(next) || l.anyEntity && entityReference().MatchString(next) {
 			c = '_'
 		}
 	case c <= ' ' || c == '<' || c == '>':

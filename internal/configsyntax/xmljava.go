@@ -1,10 +1,8 @@
 package configsyntax
 
 import (
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"unicode/utf8"
 )
 
@@ -22,16 +20,13 @@ const (
 )
 
 var (
-	declaration = regexp.MustCompile(`^<\?xml\s+version\s*=\s*(?:"1\.[01]"|'1\.[01]')(?:\s+encoding\s*=\s*(` + xmlLiteral + `))?` +
+	declaration = pattern(`^<\?xml\s+version\s*=\s*(?:"1\.[01]"|'1\.[01]')(?:\s+encoding\s*=\s*(` + xmlLiteral + `))?` +
 		`(?:\s+standalone\s*=\s*(?:"(?:yes|no)"|'(?:yes|no)'))?\s*\?>$`)
 	// asciiEncoding matches the usual names of encodings that agree with UTF-8 on ASCII.
-	asciiEncoding = regexp.MustCompile(`(?i)^(?:(?:us-)?ascii|iso-8859-(?:[1-9]|1[35])|latin1|gbk|gb2312|gb18030|big5|(?:windows-|cp)125[0-8]|` +
+	asciiEncoding = pattern(`(?i)^(?:(?:us-)?ascii|iso-8859-(?:[1-9]|1[35])|latin1|gbk|gb2312|gb18030|big5|(?:windows-|cp)125[0-8]|` +
 		`shift_jis|windows-31j|euc-(?:jp|kr)|koi8-[ru])$`)
-	// doctype is large, so no command compiles it at its start.
-	doctype = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^<!DOCTYPE\s+` + xmlName + `(?:\s+` + xmlExternal + `)?\s*(?:\[(?:\s|` + xmlMarkup + `)*\]\s*)?>$`)
-	})
-	externalDoctype = regexp.MustCompile(`^<!DOCTYPE\s+[^\s\[]+\s+(?:SYSTEM|PUBLIC)\s`)
+	doctype         = pattern(`^<!DOCTYPE\s+` + xmlName + `(?:\s+` + xmlExternal + `)?\s*(?:\[(?:\s|` + xmlMarkup + `)*\]\s*)?>$`)
+	externalDoctype = pattern(`^<!DOCTYPE\s+[^\s\[]+\s+(?:SYSTEM|PUBLIC)\s`)
 )
 
 // javaXML applies the rules of XML that Java's parser has and Go's lacks, to tokens that Go's has taken.
@@ -94,7 +89,7 @@ func (j *javaXML) instruction(offset int, written, target string) {
 }
 
 func (j *javaXML) declaration(written string) {
-	m := declaration.FindStringSubmatchIndex(written)
+	m := declaration().FindStringSubmatchIndex(written)
 	if m == nil {
 		j.springFails(0, `this XML declaration; write <?xml version="1.0" encoding="UTF-8"?>`)
 		return
@@ -104,7 +99,7 @@ func (j *javaXML) declaration(written string) {
 	}
 	switch encoding := written[m[2]+1 : m[3]-1]; {
 	case strings.EqualFold(encoding, "UTF-8") || strings.EqualFold(encoding, "UTF8"):
-	case !asciiEncoding.MatchString(encoding) || utf8.RuneCountInString(j.content) < len(j.content):
+	case !asciiEncoding().MatchString(encoding) || utf8.RuneCountInString(j.content) < len(j.content):
 		j.warn(m[2]+1, `the content is stored as UTF-8, so Spring fails or garbles it with this encoding; write encoding="UTF-8"`)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -104,9 +103,9 @@ func (s *springYAML) Fault(offset int, problem string) {
 
 var (
 	// falseColon is a key with a full-width colon, or with a false space after its colon.
-	falseColon = regexp.MustCompile(`^[A-Za-z_][-\w.]* ?(：|:[\p{Zs}\x{200b}])`)
+	falseColon = pattern(`^[A-Za-z_][-\w.]* ?(：|:[\p{Zs}\x{200b}])`)
 	// joinedPair is key=value or key:value. URLs, distinguished names and Base64 have more or other signs.
-	joinedPair = regexp.MustCompile(`^[A-Za-z_][-\w.]*(?: ?(=)[^=]+|(:)[^:/*]+)$`)
+	joinedPair = pattern(`^[A-Za-z_][-\w.]*(?: ?(=)[^=]+|(:)[^:/*]+)$`)
 )
 
 // Plain looks for a scalar that was meant as structure.
@@ -133,7 +132,7 @@ func (s *springYAML) Plain(offset int, text string, role snakeyaml.Role) {
 	case role == snakeyaml.Root && text != "~" && text != "null":
 		s.warn(offset, `this document is one text without keys; write "key: value", with a space after the colon`)
 	case role == snakeyaml.Value && ownLine:
-		if m := joinedPair.FindStringSubmatchIndex(firstLine(text)); m != nil && !strings.HasPrefix(text, "classpath:") {
+		if m := joinedPair().FindStringSubmatchIndex(firstLine(text)); m != nil && !strings.HasPrefix(text, "classpath:") {
 			s.warn(offset+max(m[2], m[4]), `this line is a text, not a key with a value; write "key: value", or put the text in quotes`)
 		}
 	}
@@ -147,7 +146,7 @@ func (s *springYAML) lineOfScalar(offset int, line string) {
 	undashed := strings.TrimPrefix(line, "-")
 	if first, _ := utf8.DecodeRuneInString(undashed); falseSpace(first) {
 		s.falseSpaceAt(offset + len(line) - len(undashed))
-	} else if m := falseColon.FindStringSubmatchIndex(line); m != nil && line[m[2]] == ':' {
+	} else if m := falseColon().FindStringSubmatchIndex(line); m != nil && line[m[2]] == ':' {
 		s.falseSpaceAt(offset + m[2] + 1)
 	} else if m != nil {
 		s.warn(offset+m[2], `a full-width colon does not end a key; write ": ", or put the text in quotes`)

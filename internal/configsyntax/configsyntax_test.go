@@ -12,7 +12,7 @@ func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 		problem               string
 	}{
 		{"a", "yaml", "a: 1\nb: [1, 2\nc: 3\n", 3, 2, "line 2"},
-		{"a.yml", "text", "a:\n\tb: 1\n", 2, 1, "cannot start any token"},
+		{"a.yml", "text", "a:\n\tb: 1\n", 2, 1, "cannot start any token: a tab"},
 		{"a.YAML", "", "a: 1\n---\nb:\n  c: 1\n  c: 2\n", 5, 3, `"c" is already at line 4`},
 		{"a", "yaml", "a: 1\nb: \x01\n", 2, 4, "control"},
 		{"a", "yaml", "a: *nowhere\n", 1, 4, "nowhere"},
@@ -20,7 +20,9 @@ func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 		{"a.json", "text", "[{\"a\": 1}]\r\n{}", 2, 1, "after top-level value"},
 		{"a", "yaml", "a: \"x\"#c\nb: [1\n", 3, 1, "lacks a comma"},
 		{"a", "yaml", "%TAG !e! tag:a\n%TAG !e! tag:a\n---\n", 2, 1, "duplicate"},
-		{"a", "yaml", "version: @project.version@\n", 1, 10, "cannot start any token"},
+		{"a", "yaml", "version: @project.version@\n", 1, 10, "put it in quotes"},
+		{"a", "yaml", "a:\n  b:\u00a01\n  c: 2\n", 3, 4, "at line 2, U+00A0"},
+		{"a", "yaml", "server：\n  port: 1\n", 2, 7, "at line 1, a full-width colon"},
 		{"a", "yaml", "a:\n  b: 1\n\u00a0\u00a0c: d: e\n", 3, 7, "U+00A0"},
 		{"a", "json", "/* 名 */ {\"a\": 1, // b\n/* 名 */ }", 2, 9, "invalid character '}'"},
 		{"a", "json", "{\"a\": 1 /* b }", 1, 9, "invalid character '/'"},

@@ -24,13 +24,14 @@ func examineYAML(f *findings) *Error {
 		f.note(err.Line, err.Column, "Spring loads this, but stricter YAML parsers refuse it")
 		return nil
 	}
-	if first := f.errorAt("YAML", spring.offset, spring.problem); first.Line > err.Line && !duplicate {
+	switch first := f.errorAt("YAML", spring.offset, spring.problem); {
+	case duplicate:
+	case first.Line > err.Line:
 		return first // Go's parser stopped at something that Spring takes
-	}
-	for _, found := range f.list {
-		if found.Line == err.Line && strings.HasPrefix(found.Message, "U+") { // nobody can see this cause
-			err.Problem += "; " + found.Message
-		}
+	case spring.lookalike.Line > 0 && spring.lookalike.Line <= err.Line:
+		err.Problem += fmt.Sprintf("; at line %d, %s", spring.lookalike.Line, spring.lookalike.Message)
+	case first.Line == err.Line && strings.HasSuffix(err.Problem, "cannot start any token"):
+		err.Problem += ": " + first.Problem
 	}
 	return err
 }
@@ -92,6 +93,8 @@ type springYAML struct {
 	// The first fault, if there is a problem.
 	offset  int
 	problem string
+	// lookalike is the first warning of a false space or colon, a likely cause of an error at or after it.
+	lookalike Finding
 }
 
 func (s *springYAML) Fault(offset int, problem string) {
@@ -143,6 +146,7 @@ func (s *springYAML) lineOfScalar(offset int, line string) {
 	if !strings.ContainsFunc(line, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return
 	}
+	known := len(s.list)
 	undashed := strings.TrimPrefix(line, "-")
 	if first, _ := utf8.DecodeRuneInString(undashed); falseSpace(first) {
 		s.falseSpaceAt(offset + len(line) - len(undashed))
@@ -150,5 +154,8 @@ func (s *springYAML) lineOfScalar(offset int, line string) {
 		s.falseSpaceAt(offset + m[2] + 1)
 	} else if m != nil {
 		s.warn(offset+m[2], `a full-width colon does not end a key; write ": ", or put the text in quotes`)
+	}
+	if len(s.list) > known && s.lookalike.Line == 0 {
+		s.lookalike = s.list[known]
 	}
 }

@@ -109,6 +109,11 @@ rnacos-test:
 dns-haproxy:
 	test/deploy/dns-haproxy
 
+# Needs MariaDB.
+.PHONY: dump-test
+dump-test:
+	test/sqldump/run
+
 # Need rclone and sslscan.
 .PHONY: s3-test tls-scan
 s3-test:

@@ -163,12 +163,12 @@ var allowed = map[string][]string{
 
 	cliTree + "admin":    commandsMay("internal/input", cliTree+"contexts"),
 	cliTree + "catalog":  commandsMay("registry"),
-	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configplan", "internal/configsyntax", "internal/configzip", "internal/input"),
+	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configplan", "internal/configsyntax", "internal/configzip", "internal/input", "internal/nacosdump", cliTree+"backups"),
 	cliTree + "diagnose": commandsMay(),
 	cliTree + "manifest": commandsMay("registry", "internal/input", "internal/input/yamldoc"),
 	cliTree + "api":      {"internal/input", "internal/apiv1"},
 	cliTree + "logstore": commandsMay("raftnode/store"),
-	cliTree + "backups":  commandsMay("internal/agefile", "registry", "backup/archive", "internal/atomicfile", "internal/config", cliTree+"backups/outline"),
+	cliTree + "backups":  commandsMay("internal/agefile", "registry", "backup/archive", "fsm/state", "internal/atomicfile", "internal/config", cliTree+"backups/outline"),
 
 	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/config"},
 

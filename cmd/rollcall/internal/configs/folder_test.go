@@ -52,3 +52,25 @@ func followingLinks(s shell) {
 	s.serves(group, "shop.yaml", "a: 1")
 	s.serves("V", "b", "b")
 }
+
+func applyingAnExport(s shell) {
+	s.write("unpacked/G/.env", "A=1", "unpacked/G/readme.txt", "read me", "unpacked/G/routes", "[", "unpacked/G/.blank", "", "unpacked/G/README.md", "ours",
+		"unpacked/G/gbk.json", "{}", "unpacked/.metadata.yml", `metadata:
+- {group: G, dataId: .env, type: properties}
+- {group: G, dataId: readme.txt}
+- {group: G, dataId: routes, type: json, desc: gateway, appName: shop, configTags: 'pay,core'}
+- {group: G, dataId: .blank}
+- {group: G, dataId: lost}
+- {group: G, dataId: gbk.json, desc: `+"\xd6\xd0}")
+	s.set("G/README.md", "stored")
+	s.set("G/.blank", "stored")
+	s.prints("configs apply $DIR/unpacked --yes", cli.ExitUsage, "not valid JSON")
+	s.write("unpacked/G/routes", "[]")
+	s.prints("configs apply $DIR/unpacked --prune --yes", 0, `"G/.blank" is left out`, `"G/lost" is left out`, "not UTF-8 at line 7")
+	s.prints("configs get G/routes -o json", 0, `"type": "json"`, `"description": "gateway"`, `"appName": "shop"`, `"tags": "pay,core"`)
+	s.write("unpacked/.metadata.yml", "metadata:\n\t- x")
+	s.prints("configs apply $DIR/unpacked --prune --yes", 0, "is not used", "at line 2", "No changes")
+	for dataID, want := range map[string]string{".env": "A=1", "readme.txt": "read me", "README.md": "stored", ".blank": "stored", "gbk.json": "{}"} {
+		s.serves("G", dataID, want)
+	}
+}

@@ -69,3 +69,26 @@ export function NamespaceFilter() {
     />
   );
 }
+
+/** A time as a parameter of the URL. The field is in the browser's zone; the URL means the same in every zone. */
+export function TimeFilter({ name, label }: { name: string; label: string }) {
+  const [, setTime] = useParam(name);
+  const time = useTime(name);
+  const local =
+    time && new Date(Date.parse(time) - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+  return (
+    <TextInput
+      type="datetime-local"
+      max="9999-12-31T23:59"
+      label={label}
+      defaultValue={local}
+      onChange={({ target }) => setTime(target.value && new Date(target.value).toISOString())}
+    />
+  );
+}
+
+/** The time of a TimeFilter in RFC 3339, or ''. */
+export function useTime(name: string) {
+  const time = Date.parse(useParam(name)[0]);
+  return Number.isNaN(time) ? '' : new Date(time).toISOString();
+}

@@ -85,5 +85,7 @@ export default {
   Name: '名称',
   Description: '描述',
   Time: '时间',
+  From: '开始时间',
+  Until: '结束时间',
   Address: '地址',
 };

@@ -220,3 +220,8 @@ proxy-test:
 console-configs:
 	test/console/run prepare
 	test/console/run configs
+
+# The model of configuration plans with many seeds; CI plays four.
+.PHONY: plan-model
+plan-model:
+	go test ./test/integration/configsgrpc -run TestPlans -plan-seeds 100

@@ -206,13 +206,13 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 		return "application/octet-stream", []string{archive(a, "imported: natively")}
 	case strings.HasSuffix(path, "/configs/changes"), strings.HasSuffix(path, "/configs/plan"):
 		for _, action := range []string{`"publish","content":"changed"`, `"delete"`, `"purge"`, `"promote","gray":{"name":"beta"}`,
-			fmt.Sprint(`"rollback","revision":`, q.version(a).Revision), `"rollback"`,
-			fmt.Sprintf(`"clone","from":{"group":%q,"dataId":%q}`, twogroups.Theirs, twogroups.Secret+"-kept")} {
+			fmt.Sprint(`"rollback","revision":`, q.version(a).Revision), `"rollback"`} {
 			for _, force := range []bool{false, true} {
 				bodies = append(bodies, fmt.Sprintf(`{"force":%t,"changes":[{"group":%q,"dataId":%q,"action":%s}]}`, force, a.Group, a.DataID, action))
 			}
 		}
-		return asJSON, bodies
+		return asJSON, append(bodies, fmt.Sprintf(`{"changes":[{"action":"clone","group":%q,"dataId":"copy","from":{"group":%q,"dataId":%q}}]}`,
+			twogroups.Mine, a.Group, a.DataID))
 	case op.RequestBody == nil || op.RequestBody.Value.Content[asJSON] == nil:
 		return "", []string{""}
 	}

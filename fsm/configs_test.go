@@ -64,15 +64,22 @@ func genConfigWrites(t *rapid.T) (writes []command.Command) {
 		var w config.Write
 		for range rapid.IntRange(1, 3).Draw(t, "operations") {
 			op := config.Op{
-				Action: rapid.SampledFrom([]config.Action{config.Put, config.Put, config.Put, config.Delete, config.Purge}).Draw(t, "action"),
+				Action: rapid.SampledFrom([]config.Action{config.Put, config.Put, config.Put, config.Delete, config.Purge, config.Trim}).Draw(t, "action"),
 				Key:    config.NewKey(genNamespace(t).ID, rapid.SampledFrom([]string{"shop", "mapping"}).Draw(t, "group"), rapid.SampledFrom([]string{"db.yaml", "b"}).Draw(t, "dataId")),
 				Gray:   rapid.SampledFrom([]config.Gray{{}, {}, config.Beta("127.0.0.9"), config.Tag("t")}).Draw(t, "gray"),
 				IfMD5:  rapid.SampledFrom([]string{"", "", "", config.MD5("x")}).Draw(t, "md5"),
 			}
 			if op.Action == config.Put {
-				op.Content, op.Keep = rapid.SampledFrom([]string{"x", "y"}).Draw(t, "content"), config.Fields(rapid.IntRange(0, 3).Draw(t, "keep"))
+				op.Content, op.Keep = rapid.SampledFrom([]string{"x", "y", "z"}).Draw(t, "content"), config.Fields(rapid.IntRange(0, 3).Draw(t, "keep"))
+			}
+			if op.Action == config.Trim {
+				op.Through = rapid.Uint64Range(0, 30).Draw(t, "through")
 			}
 			w.Ops = append(w.Ops, op)
+		}
+		if rapid.Bool().Draw(t, "bounded") {
+			scope := config.Scope{Namespace: rapid.SampledFrom([]string{"", w.Ops[0].Key.Namespace}).Draw(t, "scope"), OnlyHistory: rapid.Bool().Draw(t, "history")}
+			w.Reason, w.Bounds = "why", []config.Bound{{Scope: scope, Bytes: rapid.Int64Range(0, 3000).Draw(t, "bound")}}
 		}
 		writes = append(writes, w)
 	}
@@ -192,8 +199,8 @@ func TestConfigs_CountAgainstTheBudgetAsTheyWereDemanded(t *testing.T) {
 		var demand usage.Demand
 		n.Meter().Inspect(func(v usage.View) { demand = v.Demand(w) })
 		n.ok(w)
-		if grown := n.Meter().Summary().Bytes - before; grown != demand.Bytes() || grown > usage.MostOfConfigWrite(w) {
-			t.Fatalf("grew by %d bytes; the demand was %d, its bound %d", grown, demand.Bytes(), usage.MostOfConfigWrite(w))
+		if grown := n.Meter().Summary().Bytes - before; grown != demand.Bytes() || grown > w.MostWeight() {
+			t.Fatalf("grew by %d bytes; the demand was %d, its bound %d", grown, demand.Bytes(), w.MostWeight())
 		}
 	}
 	if _, most, _ := usage.Most(writeOf(deleteConfig("a"))); most != 0 {

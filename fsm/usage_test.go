@@ -18,7 +18,8 @@ import (
 // counts is all that the ledger of an FSM says about its state.
 func counts(f *FSM) map[string]any {
 	l := f.state.Ledger()
-	all := map[string]any{"totals": l.Totals, "bytes": f.Meter().Summary().Bytes, "namespaces": maps.Collect(l.Namespaces())}
+	all := map[string]any{"totals": l.Totals, "bytes": f.Meter().Summary().Bytes, "namespaces": maps.Collect(l.Namespaces()),
+		"configs": maps.Collect(f.state.Configs.Weights())}
 	for _, namespace := range f.NamespaceIDs() {
 		for _, svc := range f.Services(namespace) {
 			for _, in := range svc.Instances() {
@@ -95,6 +96,9 @@ func TestUsage_IsCloseToTheHeap(t *testing.T) {
 			p := publish(fmt.Sprint("1800000000000_127.0.0.1_", i), 80)
 			p.Service = service(i)
 			return p
+		}},
+		"histories": {2000, func(i int) command.Command {
+			return writeOf(putConfig(fmt.Sprint(i/8), fmt.Sprint(i%4, strings.Repeat("x", 1000))))
 		}},
 		"a namespace each": {5000, func(i int) command.Command {
 			return command.ServiceCreate{Key: registry.NewServiceKey(fmt.Sprint("namespace-", i), "", "orders")}

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/native"
@@ -11,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/memlimit"
+	"github.com/rollcall-io/rollcall/internal/usage"
 )
 
 // A cache takes at most one part in so many of the memory limit.
@@ -68,5 +70,39 @@ func (n *Node) describeMemory() *apiv1.NodeMemory {
 		Pools: describePools(n.memory),
 	}
 	m.FullestQuota, m.FullestQuotaRatio = admission.FullestQuota(meter)
+	m.Configs = describeConfigs(n.state.Configs(), m.BudgetBytes)
+	return m
+}
+
+// largestKeys is how many configurations doctor names.
+const largestKeys = 3
+
+// describeConfigs is nil without any.
+func describeConfigs(view *config.View, budget int64) *apiv1.ConfigMemory {
+	if view == nil {
+		return nil
+	}
+	var total, ofNamespace config.Weight
+	var largest []*config.Config
+	m, namespace := &apiv1.ConfigMemory{HistoryShareBytes: usage.HistoryShare(budget)}, ""
+	for c := range view.Stored() {
+		if c.Key.Namespace != namespace {
+			namespace, ofNamespace = c.Key.Namespace, config.Weight{}
+		}
+		if total, ofNamespace = total.Plus(c.Weight()), ofNamespace.Plus(c.Weight()); ofNamespace.Total() > m.LargestUsage.Total() {
+			m.LargestNamespace, m.LargestUsage = namespace, apiv1.ConfigUsage(ofNamespace)
+		}
+		largest = append(largest, c)
+		slices.SortFunc(largest, config.LargestFirst)
+		largest = largest[:min(len(largest), largestKeys)]
+	}
+	if len(largest) == 0 {
+		return nil
+	}
+	m.ConfigUsage = apiv1.ConfigUsage(total)
+	for _, c := range largest {
+		m.LargestKeys = append(m.LargestKeys, apiv1.ConfigHolder{
+			ConfigKey: apiv1.ConfigKey(c.Key), ConfigUsage: apiv1.ConfigUsage(c.Weight()), Versions: len(c.Versions), Deleted: !c.Live()})
+	}
 	return m
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -37,7 +38,8 @@ func stateOf(snapshot []byte) (*state.State, error) {
 
 // released are the states of the snapshot files of all formats, the oldest first.
 func released() (all []*state.State) {
-	for _, path := range must(filepath.Glob("../../fsm/testdata/snapshot-v*.bin")) {
+	for level := 1; level <= codec.Level; level++ {
+		path := filepath.Join("../../fsm/testdata", fmt.Sprintf("snapshot-v%d.bin", level))
 		all = append(all, must(stateOf(must(os.ReadFile(path)))))
 	}
 	return all

@@ -10,18 +10,24 @@ import (
 // passes over the file in constant memory.
 func (f *File) LoadedBytes() (bytes int64, err error) {
 	var last config.Key
+	texts := make(map[string]bool) // of the last key
 	_, err = eachRecord(f.Snapshot(), func(r record) error {
 		decoded, err := r.decode()
 		if err != nil {
 			return err
 		}
-		bytes += loadedBytes(&decoded, len(r.bytes))
-		if v := decoded.Config; v != nil {
-			if v.Key == last { // the key is stored once for all its versions
-				bytes -= usage.Config(&config.Config{Key: v.Key})
-			}
-			last = v.Key
+		v := decoded.Config
+		if v == nil {
+			bytes += loadedBytes(&decoded, len(r.bytes))
+			return nil
 		}
+		if v.Key != last || len(texts) > 2*config.MaxHistory { // a key that Apply wrote has fewer
+			last, bytes = v.Key, bytes+v.Key.Weight()
+			clear(texts)
+		}
+		md5 := config.MD5(v.Version.Content)
+		bytes += v.Version.Weight(texts[md5])
+		texts[md5] = true
 		return nil
 	})
 	return bytes, err
@@ -44,8 +50,6 @@ func loadedBytes(r *codec.Record, encoded int) (bytes int64) {
 		return usage.Overlay(r.Override.Key, r.Override.Metadata)
 	case codec.RecordEdit:
 		return usage.Edit(r.Edit)
-	case codec.RecordConfigVersion:
-		return usage.Config(&config.Config{Key: r.Config.Key, Versions: []*config.Version{&r.Config.Version}})
 	case codec.RecordPublication, codec.RecordEvent, codec.RecordMinute:
 		return 0 // part of the instances, or of what is left to the runtime
 	}

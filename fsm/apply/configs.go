@@ -12,17 +12,24 @@ import (
 // never hands out a revision of the history that it cut off.
 func configWrite(t *txn.Tx, w config.Write) command.Result {
 	last := max(t.State.Globals.ConfigRevision, t.Index-1)
-	plan, highest, err := t.State.Configs.Plan(w, t.Now, last)
+	plan, highest, err := t.State.Configs.PlanAt(t.State.Globals.Level, w, t.Now, last)
 	if err != nil {
 		return t.Refuse(err)
 	}
 	if highest > last {
 		t.State.Globals.ConfigRevision = highest
 	}
+	ceilings := t.State.Configs.Ceilings(w.Bounds)
 	for _, r := range plan {
 		t.State.ReplaceConfig(r)
 	}
 	dropExpiredConfigs(t)
+	onlyRepeats := config.OnlyRepeats(plan)
+	for _, ceiling := range ceilings {
+		for r := range t.State.Configs.Excess(ceiling, onlyRepeats) {
+			t.State.ReplaceConfig(r)
+		}
+	}
 	return t.Done(slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))
 }
 
@@ -36,7 +43,8 @@ func configHold(t *txn.Tx, c config.HoldChange) command.Result {
 
 // dropExpiredConfigs ends the histories of deleted configurations that are beyond their bounds.
 func dropExpiredConfigs(t *txn.Tx) {
-	for c := t.State.Configs.Expired(t.Now); c != nil; c = t.State.Configs.Expired(t.Now) {
+	level := t.State.Globals.Level
+	for c := t.State.Configs.Expired(level, t.Now); c != nil; c = t.State.Configs.Expired(level, t.Now) {
 		purgeConfig(t, c)
 	}
 }

@@ -23,8 +23,11 @@ func (s *State) ReplaceConfig(r config.Replacement) {
 
 func (s *State) storeConfig(r config.Replacement) {
 	s.Configs.Replace(r)
-	s.ledger.Totals[usage.Configs] += usage.Config(r.After) - usage.Config(r.Before)
+	s.ledger.Totals[usage.Configs] = s.Configs.Weight("").Total()
 }
+
+// ConfigWeights is what configurations hold.
+func (s *State) ConfigWeights() usage.ConfigWeights { return s.Configs }
 
 // SettleConfigs ends a batch of changes. It returns the configurations as readers and captures see
 // them from now on, and the keys that have changed since the last call.
@@ -70,14 +73,11 @@ func (s *State) adoptConfigs(from *State) {
 
 // configDemand is what a write would add. A deletion adds a version, but must never be refused.
 func (s *State) configDemand(w config.Write) (d usage.Demand) {
-	if usage.MostOfConfigWrite(w) == 0 {
+	if w.MostWeight() == 0 {
 		return d
 	}
-	plan, _, _ := s.Configs.Plan(w, s.Globals.LastTime, s.Globals.ConfigRevision) // what Apply refuses adds nothing
-	for _, r := range plan {
-		d.Other += usage.Config(r.After) - usage.Config(r.Before)
-	}
-	return d
+	plan, _, _ := s.Configs.PlanAt(s.Globals.Level, w, s.Globals.LastTime, s.Globals.ConfigRevision) // what Apply refuses adds nothing
+	return usage.ConfigDemand(w, plan, s.Globals.Level)
 }
 
 // writeConfigs writes the versions by key, then by revision.
@@ -115,12 +115,16 @@ func (b *builder) configVersion(r *codec.ConfigVersion) error {
 	if v.Replaces >= v.Revision || v.Revision > b.state.Globals.ConfigRevision || read.revisions[v.Revision] {
 		return fmt.Errorf("configuration %s has the impossible revision %d", r.Key, v.Revision)
 	}
+	if (v.Reason != "" || v.Cause != config.Cause{}) && b.state.Globals.Level < command.LevelHistory {
+		return fmt.Errorf("configuration %s has a reason or a cause below feature level %d", r.Key, command.LevelHistory)
+	}
 	attributes := v.Each()
-	for _, text := range append(attributes[:], &v.Content, &v.EncryptedDataKey, &v.Gray.Name, &v.Gray.Rule, &v.Reason, &v.Cause.Gray) {
+	for _, text := range append(attributes[:], &v.EncryptedDataKey, &v.Gray.Name, &v.Gray.Rule, &v.Reason, &v.Cause.Gray) {
 		*text = strings.Clone(*text)
 	}
 	v.Author.User, v.Author.Addr, v.Author.Agent = b.texts.Get(v.Author.User), b.texts.Get(v.Author.Addr), b.texts.Get(v.Author.Agent)
 	v.MD5 = config.MD5(v.Content)
+	v.Share(read.versions)
 	if read.revisions == nil {
 		read.revisions = make(map[uint64]bool)
 	}

@@ -18,7 +18,7 @@ func (s *State) SettleUsage() usage.Summary {
 		s.counted, l.Totals[usage.Access] = s.Accounts, usage.Accounts(s.Accounts)
 	}
 	l.Departures.Expire(s.Globals.LastTime)
-	return usage.Summary{Bytes: l.Totals.Sum(), Quotas: s.Quotas}
+	return usage.Summary{Bytes: l.Totals.Sum(), Quotas: s.Quotas, Level: s.Globals.Level, Configs: s.Configs.Weight("")}
 }
 
 // CountClaims counts claims that wait: sign is 1 when they come and -1 when they go.

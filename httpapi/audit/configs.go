@@ -30,6 +30,8 @@ func (w *Recorder) configSubjects(c config.Write) []subject {
 			s.action = "config.delete"
 		case config.Purge:
 			s.action = "config.purge"
+		case config.Trim:
+			s.action = "config.trim"
 		}
 		if op.Gray.Name != "" {
 			s.target = fmt.Sprintf("%s (gray %s)", s.target, op.Gray.Name)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -220,15 +221,18 @@ func redacted(m registry.Metadata) map[string]string {
 
 func (w *Recorder) quota(q registry.Quota) subject {
 	action := "quota.set"
-	if q.Limit == (registry.Amount{}) {
+	if q.ConfigBytes == quotaedit.Keep && w.Quotas != nil {
+		q.ConfigBytes = w.Quotas().Get(q.Namespace).ConfigBytes
+	}
+	if !q.Limits() {
 		action = "quota.delete"
 	}
 	return subject{action, q.Namespace, func() any {
 		if w.Quotas == nil {
 			return nil
 		}
-		if limit, found := w.Quotas().Of(q.Namespace); found {
-			return apiv1.Quota(limit)
+		if present := w.Quotas().Get(q.Namespace); present.Limits() {
+			return view.Quota(present)
 		}
 		return nil
 	}}

@@ -2,7 +2,6 @@ package native
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -34,7 +33,7 @@ type eventQuery struct {
 
 func (h events) list(c *rest.Call, q *eventQuery) (apiv1.Feed[apiv1.Event], error) {
 	kind, kindErr := timeline.ParseKind(q.Kind)
-	since, sinceErr := parseSince(q.Since, h.Now())
+	since, sinceErr := rest.Moment("since", q.Since, h.Now())
 	before, cursorErr := q.Before()
 	if err := cmp.Or(kindErr, sinceErr, cursorErr); err != nil {
 		return apiv1.Feed[apiv1.Event]{}, err
@@ -45,20 +44,6 @@ func (h events) list(c *rest.Call, q *eventQuery) (apiv1.Feed[apiv1.Event], erro
 		Since: since, After: q.After, Before: before, Limit: q.Limit + 1, MayRead: q.visible(c),
 	})
 	return rest.Feed(q.Paging, rest.Map(found, view.Event), func(e apiv1.Event) uint64 { return e.Seq }), nil
-}
-
-func parseSince(text string, now time.Time) (ms int64, err error) {
-	if text == "" {
-		return 0, nil
-	}
-	if ago, err := time.ParseDuration(text); err == nil && ago >= 0 {
-		return now.Add(-ago).UnixMilli(), nil
-	}
-	at, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return 0, registry.Invalid("since", text, "must be an RFC 3339 time or a duration such as 10m")
-	}
-	return at.UnixMilli(), nil
 }
 
 // question does not embed rest.ServiceRef: a missing permission is an answer here, not an error.

@@ -9,8 +9,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
@@ -47,16 +49,18 @@ func (h Quotas) Endpoints() []rest.Endpoint {
 // list shows the namespaces that hold anything or have a quota, as far as the caller may read them.
 func (h Quotas) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.NamespaceQuota], error) {
 	var used map[string]registry.Amount
-	h.State.Inspect(func(v usage.View) { used = maps.Collect(v.Ledger().Namespaces()) })
-	quotas, ids := h.State.Summary().Quotas, slices.Collect(maps.Keys(used))
+	var configs map[string]config.Weight
+	h.State.Inspect(func(v usage.View) {
+		used, configs = maps.Collect(v.Ledger().Namespaces()), maps.Collect(v.ConfigWeights().Weights())
+	})
+	quotas, ids := h.State.Summary().Quotas, slices.AppendSeq(slices.Collect(maps.Keys(used)), maps.Keys(configs))
 	for _, q := range quotas {
 		ids = append(ids, q.Namespace)
 	}
 	slices.Sort(ids)
 	ids = slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return !c.May(auth.Read, auth.Namespace(id)) })
 	return rest.Paginate(*paging, slices.Values(ids), rest.ByName, func(id string) apiv1.NamespaceQuota {
-		limit, _ := quotas.Of(id)
-		return apiv1.NamespaceQuota{Namespace: id, Quota: apiv1.Quota(limit), Used: apiv1.Usage(used[id])}
+		return apiv1.NamespaceQuota{Namespace: id, Quota: view.Quota(quotas.Get(id)), Used: apiv1.Usage(used[id]), Configs: apiv1.ConfigUsage(configs[id])}
 	})
 }
 
@@ -67,12 +71,12 @@ type QuotaRef struct {
 
 type putQuota struct {
 	QuotaRef
-	Body apiv1.Quota
+	Body apiv1.QuotaPut
 }
 
 func (h Quotas) put(c *rest.Call, in *putQuota) (apiv1.Result, error) {
 	q := in.Body
-	return h.patch(c, &patchQuota{in.QuotaRef, apiv1.QuotaPatch{Instances: &q.Instances, Services: &q.Services, Bytes: &q.Bytes}})
+	return h.patch(c, &patchQuota{in.QuotaRef, apiv1.QuotaPatch{Instances: &q.Instances, Services: &q.Services, Bytes: &q.Bytes, ConfigBytes: q.ConfigBytes}})
 }
 
 type patchQuota struct {
@@ -82,24 +86,36 @@ type patchQuota struct {
 
 // patch needs a quotaedit.Editor behind the call's writer, unless it names all limits.
 func (h Quotas) patch(c *rest.Call, in *patchQuota) (apiv1.Result, error) {
-	q := registry.Quota{Namespace: in.Namespace, Limit: registry.Amount(in.Body.Over(apiv1.Quota{}))}
+	q := patched(in, apiv1.Quota{})
 	if err := q.Validate(); err != nil {
 		return apiv1.Result{}, err
 	}
 	// Not ErrUnsupported: as a 503 it would be repeated on every node.
-	if level := h.Level(); level < command.LevelQuotas {
-		return apiv1.Result{}, &apiv1.Error{Code: apiv1.CodeConflict, Message: fmt.Sprintf(
-			"quotas need feature level %d, the cluster's is %d: upgrade all members and remove --max-feature-level", command.LevelQuotas, level)}
+	level, needs, what := h.Level(), command.LevelOf(command.QuotaSet{Quota: q}), "quotas"
+	if q.ConfigBytes != 0 {
+		what = "quotas for configurations"
 	}
-	q.Limit = registry.Amount(in.Body.Over(apiv1.Quota{Instances: quotaedit.Keep, Services: quotaedit.Keep, Bytes: quotaedit.Keep}))
-	return c.Commit(command.QuotaSet{Quota: q})
+	if level < needs {
+		return apiv1.Result{}, &apiv1.Error{Code: apiv1.CodeConflict, Message: fmt.Sprintf(
+			"%s need feature level %d, the cluster's is %d: upgrade all members and remove --max-feature-level", what, needs, level)}
+	}
+	const keep = quotaedit.Keep
+	return c.Commit(command.QuotaSet{Quota: patched(in, apiv1.Quota{Instances: keep, Services: keep, Bytes: keep, ConfigBytes: keep})})
+}
+
+// patched is a quota with the limits that a patch names, and others for the rest.
+func patched(in *patchQuota, others apiv1.Quota) registry.Quota {
+	q := in.Body.Over(others)
+	return registry.Quota{Namespace: in.Namespace, Limit: registry.Amount{Instances: q.Instances, Services: q.Services, Bytes: q.Bytes}, ConfigBytes: q.ConfigBytes}
 }
 
 func (h Quotas) delete(c *rest.Call, in *QuotaRef) (apiv1.Result, error) {
-	return h.put(c, &putQuota{QuotaRef: *in})
+	return h.put(c, &putQuota{*in, apiv1.QuotaPut{ConfigBytes: new(int64)}})
 }
 
 func (h Quotas) budget(c *rest.Call, _ *struct{}) (apiv1.StateBudget, error) {
 	bytes, node := h.Budget(c)
-	return apiv1.StateBudget{UsedBytes: h.State.Summary().Bytes, BudgetBytes: bytes, Node: node}, nil
+	state := h.State.Summary()
+	return apiv1.StateBudget{UsedBytes: state.Bytes, BudgetBytes: bytes, Node: node,
+		Configs: apiv1.ConfigUsage(state.Configs), HistoryShareBytes: usage.HistoryShare(bytes)}, nil
 }

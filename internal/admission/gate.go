@@ -1,5 +1,6 @@
 // Package admission decides on the leader whether a command may grow the state: by the state budget,
-// which protects the memory of the nodes, and by the quotas of namespaces. Apply knows nothing of it.
+// which protects the memory of the nodes, and by the quotas of namespaces. Apply knows of it only the
+// bounds that it adds to writes of configurations.
 // It starts no goroutines.
 package admission
 
@@ -11,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -34,6 +36,7 @@ type Gate struct {
 	refusals *prometheus.CounterVec
 	// unchecked bounds the bytes of the commands in flight that were admitted without a look at the state.
 	unchecked atomic.Int64
+	marks     marks
 
 	mu       sync.Mutex // taken before the state's lock
 	inFlight inFlight
@@ -58,6 +61,15 @@ type Ticket struct {
 	gate      *Gate
 	unchecked int64
 	checked   *flight
+	bounded   *config.Write
+}
+
+// Amended is what must go into the log in place of the admitted command, if anything.
+func (t Ticket) Amended() (c command.Command, amended bool) {
+	if t.bounded == nil || len(t.bounded.Bounds) == 0 {
+		return nil, false
+	}
+	return *t.bounded, true
 }
 
 // Release says, once, that the command has been applied or will not be.
@@ -89,8 +101,14 @@ func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 	// What is in flight is read before the state: a command that is applied in between counts twice.
 	inFlight := g.unchecked.Add(most) + g.inFlight.bytes.Load()
 	summary := g.state.Summary()
-	if _, limited := summary.Quotas.Of(namespace); !limited && g.budget.Load().openToAll(summary.Bytes+inFlight) {
-		return Ticket{gate: g, unchecked: most}, nil
+	limited := summary.Quotas.Get(namespace).Limit != registry.Amount{}
+	w, writesConfigs := c.(config.Write)
+	if !limited && !limitsConfigs(summary.Quotas, w) && g.budget.Load().openToAll(summary.Bytes+inFlight) {
+		ticket := Ticket{gate: g, unchecked: most}
+		if writesConfigs {
+			ticket.bounded = g.boundHistory(w, summary)
+		}
+		return ticket, nil
 	}
 	g.unchecked.Add(-most)
 	return g.check(c)
@@ -122,7 +140,7 @@ func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *r
 	defer g.mu.Unlock()
 	g.state.Inspect(func(v usage.View) {
 		*d = v.Demand(c)
-		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 {
+		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 && d.ConfigNeeds == nil {
 			return
 		}
 		refused := g.judge(v, d, g.inFlight.beside(d))
@@ -137,6 +155,9 @@ func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *r
 			return
 		}
 		ticket = Ticket{gate: g, checked: g.inFlight.add(c, *d)}
+		if w, is := c.(config.Write); is {
+			ticket.bounded = g.boundAll(w, v)
+		}
 	})
 	return ticket, err
 }
@@ -154,5 +175,8 @@ func (g *Gate) judge(v usage.View, d *usage.Demand, p pending) *refusal {
 		}
 	}
 	p.bytes += g.unchecked.Load()
+	if d.ConfigNeeds != nil {
+		return g.judgeConfigs(v, d, p)
+	}
 	return g.budget.Load().judge(v, d, p)
 }

@@ -51,6 +51,9 @@ func (l *leader) write(c command.Command) *registry.Error {
 	l.tb.Helper()
 	ticket, err := l.Admit(c)
 	if err == nil {
+		if amended, is := ticket.Amended(); is {
+			c = amended
+		}
 		l.apply(c)
 		ticket.Release()
 	}

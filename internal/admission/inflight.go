@@ -22,21 +22,24 @@ type inFlight struct {
 	waiting    int64
 	flights    map[*flight]struct{}
 	namespaces map[string]registry.Amount
+	// configs sums ConfigNeeds by namespace, and under "" for all.
+	configs map[string]int64
 }
 
 // pending is what the commands in flight will add: to the state, to two of its domains and to one namespace.
 type pending struct {
 	bytes, naming, waiting int64
 	namespace              registry.Amount
+	configs                map[string]int64
 }
 
 func newInFlight() inFlight {
-	return inFlight{flights: make(map[*flight]struct{}), namespaces: make(map[string]registry.Amount)}
+	return inFlight{flights: make(map[*flight]struct{}), namespaces: make(map[string]registry.Amount), configs: make(map[string]int64)}
 }
 
 // beside is what is pending as far as it matters for a demand.
 func (in *inFlight) beside(d *usage.Demand) pending {
-	return pending{bytes: in.bytes.Load(), naming: in.naming, waiting: in.waiting, namespace: in.namespaces[d.Service.Namespace]}
+	return pending{bytes: in.bytes.Load(), naming: in.naming, waiting: in.waiting, namespace: in.namespaces[d.Service.Namespace], configs: in.configs}
 }
 
 func (in *inFlight) add(c command.Command, d usage.Demand) *flight {
@@ -66,6 +69,13 @@ func (in *inFlight) count(d *usage.Demand, sign int64) {
 	in.bytes.Add(sign * max(d.Bytes(), 0))
 	in.waiting += sign * d.Waiting
 	in.naming += sign * max(d.Adds.Bytes, 0)
+	for namespace, needs := range d.ConfigNeeds {
+		for _, scope := range [...]string{namespace, ""} {
+			if in.configs[scope] += sign * max(needs, 0); in.configs[scope] == 0 {
+				delete(in.configs, scope)
+			}
+		}
+	}
 	sum := in.namespaces[d.Service.Namespace].Plus(registry.Amount{
 		Instances: sign * max(d.Adds.Instances, 0), Services: sign * max(d.Adds.Services, 0), Bytes: sign * max(d.Adds.Bytes, 0),
 	})

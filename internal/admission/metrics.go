@@ -9,10 +9,11 @@ import (
 
 // The names of the limits in metrics.
 const (
-	limitBudget    = "state_budget"
-	limitInstances = "quota_instances"
-	limitServices  = "quota_services"
-	limitBytes     = "quota_bytes"
+	limitBudget      = "state_budget"
+	limitInstances   = "quota_instances"
+	limitServices    = "quota_services"
+	limitBytes       = "quota_bytes"
+	limitConfigBytes = "quota_config_bytes"
 )
 
 // newMetrics registers the metrics and returns the counter of refusals.
@@ -39,18 +40,20 @@ func newMetrics(state State, own Budget, reg prometheus.Registerer) *prometheus.
 	refusals := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_state_refusals_total", Help: "Writes that this node refused as the leader, by the limit that they would exceed.",
 	}, []string{"limit"})
-	for _, limit := range []string{limitBudget, limitInstances, limitServices, limitBytes} {
+	for _, limit := range []string{limitBudget, limitInstances, limitServices, limitBytes, limitConfigBytes} {
 		refusals.WithLabelValues(limit)
 	}
 	return refusals
 }
 
 // FullestQuota is the namespace that is closest to one of its limits, and the used share of that limit.
+// Spare history does not count, since it gives way.
 func FullestQuota(state State) (namespace string, ratio float64) {
 	state.Inspect(func(v usage.View) {
 		for _, q := range state.Summary().Quotas {
 			held, limit := v.Ledger().Namespace(q.Namespace), q.Limit
-			used := max(share(held.Instances, limit.Instances), share(held.Services, limit.Services), share(held.Bytes, limit.Bytes))
+			used := max(share(held.Instances, limit.Instances), share(held.Services, limit.Services), share(held.Bytes, limit.Bytes),
+				share(v.ConfigWeights().Weight(q.Namespace).Needed(), q.ConfigBytes))
 			if used > ratio {
 				namespace, ratio = q.Namespace, used
 			}

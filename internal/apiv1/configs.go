@@ -31,7 +31,7 @@ type ConfigGray struct {
 // ConfigVersion is what one write made of the formal content or of a gray one, without the text.
 type ConfigVersion struct {
 	Revision uint64      `json:"revision" doc:"Unique among all configurations; grows with every write."`
-	Replaces uint64      `json:"replaces,omitempty" doc:"The revision before; absent for a creation."`
+	Replaces uint64      `json:"replaces,omitempty" doc:"The revision before; absent for a creation. If that has left a history, the last one before it that is still there."`
 	Deleted  bool        `json:"deleted,omitempty"`
 	Gray     *ConfigGray `json:"gray,omitempty" doc:"Absent for the formal content."`
 	MD5      string      `json:"md5,omitempty"`
@@ -68,6 +68,7 @@ type ConfigSummary struct {
 	ConfigKey
 	Formal    *ConfigVersion  `json:"formal,omitempty" doc:"Absent if it is deleted or has only gray contents."`
 	Grays     []ConfigVersion `json:"grays,omitempty" doc:"In the order in which they are tried."`
+	Deletion  *ConfigVersion  `json:"deletion,omitempty" doc:"Of a deleted configuration: the version that deleted it."`
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The dataId starts with cipher-, so a client's plug-in encrypts the content."`
 	Writable  bool            `json:"writable" doc:"The caller may change it."`
 }

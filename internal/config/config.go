@@ -1,7 +1,7 @@
 // Package config is the domain of configurations: texts under a key, with attributes, gray contents
 // and a history. It holds every rule about them, and the protocols only translate. It is pure, like
-// registry. Whatever Store.Plan and Store.Expired depend on is a rule of Apply, limits included, so
-// changing it needs a new feature level.
+// registry. Whatever Store.PlanAt, Store.Excess and Store.Expired depend on is a rule of Apply, limits
+// and weights included, so changing it needs a new feature level.
 package config
 
 import (
@@ -103,6 +103,9 @@ type Config struct {
 	Grays []*Version
 	// Versions are the present contents and what the history needs, the oldest first.
 	Versions []*Version
+
+	weight          Weight
+	hasSpareRepeats bool
 }
 
 // Assemble makes a Config of its versions, which ascend by revision. It is nil without any.
@@ -125,6 +128,7 @@ func Assemble(k Key, versions []*Version) *Config {
 		}
 	}
 	slices.SortFunc(c.Grays, func(a, b *Version) int { return a.Gray.compare(b.Gray) })
+	c.weigh()
 	return c
 }
 

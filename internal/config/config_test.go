@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 var key = NewKey("", "shop", "a")
@@ -17,15 +18,16 @@ var key = NewKey("", "shop", "a")
 // world is a store with a clock and a revision counter.
 type world struct {
 	*Store
-	now  int64
-	last uint64
+	now   int64
+	last  uint64
+	level uint32
 }
 
-func newWorld() *world { return &world{Store: NewStore()} }
+func newWorld() *world { return &world{Store: NewStore(), level: command.LevelHistory} }
 
 func (w *world) try(ops ...Op) error {
 	w.now++
-	plan, last, err := w.Plan(Write{Ops: ops}, w.now, w.last)
+	plan, last, err := w.PlanAt(w.level, Write{Ops: ops}, w.now, w.last)
 	if err != nil {
 		return err
 	}
@@ -159,11 +161,12 @@ func TestValidate_NamesTheFieldAndNeverQuotesContent(t *testing.T) {
 	}
 }
 
-// The history is a suffix of all changes, with both sides of each, and as long as the bounds allow.
-func TestHistory_IsTheNewestChangesWithoutAGap(t *testing.T) {
+// The history has the newest changes, with both sides of each, and is as long as the bounds allow.
+func TestHistory_IsTheNewestChanges(t *testing.T) {
 	filler := strings.Repeat("x", MaxContent)
 	rapid.Check(t, func(t *rapid.T) {
 		w, present := newWorld(), map[string]string{}
+		w.level = rapid.SampledFrom([]uint32{command.LevelConfigs, command.LevelHistory}).Draw(t, "level")
 		var all [][2]string
 		large := rapid.IntRange(0, 19).Draw(t, "kind") == 17
 		for i := range rapid.SampledFrom([]int{5, 130}).Draw(t, "writes") {
@@ -185,11 +188,11 @@ func TestHistory_IsTheNewestChangesWithoutAGap(t *testing.T) {
 			if change.Before != nil {
 				got[0], bytes = change.Before.Content, bytes+change.Before.Size()
 			}
-			if got != all[len(all)-1-i] {
+			if got != all[change.After.Number-1] || !large && i < MaxHistory/2 && int(change.After.Number) != len(all)-i {
 				t.Fatalf("change %d from the end differs", i)
 			}
 		}
-		if len(history) == 0 || len(history) > MaxHistory || bytes > MaxHistoryBytes || !large && len(history) != min(len(all), MaxHistory) {
+		if len(history) == 0 || len(c.Versions) > MaxHistory+4 || bytes > MaxHistoryBytes || !large && len(history) < min(len(all), MaxHistory-1) {
 			t.Fatalf("%d changes of %d with %d bytes", len(history), len(all), bytes)
 		}
 		for name, content := range present {
@@ -203,19 +206,19 @@ func TestHistory_IsTheNewestChangesWithoutAGap(t *testing.T) {
 func TestExpired_TakesTheOldestDeletionsBeyondTheBounds(t *testing.T) {
 	w := newWorld()
 	for i := range MaxDeleted + 1 {
-		if w.Expired(w.now) != nil {
+		if w.Expired(w.level, w.now) != nil {
 			t.Fatalf("one of %d deleted configurations has expired", i)
 		}
 		op := put("x", Gray{})
 		op.Key.DataID = fmt.Sprint(MaxDeleted - i)
 		w.do(t, op, Op{Action: Delete, Key: op.Key})
 	}
-	oldest := w.Expired(w.now)
+	oldest := w.Expired(w.level, w.now)
 	if oldest == nil || oldest.Key.DataID != fmt.Sprint(MaxDeleted) {
 		t.Fatalf("expired is %+v", oldest)
 	}
 	w.do(t, Op{Action: Put, Key: oldest.Key, Value: Value{Content: "back"}})
-	if c := w.Expired(w.now); c != nil {
+	if c := w.Expired(w.level, w.now); c != nil {
 		t.Errorf("%s has expired although one came back", c.Key)
 	}
 }

@@ -3,13 +3,7 @@ package config
 import (
 	"cmp"
 	"slices"
-)
-
-// The bounds of one key's history. Its newest change is kept whatever its size.
-const (
-	MaxHistory = 100
-	// MaxHistoryBytes bounds the contents that were replaced or deleted.
-	MaxHistoryBytes = 8 << 20
+	"strings"
 )
 
 // Change is one entry of a history.
@@ -18,22 +12,16 @@ type Change struct {
 	Before, After *Version
 }
 
-// History lists the changes of a key without a gap and within the bounds, the newest first.
+// History lists the changes of a key, the newest first. The oldest version is only the Before of the next,
+// unless it is a creation.
 func (c *Config) History() (changes []Change) {
 	if c == nil {
 		return nil
 	}
-	number, bytes := c.newest().Number, 0
 	for _, v := range slices.Backward(c.Versions) {
-		before := c.Version(v.Replaces)
-		if before != nil {
-			bytes += before.Size()
+		if before := c.Before(v); before != nil || v.Replaces == 0 {
+			changes = append(changes, Change{before, v})
 		}
-		gap := v.Number != number || before == nil && v.Replaces != 0
-		if gap || len(changes) == MaxHistory || len(changes) > 0 && bytes > MaxHistoryBytes {
-			break
-		}
-		changes, number = append(changes, Change{before, v}), number-1
 	}
 	return changes
 }
@@ -88,7 +76,7 @@ func (c *Config) Before(v *Version) *Version {
 func (c *Config) Repeats(v *Version) bool { return v.repeats(c.Before(v)) }
 
 func (v *Version) repeats(before *Version) bool {
-	return before != nil && v.sameText(before) && v.Gray == before.Gray && v.Value == before.Value
+	return before != nil && !v.Deleted() && v.sameText(before) && v.Gray == before.Gray && v.Value == before.Value
 }
 
 func (v *Version) sameText(o *Version) bool { return v.MD5 == o.MD5 && v.Content == o.Content }
@@ -97,19 +85,11 @@ func (c *Config) find(revision uint64) (int, bool) {
 	return slices.BinarySearchFunc(c.Versions, revision, func(v *Version, r uint64) int { return cmp.Compare(v.Revision, r) })
 }
 
-// trimmed drops the versions that are neither present contents nor part of the history.
-func (c *Config) trimmed() *Config {
-	if len(c.Versions) <= MaxHistory && c.Size() <= MaxHistoryBytes {
-		return c
+// Share makes v use the memory of an equal content among some versions, or else its own copy. v.MD5 is set.
+func (v *Version) Share(versions []*Version) {
+	if i := slices.IndexFunc(versions, v.sameText); i >= 0 {
+		v.Content = versions[i].Content
+	} else {
+		v.Content = strings.Clone(v.Content)
 	}
-	var (
-		from   uint64   // the oldest change that stays
-		needed []uint64 // what the changes that stay have replaced
-	)
-	for _, change := range c.History() {
-		from, needed = change.After.Revision, append(needed, change.After.Replaces)
-	}
-	return Assemble(c.Key, slices.DeleteFunc(slices.Clone(c.Versions), func(v *Version) bool {
-		return v.Revision < from && c.Content(v.Gray.Name) != v && !slices.Contains(needed, v.Revision)
-	}))
 }

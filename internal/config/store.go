@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // The histories of deleted configurations end after a time, or earlier, the oldest first, when they
@@ -20,17 +21,21 @@ const (
 // methods that only read may run at the same time.
 type Store struct {
 	View
+	holdings
 	// deleted holds the keys that are not live, by the revision of their deletion.
-	deleted      *btree.BTreeG[*Config]
-	deletedBytes int
+	deleted       *btree.BTreeG[*Config]
+	deletedBytes  int
+	deletedWeight int64
 }
+
+var unlocked = btree.Options{NoLocks: true, Degree: 16}
 
 // NewStore is an empty store.
 func NewStore() *Store {
-	unlocked := btree.Options{NoLocks: true, Degree: 16}
 	return &Store{
-		View:    View{keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
-		deleted: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.newest().Revision < b.newest().Revision }, unlocked),
+		holdings: newHoldings(),
+		View:     View{keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
+		deleted:  btree.NewBTreeGOptions(func(a, b *Config) bool { return a.newest().Revision < b.newest().Revision }, unlocked),
 	}
 }
 
@@ -46,11 +51,16 @@ type Replacement struct {
 // Plan works out what a write would do at a time, without doing it. New revisions lie above
 // lastRevision, and the highest is returned. Errors: *Violation and registry.ErrGuardFailed.
 func (s *Store) Plan(w Write, nowMs int64, lastRevision uint64) ([]Replacement, uint64, error) {
+	return s.PlanAt(command.LevelHistory, w, nowMs, lastRevision)
+}
+
+// PlanAt is Plan by the rules of a feature level.
+func (s *Store) PlanAt(level uint32, w Write, nowMs int64, lastRevision uint64) ([]Replacement, uint64, error) {
 	if err := w.Validate(); err != nil {
 		return nil, 0, err
 	}
 	a := w.Author.Clean()
-	shared := stamp{registry.Origin{User: strings.Clone(a.User), Addr: strings.Clone(a.Addr), Agent: strings.Clone(a.Agent)}, nowMs, lastRevision, strings.Clone(w.Reason)}
+	shared := stamp{registry.Origin{User: strings.Clone(a.User), Addr: strings.Clone(a.Addr), Agent: strings.Clone(a.Agent)}, nowMs, lastRevision, strings.Clone(w.Reason), level}
 	var plan []Replacement
 	planned := make(map[Key]int)
 	for i := range w.Ops {
@@ -72,6 +82,7 @@ func (s *Store) Plan(w Write, nowMs int64, lastRevision uint64) ([]Replacement, 
 
 // Replace carries out one replacement.
 func (s *Store) Replace(r Replacement) {
+	s.holdings.replace(r)
 	if c := r.Before; c != nil {
 		if c.Formal != nil {
 			s.formal--
@@ -79,6 +90,7 @@ func (s *Store) Replace(r Replacement) {
 		if !c.Live() {
 			s.deleted.Delete(c)
 			s.deletedBytes -= c.Size()
+			s.deletedWeight -= c.weight.History
 		}
 	}
 	c := r.After
@@ -93,13 +105,18 @@ func (s *Store) Replace(r Replacement) {
 	if !c.Live() {
 		s.deleted.Set(c)
 		s.deletedBytes += c.Size()
+		s.deletedWeight += c.weight.History
 	}
 }
 
 // Expired is the next deleted configuration whose history must go, nil if there is none.
-func (s *Store) Expired(nowMs int64) *Config {
+func (s *Store) Expired(level uint32, nowMs int64) *Config {
+	bytes := int64(s.deletedBytes)
+	if level >= command.LevelHistory { // equal texts count once
+		bytes = min(bytes, s.deletedWeight)
+	}
 	oldest, found := s.deleted.Min()
-	if found && (nowMs-oldest.newest().Time >= DeletedTTLMs || s.deleted.Len() > MaxDeleted || s.deletedBytes > MaxDeletedBytes) {
+	if found && (nowMs-oldest.newest().Time >= DeletedTTLMs || s.deleted.Len() > MaxDeleted || bytes > MaxDeletedBytes) {
 		return oldest
 	}
 	return nil

@@ -114,7 +114,7 @@ func (op *Op) Validate() error {
 		return err
 	case op.Action == Put:
 		return op.Value.validate()
-	case op.Action != Delete && (op.Action != Purge || op.Gray != Gray{}), op.Value != Value{}:
+	case op.Action != Delete && (op.Action != Purge && op.Action != Trim || op.Gray != Gray{}), op.Value != Value{}:
 		return &Violation{Field: "operations", Problem: Malformed, Form: "a put, a delete without a value, or a purge of a whole key"}
 	}
 	return nil

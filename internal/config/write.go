@@ -78,6 +78,7 @@ type stamp struct {
 	now      int64
 	revision uint64
 	reason   string
+	level    uint32
 }
 
 // after is c after an operation.
@@ -89,6 +90,8 @@ func (c *Config) after(op *Op, s *stamp) (*Config, error) {
 	switch {
 	case op.Action == Purge:
 		return nil, nil
+	case op.Action == Trim:
+		return c.trimmed(op.Through), nil
 	case op.Action == Delete:
 		return c.without(op.Gray.Name, s), nil
 	case before == nil && op.Gray.Name != "" && c != nil && len(c.Grays) >= MaxGrays:
@@ -96,7 +99,7 @@ func (c *Config) after(op *Op, s *stamp) (*Config, error) {
 	}
 	return c.with(op.Key, before, s, &Version{
 		Gray:  Gray{strings.Clone(op.Gray.Name), strings.Clone(op.Gray.Rule)},
-		Value: Value{strings.Clone(op.Content), strings.Clone(op.EncryptedDataKey), op.over(before, op.Keep)},
+		Value: Value{op.Content, strings.Clone(op.EncryptedDataKey), op.over(before, op.Keep)},
 		MD5:   MD5(op.Content),
 		Cause: Cause{op.Cause.Kind, op.Cause.From, strings.Clone(op.Cause.Gray)},
 	}), nil
@@ -141,8 +144,10 @@ func (c *Config) with(k Key, before *Version, s *stamp, v *Version) *Config {
 	}
 	if c == nil {
 		v.Number = 1
+		v.Share(nil)
 		return Assemble(k.Clone(), []*Version{v})
 	}
 	v.Number = c.newest().Number + 1
-	return Assemble(c.Key, slices.Concat(c.Versions, []*Version{v})).trimmed()
+	v.Share(c.Versions)
+	return Assemble(c.Key, slices.Concat(c.Versions, []*Version{v})).bounded(s.level)
 }

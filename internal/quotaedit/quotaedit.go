@@ -152,7 +152,7 @@ func (e *Editor) catchUp(ctx context.Context) error {
 
 // complete replaces Keep by the limits in this node's state.
 func (e *Editor) complete(q registry.Quota) command.QuotaSet {
-	present, _ := e.state.Quotas().Of(q.Namespace)
+	present := e.state.Quotas().Get(q.Namespace)
 	keep := func(limit, present int64) int64 {
 		if limit == Keep {
 			return present
@@ -160,9 +160,10 @@ func (e *Editor) complete(q registry.Quota) command.QuotaSet {
 		return limit
 	}
 	q.Limit = registry.Amount{
-		Instances: keep(q.Limit.Instances, present.Instances),
-		Services:  keep(q.Limit.Services, present.Services),
-		Bytes:     keep(q.Limit.Bytes, present.Bytes),
+		Instances: keep(q.Limit.Instances, present.Limit.Instances),
+		Services:  keep(q.Limit.Services, present.Limit.Services),
+		Bytes:     keep(q.Limit.Bytes, present.Limit.Bytes),
 	}
+	q.ConfigBytes = keep(q.ConfigBytes, present.ConfigBytes)
 	return command.QuotaSet{Quota: q}
 }

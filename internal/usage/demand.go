@@ -16,6 +16,9 @@ type Demand struct {
 	Waiting int64
 	// Other is what would be added outside any namespace.
 	Other int64
+	// ConfigNeeds is the part of Other for which a write of configurations can be refused, by namespace. It is
+	// nil for other commands.
+	ConfigNeeds map[string]int64
 
 	// Client is who would own what is added, if Owned. Settings, edits and accounts have no owner.
 	Client Client
@@ -38,12 +41,17 @@ type View interface {
 	Demand(command.Command) Demand
 	// Held is the size of what a client owns: over its session, or else in one service.
 	Held(Client, registry.ServiceKey) int64
+	// ConfigWeights is what configurations hold.
+	ConfigWeights() ConfigWeights
 }
 
 // Summary is what the leader reads of a state for every write. It is immutable.
 type Summary struct {
 	Bytes  int64
 	Quotas registry.Quotas
+	// Level is the feature level.
+	Level   uint32
+	Configs config.Weight
 }
 
 // Most bounds the Demand of the frequent commands, in bytes, without reading the state. It is 0 for
@@ -63,7 +71,7 @@ func Most(c command.Command) (namespace string, bytes int64, known bool) {
 		}
 		return c.Service.Namespace, bytes, true
 	case config.Write:
-		return "", MostOfConfigWrite(c), true
+		return "", c.MostWeight(), true
 	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet,
 		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
 		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.TokenCreate:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/admission"
+	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/internal/tracing"
@@ -25,6 +26,15 @@ type Pending struct {
 
 func (p Pending) writesConfigs() bool {
 	return p.Cmd != nil && p.Cmd.CommandKind() == command.KindConfigWrite
+}
+
+// amend puts what the gate has decided into the command.
+func (p *Pending) amend() {
+	if cmd, amended := p.ticket.Amended(); amended {
+		if encoded, err := codec.EncodeCommand(cmd); err == nil { // every valid write fits; Apply refuses the others
+			p.Cmd, p.Encoded = cmd, encoded
+		}
+	}
 }
 
 // LastDeadline is when the time of all commands is spent. There must be at least one.
@@ -93,6 +103,7 @@ func (r *Router) admit(commands []Pending, outcomes []peermsg.Outcome) (refused 
 		if full && !r.opts.Gate.Upkeep(commands[i].Cmd) {
 			outcomes[i].Err = registry.ErrDiskFull
 		} else if commands[i].ticket, outcomes[i].Err = r.opts.Gate.Admit(commands[i].Cmd); outcomes[i].Err == nil {
+			commands[i].amend()
 			continue
 		}
 		if refused++; r.proposer.Term() == 0 {

@@ -1,6 +1,8 @@
 package nativeconfigs
 
 import (
+	"cmp"
+	"encoding/binary"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -14,7 +16,8 @@ import (
 type listInput struct {
 	Namespace string `query:"namespace" doc:"All namespaces by default."`
 	Filter
-	Deleted bool `query:"deleted" doc:"List instead the deleted configurations that still have a history."`
+	Deleted bool   `query:"deleted" doc:"List instead the deleted configurations that still have a history."`
+	Sort    string `query:"sort" enum:"name,time" default:"name" doc:"time puts the last changed first; a publish that changed nothing counts."`
 	rest.Paging
 }
 
@@ -23,12 +26,21 @@ func (h handlers) list(c *call, in *listInput) (apiv1.Page[apiv1.ConfigSummary],
 	if err != nil {
 		return apiv1.Page[apiv1.ConfigSummary]{}, err
 	}
-	return rest.Paginate(in.Paging, slices.Values(in.selected(state, in.Namespace, in.Deleted)),
-		func(key []byte, s *config.Config) []byte {
-			return rest.AppendKey(key, s.Key.Namespace, s.Key.Group, s.Key.DataID)
-		},
-		func(s *config.Config) apiv1.ConfigSummary { return summary(c, s) })
+	found, position := in.selected(state, in.Namespace, in.Deleted), appendKey
+	if in.Sort == "time" { // revisions grow with time, and no two are equal
+		slices.SortFunc(found, func(a, b *config.Config) int { return cmp.Compare(lastVersion(b).Revision, lastVersion(a).Revision) })
+		position = func(key []byte, s *config.Config) []byte {
+			return binary.BigEndian.AppendUint64(key, ^lastVersion(s).Revision)
+		}
+	}
+	return rest.Paginate(in.Paging, slices.Values(found), position, func(s *config.Config) apiv1.ConfigSummary { return summary(c, s) })
 }
+
+func appendKey(key []byte, s *config.Config) []byte {
+	return rest.AppendKey(key, s.Key.Namespace, s.Key.Group, s.Key.DataID)
+}
+
+func lastVersion(s *config.Config) *config.Version { return s.Versions[len(s.Versions)-1] }
 
 type getInput struct {
 	Ref
@@ -95,6 +107,9 @@ func summary(c *call, stored *config.Config) apiv1.ConfigSummary {
 		Encrypted: config.Encrypted(k.DataID), Writable: c.configs.Writer().Allows(k)}
 	if stored.Formal != nil {
 		s.Formal = new(version(stored.Formal))
+	}
+	if !stored.Live() {
+		s.Deletion = new(historyEntry(stored, lastVersion(stored)))
 	}
 	return s
 }

@@ -1,11 +1,13 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
@@ -23,17 +25,72 @@ func newQuotas() *cobra.Command {
 		Short:   "Show what namespaces hold, and limit their growth",
 		Example: "  rollcall quotas\n  rollcall quotas set staging --instances 5000 --bytes 64MiB",
 	}
-	cmd.AddCommand(newQuotaSet(), newQuotaDelete(), newBudget())
+	cmd.AddCommand(newQuotaSet(), newQuotaDelete(), newBudget(), newQuotaConfigs())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		count := func(n int64) string { return strconv.FormatInt(n, 10) }
-		return cli.Listing[apiv1.NamespaceQuota]{
-			Header: []any{"NAMESPACE", "INSTANCES", "SERVICES", "BYTES"},
+		all, err := api.List[apiv1.NamespaceQuota](ctx, s.API, api.Path("quotas"), nil)
+		if err != nil {
+			return err
+		}
+		err = cli.Listing[apiv1.NamespaceQuota]{
+			Header: []any{"NAMESPACE", "INSTANCES", "SERVICES", "BYTES", "CONFIG BYTES", "CONTENTS", "HISTORY"},
 			Row: func(n apiv1.NamespaceQuota) []any {
 				return []any{n.Namespace, usedOf(n.Used.Instances, n.Quota.Instances, count),
-					usedOf(n.Used.Services, n.Quota.Services, count), usedOf(n.Used.Bytes, n.Quota.Bytes, size)}
+					usedOf(n.Used.Services, n.Quota.Services, count), usedOf(n.Used.Bytes, n.Quota.Bytes, size),
+					usedOf(n.Configs.Total(), n.Quota.ConfigBytes, size), size(n.Configs.Contents), size(n.Configs.History)}
 			},
 			Empty: "No namespace that you may read holds anything or has a quota.",
-		}.Fetch(ctx, s, "quotas", nil)
+		}.Print(s, all)
+		if err != nil || s.Format != output.Table || !slices.ContainsFunc(all, func(n apiv1.NamespaceQuota) bool { return n.Configs.Total() > 0 }) {
+			return err
+		}
+		return noteLargestConfigs(ctx, s)
+	})
+}
+
+func noteLargestConfigs(ctx context.Context, s *cli.Session) error {
+	largest, err := api.First[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), nil, 3)
+	if api.Status(err) == http.StatusServiceUnavailable || api.IsNotFound(err) { // this node serves no configurations
+		return nil
+	}
+	if len(largest) > 0 {
+		s.Note("The largest configurations; rollcall quotas configs lists more:")
+	}
+	for _, c := range largest {
+		s.Note("  %s: contents %s, history %s", c.ConfigKey, size(c.Contents), size(c.History))
+	}
+	return err
+}
+
+func newQuotaConfigs() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:               "configs [NAMESPACE]",
+		Short:             "List the configurations that hold the most memory",
+		Long:              "SPARE is the part of the history that gives way to a publish, and that rollcall configs trim can free.",
+		Example:           "  rollcall quotas configs\n  rollcall quotas configs staging --limit 5",
+		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
+	}
+	limit := cmd.Flags().Uint16("limit", 20, "at most this `number`; 0 for all")
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		namespace := strings.Join(args, "")
+		if err := s.NoteNamespaceNames(ctx, args...); err != nil {
+			return err
+		}
+		largest, err := api.First[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), api.Query("namespace", namespace), int(*limit))
+		if err != nil {
+			return err
+		}
+		return cli.Listing[apiv1.ConfigHolder]{
+			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "CONTENTS", "HISTORY", "SPARE", "VERSIONS"},
+			Row: func(c apiv1.ConfigHolder) []any {
+				contents := size(c.Contents)
+				if c.Deleted {
+					contents = "deleted"
+				}
+				return []any{c.Namespace, c.Group, c.DataID, contents, size(c.History), size(c.Spare), c.Versions}
+			},
+			Empty: "No configurations found that you may read.",
+		}.Print(s, largest)
 	})
 }
 
@@ -57,10 +114,11 @@ func newQuotaSet() *cobra.Command {
 	f := cmd.Flags()
 	instances := f.Uint32("instances", 0, "most instances, a `number`")
 	services := f.Uint32("services", 0, "most services, a `number`")
-	bytes := f.String("bytes", "", "most estimated memory, a `size` such as 64MiB")
+	f.String("bytes", "", "most estimated memory of services and instances, a `size` such as 64MiB")
+	f.String("config-bytes", "", "most estimated memory of configurations with their history, a `size`")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		if !f.Changed("instances") && !f.Changed("services") && !f.Changed("bytes") {
-			return cli.Usagef("give at least one of --instances, --services and --bytes")
+		if !f.Changed("instances") && !f.Changed("services") && !f.Changed("bytes") && !f.Changed("config-bytes") {
+			return cli.Usagef("give at least one of --instances, --services, --bytes and --config-bytes")
 		}
 		var patch apiv1.QuotaPatch
 		if f.Changed("instances") {
@@ -69,17 +127,30 @@ func newQuotaSet() *cobra.Command {
 		if f.Changed("services") {
 			patch.Services = new(int64(*services))
 		}
-		if f.Changed("bytes") {
-			n, err := humanize.ParseBytes(*bytes)
-			if patch.Bytes = new(int64(n)); err != nil || *patch.Bytes < 0 {
-				return cli.Usagef("--bytes %q: must be a size such as 64MiB", *bytes)
-			}
+		var bytesErr, configErr error
+		patch.Bytes, bytesErr = sizeFlag(cmd, "bytes")
+		patch.ConfigBytes, configErr = sizeFlag(cmd, "config-bytes")
+		if err := cmp.Or(bytesErr, configErr); err != nil {
+			return err
 		}
 		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
 			return err
 		}
 		return setQuota(ctx, s, args[0], patch)
 	})
+}
+
+// sizeFlag is nil for a flag that was not given.
+func sizeFlag(cmd *cobra.Command, name string) (*int64, error) {
+	flag := cmd.Flags().Lookup(name)
+	if !flag.Changed {
+		return nil, nil
+	}
+	n, err := humanize.ParseBytes(flag.Value.String())
+	if err != nil || int64(n) < 0 {
+		return nil, cli.Usagef("--%s %q: must be a size such as 64MiB", name, flag.Value)
+	}
+	return new(int64(n)), nil
 }
 
 // setQuota reads and replaces the quota on an older server, which can do no better.
@@ -131,9 +202,12 @@ func newBudget() *cobra.Command {
 		return s.Print(b, func(t *output.Text) {
 			if b.BudgetBytes == 0 {
 				t.Line("The state takes %s. No member has a budget.", size(b.UsedBytes))
-				return
+			} else {
+				t.Line("The state takes %s. That is the budget of %s, the smallest of all members.", usedOf(b.UsedBytes, b.BudgetBytes, size), b.Node)
 			}
-			t.Line("The state takes %s. That is the budget of %s, the smallest of all members.", usedOf(b.UsedBytes, b.BudgetBytes, size), b.Node)
+			if b.Configs.Total() > 0 {
+				t.Line("Of that, configurations take %s and their history %s.", size(b.Configs.Contents), usedOf(b.Configs.History, b.HistoryShareBytes, size))
+			}
 		})
 	})
 }

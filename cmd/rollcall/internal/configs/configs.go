@@ -25,7 +25,7 @@ func Command() *cobra.Command {
   rollcall configs get shop.yaml > shop.yaml
   rollcall configs set shop.yaml -f shop.yaml --wait`
 	cmd.AddCommand(newList("list"), newGet(), newSet(), newEdit(), newDelete(), newHistory(), newDiff(), newRollback(), newPromote(),
-		newListeners(), newWatch(), newExport(), newImport(), newApply(), newClone(), newHold())
+		newListeners(), newWatch(), newExport(), newImport(), newApply(), newClone(), newHold(), newChangeList(), newTrim())
 	return cmd
 }
 

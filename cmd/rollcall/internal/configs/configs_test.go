@@ -34,7 +34,9 @@ type shell struct {
 func TestCommands(t *testing.T) {
 	commands := func() []*cobra.Command { return []*cobra.Command{Command()} }
 	clitest.Live(t, commands, nil, func(plain *clitest.Shell, c *cluster.Cluster) {
-		for i, script := range []func(shell){searching, findingListeners, publishing, refusing, editing, arriving, watching, applying, movingZips, followingLinks,
+		for i, script := range []func(shell){
+			lookingBack, trimming,
+			searching, findingListeners, publishing, refusing, editing, arriving, watching, applying, movingZips, followingLinks,
 			applyingAnExport, importingOddZips, importingDumps} {
 			s := shell{plain, c.Members(), fmt.Sprint("ns", i)}
 			s.T.Setenv(cli.EnvNamespace, s.namespace)

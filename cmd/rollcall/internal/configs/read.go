@@ -23,10 +23,14 @@ func newList(use string) *cobra.Command {
 	cmd := &cobra.Command{Use: use, Short: "List and search configurations"}
 	f := cmd.Flags()
 	all := f.BoolP("all-namespaces", "A", false, "list all namespaces")
-	search := f.String("search", "", "only those with this `text` in the dataId, group or application name, in any case")
-	content := f.String("content", "", "only those with this `text` in the content")
+	search := f.String("search", "", "only those with this `text` in the dataId, group, application name or tags, in any case; * is any text")
+	content := f.String("content", "", "only those with this `text` in the content, in any case; * is any text")
 	deleted := f.Bool("deleted", false, "list the deleted ones that rollback can bring back")
+	order := f.String("sort", "name", "`order`: name, or time for the last changed first")
 	return scoped(cmd, func(ctx context.Context, s session, _ []string) error {
+		if *order != "name" && *order != "time" {
+			return cli.Usagef("--sort %q: must be name or time", *order)
+		}
 		l := cli.Listing[apiv1.ConfigSummary]{
 			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "TYPE", "SIZE", "REVISION", "AGE", "BY", "GRAY"},
 			Row:    summaryRow, Empty: "No configurations found.",
@@ -38,7 +42,8 @@ func newList(use string) *cobra.Command {
 			l.Empty = "No configurations found that you may read in namespace " + s.namespace + "; -A lists all namespaces."
 		}
 		return l.Fetch(ctx, s.Session, "configs",
-			api.Query("namespace", s.namespace, "group", s.group, "search", *search, "content", *content, "deleted", strconv.FormatBool(*deleted)))
+			api.Query("namespace", s.namespace, "group", s.group, "search", *search, "content", *content, "deleted", strconv.FormatBool(*deleted),
+				"sort", strings.TrimPrefix(*order, "name"))) // an older server knows no such parameter
 	})
 }
 
@@ -50,6 +55,8 @@ func summaryRow(c apiv1.ConfigSummary) []any {
 	formal := []any{"", "", "", "", ""}
 	if v := c.Formal; v != nil {
 		formal = []any{v.Type, output.Bytes(uint64(v.Bytes)), v.Revision, output.Age(v.Time), author(v.Author)}
+	} else if v := c.Deletion; v != nil {
+		formal = []any{"", "", v.Revision, output.Age(v.Time), author(v.Author)}
 	}
 	return slices.Concat([]any{c.Namespace, c.Group, c.DataID}, formal, []any{grays})
 }
@@ -90,27 +97,42 @@ func newHistory() *cobra.Command {
 			return err
 		}
 		return cli.Listing[apiv1.ConfigVersion]{
-			Header: []any{"REVISION", "TIME", "CHANGE", "SIZE", "BY"},
+			Header: []any{"REVISION", "TIME", "CHANGE", "SIZE", "BY", "REASON"},
 			Row: func(v apiv1.ConfigVersion) []any {
 				size := ""
 				if !v.Deleted {
 					size = output.Bytes(uint64(v.Bytes))
 				}
-				return []any{v.Revision, v.Time, describe(v), size, author(v.Author)}
+				return []any{v.Revision, v.Time, describe(v), size, author(v.Author), v.Reason}
 			},
 		}.Print(s.Session, versions)
 	})
 }
 
+// describe says what a version did.
 func describe(v apiv1.ConfigVersion) string {
-	what := "updated"
-	if v.Deleted {
+	what, source := "updated", ""
+	switch {
+	case v.Deleted:
 		what = "deleted"
-	} else if v.Replaces == 0 {
+	case v.Kind == apiv1.ConfigKindPromote:
+		return strings.TrimSpace("promoted " + v.FromGray)
+	case v.Kind == apiv1.ConfigKindRollback:
+		what, source = "rolled back", " to "
+	case v.Kind == apiv1.ConfigKindRestore:
+		what, source = "restored", " from "
+	case v.Kind == apiv1.ConfigKindClone:
+		what, source = "cloned", " from "
+	case v.Repeats:
+		what = "repeated"
+	case v.Replaces == 0:
 		what = "created"
 	}
 	if v.Gray != nil {
 		what += " gray " + v.Gray.Name
+	}
+	if source != "" && v.From != 0 {
+		what += fmt.Sprint(source, v.From)
 	}
 	return what
 }

@@ -25,6 +25,7 @@ func checkBudgets(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 			fullest = *n.Memory
 		}
 	}
+	findings = append(findings, checkHistory(nodes)...)
 	if percent := int(fullest.FullestQuotaRatio * 100); percent >= warnPercent {
 		findings = append(findings, finding{"quotas", "", warned,
 			fmt.Sprintf("namespace %s uses %d%% of its quota", fullest.FullestQuota, percent),

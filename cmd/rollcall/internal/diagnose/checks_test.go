@@ -19,10 +19,13 @@ func TestExamine_EachFaultGivesOneFindingWithAdvice(t *testing.T) {
 		"open files FAIL":   func(n *node) { n.OpenFiles = 1000 },
 		"state budget warn": func(n *node) { n.Memory = &apiv1.NodeMemory{BudgetBytes: 100, StateBytes: 80} },
 		"quotas warn":       func(n *node) { n.Memory = &apiv1.NodeMemory{BudgetBytes: 100, StateBytes: 79, FullestQuotaRatio: 0.8} },
-		"clocks warn":       peer(apiv1.PeerProbe{ID: "n2", Behind: apiv1.Millis(1500)}),
-		"advertise warn":    peer(apiv1.PeerProbe{ID: "n1", Error: "refused"}),
-		"peers FAIL":        peer(apiv1.PeerProbe{ID: "n2", Error: "refused"}),
-		"handshake FAIL":    peer(apiv1.PeerProbe{Address: "n2:7848", Error: "wrong secret", Reached: true}),
+		"configurations warn": func(n *node) {
+			n.Memory = &apiv1.NodeMemory{Configs: &apiv1.ConfigMemory{ConfigUsage: apiv1.ConfigUsage{History: 200, Spare: 150}, HistoryShareBytes: 100}}
+		},
+		"clocks warn":    peer(apiv1.PeerProbe{ID: "n2", Behind: apiv1.Millis(1500)}),
+		"advertise warn": peer(apiv1.PeerProbe{ID: "n1", Error: "refused"}),
+		"peers FAIL":     peer(apiv1.PeerProbe{ID: "n2", Error: "refused"}),
+		"handshake FAIL": peer(apiv1.PeerProbe{Address: "n2:7848", Error: "wrong secret", Reached: true}),
 	} {
 		n1 := node{ID: "n1", Version: "v1", FreeDisk: 1 << 40, Appends: 1000, MaxOpenFiles: 1024}
 		n2 := n1

@@ -22,16 +22,17 @@ const kindQuota = "quota"
 
 // quota is an entry of a manifest. One without any limit says that the namespace has no quota.
 type quota struct {
-	Namespace string `json:"namespace,omitempty"`
-	Instances int64  `json:"instances,omitempty"`
-	Services  int64  `json:"services,omitempty"`
-	Bytes     string `json:"bytes,omitempty"`
+	Namespace   string `json:"namespace,omitempty"`
+	Instances   int64  `json:"instances,omitempty"`
+	Services    int64  `json:"services,omitempty"`
+	Bytes       string `json:"bytes,omitempty"`
+	ConfigBytes string `json:"configBytes,omitempty"`
 
 	limits apiv1.Quota
 }
 
 func quotaOf(namespace string, limits apiv1.Quota) quota {
-	return quota{namespace, limits.Instances, limits.Services, exactSize(limits.Bytes), limits}
+	return quota{namespace, limits.Instances, limits.Services, exactSize(limits.Bytes), exactSize(limits.ConfigBytes), limits}
 }
 
 // exactSize uses the largest unit that loses nothing. It is empty for 0.
@@ -47,14 +48,14 @@ func exactSize(bytes int64) string {
 }
 
 // parseSize refuses a comma, since 1,500MiB has two readings, and a fraction that would become no limit.
-func parseSize(text string) (int64, error) {
+func parseSize(field, text string) (int64, error) {
 	whole, err := input.Integer(cmp.Or(text, "0"))
 	if err == nil {
 		return strconv.ParseInt(whole, 10, 64)
 	}
 	n, err := humanize.ParseBytes(input.Word(text))
 	if err != nil || n > math.MaxInt64 || strings.Contains(text, ",") || n == 0 && strings.ContainsAny(text, "123456789") {
-		return 0, registry.Invalid("bytes", text, "must be a size such as 64MiB")
+		return 0, registry.Invalid(field, text, "must be a size such as 64MiB")
 	}
 	return int64(n), nil
 }
@@ -64,9 +65,11 @@ func (q *quota) normalize(scope string) error {
 	if q.Namespace = cmp.Or(q.Namespace, scope); q.Namespace == "" {
 		return errors.New("namespace is missing")
 	}
-	bytes, err := parseSize(q.Bytes)
-	*q = quotaOf(q.Namespace, apiv1.Quota{Instances: q.Instances, Services: q.Services, Bytes: bytes})
-	return cmp.Or(err, registry.Quota{Namespace: q.Namespace, Limit: registry.Amount(q.limits)}.Validate(), inScope(q.Namespace, scope))
+	bytes, err := parseSize("bytes", q.Bytes)
+	configBytes, configErr := parseSize("configBytes", q.ConfigBytes)
+	*q = quotaOf(q.Namespace, apiv1.Quota{Instances: q.Instances, Services: q.Services, Bytes: bytes, ConfigBytes: configBytes})
+	limits := registry.Quota{Namespace: q.Namespace, Limit: registry.Amount{Instances: q.Instances, Services: q.Services, Bytes: bytes}, ConfigBytes: configBytes}
+	return cmp.Or(err, configErr, limits.Validate(), inScope(q.Namespace, scope))
 }
 
 func (q quota) resource() resource {
@@ -75,6 +78,7 @@ func (q quota) resource() resource {
 	spec := map[string]string{}
 	for name, limit := range map[string]string{
 		"instances": strconv.FormatInt(q.Instances, 10), "services": strconv.FormatInt(q.Services, 10), "bytes": cmp.Or(q.Bytes, "0"),
+		"configBytes": cmp.Or(q.ConfigBytes, "0"),
 	} {
 		if limit != "0" {
 			spec[name] = limit
@@ -171,7 +175,8 @@ func loosest(a, b apiv1.Quota) apiv1.Quota {
 		}
 		return max(a, b)
 	}
-	return apiv1.Quota{Instances: looser(a.Instances, b.Instances), Services: looser(a.Services, b.Services), Bytes: looser(a.Bytes, b.Bytes)}
+	return apiv1.Quota{Instances: looser(a.Instances, b.Instances), Services: looser(a.Services, b.Services), Bytes: looser(a.Bytes, b.Bytes),
+		ConfigBytes: looser(a.ConfigBytes, b.ConfigBytes)}
 }
 
 func appendQuotaChange(changes []change, namespace string, from, to apiv1.Quota) []change {
@@ -181,6 +186,9 @@ func appendQuotaChange(changes []change, namespace string, from, to apiv1.Quota)
 	action, before, after := update, quotaOf(namespace, from).resource(), quotaOf(namespace, to).resource()
 	if from == (apiv1.Quota{}) {
 		action = create
+	}
+	if from.ConfigBytes != 0 { // a PUT that does not name this limit keeps it
+		after.put.Body = apiv1.QuotaPut{Instances: to.Instances, Services: to.Services, Bytes: to.Bytes, ConfigBytes: &to.ConfigBytes}
 	}
 	return append(changes, change{action, kindQuota, namespace, compare(flatten(before.spec), flatten(after.spec)), after.put})
 }

@@ -43,6 +43,17 @@ func TestQuotas(t *testing.T) {
 		run("apply -f - -n shop --prune --yes", "quotas: []")
 		s.Run("export -n shop", "export -n other")
 		s.Golden("quotas")
+
+		s.Must("quotas set kept --config-bytes 1MiB")
+		if got := s.Must("export -n kept"); !strings.Contains(got, `configBytes: "1MiB"`) {
+			s.T.Errorf("the export is:\n%s", got)
+		}
+		for _, limits := range []string{"configBytes: 2MiB", "services: 1"} {
+			s.Stdin = header + "quotas: [{" + limits + "}]"
+			s.Must("apply -f - -n kept")
+			s.Stdin = header + "quotas: [{" + limits + "}]"
+			s.Must("diff -f - -n kept")
+		}
 	})
 }
 

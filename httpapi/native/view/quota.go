@@ -1,0 +1,11 @@
+package view
+
+import (
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Quota converts the limits of a quota.
+func Quota(q registry.Quota) apiv1.Quota {
+	return apiv1.Quota{Instances: q.Limit.Instances, Services: q.Limit.Services, Bytes: q.Limit.Bytes, ConfigBytes: q.ConfigBytes}
+}

@@ -3,12 +3,15 @@ package server
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
 	"path/filepath"
+	"slices"
+	"sync"
 
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
@@ -47,9 +50,7 @@ func (w recordedWriter) Propose(ctx context.Context, c command.Command) (command
 }
 
 func (n *Node) auditEndpoints() []rest.Endpoint {
-	return audit.Endpoints(func(ctx context.Context, q audit.Query) ([][]apiv1.AuditRecord, []string) {
-		return n.auditTopic().From(ctx, q, n.otherMembers())
-	})
+	return audit.SearchEndpoints(auditLogs{n}, n.opts.wallClock)
 }
 
 // otherMembers are the ids of the members that a query to all should hear from.
@@ -62,6 +63,47 @@ func (n *Node) otherMembers() (ids []string) {
 	return ids
 }
 
-func (n *Node) auditTopic() gather.Topic[audit.Query, []apiv1.AuditRecord] {
-	return topicOf(n, "audit", func(q audit.Query) []apiv1.AuditRecord { return n.audit.Recent(q) })
+const auditTopic = "audit"
+
+// auditLogs is audit.Cluster.
+type auditLogs struct{ n *Node }
+
+func (a auditLogs) Size() int { return 1 + len(a.n.otherMembers()) }
+
+func (a auditLogs) Search(ctx context.Context, s audit.Search) (found map[string]audit.Found, unanswered []string) {
+	var asking sync.WaitGroup
+	asking.Go(func() {
+		found = gather.Others[audit.Found](ctx, a.n.raft.QueryPeers, auditTopic, s, audit.SearchTimeout)
+	})
+	own, err := a.local(ctx, s)
+	asking.Wait()
+	if err == nil {
+		found[a.n.raft.ID()] = own
+	}
+	return found, slices.DeleteFunc(append(a.n.otherMembers(), a.n.raft.ID()), func(id string) bool {
+		_, responded := found[id]
+		return responded
+	})
+}
+
+func (a auditLogs) local(ctx context.Context, s audit.Search) (audit.Found, error) {
+	ctx, cancel := context.WithTimeout(ctx, audit.SearchTimeout)
+	defer cancel()
+	return a.n.audit.Search(ctx, s, a.n.state.Namespaces())
+}
+
+// answer serves another member's search.
+func (a auditLogs) answer(ctx context.Context, question []byte) ([]byte, error) {
+	var s audit.Search
+	if err := json.Unmarshal(question, &s); err != nil {
+		return nil, fmt.Errorf("question about %s: %w", auditTopic, err)
+	}
+	if s.Bytes == 0 {
+		return json.Marshal(a.n.audit.Recent(s.Query))
+	}
+	found, err := a.local(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(found)
 }

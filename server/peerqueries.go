@@ -22,7 +22,7 @@ import (
 func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 	return map[string]raftnode.QueryHandler{
 		n.statusTopic().Name: n.statusTopic().Answer,
-		n.auditTopic().Name:  n.auditTopic().Answer,
+		auditTopic:           auditLogs{n}.answer,
 
 		n.configListenersTopic().Name: n.configListenersTopic().Answer,
 

@@ -1,5 +1,5 @@
 // Package audit records who logged in and who changed what over HTTP, as JSON lines in two files that
-// rotate, and serves the newest records. Each node records the requests that it took. The rotation
+// rotate, and searches them. Each node records the requests that it took. The rotation
 // library runs one goroutine for each file from its first record until Close.
 package audit
 
@@ -50,6 +50,9 @@ type Log struct {
 	node   string
 	now    func() time.Time
 	logger hclog.Logger
+	// readers has an item for each search that reads files, for readTime at most.
+	readers  chan struct{}
+	readTime time.Duration
 
 	mu              sync.Mutex
 	changes, access journal
@@ -59,8 +62,9 @@ type Log struct {
 
 // journal is one file with its newest records.
 type journal struct {
+	path   string
 	file   io.WriteCloser // nil after Close
-	recent []entry        // oldest first
+	recent []*entry       // oldest first
 	size   int
 }
 
@@ -71,7 +75,7 @@ type entry struct {
 
 // Open loads the end of an existing log. It holds no resource until the first record.
 func Open(o Options, node string, now func() time.Time, logger hclog.Logger) (*Log, error) {
-	l := &Log{node: node, now: now, logger: logger, limiter: limiter{}}
+	l := &Log{node: node, now: now, logger: logger, limiter: limiter{}, readers: make(chan struct{}, maxReaders), readTime: readTime}
 	access := Options{Path: accessPath(o.Path), MaxMiB: o.MaxMiB, Keep: min(o.Keep, 1)}
 	if err := cmp.Or(l.changes.open(o), l.access.open(access)); err != nil {
 		return nil, fmt.Errorf("open the audit log: %w (--audit-log chooses another file)", err)
@@ -80,6 +84,7 @@ func Open(o Options, node string, now func() time.Time, logger hclog.Logger) (*L
 }
 
 func (j *journal) open(o Options) error {
+	j.path = o.Path
 	j.file = &timberjack.Logger{Filename: o.Path, MaxSize: o.MaxMiB, MaxBackups: o.Keep, FileMode: 0o600}
 	tail, err := readTail(o.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -151,10 +156,10 @@ func (l *Log) append(r apiv1.AuditRecord) (line []byte, err error) {
 }
 
 func (j *journal) remember(r apiv1.AuditRecord, size int) {
-	j.recent, j.size = append(j.recent, entry{r, size}), j.size+size
+	j.recent, j.size = append(j.recent, &entry{r, size}), j.size+size
 	for j.size > recentBytes {
 		j.size -= j.recent[0].size
-		j.recent[0], j.recent = entry{}, j.recent[1:]
+		j.recent[0], j.recent = nil, j.recent[1:]
 	}
 }
 

@@ -70,7 +70,17 @@ type AuditRecord struct {
 // AuditFeed is a page of the audit logs of all nodes.
 type AuditFeed struct {
 	Feed[AuditRecord]
-	Unanswered []string `json:"unanswered,omitempty" doc:"Members that did not answer: their records are missing."`
+	Unanswered []string   `json:"unanswered,omitempty" doc:"Members that did not answer: their records are missing."`
+	SearchedTo time.Time  `json:"searchedTo,omitzero" doc:"How far back this page has looked, if there is a next one. Such a page may be short or empty."`
+	Ends       []AuditEnd `json:"ends,omitempty" doc:"Members whose logs the search has read to their end, before it reached since."`
+}
+
+// AuditEnd says where the records of one member end.
+type AuditEnd struct {
+	Node       string    `json:"node"`
+	Oldest     time.Time `json:"oldest,omitzero" doc:"The oldest record that it keeps; absent if it has none."`
+	RecentOnly bool      `json:"recentOnly,omitempty" doc:"It runs an earlier release, which searches only its newest 2 MiB."`
+	Error      string    `json:"error,omitempty" doc:"Why its older records were not read."`
 }
 
 // WatchBatch is the answer to a long poll.

@@ -31,6 +31,7 @@ func TestSettings(t *testing.T) {
 			}))
 		}
 		s.Golden("audit")
+		searchingTheAuditLog(s)
 
 		s.Mask(`\d+(\.\d+)? [KMGT]?i?B of \d+(\.\d+)? [KMGT]iB \(0%\)\. That is the budget of n\d`, "<size> of <budget>. That is the budget of <node>")
 		s.Run("quotas set staging --instances 5000 --bytes 64MiB", "quotas set staging --services 200 --instances 0")

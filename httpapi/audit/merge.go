@@ -1,0 +1,42 @@
+package audit
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
+
+// merge makes one page of the nodes' responses. It ends where the first node stopped, so that the next page
+// misses nothing. The search asks for one record more than a page holds.
+func merge(s Search, found map[string]Found) (feed apiv1.AuditFeed) {
+	var cut uint64
+	all := []apiv1.AuditRecord{}
+	for _, node := range slices.Sorted(maps.Keys(found)) {
+		f := found[node]
+		if n := len(f.Records); f.End != nil && f.End.RecentOnly && n > 0 {
+			switch last := position(f.Records[n-1]); {
+			case last < s.Since:
+				f.End = nil
+			case n >= s.Limit:
+				f.Stopped, f.End = last, nil
+			}
+		}
+		if f.End != nil {
+			f.End.Node = node
+			feed.Ends = append(feed.Ends, *f.End)
+		}
+		all, cut = append(all, f.Records...), max(cut, f.Stopped)
+	}
+	all = slices.DeleteFunc(all, func(r apiv1.AuditRecord) bool { return position(r) < cut || !s.inScope(&r) })
+	slices.SortStableFunc(all, newestFirst)
+	if len(all) >= s.Limit {
+		all = all[:s.Limit-1]
+		cut = position(all[len(all)-1])
+	}
+	if feed.Items = all; cut != 0 {
+		feed.Next, feed.SearchedTo = strconv.FormatUint(cut, 10), timeAt(cut)
+	}
+	return feed
+}

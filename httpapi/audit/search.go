@@ -1,0 +1,200 @@
+package audit
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/wildcard"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// readTime is how long a node reads files for one page.
+	readTime = 500 * time.Millisecond
+	// SearchTimeout is how long to wait for a node's Search.
+	SearchTimeout = 2 * time.Second
+	// maxReaders bounds the searches that read a node's files at a time, and so their buffers.
+	maxReaders = 2
+)
+
+// Search asks a node for a page of its records. It travels between nodes as JSON, and earlier releases take it for
+// its Query.
+type Search struct {
+	Query
+	Namespace string
+	// Since is an inclusive bound of the time, like Before.
+	Since uint64
+	// Bytes ends the page once its records take that much in the file. It is 0 from earlier releases, which expect
+	// the result of Recent.
+	Bytes int
+}
+
+// Found is a node's response to a Search.
+type Found struct {
+	// Records holds the newest first.
+	Records []apiv1.AuditRecord
+	// Stopped, unless 0, is the position of the last record that was looked at. Older ones may match too.
+	Stopped uint64
+	// End is set if the search has run out of records before it reached Since.
+	End *apiv1.AuditEnd
+}
+
+// UnmarshalJSON also reads the response of an earlier release, which is a list.
+func (f *Found) UnmarshalJSON(text []byte) error {
+	if bytes.HasPrefix(text, []byte("{")) {
+		type plain Found
+		return json.Unmarshal(text, (*plain)(f))
+	}
+	*f = Found{End: &apiv1.AuditEnd{RecentOnly: true}}
+	return json.Unmarshal(text, &f.Records)
+}
+
+// namespaceOf is the id with which a record's target begins, "" if it is about no namespace.
+func namespaceOf(r *apiv1.AuditRecord) string {
+	switch kind, _, _ := strings.Cut(r.Action, "."); kind {
+	case "namespace", "quota":
+		return r.Target
+	case "service", "instance", "override", "config":
+		if id, _, found := strings.Cut(r.Target, "/"); found {
+			return id
+		}
+	}
+	return ""
+}
+
+// inScope applies the part of a search that earlier releases ignore.
+func (s *Search) inScope(r *apiv1.AuditRecord) bool {
+	return position(*r) >= s.Since && (s.Namespace == "" || s.Namespace == namespaceOf(r))
+}
+
+// scan is a search that is shown a node's records, newest first.
+type scan struct {
+	Search
+	found Found
+	text  *wildcard.Finder
+	// names has the namespaces whose names differ from their ids.
+	names map[string]string
+	// last is the position of the last record that was looked at, 0 before the first.
+	last uint64
+	done bool
+}
+
+func newScan(s Search, namespaces []registry.Namespace) *scan {
+	names := map[string]string{}
+	for _, n := range namespaces {
+		if s.Text != "" && n.Name != "" && n.Name != n.ID {
+			names[n.ID] = n.Name
+		}
+	}
+	return &scan{Search: s, text: wildcard.NewFinder(s.Text), names: names}
+}
+
+// reaches moves the scan to a position, and reports whether that lies in its range.
+func (s *scan) reaches(at uint64) bool {
+	if s.Before != 0 && at >= s.Before {
+		return false
+	}
+	s.last, s.done = at, at < s.Since
+	return !s.done
+}
+
+// consider takes a record that the scan reaches, if it matches.
+func (s *scan) consider(r *apiv1.AuditRecord, size int) {
+	if s.User != "" && s.User != r.User || !strings.HasPrefix(r.Action, s.Action) || !s.inScope(r) || !s.hasText(r) {
+		return
+	}
+	s.found.Records, s.Bytes = append(s.found.Records, *r), s.Bytes-size
+	if len(s.found.Records) >= s.Limit || s.Bytes <= 0 {
+		s.stop()
+	}
+}
+
+// hasText also looks at the target as the console shows it, with the name of its namespace.
+func (s *scan) hasText(r *apiv1.AuditRecord) bool {
+	if s.text.In(r.Target) || s.text.In(r.Reason) {
+		return true
+	}
+	id := namespaceOf(r)
+	return s.names[id] != "" && s.text.In(s.names[id]+" ("+id+")"+r.Target[len(id):])
+}
+
+func (s *scan) stop() { s.found.Stopped, s.done = s.last, true }
+
+// Search looks through the records in memory and then, for a bounded time, through the kept files. It finds
+// namespaces by their names too. It fails if ctx ends while other searches read. A nil Log has no records.
+func (l *Log) Search(ctx context.Context, q Search, namespaces []registry.Namespace) (Found, error) {
+	if l == nil {
+		return Found{End: &apiv1.AuditEnd{Error: "the audit log is off"}}, nil
+	}
+	s, j := newScan(q, namespaces), l.journalOf(q.Action)
+	l.mu.Lock()
+	recent := slices.Clone(j.recent) // which also has the records that the file did not take
+	l.mu.Unlock()
+	for _, e := range slices.Backward(recent) {
+		if s.reaches(position(e.AuditRecord)) {
+			s.consider(&e.AuditRecord, e.size)
+		}
+		if s.done {
+			return s.found, nil
+		}
+	}
+	if len(recent) > 0 && (s.Before == 0 || position(recent[0].AuditRecord) < s.Before) {
+		s.Before = position(recent[0].AuditRecord)
+	}
+	select {
+	case l.readers <- struct{}{}:
+		defer func() { <-l.readers }()
+	case <-ctx.Done():
+		return Found{}, ctx.Err()
+	}
+	s.read(j.path, time.Now().Add(l.readTime))
+	return s.found, nil
+}
+
+// read goes on in the files, at least by one record.
+func (s *scan) read(path string, deadline time.Time) {
+	var work bulk.Work
+	defer work.Pause()
+	end := &apiv1.AuditEnd{}
+	for line, err := range keptLines(path, s.Before) {
+		if err != nil {
+			end.Error = err.Error()
+			break
+		}
+		work.Did(len(line))
+		if at, found := linePosition(line); found && s.reaches(at) {
+			if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil { // a crash may have torn it
+				s.consider(r, len(line))
+			}
+			if !s.done && !time.Now().Before(deadline) {
+				s.stop()
+			}
+		}
+		if s.done {
+			return
+		}
+	}
+	if s.last == 0 { // all records are newer than the range
+		s.last = oldestKept(path)
+	}
+	if s.last != 0 {
+		end.Oldest = timeAt(s.last)
+	}
+	s.found.End = end
+}
+
+// positionAt is the position of a time, which is never 0.
+func positionAt(t time.Time) uint64 {
+	return uint64(max(t.Sub(time.Unix(0, 0)), 1)) // Sub saturates
+}
+
+func timeAt(position uint64) time.Time {
+	return time.Unix(0, int64(min(position, math.MaxInt64))).UTC()
+}

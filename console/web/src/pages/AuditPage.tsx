@@ -1,24 +1,50 @@
-import { Alert, Group } from '@mantine/core';
+import { Anchor, Box, Group, NativeSelect, Stack } from '@mantine/core';
+import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
-import { useNamespaceLabel } from '../app/namespaces';
+import { configLink, useParam } from '../app/location';
+import { useNamespaceLabel, useNamespaces } from '../app/namespaces';
 import { t } from '../i18n';
-import type { Column } from '../ui/DataTable';
-import { SearchFilter, useSearchText } from '../ui/filters';
-import { Page } from '../ui/layout';
-import { ListPanel } from '../ui/ListPanel';
-import { Status } from '../ui/status';
-import { Ago, Captioned } from '../ui/text';
+import { formatTime, revealControls } from '../i18n/format';
+import { useCursors } from '../ui/cursors';
+import { DataTable, pageSize, type Column } from '../ui/DataTable';
+import { SearchFilter, TimeFilter, useSearchText, useTime } from '../ui/filters';
+import { Page, Panel } from '../ui/layout';
+import { Loaded, Notice, Status } from '../ui/status';
+import { Ago, Captioned, Hint, maxName, UserText } from '../ui/text';
 
 type Entry = Schemas['AuditRecord'];
+type Feed = Schemas['AuditFeed'];
 
 const tones = { ok: 'good', refused: 'bad', unknown: 'warn' } as const;
 
+/** A search may read files on every node, so it is repeated less often than other queries. */
+const searchEveryMs = 30_000;
+
+/** The history of the configuration that a record is about. A purge leaves none. */
+function historyOf({ action, target = '' }: Entry) {
+  const [, namespace, group, dataId] = /^([^/]+)\/([^/]+)\/(\S+)/.exec(target) ?? [];
+  if (!/^config\.(?!purge)/.test(action) || !namespace || !group || !dataId) return undefined;
+  return `${configLink({ namespace, group, dataId })}#history`;
+}
+
 /** A target begins with the id of its namespace, if it has one. */
-function Change({ action, target = '' }: Entry) {
+function Change(entry: Entry) {
+  const { action, target = '' } = entry;
   const label = useNamespaceLabel();
-  const id = /^(namespace|quota)\./.test(action) ? /^\S+/ : /^[^/\s]+(?=\/)/;
-  return <Captioned text={action} caption={target.replace(id, label)} />;
+  const shown = target.replace(/^(namespace|quota)\./.test(action) ? /^\S+/ : /^[^/\s]+(?=\/)/, label);
+  const history = historyOf(entry);
+  if (!history) return <Captioned text={action} caption={shown} />;
+  return (
+    <div>
+      <UserText text={action} />
+      <Hint>
+        <Anchor component={Link} href={history} inherit>
+          <UserText text={shown} max={maxName} />
+        </Anchor>
+      </Hint>
+    </div>
+  );
 }
 
 const columns: Column<Entry>[] = [
@@ -29,19 +55,97 @@ const columns: Column<Entry>[] = [
   { title: 'Status', cell: ({ outcome }) => <Status tone={tones[outcome]}>{t(outcome)}</Status> },
 ];
 
+/** Unlike the namespace of other pages, this one may be left open, so it has a parameter of its own. */
+function ScopeFilter() {
+  const [scope, setScope] = useParam('in');
+  const label = useNamespaceLabel();
+  const ids = new Set(['', ...(useNamespaces() ?? []).map(({ id }) => id), scope]);
+  const data = [...ids].map((id) => ({ value: id, label: id ? revealControls(label(id)) : t('All namespaces') }));
+  return (
+    <NativeSelect
+      maw="min(100%, 440px)"
+      aria-label={t('Namespace')}
+      data={data}
+      value={scope}
+      onChange={(event) => setScope(event.target.value)}
+    />
+  );
+}
+
+/** Names the nodes whose records the search could not see. */
+function Gaps({ unanswered, ends = [] }: Feed) {
+  const notes = [
+    unanswered && `${t('The records of these nodes are missing, as they do not answer:')} ${unanswered.join(', ')}`,
+    ...ends.map(({ node, error }) => error && t('Records of {node} may be missing: {error}', { node, error })),
+    ...ends.map(
+      ({ node, recentOnly }) =>
+        recentOnly && t('{node} runs an earlier release, which searches only its newest records.', { node }),
+    ),
+  ];
+  return notes.map(
+    (note) =>
+      note && (
+        <Notice key={note} tone="warn">
+          <UserText text={note} max={600} />
+        </Notice>
+      ),
+  );
+}
+
+/** Says how far back the search has looked. */
+function Reach({ searchedTo, ends = [] }: Feed) {
+  const oldest = ends.flatMap(({ node, oldest }) => (oldest ? [`${formatTime(oldest)} (${node})`] : []));
+  const text = searchedTo
+    ? t('Searched back to {time}. The next page goes on from there.', { time: formatTime(searchedTo) })
+    : oldest.length > 0 && t('Searched back to the oldest kept records: {times}.', { times: oldest.join(', ') });
+  return (
+    text && (
+      <Box p="sm">
+        <Hint>{text}</Hint>
+      </Box>
+    )
+  );
+}
+
 export function AuditPage() {
-  const records = useApi('/audit', { q: useSearchText('q'), limit: 200 });
+  const filter = {
+    q: useSearchText('q'),
+    namespace: useParam('in')[0],
+    since: useTime('since'),
+    until: useTime('until'),
+  };
+  const { cursor, pager } = useCursors(filter);
+  const filtered = Object.values(filter).some(Boolean);
+  const records = useApi(
+    '/audit',
+    { ...filter, cursor, limit: pageSize },
+    filtered || cursor ? searchEveryMs : undefined,
+  );
   return (
     <Page title={t('Audit log')} subtitle={t('Who changed what, and why.')}>
-      <Group>
+      <Group gap="xs" align="end">
         <SearchFilter name="q" label={t('Search')} />
+        <TimeFilter name="since" label={t('From')} />
+        <TimeFilter name="until" label={t('Until')} />
+        <ScopeFilter />
       </Group>
-      {records.data?.unanswered && (
-        <Alert color="yellow">
-          {t('The records of these nodes are missing, as they do not answer:')} {records.data.unanswered.join(', ')}
-        </Alert>
-      )}
-      <ListPanel title={t('Recent changes')} query={records} columns={columns} rowKey={JSON.stringify} />
+      {records.data && <Gaps {...records.data} />}
+      <Panel title={t('Recent changes')}>
+        <Loaded query={records}>
+          {(feed) => (
+            <Stack gap={0}>
+              <DataTable
+                rows={feed.items}
+                columns={columns}
+                rowKey={JSON.stringify}
+                empty={feed.next ? 'Nothing matches so far.' : filtered ? 'Nothing matches.' : undefined}
+              />
+              <Reach {...feed} />
+              {pager(feed.next)}
+            </Stack>
+          )}
+        </Loaded>
+      </Panel>
     </Page>
   );
 }

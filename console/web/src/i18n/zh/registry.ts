@@ -69,6 +69,8 @@ export default {
   'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.':
     '消费者将不再获取到此实例，实例本身继续运行。多数客户端正常关闭时会注销，因此正常重启后实例会恢复上线；崩溃或重连则不会。',
   'Until it is changed back or deregistered': '直到手动恢复或实例注销',
+  'Also the other instances at {ip} in this namespace: {n}': '同时处理此命名空间中 {ip} 上的其他 {n} 个实例',
+  'Changed: {n} of {total}.': '{total} 个中已变更 {n} 个。',
   'Duration of the override': '覆盖有效期',
   'Reset to registered values': '恢复为注册值',
   'Merged over the metadata that the client registered.': '合并到客户端注册的元数据之上。',

@@ -7,7 +7,8 @@ import { hasDuplicateKeys, MetadataEditor } from '../../change/MetadataEditor';
 import { inRange, RangeField } from '../../change/RangeField';
 import { t } from '../../i18n';
 import { formatDuration, formatTime, parseDuration } from '../../i18n/format';
-import { overrideChange } from './override';
+import { overrideChange, sameInstance } from './override';
+import { useWholeAddress } from './wholeAddress';
 
 interface Props {
   instance: Schemas['Instance'];
@@ -16,18 +17,10 @@ interface Props {
 const maxWeight = 10_000;
 
 export function OverrideButtons({ instance }: Props) {
-  const own = instance.registered ?? instance;
-  const enable = (
-    <ChangeDialog
-      action={t('Enable')}
-      effect={t('Consumers will receive this instance again.')}
-      {...overrideChange(instance, { enabled: own.enabled ? undefined : true })}
-    />
-  );
   return (
     <>
       <ChangeButton label={instance.enabled ? t('Drain') : t('Enable')}>
-        {instance.enabled ? <DrainDialog instance={instance} /> : enable}
+        {instance.enabled ? <DrainDialog instance={instance} /> : <EnableDialog instance={instance} />}
       </ChangeButton>
       <ChangeButton label={t('Edit')}>
         <EditDialog instance={instance} />
@@ -46,21 +39,40 @@ function useExpiry({ override }: Props['instance']) {
   ];
   return {
     field: <NativeSelect label={t('Duration of the override')} data={data} value={choice} onChange={setChoice} />,
-    spec: choice === 'keep' ? {} : { until: undefined, for: choice || undefined },
+    spec: choice === 'keep' ? { until: override?.until } : { until: undefined, for: choice || undefined },
   };
+}
+
+function EnableDialog({ instance }: Props) {
+  // Of the other instances only the drained ones, and they return to their clients' values.
+  const { change, field } = useWholeAddress(instance, (one) =>
+    sameInstance(one, instance)
+      ? !one.enabled && { enabled: (one.registered ?? one).enabled ? undefined : true }
+      : one.override?.enabled === false && { enabled: undefined },
+  );
+  return (
+    <ChangeDialog action={t('Enable')} effect={t('Consumers will receive this instance again.')} {...change}>
+      {field}
+    </ChangeDialog>
+  );
 }
 
 function DrainDialog({ instance }: Props) {
   const expiry = useExpiry(instance);
+  const { change, field } = useWholeAddress(
+    instance,
+    (one) => one.override?.enabled !== false && { enabled: false, ...expiry.spec },
+  );
   return (
     <ChangeDialog
       action={t('Drain')}
       effect={t(
         'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.',
       )}
-      {...overrideChange(instance, { enabled: false, ...expiry.spec })}
+      {...change}
     >
       {expiry.field}
+      {field}
     </ChangeDialog>
   );
 }

@@ -11,6 +11,10 @@ export function instanceKey(instance: Instance) {
   return { ...serviceKey(instance), cluster, ip, port };
 }
 
+export const instanceId = (instance: Instance) => JSON.stringify(instanceKey(instance));
+
+export const sameInstance = (a: Instance, b: Instance) => instanceId(a) === instanceId(b);
+
 /** The override in force, as the body that would set it again. */
 function currentSpec({ override }: Instance): Spec {
   const { weight, enabled, metadata, reason, until } = override ?? {};

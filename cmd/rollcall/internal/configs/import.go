@@ -3,6 +3,7 @@ package configs
 import (
 	"context"
 	"errors"
+	"runtime/debug"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/configplan"
 	"github.com/rollcall-io/rollcall/internal/configzip"
 )
+
+// Beyond largeSource bytes the garbage collector runs when the heap has grown by largeSourceGC percent.
+const largeSource, largeSourceGC = 16 << 20, 40
 
 func newImport() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
@@ -59,6 +63,9 @@ The exit code is 7 if anything was skipped. To copy from a running Nacos, use ro
 }
 
 func (s session) importSource(ctx context.Context, from *source, sel selection, overwrite bool) error {
+	if from.size() > largeSource { // The contents stay until the end, and by default the requests' garbage could grow as large again.
+		defer debug.SetGCPercent(debug.SetGCPercent(largeSourceGC))
+	}
 	records, err := s.missingRecords(ctx, from, sel)
 	if err != nil {
 		return err

@@ -67,6 +67,7 @@ func importingDumps(s shell) {
 
 	const dump = "../../../../internal/nacosdump/testdata/mariadb.sql"
 	s.prints("configs import "+dump+" -n 开发", cli.ExitUsage, "namespace")
+	s.prints("configs import "+dump+" --from-namespace 开发", cli.ExitNotFound, "use its id, dev")
 	s.prints("configs import "+dump+" -A --dry-run", 0, `dev (1, named "开发"), public (1)`, "Planned: 5 created")
 	s.T.Setenv(cli.EnvNamespace, "")
 	s.prints("configs import "+dump+" --yes", 0, "5 created")

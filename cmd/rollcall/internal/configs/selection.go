@@ -151,6 +151,8 @@ func (s session) checkNamespaces(from *source, keys map[config.Key]bool, sel sel
 		s.Note("%s.", has)
 	case counts[sel.from] > 0:
 		s.Note("%s. Only %s is taken, which %s names.", has, sel.from, s.namedBy(sel))
+	case names[meant] == sel.from:
+		return cli.Exitf(cli.ExitNotFound, "%s\n%s is only the name of a namespace: use its id, %s.", has, sel.from, meant)
 	default:
 		return cli.Exitf(cli.ExitNotFound, "%s\nIt has none in %s, which %s names. %s", has, sel.from, s.namedBy(sel), adviceOnNamespaces(sel, meant))
 	}

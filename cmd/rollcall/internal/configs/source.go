@@ -33,6 +33,13 @@ type source struct {
 	records []registry.Namespace
 }
 
+func (from *source) size() (bytes int) {
+	for i := range from.ops {
+		bytes += len(from.ops[i].Content)
+	}
+	return bytes
+}
+
 // unread is something in a file that gives no operation.
 type unread struct {
 	// key is zero if it is not known. label, unless empty, stands for it.

@@ -221,6 +221,11 @@ console-configs:
 	test/console/run prepare
 	test/console/run configs
 
+# 100,000 publishes to twenty keys with a budget of 32 MiB, and how many instances still fit.
+.PHONY: history-budget
+history-budget:
+	go test ./internal/admission -v -run TestHistory_LeavesRoomForInstances -timeout 30m -full-size
+
 # The model of configuration plans with many seeds; CI plays four.
 .PHONY: plan-model
 plan-model:

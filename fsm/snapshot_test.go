@@ -119,6 +119,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v7.txt")
 	replay(t, "log-v8.txt")
 	replay(t, "log-v9.txt")
+	replay(t, "log-v10.txt")
 }
 
 func replay(t *testing.T, name string) {

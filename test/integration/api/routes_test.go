@@ -86,6 +86,7 @@ var (
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/configs", "/configs/listeners",
+		"/configs/changes", "/configs/usage",
 	}
 )
 

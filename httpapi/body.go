@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"errors"
+	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -95,6 +96,7 @@ func (a *authorizer) screen(r *request.Context, rt request.Route) (err error) {
 		err = a.authority.Administer(r.Caller)
 	case rt.Access.Writes:
 		err = a.authority.AuthorizeAny(r.Caller, auth.Write, kindOf(rt))
+	case r.Native && rt.Method == http.MethodPost && a.authority.AuthorizeAny(r.Caller, auth.Write, kindOf(rt)) == nil: // a writer asks for a plan
 	default:
 		err = a.authority.AuthorizeAny(r.Caller, auth.Read, kindOf(rt))
 	}

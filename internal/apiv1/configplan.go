@@ -12,9 +12,6 @@ const (
 	StepRefused   = "refused"
 )
 
-// ReasonExists is that of a step that ConfigChange.SkipExisting skips.
-const ReasonExists = "it exists and differs"
-
 // The values of ConfigWarning.Code. The first two stop a change unless ConfigChanges.Allow lists them.
 const (
 	WarnLaterChange      = "later-change"

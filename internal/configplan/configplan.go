@@ -24,8 +24,6 @@ type Syntax interface {
 type Options struct {
 	Force, Strict bool
 	Allow         []string
-	// Dry says that the steps will not be committed.
-	Dry bool
 }
 
 // Planner plans the changes of one request, in their order.
@@ -116,7 +114,7 @@ func (p *Planner) Plan(c Change) (*Step, error) {
 		s.Outcome = apiv1.StepRefused
 		return s, nil
 	}
-	if s.Outcome = s.outcome(c.SkipExisting, c.Hidden && p.options.Dry); s.Outcome == apiv1.StepSkipped {
+	if s.Outcome = s.outcome(c.SkipExisting); s.Outcome == apiv1.StepSkipped {
 		s.Ops = nil
 		return s, nil
 	}
@@ -142,10 +140,9 @@ func (p *Planner) Plan(c Change) (*Step, error) {
 	return s, nil
 }
 
-// outcome does not compare when it is blind: plans would confirm guesses at a content, and leave no record.
-func (s *Step) outcome(skipExisting, blind bool) string {
+func (s *Step) outcome(skipExisting bool) string {
 	switch {
-	case !blind && !slices.ContainsFunc(s.Ops, func(op config.Op) bool { return op.Changes(s.before) }):
+	case !slices.ContainsFunc(s.Ops, func(op config.Op) bool { return op.Changes(s.before) }):
 		return apiv1.StepUnchanged
 	case s.Ops[0].Action != config.Put:
 		return apiv1.StepDeleted

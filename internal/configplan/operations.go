@@ -54,9 +54,11 @@ func (s *Step) pin(op *config.Op) {
 	if op.IfRevision != nil {
 		return
 	}
-	op.IfRevision = new(uint64)
-	if present := s.before.Content(op.Gray.Name); present != nil {
-		*op.IfRevision = present.Revision
+	switch present := s.before.Content(op.Gray.Name); {
+	case present == nil:
+		op.IfRevision = new(uint64)
+	case present.Revision != 0: // or an earlier step of the same write makes it
+		op.IfRevision = new(present.Revision)
 	}
 }
 

@@ -37,9 +37,6 @@ func (s *Step) Count(listeners []config.Client) {
 	}
 }
 
-// Listeners is nil unless they were counted.
-func (s *Step) Listeners() *apiv1.ConfigReach { return s.listeners }
-
 // Stays lists the gray contents that keep a publish from their clients: all of them for the formal content, and
 // for a gray one those that are tried before it and take listeners from it.
 func (s *Step) Stays() (stays []apiv1.ConfigStay) {

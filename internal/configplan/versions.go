@@ -27,8 +27,10 @@ func Earlier(k config.Key, stored *config.Config, revision uint64) (*config.Vers
 	switch v := stored.Version(revision); {
 	case v == nil:
 		return nil, failure(apiv1.CodeNotFound, "the history of configuration %s has no revision %d", k, revision)
+	case v.Deleted() && stored.Before(v) == nil:
+		return nil, failure(apiv1.CodeNotFound, "revision %d deleted configuration %s", revision, k)
 	case v.Deleted():
-		return nil, failure(apiv1.CodeNotFound, "revision %d deleted configuration %s; the content is in revision %d", revision, k, v.Replaces)
+		return nil, failure(apiv1.CodeNotFound, "revision %d deleted configuration %s; the content is in revision %d", revision, k, stored.Before(v).Revision)
 	default:
 		return v, nil
 	}
@@ -84,19 +86,28 @@ func written(c *config.Config, v *config.Version) *config.Version {
 	return v
 }
 
+// writtenSince is the earliest revision at which the text of a gray version can have been written.
+func writtenSince(c *config.Config, v *config.Version) uint64 {
+	first := written(c, v)
+	switch kind, origin := first.Cause.Kind, first.Cause.From; {
+	case (kind == config.RolledBack || kind == config.Restored) && origin < first.Revision: // the text is older than its revision
+		if source := c.Version(origin); source != nil {
+			return writtenSince(c, source)
+		}
+		return 0
+	case first.Replaces != 0 && c.Before(first) == nil: // the history begins later
+		return first.ID
+	}
+	return first.Revision
+}
+
 // laterChange is the formal version that promoting a gray content would undo: one whose text the author of the gray
 // text cannot have seen. It is nil if there is none.
 func laterChange(c *config.Config, gray *config.Version) *config.Version {
 	if c.Formal == nil || c.Formal.MD5 == gray.MD5 {
 		return nil
 	}
-	first := written(c, gray)
-	since := first.Revision
-	if kind := first.Cause.Kind; kind == config.RolledBack || kind == config.Restored { // the text is older than its revision
-		if since = first.Cause.From; c.Version(since) != nil {
-			since = written(c, c.Version(since)).Revision
-		}
-	}
+	since := writtenSince(c, gray)
 	for _, v := range slices.Backward(c.Versions) {
 		if v.Gray.Name == "" && v.Revision < since {
 			if v.MD5 == c.Formal.MD5 {

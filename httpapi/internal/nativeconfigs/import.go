@@ -33,7 +33,7 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	if err != nil {
 		return out, err
 	}
-	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow, Dry: in.DryRun})
+	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow}, false)
 	if err != nil {
 		return out, err
 	}
@@ -62,7 +62,7 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	}
 	out = apiv1.ConfigImport{Entries: len(entries), Namespace: p.targets.of(in.Namespace), AsOf: p.asOf, Unanswered: p.unanswered}
 	for i, item := range archive.Items {
-		if out.Items = append(out.Items, p.describeStep(p.steps[i]).Imported(item.Name())); item.Name() == in.Show {
+		if out.Items = append(out.Items, describeStep(p.steps[i]).Imported(item.Name())); item.Name() == in.Show {
 			out.Items[i].Content = item.Content
 		}
 	}

@@ -29,7 +29,7 @@ type planning struct {
 	unanswered []string
 }
 
-func (h handlers) planning(c *call, o configplan.Options) (*planning, error) {
+func (h handlers) planning(c *call, o configplan.Options, dry bool) (*planning, error) {
 	planner, err := configplan.New(o, syntax{c.Request})
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (h handlers) planning(c *call, o configplan.Options) (*planning, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &planning{c: c, state: state, planner: planner, targets: newTargets(h.namespaces, state), dry: o.Dry}, nil
+	return &planning{c: c, state: state, planner: planner, targets: newTargets(h.namespaces, state), dry: dry}, nil
 }
 
 func (h handlers) plan(c *call, in *changeInput) (apiv1.ConfigPlan, error) {
@@ -51,7 +51,7 @@ func (h handlers) plan(c *call, in *changeInput) (apiv1.ConfigPlan, error) {
 }
 
 func (h handlers) planAll(c *call, in apiv1.ConfigChanges, dry bool) (*planning, error) {
-	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow, Dry: dry})
+	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow}, dry)
 	if err != nil {
 		return nil, err
 	}
@@ -135,32 +135,15 @@ func actionOf(change apiv1.ConfigChange) config.Action {
 }
 
 func (p *planning) describe() apiv1.ConfigPlan {
-	return apiv1.ConfigPlan{Namespaces: p.targets.seen, Unanswered: p.unanswered, Steps: rest.Map(p.steps, p.describeStep)}
+	return apiv1.ConfigPlan{Namespaces: p.targets.seen, Unanswered: p.unanswered, Steps: rest.Map(p.steps, describeStep)}
 }
 
-func (p *planning) describeStep(s *configplan.Step) apiv1.ConfigStep {
-	out := apiv1.ConfigStep{ConfigKey: apiv1.ConfigKey(s.Key), Action: s.Action, Outcome: s.Outcome, Hidden: s.Hidden, Warnings: s.Warnings}
-	if s.Err != nil {
-		out.Error = new(explain(s.Err))
-		out.Reason = out.Error.Message
-	} else if s.Outcome == apiv1.StepSkipped {
-		out.Reason = apiv1.ReasonExists
-	}
-	if s.Hidden {
-		return out
-	}
-	out.MD5, out.Listeners, out.Stays = s.MD5, s.Listeners(), s.Stays()
-	if s.Gray.Name != "" {
-		out.Gray = new(apiv1.ConfigGray(s.Gray))
-	}
-	if s.Source != nil {
-		out.Source = new(version(s.Source))
-	}
-	if s.Replaces != nil {
-		out.Replaces = new(version(s.Replaces))
-	}
-	return out
-}
+func describeStep(s *configplan.Step) apiv1.ConfigStep { return s.Describe(translator{}) }
+
+type translator struct{}
+
+func (translator) Version(v *config.Version) apiv1.ConfigVersion { return version(v) }
+func (translator) Refusal(err error) apiv1.Error                 { return explain(err) }
 
 // syntax is the configplan.Syntax of a request.
 type syntax struct{ r *request.Context }

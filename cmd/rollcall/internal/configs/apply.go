@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -62,7 +64,7 @@ Nothing is published over a change that someone makes after the plan.`,
 // folderEntries publish each file, and with prune delete what has none.
 func (s session) folderEntries(ctx context.Context, f *folder, prune bool) (entries []entry, err error) {
 	stored, err := s.storedSides(ctx, s.namespace)
-	if err != nil {
+	if err != nil && (prune || api.Status(err) != http.StatusForbidden) { // the caller may be one who only writes
 		return nil, err
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(f.files), compareKeys) {

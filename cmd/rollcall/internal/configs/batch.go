@@ -23,6 +23,8 @@ type entry struct {
 	// copied is the size of what a clone copies.
 	copied int
 	step   apiv1.ConfigStep
+	// at is the place of a due entry among all.
+	at int
 }
 
 func (e entry) load() config.Load {
@@ -44,11 +46,8 @@ func (s session) planBatch(ctx context.Context, entries []entry) (*batch, error)
 	}
 	b := &batch{session: s, entries: entries}
 	for _, piece := range config.Split(entries, entry.load, config.Load{}) {
-		plan, err := s.plan(ctx, changesOf(piece)...)
-		if errors.Is(err, errNoPlans) {
-			b.namespaces = []apiv1.ConfigTarget{{ID: entries[0].change.Namespace}}
-			return b, s.assumePlan(ctx, entries)
-		} else if err != nil {
+		plan, err := b.plan(ctx, changesOf(piece)...)
+		if err != nil {
 			return nil, err
 		}
 		for i, step := range plan.Steps {
@@ -91,8 +90,8 @@ func (b *batch) nameOf(e entry) string {
 
 // due are the entries that change something, each bound to the revisions that the plan has shown.
 func (b *batch) due() (due []entry) {
-	for _, e := range b.entries {
-		if !e.step.Changes() {
+	for i, e := range b.entries {
+		if e.at = i; !e.step.Changes() {
 			continue
 		}
 		if !e.step.Hidden {
@@ -217,24 +216,25 @@ func (b *batch) correct(planned entry, done apiv1.ConfigStep) {
 	if done.Outcome == planned.step.Outcome && len(done.Stays) <= len(planned.step.Stays) {
 		return
 	}
-	for i, e := range b.entries {
-		if e.step.ConfigKey == done.ConfigKey && e.change.Gray == planned.change.Gray {
-			done.Warnings = nil
-			b.entries[i].step = done
-			b.noteStep(b.nameOf(e), done)
-		}
-	}
+	done.Warnings = nil
+	b.entries[planned.at].step = done
+	b.noteStep(b.nameOf(planned), done)
 }
 
 // await does what --wait asks for. Unchanged entries count too: a run that is repeated after a missed --wait has
 // nothing left to change.
 func (b *batch) await(ctx context.Context) error {
 	var arrivals []arrival
-	seen := map[apiv1.ConfigKey]bool{}
+	at := map[apiv1.ConfigKey]int{}
 	for _, e := range b.entries {
-		if k := e.step.ConfigKey; !seen[k] && (e.step.Changes() || e.step.Outcome == apiv1.StepUnchanged) {
-			arrivals, seen[k] = append(arrivals, arrival{key: k}), true
+		k := e.step.ConfigKey
+		if !e.step.Changes() && e.step.Outcome != apiv1.StepUnchanged {
+			continue
 		}
+		if _, seen := at[k]; !seen {
+			at[k], arrivals = len(arrivals), append(arrivals, arrival{key: k})
+		}
+		arrivals[at[k]] = arrivals[at[k]].with(e.change.Gray)
 	}
 	return b.awaitAll(ctx, arrivals)
 }

@@ -2,6 +2,7 @@ package configs
 
 import (
 	"io"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -28,6 +29,9 @@ func TestClosedNamespace_IsNotTakenForAnEmptyOne(t *testing.T) {
 		command.RoleAdd{Binding: account.RoleBinding{Role: "dev", User: "ann"}},
 		command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: "dev:*:config/*", Action: "rw"}},
 		command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: "staging:DEFAULT_GROUP:config/*", Action: "r"}},
+		command.UserCreate{User: account.User{Name: "pipeline", Hash: string(hash)}},
+		command.RoleAdd{Binding: account.RoleBinding{Role: "writers", User: "pipeline"}},
+		command.PermissionAdd{Permission: account.Permission{Role: "writers", Resource: "prod:*:config/*", Action: "w"}},
 	} {
 		if _, err := node.Node.Raft().Propose(t.Context(), one); err != nil {
 			t.Fatal(err)
@@ -44,4 +48,12 @@ func TestClosedNamespace_IsNotTakenForAnEmptyOne(t *testing.T) {
 	}
 	s.prints("configs apply $DIR/folder --dry-run -n staging"+as, 0, "1 change planned", "may read this configuration but not change it")
 	s.Fails("configs apply $DIR/folder --yes -n staging"+as, cli.ExitDenied, "may not change")
+
+	// A caller who may only write is not shut out, also with a request that is screened for its size.
+	writing := " -n prod --yes --user pipeline --addr " + node.HTTP
+	s.write("folder/large", strings.Repeat("x", 1<<20))
+	s.prints("configs apply $DIR/folder"+writing, 0, "Applied 2 changes")
+	s.Must("configs export $DIR/dev.zip -n dev" + as)
+	s.prints("configs import $DIR/dev.zip"+writing, 0, "1 unchanged")
+	s.Fails("configs apply $DIR/folder --prune"+writing, cli.ExitDenied, "may not read")
 }

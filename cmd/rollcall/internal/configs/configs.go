@@ -37,6 +37,8 @@ type session struct {
 	group string
 	// accepted are the stops that the user has passed by answering a question.
 	accepted []string
+	// older is set once the node has turned out to make no plans.
+	older *olderNode
 }
 
 // scoped makes cmd a remote command with -n and -g.

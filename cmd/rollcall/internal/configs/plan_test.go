@@ -1,13 +1,16 @@
 package configs
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -167,6 +170,10 @@ func upgrading(s shell) {
 			_ = json.NewEncoder(w).Encode(apiv1.ErrorResponse{Error: apiv1.Error{Code: apiv1.CodeNotFound, Message: "no such route"}})
 			return
 		}
+		body, _ := io.ReadAll(r.Body)
+		if r.Body = io.NopCloser(bytes.NewReader(body)); regexp.MustCompile(`"(strict|allow|skipExisting)"`).Match(body) {
+			s.T.Errorf("an older node would refuse %s", body)
+		}
 		forward.ServeHTTP(w, r)
 	}))
 	defer older.Close()
@@ -179,4 +186,16 @@ func upgrading(s shell) {
 	s.Must("configs rollback a" + at)
 	s.serves(group, "a", "one")
 	s.serves(group, "c", "")
+
+	s.write("older/bad.yaml", "a: [1")
+	s.Fails("configs apply $DIR/older --dry-run"+at, cli.ExitUsage, "not valid YAML")
+	s.Fails("configs set bad.yaml -f $DIR/older/bad.yaml --strict"+at, cli.ExitUsage, "not valid YAML")
+	s.Must("configs apply $DIR/older --yes --force-file bad.yaml --allow similar-namespace" + at)
+	s.set("a --gray-tag blue"+at, "blue")
+	s.set("a"+at, "hotfix")
+	s.Stdin = ""
+	s.Fails("configs promote a"+at, cli.ExitFailure, "undoes revision")
+	s.Must("configs promote a --yes" + at)
+	s.Must("configs rollback a" + at)
+	s.serves(group, "a", "hotfix")
 }

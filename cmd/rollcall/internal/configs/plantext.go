@@ -66,7 +66,7 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 	}
 }
 
-// noteOne tells the plan, or the result, of a single change. That of a node of an older release is empty.
+// noteOne tells the plan, or the result, of a single change.
 func (s session) noteOne(plan apiv1.ConfigPlan) {
 	if len(plan.Steps) == 0 {
 		return

@@ -2,7 +2,6 @@ package configs
 
 import (
 	"context"
-	"errors"
 	"net/http"
 
 	"github.com/spf13/cobra"
@@ -15,7 +14,7 @@ import (
 type single struct {
 	session
 	change apiv1.ConfigChange
-	// planned has no step if the node could not plan; the commit then decides alone.
+	// planned has no step if the caller lacks the permission.
 	planned apiv1.ConfigPlan
 	// told says that the plan has been printed.
 	told bool
@@ -32,8 +31,7 @@ func (s session) prepare(ctx context.Context, c apiv1.ConfigChange) (*single, er
 
 func (o *single) plan(ctx context.Context) (err error) {
 	o.planned, err = o.session.plan(ctx, o.change)
-	// A node reads a long request for a plan only from those who may read something.
-	if !o.given("dry-run") && (errors.Is(err, errNoPlans) || api.Status(err) == http.StatusForbidden) {
+	if api.Status(err) == http.StatusForbidden && !o.given("dry-run") { // the commit gets that refusal too, and into the audit log
 		return nil
 	}
 	return err
@@ -67,7 +65,13 @@ func (o *single) rehearse() error {
 
 // run commits the change. The result has what the node did, and the listeners that the plan counted.
 func (o *single) run(ctx context.Context) (apiv1.ConfigResult, error) {
+	if step := o.step(); o.older != nil && step.Error != nil { // that node makes only some of the checks
+		return apiv1.ConfigResult{}, withForceAdvice(refusalOf(step))
+	}
 	result, err := o.commit(ctx, o.change)
+	if err == nil && o.older != nil {
+		result.ConfigPlan = o.planned
+	}
 	if planned := o.step(); err == nil && len(result.Steps) == 1 && planned.Listeners != nil {
 		done := &result.Steps[0]
 		done.Listeners, done.Warnings, result.Unanswered = planned.Listeners, planned.Warnings, o.planned.Unanswered
@@ -112,5 +116,5 @@ func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result a
 	if !o.told {
 		o.noteOne(result.ConfigPlan)
 	}
-	return o.awaitAll(ctx, []arrival{{k, gray}})
+	return o.awaitAll(ctx, []arrival{arrival{key: k}.with(gray)})
 }

@@ -117,7 +117,7 @@ func newRollback() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		source, err := o.chooseRevision(ctx)
+		source, err := o.chooseRevision()
 		if err != nil {
 			return err
 		}
@@ -126,27 +126,16 @@ func newRollback() *cobra.Command {
 }
 
 // chooseRevision binds a rollback to the version that the plan has chosen, and to the one that it replaces.
-func (o *single) chooseRevision(ctx context.Context) (source apiv1.ConfigVersion, err error) {
-	step := o.step()
-	if step.Error != nil {
+func (o *single) chooseRevision() (source apiv1.ConfigVersion, err error) {
+	switch step := o.step(); {
+	case step.Error != nil:
 		return source, refusalOf(step)
-	}
-	if step.Source != nil {
+	case step.Source == nil:
+		return source, cli.Exitf(cli.ExitDenied, "a rollback of %s needs the permissions to read and to change it: ask an administrator", keyOf(o.change))
+	default:
 		o.change.Revision, o.change.IfRevision = step.Source.Revision, revisionOf(step.Replaces)
 		return *step.Source, nil
 	}
-	// There is no plan, or the caller may not read the history, which then says so.
-	k := keyOf(o.change)
-	history, err := o.history(ctx, k)
-	if err == nil && o.change.Revision == 0 {
-		if !isFormal(history[0]) {
-			return source, cli.Usagef("the last change of %s was to a gray content, so nothing was changed. Name a revision", name(k))
-		}
-		o.change.Revision, err = lastDifferent(k, history)
-	}
-	source, _ = versionOf(history, o.change.Revision) // the node explains one that is missing
-	o.change.IfRevision = new(present(history)[source.GrayName()].Revision)
-	return source, err
 }
 
 // revisionOf is the condition that a version, or with nil none, is still the present one.

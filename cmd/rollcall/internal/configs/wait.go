@@ -28,10 +28,18 @@ func addWait(cmd *cobra.Command) {
 	cmd.Flags().Duration("wait-timeout", 30*time.Second, "how long --wait waits; it implies --wait")
 }
 
-// arrival is a content that should reach its listeners: a gray one, or with nil whichever each is served.
+// arrival is a configuration whose listeners should hold what they are served. Each of grays should reach some.
 type arrival struct {
-	key  apiv1.ConfigKey
-	gray *apiv1.ConfigGray
+	key   apiv1.ConfigKey
+	grays []apiv1.ConfigGray
+}
+
+// with adds a gray content, unless that is nil.
+func (a arrival) with(gray *apiv1.ConfigGray) arrival {
+	if gray != nil {
+		a.grays = append(a.grays, *gray)
+	}
+	return a
 }
 
 // await does what --wait asks for.
@@ -74,10 +82,12 @@ func (s session) awaitAll(ctx context.Context, arrivals []arrival) error {
 	}
 	for i, a := range arrivals {
 		r := rollouts[i]
-		matches := func(l apiv1.ConfigListener) bool { return l.Gray != nil && l.Gray.Name == a.gray.Name }
-		if a.gray != nil && r.Total == len(r.Listeners) && !slices.ContainsFunc(r.Listeners, matches) {
-			return cli.Exitf(cli.ExitDiffers, "the gray content %s (%s) reaches no listener: 0 of %d get it, so nobody tries it.\n"+
-				"rollcall configs listeners %s -n %s shows them", a.gray.Name, audience(*a.gray), r.Total, name(a.key), a.key.Namespace)
+		for _, gray := range a.grays {
+			matches := func(l apiv1.ConfigListener) bool { return l.Gray != nil && l.Gray.Name == gray.Name }
+			if r.Total == len(r.Listeners) && !slices.ContainsFunc(r.Listeners, matches) {
+				return cli.Exitf(cli.ExitDiffers, "the gray content %s (%s) reaches no listener: 0 of %d get it, so nobody tries it.\n"+
+					"rollcall configs listeners %s -n %s shows them", gray.Name, audience(gray), r.Total, name(a.key), a.key.Namespace)
+			}
 		}
 	}
 	return s.reportArrival(keys, rollouts, timeout)

@@ -1,0 +1,183 @@
+// Package secrets finds the values in a text that look like passwords, to keep them off screens and out of logs.
+// It reads lines, not a syntax, so it also works on a broken text. It is pure.
+//
+// The console has the same rules in console/web/src/editor/secrets.ts.
+package secrets
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Mask stands for a secret of any length.
+const Mask = "••••••"
+
+var secretKey = regexp.MustCompile(`(?i)pass|pwd|secret|token|credential|authorization|key$|密码|密钥|口令`)
+
+// IsKey reports whether a key's value is likely a credential, such as Spring's user.password or Dubbo's token.
+func IsKey(key string) bool { return secretKey.MatchString(key) }
+
+// MaskLines returns the lines of a text, with their ends, and with Mask in place of each secret.
+func MaskLines(text string) (lines []string) {
+	var s scanner
+	for line := range strings.Lines(text) {
+		body := strings.TrimRight(line, "\r\n")
+		lines = append(lines, masked(line, s.next(body)))
+	}
+	return lines
+}
+
+// span is a part of a line, in bytes.
+type span struct{ from, to int }
+
+// masked joins the spans that touch.
+func masked(line string, spans []span) string {
+	if len(spans) == 0 {
+		return line
+	}
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	var b strings.Builder
+	done := 0
+	for i, s := range spans {
+		if i == 0 || s.from > done {
+			b.WriteString(line[done:s.from] + Mask)
+		}
+		done = max(done, s.to)
+	}
+	return b.String() + line[done:]
+}
+
+// scanner reads the lines of one text in order: a value may go on in the next ones.
+type scanner struct {
+	// What is indented beyond the column of a secret key is secret. In a literal, also what looks like a key.
+	inBlock, literal bool
+	column           int
+	// until is in the last line of a value that indentation does not delimit. A backslash is in all but the last.
+	until string
+	// named counts the lines left in which a key "value" belongs to a secret "name".
+	named int
+}
+
+// harmless is no secret itself: a reference to one, or the start of a value on the next lines.
+var harmless = regexp.MustCompile(`^(?:["']?\$\{[\w.-]+\}["']?|[|>][-+\d]*|[\[\]{},]*|""|''|"""|'''|\\)$`)
+
+func (s *scanner) next(line string) []span {
+	s.named--
+	spans := s.continuation(line)
+	if spans == nil {
+		spans = s.own(line)
+	}
+	return slices.DeleteFunc(spans, func(p span) bool { return harmless.MatchString(strings.TrimSpace(line[p.from:p.to])) })
+}
+
+var nestedKey = regexp.MustCompile(`^(?:- +)?(?:["']?[\pL\d_.-]+["']?:(?:\s+|$))?`)
+
+// continuation returns nil for a line that continues no secret.
+func (s *scanner) continuation(line string) []span {
+	text := strings.TrimLeft(line, " \t")
+	indent := len(line) - len(text)
+	switch {
+	case s.until != "":
+		if s.until == `\` && !strings.HasSuffix(line, `\`) || s.until != `\` && strings.Contains(line, s.until) {
+			s.until = ""
+		}
+	case !s.inBlock || text == "":
+		return nil
+	case indent < s.column || indent == s.column && (s.literal || !strings.HasPrefix(text, "- ")):
+		s.inBlock = false
+		return nil
+	case !s.literal:
+		indent += len(nestedKey.FindString(text))
+	}
+	return []span{{indent, len(line)}}
+}
+
+var (
+	word = regexp.MustCompile(`([\pL\d_.-]+)(?:\[\d+\])?`)
+	// lead is what may precede the key that a whole line is about.
+	lead              = regexp.MustCompile(`^[\s#!/-]*(?:export\s+)?`)
+	nameValue         = regexp.MustCompile(`^(["']?\s*[:=>]\s*["']?[\w.-]+)(?:["']>([^<]+))?`)
+	passwordInAddress = regexp.MustCompile(`://[^\s/:"']*:([^\s/"]+)@|:([^\s:"]+)@tcp\(|:thin:[^\s/@]+/([^\s@]+)@`)
+)
+
+func (s *scanner) own(line string) (spans []span) {
+	keyColumn, isMarkup, done := len(lead.FindString(line)), strings.Contains(line, "<"), 0
+	for _, m := range word.FindAllStringSubmatchIndex(line, -1) {
+		start, end := m[0], m[1]
+		switch key, rest := line[start:end], line[end:]; {
+		case start < done:
+		case key == "name" || key == "key" && isMarkup && strings.HasPrefix(rest, "="):
+			s.named = 0
+			if name := nameValue.FindStringSubmatchIndex(rest); name != nil && IsKey(rest[:name[3]]) {
+				if s.named = 2; name[4] >= 0 { // <entry key="password">text</entry>
+					spans, done = append(spans, span{end + name[4], end + name[5]}), end+name[5]
+				}
+			}
+		case IsKey(line[start:m[3]]) || key == "value" && (s.named > 0 || precedesSecretName(rest)):
+			if value, ok := valueOf(line, span{start, end}, start <= keyColumn && keyColumn < end); ok {
+				spans, done = append(spans, value), value.to
+				if start <= keyColumn+1 {
+					s.open(line, strings.TrimSpace(line[value.from:value.to]))
+				}
+			}
+		}
+	}
+	if strings.Contains(line, "PRIVATE KEY-----") && !strings.Contains(line, "-----END") {
+		s.until = "-----END"
+	}
+	for _, m := range passwordInAddress.FindAllStringSubmatchIndex(line, -1) {
+		spans = append(spans, span{max(m[2], m[4], m[6]), max(m[3], m[5], m[7])})
+	}
+	return spans
+}
+
+// open notes how the value of a line's secret key can go on.
+func (s *scanner) open(line, value string) {
+	text := strings.TrimLeft(line, " \t-")
+	switch quotes := value[:min(3, len(value))]; {
+	case (quotes == `"""` || quotes == "'''") && !strings.Contains(value[3:], quotes):
+		s.until = quotes
+	case strings.HasSuffix(value, `\`):
+		s.until = `\`
+	case strings.IndexAny(text, "#!/") != 0:
+		s.inBlock, s.column, s.literal = true, len(line)-len(text), value != "" && value != "[" && value != "{"
+	}
+}
+
+var laterName = regexp.MustCompile(`^[^<>{}]*?\b(?:name|key)["']?\s*[:=]\s*["']?([\w.-]+)`)
+
+// precedesSecretName reports whether the tag or object goes on with a secret name.
+func precedesSecretName(rest string) bool {
+	m := laterName.FindStringSubmatch(rest[:min(len(rest), 300)])
+	return m != nil && IsKey(m[1])
+}
+
+const quoted = `\\".*?(?:\\"|$)|"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*(?:''[^']*)*'?|\[[^\]]*\]?|\{[^}]*\}?`
+
+// What follows a key, up to the end of its value, which is a group.
+var (
+	afterTag        = regexp.MustCompile(`^[^<>]*>(<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*)`)
+	afterFirstKey   = regexp.MustCompile(`^(?:\s*[:=：]\s*|\s+)(.*)`)
+	afterCommentKey = regexp.MustCompile(`^\s*[:=：]\s*(.*)`)
+	afterInnerKey   = regexp.MustCompile(`^(?:\\?["']\s*[:=]\s*|:\s+|：)(` + quoted + `|[^,}\]]*)|^\s*=\s*(` + quoted + `|[^\s&;"<]*)`)
+)
+
+// valueOf returns the value of a word, if that is a key. The first key of a line has all the rest.
+func valueOf(line string, key span, first bool) (span, bool) {
+	after := afterInnerKey
+	switch before := line[:key.from]; {
+	case strings.HasSuffix(before, "<"):
+		after = afterTag
+	case first && strings.ContainsAny(before, "#!/"):
+		after = afterCommentKey
+	case first:
+		after = afterFirstKey
+	}
+	m := after.FindStringSubmatchIndex(line[key.to:])
+	if m == nil {
+		return span{}, false
+	}
+	return span{key.to + max(m[2], m[len(m)-2]), key.to + m[1]}, true
+}

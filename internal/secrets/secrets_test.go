@@ -1,0 +1,49 @@
+package secrets
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// examples are texts between empty lines, with their secrets in « ».
+func examples(t testing.TB) []string {
+	data, err := os.ReadFile("testdata/examples.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Split(string(data), "\n\n")
+}
+
+var unmark = strings.NewReplacer("«", "", "»", "")
+
+func TestMaskLines_MasksSecretsOnly(t *testing.T) {
+	marked := regexp.MustCompile("«.*?»")
+	for _, example := range examples(t) {
+		for _, end := range []string{"\n", "\r\n"} {
+			text := strings.ReplaceAll(example, "\n", end)
+			if got, want := strings.Join(MaskLines(unmark.Replace(text)), ""), marked.ReplaceAllString(text, Mask); got != want {
+				t.Errorf("got\n%s\nwant\n%s", got, want)
+			}
+		}
+	}
+}
+
+func FuzzMaskLines(f *testing.F) {
+	for _, example := range examples(f) {
+		f.Add(unmark.Replace(example))
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		lines, i := MaskLines(text), 0
+		for line := range strings.Lines(text) {
+			if got := lines[i]; got != line && !strings.Contains(got, Mask) || strings.HasSuffix(got, "\n") != strings.HasSuffix(line, "\n") {
+				t.Errorf("%q became %q", line, got)
+			}
+			i++
+		}
+		if i != len(lines) {
+			t.Errorf("%d lines of %d", len(lines), i)
+		}
+	})
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/quotaedit"
+	"github.com/rollcall-io/rollcall/internal/secrets"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -202,17 +203,13 @@ func (w *Recorder) role(action, name string) subject {
 	return subject{action, name, func() any { return view.Role(w.State.Accounts(), clip(name)) }}
 }
 
-// secretKey matches metadata keys under which clients publish credentials, such as Spring Boot
-// Admin's user.password and Dubbo's token. secretValue matches a URL with a password.
-var (
-	secretKey   = regexp.MustCompile(`(?i)pass|pwd|secret|token|credential|authorization|key$`)
-	secretValue = regexp.MustCompile(`(?i)://[^/@]*:[^/@]*@|password=`)
-)
+// secretValue matches a URL with a password.
+var secretValue = regexp.MustCompile(`(?i)://[^/@]*:[^/@]*@|password=`)
 
 func redacted(m registry.Metadata) map[string]string {
 	out := view.Metadata(m)
 	for key, value := range out {
-		if secretKey.MatchString(key) || secretValue.MatchString(value) {
+		if secrets.IsKey(key) || secretValue.MatchString(value) {
 			out[key] = "[redacted]"
 		}
 	}

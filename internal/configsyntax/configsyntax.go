@@ -67,14 +67,6 @@ func Examine(dataID, kind, content string) Report {
 	return Report{Findings: f.list}
 }
 
-// Check is Examine without the findings. The error is an *Error.
-func Check(dataID, contentType, content string) error {
-	if err := Examine(dataID, contentType, content).Err; err != nil {
-		return err
-	}
-	return nil
-}
-
 func formatOf(dataID, contentType string) string {
 	if config.TypeOf(contentType) == config.TypeText {
 		return config.TypeOfName(dataID)

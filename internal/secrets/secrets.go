@@ -107,7 +107,7 @@ func (s *scanner) own(line string) (spans []span) {
 	for _, m := range word.FindAllStringSubmatchIndex(line, -1) {
 		start, end := m[0], m[1]
 		switch key, rest := line[start:end], line[end:]; {
-		case start < done:
+		case start < done || strings.HasSuffix(line[:start], "</"):
 		case key == "name" || key == "key" && isMarkup && strings.HasPrefix(rest, "="):
 			s.named = 0
 			if name := nameValue.FindStringSubmatchIndex(rest); name != nil && IsKey(rest[:name[3]]) {
@@ -150,18 +150,22 @@ var laterName = regexp.MustCompile(`^[^<>{}]*?\b(?:name|key)["']?\s*[:=]\s*["']?
 
 // precedesSecretName reports whether the tag or object goes on with a secret name.
 func precedesSecretName(rest string) bool {
-	m := laterName.FindStringSubmatch(rest[:min(len(rest), 300)])
+	if rest = rest[:min(len(rest), 300)]; !strings.Contains(rest, "name") && !strings.Contains(rest, "key") {
+		return false
+	}
+	m := laterName.FindStringSubmatch(rest)
 	return m != nil && IsKey(m[1])
 }
 
 const quoted = `\\".*?(?:\\"|$)|"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*(?:''[^']*)*'?|\[[^\]]*\]?|\{[^}]*\}?`
 
-// What follows a key, up to the end of its value, which is a group.
+// What follows a key, up to the end of its value, which is a group. Each has one ^, outside all alternatives:
+// otherwise it would be tried along the whole line, for every key.
 var (
 	afterTag        = regexp.MustCompile(`^[^<>]*>(<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*)`)
 	afterFirstKey   = regexp.MustCompile(`^(?:\s*[:=：]\s*|\s+)(.*)`)
 	afterCommentKey = regexp.MustCompile(`^\s*[:=：]\s*(.*)`)
-	afterInnerKey   = regexp.MustCompile(`^(?:\\?["']\s*[:=]\s*|:\s+|：)(` + quoted + `|[^,}\]]*)|^\s*=\s*(` + quoted + `|[^\s&;"<]*)`)
+	afterInnerKey   = regexp.MustCompile(`^(?:(?:\\?["']\s*[:=]\s*|:\s+|：)(` + quoted + `|[^,}\]]*)|\s*=\s*(` + quoted + `|[^\s&;"<]*))`)
 )
 
 // valueOf returns the value of a word, if that is a key. The first key of a line has all the rest.

@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// examples are texts between empty lines, with their secrets in « ».
+// examples are texts between lines of ====, with their secrets in « ».
 func examples(t testing.TB) []string {
 	data, err := os.ReadFile("testdata/examples.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return strings.Split(string(data), "\n\n")
+	return strings.Split(string(data), "\n====\n")
 }
 
 var unmark = strings.NewReplacer("«", "", "»", "")

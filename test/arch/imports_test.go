@@ -76,7 +76,7 @@ var allowed = map[string][]string{
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"internal/wildcard", "registry"},
-	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configplan", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configplan", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/secrets", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/checks":        {"registry", "internal/apiv1", "health/probe"},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
@@ -144,6 +144,7 @@ var allowed = map[string][]string{
 	"internal/input/yamldoc": {"internal/input"},
 
 	"internal/printable":     {},
+	"internal/secrets":       {},
 	"internal/wildcard":      {},
 	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configsyntax":  {"internal/config", "internal/configsyntax/snakeyaml"},
@@ -163,7 +164,7 @@ var allowed = map[string][]string{
 
 	cliTree + "admin":    commandsMay("internal/input", cliTree+"contexts"),
 	cliTree + "catalog":  commandsMay("registry"),
-	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configplan", "internal/configsyntax", "internal/configzip", "internal/input", "internal/nacosdump", cliTree+"backups"),
+	cliTree + "configs":  commandsMay("registry", "internal/atomicfile", "internal/config", "internal/configplan", "internal/configsyntax", "internal/configzip", "internal/input", "internal/nacosdump", "internal/secrets", cliTree+"backups"),
 	cliTree + "diagnose": commandsMay(),
 	cliTree + "manifest": commandsMay("registry", "internal/input", "internal/input/yamldoc"),
 	cliTree + "api":      {"internal/input", "internal/apiv1"},

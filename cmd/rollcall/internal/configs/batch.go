@@ -183,7 +183,7 @@ func (b *batch) showDiffs(ctx context.Context, differences []difference) error {
 	if err := b.addDiffs(ctx, differences); err != nil || b.Format != output.Table {
 		return err
 	}
-	return b.writeDiffs(differences)
+	return b.writeDiffs(b.W, differences...)
 }
 
 // commitAll sends the changes in turn and returns the number of those that were committed.

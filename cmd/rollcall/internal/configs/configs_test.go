@@ -37,7 +37,7 @@ func TestCommands(t *testing.T) {
 		for i, script := range []func(shell){
 			lookingBack, trimming,
 			searching, findingListeners, publishing, refusing, editing, arriving, watching, applying, movingZips, followingLinks,
-			applyingAnExport, importingOddZips, importingDumps} {
+			applyingAnExport, importingOddZips, importingDumps, maskingSecrets} {
 			s := shell{plain, c.Members(), fmt.Sprint("ns", i)}
 			s.T.Setenv(cli.EnvNamespace, s.namespace)
 			script(s)

@@ -29,6 +29,7 @@ func newDiff() *cobra.Command {
 	path := cmd.Flags().StringP("file", "f", "", "compare with this file, or without NAME with this folder")
 	other := cmd.Flags().String("to-namespace", "", "compare with the namespace of this `id`")
 	addAllow(cmd, stopHiddenLink)
+	addShowSecrets(cmd)
 	cmd.PreRunE = exclusive("file", "to-namespace")
 	cli.CompleteFlag(cmd, "to-namespace", cli.CompleteNamespaces())
 	return scoped(cmd, func(ctx context.Context, s session, args []string) (err error) {
@@ -71,22 +72,13 @@ func (s session) printDiffs(differences []difference) error {
 		if err := s.Print(differences, nil); err != nil {
 			return err
 		}
-	} else if err := s.writeDiffs(differences); err != nil {
+	} else if err := s.writeDiffs(s.W, differences...); err != nil {
 		return err
 	}
 	if len(differences) > 0 {
 		return cli.Exitf(cli.ExitDiffers, "differences in %s", output.Count(len(differences), "configuration"))
 	}
 	s.Note("No differences.")
-	return nil
-}
-
-func (s session) writeDiffs(differences []difference) error {
-	for _, d := range differences {
-		if err := writeText(s.W, d.Diff); err != nil {
-			return err
-		}
-	}
 	return nil
 }
 

@@ -26,6 +26,7 @@ func newEdit() *cobra.Command {
 	})
 	gray := cmd.Flags().String("gray", "", "edit the gray content of this `name`")
 	addChecks(cmd)
+	addShowSecrets(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		before, err := s.get(ctx, k, "gray", *gray)
@@ -79,7 +80,10 @@ func (o *single) editDraft(ctx context.Context, before apiv1.Config, path string
 		}
 		switch result, err = o.run(ctx); {
 		case err == nil:
-			return result, writeText(s.Cmd.ErrOrStderr(), s.unified(label(k, before.Version.Revision), label(k, result.Revisions[0]), before.Content, c.Content))
+			return result, s.writeDiffs(s.Cmd.ErrOrStderr(), difference{
+				from: side{label: label(k, before.Version.Revision), content: before.Content},
+				to:   side{label: label(k, result.Revisions[0]), content: c.Content},
+			})
 		case api.Status(err) == http.StatusPreconditionFailed:
 			return result, cli.Exitf(cli.ExitFailure, "someone else has changed %s since revision %d, so nothing was published.\n"+
 				"rollcall configs diff %[1]s %[2]d shows their change", name(k), before.Version.Revision)

@@ -131,7 +131,9 @@ func (s session) addDiffs(ctx context.Context, differences []difference) error {
 				}
 			}
 		}
-		differences[i].Diff = s.unified(d.from.label, d.to.label, d.from.content, d.to.content)
-		return nil
+		diff, err := unified(d.from, d.to)
+		d.Diff = diff.String()
+		differences[i] = d
+		return err
 	})
 }

@@ -1,16 +1,71 @@
 package configs
 
 import (
+	"io"
+
 	"github.com/aymanbagabas/go-udiff"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/secrets"
 )
 
 func addDiffFlags(cmd *cobra.Command) {
-	cmd.Flags().Bool("diff", false, "show the changed lines in the plan; they may hold passwords")
+	cmd.Flags().Bool("diff", false, "show the changed lines in the plan")
+	addShowSecrets(cmd)
 }
 
-func (s session) unified(fromLabel, toLabel, from, to string) string {
-	return udiff.Unified(output.Escape(fromLabel), output.Escape(toLabel), from, to)
+func addShowSecrets(cmd *cobra.Command) {
+	cmd.Flags().Bool("show-secrets", false, "do not mask what looks like a password in a diff; -o json and -o yaml never do")
+}
+
+// unified is the exact diff of two sides that have their contents.
+func unified(from, to side) (udiff.UnifiedDiff, error) {
+	return udiff.ToUnifiedDiff(output.Escape(from.label), output.Escape(to.label), from.content, udiff.Lines(from.content, to.content), udiff.DefaultContextLines)
+}
+
+// writeDiffs writes diffs for people to read.
+func (s session) writeDiffs(w io.Writer, differences ...difference) error {
+	masked := false
+	for _, d := range differences {
+		diff, err := unified(d.from, d.to)
+		if err != nil {
+			return err
+		}
+		if !s.given("show-secrets") && maskSecrets(diff, d.from.content, d.to.content) {
+			masked = true
+		}
+		if err := writeText(w, diff.String()); err != nil {
+			return err
+		}
+	}
+	if masked {
+		s.Note("Values that look like secrets are masked as %s; --show-secrets prints them.", secrets.Mask)
+	}
+	return nil
+}
+
+// maskSecrets masks the lines of a diff, and reports whether any had a secret. A changed secret is still a changed
+// line. It reads the whole texts, since a secret's key may be outside the hunk.
+func maskSecrets(diff udiff.UnifiedDiff, from, to string) (masked bool) {
+	before, after := secrets.MaskLines(from), secrets.MaskLines(to)
+	shift := 0 // from a line's number in before to that in after
+	for _, hunk := range diff.Hunks {
+		at := hunk.FromLine - 1
+		for i, line := range hunk.Lines {
+			shown := &hunk.Lines[i].Content
+			switch {
+			case line.Kind == udiff.Insert:
+				*shown, shift = after[at+shift], shift+1
+			case line.Kind == udiff.Delete:
+				*shown, at, shift = before[at], at+1, shift-1
+			case before[at] == line.Content: // the context may be a secret on one side only
+				*shown, at = after[at+shift], at+1
+			default:
+				*shown, at = before[at], at+1
+			}
+			masked = masked || *shown != line.Content
+		}
+	}
+	return masked
 }

@@ -1,0 +1,61 @@
+package configs
+
+import (
+	"math/rand/v2"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/secrets"
+)
+
+func maskingSecrets(s shell) {
+	const text = "url: mysql://shop:s3cr3t-a@db\npassword: s3cr3t-"
+	s.set("db.yaml", text+"b\n")
+	s.set("db.yaml", text+"c\n")
+	s.set("other.yaml", "token: s3cr3t-d\n")
+	s.write("masked/"+group+"/db.yaml", text+"e\n", "masked/"+group+"/other.yaml", "token: s3cr3t-f\n", "editor", `#!/bin/sh`+"\n"+`echo '# more' >>"$1"`)
+	s.T.Setenv("EDITOR", filepath.Join(s.Dir, "editor"))
+	for _, line := range []string{"diff db.yaml", "diff -f $DIR/masked", "apply $DIR/masked --dry-run --diff", "edit db.yaml"} {
+		r := s.Exec("configs " + line)
+		if all := r.Stdout + r.Stderr; strings.Contains(all, "s3cr3t") || !strings.Contains(all, " url: mysql://shop:"+secrets.Mask+"@db\n") ||
+			strings.Count(r.Stderr, "--show-secrets") != 1 {
+			s.T.Errorf("%s:\n%s", line, all)
+		}
+	}
+	s.prints("configs diff -f $DIR/masked", cli.ExitDiffers, "-token: "+secrets.Mask+"\n+token: "+secrets.Mask+"\n")
+	for _, flag := range []string{"--show-secrets", "-o json", "-o yaml"} {
+		if r := s.prints("configs diff -f $DIR/masked "+flag, cli.ExitDiffers, "s3cr3t-d", "s3cr3t-f"); strings.Contains(r.Stderr, secrets.Mask) {
+			s.T.Errorf("%s: %s", flag, r.Stderr)
+		}
+	}
+}
+
+func TestMaskSecrets_ChangesOnlyTheSecretsOfAnyDiff(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	entries := []string{"a: 1\n", "b: 2\n", "\n", "c: 3\r\n", "pwd: S\n", "secret: |\n" + strings.Repeat("  S\n", 9), "token:\n- S\n"}
+	for range 500 {
+		var from, to string
+		for range r.IntN(40) {
+			entry, where := entries[r.IntN(len(entries))], r.IntN(12)
+			if where != 0 {
+				from += entry
+			}
+			if where != 1 {
+				to += entry
+			}
+		}
+		if r.IntN(3) == 0 {
+			to = strings.TrimSuffix(to, "\n")
+		}
+		diff, err := unified(side{content: from}, side{content: to})
+		if err != nil {
+			t.Fatal(err)
+		}
+		exact := diff.String()
+		if masked := maskSecrets(diff, from, to); diff.String() != strings.ReplaceAll(exact, "S", secrets.Mask) || masked != strings.Contains(exact, "S") {
+			t.Fatalf("%s\nbecame\n%s", exact, diff)
+		}
+	}
+}

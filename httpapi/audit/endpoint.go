@@ -41,6 +41,8 @@ func (in *listInput) search(now time.Time) (Search, error) {
 	if err := cmp.Or(badCursor, badSince, badUntil); err != nil {
 		return s, err
 	}
+	// Earlier releases ignore Namespace. Each target in one has its id, so this spares them most other records.
+	s.Text = cmp.Or(s.Text, s.Namespace)
 	if in.Since != "" {
 		s.Since = positionAt(time.UnixMilli(since))
 	}

@@ -29,7 +29,8 @@ func merge(s Search, found map[string]Found) (feed apiv1.AuditFeed) {
 		}
 		all, cut = append(all, f.Records...), max(cut, f.Stopped)
 	}
-	all = slices.DeleteFunc(all, func(r apiv1.AuditRecord) bool { return position(r) < cut || !s.inScope(&r) })
+	// Earlier releases ignore Since and Namespace.
+	all = slices.DeleteFunc(all, func(r apiv1.AuditRecord) bool { return position(r) < max(cut, s.Since) || !s.inNamespace(&r) })
 	slices.SortStableFunc(all, newestFirst)
 	if len(all) >= s.Limit {
 		all = all[:s.Limit-1]

@@ -69,9 +69,8 @@ func namespaceOf(r *apiv1.AuditRecord) string {
 	return ""
 }
 
-// inScope applies the part of a search that earlier releases ignore.
-func (s *Search) inScope(r *apiv1.AuditRecord) bool {
-	return position(*r) >= s.Since && (s.Namespace == "" || s.Namespace == namespaceOf(r))
+func (s *Search) inNamespace(r *apiv1.AuditRecord) bool {
+	return s.Namespace == "" || s.Namespace == namespaceOf(r)
 }
 
 // scan is a search that is shown a node's records, newest first.
@@ -105,11 +104,25 @@ func (s *scan) reaches(at uint64) bool {
 	return !s.done
 }
 
-// consider takes a record that the scan reaches, if it matches.
-func (s *scan) consider(r *apiv1.AuditRecord, size int) {
-	if s.User != "" && s.User != r.User || !strings.HasPrefix(r.Action, s.Action) || !s.inScope(r) || !s.hasText(r) {
+func (s *scan) selects(r *apiv1.AuditRecord) bool {
+	return (s.User == "" || s.User == r.User) && strings.HasPrefix(r.Action, s.Action) && s.inNamespace(r) && s.hasText(r)
+}
+
+// consider takes the record of a line, if it is selected. Most are not, so it decodes their values only then.
+func (s *scan) consider(line []byte) {
+	var head struct{ User, Action, Target, Reason string }
+	if json.Unmarshal(line, &head) != nil { // a crash may have torn it
 		return
 	}
+	if !s.selects(&apiv1.AuditRecord{Origin: apiv1.Origin{User: head.User}, Action: head.Action, Target: head.Target, Reason: head.Reason}) {
+		return
+	}
+	if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil {
+		s.take(r, len(line))
+	}
+}
+
+func (s *scan) take(r *apiv1.AuditRecord, size int) {
 	s.found.Records, s.Bytes = append(s.found.Records, *r), s.Bytes-size
 	if len(s.found.Records) >= s.Limit || s.Bytes <= 0 {
 		s.stop()
@@ -138,8 +151,8 @@ func (l *Log) Search(ctx context.Context, q Search, namespaces []registry.Namesp
 	recent := slices.Clone(j.recent) // which also has the records that the file did not take
 	l.mu.Unlock()
 	for _, e := range slices.Backward(recent) {
-		if s.reaches(position(e.AuditRecord)) {
-			s.consider(&e.AuditRecord, e.size)
+		if s.reaches(position(e.AuditRecord)) && s.selects(&e.AuditRecord) {
+			s.take(&e.AuditRecord, e.size)
 		}
 		if s.done {
 			return s.found, nil
@@ -170,9 +183,7 @@ func (s *scan) read(path string, deadline time.Time) {
 		}
 		work.Did(len(line))
 		if at, found := linePosition(line); found && s.reaches(at) {
-			if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil { // a crash may have torn it
-				s.consider(r, len(line))
-			}
+			s.consider(line)
 			if !s.done && !time.Now().Before(deadline) {
 				s.stop()
 			}

@@ -160,7 +160,7 @@ func (c *Config) surplus() int {
 // returned marks the versions that a later change has made again, and the deletions between them.
 func (c *Config) returned(parts []part) []bool {
 	type text struct{ gray, md5 string }
-	returned, later := make([]bool, len(parts)), make(map[text]*Version)
+	returned, later := make([]bool, len(parts)), make(map[text]*Version, len(parts))
 	for i, v := range slices.Backward(c.Versions) {
 		if !parts[i].repeats && !v.Deleted() {
 			returned[i] = v.repeats(later[text{v.Gray.Name, v.MD5}])

@@ -69,7 +69,7 @@ func allocated(bytes int) int64 { return int64(bytes + bytes/16) }
 // weigh charges a shared text to the version that stays longest.
 func (c *Config) weigh() {
 	var byRole [roles]int64
-	parts, counted := c.parts(), make(map[string]*Version)
+	parts, counted := c.parts(), make(map[string]*Version, len(c.Versions))
 	for role := range roles {
 		for i, v := range c.Versions {
 			if parts[i].role != role {

@@ -35,6 +35,7 @@ func TestCommands(t *testing.T) {
 	commands := func() []*cobra.Command { return []*cobra.Command{Command()} }
 	clitest.Live(t, commands, nil, func(plain *clitest.Shell, c *cluster.Cluster) {
 		for i, script := range []func(shell){
+			goingBack, promoting, reaching, namingNamespaces, cloning, checking, upgrading,
 			lookingBack, trimming,
 			searching, findingListeners, publishing, refusing, editing, arriving, watching, applying, movingZips, followingLinks,
 			applyingAnExport, importingOddZips, importingDumps, maskingSecrets} {

@@ -83,6 +83,7 @@ func reaching(s shell) {
 
 	s.Stdin = "nobody"
 	s.prints("configs set app -f - --gray-ips 127.0.0.99 --wait", cli.ExitDiffers, "Published", "reaches no listener: 0 of 1")
+	s.Stdin = "nobody"
 	s.prints("configs set app -f - --gray west --gray-labels zone=wset", 0, "reaches 0 of 1 listener", "Warning: the gray content west reaches no listener")
 	s.Must("configs delete app --gray west")
 	s.Stdin = "canary"
@@ -144,7 +145,7 @@ func cloning(s shell) {
 
 func checking(s shell) {
 	const tab = "shop:\n  open: true\n\t\n  limit: 5\n"
-	s.write("checked/tab.yaml", tab, "checked/G/broken.xml", "<a>", "checked/comment.json", "{} // why")
+	s.write("checked/tab.yaml", tab, "checked/G/broken.xml", "<a>", "checked/comment.json", `{"a": 1} // why`)
 	s.prints("configs set tab.yaml -f $DIR/checked/tab.yaml --strict", cli.ExitUsage, "line 3, column 1")
 	s.serves(group, "tab.yaml", "")
 	s.prints("configs apply $DIR/checked --yes --strict --force-file G/broken.xml", cli.ExitUsage, "tab.yaml: line 3")
@@ -195,7 +196,8 @@ func upgrading(s shell) {
 	s.set("a"+at, "hotfix")
 	s.Stdin = ""
 	s.Fails("configs promote a"+at, cli.ExitFailure, "undoes revision")
-	s.Must("configs promote a --yes" + at)
+	s.set("a --gray-tag blue"+at, "blue with the hotfix")
+	s.Must("configs promote a" + at)
 	s.Must("configs rollback a" + at)
 	s.serves(group, "a", "hotfix")
 }

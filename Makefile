@@ -230,3 +230,9 @@ history-budget:
 .PHONY: plan-model
 plan-model:
 	go test ./test/integration/configsgrpc -run TestPlans -plan-seeds 100
+
+# The console in daily work: secrets, batches, imports, searches, history, a phone, Chinese.
+.PHONY: console-daily
+console-daily:
+	test/console/run prepare
+	test/console/run daily

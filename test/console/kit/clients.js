@@ -1,8 +1,10 @@
 import nacos from 'nacos';
 import nacosConfig from 'nacos-config';
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
+import { request } from 'node:http';
 import { connect } from 'node:http2';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 
 const silent = { info() {}, debug() {}, warn() {}, error() {}, log() {} };
 
@@ -61,5 +63,35 @@ export async function configListener(cluster, node, { namespace = 'public', grou
   const listener = { held: undefined, close: () => client.close() };
   client.on('error', silent.error);
   client.subscribe({ dataId, group }, (content) => (listener.held = content));
+  return listener;
+}
+
+/** Long polls as a 1.x client's, from a loopback address of their own. held is the content that they last got. */
+export function longPoller(cluster, node, { namespace = 'public', group = 'DEFAULT_GROUP', dataId }, address, app) {
+  const stop = new AbortController();
+  const headers = {
+    'Client-AppName': app,
+    'Long-Pulling-Timeout': '30000',
+    'Content-Type': 'application/x-www-form-urlencoded',
+  };
+  const call = (method, path, query, form) =>
+    new Promise((resolve, reject) => {
+      const url = `${node.url}/nacos/v1/cs/${path}?${new URLSearchParams({ ...query, accessToken: cluster.token })}`;
+      request(url, { method, headers, localAddress: address, signal: stop.signal }, (response) =>
+        text(response).then((body) => resolve(response.statusCode === 200 ? body : undefined), reject),
+      )
+        .on('error', reject)
+        .end(form && String(new URLSearchParams(form)));
+    });
+  const listener = { held: undefined, close: () => stop.abort() };
+  const poll = async () => {
+    for (;;) {
+      listener.held = await call('GET', 'configs', { tenant: namespace, group, dataId });
+      const md5 = listener.held === undefined ? '' : createHash('md5').update(listener.held).digest('hex');
+      const form = { 'Listening-Configs': `${[dataId, group, md5, namespace].join('\x02')}\x01` };
+      if ((await call('POST', 'configs/listener', {}, form)) === undefined) throw new Error('the poll was refused');
+    }
+  };
+  poll().catch((error) => stop.signal.aborted || (listener.held = error));
   return listener;
 }

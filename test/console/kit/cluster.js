@@ -132,8 +132,18 @@ export class Cluster {
   }
 
   /** Publishes a configuration and returns its revision. */
-  async publish(change) {
-    return (await this.call('POST /configs/changes', {}, { changes: [{ action: 'publish', ...change }] })).revisions[0];
+  async publish(change, query = {}) {
+    return (await this.call('POST /configs/changes', query, { changes: [{ action: 'publish', ...change }] }))
+      .revisions[0];
+  }
+
+  /** Creates an account with one permission, and returns its credentials. */
+  async createUser(user, resource, action) {
+    const account = { user, password: `password-of-${user}` };
+    await this.call('POST /users', {}, account);
+    await this.call('PUT /role', { user, role: user });
+    await this.call('PUT /permission', { role: user, resource, action });
+    return account;
   }
 
   /** The nodes, the leader first. */

@@ -1,4 +1,5 @@
 import { test as base, expect } from '@playwright/test';
+import { longPoller } from './clients.js';
 import { Cluster } from './cluster.js';
 import { Proxy } from './proxies.js';
 
@@ -11,6 +12,9 @@ export class Console {
     this.dialog = page.getByRole('dialog');
     this.editor = page.getByRole('textbox', { name: 'Content', exact: true });
     this.diff = this.dialog.locator('[data-kind=removed] code, [data-kind=added] code');
+    this.plan = this.dialog.getByRole('group', { name: 'Plan' });
+    this.submitButton = this.dialog.locator('[type=submit]');
+    this.result = page.locator('.mantine-Notification-root');
     this.connection = page.getByRole('status', { name: 'Connection' });
   }
 
@@ -44,7 +48,7 @@ export class Console {
   async submit(fields = {}) {
     for (const [label, value] of Object.entries({ Reason: 'scenario', ...fields }))
       await this.field(label, this.dialog).fill(value);
-    await this.dialog.locator('[type=submit]').click();
+    await this.submitButton.click();
   }
 
   /** Submits the open dialog and expects the change to be accepted. */
@@ -59,6 +63,21 @@ export class Console {
     await this.editor.locator('.cm-line', { hasText: line }).first().click();
     await this.page.keyboard.press('End');
     await this.page.keyboard.type(text);
+  }
+
+  /** Expects the dialog to hold its change back until a box is ticked, and ticks it. */
+  async consent(label) {
+    await expect(this.field(label, this.dialog)).not.toBeChecked();
+    await expect(this.submitButton).toBeDisabled();
+    await this.field(label, this.dialog).check();
+  }
+
+  /** Saves a screenshot in $ROLLCALL_SHOTS, if that is set. */
+  async shoot(name) {
+    const dir = process.env.ROLLCALL_SHOTS;
+    if (!dir) return;
+    await this.loaded();
+    await this.page.screenshot({ path: `${dir}/${name}.png`, animations: 'disabled' });
   }
 
   async change(button, within, fields) {
@@ -84,6 +103,20 @@ export const test = base.extend({
     { scope: 'worker' },
   ],
   openCluster: ({}, use) => withCluster({ size: 1, auth: false }, use),
+
+  // Starts count listeners of a configuration, from 127.0.0.11 on, and returns a function that says what they hold.
+  async listen({ cluster }, use) {
+    const all = [];
+    await use(async (key, count) => {
+      const started = Array.from({ length: count }, (_, i) =>
+        longPoller(cluster, cluster.nodes[i % cluster.nodes.length], key, `127.0.0.${11 + i}`, `shop-${i + 1}`),
+      );
+      all.push(...started);
+      await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).current).toBe(count);
+      return () => started.map(({ held }) => held);
+    });
+    all.forEach((listener) => listener.close());
+  },
 
   // Starts "nginx" or "haproxy" as docs/proxies.md sets it up.
   async startProxy({ cluster }, use) {

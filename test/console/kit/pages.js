@@ -1,6 +1,6 @@
 /** Every page behind the login, by name, showing the given instance or configuration where it shows one. */
 export function pagesOf({ service, ip }, config) {
-  const plain = ['clients', 'namespaces', 'nodes', 'access', 'audit', 'settings', 'services', 'configs'];
+  const plain = ['clients', 'namespaces', 'nodes', 'access', 'audit', 'settings', 'services', 'configs', 'changes'];
   return Object.entries({
     ...Object.fromEntries(plain.map((name) => [name, `/${name}`])),
     overview: '/',

@@ -53,7 +53,7 @@ test('with hostile text, every page passes axe and keeps its layout', async ({ u
   await cluster.call('PUT /namespace', { namespace: 'hostile' }, { description: hostile });
   await cluster.register({ namespace: 'evil\u202e', service: 'disguised', ip: '10.5.0.3' });
   const content = `<!-- ${hostile} -->\n<a b="c">${'W'.repeat(500)}</a>`;
-  await cluster.publish({ ...config, content, description: hostile, appName: hostile });
+  await cluster.publish({ ...config, content, description: hostile, appName: hostile }, { reason: hostile });
   await cluster.publish({ ...config, content, gray: { name: 'east', rule: 'zone=east' } });
   await page.goto(cluster.nodes[0].url);
   await ui.loaded();

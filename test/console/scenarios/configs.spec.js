@@ -4,14 +4,6 @@ import { Console, expect, test, withCluster } from '../kit/fixtures.js';
 const pageOf = (key) => `/config?${new URLSearchParams(key)}`;
 const contentOf = async (cluster, key) => (await cluster.call('GET /config', key)).content;
 
-async function createUser(cluster, user, resource, action) {
-  const account = { user, password: `password-of-${user}` };
-  await cluster.call('POST /users', {}, account);
-  await cluster.call('PUT /role', { user, role: user });
-  await cluster.call('PUT /permission', { role: user, resource, action });
-  return account;
-}
-
 test('a configuration is edited, reaches a listener, is rolled back, released gray, deleted and restored', async ({
   ui,
   page,
@@ -29,8 +21,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   await ui.append('size', '0: x');
   expect(scripts.join()).toContain('codemirror');
   await ui.button('Review and publish').click();
-  await ui.submit();
-  await expect(ui.dialog.getByRole('alert')).toContainText('line 2, column 11');
+  await expect(ui.plan).toContainText('line 2, column 11');
   await ui.button('Cancel').click();
   await expect(ui.editor.locator('.fault')).toHaveText('  size: 10: x');
   await ui.editor.focus();
@@ -43,7 +34,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   const { version } = await cluster.call('GET /config', key);
   expect(version.appName).toBe('shop');
   const client = ui.row('127.0.0.1', ui.panel('Rollout')).getByRole('cell');
-  await expect(client).toHaveText([/./, 'n2', `${version.revision}`, `${version.revision}`, '', 'current']);
+  await expect(client).toHaveText([/./, /.*/, 'n2', `${version.revision}`, `${version.revision}`, '', 'current']);
 
   await ui.button('Roll back', ui.row(new RegExp(`^${first}Created`))).click();
   await expect(ui.diff).toHaveText(['  size: 10', '  size: 1']);
@@ -55,14 +46,14 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   await ui.field('Publish to').selectOption('addresses');
   await ui.confirm({ 'IP addresses': '127.0.0.1' });
   await expect.poll(() => listener.held).toBe('pool:\n  size: 15\n');
-  await expect(client.nth(4)).toHaveText('beta: Addresses 127.0.0.1');
+  await expect(client.nth(5)).toHaveText('beta: Addresses 127.0.0.1');
   expect(await contentOf(cluster, key)).toBe('pool:\n  size: 1\n');
   await ui.change('Promote');
   await expect(ui.editor).toContainText('size: 15');
   await expect(ui.panel('Gray releases')).toHaveCount(0);
 
   await ui.button('Delete').click();
-  await expect(ui.dialog).toContainText('127.0.0.1 (n2)');
+  await expect(ui.dialog).toContainText('Listeners that lose this content: 1 of 1.');
   listener.close();
   await ui.confirm();
   await ui.link('Configurations').click();
@@ -74,7 +65,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
 test('two editors conflict, a login expires, and no text is lost', async ({ ui, page, cluster, browser }) => {
   const key = { namespace: 'team', dataId: 'shared.properties' };
   await cluster.publish({ ...key, content: 'a=1\nb=1\n' });
-  const account = await createUser(cluster, 'lin', 'team:*:config/*', 'rw');
+  const account = await cluster.createUser('lin', 'team:*:config/*', 'rw');
   const lin = new Console(await browser.newPage(), cluster);
   await lin.page.goto(`${cluster.nodes[0].url}/ui/`);
   await lin.logIn(account);
@@ -144,9 +135,8 @@ test('a configuration is created, forced, cloned, exported and imported', async 
   await ui.button('Create').click();
   await ui.editor.fill('{"qps": }');
   await ui.button('Review and publish').click();
-  await ui.submit();
-  await ui.field('Publish anyway').check();
-  await ui.button('Publish').click();
+  await ui.consent('Publish although applications may fail to load it');
+  await ui.confirm();
   await ui.button('Clone').click();
   await ui.field('Namespace', ui.dialog).selectOption('copy');
   await ui.confirm();
@@ -159,7 +149,7 @@ test('a configuration is created, forced, cloned, exported and imported', async 
   await ui.dialog.locator('[type=file]').setInputFiles(await download.path());
   await expect(ui.row(key.dataId, ui.dialog)).toContainText('it exists and differs');
   await ui.field('Overwrite configurations that exist and differ').check();
-  await expect(ui.dialog.getByRole('alert')).toContainText('not valid JSON');
+  await expect(ui.row(key.dataId, ui.dialog)).toContainText('not valid JSON');
   await ui.field('Accept syntax errors').check();
   await expect(ui.row(key.dataId, ui.dialog)).toContainText('overwrite');
   expect(await contentOf(cluster, copy)).toBe('{}');
@@ -177,7 +167,7 @@ test('the editor says why it is read-only, and the list why there is no service'
   expect(await cluster.call('GET /config', { ...secret, group: 'other' })).toMatchObject({ encryptedDataKey: 'key' });
 
   await cluster.publish({ dataId: 'plain', content: 'text' });
-  const reader = await createUser(cluster, 'reader', 'public:*:config/*', 'r');
+  const reader = await cluster.createUser('reader', 'public:*:config/*', 'r');
   await page.context().clearCookies();
   await page.goto(`${cluster.nodes[0].url}/ui${pageOf({ dataId: 'plain' })}`);
   await ui.logIn(reader);

@@ -38,8 +38,8 @@ test('among 10,000 configurations, the list and a search by name appear within 1
     });
   await ui.button('Next').click();
   await expect(ui.link('app-10025.properties')).toBeVisible();
-  const byName = await search('search by name', 'Data ID, group or application', '19876', 'app-19876.');
-  await ui.field('Data ID, group or application').fill('');
+  const byName = await search('search by name', 'Data ID, group, app or tag', '19876', 'app-19876.');
+  await ui.field('Data ID, group, app or tag').fill('');
   await search('search by content', 'Text in the content', 'm7654m', 'app-17654.');
   expect(Math.max(list, byName)).toBeLessThan(limitMs);
 });

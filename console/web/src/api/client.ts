@@ -13,8 +13,6 @@ export class ApiError extends Error {
   constructor(
     message: string,
     readonly status: number,
-    /** Of a syntax error. */
-    readonly position?: { line: number; column: number },
   ) {
     super(message);
   }
@@ -46,8 +44,7 @@ api.use({
       response.status === 412
         ? t('Someone else changed this meanwhile. Check the new values and try again.')
         : body.error?.message;
-    const { line, column = 1 } = body.error ?? {};
-    throw new ApiError(message ?? `HTTP ${response.status}`, response.status, line ? { line, column } : undefined);
+    throw new ApiError(message ?? `HTTP ${response.status}`, response.status);
   },
 });
 

@@ -1,9 +1,12 @@
-import { useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import type { MethodResponse } from 'openapi-fetch';
 import { api, bodyOf, withQuery, type Schemas } from './client';
 import { maxRows, queryClient, requestDeadline, useOutcome } from './queries';
 
 export type ConfigKey = Pick<Schemas['Config'], 'namespace' | 'group' | 'dataId'>;
 export type Version = Schemas['ConfigVersion'];
+export type ConfigEvent = Schemas['ConfigChangeEntry'];
+export type ListenedConfig = MethodResponse<typeof api, 'get', '/configs/listeners'>['items'][number];
 
 export const configKey = ({ namespace, group, dataId }: ConfigKey) => ({ namespace, group, dataId });
 
@@ -47,9 +50,17 @@ export function useConfig(key: ConfigKey, gray: string) {
   return useOutcome({ data, error });
 }
 
-/** Reads once, for a dialog: its change applies to what it shows, whatever happens meanwhile. */
-export const useSnapshot = <T>(name: unknown[], queryFn: () => Promise<T>) =>
-  useQuery({ queryKey: ['snapshot', ...name], queryFn, staleTime: 'static', refetchInterval: false, gcTime: 0 });
-
-export const changeConfig = (change: Schemas['ConfigChange'], reason: string, force = false) =>
-  bodyOf(api.POST('/configs/changes', { ...withQuery({ reason }), body: { changes: [change], force } }));
+/**
+ * Reads once, for a dialog: its change applies to what it shows, whatever happens meanwhile.
+ * With keep, the data of the last name stays while that of a new one loads.
+ */
+export function useSnapshot<T>(name: unknown[], queryFn: () => Promise<T>, { enabled = true, keep = false } = {}) {
+  const once = { staleTime: 'static', refetchInterval: false, gcTime: 0 } as const;
+  return useQuery({
+    queryKey: ['snapshot', ...name],
+    queryFn,
+    enabled,
+    placeholderData: keep ? keepPreviousData : undefined,
+    ...once,
+  });
+}

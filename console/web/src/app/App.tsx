@@ -10,7 +10,7 @@ import { Shell } from './Shell';
 export function App() {
   const key = language.use();
   const identity = useApi('/whoami');
-  if (hasStatus(identity.error, 401)) return <Login key={key} />;
+  if (hasStatus(identity.error, 401)) return <Login key={key} ended={identity.data !== undefined} />;
   return (
     <Loaded key={key} query={identity}>
       {(caller) => (

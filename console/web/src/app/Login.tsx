@@ -4,12 +4,13 @@ import type { FormEvent } from 'react';
 import { logIn } from '../api/session';
 import { useFields } from '../change/fields';
 import { t } from '../i18n';
-import { ErrorNotice } from '../ui/status';
+import { ErrorNotice, Notice } from '../ui/status';
 import { Hint } from '../ui/text';
 import { Brand, Preferences } from './controls';
+import { hasDrafts } from './unsaved';
 
 /** Stands in for any page, so that a deep link still leads to its target after the login. */
-export function Login() {
+export function Login({ ended }: { ended: boolean }) {
   const [credentials, bind] = useFields({ user: '', password: '' });
   const login = useMutation({ mutationFn: logIn });
   const submit = (event: FormEvent) => {
@@ -24,6 +25,11 @@ export function Login() {
           <Preferences />
         </Group>
         <Title mt="sm">{t('Log in')}</Title>
+        {hasDrafts() ? (
+          <Notice tone="plain">{t('Your login has ended. Your unpublished text is kept: log in to go on.')}</Notice>
+        ) : (
+          ended && <Notice tone="plain">{t('Your login has ended. Log in to go on.')}</Notice>
+        )}
         <TextInput
           label={t('User')}
           required

@@ -8,15 +8,15 @@ import { t } from '../i18n';
 import { Empty } from '../ui/layout';
 import { maxName, UserText } from '../ui/text';
 import { IconButton } from './controls';
-import { serviceLink } from './location';
+import { configLink, serviceLink } from './location';
 import { useNamespaceLabel } from './namespaces';
 import { useSections } from './routes';
 
-/** The command palette: goes to a page, or to a service of any namespace. */
+/** The command palette: goes to a page, or to a service or a configuration of any namespace. */
 export function Palette() {
   const [opened, { open, close }] = useDisclosure();
   useHotkeys([['mod+K', open]], []);
-  const label = t('Go to service');
+  const label = t('Go to…');
   const icon = <Search size={16} />;
   return (
     <>
@@ -55,10 +55,13 @@ export function Palette() {
 
 function useMatches(text: string) {
   const services = useApi('/services', { q: text, limit: 8 }).data?.items ?? [];
+  const configs = useApi('/configs', { search: text, limit: 8 }).data?.items ?? [];
   const label = useNamespaceLabel();
+  const place = ({ namespace, group }: { namespace: string; group: string }) => `${label(namespace)} / ${group}`;
   const pages = useSections().filter(({ title }) => text && t(title).toLowerCase().includes(text.toLowerCase()));
   return [
-    ...services.map((s) => ({ href: serviceLink(s), name: s.service, place: `${label(s.namespace)} / ${s.group}` })),
+    ...services.map((s) => ({ href: serviceLink(s), name: s.service, place: place(s) })),
+    ...configs.map((c) => ({ href: configLink(c), name: c.dataId, place: `${t('Configuration')} · ${place(c)}` })),
     ...pages.map(({ href, title }) => ({ href, name: t(title), place: t('Page') })),
   ];
 }
@@ -79,13 +82,13 @@ function Finder({ onDone }: { onDone: () => void }) {
         <TextInput
           data-autofocus
           aria-label={t('Search')}
-          placeholder={t('Name, group, IP:port or key=value')}
+          placeholder={t('Service, data ID, group, IP:port or key=value')}
           value={text}
           onChange={setText}
           onKeyUp={({ key }) => key === 'Escape' && onDone()}
         />
       </Combobox.EventsTarget>
-      <Combobox.Options mt="xs" aria-label={t('Services')}>
+      <Combobox.Options mt="xs" aria-label={t('Matches')}>
         {matches.map(({ href, name, place }) => (
           <Combobox.Option key={href} value={href}>
             <UserText text={name} max={maxName} />

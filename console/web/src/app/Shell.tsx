@@ -7,6 +7,7 @@ import { Link, useLocation } from 'wouter';
 import { closeDialog, DialogOutlet } from '../change/ChangeDialog';
 import { t } from '../i18n';
 import { ConfigPage } from '../pages/config/ConfigPage';
+import { ChangesPage } from '../pages/configs/ChangesPage';
 import { ServicePage } from '../pages/service/ServicePage';
 import { Empty, Page } from '../ui/layout';
 import { ConnectionMark, ConnectionWarning } from './connection';
@@ -60,9 +61,9 @@ export function Shell() {
 
 function Navigation({ onNavigate }: { onNavigate: () => void }) {
   const [here] = useLocation();
-  const section = ['/service', '/config'].includes(here) ? `${here}s` : here;
+  const section = { '/service': '/services', '/config': '/configs', '/changes': '/configs' }[here] ?? here;
   useEffect(() => {
-    scrollTo(0, 0);
+    if (!location.hash) scrollTo(0, 0);
     return closeDialog;
   }, [here]);
   return (
@@ -93,6 +94,7 @@ function Routes() {
       ))}
       <Route path="/service" component={ServicePage} />
       <Route path="/config" component={ConfigPage} />
+      <Route path="/changes" component={ChangesPage} />
       {/* For an account that has no overview. */}
       <Route path="/">
         <Redirect to={`/configs${location.search}`} replace />

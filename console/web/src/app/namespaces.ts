@@ -1,4 +1,5 @@
 import { useEffect } from 'react';
+import { prefix } from '../api/paths';
 import { maxRows, useApi } from '../api/queries';
 import { defaultNamespace, useParam } from './location';
 
@@ -14,20 +15,31 @@ export function useNamespaceLabel() {
   };
 }
 
+const storageKey = 'rollcall-namespace';
+
+/** The namespace of the last visit, until it is opened again. Only the bare address resumes; a link means what it says. */
+let resumed = location.pathname + location.search === `${prefix}/ui/` ? localStorage.getItem(storageKey) : null;
+
 /**
- * Moves an account that may not read the default namespace to one that it may read. A link to a service or a
- * configuration stays as it is: the same name in another namespace is another one.
+ * Returns to the namespace of the last visit. Moves an account that may not read the default namespace to one that it
+ * may read. A link to a service or a configuration stays as it is: the same name in another namespace is another one.
  */
 export function useReadableNamespace() {
   const [namespace, setNamespace] = useParam('namespace');
   const [service] = useParam('service');
   const [dataId] = useParam('dataId');
-  const readable = useNamespaces() ?? [];
+  const loaded = useNamespaces();
+  const readable = loaded ?? [];
   const lost = namespace === defaultNamespace && !service && !dataId && !readable.some(({ id }) => id === namespace);
   const home = lost
     ? (readable.find(({ services }) => services > 0) ?? readable.find(({ configs }) => configs > 0) ?? readable[0])?.id
     : undefined;
   useEffect(() => {
-    if (home) setNamespace(home);
+    if (!loaded) return;
+    const last = namespace === defaultNamespace && !service && !dataId && readable.find(({ id }) => id === resumed);
+    const wanted = last ? last.id : home;
+    resumed = null;
+    if (wanted) setNamespace(wanted);
+    else if (document.hasFocus()) localStorage.setItem(storageKey, namespace);
   });
 }

@@ -19,6 +19,8 @@ export function useLeaveGuard(active: boolean) {
 /** Whether nothing is unsaved, or the user wants to leave regardless. */
 export const mayLeave = () => !unsaved || confirm(t('Your changes are not published. Leave anyway?'));
 
+export const hasDrafts = () => Object.keys(sessionStorage).some((name) => name.startsWith('["draft",'));
+
 /** Deletes the drafts of this tab, so that the next person at this computer does not find them. */
 export function forgetUnsaved() {
   unsaved = false;

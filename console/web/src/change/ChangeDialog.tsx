@@ -7,7 +7,7 @@ import { t } from '../i18n';
 import { createStore } from '../store';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
-import { announce, type Undo } from './announce';
+import { announce, type Report, type Undo } from './announce';
 
 const current = createStore<ReactNode>(null);
 
@@ -30,6 +30,10 @@ interface Props<Result> {
   /** The verb: title of the dialog and label of its button. */
   action: string;
   subject: string;
+  /** In place of the verb and the subject. */
+  title?: string;
+  /** The namespace and the group of the subject. */
+  place?: ReactNode;
   /** What the change will cause. */
   effect?: string;
   danger?: boolean;
@@ -37,6 +41,8 @@ interface Props<Result> {
   invalid?: boolean;
   apply: (reason: string) => Promise<Result>;
   undo?: (result: Result) => ReturnType<Undo>;
+  /** What the result has to say beyond "done". */
+  report?: (result: Result) => Report;
   /** The dialog that shows the result, in place of a notification. */
   next?: (result: Result) => ReactNode;
   /** For a change that concerns only the caller. */
@@ -59,13 +65,24 @@ export function ChangeDialog<Result>(props: Props<Result>) {
       await refresh();
       if (next) return current.set(next(result));
       closeDialog();
-      announce(action, subject, undo && (() => undo(result)));
+      announce(action, subject, undo && (() => undo(result)), props.report?.(result));
     },
   });
   const title = (
-    <b>
-      {action} <UserText text={subject} max={200} />
-    </b>
+    <>
+      <b>
+        {props.title ?? (
+          <>
+            {action} <UserText text={subject} max={200} />
+          </>
+        )}
+      </b>
+      {props.place && (
+        <Box c="dimmed" fz="sm" mt={4}>
+          {props.place}
+        </Box>
+      )}
+    </>
   );
   return (
     <Modal
@@ -77,6 +94,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
     >
       <Stack
         component="form"
+        onChange={() => change.isError && change.reset()}
         onSubmit={(event) => {
           event.preventDefault();
           change.mutate();

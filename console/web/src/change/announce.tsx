@@ -1,6 +1,7 @@
 import { Button, Group, Stack } from '@mantine/core';
 import { notifications } from '@mantine/notifications';
 import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
 import { refresh } from '../api/queries';
 import { t } from '../i18n';
 import { ErrorNotice } from '../ui/status';
@@ -8,17 +9,23 @@ import { UserText } from '../ui/text';
 
 export type Undo = () => Promise<unknown>;
 
-/** Confirms the latest change. An offer to undo it stays until it is dismissed or the next change is made. */
-export function announce(action: string, subject: string, undo?: Undo) {
+export interface Report {
+  text: ReactNode;
+  /** The change did less than its author may think. */
+  partly: boolean;
+}
+
+/** Confirms the latest change. An offer to undo it, or the report of a partial change, stays until the next one. */
+export function announce(action: string, subject: string, undo?: Undo, report?: Report) {
   notifications.clean();
   notifications.show({
     role: 'status',
-    color: 'teal',
+    color: report?.partly ? 'yellow' : 'teal',
     withBorder: true,
     styles: { description: { color: 'var(--mantine-color-dimmed)' } },
-    title: t('{action}: done', { action }),
-    message: undo ? <UndoOffer subject={subject} undo={undo} /> : <UserText text={subject} />,
-    autoClose: undo ? false : 4000,
+    title: t(report?.partly ? '{action}: done, with exceptions' : '{action}: done', { action }),
+    message: undo ? <UndoOffer subject={subject} undo={undo} /> : (report?.text ?? <UserText text={subject} />),
+    autoClose: undo || report?.partly ? false : 4000,
     closeButtonProps: { 'aria-label': t('Close') },
   });
 }

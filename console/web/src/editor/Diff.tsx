@@ -4,6 +4,8 @@ import { t } from '../i18n';
 import { formatCount, revealControls } from '../i18n/format';
 import { Empty } from '../ui/layout';
 import { compareLines, endNames, linesWithEnds, type Run } from './lines';
+import { findSecrets, masked, type Span } from './secrets';
+import { SecretsButton } from './SecretsButton';
 import './editor.css';
 
 const contextLines = 3;
@@ -18,9 +20,15 @@ interface Row {
   after?: number;
   /** The line that this one replaces, or is replaced by. */
   other?: string;
+  secrets?: Span[];
+  otherSecrets?: Span[];
+  /** The two differ in a masked value. */
+  secretChanged?: boolean;
 }
 
-function rowsOf(runs: Run[]): Row[] {
+function rowsOf(older: string[], newer: string[]): Row[] {
+  const runs = compareLines(older, newer);
+  const [oldSecrets, newSecrets] = [older, newer].map((lines) => findSecrets(lines.map((line) => split(line).body)));
   const rows: Row[] = [];
   let before = 0;
   let after = 0;
@@ -29,12 +37,18 @@ function rowsOf(runs: Run[]): Row[] {
     const others = kind !== 'same' && neighbor?.kind !== 'same' ? neighbor?.lines : undefined;
     const from = r === 0 ? 0 : contextLines;
     const to = lines.length - (r === runs.length - 1 ? 0 : contextLines);
+    // Where the run's counterpart starts in the other text.
+    const otherStart = kind === 'removed' ? after : before - (others?.length ?? 0);
     lines.forEach((text, i) => {
       const numbers = {
         before: kind === 'added' ? undefined : ++before,
         after: kind === 'removed' ? undefined : ++after,
       };
-      if (kind !== 'same' || i < from || i >= to) rows.push({ kind, text, other: others?.[i], ...numbers });
+      const sides = [oldSecrets![(numbers.before ?? 0) - 1], newSecrets![(numbers.after ?? 0) - 1]];
+      const secrets = sides.find((spans) => spans?.length);
+      const otherSecrets = (kind === 'removed' ? newSecrets : oldSecrets)![otherStart + i];
+      if (kind !== 'same' || i < from || i >= to)
+        rows.push({ kind, text, other: others?.[i], secrets, otherSecrets, ...numbers });
       else if (i === from) rows.push({ kind: 'gap', text: t('Unchanged lines: {n}', { n: formatCount(to - from) }) });
     });
   });
@@ -46,11 +60,20 @@ const split = (line: string) => {
   return { body, end: line.slice(body.length) };
 };
 
+/** Masks a row after the comparison, so a line whose secret changed is still a changed line. */
+function withMasks(row: Row): Row {
+  const { text, other, secrets = [], otherSecrets = [] } = row;
+  if (other === undefined) return { ...row, text: masked(text, secrets) };
+  const hidden = (line: string, spans: Span[]) => spans.map((span) => line.slice(...span)).join('\n');
+  const secretChanged = secrets.length > 0 && hidden(text, secrets) !== hidden(other, otherSecrets);
+  return { ...row, text: masked(text, secrets), other: masked(other, otherSecrets), secretChanged };
+}
+
 const startOf = (text: string) => (text.length > contextCharacters ? `${text.slice(0, contextCharacters)}…` : text);
 const endOf = (text: string) => (text.length > contextCharacters ? `…${text.slice(-contextCharacters)}` : text);
 
 /** A line with the part marked in which it differs from its counterpart, be it only the line end. */
-function Line({ kind, text, other }: Row) {
+function Line({ kind, text, other, secretChanged }: Row) {
   const { body, end } = split(text);
   if (other === undefined) return revealControls(kind === 'same' ? startOf(body) : body);
   const [own, theirs] = [[...body], [...split(other).body]];
@@ -65,6 +88,7 @@ function Line({ kind, text, other }: Row) {
       {revealControls(endOf(part(0, head)))}
       <mark>{revealControls(part(head, own.length - tail))}</mark>
       {revealControls(startOf(part(own.length - tail)))}
+      {secretChanged && <mark className="control"> ‹{t('secret differs')}›</mark>}
       {end !== split(other).end && <mark className="control"> ‹{endNames[end] ?? t('no line end')}›</mark>}
     </>
   );
@@ -81,14 +105,18 @@ interface Props {
 
 /** The lines in which two texts differ. */
 export function Diff({ before, after, beforeLabel, afterLabel }: Props) {
-  const rows = useMemo(() => rowsOf(compareLines(linesWithEnds(before), linesWithEnds(after))), [before, after]);
+  const rows = useMemo(() => rowsOf(linesWithEnds(before), linesWithEnds(after)), [before, after]);
   const [shown, setShown] = useState(rowsAtOnce);
+  const [revealed, setRevealed] = useState(false);
   const count = (kind: Row['kind']) => formatCount(rows.filter((row) => row.kind === kind).length);
   return (
     <div className="diff" role="group" aria-label={t('Differences')}>
-      <Group className="legend" gap="lg">
+      <Group className="legend" gap="4px 20px">
         <span data-tone="bad">{`− ${beforeLabel} (${count('removed')})`}</span>
         <span data-tone="good">{`+ ${afterLabel} (${count('added')})`}</span>
+        {rows.some(({ secrets }) => secrets) && (
+          <SecretsButton size="compact-xs" revealed={revealed} onChange={setRevealed} />
+        )}
       </Group>
       {before === after ? (
         <Empty>{t('The contents are equal.')}</Empty>
@@ -100,7 +128,7 @@ export function Diff({ before, after, beforeLabel, afterLabel }: Props) {
               <span>{row.after}</span>
               <span>{signs[row.kind]}</span>
               <code>
-                <Line {...row} />
+                <Line {...(revealed ? row : withMasks(row))} />
               </code>
             </div>
           ))}

@@ -28,7 +28,8 @@ export function Editor(props: Props) {
   );
 }
 
-function Mounted({ Class, text, fault, onChange, label, type, readOnly }: Props & { Class: typeof TextEditor }) {
+function Mounted(props: Props & { Class: typeof TextEditor }) {
+  const { Class, text, fault, onChange, label, type, readOnly, revealed } = props;
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<TextEditor>(null);
   const changed = useEffectEvent(onChange);
@@ -37,7 +38,10 @@ function Mounted({ Class, text, fault, onChange, label, type, readOnly }: Props 
     return () => editor.current?.destroy();
   }, [Class]);
   useLayoutEffect(() => editor.current?.setText(text), [text]);
-  useLayoutEffect(() => editor.current?.setOptions({ label, type, readOnly }), [label, type, readOnly]);
+  useLayoutEffect(
+    () => editor.current?.setOptions({ label, type, readOnly, revealed }),
+    [label, type, readOnly, revealed],
+  );
   useLayoutEffect(() => editor.current?.setFault(fault), [fault]);
   return <div ref={parent} />;
 }

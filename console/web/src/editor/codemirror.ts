@@ -1,5 +1,5 @@
 // Loaded on demand: nothing else may import this file, except for its types.
-import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { StreamLanguage, syntaxHighlighting, type StreamParser } from '@codemirror/language';
 import { json } from '@codemirror/legacy-modes/mode/javascript';
 import { properties } from '@codemirror/legacy-modes/mode/properties';
@@ -7,7 +7,7 @@ import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { html, xml } from '@codemirror/legacy-modes/mode/xml';
 import { yaml } from '@codemirror/legacy-modes/mode/yaml';
 import { search, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, type Extension } from '@codemirror/state';
+import { Compartment, EditorState, StateField, type Extension, type Text } from '@codemirror/state';
 import {
   Decoration,
   EditorView,
@@ -15,12 +15,14 @@ import {
   highlightSpecialChars,
   keymap,
   lineNumbers,
+  WidgetType,
 } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import { getNonce } from 'get-nonce';
 import { language } from '../i18n';
 import { spellCharacter } from '../i18n/format';
 import { Layout } from './lines';
+import { findSecrets, mask } from './secrets';
 
 const parsers: Record<string, StreamParser<unknown>> = { json, properties, toml, html, xml, yaml };
 const languages = new Map(Object.entries(parsers).map(([type, parser]) => [type, StreamLanguage.define(parser)]));
@@ -47,16 +49,39 @@ const visibleControls = highlightSpecialChars({
     Object.assign(document.createElement('span'), { className: 'control', textContent: spellCharacter(code) }),
 });
 
+class MaskWidget extends WidgetType {
+  toDOM = () => Object.assign(document.createElement('span'), { className: 'mask', textContent: mask });
+  ignoreEvent = () => false;
+}
+
+const maskDecoration = Decoration.replace({ widget: new MaskWidget() });
+
+function masksOf(doc: Text) {
+  const ranges = findSecrets(doc.toJSON()).flatMap((spans, i) =>
+    spans.map(([from, to]) => maskDecoration.range(doc.line(i + 1).from + from, doc.line(i + 1).from + to)),
+  );
+  return Decoration.set(ranges);
+}
+
+/** Draws a mask over each secret. The document keeps the value, and the cursor treats it as one character. */
+const masks = StateField.define({
+  create: ({ doc }) => masksOf(doc),
+  update: (value, { docChanged, newDoc }) => (docChanged ? masksOf(newDoc) : value),
+  provide: (field) => [EditorView.decorations.from(field), EditorView.atomicRanges.from(field, (set) => () => set)],
+});
+
 /** A place in a text. Both count from 1, the column in characters. */
 export interface Position {
-  line: number;
-  column: number;
+  line?: number;
+  column?: number;
 }
 
 export interface Options {
   label: string;
   type: string;
   readOnly: boolean;
+  /** Shows secrets instead of masks. */
+  revealed: boolean;
 }
 
 /** CodeMirror on a text whose line ends and byte order mark it preserves. */
@@ -82,11 +107,12 @@ export class TextEditor {
       EditorState.phrases.of(language.get() === 'en' ? {} : chinese),
       lineNumbers(),
       highlightActiveLineGutter(),
+      EditorView.lineWrapping,
       history(),
       search({ top: true }),
       visibleControls,
       syntaxHighlighting(classHighlighter),
-      keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
+      keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap, indentWithTab]),
       this.#options.of(this.#options.get(this.#view.state) ?? []),
       this.#fault.of([]),
       EditorView.updateListener.of(({ docChanged, state }) => {
@@ -96,9 +122,10 @@ export class TextEditor {
     this.#view.setState(EditorState.create({ doc: layout.lines.join('\n'), extensions }));
   }
 
-  setOptions({ label, type, readOnly }: Options) {
+  setOptions({ label, type, readOnly, revealed }: Options) {
     const options: Extension = [
       languages.get(type) ?? [],
+      revealed ? [] : masks,
       EditorState.readOnly.of(readOnly),
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
     ];
@@ -107,10 +134,10 @@ export class TextEditor {
 
   /** Marks the line of a syntax error and puts the cursor at its column. */
   setFault(at: Position | undefined) {
-    if (!at) return this.#view.dispatch({ effects: this.#fault.reconfigure([]) });
+    if (!at?.line) return this.#view.dispatch({ effects: this.#fault.reconfigure([]) });
     const { doc } = this.#view.state;
     const line = doc.line(Math.min(at.line, doc.lines));
-    const anchor = line.from + [...line.text].slice(0, at.column - 1).join('').length;
+    const anchor = line.from + [...line.text].slice(0, (at.column ?? 1) - 1).join('').length;
     const mark = EditorView.decorations.of(Decoration.set(Decoration.line({ class: 'fault' }).range(line.from)));
     this.#view.dispatch({
       selection: { anchor },

@@ -1,4 +1,4 @@
-import { Box, Button, Group, Table } from '@mantine/core';
+import { Box, Button, Checkbox, Group, Table } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
 import { t, type Message } from '../i18n';
 import { sortByAddress } from './addresses';
@@ -10,6 +10,15 @@ export interface Column<Row> {
   cell: (row: Row) => ReactNode;
   width?: number;
   hidden?: boolean;
+  /** In a brief table on a phone: shown in the second line of a row. The first column makes the first line. */
+  brief?: boolean;
+}
+
+/** Check boxes before the rows. */
+export interface Selection<Row> {
+  has: (row: Row) => boolean;
+  set: (rows: Row[], selected: boolean) => void;
+  labelOf: (row: Row) => string;
 }
 
 interface Props<Row> {
@@ -19,22 +28,41 @@ interface Props<Row> {
   empty?: Message;
   /** Sorts the rows by this ip:port. */
   addressOf?: (row: Row) => string;
+  selection?: Selection<Row>;
 }
 
 export const pageSize = 25;
 
 /** A table in pages, which turns into cards on a phone. */
-export function DataTable<Row>({ rows, columns, rowKey, addressOf, empty = 'Nothing here yet.' }: Props<Row>) {
+export function DataTable<Row>(props: Props<Row>) {
+  const { rows, columns, rowKey, addressOf, selection, empty = 'Nothing here yet.' } = props;
   const [wanted, setPage] = useState(0);
   if (rows.length === 0) return <Empty>{t(empty)}</Empty>;
   const pages = Math.ceil(rows.length / pageSize);
   const page = Math.min(wanted, pages - 1);
   const shown = columns.filter((column) => !column.hidden);
+  const all = selection && rows.every(selection.has);
   return (
     <Box style={{ overflowX: 'auto' }}>
-      <Table className="data-table" horizontalSpacing="xs" verticalSpacing={5}>
+      <Table
+        className="data-table"
+        data-brief={shown.some(({ brief }) => brief) || undefined}
+        horizontalSpacing="xs"
+        verticalSpacing={5}
+      >
         <Table.Thead>
           <Table.Tr>
+            {selection && (
+              <Table.Th className="select">
+                <Checkbox
+                  size="xs"
+                  aria-label={t('Select all')}
+                  checked={all}
+                  indeterminate={!all && rows.some(selection.has)}
+                  onChange={() => selection.set(rows, !all)}
+                />
+              </Table.Th>
+            )}
             {shown.map(({ title, width }) => (
               <Table.Th key={title} w={width}>
                 {t(title)}
@@ -47,8 +75,18 @@ export function DataTable<Row>({ rows, columns, rowKey, addressOf, empty = 'Noth
             .slice(page * pageSize, (page + 1) * pageSize)
             .map((row) => (
               <Table.Tr key={rowKey(row)}>
-                {shown.map(({ title, cell }) => (
-                  <Table.Td key={title} data-title={t(title)}>
+                {selection && (
+                  <Table.Td className="select">
+                    <Checkbox
+                      size="xs"
+                      aria-label={selection.labelOf(row)}
+                      checked={selection.has(row)}
+                      onChange={({ target }) => selection.set([row], target.checked)}
+                    />
+                  </Table.Td>
+                )}
+                {shown.map(({ title, cell, brief }, i) => (
+                  <Table.Td key={title} data-title={t(title)} data-line={i === 0 ? 1 : brief ? 2 : undefined}>
                     {cell(row)}
                   </Table.Td>
                 ))}

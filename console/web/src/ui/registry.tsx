@@ -38,23 +38,29 @@ export function Timeline({ events, named }: { events: Schemas['Event'][]; named?
   if (events.length === 0) return <Empty>{t('Nothing here yet.')}</Empty>;
   return (
     <ol className="rows">
-      {events.map(({ ip, port = 0, ...event }) => (
-        <li key={event.seq}>
-          <Group gap="xs" mb={3}>
-            <Status tone={eventTones[event.kind] ?? 'plain'}>{term(event.kind)}</Status>
-            {ip && <UserText text={formatAddress({ ip, port })} />}
-            <Box ml="auto">
-              <Hint>
-                <Ago time={event.time} />
-              </Hint>
-            </Box>
-          </Group>
-          {named && <ServiceAnchor of={event} />}
-          <Hint>
-            <UserText text={event.summary} max={500} />
-          </Hint>
-        </li>
+      {events.map((event) => (
+        <EventItem key={event.seq} event={event} named={named} />
       ))}
     </ol>
+  );
+}
+
+export function EventItem({ event: { ip, port = 0, ...event }, named }: { event: Schemas['Event']; named?: boolean }) {
+  return (
+    <li>
+      <Group gap="xs" mb={3}>
+        <Status tone={eventTones[event.kind] ?? 'plain'}>{term(event.kind)}</Status>
+        {ip && <UserText text={formatAddress({ ip, port })} />}
+        <Box ml="auto">
+          <Hint>
+            <Ago time={event.time} />
+          </Hint>
+        </Box>
+      </Group>
+      {named && <ServiceAnchor of={event} />}
+      <Hint>
+        <UserText text={event.summary} max={500} />
+      </Hint>
+    </li>
   );
 }

@@ -26,6 +26,7 @@ export default {
   'Recorded with your name, {user}.': '将与您的用户名 {user} 一同记录。',
   'Recorded with your address.': '将与您的地址一同记录。',
   '{action}: done': '{action}：已完成',
+  '{action}: done, with exceptions': '{action}：已完成，但有例外',
   'Each key can appear only once.': '键不能重复。',
   Metadata: '元数据',
   Key: '键',
@@ -35,6 +36,9 @@ export default {
   'This node does not answer.': '当前节点无响应。',
   'Someone else changed this meanwhile. Check the new values and try again.': '其他人已修改此项。请查看新值后重试。',
   'Log in': '登录',
+  'Your login has ended. Log in to go on.': '登录已失效，请重新登录。',
+  'Your login has ended. Your unpublished text is kept: log in to go on.':
+    '登录已失效。未发布的内容仍然保留，重新登录后即可继续。',
   'Log out': '退出登录',
   'You are logged out here, but the cluster could not revoke your token.': '已在此处退出登录，但集群未能吊销你的令牌。',
   'The records of these nodes are missing, as they do not answer:': '以下节点无响应，缺少其记录：',
@@ -77,7 +81,9 @@ export default {
   'This node has no leader. Data may be stale, and changes fail until a majority is back.':
     '当前没有主节点。数据可能已过时，多数节点恢复前无法变更。',
   'This node is behind the leader. Data may be stale.': '当前节点落后于主节点，数据可能已过时。',
-  'Go to service': '跳转到服务',
+  'Go to…': '跳转到…',
+  'Service, data ID, group, IP:port or key=value': '服务、Data ID、分组、IP:端口或 key=value',
+  Matches: '匹配项',
   Page: '页面',
   Status: '状态',
   Actions: '操作',

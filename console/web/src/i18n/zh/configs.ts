@@ -1,7 +1,7 @@
 /** Texts about configurations. */
 export default {
   'Data ID': 'Data ID',
-  'Data ID, group or application': 'Data ID、分组或应用',
+  'Data ID, group, app or tag': 'Data ID、分组、应用或标签',
   'Text in the content': '配置内容中的文本',
   Existing: '现有配置',
   Deleted: '已删除',
@@ -50,7 +50,6 @@ export default {
 
   'Review and publish': '对比并发布',
   Publish: '发布',
-  'Publish anyway': '仍然发布',
   'Publish to': '发布范围',
   'Publish over revision {n}': '覆盖版本 {n} 并发布',
   'Take theirs': '采用对方的内容',
@@ -59,7 +58,6 @@ export default {
   'Someone deleted this content while you were editing.': '在您编辑期间，有人删除了此内容。',
   'Either way nothing is lost: theirs stays in the history, yours on this page.':
     '两种选择都不会丢失内容：对方的保留在历史版本中，您的保留在本页面。',
-  'Nothing was published. Check the differences again.': '未发布任何内容，请重新查看差异。',
   Diff: '对比',
   Differences: '差异',
   'The contents are equal.': '内容相同。',
@@ -98,8 +96,6 @@ export default {
   'unknown content': '未知内容',
   'via {address}': '经由 {address}',
   'No client listens to this configuration.': '没有客户端监听此配置。',
-  'No client listens to this content.': '没有客户端监听此内容。',
-  'Clients that listen to it: {n}': '{n} 个客户端正在监听：',
   'These nodes do not respond, so their listeners are missing: {ids}.': '以下节点无响应，缺少其监听者：{ids}。',
 
   History: '历史版本',
@@ -108,7 +104,6 @@ export default {
   'in use': '生效中',
   'Roll back': '回滚',
   Restore: '恢复',
-  'The history holds no content.': '历史版本中没有内容。',
   'This content and its attributes are published as a new revision.': '此内容及其属性将作为新版本发布。',
   'This publishes a gray content again: {audience}.': '将重新发布灰度内容：{audience}。',
   'Its gray releases end too. It can be restored from its history for up to 30 days.':
@@ -128,4 +123,84 @@ export default {
   skip: '跳过',
   unchanged: '未变',
   'This import takes {n} steps. If one fails, import again.': '此次导入分 {n} 步完成。若中途失败，请重新导入。',
+
+  Configuration: '配置',
+  'Address of a listener': '监听者的 IP 地址',
+  'Enter one whole IP address.': '请输入一个完整的 IP 地址。',
+  'What {address} listens to, in all namespaces': '{address} 在所有命名空间中监听的配置',
+  Order: '排序',
+  'By name': '按名称',
+  'Newest first': '最新优先',
+  'Edited in this tab and not published:': '已在此标签页编辑但尚未发布：',
+  'Select {name}': '选择 {name}',
+  'Select all': '全选',
+  'Select none': '取消选择',
+  'Selected: {n}': '已选 {n} 项',
+  '{n} configurations': '{n} 个配置',
+  'The same as now': '保持不变',
+  'Choose the target. What exists there and differs is overwritten only if you tick it.':
+    '请选择目标。目标中已存在且不同的配置，只有勾选后才会被覆盖。',
+  'Their gray releases end too. They can be restored from their history for up to 30 days.':
+    '其灰度发布将一并结束。最长 30 天内可从历史版本恢复。',
+
+  'Show secrets': '显示敏感值',
+  'Hide secrets': '隐藏敏感值',
+  'secret differs': '敏感值不同',
+  'Tab indents. Esc, then Tab leaves the editor.': 'Tab 缩进；先按 Esc 再按 Tab 可离开编辑器。',
+  'The name says {type}': '扩展名为 {type}',
+  '“{value}” is not an IP address.': '“{value}”不是 IP 地址。',
+  Listeners: '监听者',
+  '{n} on gray content {name}': '{n} 个使用灰度内容 {name}',
+
+  'New content': '新内容',
+  'Present revision': '当前版本',
+  delete: '删除',
+  deleted: '已删除',
+  created: '已创建',
+  skipped: '已跳过',
+  'not overwritten': '未覆盖',
+  'Namespace {id} is new.': '命名空间 {id} 将被新建。',
+  'Namespace {id} is new, and differs from {other} only in case.':
+    '命名空间 {id} 将被新建，它与 {other} 仅大小写不同。',
+  'Creates the configuration.': '将新建该配置。',
+  'Starts gray release {name}.': '将开始灰度发布 {name}。',
+  'Replaces revision {n}, by {user}, {time}.': '将替换版本 {n}（{user} 发布于 {time}）。',
+  'Deletes revision {n}, by {user}, {time}.': '将删除版本 {n}（{user} 发布于 {time}）。',
+  'Nothing differs from what is published.': '与已发布的内容没有差异。',
+  'Your account may not read what this replaces.': '您的账号无权读取将被替换的内容。',
+  'Listeners that get this change: {n} of {total}.': '{total} 个监听者中有 {n} 个将收到此变更。',
+  'Listeners that lose this content: {n} of {total}.': '{total} 个监听者中有 {n} 个将失去此内容。',
+  'Gray content {name} ({audience}) stays. Listeners that it keeps this change from: {n}.':
+    '灰度内容 {name}（{audience}）将保留，{n} 个监听者因此收不到此变更。',
+  'Gray content {name} ({audience}) stays. Its clients did not get this change.':
+    '灰度内容 {name}（{audience}）仍然保留，其客户端未收到此变更。',
+  'This rule reaches no listener, so nobody would try the gray content.':
+    '该规则未匹配任何监听者，灰度内容不会得到验证。',
+  'The type contradicts the name, which says {type}.': '所选格式与扩展名（{type}）不符。',
+  '{user} published revision {n} after this gray content was written. Promoting undoes that change.':
+    '在此灰度内容之后，{user} 又发布了版本 {n}。全量发布将撤销该修改。',
+  Reaches: '影响范围',
+  '{n} of {total} listeners': '{n} / {total} 个监听者',
+  'Import into namespace {name}': '导入到命名空间 {name}',
+  'Line {line}, column {column}: {message}': '第 {line} 行第 {column} 列：{message}',
+  'Publish although applications may fail to load it': '即使应用可能无法加载，仍然发布',
+  'Publish with a type that contradicts the name': '即使格式与扩展名不符，仍然发布',
+  'Publish although no listener gets it': '即使没有监听者收到，仍然发布',
+  'Undo the later change': '确认撤销之后的修改',
+  'Create a second namespace': '确认新建另一个命名空间',
+  'Overwrite the configuration that exists': '覆盖已存在的配置',
+  'Someone else changed this meanwhile. Check the plan again.': '其他人已修改此配置，请重新查看计划。',
+
+  Changes: '变更记录',
+  'Changes of configurations': '配置变更记录',
+  'As far back as their histories go.': '范围以各配置保留的历史版本为限。',
+  'Configurations in MiB, with their history': '配置及其历史版本（MiB）',
+  'history {size}': '历史版本 {size}',
+  'Rolled back to {n}': '回滚到版本 {n}',
+  'Restored from {n}': '从版本 {n} 恢复',
+  'Cloned from {n}': '克隆自版本 {n}',
+  'Promoted {name}': '全量发布灰度 {name}',
+  repeat: '重复发布',
+  'This version repeats the one before. It is compared with the last that differs.':
+    '此版本与上一版本相同，这里与最近一个不同的版本对比。',
 };

@@ -14,7 +14,12 @@ export function UserDialog({ existing = '' }: { existing?: string }) {
       ? api.PUT('/user', { ...withQuery({ user, reason }), body: { password } })
       : api.POST('/users', { ...withQuery({ reason }), body: { user, password } });
   return (
-    <ChangeDialog action={t('Save')} subject={user} apply={apply}>
+    <ChangeDialog
+      action={existing ? t('Set password') : t('Save')}
+      title={existing ? undefined : t('New user')}
+      subject={user}
+      apply={apply}
+    >
       {!existing && <TextInput label={t('User')} required data-autofocus autoComplete="off" {...bind('user')} />}
       <TextInput
         label={t('Password')}

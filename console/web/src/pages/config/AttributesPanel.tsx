@@ -3,16 +3,18 @@ import type { ChangeEvent } from 'react';
 import { t } from '../../i18n';
 import { revealControls } from '../../i18n/format';
 import { Panel } from '../../ui/layout';
+import { Status } from '../../ui/status';
 import { attributeLabels, type Attribute, type Attributes } from './draft';
-import { types } from './words';
+import { typeOfName, types } from './words';
 
 interface Props {
+  dataId: string;
   values: Attributes;
   readOnly: boolean;
   onChange: (changed: Attributes) => void;
 }
 
-export function AttributesPanel({ values, readOnly, onChange }: Props) {
+export function AttributesPanel({ dataId, values, readOnly, onChange }: Props) {
   const bind = (name: Attribute) => {
     const value = values[name] ?? '';
     const revealed = revealControls(value);
@@ -27,10 +29,13 @@ export function AttributesPanel({ values, readOnly, onChange }: Props) {
         onChange({ [name]: target.value }),
     };
   };
+  const named = typeOfName(dataId);
+  const contradicts = named !== 'text' && values.type !== 'text' && values.type !== named;
   return (
     <Panel title={t('Attributes')}>
       <Stack p="md" pt="xs" gap="xs">
         <NativeSelect data={types} disabled={readOnly} {...bind('type')} />
+        {contradicts && <Status tone="warn">{t('The name says {type}', { type: named })}</Status>}
         <TextInput readOnly={readOnly} {...bind('appName')} />
         <Textarea readOnly={readOnly} rows={3} {...bind('description')} />
         <TextInput readOnly={readOnly} placeholder={readOnly ? '' : t('Separated by commas')} {...bind('tags')} />

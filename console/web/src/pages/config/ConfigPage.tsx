@@ -58,12 +58,12 @@ function Actions({ name, summary }: ConfigState & { name: ConfigKey }) {
     <>
       {summary?.formal && writesSomewhere && (
         <ChangeButton label={t('Clone')}>
-          <CloneDialog name={name} revision={summary.formal.revision} />
+          <CloneDialog name={name} />
         </ChangeButton>
       )}
       {summary?.writable && (summary.formal || summary.grays) && (
         <ChangeButton label={t('Delete')}>
-          <DeleteDialog name={name} version={summary.formal} />
+          <DeleteDialog name={name} />
         </ChangeButton>
       )}
     </>

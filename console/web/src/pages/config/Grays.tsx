@@ -36,7 +36,7 @@ export function Grays({ name, grays, writable }: { name: ConfigKey; grays: Versi
             <PromoteDialog name={name} gray={nameOf(version)} />
           </ChangeButton>
           <ChangeButton label={t('End')}>
-            <DeleteDialog name={name} version={version} />
+            <DeleteDialog name={name} gray={nameOf(version)} />
           </ChangeButton>
         </Group>
       ),

@@ -6,19 +6,26 @@ import { formatBytes } from '../../i18n/format';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
 import { Status } from '../../ui/status';
-import { Ago, UserText } from '../../ui/text';
-import { RollbackDialog, VersionDialog } from './dialogs';
+import { Ago, Captioned, UserText } from '../../ui/text';
+import { RollbackDialog } from './dialogs';
+import { VersionDialog } from './VersionDialog';
+import { describeVersion } from './words';
 
-function describe({ gray, deleted, replaces }: Version) {
-  if (gray) return t(deleted ? 'Gray release {name} ended' : 'Gray content {name}', { name: gray.name });
-  return t(deleted ? 'Deleted' : replaces ? 'Published' : 'Created');
+export function VersionChange(version: Version) {
+  return (
+    <Group gap="0 8px">
+      <UserText text={describeVersion(version)} />
+      {version.repeats && <Status tone="plain">{t('repeat')}</Status>}
+    </Group>
+  );
+}
+
+function scrollIfLinked(panel: HTMLElement | null) {
+  if (location.hash === '#history') panel?.scrollIntoView();
 }
 
 export function History({ name, state: { history, summary } }: { name: ConfigKey; state: ConfigState }) {
   const isLive = ({ revision, gray }: Version) => versionOf(summary, gray?.name ?? '')?.revision === revision;
-  // A new gray content takes the place of the formal one for its clients.
-  const before = ({ revision, replaces }: Version) =>
-    history.find((other) => (replaces ? other.revision === replaces : other.revision < revision && !other.gray));
   const columns: Column<Version>[] = [
     {
       title: 'Revision',
@@ -29,9 +36,9 @@ export function History({ name, state: { history, summary } }: { name: ConfigKey
         </Group>
       ),
     },
-    { title: 'Change', cell: (version) => <UserText text={describe(version)} /> },
-    { title: 'User', cell: ({ author }) => <UserText text={author.user ?? '–'} /> },
-    { title: 'Address', cell: ({ author }) => <UserText text={author.address} /> },
+    { title: 'Change', cell: (version) => <VersionChange {...version} /> },
+    { title: 'Reason', cell: ({ reason }) => reason && <UserText text={reason} max={200} /> },
+    { title: 'User', cell: ({ author }) => <Captioned text={author.user ?? '–'} caption={author.address} /> },
     { title: 'Size', cell: ({ deleted, bytes }) => !deleted && formatBytes(bytes) },
     { title: 'Time', cell: ({ time }) => <Ago time={time} /> },
     {
@@ -40,7 +47,7 @@ export function History({ name, state: { history, summary } }: { name: ConfigKey
       cell: (version) => (
         <Group className="one-line" gap={6}>
           <ChangeButton label={t('Diff')}>
-            <VersionDialog name={name} version={version} before={before(version)} />
+            <VersionDialog name={name} version={version} />
           </ChangeButton>
           {summary?.writable && !version.deleted && !isLive(version) && (
             <ChangeButton label={t('Roll back')}>
@@ -52,8 +59,10 @@ export function History({ name, state: { history, summary } }: { name: ConfigKey
     },
   ];
   return (
-    <Panel title={t('History')}>
-      <DataTable rows={history} columns={columns} rowKey={({ revision }) => String(revision)} />
-    </Panel>
+    <div id="history" ref={scrollIfLinked} style={{ scrollMarginTop: 72 }}>
+      <Panel title={t('History')}>
+        <DataTable rows={history} columns={columns} rowKey={({ revision }) => String(revision)} />
+      </Panel>
+    </div>
   );
 }

@@ -18,6 +18,7 @@ const columns: Column<Schemas['ConfigListener']>[] = [
     title: 'Client',
     cell: ({ address, via }) => <Captioned text={address} caption={via && t('via {address}', { address: via })} />,
   },
+  { title: 'Application', cell: ({ app }) => app && <UserText text={app} /> },
   { title: 'Node', cell: ({ node }) => node },
   { title: 'Holds', cell: ({ holds, md5 }) => holds ?? (md5 ? t('unknown content') : '–') },
   { title: 'Is served', cell: ({ gets }) => gets ?? '–' },
@@ -47,10 +48,26 @@ export function Rollout({ name }: { name: ConfigKey }) {
   const query = useApi('/config/rollout', { ...name, limit: maxRows }, rolloutPollMs);
   const { total = 0, current = 0 } = query.data ?? {};
   const label = t('{n} of {total} current', { n: formatCount(current), total: formatCount(total) });
+  const listed = query.data?.listeners ?? [];
+  const grays = Map.groupBy(
+    listed.flatMap(({ gray }) => gray?.name ?? []),
+    (gray) => gray,
+  );
   const progress = total > 0 && (
     <>
       <Progress w={140} color="var(--good)" value={(100 * current) / total} aria-label={label} />
       <span role="status">{label}</span>
+      {[...grays].map(([gray, { length }]) => (
+        <Status key={gray} tone="warn">
+          <UserText
+            max={80}
+            text={t('{n} on gray content {name}', {
+              n: formatCount(length) + (listed.length < total ? '+' : ''),
+              name: gray,
+            })}
+          />
+        </Status>
+      ))}
     </>
   );
   return (

@@ -1,7 +1,6 @@
-import { Button, Grid, Group, Stack } from '@mantine/core';
+import { Box, Button, Grid, Group, Stack } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { Link } from 'wouter';
-import type { ApiError } from '../../api/client';
 import type { ConfigKey, ConfigState } from '../../api/configs';
 import { configLink } from '../../app/location';
 import { useLeaveGuard } from '../../app/unsaved';
@@ -10,11 +9,15 @@ import { openDialog } from '../../change/ChangeDialog';
 import { Diff } from '../../editor/Diff';
 import { Editor } from '../../editor/Editor';
 import { endNames, Layout } from '../../editor/lines';
+import { findSecrets } from '../../editor/secrets';
+import { SecretsButton } from '../../editor/SecretsButton';
 import { t } from '../../i18n';
 import { formatBytes } from '../../i18n/format';
+import type { Warning } from '../../plan/steps';
+import { positioned } from '../../plan/words';
 import { Panel } from '../../ui/layout';
-import { ErrorNotice, Notice, Status } from '../../ui/status';
-import { Ago, Hint } from '../../ui/text';
+import { Notice, Status } from '../../ui/status';
+import { Ago, Hint, UserText } from '../../ui/text';
 import { AttributesPanel } from './AttributesPanel';
 import { RollbackDialog } from './dialogs';
 import { changedAttributes, useDrafts, type Draft } from './draft';
@@ -33,13 +36,18 @@ export function Workbench(props: Props) {
   const { name, gray, state, writable } = props;
   const { live, summary } = state;
   const { editing, aside = [], stored, update } = useDrafts(name, gray);
-  const [fault, setFault] = useState<ApiError>();
+  const [fault, setFault] = useState<Warning>();
+  const [revealed, setRevealed] = useState(false);
   const published: Draft = { base: live?.version.revision ?? 0, content: live?.content ?? '', attributes: {} };
   const differs = ({ content, attributes }: Draft) =>
     content !== published.content || changedAttributes(attributes, live?.version).length > 0;
   const draft = editing ?? published;
   const dirty = differs(draft);
   const readOnly = !writable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty);
+  const hasSecrets = useMemo(
+    () => findSecrets(new Layout(draft.content).lines).some((spans) => spans.length > 0),
+    [draft.content],
+  );
   useLeaveGuard(dirty);
 
   const change = (drafts: Parameters<typeof update>[0]) => {
@@ -66,6 +74,7 @@ export function Workbench(props: Props) {
   const actions = (
     <>
       {dirty && <Status tone="warn">{t('not published')}</Status>}
+      {hasSecrets && <SecretsButton size="xs" revealed={revealed} onChange={setRevealed} />}
       {gray && (
         <Button component={Link} href={configLink(name)} size="xs" variant="default">
           {t('Formal content')}
@@ -89,7 +98,11 @@ export function Workbench(props: Props) {
       <Condition {...props} />
       {dirty && draft.base !== published.base && <ConflictNotice theirs={live?.version} />}
       {!stored && <Notice tone="warn">{t('The browser has no room for this draft: a reload would lose it.')}</Notice>}
-      <ErrorNotice error={fault ?? null} />
+      {fault && (
+        <Notice tone={fault.stops ? 'bad' : 'warn'}>
+          <UserText text={positioned(fault)} max={600} />
+        </Notice>
+      )}
       <Grid>
         <Grid.Col span={{ base: 12, lg: 9 }} miw={0}>
           <Panel title={gray ? t('Gray content {name}', { name: gray }) : t('Content')} actions={actions}>
@@ -98,14 +111,16 @@ export function Workbench(props: Props) {
               text={draft.content}
               type={type === 'text' ? typeOfName(name.dataId) : type}
               readOnly={readOnly}
-              fault={fault?.position}
+              revealed={revealed}
+              fault={fault}
               onChange={(content) => edit({ content })}
             />
-            <Facts live={live} text={draft.content} />
+            <Facts live={live} text={draft.content} editable={!readOnly} />
           </Panel>
         </Grid.Col>
         <Grid.Col span={{ base: 12, lg: 3 }}>
           <AttributesPanel
+            dataId={name.dataId}
             values={{ type: typeOfName(name.dataId), ...summary?.formal, ...draft.attributes }}
             readOnly={readOnly || gray !== ''}
             onChange={(attribute) => edit({ attributes: { ...draft.attributes, ...attribute } })}
@@ -192,7 +207,7 @@ function Condition({ name, gray, state: { live, summary }, writable }: Props) {
 }
 
 /** The published version, and what the editor does not show of a text. */
-function Facts({ live, text }: Pick<ConfigState, 'live'> & { text: string }) {
+function Facts({ live, text, editable }: Pick<ConfigState, 'live'> & { text: string; editable: boolean }) {
   const spelling = useMemo(() => {
     const { mark, kinds } = new Layout(text);
     const size = formatBytes(new TextEncoder().encode(text).length);
@@ -207,6 +222,11 @@ function Facts({ live, text }: Pick<ConfigState, 'live'> & { text: string }) {
           </>
         )}
       </Hint>
+      {editable && (
+        <Box visibleFrom="sm">
+          <Hint>{t('Tab indents. Esc, then Tab leaves the editor.')}</Hint>
+        </Box>
+      )}
       <Hint>{spelling.filter(Boolean).join(' · ')}</Hint>
     </Group>
   );

@@ -34,6 +34,17 @@ interface Drafts {
   aside?: Draft[];
 }
 
+/** The contents that the caller has edited in this tab and not published. */
+export function useUnpublished() {
+  const { user = null } = useCaller();
+  const drafts = Object.keys(sessionStorage)
+    .filter((name) => name.startsWith('["draft",') && sessionStorage.getItem(name)?.includes('"editing":{'))
+    .map((name) => JSON.parse(name) as [string, string | null, string, string, string, string]);
+  return drafts
+    .filter(([, owner]) => owner === user)
+    .map(([, , namespace, group, dataId, gray]) => ({ namespace, group, dataId, gray }));
+}
+
 /**
  * The drafts of one content. They are kept in the tab's session storage, so they outlast a reload and an expired
  * login; stored is false while the storage is full.

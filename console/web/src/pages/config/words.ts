@@ -27,3 +27,16 @@ export const authorOf = ({ author }: Version) => revealControls(author.user || a
 
 export const revisionLabel = (version?: Version) =>
   version ? t('Revision {n}', { n: version.revision }) : t('No content');
+
+/** What kind of write made a version. */
+export function describeVersion({ gray, deleted, replaces, kind, from = 0, fromGray = '' }: Version) {
+  if (deleted) return gray ? t('Gray release {name} ended', { name: gray.name }) : t('Deleted');
+  const kinds = {
+    rollback: t('Rolled back to {n}', { n: from }),
+    restore: t('Restored from {n}', { n: from }),
+    promote: t('Promoted {name}', { name: fromGray }),
+    clone: t('Cloned from {n}', { n: from }),
+  };
+  const parts = [gray && t('Gray content {name}', { name: gray.name }), kind && kinds[kind]];
+  return parts.filter(Boolean).join(': ') || t(replaces ? 'Published' : 'Created');
+}

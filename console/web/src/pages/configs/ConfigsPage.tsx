@@ -1,27 +1,31 @@
 import { Anchor, Button, Group, NativeSelect, TextInput } from '@mantine/core';
+import { useMap } from '@mantine/hooks';
 import { useMutation } from '@tanstack/react-query';
-import { useState } from 'react';
 import { Link, useLocation } from 'wouter';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
-import { configKey } from '../../api/configs';
+import { configKey, type ConfigKey } from '../../api/configs';
 import { useApi, type QueryOf } from '../../api/queries';
 import { useMayUseConfigs } from '../../api/session';
-import { configLink, defaultGroup, useParam } from '../../app/location';
+import { configLink, defaultGroup, link, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { t } from '../../i18n';
 import { formatBytes, formatCount, revealControls } from '../../i18n/format';
-import { DataTable, Pager, pageSize, type Column } from '../../ui/DataTable';
+import { useCursors } from '../../ui/cursors';
+import { DataTable, pageSize, type Column, type Selection } from '../../ui/DataTable';
 import { saveFile } from '../../ui/download';
 import { NamespaceFilter, SearchFilter, useSearchText } from '../../ui/filters';
 import { Page, Panel } from '../../ui/layout';
-import { ErrorNotice, Loaded, Status } from '../../ui/status';
+import { ErrorNotice, Loaded, Notice, Status } from '../../ui/status';
 import { Ago, Hint, maxName, UserText } from '../../ui/text';
 import { RollbackDialog } from '../config/dialogs';
+import { useUnpublished } from '../config/draft';
 import { authorOf } from '../config/words';
+import { BatchCloneDialog, BatchDeleteDialog } from './batch';
 import { ImportDialog } from './ImportDialog';
+import { Listened } from './Listened';
 import { explainOutage } from './outage';
 
 type Summary = Schemas['ConfigSummary'];
@@ -36,11 +40,15 @@ export function ConfigsPage() {
   const [namespace] = useParam('namespace');
   const [show, setShow] = useParam('show');
   const deleted = show === 'deleted';
+  const address = useSearchText('address');
   const content = useSearchText('content');
   const filter = { namespace, search: useSearchText('q'), content: deleted ? '' : content };
   const download = useMutation({ mutationFn: () => exportZip(filter) });
   const actions = (
     <>
+      <Button component={Link} href={link('/changes', { namespace })} size="xs" variant="default">
+        {t('Changes')}
+      </Button>
       {!deleted && (
         <Button
           size="xs"
@@ -67,8 +75,9 @@ export function ConfigsPage() {
   return (
     <Page title={t('Configurations')} actions={actions}>
       <Group gap="xs">
-        <SearchFilter name="q" label={t('Data ID, group or application')} />
+        <SearchFilter name="q" label={t('Data ID, group, app or tag')} />
         {!deleted && <SearchFilter name="content" label={t('Text in the content')} />}
+        <SearchFilter name="address" label={t('Address of a listener')} />
         <NamespaceFilter />
         <NativeSelect
           aria-label={t('Status')}
@@ -80,32 +89,63 @@ export function ConfigsPage() {
           onChange={(event) => setShow(event.target.value)}
         />
       </Group>
+      <Drafts />
       <ErrorNotice error={download.error} />
-      <ConfigList filter={filter} deleted={deleted} />
+      {address ? <Listened text={address} /> : <ConfigList key={namespace + show} filter={filter} deleted={deleted} />}
     </Page>
   );
 }
 
+/** Also those that no row can mark: of a new configuration, on another page or in another namespace. */
+function Drafts() {
+  const drafts = useUnpublished();
+  const label = useNamespaceLabel();
+  return (
+    drafts.length > 0 && (
+      <Notice tone="warn">
+        <Group gap="0 12px">
+          {t('Edited in this tab and not published:')}
+          {drafts.map(({ gray, ...name }) => (
+            <Anchor
+              key={configLink(name, gray)}
+              component={Link}
+              href={configLink(name, gray)}
+              c="inherit"
+              underline="always"
+            >
+              <UserText text={[label(name.namespace), name.dataId, gray].filter(Boolean).join(' / ')} max={maxName} />
+            </Anchor>
+          ))}
+        </Group>
+      </Notice>
+    )
+  );
+}
+
 function Name(config: Summary) {
+  const edited = useUnpublished().some((draft) => configLink(draft) === configLink(config));
   return (
     <div>
       <Group gap="0 8px">
         <Anchor component={Link} href={configLink(config)} fw={500}>
           <UserText text={config.dataId} max={maxName} />
         </Anchor>
+        {edited && <Status tone="warn">{t('not published')}</Status>}
         {config.grays && <Status tone="warn">{t('gray')}</Status>}
         {config.encrypted && <Status tone="plain">{t('encrypted')}</Status>}
       </Group>
-      <Hint>
-        <UserText text={config.formal?.description} />
-      </Hint>
+      <div className="aside">
+        <Hint>
+          <UserText text={config.formal?.description} />
+        </Hint>
+      </div>
     </div>
   );
 }
 
 const nameColumns: Column<Summary>[] = [
   { title: 'Data ID', cell: (config) => <Name {...config} /> },
-  { title: 'Group', width: 160, cell: ({ group }) => <UserText text={group} max={maxName} /> },
+  { title: 'Group', brief: true, width: 160, cell: ({ group }) => <UserText text={group} max={maxName} /> },
 ];
 
 const liveColumns: Column<Summary>[] = [
@@ -113,14 +153,18 @@ const liveColumns: Column<Summary>[] = [
   { title: 'Application', width: 150, cell: ({ formal }) => <UserText text={formal?.appName} /> },
   { title: 'Type', width: 90, cell: ({ formal }) => formal?.type },
   { title: 'Size', width: 80, cell: ({ formal }) => formal && formatBytes(formal.bytes) },
-  { title: 'User', width: 98, cell: ({ formal }) => formal && <UserText text={authorOf(formal)} /> },
-  { title: 'Time', width: 90, cell: ({ formal }) => <Ago time={formal?.time} /> },
+  { title: 'User', brief: true, width: 98, cell: ({ formal }) => formal && <UserText text={authorOf(formal)} /> },
+  { title: 'Time', brief: true, width: 90, cell: ({ formal }) => <Ago time={formal?.time} /> },
 ];
 
 const deletedColumns: Column<Summary>[] = [
   ...nameColumns,
+  { title: 'Reason', cell: ({ deletion }) => <UserText text={deletion?.reason} /> },
+  { title: 'User', brief: true, width: 98, cell: ({ deletion }) => deletion && <UserText text={authorOf(deletion)} /> },
+  { title: 'Time', brief: true, width: 90, cell: ({ deletion }) => <Ago time={deletion?.time} /> },
   {
     title: 'Actions',
+    brief: true,
     width: 110,
     cell: (config) =>
       config.writable && (
@@ -133,35 +177,65 @@ const deletedColumns: Column<Summary>[] = [
 
 /** The server searches and pages, so a large namespace costs the browser no more than a small one. */
 function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
-  const scope = JSON.stringify([filter, deleted]);
-  const [trail, setTrail] = useState({ scope, cursors: [] as string[] });
-  const cursors = trail.scope === scope ? trail.cursors : [];
-  const query = explainOutage(useApi('/configs', { ...filter, deleted, limit: pageSize, cursor: cursors.at(-1) }));
-  const turn = (page: number, next?: string) => {
-    if (page < cursors.length) setTrail({ scope, cursors: cursors.slice(0, page) });
-    else if (next && next !== cursors.at(-1)) setTrail({ scope, cursors: [...cursors, next] });
+  const [sort, setSort] = useParam('sort');
+  const scope = { ...filter, deleted, sort: sort === 'time' ? ('time' as const) : undefined };
+  const { cursor, pager } = useCursors(scope);
+  const query = explainOutage(useApi('/configs', { ...scope, limit: pageSize, cursor }));
+  // It outlasts pages and searches, so that a batch can be collected from several.
+  const selected = useMap<string, ConfigKey>();
+  const selection: Selection<Summary> = {
+    has: (config) => selected.has(configLink(config)),
+    set: (configs, on) =>
+      configs.forEach((c) => (on ? selected.set(configLink(c), configKey(c)) : selected.delete(configLink(c)))),
+    labelOf: ({ dataId }) => t('Select {name}', { name: revealControls(dataId) }),
   };
+  const batch = { namespace: filter.namespace, configs: [...selected.values()], onDone: () => selected.clear() };
+  const selectable = useMayUseConfigs('w') && !deleted;
+  const mayDelete = useMayUseConfigs('w', filter.namespace);
+  const actions =
+    selected.size > 0 ? (
+      <>
+        <Hint>{t('Selected: {n}', { n: formatCount(selected.size) })}</Hint>
+        <ChangeButton label={t('Clone')}>
+          <BatchCloneDialog {...batch} />
+        </ChangeButton>
+        {mayDelete && (
+          <ChangeButton label={t('Delete')}>
+            <BatchDeleteDialog {...batch} />
+          </ChangeButton>
+        )}
+        <Button size="xs" variant="default" onClick={batch.onDone}>
+          {t('Select none')}
+        </Button>
+      </>
+    ) : (
+      <>
+        {query.data && <Hint>{t('Total: {n}', { n: formatCount(query.data.total) })}</Hint>}{' '}
+        <NativeSelect
+          size="xs"
+          aria-label={t('Order')}
+          data={[
+            { value: '', label: t('By name') },
+            { value: 'time', label: t('Newest first') },
+          ]}
+          value={sort}
+          onChange={(event) => setSort(event.target.value)}
+        />
+      </>
+    );
   return (
-    <Panel
-      title={deleted ? t('Deleted') : t('Configurations')}
-      actions={query.data && <Hint>{t('Total: {n}', { n: formatCount(query.data.total) })}</Hint>}
-    >
+    <Panel title={deleted ? t('Deleted') : t('Configurations')} actions={actions}>
       <Loaded query={query}>
         {({ items, total, next }) => (
           <>
             <DataTable
               rows={items}
               columns={deleted ? deletedColumns : liveColumns}
+              selection={selectable ? selection : undefined}
               rowKey={(config) => configLink(config)}
               empty={filter.search || filter.content ? 'Nothing matches.' : undefined}
             />
-            {(next || cursors.length > 0) && (
-              <Pager
-                page={cursors.length}
-                pages={next ? Math.max(cursors.length + 2, Math.ceil(total / pageSize)) : cursors.length + 1}
-                onChange={(page) => turn(page, next)}
-              />
-            )}
+            {pager(next, total)}
           </>
         )}
       </Loaded>

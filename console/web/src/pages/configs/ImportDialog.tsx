@@ -1,56 +1,59 @@
-import { Checkbox, Group, TextInput } from '@mantine/core';
+import { Checkbox, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
-import { useSnapshot } from '../../api/configs';
+import { api, bodyOf, withQuery, type Routes } from '../../api/client';
 import { useNamespaceLabel } from '../../app/namespaces';
-import { ChangeDialog } from '../../change/ChangeDialog';
 import { t } from '../../i18n';
-import { formatCount } from '../../i18n/format';
-import { DataTable, type Column } from '../../ui/DataTable';
-import { Loaded, Notice, Status } from '../../ui/status';
-import { maxName, UserText } from '../../ui/text';
+import { revealControls } from '../../i18n/format';
+import { PlanDialog } from '../../plan/PlanDialog';
+import { usePlanner, type Plan } from '../../plan/planner';
+import { stopping } from '../../plan/steps';
 
-type Item = Schemas['ConfigImportItem'];
+type Query = NonNullable<Routes['/configs/import']['post']['parameters']['query']>;
 
-const outcomes = {
-  updated: { label: 'overwrite', tone: 'warn' },
-  skipped: { label: 'skip', tone: 'bad' },
-  created: { label: 'create', tone: 'good' },
-  unchanged: { label: 'unchanged', tone: 'plain' },
-} as const;
-
-const order = Object.keys(outcomes) as Item['outcome'][];
-
-const columns: Column<Item>[] = [
-  { title: 'Name', cell: ({ name }) => <UserText text={name} max={maxName} /> },
-  { title: 'Plan', cell: ({ outcome }) => <Status tone={outcomes[outcome].tone}>{t(outcomes[outcome].label)}</Status> },
-  { title: 'Reason', cell: ({ reason }) => <UserText text={reason} max={maxName} /> },
-];
+async function planImport(file: File, options: Query): Promise<Plan> {
+  const send = (query: Query) =>
+    bodyOf(
+      api.POST('/configs/import', {
+        ...withQuery({ ...options, ...query }),
+        querySerializer: { array: { style: 'form', explode: false } },
+        headers: { 'Content-Type': 'application/octet-stream' },
+        body: '',
+        bodySerializer: () => file,
+      }),
+    );
+  const dryRun = { dryRun: true, allow: stopping };
+  const { items, namespace, asOf, unanswered, entries } = await send(dryRun);
+  const read = async (show: string) => ({
+    content: (await send({ ...dryRun, show })).items.find(({ name, step }) => step && name === show)?.content ?? '',
+  });
+  return {
+    namespaces: [namespace],
+    entries: items.map((item) => ({
+      ...item,
+      read: item.step && !item.step.hidden && item.outcome !== 'unchanged' ? () => read(item.name) : undefined,
+    })),
+    unanswered,
+    writes: entries,
+    commit: async (_, allow, reason) =>
+      (await send({ asOf, allow: allow.length > 0 ? allow : undefined, reason })).items,
+  };
+}
 
 /** Imports a zip in Nacos' format, after showing what the server would do with it. */
 export function ImportDialog({ namespace }: { namespace: string }) {
-  const [chosen, setChosen] = useState<{ file?: File; count: number }>({ count: 0 });
+  const [{ file, count }, setChosen] = useState<{ file?: File; count: number }>({ count: 0 });
   const [overwrite, setOverwrite] = useState(false);
   const [force, setForce] = useState(false);
-  const send = (query: { dryRun?: boolean; reason?: string }) =>
-    bodyOf(
-      api.POST('/configs/import', {
-        ...withQuery({ namespace, overwrite, force, ...query }),
-        headers: { 'Content-Type': 'application/octet-stream' },
-        body: '',
-        bodySerializer: () => chosen.file,
-      }),
-    );
-  const plan = useSnapshot(['import', chosen.count, overwrite, force], async () =>
-    chosen.file ? send({ dryRun: true }) : null,
-  );
+  const label = useNamespaceLabel()(namespace);
+  const options = { namespace, overwrite, force };
+  const planner = usePlanner([count, options], async () => (file ? planImport(file, options) : null));
   return (
-    <ChangeDialog
-      wide
+    <PlanDialog
+      list
       action={t('Import')}
-      subject={useNamespaceLabel()(namespace)}
-      invalid={!plan.data?.entries}
-      apply={(reason) => send({ reason })}
+      subject={label}
+      title={t('Import into namespace {name}', { name: revealControls(label) })}
+      planner={planner}
     >
       <TextInput
         type="file"
@@ -58,7 +61,7 @@ export function ImportDialog({ namespace }: { namespace: string }) {
         label={t('Zip file from Nacos or rollcall')}
         variant="unstyled"
         data-autofocus
-        onChange={({ target }) => setChosen({ file: target.files?.[0], count: chosen.count + 1 })}
+        onChange={({ target }) => setChosen({ file: target.files?.[0], count: count + 1 })}
       />
       <Checkbox
         label={t('Overwrite configurations that exist and differ')}
@@ -66,28 +69,6 @@ export function ImportDialog({ namespace }: { namespace: string }) {
         onChange={({ target }) => setOverwrite(target.checked)}
       />
       <Checkbox label={t('Accept syntax errors')} checked={force} onChange={({ target }) => setForce(target.checked)} />
-      <Loaded query={plan}>{(planned) => planned && <Plan {...planned} />}</Loaded>
-    </ChangeDialog>
-  );
-}
-
-function Plan({ items, entries }: Schemas['ConfigImport']) {
-  const groups = order.map((outcome) => ({ ...outcomes[outcome], of: items.filter((i) => i.outcome === outcome) }));
-  const rows = groups.flatMap(({ of }) => of);
-  return (
-    <>
-      <Group gap="xs">
-        {groups.map(
-          ({ label, tone, of }) =>
-            of.length > 0 && <Status key={label} tone={tone}>{`${t(label)}: ${formatCount(of.length)}`}</Status>,
-        )}
-      </Group>
-      {entries > 1 && (
-        <Notice tone="warn">{t('This import takes {n} steps. If one fails, import again.', { n: entries })}</Notice>
-      )}
-      <div className="panel" tabIndex={0} style={{ maxHeight: '32dvh', overflowY: 'auto' }}>
-        <DataTable rows={rows} columns={columns} rowKey={({ name, outcome }) => outcome + name} />
-      </div>
-    </>
+    </PlanDialog>
   );
 }

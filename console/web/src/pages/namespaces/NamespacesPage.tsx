@@ -29,7 +29,7 @@ export function NamespacesPage() {
     { title: 'ID', cell: ({ id }) => <UserText text={id} max={maxName} /> },
     { title: 'Services', cell: (row) => <Usage used={row.services} limit={quotaOf(row)?.quota.services} /> },
     { title: 'Instances', cell: (row) => <Usage used={row.instances} limit={quotaOf(row)?.quota.instances} /> },
-    { title: 'Configurations', cell: ({ configs }) => formatCount(configs) },
+    { title: 'Configurations', cell: (row) => <Configs count={row.configs} known={quotaOf(row)} /> },
     {
       title: 'Memory',
       cell: (row) => {
@@ -78,6 +78,24 @@ function Name({ id, name, description }: Namespace) {
   );
 }
 
+/** How many configurations a namespace has, and the memory that they take with their history. */
+function Configs({ count, known }: { count: number; known?: Schemas['NamespaceQuota'] }) {
+  const { contentBytes = 0, historyBytes = 0, spareBytes } = known?.configs ?? {};
+  const used = contentBytes + historyBytes;
+  const limit = known?.quota.configBytes;
+  return (
+    <div>
+      {formatCount(count)}
+      {Boolean(used || limit) && (
+        <Hint>
+          <Usage used={used} spare={spareBytes} limit={limit} format={formatBytes} />
+          {historyBytes > 0 && ` · ${t('history {size}', { size: formatBytes(historyBytes) })}`}
+        </Hint>
+      )}
+    </div>
+  );
+}
+
 function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['Quota'] }) {
   const label = useNamespaceLabel()(namespace.id);
   const remove = (reason: string) => api.DELETE('/namespace', withQuery({ namespace: namespace.id, reason }));
@@ -103,6 +121,7 @@ function NamespaceDialog({ id = '', name = '', description = '' }: Partial<Names
   return (
     <ChangeDialog
       action={t('Save')}
+      title={id ? undefined : t('New namespace')}
       subject={namespace}
       apply={(reason) => api.PUT('/namespace', { ...withQuery({ namespace, reason }), body })}
     >

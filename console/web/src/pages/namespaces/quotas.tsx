@@ -15,15 +15,19 @@ const nearlyFull = 0.9;
 export function Usage({
   used,
   limit,
+  spare = 0,
   format = formatCount,
 }: {
   used: number;
   limit?: number;
+  /** The part of used that gives way, and so causes no refusal. */
+  spare?: number;
   format?: (n: number) => string;
 }) {
   if (!limit) return format(used);
   const text = `${format(used)} / ${format(limit)}`;
-  return used < nearlyFull * limit ? text : <Status tone={used < limit ? 'warn' : 'bad'}>{text}</Status>;
+  const needed = used - spare;
+  return needed < nearlyFull * limit ? text : <Status tone={needed < limit ? 'warn' : 'bad'}>{text}</Status>;
 }
 
 export function QuotaDialog({
@@ -39,11 +43,13 @@ export function QuotaDialog({
     services: String(quota.services ?? ''),
     instances: String(quota.instances ?? ''),
     memory: quota.bytes ? String(quota.bytes / mebibyte) : '',
+    configs: quota.configBytes ? String(quota.configBytes / mebibyte) : '',
   });
   const wanted = {
     services: Number(fields.services),
     instances: Number(fields.instances),
     bytes: Math.ceil(Number(fields.memory) * mebibyte),
+    configBytes: Math.ceil(Number(fields.configs) * mebibyte),
   };
   const put = (body: Schemas['Quota'], reason: string) =>
     api.PUT('/quota', { ...withQuery({ namespace, reason }), body });
@@ -54,11 +60,12 @@ export function QuotaDialog({
       subject={label}
       effect={t('Growth beyond a limit is refused. What is there stays.')}
       apply={(reason) => put(wanted, reason)}
-      undo={() => put(quota, t('Undo'))}
+      undo={() => put({ configBytes: 0, ...quota }, t('Undo'))}
     >
       <TextInput label={t('Services')} data-autofocus {...limit} {...bind('services')} />
       <TextInput label={t('Instances')} {...limit} {...bind('instances')} />
       <TextInput label={t('Memory in MiB')} step="any" {...limit} {...bind('memory')} />
+      <TextInput label={t('Configurations in MiB, with their history')} step="any" {...limit} {...bind('configs')} />
     </ChangeDialog>
   );
 }

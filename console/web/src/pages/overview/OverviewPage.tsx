@@ -7,17 +7,17 @@ import { serviceLink } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { Empty, Page, Panel, Stat } from '../../ui/layout';
-import { HealthStatus, Place, ServiceAnchor, Timeline } from '../../ui/registry';
+import { HealthStatus, Place, ServiceAnchor } from '../../ui/registry';
 import { Loaded, Notice } from '../../ui/status';
 import { Hint } from '../../ui/text';
 import { ActivityChart } from './ActivityChart';
 import { ClusterPicture } from './ClusterPicture';
+import { RecentChanges } from './RecentChanges';
 
 type Cluster = Schemas['Cluster'];
 
 export function OverviewPage() {
   const overview = useApi('/cluster');
-  const events = useApi('/events', { limit: 6 });
   return (
     <Page
       title={t('Overview')}
@@ -34,9 +34,7 @@ export function OverviewPage() {
                 <ActivityChart minutes={cluster.activity} />
               </Panel>
               <WorstServices />
-              <Panel title={t('Recent changes')}>
-                <Loaded query={events}>{({ items }) => <Timeline events={items} named />}</Loaded>
-              </Panel>
+              <RecentChanges />
             </SimpleGrid>
           </>
         )}

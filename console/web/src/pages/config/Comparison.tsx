@@ -1,0 +1,36 @@
+import { Diff } from '../../editor/Diff';
+import { t } from '../../i18n';
+import type { Content } from '../../plan/planner';
+import { UserText } from '../../ui/text';
+import { attributeLabels, type Attribute } from './draft';
+import { revisionLabel } from './words';
+
+const attributeNames = Object.keys(attributeLabels) as Attribute[];
+
+/** How two contents differ and, between formal versions, their attributes. */
+export function Comparison({ before, after }: { before?: Content; after?: Content }) {
+  const [older, newer] = [before?.version, after?.version];
+  const formal = older && newer && !older.gray && !newer.gray;
+  const changed = attributeNames.filter((name) => formal && older[name] !== newer[name]);
+  return (
+    <>
+      <Diff
+        before={before?.content ?? ''}
+        after={after?.content ?? ''}
+        beforeLabel={revisionLabel(older)}
+        afterLabel={after && !newer ? t('New content') : revisionLabel(newer)}
+      />
+      {changed.map((name) => (
+        <AttributeChange key={name} name={name} before={older?.[name]} after={newer?.[name]} />
+      ))}
+    </>
+  );
+}
+
+export function AttributeChange({ name, before, after }: { name: Attribute; before?: string; after?: string }) {
+  return (
+    <div>
+      <b>{t(attributeLabels[name])}:</b> <UserText text={before || '–'} /> → <UserText text={after || '–'} />
+    </div>
+  );
+}

@@ -1,0 +1,93 @@
+import { Checkbox, Stack } from '@mantine/core';
+import { useSet } from '@mantine/hooks';
+import type { ComponentProps } from 'react';
+import { hasStatus } from '../api/client';
+import { ChangeDialog } from '../change/ChangeDialog';
+import { t } from '../i18n';
+import { ErrorNotice, Loaded } from '../ui/status';
+import type { Entry, Planner } from './planner';
+import { PlanView } from './PlanView';
+import { reportOf } from './report';
+import { questionsOf, stopping } from './steps';
+
+const answers = {
+  syntax: 'Publish although applications may fail to load it',
+  type: 'Publish with a type that contradicts the name',
+  'later-change': 'Undo the later change',
+  'similar-namespace': 'Create a second namespace',
+  'no-listener': 'Publish although no listener gets it',
+} as const;
+
+type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'invalid'>;
+
+interface Props extends Frame {
+  planner: Planner;
+  /** Shows a table, also for one entry. */
+  list?: boolean;
+  /** A configuration that exists and differs is left alone unless the user ticks it. */
+  askToOverwrite?: boolean;
+  /** After the plan has proved outdated. */
+  onConflict?: () => Promise<unknown>;
+  onDone?: () => unknown;
+}
+
+/** Every change of configurations passes through this dialog: it shows the server's plan, and commits exactly that. */
+export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, children, ...frame }: Props) {
+  const ticked = useSet<string>();
+  const tick = (id: string) => ({
+    checked: ticked.has(id),
+    onChange: () => (ticked.has(id) ? ticked.delete(id) : ticked.add(id)),
+  });
+  const overwriteId = ({ name, step }: Entry) => JSON.stringify([step?.namespace, name, step?.replaces?.revision]);
+  const needsTick = (entry: Entry) => Boolean(askToOverwrite) && entry.outcome === 'updated';
+  const chosen = (planner.data?.entries ?? []).filter(
+    (entry) => !['refused', 'skipped'].includes(entry.outcome) && (!needsTick(entry) || ticked.has(overwriteId(entry))),
+  );
+  const questions = questionsOf(chosen.flatMap(({ step }) => step ?? []));
+  const idle = chosen.every(({ outcome, step }) => outcome === 'unchanged' && step?.action !== 'promote');
+
+  const apply = async (reason: string) => {
+    const allow = stopping.filter((code) => questions.some((question) => question.code === code));
+    try {
+      const result = await planner.data!.commit(chosen, allow, reason);
+      await onDone?.();
+      return result;
+    } catch (error) {
+      if (!hasStatus(error, 412) && !hasStatus(error, 409)) throw error;
+      await Promise.all([planner.refetch(), onConflict?.()]);
+      throw hasStatus(error, 409) ? error : new Error(t('Someone else changed this meanwhile. Check the plan again.'));
+    }
+  };
+  return (
+    <ChangeDialog
+      wide
+      {...frame}
+      danger={frame.danger || questions.length > 0}
+      invalid={!planner.current || idle || questions.some(({ id }) => !ticked.has(id))}
+      apply={apply}
+      report={reportOf}
+    >
+      {children}
+      {planner.error ? (
+        <ErrorNotice error={planner.error} />
+      ) : (
+        <Loaded query={planner}>
+          {(plan) =>
+            plan && (
+              <Stack role="group" aria-label={t('Plan')} aria-busy={!planner.current} gap="sm">
+                <PlanView
+                  plan={plan}
+                  list={list}
+                  overwrite={(entry) => (needsTick(entry) ? tick(overwriteId(entry)) : undefined)}
+                />
+                {questions.map(({ code, id }) => (
+                  <Checkbox key={code} label={t(answers[code])} {...tick(id)} />
+                ))}
+              </Stack>
+            )
+          }
+        </Loaded>
+      )}
+    </ChangeDialog>
+  );
+}

@@ -1,0 +1,102 @@
+import { useDebouncedValue } from '@mantine/hooks';
+import { api, bodyOf, withQuery, type Schemas } from '../api/client';
+import { configKey, readConfig, readRevision, useSnapshot, type Version } from '../api/configs';
+import { pinned, stopping, syntaxRefusal, type Change, type Step } from './steps';
+
+/** A text to compare. One that is not stored yet has no version. */
+export interface Content {
+  content: string;
+  version?: Version;
+}
+
+/** One line of a plan or of a result. */
+export interface Entry {
+  name: string;
+  outcome: Step['outcome'];
+  reason?: string;
+  /** Absent for an entry of a file that is no configuration. */
+  step?: Step;
+  /** Reads the content that the step publishes. */
+  read?: () => Promise<Content>;
+}
+
+export interface Plan {
+  namespaces: Schemas['ConfigTarget'][];
+  entries: Entry[];
+  unanswered?: string[];
+  /** The log entries that it takes. With more than one it is not all or nothing. */
+  writes?: number;
+  /** Carries out some of the entries, exactly as they were planned, and returns what happened. */
+  commit: (entries: Entry[], allow: string[], reason: string) => Promise<Entry[]>;
+}
+
+/** The plan for what a dialog's fields say. It is null while they are incomplete. */
+export interface Planner {
+  data: Plan | null | undefined;
+  error: Error | null;
+  /** The data is not that of earlier input. */
+  current: boolean;
+  refetch: () => Promise<unknown>;
+}
+
+const entryOf = (step: Step): Entry => ({
+  name: `${step.group}/${step.dataId}`,
+  outcome: step.outcome,
+  reason: step.reason ?? step.error?.message,
+  step,
+});
+
+async function readNew(change: Change, step: Step): Promise<Content> {
+  if (!step.source) return { content: change.content ?? '' };
+  return readRevision(configKey({ ...step, ...change.from }), step.source.revision);
+}
+
+/** What the clients of a step hold now. A new gray content takes the place of the formal one. */
+export async function readReplaced(step: Step): Promise<Content | undefined> {
+  if (step.replaces) return readRevision(configKey(step), step.replaces.revision);
+  return step.gray && (await readConfig(configKey(step), '')).live;
+}
+
+const typeWarnings = ({ warnings = [] }: Step) => warnings.filter(({ code }) => code === 'type');
+
+async function plan(wanted: Change[]): Promise<Plan> {
+  const ask = (changes: Change[]) => bodyOf(api.POST('/configs/plan', { body: { changes, allow: stopping } }));
+  const checked = await ask(wanted);
+  // A content that does not parse is planned again without the check, to show what publishing it anyway would do.
+  const refusals = checked.steps.map(syntaxRefusal);
+  const changes = wanted.map((change, i) => (refusals[i] ? { ...change, force: true } : change));
+  const { steps, ...rest } = refusals.some(Boolean) ? await ask(changes) : checked;
+  const entries = steps.map((step, i) => ({
+    ...entryOf(
+      refusals[i] && !step.error
+        ? { ...step, warnings: [refusals[i], ...typeWarnings(checked.steps[i]!), ...(step.warnings ?? [])] }
+        : step,
+    ),
+    read:
+      step.action === 'delete' || (step.error && !changes[i]!.content) ? undefined : () => readNew(changes[i]!, step),
+    change: pinned(changes[i]!, step),
+  }));
+  const commit: Plan['commit'] = async (chosen, allow, reason) => {
+    const names = new Set(chosen.map(({ name }) => name));
+    const body = { changes: entries.filter(({ name }) => names.has(name)).map(({ change }) => change), allow };
+    const done = (await bodyOf(api.POST('/configs/changes', { ...withQuery({ reason }), body }))).steps.map(entryOf);
+    return entries.map((entry) => (names.has(entry.name) ? done.shift()! : { ...entry, outcome: 'skipped' }));
+  };
+  return { ...rest, entries, commit };
+}
+
+/** Asks for a plan whenever the input has settled. */
+export function usePlanner(input: unknown, ask: () => Promise<Plan | null>): Planner {
+  const text = JSON.stringify(input ?? null);
+  const [settled] = useDebouncedValue(text, 200);
+  const query = useSnapshot(['plan', text], ask, { enabled: settled === text, keep: true });
+  return {
+    data: query.data,
+    error: query.error,
+    current: query.isSuccess && !query.isPlaceholderData && !query.isFetching,
+    refetch: query.refetch,
+  };
+}
+
+export const usePlan = (changes: Change[] | undefined) =>
+  usePlanner(changes, async () => (changes ? plan(changes) : null));

@@ -1,0 +1,56 @@
+import type { Schemas } from '../api/client';
+import { t } from '../i18n';
+import { formatCount } from '../i18n/format';
+import { audienceOf, authorOf, typeOfName } from '../pages/config/words';
+import type { Step, Warning } from './steps';
+
+/** In the order in which a plan lists them. */
+export const outcomes = {
+  refused: { label: 'refused', done: 'refused', tone: 'bad' },
+  skipped: { label: 'skip', done: 'skipped', tone: 'bad' },
+  deleted: { label: 'delete', done: 'deleted', tone: 'warn' },
+  updated: { label: 'overwrite', done: 'updated', tone: 'warn' },
+  created: { label: 'create', done: 'created', tone: 'good' },
+  unchanged: { label: 'unchanged', done: 'unchanged', tone: 'plain' },
+} as const;
+
+export function reachOf({ listeners, outcome }: Step) {
+  if (!listeners) return undefined;
+  if (listeners.total === 0) return t('No client listens to this configuration.');
+  const values = { n: formatCount(listeners.reached), total: formatCount(listeners.total) };
+  return t(
+    outcome === 'deleted'
+      ? 'Listeners that lose this content: {n} of {total}.'
+      : 'Listeners that get this change: {n} of {total}.',
+    values,
+  );
+}
+
+/** Only a plan has counted the listeners. */
+export function stayOf(stay: Schemas['ConfigStay'], counted: boolean) {
+  const values = { name: stay.name, audience: audienceOf(stay), n: formatCount(stay.listeners) };
+  return counted
+    ? t('Gray content {name} ({audience}) stays. Listeners that it keeps this change from: {n}.', values)
+    : t('Gray content {name} ({audience}) stays. Its clients did not get this change.', values);
+}
+
+/** A warning in the user's language, as far as the step has the facts. */
+export function warningOf(warning: Warning, { dataId, replaces }: Step) {
+  const { code, line } = warning;
+  if (code === 'no-listener') return t('This rule reaches no listener, so nobody would try the gray content.');
+  if (code === 'type' && !line)
+    return t('The type contradicts the name, which says {type}.', { type: typeOfName(dataId) });
+  // The later change may be older than the present revision, if that repeats it. Only the message names it then.
+  if (code === 'later-change' && replaces && warning.message.includes(`revision ${replaces.revision},`))
+    return t('{user} published revision {n} after this gray content was written. Promoting undoes that change.', {
+      user: authorOf(replaces),
+      n: replaces.revision,
+    });
+  return positioned(warning);
+}
+
+export function positioned({ message, line, column = 1 }: Warning) {
+  return line && !message.includes(`line ${line}`)
+    ? t('Line {line}, column {column}: {message}', { line, column, message })
+    : message;
+}

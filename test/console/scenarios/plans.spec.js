@@ -1,0 +1,67 @@
+import { expect, test } from '../kit/fixtures.js';
+
+test('the plan says who gets a change, and asks before an idle rule, an undone change or a wrong type', async ({
+  ui,
+  page,
+  cluster,
+  listen,
+}) => {
+  const key = { namespace: 'live', group: 'SHOP', dataId: 'db.yaml' };
+  const text = (password, size, more = '') => `db:\n  password: ${password}\n  size: ${size}\n${more}`;
+  const first = await cluster.publish({ ...key, content: text('old-one', 1) });
+  const held = await listen(key, 4);
+  await ui.open(`/config?${new URLSearchParams(key)}`);
+
+  await ui.append('size', '0');
+  await ui.button('Review and publish').click();
+  await expect(ui.dialog.getByRole('heading')).toHaveText('Publish db.yamllive / SHOP');
+  await expect(ui.plan).toContainText(`Replaces revision ${first}, by admin`);
+  await ui.field('Publish to').selectOption('addresses');
+  await ui.field('IP addresses').fill('127.0.0.99');
+  await expect(ui.plan).toContainText('Listeners that get this change: 0 of 4.');
+  await ui.shoot('gray-reaches-nobody');
+  await ui.consent('Publish although no listener gets it');
+  await ui.field('IP addresses').fill('127.0.0.11:8080，127.0.0.12');
+  await expect(ui.plan).toContainText('Listeners that get this change: 2 of 4.');
+  await ui.confirm();
+  const gray = text('old-one', 10);
+  await expect.poll(held).toEqual([gray, gray, text('old-one', 1), text('old-one', 1)]);
+
+  await ui.append('password', '');
+  await page.keyboard.press('Backspace');
+  await page.keyboard.type('new-one');
+  await ui.button('Review and publish').click();
+  await expect(ui.diff).toHaveText(Array(2).fill('  password: •••••• ‹secret differs›'));
+  await expect(ui.plan).toContainText('Listeners that it keeps this change from: 2.');
+  expect(await page.content()).not.toMatch(/old-one|new-one/);
+  await ui.shoot('gray-stays-plan');
+  await ui.confirm();
+  await expect(ui.result).toContainText('Gray content beta (Addresses 127.0.0.11,127.0.0.12) stays.');
+  const formal = text('new-one', 1);
+  await expect.poll(held).toEqual([gray, gray, formal, formal]);
+  await expect(ui.panel('Rollout')).toContainText('4 of 4 current2 on gray content beta');
+  await ui.shoot('gray-stays-result');
+
+  const { version } = await cluster.call('GET /config', key);
+  await ui.button('Promote').click();
+  await expect(ui.dialog.getByRole('heading')).toHaveText('Promote db.yaml (beta)live / SHOP');
+  await expect(ui.plan).toContainText(`admin published revision ${version.revision} after this gray content`);
+  await ui.shoot('promotion-undoes');
+  await ui.consent('Undo the later change');
+  await ui.confirm({ Reason: 'the canary is fine' });
+  await expect.poll(held).toEqual([gray, gray, gray, gray]);
+  await expect(ui.row('Promoted beta', ui.panel('History'))).toContainText('the canary is fine');
+
+  await ui.editor.press('Control+End');
+  await page.keyboard.press('Tab');
+  await page.keyboard.type('port: 1');
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('Tab');
+  await expect(ui.field('Type')).toBeFocused();
+  await page.keyboard.type('p');
+  await ui.shoot('tab-indents');
+  await ui.button('Review and publish').click();
+  await expect(ui.diff).toHaveText(['  port: 1']);
+  await ui.shoot('type-contradicts');
+  await ui.consent('Publish with a type that contradicts the name');
+});

@@ -1,0 +1,76 @@
+// The console's pure modules. These tests need neither a browser nor a node.
+import { expect, test } from '@playwright/test';
+import { readFileSync } from 'node:fs';
+import { findSecrets, mask, masked } from '../../../console/web/src/editor/secrets.ts';
+import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
+import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
+import { pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
+
+const read = (name) => readFileSync(new URL(`../../../internal/secrets/${name}`, import.meta.url), 'utf8');
+
+function onScreen(text) {
+  const lines = text.split('\n');
+  return findSecrets(lines)
+    .map((spans, i) => masked(lines[i], spans))
+    .join('\n');
+}
+
+test('secrets are masked in every format, and nothing else is', () => {
+  // The command line is held to the same examples. What stands between « and » must be masked.
+  for (const text of read('testdata/examples.txt').split('\n====\n'))
+    expect(onScreen(text.replace(/[«»]/g, ''))).toBe(text.replace(/«.*?»/g, mask));
+});
+
+test('every key that the audit log redacts is masked', () => {
+  const [, words] = /secretKey += regexp.MustCompile\(`\(\?i\)(.*)`\)/.exec(read('secrets.go'));
+  for (const key of words.replace('$', '').split('|')) expect(onScreen(`a.${key}=x`)).toBe(`a.${key}=${mask}`);
+});
+
+test('a long line of unfinished constructs is read to its end', () => {
+  for (const part of ['a', 'key', '://a:', ':thin:', '<key ', 'x key=[', 'x "key":"', 'name="', ' ', 'key ', '<key>'])
+    expect(onScreen(`x ${part.repeat(2 ** 18 / part.length)}\n\npwd=x`).endsWith(`pwd=${mask}`), part).toBe(true);
+});
+
+test('gray addresses are accepted with any separator and with ports', () => {
+  const typed = ' 10.0.0.1，10.0.0.2 10.0.0.3:8080；10.0.0.1、[::1]:80\n fe80::1,10.0.0.4：80,';
+  const addresses = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '::1', 'fe80::1', '10.0.0.4'];
+  expect(parseAddresses(typed)).toEqual(addresses);
+  expect(addresses.every(isAddress)).toBe(true);
+  expect(['10.0.0', '10.0.0.256', '010.0.0.1', 'host', '::g', '10.0.0.0/8', ''].filter(isAddress)).toEqual([]);
+  expect(spellLabels('zone＝east， app=a b,')).toBe('zone=east,app=a b');
+});
+
+test('a version is compared with the last content that differs', () => {
+  const history = [
+    { revision: 9, md5: 'c', gray: { name: 'beta' } },
+    { revision: 8, replaces: 6, md5: 'b' },
+    { revision: 6, replaces: 5, md5: 'b' },
+    { revision: 5, replaces: 4, md5: 'b' },
+    { revision: 4, replaces: 3, md5: 'a', type: 'yaml' },
+    { revision: 3, md5: 'a' },
+    { revision: 2, replaces: 1, deleted: true },
+    { revision: 1, md5: 'z' },
+  ];
+  const before = history.map((version) => lastDifferent(history, version)?.revision);
+  expect(before).toEqual([8, 4, 4, 4, 3, undefined, 1, undefined]);
+});
+
+test('a commit names the revisions that its plan saw', () => {
+  const step = { replaces: { revision: 7 }, source: { revision: 3 } };
+  expect(pinned({ action: 'promote' }, step)).toEqual({ action: 'promote', ifRevision: 7, revision: 3 });
+  expect(pinned({ action: 'clone', from: { group: 'g' } }, { source: step.source })).toEqual({
+    action: 'clone',
+    ifRevision: 0,
+    from: { group: 'g', revision: 3 },
+  });
+  expect(pinned({ action: 'publish' }, { hidden: true })).toEqual({ action: 'publish' });
+});
+
+test('each kind of warning is one question, and another warning is another question', () => {
+  const step = (revision, ...codes) => ({ replaces: { revision }, warnings: codes.map((code) => ({ code })) });
+  const codes = questionsOf([step(1, 'syntax', 'note'), step(2, 'syntax', 'similar-namespace')]).map(
+    ({ code }) => code,
+  );
+  expect(codes).toEqual(['syntax', 'similar-namespace']);
+  expect(questionsOf([step(1, 'later-change')])).not.toEqual(questionsOf([step(2, 'later-change')]));
+});

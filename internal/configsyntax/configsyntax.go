@@ -17,7 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 )
 
-// Error is a syntax error. Line and Column count from 1, the latter in characters.
+// Error is a syntax error. Line and Column count from 1, the latter in characters. Problem never quotes a value.
 type Error struct {
 	Format       string
 	Line, Column int
@@ -31,7 +31,7 @@ func (e *Error) Error() string {
 // Report is what Examine found. With an error it has no findings.
 type Report struct {
 	Err *Error
-	// Findings are in the order of the text: at most maxWarnings warnings, one for a line, and a note.
+	// Findings are in the order of the text: at most maxWarnings warnings, one for a line, and notes.
 	Findings []Finding
 }
 
@@ -56,7 +56,7 @@ func Examine(dataID, kind, content string) Report {
 	case "xml":
 		err = examineXML(&f)
 	case "properties":
-		examineProperties(&f)
+		examineProperties(&f, len(f.content) < len(content))
 	case "toml":
 		examineTOML(&f)
 	}

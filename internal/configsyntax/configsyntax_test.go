@@ -15,7 +15,7 @@ func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 		{"a.yml", "text", "a:\n\tb: 1\n", 2, 1, "cannot start any token: a tab"},
 		{"a.YAML", "", "a: 1\n---\nb:\n  c: 1\n  c: 2\n", 5, 3, `"c" is already at line 4`},
 		{"a", "yaml", "a: 1\nb: \x01\n", 2, 4, "control"},
-		{"a", "yaml", "a: *nowhere\n", 1, 4, "nowhere"},
+		{"a", "yaml", "a: *nowhere\n", 1, 4, "anchor"},
 		{"a", "json", "{\n  \"名字\": 1,\n  \"名\": ,\n}", 3, 8, "invalid character ','"},
 		{"a.json", "text", "[{\"a\": 1}]\r\n{}", 2, 1, "after top-level value"},
 		{"a", "yaml", "a: \"x\"#c\nb: [1\n", 3, 1, "lacks a comma"},
@@ -29,7 +29,7 @@ func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 		{"a", "json", "// nothing", 1, 10, "unexpected end"},
 		{"a", "xml", "<?xml version='1.0'?><a>&#1;</a>", 1, 28, "illegal character"},
 		{"a", "json", "{\"a\": ", 1, 6, "unexpected end"},
-		{"a", "xml", "<a>\n  <b></c>\n</a>", 2, 9, "closed by </c>"},
+		{"a", "xml", "<a>\n  <b></c>\n</a>", 2, 9, "end tag"},
 		{"a", "xml", "<a/>\n<b/>", 2, 1, "second root"},
 		{"a", "xml", "<a/>\n oops", 2, 2, "outside the root"},
 		{"a", "xml", "<a>x &y z</a>", 1, 7, "entity"},
@@ -38,6 +38,21 @@ func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 		bad := Examine(c.dataID, c.kind, c.content).Err
 		if bad == nil || bad.Line != c.line || bad.Column != c.column || !strings.Contains(bad.Problem, c.problem) {
 			t.Errorf("%q: %v, want %d:%d %s", c.content, bad, c.line, c.column, c.problem)
+		}
+	}
+}
+
+func TestExamine_ErrorsQuoteNoValue(t *testing.T) {
+	for kind, contents := range map[string][]string{
+		"yaml": {"password: *Qecr3t", "a: [*Qecr3t]", "a: !Qecr3t{ [", "a: \"\\Qecr3t\""},
+		"json": {`{"a": Qecr3t}`, `{"a": "\Qecr3t"}`, `{"a": "\uQecr3t"}`, `{"a": tQecr3t}`, `{"a": "b"Qecr3t"}`, `{"a": 1.Q}`},
+		"xml": {"<a>&Qecr3t;</a>", "<a b='c&Qecr3t'/>", "<a>b<Qecr3t>c</a>", "<a>b</Qecr3t></a>", "<a>b</Qecr3t c</a>", "<a>b<3Qecr3t</a>",
+			"<a/></Qecr3t>", "<Qecr3t:a></b:a>", "<?xml version='Qecr3t'?><a/>"},
+	} {
+		for _, content := range contents {
+			if bad := Examine("a", kind, content).Err; bad == nil || strings.Contains(bad.Problem, "Q") || strings.Contains(bad.Problem, "'{'") {
+				t.Errorf("%q: %v", content, bad)
+			}
 		}
 	}
 }

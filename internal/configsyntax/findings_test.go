@@ -35,7 +35,6 @@ var failInSpring = []findingCase{
 	{"yaml", "a:\n  <<: Secr3t\n", 2, 3, "merge key"},
 	{"yaml", "a: &a {b: *a}\n", 1, 11, "its own anchor"},
 	{"yaml", "a: " + strings.Repeat("[", 51) + strings.Repeat("]", 51), 1, 54, "50 levels"},
-	{"json", "\n{\"a\": {\"b\": []}}", 2, 1, "without any value"},
 	{"json", "{\"a\": 1 /* \b */}", 1, 12, "control character"},
 	{"json", `"Secr3t"`, 1, 1, "single value"},
 	{"json", `{"a":` + strings.Repeat("[", 1000) + "1" + strings.Repeat("]", 1000) + "}", 1, 1005, "1,000 levels"},
@@ -70,6 +69,7 @@ var misread = []findingCase{
 	{"xml", `<?xml version="1.0" encoding="GBK"?><a>中</a>`, 1, 31, "stored as UTF-8"},
 	{"properties", "a=1\n<<<<<<< HEAD\nb=2\n", 2, 1, "conflict marker"},
 	{"properties", "a=1\r=======\r", 2, 1, "conflict marker"},
+	{"properties", "\ufeffport=8080\n", 1, 1, "byte order mark"},
 	{"properties", ">>>>>>> main\n", 1, 1, "conflict marker"},
 	{"properties", `dir=D:\Secr3t\logs`, 1, 7, "is lost"},
 	{"properties", `dir=C:\temp\new`, 1, 7, "is lost"},
@@ -88,6 +88,8 @@ var misread = []findingCase{
 var noted = []findingCase{
 	{"json", "{\n \"a\": 1, // why\n \"b\": \"//\"\n}", 2, 10, "comments"},
 	{"json", "\ufeff/* why\r\n*/ {\"a\": 1} // end", 1, 1, "comments"},
+	{"json", "\n{\"a\": {\"b\": []}}", 2, 1, "without any value"},
+	{"json", "{}", 1, 1, "without any value"},
 	{"json", "[/**/1]", 1, 2, "comments"},
 	{"yaml", "a: &默认 1\nb: *默认\n", 1, 5, "stricter"},
 	{"yaml", `a: "\ud83d\ude00"`, 1, 7, "stricter"},
@@ -113,7 +115,7 @@ var intact = [][2]string{
 	{"xml", "\ufeff<?xml version=\"1.0\" encoding=\"GBK\" ?>\r\n<?xml-stylesheet href='a'?><a:b:c x:y='1' y = '\"' />"},
 	{"xml", `<!DOCTYPE a PUBLIC "-//A//EN" "a.dtd"><a>&nbsp;</a>`},
 	{"xml", `<!DOCTYPE a [<!-- b --><!ELEMENT a (#PCDATA)><!ENTITY b:c "&#60;d/>">]><a>e:&b:c;</a>`},
-	{"properties", "\ufeffz=1\r\n# C:\\users\r\n# \\users\r\na=C:\\\\users\\\\x\r\nb=x,\\\r\n  y：z\\n\\u4e2d\r\nc\\ d\\:e = 名：＝\r\nf:\r\ng=\\ \r\n"},
+	{"properties", "\ufeff# z\r\nz=1\r\n# C:\\users\r\n# \\users\r\na=C:\\\\users\\\\x\r\nb=x,\\\r\n  y：z\\n\\u4e2d\r\nc\\ d\\:e = 名：＝\r\nf:\r\ng=\\ \r\n"},
 	{"toml", "\ufeff[a]\r\nb = 'C:\\users'\r\n[[c]]\r\n[[c]]\r\n"},
 	{"text", "<<<<<<< \\u"},
 }

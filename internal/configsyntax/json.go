@@ -23,15 +23,16 @@ func examineJSON(f *findings) *Error {
 		}
 	}
 	if bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(o.text, new(json.RawMessage))); ok {
-		return f.errorAt("JSON", int(bad.Offset)-1, bad.Error())
+		return f.errorAt("JSON", int(bad.Offset)-1, jsonProblem(bad.Error()))
 	}
 	switch {
-	case object && !o.values:
-		f.springFails(start, "an object without any value; add one")
 	case !object && root[0] != '[':
 		f.springFails(start, "a single value; write an object, or use the type text")
 	case o.tooDeep > 0:
 		f.springFails(o.tooDeep, "more than 1,000 levels of nesting")
+	case object && !o.values:
+		line, column := position(f.content, start)
+		f.note(line, column, "Spring cannot load an object without any value, but other loaders can")
 	}
 	if o.comment >= 0 {
 		if i := strings.IndexFunc(f.content[:len(o.text)], isControl); i >= 0 {

@@ -14,8 +14,11 @@ var (
 	badCommentStart = pattern(`^(?:[ \t]+[#!]|[#!]-{0,3}(?:[^\\]|\\[^u])?)(\\u)`)
 )
 
-// examineProperties goes through the lines in constant memory.
-func examineProperties(f *findings) {
+// examineProperties goes through the lines in constant memory. marked says that a byte order mark was before them.
+func examineProperties(f *findings, marked bool) {
+	if first := strings.TrimLeft(firstLine(f.content), propertySpace); marked && first != "" && first[0] != '#' && first[0] != '!' {
+		f.warn(0, "Spring reads the byte order mark as part of the first key; save the file without it")
+	}
 	continued, previous := false, ""
 	heading := -1 // the indentation of the last key, if its line was "key:" alone
 	for offset := 0; offset < len(f.content) && len(f.warned) < maxWarnings; {

@@ -27,9 +27,9 @@ func examineXML(f *findings) *Error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case syntax:
-			return f.errorAt("XML", end-1, bad.Msg)
+			return f.errorAt("XML", end-1, xmlProblem(bad.Msg))
 		case err != nil:
-			return f.errorAt("XML", start, err.Error())
+			return f.errorAt("XML", start, xmlProblem(err.Error()))
 		}
 		switch written := f.content[start:end]; token := token.(type) {
 		case xml.StartElement:

@@ -47,7 +47,7 @@ func parseYAML(f *findings) (_ *Error, duplicate bool) {
 		if bad, ok := errors.AsType[*yaml.LoadError](err); ok {
 			return yamlError(f, bad), false
 		} else if err != nil {
-			return &Error{"YAML", 1, 1, err.Error()}, false
+			return &Error{"YAML", 1, 1, YAMLProblem(err.Error())}, false
 		}
 		if err := checkKeys(&document); err != nil {
 			return err, true
@@ -56,7 +56,7 @@ func parseYAML(f *findings) (_ *Error, duplicate bool) {
 }
 
 func yamlError(f *findings, bad *yaml.LoadError) *Error {
-	problem := bad.Message
+	problem := YAMLProblem(bad.Message)
 	if from := bad.ContextMark.Line; from > 0 && from < bad.Mark.Line {
 		problem += fmt.Sprintf(" (in what begins at line %d)", from)
 	}

@@ -36,6 +36,20 @@ type candidate struct {
 	mismatch bool
 	// problem, unless empty, is why the slot gets no operation.
 	problem string
+	// gone says that a later statement removes the row.
+	gone bool
+}
+
+func (c *candidate) equals(other *candidate) bool {
+	return c.op.Content == other.op.Content && c.op.EncryptedDataKey == other.op.EncryptedDataKey && c.op.Gray == other.op.Gray
+}
+
+func (c *candidate) sameRow(other *candidate) bool {
+	return c.table == other.table && c.tenant == other.tenant
+}
+
+func (c *candidate) skipped(at slot) Skipped {
+	return Skipped{Key: at.key, Gray: at.gray, Line: c.line, Reason: c.problem}
 }
 
 // collector makes a Dump of rows.
@@ -45,6 +59,11 @@ type collector struct {
 	rows, bytes int
 	// filled are the tables that have had a row.
 	filled map[*table]bool
+	// The contents that DROP, ROLLBACK and ON DUPLICATE KEY UPDATE would affect if they came next.
+	ofTable               map[*table][]*candidate
+	uncommitted, repeated []*candidate
+	// uncommittedOthers says that ROLLBACK would affect tags or namespaces too.
+	uncommittedOthers bool
 
 	slots      map[slot]*candidate
 	tags       map[config.Key][]string
@@ -53,7 +72,7 @@ type collector struct {
 }
 
 func newCollector(wanted func(config.Key) bool, limits Limits) *collector {
-	return &collector{wanted: wanted, limits: limits, filled: map[*table]bool{},
+	return &collector{wanted: wanted, limits: limits, filled: map[*table]bool{}, ofTable: map[*table][]*candidate{},
 		slots: map[slot]*candidate{}, tags: map[config.Key][]string{}, namespaces: map[string]registry.Namespace{}}
 }
 
@@ -92,7 +111,8 @@ func (c *collector) add(t *table, r row, onDuplicate duplicates) error {
 		return c.addContent(t, r, column, onDuplicate)
 	case column != "":
 		return c.skip(Skipped{Line: r.line, Reason: notLiteral(t, column)})
-	case t == searchTagTable:
+	}
+	if c.uncommittedOthers = true; t == searchTagTable {
 		c.tags[k] = append(c.tags[k], r.text("tag_name"))
 		return c.hold(r.line, k.Namespace, k.Group, k.DataID, r.text("tag_name"))
 	}
@@ -121,7 +141,20 @@ func (c *collector) addContent(t *table, r row, expression string, onDuplicate d
 	if t != formalTable && gray.Name == "" { // a row without a usable name must not stand for the formal content
 		at.gray = "?"
 	}
-	c.slots[at] = choose(c.slots[at], next, onDuplicate)
+	first := c.slots[at]
+	if first != nil && first.gone {
+		if !first.equals(next) {
+			c.skipped = append(c.skipped, first.skipped(at))
+		}
+		first = nil
+	}
+	chosen := choose(first, next, onDuplicate)
+	if c.slots[at] = chosen; chosen == next {
+		c.ofTable[t], c.uncommitted = append(c.ofTable[t], next), append(c.uncommitted, next)
+	}
+	if first != nil && first.sameRow(next) {
+		c.repeated = append(c.repeated, chosen)
+	}
 	c.bytes += op.Size()
 	return c.hold(r.line)
 }
@@ -132,7 +165,7 @@ func choose(first, next *candidate, onDuplicate duplicates) *candidate {
 	if first == nil {
 		return next
 	}
-	sameRow := first.table == next.table && first.tenant == next.tenant
+	sameRow := first.sameRow(next)
 	switch {
 	case sameRow && onDuplicate == replace:
 		return next
@@ -140,7 +173,7 @@ func choose(first, next *candidate, onDuplicate duplicates) *candidate {
 		return first
 	case next.problem != "":
 		return next
-	case first.op.Content == next.op.Content && first.op.EncryptedDataKey == next.op.EncryptedDataKey && first.op.Gray == next.op.Gray:
+	case first.equals(next):
 		if next.tenant != "" && !sameRow { // the id that Nacos 3 uses
 			return next
 		}
@@ -158,7 +191,7 @@ func (c *collector) finish() *Dump {
 	for _, at := range slices.SortedFunc(maps.Keys(c.slots), func(a, b slot) int { return cmp.Or(a.key.Compare(b.key), strings.Compare(a.gray, b.gray)) }) {
 		one := c.slots[at]
 		if one.problem != "" {
-			d.Skipped = append(d.Skipped, Skipped{Key: at.key, Gray: at.gray, Line: one.line, Reason: one.problem})
+			d.Skipped = append(d.Skipped, one.skipped(at))
 			continue
 		}
 		if tags := c.tags[at.key]; len(tags) > 0 && at.gray == "" {

@@ -84,8 +84,12 @@ func TestRead_FindsTheRowsOfEachFormOfStatement(t *testing.T) {
 		"INSERT INTO config_info VALUES (" + old + ");",
 		"INSERT INTO config_info VALUES (" + old + ",'');",
 		"DELETE FROM config_info; INSERT INTO his_config_info VALUES ('" + strings.ReplaceAll(into, "'", "''") + ";');" + into + values + "; UPDATE users SET a = 'config_info';",
-		"DELIMITER $$\r\nCREATE PROCEDURE p() BEGIN SELECT 1; " + into + "('b', 'G', 'y'); END$$\ndelimiter ;\n" + into + values + ";",
-		"DELIMITER ;;\n/*!50003 CREATE*/ /*!50003 TRIGGER t BEGIN SET @a = '*/'; " + into + "('b', 'G', 'y'); END */;;\nDELIMITER ;\n" + into + values + ";",
+		"DELIMITER $$\r\nCREATE PROCEDURE p() BEGIN SELECT 1; SELECT 2; END$$\ndelimiter ;\n" + into + values + ";",
+		"USE nacos\n" + into + values + ";",
+		"use nacos-config -- ours\r\n" + into + values,
+		"DROP DATABASE IF EXISTS a; DROP TABLE IF EXISTS config_info; TRUNCATE TABLE config_info; ROLLBACK;" + into + values + "; COMMIT; ROLLBACK;",
+		"USE a;" + into + values + "; USE b; DROP TABLE config_info; DROP DATABASE b; BEGIN; ROLLBACK;",
+		"DELIMITER ;;\n/*!50003 CREATE*/ /*!50003 TRIGGER t AFTER INSERT ON config_info BEGIN SET @a = '*/'; END */;;\nDELIMITER ;\n" + into + values + ";",
 		"SET sql_mode = 'NO_BACKSLASH_ESCAPES'; INSERT INTO users VALUES ('\\'); SET sql_mode = @OLD_SQL_MODE;" + into + `('a', 'G', '\x');`,
 	} {
 		if got := outline(read(t, sql)); got != "public/G/a=x" {
@@ -116,6 +120,31 @@ func TestRead_NamesWhatItCannotTakeAndTakesTheRest(t *testing.T) {
 	}
 }
 
+func TestRead_NamesSQLThatWouldGiveOtherRows(t *testing.T) {
+	const a, b = into + "('a', 'G', 'x');", into + "('b', 'G', 'secret')"
+	for sql, want := range map[string]string{
+		"GO\n" + b + ";" + a: " line 2: INSERT on config_info is within another statement",
+		"mysqldump: [Warning] Using a password can be insecure.\n" + b + ";" + a:       " line 2: INSERT on config_info is within",
+		"SET NAMES utf8\n" + b + ";" + a:                                               " line 2: INSERT on config_info is within",
+		"DELETE FROM users\n" + b + ";" + a:                                            " line 2: INSERT on config_info is within",
+		"DROP TABLE users\n" + b + ";" + a:                                             " line 2: INSERT on config_info is within",
+		"DELIMITER $$\nCREATE PROCEDURE p() BEGIN " + b + "; END$$\nDELIMITER ;\n" + a: " line 2: INSERT on config_info is within",
+		a + "GO\nUPDATE config_info SET content = 'secret';":                           " line 2: UPDATE on config_info is within",
+		"UPDATE config_info SET content = 'secret';" + a:                               " line 1: UPDATE on config_info is not executed",
+		"DELETE FROM config_info WHERE data_id = 'b';" + a:                             " line 1: DELETE on config_info is not executed",
+		a + b + ";\n" + b + " ON DUPLICATE KEY UPDATE content = 'y';":                  "b line 1: ON DUPLICATE KEY UPDATE at line 2",
+		b + ";\nDROP TABLE IF EXISTS users, `config_info`;" + a:                        "b line 1: DROP at line 2",
+		b + ";\nDROP DATABASE nacos;" + a:                                              "b line 1: DROP at line 2",
+		into + "('a', 'G', 'secret');\nDROP TABLE config_info;" + a:                    "a line 1: DROP at line 2",
+		a + "START TRANSACTION;" + b + ";\nROLLBACK;":                                  "b line 1: ROLLBACK at line 2",
+		a + "BEGIN; INSERT INTO tenant_info (tenant_id) VALUES ('dev');\nROLLBACK;":    " line 2: ROLLBACK is not executed",
+	} {
+		if got := outline(read(t, sql)); !strings.HasPrefix(got, "public/G/a=x\nskipped "+want) || strings.Count(got, "\n") != 1 || strings.Contains(got, "secret") {
+			t.Errorf("%s\ngives %s", sql, got)
+		}
+	}
+}
+
 func TestRead_TakesARepeatedRowOnce(t *testing.T) {
 	const rest = " INTO config_info (data_id, group_id, content, tenant_id) VALUES "
 	for want, sql := range map[string]string{
@@ -130,18 +159,20 @@ func TestRead_TakesARepeatedRowOnce(t *testing.T) {
 func TestRead_Refuses(t *testing.T) {
 	const good = into + "('a', 'G', 'secret');\n"
 	for sql, want := range map[string]string{
-		"":                                              "no rows",
-		"name: it's secret":                             "no rows",
-		"CREATE TABLE config_info (id int);":            "no rows",
-		good + into + "('b', 'G', 'x')":                 "cut off: the statement at line 2",
-		good + into + "('b', 'G', 'secret\\":            "cut off: it ends within the string that begins at line 2",
-		good + "/* a":                                   "cut off: it ends within the comment",
-		"LOCK TABLES config_info WRITE;" + good:         "cut off: it ends before UNLOCK",
-		"-- MySQL dump 10.13  Distrib\n" + good:         "cut off: it lacks mysqldump's last line",
-		good + into + "('b', 'G');":                     "line 2: a row of config_info has 2 values for 3 columns",
-		good + into + "('b', 'G', 'x';":                 "line 2: a row of config_info has no closing bracket",
-		good + into + "('b', 'G', 'x')\n" + good:        "line 3: a row of config_info must be followed by",
-		"INSERT INTO config_info VALUES (1, 'secret');": "--complete-insert",
+		"":                                   "no rows",
+		"name: it's secret":                  "no rows",
+		"CREATE TABLE config_info (id int);": "no rows",
+		good + into + "('b', 'G', 'x'),":     "cut off: the statement at line 2",
+		"-- MySQL dump 10.13\n" + into + "('b', 'G', 'x')":                         "cut off: the statement at line 2",
+		good + "INSERT INTO config_i":                                              "cut off: the statement at line 2",
+		good + into + "('b', 'G', 'secret\\":                                       "cut off: it ends within the string that begins at line 2",
+		good + "/* a":                                                              "cut off: it ends within the comment",
+		"LOCK TABLES config_info WRITE;" + good:                                    "cut off: it ends before UNLOCK",
+		"-- MySQL dump 10.13  Distrib\n" + good:                                    "cut off: it lacks mysqldump's last line",
+		good + into + "('b', 'G');":                                                "line 2: a row of config_info has 2 values for 3 columns",
+		good + into + "('b', 'G', 'x';":                                            "line 2: a row of config_info has no closing bracket",
+		good + into + "('b', 'G', 'x')\n" + good:                                   "line 3: a row of config_info must be followed by",
+		"INSERT INTO config_info VALUES (1, 'secret');":                            "--complete-insert",
 		"INSERT INTO config_info VALUES (" + strings.Repeat("'a',", 16) + "'a');":  "--complete-insert",
 		"INSERT INTO config_info VALUES (" + strings.Repeat("1,", 100) + "1);":     "more than 64 values",
 		"INSERT INTO config_info (name) VALUES ('secret');":                        "lacks Nacos' column data_id",

@@ -22,27 +22,39 @@ type parser struct {
 	// database is that of USE, source the one that the rows come from.
 	database, source string
 	sawTable, locked bool
+	// whole says that the statement was an INSERT whose rows are complete.
+	whole bool
 }
 
 func (p *parser) statements() error {
-	for p.next(); p.kind != endOfFile; p.next() {
+	for p.next(); p.kind != endOfFile; {
 		if p.is("DELIMITER") {
 			at, delimiter := p.at, p.restOfLine()
 			if len(delimiter) == 0 || len(delimiter) > maxDelimiter {
 				return syntaxError(at, "DELIMITER needs 1 to %d characters", maxDelimiter)
 			}
 			p.delimiter = string(delimiter)
+			p.next()
 			continue
 		}
-		start, err := p.at, p.statement()
-		for err == nil && !p.ended() {
-			p.next()
+		if p.is("USE") {
+			if err := p.use(); err != nil {
+				return err
+			}
+			continue
 		}
-		if p.kind == endOfFile {
+		start := p.at
+		p.whole = false
+		err := p.statement()
+		for err == nil && !p.ended() {
+			err = p.pass()
+		}
+		if p.kind == endOfFile && (!p.whole || p.unfinished) {
 			return cmp.Or(p.cutErr, fmt.Errorf("%w: the statement at line %d does not end with %q", ErrTruncated, start, p.delimiter))
 		} else if err != nil {
 			return err
 		}
+		p.next()
 	}
 	switch {
 	case p.cutErr != nil:
@@ -68,12 +80,28 @@ func (p *parser) statement() error {
 		return p.change(line)
 	case p.take("SET"):
 		return p.set()
-	case p.take("USE"):
-		p.database = p.name()
+	case p.take("DROP"):
+		return p.drop(line)
+	case p.is("BEGIN", "START", "COMMIT"):
+		p.into.commit()
+	case p.is("ROLLBACK"):
+		return p.into.rollback(line)
 	case p.is("LOCK", "UNLOCK"):
 		p.locked = p.is("LOCK")
 	}
 	return nil
+}
+
+// use reads USE, which needs no delimiter: it also ends with its line.
+func (p *parser) use() (err error) {
+	line := p.at
+	if p.next(); p.at == line {
+		p.database = p.name()
+	}
+	for err == nil && !p.ended() && p.at == line {
+		err = p.pass()
+	}
+	return err
 }
 
 // name reads a name in lower case. It is empty if none comes next.
@@ -101,7 +129,7 @@ func (p *parser) table() (t *table, database string, err error) {
 
 func (p *parser) set() error {
 	mode := false
-	for ; !p.ended(); p.next() {
+	for !p.ended() {
 		switch {
 		case p.is("standard_conforming_strings"):
 			return errDialect
@@ -112,30 +140,20 @@ func (p *parser) set() error {
 		case mode && p.is("old_sql_mode", "DEFAULT"):
 			p.plainBackslash = false
 		}
-	}
-	return nil
-}
-
-// change reports a statement that would change rows that were read, or add some.
-func (p *parser) change(line int) error {
-	verb := strings.ToUpper(string(p.token))
-	for p.next(); !p.ended() && !p.is("SET", "WHERE"); {
-		if p.kind != word && p.kind != quotedName {
-			p.next()
-			continue
-		}
-		t, _, err := p.table()
-		if err != nil {
+		if err := p.pass(); err != nil {
 			return err
-		}
-		if t != nil && (verb == "LOAD" || p.into.filled[t]) {
-			return p.into.skip(Skipped{Line: line, Reason: verb + " on " + t.name + " is not executed: make that change afterwards"})
 		}
 	}
 	return nil
 }
 
 func (p *parser) create() error {
+	if p.versioned && p.delimiter != ";" { // mysqldump writes a trigger so, after the rows, so that it changes none
+		for !p.ended() {
+			p.next()
+		}
+		return nil
+	}
 	for p.take("OR", "REPLACE") {
 	}
 	if !p.take("TABLE") {
@@ -183,6 +201,7 @@ func (p *parser) insert(line int, onDuplicate duplicates) error {
 	if !p.take("VALUES", "VALUE") {
 		return p.into.skip(Skipped{Line: line, Reason: "an INSERT into " + t.name + " without VALUES is not executed: load the file into MySQL and dump that"})
 	}
+	p.into.repeated = nil
 	for more := true; more; more = p.take(",") {
 		r, err := p.row(t, columns)
 		if err != nil {
@@ -194,6 +213,9 @@ func (p *parser) insert(line int, onDuplicate duplicates) error {
 	}
 	if !p.ended() && !p.is("ON", "AS") {
 		return syntaxError(p.at, "a row of %s must be followed by a comma or %q", t.name, p.delimiter)
+	}
+	if p.whole = true; !p.ended() {
+		withhold(p.into.repeated, fmt.Sprintf("ON DUPLICATE KEY UPDATE at line %d would change it, and is not executed: load the file into MySQL and dump that", p.at))
 	}
 	return nil
 }

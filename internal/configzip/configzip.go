@@ -21,10 +21,10 @@ const (
 	V1
 )
 
-// MetadataFile is the name of the metadata in V2.
-const MetadataFile = ".metadata.yml"
+// MetadataFile is the name of the metadata in V2, OlderMetadataFile that in V1.
+const MetadataFile, OlderMetadataFile = ".metadata.yml", ".meta.yml"
 
-const metadataV2, metadataV1 = MetadataFile, ".meta.yml"
+const metadataV2, metadataV1 = MetadataFile, OlderMetadataFile
 
 // The limits of one export or import, in configurations and bytes.
 const (

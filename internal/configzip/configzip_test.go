@@ -141,6 +141,16 @@ func TestTags_AreReadAndWritten(t *testing.T) {
 	same(t, []any{op.Tags, op.Keep & config.FieldTags, formatV2([]Item{item})}, []any{"pay,core", config.Fields(0), metadata})
 }
 
+func TestRead_KeepsTheTagsThatFit(t *testing.T) {
+	for written, want := range map[string]string{
+		"1,2,3,4,5,6,7": "1,2,3,4,5",
+		"[pay, core]":   "pay,core",
+		"[pay, [a], " + strings.Repeat("x", 65) + ", 'b,c']": "pay,b,c",
+	} {
+		same(t, read(t, pack("G/a", "x", ".metadata.yml", "metadata:\n- group: G\n  dataId: a\n  configTags: "+written)).Items[0].Tags, want)
+	}
+}
+
 func TestRead_SkipsWhatCannotBeStoredAndTakesTheRest(t *testing.T) {
 	listing := func(more string) string { return "metadata:\n- {group: G, dataId: good, type: '', desc: 好}\n" + more }
 	for want, files := range map[string][]string{
@@ -155,7 +165,7 @@ func TestRead_SkipsWhatCannotBeStoredAndTakesTheRest(t *testing.T) {
 		"G/b: the text is UTF-16":                       {"G/b", "\xff\xfea\x00"},
 		"G/b: its metadata is not UTF-8 at line 3":      {"G/b", "x", ".metadata.yml", listing("- {group: G, dataId: b, desc: \xd6\xd0}")},
 		"G/b: its metadata is not UTF-8 at line 2":      {"G/b", "x", ".meta.yml", "G.good.app=a\r\nG.b.app=\xd6\xd0"},
-		"G/b: it has more than the limit of 5 tags":     {"G/b", "x", ".metadata.yml", listing("- {group: G, dataId: b, configTags: '1,2,3,4,5,6'}")},
+		".metadata.yml, line 3: the item needs":         {".metadata.yml", listing("- {dataId: b}")},
 		"G/b: .metadata.yml does not list it: add it":   {"G/b", "x", ".metadata.yml", listing("")},
 		"G/b: the name occurs more than once: keep one": {"G/b", "x", ".metadata.yml", listing(strings.Repeat("- {group: G, dataId: b}\n", 2))},
 	} {
@@ -207,6 +217,7 @@ func TestRead_Refuses(t *testing.T) {
 		"no line of V1":  {pack("g/a", "x", ".meta.yml", "secret"), ErrMetadata},
 		"no YAML":        {pack(".metadata.yml", "metadata: 'secret"), ErrMetadata},
 		"no list":        {pack(".metadata.yml", "metadata: secret"), ErrMetadata},
+		"no anchor":      {pack(".metadata.yml", "metadata: *secret"), ErrMetadata},
 		"blank type":     {pack(".metadata.yml", "metadata: [{group: g, dataId: a, type: ''}]"), ErrMetadata},
 	} {
 		if _, err := Read(c.data, limits); !errors.Is(err, c.want) || strings.Contains(err.Error(), "secret") {

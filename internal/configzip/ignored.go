@@ -33,6 +33,7 @@ const (
 	UTF16
 	MetadataNotUTF8
 	Invalid
+	Unnamed
 )
 
 // Explain gives the reason and what to do about it. It quotes no content.
@@ -45,6 +46,8 @@ func (i Ignored) Explain() string {
 		return metadataV2 + " does not list it: add it there, or pack the zip without " + metadataV2
 	case NoEntry:
 		return metadataV2 + " lists it, but the zip has no such file"
+	case Unnamed:
+		return "the item needs dataId and group"
 	case Twice:
 		return "the name occurs more than once: keep one"
 	case TooLarge:

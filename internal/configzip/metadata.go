@@ -21,10 +21,17 @@ type Listed struct {
 	Item
 	// garbledAt is the item's line if it has bytes that are not UTF-8.
 	garbledAt int
+	// unnamedAt is the item's line if it lacks its dataId or its group.
+	unnamedAt int
+	// Note, unless empty, names the tags that were left out.
+	Note string
 }
 
 // Check reports whether the names or the attributes cannot be stored as they were written, and why.
 func (l Listed) Check() (why Ignored, bad bool) {
+	if l.unnamedAt > 0 {
+		return Ignored{Name: fmt.Sprintf("%s, line %d", metadataV2, l.unnamedAt), Reason: Unnamed, Line: l.unnamedAt}, true
+	}
 	if l.garbledAt > 0 {
 		return Ignored{Name: l.Name(), Reason: MetadataNotUTF8, Line: l.garbledAt}, true
 	}
@@ -43,18 +50,27 @@ func decode(name, raw string, limits Limits) (text string, garbled bool, err err
 
 // parseV1 lists the entries, with attributes from lines `GROUP.DATAID.app=NAME` and from their names.
 func parseV1(entries []entry, raw string, limits Limits) ([]Listed, error) {
-	metadata, garbled, err := decode(metadataV1, raw, limits)
-	if err != nil {
-		return nil, err
-	}
-	items, byKey := make([]Listed, 0, len(entries)), make(map[string]*Listed, len(entries))
+	items := make([]Listed, 0, len(entries))
 	for _, e := range entries {
 		if group, dataID, ok := e.names(); ok && !isLitter(e.name) {
-			items = append(items, Listed{Item: Item{Group: group, DataID: dataID, Omitted: config.FieldAppName | config.FieldDesc}})
-			item := &items[len(items)-1]
-			item.followName()
-			byKey[appKey(group, dataID)] = item
+			items = append(items, Listed{Item: Item{Group: group, DataID: dataID}})
 		}
+	}
+	return items, Describe(items, raw, limits)
+}
+
+// Describe gives named items their attributes from an OlderMetadataFile, which does not list all of them.
+func Describe(items []Listed, raw string, limits Limits) error {
+	metadata, garbled, err := decode(metadataV1, raw, limits)
+	if err != nil {
+		return err
+	}
+	byKey := make(map[string]*Listed, len(items))
+	for i := range items {
+		item := &items[i]
+		item.Omitted = config.FieldAppName | config.FieldDesc
+		item.followName()
+		byKey[appKey(item.Group, item.DataID)] = item
 	}
 	number := 0
 	for line := range strings.Lines(metadata) {
@@ -62,7 +78,7 @@ func parseV1(entries []entry, raw string, limits Limits) ([]Listed, error) {
 		for part := range strings.FieldsFuncSeq(line, func(r rune) bool { return r == '\r' || r == '\n' }) {
 			key, app, _ := strings.Cut(part, "=")
 			if app == "" {
-				return nil, fmt.Errorf("%w: line %d of %s must be GROUP.DATAID.app=NAME", ErrMetadata, number, metadataV1)
+				return fmt.Errorf("%w: line %d of %s must be GROUP.DATAID.app=NAME", ErrMetadata, number, metadataV1)
 			}
 			if item := byKey[key]; item != nil {
 				if item.AppName, item.Omitted = app, item.Omitted&^config.FieldAppName; garbled && wasRepaired(app) {
@@ -71,7 +87,7 @@ func parseV1(entries []entry, raw string, limits Limits) ([]Listed, error) {
 			}
 		}
 	}
-	return items, nil
+	return nil
 }
 
 // ParseMetadata returns the items that a MetadataFile lists. It reads nodes rather than values, so `007`
@@ -121,9 +137,13 @@ func listedItems(metadata string, garbled bool, limits Limits) ([]Listed, error)
 	items := make([]Listed, len(list.Content))
 	for i, node := range list.Content {
 		item, lacks := itemOfNode(node, limits)
-		if lacks != "" {
+		if lacks != "" && limits.SkipBad {
+			items[i].unnamedAt = node.Line
+			continue
+		} else if lacks != "" {
 			return nil, fmt.Errorf("%w: the item at line %d of %s needs %s", ErrMetadata, node.Line, metadataV2, lacks)
 		}
+		item.Tags, items[i].Note = tagsOf(member(node, "configTags"))
 		if items[i].Item = item; garbled && wasRepaired(item.Group, item.DataID, item.AppName, item.Desc, item.Tags) {
 			items[i].garbledAt = node.Line
 		}
@@ -140,7 +160,7 @@ func notYAML(metadata string, err error) error {
 	if line == 0 { // a character that YAML forbids
 		line = 1 + strings.Count(metadata[:min(bad.Mark.Index, len(metadata))], "\n")
 	}
-	return fmt.Errorf("%w: %s is not YAML at line %d: %.200s", ErrMetadata, metadataV2, line, bad.Message)
+	return fmt.Errorf("%w: %s is not YAML at line %d: %.200s", ErrMetadata, metadataV2, line, configsyntax.YAMLProblem(bad.Message))
 }
 
 func itemOfNode(node *yaml.Node, limits Limits) (item Item, lacks string) {
@@ -154,7 +174,6 @@ func itemOfNode(node *yaml.Node, limits Limits) (item Item, lacks string) {
 	var given bool
 	item.Group, _ = text("group")
 	item.DataID, _ = text("dataId")
-	item.Tags, _ = text("configTags")
 	if item.AppName, given = text("appName"); !given {
 		item.Omitted |= config.FieldAppName
 	}

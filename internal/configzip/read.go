@@ -40,6 +40,8 @@ type Archive struct {
 	Items []Item
 	// Ignored is what cannot be imported.
 	Ignored []Ignored
+	// Notes say by the name of an item which of its tags were left out.
+	Notes map[string]string
 }
 
 // candidate is an item before its content is unpacked.
@@ -125,6 +127,9 @@ func (a *Archive) match(listed []Listed, entries []entry, limits Limits) ([]cand
 	candidates, byName := make([]candidate, 0, len(listed)), make(map[string]*candidate, len(listed))
 	for _, l := range listed {
 		switch first := byName[l.Name()]; {
+		case l.unnamedAt > 0:
+			why, _ := l.Check()
+			a.Ignored = append(a.Ignored, why)
 		case first == nil:
 			candidates = append(candidates, candidate{Listed: l})
 			byName[l.Name()] = &candidates[len(candidates)-1]
@@ -192,7 +197,7 @@ func (c *candidate) check(limits Limits) (why Ignored, bad bool) {
 func (a *Archive) fill(candidates []candidate, limits Limits) error {
 	var size int64
 	for _, c := range candidates {
-		size += int64(c.entry.file.UncompressedSize64)
+		size += int64(c.entry.file.UncompressedSize64) + int64(len(c.Tags)+len(c.Note))
 	}
 	if err := limits.reserve(size); err != nil {
 		return err
@@ -213,7 +218,12 @@ func (a *Archive) fill(candidates []candidate, limits Limits) error {
 		if c.Content, err = repair(c.Content, limits); err != nil {
 			return err
 		}
-		a.Items = append(a.Items, c.Item)
+		if a.Items = append(a.Items, c.Item); c.Note != "" {
+			if a.Notes == nil {
+				a.Notes = map[string]string{}
+			}
+			a.Notes[c.Name()] = c.Note
+		}
 	}
 	return nil
 }

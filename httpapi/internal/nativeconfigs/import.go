@@ -62,7 +62,11 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	}
 	out = apiv1.ConfigImport{Entries: len(entries), Namespace: p.targets.of(in.Namespace), AsOf: p.asOf, Unanswered: p.unanswered}
 	for i, item := range archive.Items {
-		if out.Items = append(out.Items, describeStep(p.steps[i]).Imported(item.Name())); item.Name() == in.Show {
+		step := describeStep(p.steps[i])
+		if note := archive.Notes[item.Name()]; note != "" {
+			step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: note})
+		}
+		if out.Items = append(out.Items, step.Imported(item.Name())); item.Name() == in.Show {
 			out.Items[i].Content = item.Content
 		}
 	}

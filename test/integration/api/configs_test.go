@@ -57,6 +57,9 @@ func TestNativeImport(t *testing.T) {
 	c.await(upload("admin", "namespace=DEV", mixed), 409, `{"error":{"field":"allow"}}`)
 	c.await(upload("admin", "namespace=DEV&allow=similar-namespace", mixed), 200, `{"namespace":{"id":"DEV","new":true,"similarTo":"dev"}}`)
 
+	tagged := pack("T/a", "x", ".metadata.yml", "metadata:\n- {group: T, dataId: a, configTags: '1,2,3,4,5,6,7'}\n- {dataId: b}")
+	c.await(upload("admin", "", tagged), 200, `{"items":[{"outcome":"created","step":{"warnings":[{"code":"note"}]}},{"outcome":"skipped","name":".metadata.yml, line 3"}]}`)
+
 	// Nothing is stored over a change that was made after the plan.
 	planned := pack("M/a.yaml", "a: 2")
 	asOf := fmt.Sprint("overwrite=true&asOf=", decode[apiv1.ConfigImport](c.await(upload("admin", "overwrite=true&dryRun=true", planned), 200, "")).AsOf)

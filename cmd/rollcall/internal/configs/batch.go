@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -65,7 +66,21 @@ func (s session) planBatch(ctx context.Context, entries []entry) (*batch, error)
 	if len(b.namespaces) > 1 { // two that are new may be similar to each other, which only the second commit would find
 		b.accepted = []string{apiv1.WarnSimilarNamespace}
 	}
+	b.noteTwins()
 	return b, nil
+}
+
+// noteTwins names new namespaces that differ from each other only in case.
+func (b *batch) noteTwins() {
+	first := map[string]string{}
+	for _, t := range b.namespaces {
+		if folded := strings.ToLower(t.ID); t.New && first[folded] == "" {
+			first[folded] = t.ID
+		} else if t.New {
+			b.Note("The namespaces %s and %s are both new and differ only in case. Ids are case-sensitive, so they stay two; "+
+				"--%s and -n put one into the other.", first[folded], t.ID, fromNamespaceFlag)
+		}
+	}
 }
 
 func changesOf(entries []entry) []apiv1.ConfigChange {

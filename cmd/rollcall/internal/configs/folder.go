@@ -8,12 +8,15 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -25,6 +28,8 @@ type folder struct {
 	files map[apiv1.ConfigKey]file
 	// leftOut have a file that is not published.
 	leftOut map[apiv1.ConfigKey]bool
+	// unexpected are the quoted paths of those among them that look like configurations.
+	unexpected []string
 	// listed are those that the metadata of an unpacked export names.
 	listed map[apiv1.ConfigKey]bool
 	// groups are those that the directory speaks for, empty subdirectories too.
@@ -46,18 +51,24 @@ func (s session) readFolder(ctx context.Context, dir string) (*folder, error) {
 		return nil, cli.Usagef("%w", err)
 	}
 	defer root.Close()
-	listed, err := s.readMetadata(ctx, root)
+	m, err := s.readMetadata(ctx, root)
 	if err != nil {
 		return nil, err
 	}
 	f := &folder{files: map[apiv1.ConfigKey]file{}, leftOut: map[apiv1.ConfigKey]bool{}, listed: map[apiv1.ConfigKey]bool{}, groups: map[string]bool{}}
-	for _, l := range listed {
+	for _, l := range m.listed {
 		f.listed[s.keyOfListed(l)] = true
 	}
 	if err := s.readLevel(ctx, root, ".", f); err != nil {
 		return nil, err
 	}
-	if s.describe(f, listed); len(f.files) == 0 {
+	if err := s.describe(f, m); err != nil {
+		return nil, err
+	}
+	if n := len(f.unexpected); n > 0 {
+		s.Note("Hidden files and READMEs that no %s lists are left out: %s.", configzip.MetadataFile, someOf(f.unexpected, n, ", "))
+	}
+	if len(f.files) == 0 {
 		return nil, cli.Usagef("%s holds no configuration: it needs files named DATAID or GROUP/DATAID", dir)
 	}
 	return f, nil
@@ -73,7 +84,9 @@ func (s session) readLevel(ctx context.Context, root *os.Root, level string, f *
 		inner := path.Join(level, e.Name())
 		// Beside the groups lie a repository's own files, which no metadata can ask for.
 		if k := s.keyOfPath(inner); ignored(e.Name()) && (level == "." || !f.listed[k]) {
-			f.leftOut[k] = true
+			if f.leftOut[k] = true; level != "." && !e.IsDir() && !isLitter(e.Name()) {
+				f.unexpected = append(f.unexpected, strconv.Quote(inner))
+			}
 		} else {
 			problems = append(problems, s.readEntry(ctx, root, inner, e.Type(), f))
 		}
@@ -81,11 +94,20 @@ func (s session) readLevel(ctx context.Context, root *os.Root, level string, f *
 	return errors.Join(problems...)
 }
 
-// ignored are the files of Git, editors and file managers, and a README.
+// ignored are hidden files, litter and a README.
 func ignored(name string) bool {
 	stem := strings.ToUpper(strings.TrimSuffix(name, path.Ext(name)))
-	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, "~") || stem == "README" ||
-		name == "Thumbs.db" || name == "desktop.ini" || name == "__MACOSX"
+	return strings.HasPrefix(name, ".") || stem == "README" || isLitter(name)
+}
+
+// litter matches the files of Git, Kubernetes, editors and file managers.
+var litter = []string{".git*", ".keep", "..*", "*~", ".*.sw?", ".#*", ".editorconfig", "._*", ".DS_Store", "__MACOSX", "Thumbs.db", "desktop.ini"}
+
+func isLitter(name string) bool {
+	return slices.ContainsFunc(litter, func(pattern string) bool {
+		matches, _ := path.Match(pattern, name) // the patterns are valid
+		return matches
+	})
 }
 
 func (s session) keyOfPath(inner string) apiv1.ConfigKey {

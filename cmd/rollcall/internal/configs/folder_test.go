@@ -70,6 +70,14 @@ func applyingAnExport(s shell) {
 	s.prints("configs get G/routes -o json", 0, `"type": "json"`, `"description": "gateway"`, `"appName": "shop"`, `"tags": "pay,core"`)
 	s.write("unpacked/.metadata.yml", "metadata:\n\t- x")
 	s.prints("configs apply $DIR/unpacked --prune --yes", 0, "is not used", "at line 2", "No changes")
+	s.prints("configs apply $DIR/unpacked --strict --yes", cli.ExitUsage, ".metadata.yml", "at line 2")
+	s.write("unpacked/.metadata.yml", "metadata: [{dataId: routes}]")
+	s.prints("configs apply $DIR/unpacked --strict --yes", cli.ExitUsage, "needs dataId and group")
+
+	s.write("format1/O/a.yml", "a: 1", "format1/O/.env", "A=1", "format1/O/readme.txt", "x", "format1/O/.DS_Store", "x", "format1/O/.gitkeep", "", "format1/README.md", "x",
+		"format1/.meta.yml", "O.a~yml.app=shop\r\n")
+	s.prints("configs apply $DIR/format1 --strict --yes", 0, `are left out: "O/.env", "O/readme.txt".`)
+	s.prints("configs get O/a.yml -o json", 0, `"type": "yaml"`, `"appName": "shop"`)
 	for dataID, want := range map[string]string{".env": "A=1", "readme.txt": "read me", "README.md": "stored", ".blank": "stored", "gbk.json": "{}"} {
 		s.serves("G", dataID, want)
 	}

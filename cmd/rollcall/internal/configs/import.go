@@ -75,6 +75,14 @@ func (s session) importSource(ctx context.Context, from *source, sel selection, 
 	if err != nil {
 		return err
 	}
+	if err := b.guardGrays(ctx, from.formalKeys(sel), overwrite); err != nil {
+		return err
+	}
+	for _, op := range from.ops {
+		if note := from.notes[op.Key]; note != "" && op.Gray.Name == "" {
+			s.Note("%s: Note: %s", unread{key: sel.target(op.Key)}.name(sel.from == ""), note)
+		}
+	}
 	for _, n := range records {
 		s.Note("Namespace %s gets the name %q.", n.ID, n.Name)
 	}

@@ -41,6 +41,9 @@ func importingOddZips(s shell) {
 	if strings.Contains(r.Stderr, "--overwrite") {
 		s.T.Errorf("advice that cannot help: %s", r.Stderr)
 	}
+	s.write("many.zip", pack("G/many", "x", "G/c", "x", ".metadata.yml", "metadata:\n- {group: G, dataId: many, configTags: '1,2,3,4,5,6,7'}\n- {dataId: c}"))
+	s.prints("configs import $DIR/many.zip --yes", cli.ExitDiffers, "1 created", `G/many: `, `"6", "7"`, "line 3: the item needs dataId and group")
+	s.serves("G", "many", "x")
 	s.Stdin = s.Must("configs export -")
 	s.Must("configs import - -n tagged --yes")
 	s.prints("configs get G/b.yml -n tagged -o json", 0, `"type": "yaml"`, `"tags": "pay,core"`)
@@ -61,9 +64,12 @@ func importingDumps(s shell) {
 	s.prints("configs import - --yes", cli.ExitDiffers, "1 created, 0 updated, 0 unchanged, 3 skipped", "Only "+s.namespace+" is taken",
 		"G/sum: line 2: config_info.content is an expression", "G/gbk: the text is not UTF-8", "G/bad.json: not valid JSON")
 	s.serves("G", "good", "x")
-	s.Stdin = strings.Replace(strings.TrimSuffix(sql, ";"), "'x'", "'y'", 1)
+	s.Stdin = strings.Replace(strings.TrimSuffix(sql, ");"), "'x'", "'y'", 1)
 	s.Fails("configs import - --yes --overwrite", cli.ExitUsage, "cut off")
 	s.serves("G", "good", "x")
+
+	s.Stdin = into + "(1, 'a', 'G', 'x', 'Twin', NULL), (2, 'a', 'G', 'x', 'twin', NULL)"
+	s.prints("configs import - -A --dry-run", 0, "Twin and twin are both new and differ only in case")
 
 	const dump = "../../../../internal/nacosdump/testdata/mariadb.sql"
 	s.prints("configs import "+dump+" -n 开发", cli.ExitUsage, "namespace")
@@ -112,6 +118,7 @@ func importingBackups(s shell) {
 	s.set("G/newer", "stays")
 	s.prints("configs import $DIR/plain G/shop.yml -n public --dry-run", cli.ExitDiffers, "is a backup of cluster", "--overwrite")
 	s.prints("configs import $DIR/plain G/shop.yml -n public --overwrite --yes", 0, "3 created, 1 updated")
+	importingGrayContents(s)
 	s.Fails("configs import $DIR/sealed", cli.ExitUsage, "--identity")
 	s.Stdin = sealed.String()
 	s.prints("configs import - -i $DIR/key --from-namespace dev -n scratch --yes", 0, "1 created")
@@ -122,4 +129,22 @@ func importingBackups(s shell) {
 	s.Fails("configs import $DIR/plain G/gone", cli.ExitNotFound, "has no G/gone")
 	s.Fails("configs import $DIR/cut", cli.ExitFailure, "SHA-256")
 	s.Fails("configs import ../../../../backup/archive/testdata/format-1.rcbak", cli.ExitNotFound, "holds no configuration")
+}
+
+// importingGrayContents leaves G/shop.yml as the backup has it.
+func importingGrayContents(s shell) {
+	const restore = "configs import $DIR/plain G/shop.yml -n public --yes"
+	s.prints(restore, 0, "4 unchanged, 0 skipped")
+	s.Must("configs delete G/shop.yml --gray beta --yes")
+	s.prints(restore, cli.ExitDiffers, "0 created, 0 updated, 3 unchanged, 1 skipped", "(gray content beta): the configuration exists without it", "--overwrite")
+	s.prints(restore+" --overwrite", 0, "1 created", "starts a gray release", "10.0.0.1")
+
+	const beta = "INSERT INTO config_info_beta (data_id, group_id, content, beta_ips) VALUES ('canary.json', 'G', '[1]', '10.0.0.1');"
+	for _, formal := range []string{"'{'", "''", "concat('a')"} {
+		s.Stdin = beta + "INSERT INTO config_info (data_id, group_id, content) VALUES ('canary.json', 'G', " + formal + ");"
+		s.prints("configs import - --yes --overwrite", cli.ExitDiffers, "0 created, 0 updated, 0 unchanged, 2 skipped", "its formal content is skipped")
+	}
+	s.set("G/canary.json", "[2]")
+	s.Stdin = beta
+	s.prints("configs import - --yes", cli.ExitDiffers, "0 created", "the configuration exists without it")
 }

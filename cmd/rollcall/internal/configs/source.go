@@ -31,6 +31,8 @@ type source struct {
 	ops     []config.Op
 	unread  []unread
 	records []registry.Namespace
+	// notes name the tags that a configuration loses.
+	notes map[config.Key]string
 }
 
 func (from *source) size() (bytes int) {
@@ -104,9 +106,10 @@ func (s session) readZip(ctx context.Context, name string, in io.Reader) (*sourc
 	if err != nil {
 		return nil, cli.Usagef("%s: %w", name, err)
 	}
-	from := &source{name: name, zip: true}
+	from := &source{name: name, zip: true, notes: map[config.Key]string{}}
 	for _, item := range archive.Items {
-		from.ops = append(from.ops, item.Op(s.namespace, nil))
+		op := item.Op(s.namespace, nil)
+		from.ops, from.notes[op.Key] = append(from.ops, op), archive.Notes[item.Name()]
 	}
 	for _, ignored := range archive.Ignored {
 		from.unread = append(from.unread, unread{key: config.Key(s.keyOfPath(ignored.Name)), label: ignored.Name, reason: ignored.Explain()})
@@ -129,7 +132,12 @@ func (s session) readDump(ctx context.Context, name string, in io.Reader, wanted
 	case err != nil:
 		return nil, cli.Usagef("%s: %w", name, err)
 	}
-	from := &source{name: name, ops: dump.Ops, records: dump.Namespaces}
+	from := &source{name: name, ops: dump.Ops, records: dump.Namespaces, notes: map[config.Key]string{}}
+	for i := range from.ops {
+		if op := &from.ops[i]; op.Tags != "" {
+			op.Tags, from.notes[op.Key] = configzip.FitTags(op.Tags)
+		}
+	}
 	for _, row := range dump.Skipped {
 		u := unread{key: row.Key, gray: row.Gray, reason: fmt.Sprintf("line %d: %s", row.Line, row.Reason)}
 		if row.Key == (config.Key{}) {

@@ -4,7 +4,7 @@
 const secretKey = /pass|pwd|secret|token|credential|authorization|key$|密码|密钥|口令/i;
 
 /** A line without any of these has no secret of its own. */
-const suspect = /pass|pwd|secret|token|credential|authorization|key|value|密码|密钥|口令|@/i;
+const suspect = /pass|pwd|secret|token|credential|authorization|key(?![\w.-])|key-----|密码|密钥|口令|@/i;
 
 export const mask = '••••••';
 
@@ -61,7 +61,7 @@ class Scanner {
 
   next(line: string): Span[] {
     this.#named--;
-    const spans = this.#continuation(line) ?? (suspect.test(line) ? this.#own(line) : []);
+    const spans = this.#continuation(line) ?? (this.#named > 0 || suspect.test(line) ? this.#own(line) : []);
     return spans.filter(([from, to]) => !harmless.test(line.slice(from, to).trim()));
   }
 

@@ -18,7 +18,17 @@ func (p *Planner) review(s *Step, c Change) error {
 	}
 	if s.Action == apiv1.ConfigPromote {
 		if later := laterChange(c.Stored, s.Source); later != nil {
-			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnLaterChange, Message: undone(later, s)})
+			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnLaterChange, Message: fmt.Sprintf(
+				"promoting %s undoes %s: the gray content does not have that change", s.Source.Gray.Name, s.mention(later))})
+		} else if missed := missedChange(c.Stored, s.Source); missed != nil {
+			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: fmt.Sprintf(
+				"during this gray release came %s. The gray content was written later, but may lack lines of it", s.mention(missed))})
+		}
+	}
+	if s.Action == apiv1.ConfigRollback && s.Replaces != nil && !s.Hidden {
+		if undone := written(c.Stored, s.Replaces); undone.Cause.Kind == config.RolledBack {
+			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: fmt.Sprintf(
+				"this undoes revision %d, which was itself a rollback, to revision %d", undone.Revision, undone.Cause.From)})
 		}
 	}
 	if s.Action == apiv1.ConfigPublish && !p.options.Force && !c.Force && !config.Encrypted(s.Key.DataID) {
@@ -48,13 +58,13 @@ func (p *Planner) warn(s *Step, w apiv1.ConfigWarning) {
 	s.Warnings = append(s.Warnings, w)
 }
 
-func undone(later *config.Version, s *Step) string {
-	change := "a change of the formal content"
-	if !s.Hidden {
-		change = fmt.Sprintf("revision %d, which %s published at %s", later.Revision,
-			cmp.Or(later.Author.User, later.Author.Addr, "someone"), time.UnixMilli(later.Time).UTC().Format(time.DateTime+" MST"))
+// mention names a formal version, as far as the author of the step may know it.
+func (s *Step) mention(v *config.Version) string {
+	if s.Hidden {
+		return "a change of the formal content"
 	}
-	return fmt.Sprintf("promoting %s undoes %s: the text of the gray content is older", s.Source.Gray.Name, change)
+	return fmt.Sprintf("revision %d, which %s published at %s", v.Revision,
+		cmp.Or(v.Author.User, v.Author.Addr, "someone"), time.UnixMilli(v.Time).UTC().Format(time.RFC3339))
 }
 
 // examine checks the content of a publish. The formal content's type stands for the gray ones too.

@@ -31,6 +31,7 @@ func drainingAnAddress(s *clitest.Shell) {
 	expect("drain --ip 10.9.0.1 -A --yes --for 1h", 0, 4, "hosts2", "after 1h", "weight=5 will also end")
 	s.Must("register web 10.9.0.1:80 -n hosts2 --disabled" + lasting)
 	expect("drain --ip 10.9.0.1 -A --undo", 0, 1, "drain ended", "still disabled")
+	expect("drain web 10.9.0.1:80 -n hosts2 --undo", 0, 1, "still takes no traffic")
 	expect("overrides -n hosts", 0, 1, "weight=5")
 	expect("drain --ip 10.9.0.1 -n hosts --yes --reason "+strings.Repeat("x", 257), cli.ExitUsage, 1, "failed", "RPC@@cart", "3 of 3 instances")
 	expect("drain --ip 10.9.0.7 -n hosts", cli.ExitNotFound, 1, "no instance at 10.9.0.7")

@@ -200,7 +200,15 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 	}
 	spec := apiv1.OverrideSpec{OverrideValues: found[0].OverrideValues}
 	remove(&spec.OverrideValues)
-	return store(ctx, s, found[0], spec, "Ended the drain of")
+	if err := store(ctx, s, found[0], spec, "Ended the drain of"); err != nil || spec.Enabled != nil {
+		return err
+	}
+	filter := api.InstanceQuery(found[0].InstanceKey)
+	filter.Set("health", "disabled")
+	if disabled, _ := listInstances(ctx, s, filter); len(disabled) > 0 { // only for the note
+		s.Note("It still takes no traffic: its registration or an edit on a Nacos route has disabled it.")
+	}
+	return nil
 }
 
 // overridesAt lists the overrides that a key selects, of which all but the IP may be missing.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -80,8 +81,8 @@ func (s session) folderEntries(ctx context.Context, f *folder, prune bool) (entr
 		}
 		entries = append(entries, entry{change: configplan.Publish(op), label: one.path})
 	}
-	if !prune {
-		return entries, nil
+	if err := s.checkCase(f, stored); err != nil || !prune {
+		return entries, err
 	}
 	for _, k := range s.withoutFile(f, stored) {
 		if err := s.checkNamedNamespace(); err != nil {
@@ -91,6 +92,31 @@ func (s session) folderEntries(ctx context.Context, f *folder, prune bool) (entr
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return compareKeys(keyOf(a.change), keyOf(b.change)) })
 	return entries, nil
+}
+
+// checkCase warns of a new file whose name differs only in case from a configuration that has no file. Its
+// applications would keep the old content, or with --prune lose it.
+func (s session) checkCase(f *folder, stored sides) error {
+	folded := func(k apiv1.ConfigKey) string { return strings.ToLower(k.Group + "/" + k.DataID) }
+	orphans := map[string]apiv1.ConfigKey{}
+	for k := range stored {
+		if _, hasFile := f.files[k]; !hasFile {
+			orphans[folded(k)] = k
+		}
+	}
+	var problems []error
+	for _, k := range slices.SortedFunc(maps.Keys(f.files), compareKeys) {
+		if other, similar := orphans[folded(k)]; similar && stored[k].md5 == "" {
+			problems = append(problems, cli.Usagef("%s is new, and differs from %s only in case: clients of that name do not get it", f.files[k].path, name(other)))
+		}
+	}
+	if s.given("strict") && len(problems) > 0 {
+		return errors.Join(append(problems, errors.New("nothing was published; without --strict this is a warning"))...)
+	}
+	for _, problem := range problems {
+		s.Note("Warning: %v", problem)
+	}
+	return nil
 }
 
 // withoutFile lists what --prune deletes. That is only in the folder's groups: frameworks such as Dubbo keep

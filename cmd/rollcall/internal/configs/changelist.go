@@ -26,7 +26,7 @@ func newChangeList() *cobra.Command {
 	all := f.BoolP("all-namespaces", "A", false, "list all namespaces")
 	since := f.String("since", "", "only from this `time` on: RFC 3339, or a duration before now such as 24h")
 	until := f.String("until", "", "only before this `time`")
-	by := f.String("author", "", "only those of this user or client address, a `name`")
+	by := f.String("author", "", "only those of this user, token:NAME or client address, a `name`")
 	repeats := f.Bool("repeats", false, "also list the publishes that changed nothing")
 	limit := f.Uint16("limit", 100, "at most this `number` of changes; 0 for all")
 	return scoped(cmd, func(ctx context.Context, s session, _ []string) error {
@@ -36,6 +36,8 @@ func newChangeList() *cobra.Command {
 		}
 		if *all {
 			s.namespace = ""
+		} else if err := s.checkOpen(ctx, s.namespace); err != nil {
+			return err
 		}
 		most := int(*limit)
 		entries, err := api.First[apiv1.ConfigChangeEntry](ctx, s.API, api.Path("configs", "changes"), api.Query("namespace", s.namespace,

@@ -43,7 +43,7 @@ func TestClosedNamespace_IsNotTakenForAnEmptyOne(t *testing.T) {
 	s.write("folder/a", "a")
 	s.Must("configs apply $DIR/folder -n dev --yes" + as)
 	for _, line := range []string{"apply $DIR/folder --dry-run -n prod", "diff -f $DIR/folder -n prod", "diff -n dev --to-namespace prod",
-		"diff -n prod --to-namespace dev", "set a -f $DIR/folder/a -n prod", "clone -n prod --to-namespace dev", "clone -n dev --to-namespace prod --dry-run"} {
+		"diff -n prod --to-namespace dev", "-n prod", "changes -n prod", "export $DIR/prod.zip -n prod", "set a -f $DIR/folder/a -n prod", "clone -n prod --to-namespace dev", "clone -n dev --to-namespace prod --dry-run"} {
 		s.Fails("configs "+line+as, cli.ExitDenied, "prod")
 	}
 	s.prints("configs apply $DIR/folder --dry-run -n staging"+as, 0, "1 change planned", "may read this configuration but not change it")

@@ -37,6 +37,7 @@ func goingBack(s shell) {
 	s.serves(group, "twice", "bad")
 	s.Must("configs rollback twice")
 	s.serves(group, "twice", "good")
+	s.prints("configs rollback twice --dry-run", 0, "was itself a rollback", "with the content of revision")
 
 	s.publishAsSDK("same", "bad")
 	s.publishAsSDK("same", "bad")
@@ -116,6 +117,10 @@ func namingNamespaces(s shell) {
 	s.prints("configs apply $DIR/spaces --yes --namespace=", 0, "namespace "+s.namespace)
 	s.Must("configs apply $DIR/spaces --prune --yes --namespace= --allow empty-namespace")
 	s.serves(group, "b", "")
+
+	s.write("renamed/A", "a")
+	s.Fails("configs apply $DIR/renamed --prune --yes --strict", cli.ExitUsage, "differs from a only in case")
+	s.prints("configs apply $DIR/renamed --dry-run", 0, "Warning:", "differs from a only in case")
 
 	typo := shell{s.Shell, s.nodes, strings.ToUpper(s.namespace)}
 	s.Must("configs export $DIR/spaces.zip")

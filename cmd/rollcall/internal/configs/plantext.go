@@ -37,6 +37,9 @@ func effectText(step apiv1.ConfigStep) string {
 			verb = "ends"
 		}
 		parts = append(parts, fmt.Sprintf("%s revision %d by %s, %s", verb, v.Revision, cmp.Or(author(v.Author), "an unknown author"), output.Cell(v.Time)))
+		if v.Reason != "" {
+			parts[0] += fmt.Sprintf(" (%.80q)", v.Reason)
+		}
 	}
 	if l := step.Listeners; l != nil && (l.Total > 0 || step.Gray != nil) {
 		parts = append(parts, fmt.Sprintf("reaches %d of %s", l.Reached, output.Count(l.Total, "listener")))

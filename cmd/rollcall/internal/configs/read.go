@@ -38,6 +38,9 @@ func newList(use string) *cobra.Command {
 		if *all {
 			s.namespace = ""
 		} else {
+			if err := s.checkOpen(ctx, s.namespace); err != nil {
+				return err
+			}
 			l.Header, l.Row = l.Header[1:], func(c apiv1.ConfigSummary) []any { return summaryRow(c)[1:] }
 			l.Empty = "No configurations found that you may read in namespace " + s.namespace + "; -A lists all namespaces."
 		}

@@ -2,6 +2,7 @@ package configs
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"github.com/spf13/cobra"
@@ -60,7 +61,11 @@ func (o *single) rehearse() error {
 		return withForceAdvice(refusalOf(step))
 	}
 	o.tell()
-	return o.Done(o.planned, "Planned: %s %s. Nothing was changed.", name(step.ConfigKey), step.Outcome)
+	source := ""
+	if step.Source != nil {
+		source = fmt.Sprint(" with the content of revision ", step.Source.Revision)
+	}
+	return o.Done(o.planned, "Planned: %s %s%s. Nothing was changed.", name(step.ConfigKey), step.Outcome, source)
 }
 
 // run commits the change. The result has what the node did, and the listeners that the plan counted.

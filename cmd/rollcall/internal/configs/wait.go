@@ -86,7 +86,7 @@ func (s session) awaitAll(ctx context.Context, arrivals []arrival) error {
 			matches := func(l apiv1.ConfigListener) bool { return l.Gray != nil && l.Gray.Name == gray.Name }
 			if r.Total == len(r.Listeners) && !slices.ContainsFunc(r.Listeners, matches) {
 				return cli.Exitf(cli.ExitDiffers, "the gray content %s (%s) reaches no listener: 0 of %d get it, so nobody tries it.\n"+
-					"rollcall configs listeners %s -n %s shows them", gray.Name, audience(gray), r.Total, name(a.key), a.key.Namespace)
+					"rollcall configs listeners %s -n %s -o yaml shows their addresses, tags and labels", gray.Name, audience(gray), r.Total, name(a.key), a.key.Namespace)
 			}
 		}
 	}

@@ -1,11 +1,13 @@
 package fsm
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
 	"unsafe"
 
+	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -66,5 +68,34 @@ func TestHistory_SurvivesARestoreWithSharedBytes(t *testing.T) {
 	}
 	if got.Weight() != want.Weight() || unsafe.StringData(got.Versions[0].Content) != unsafe.StringData(got.Formal.Content) {
 		t.Errorf("the key weighs %+v instead of %+v, or equal versions are copies", got.Weight(), want.Weight())
+	}
+}
+
+func TestSnapshot_HoldsEqualTextsOnceFromTheLevelOn(t *testing.T) {
+	n := newNode(t)
+	n.ok(command.FeatureLevel{Level: command.LevelHistory - 1})
+	for i := range 12 {
+		n.ok(writeOf(putConfig(fmt.Sprint("k", i/6), strings.Repeat(fmt.Sprint(i%2), 1000))))
+	}
+	copies := func() (count int) {
+		file := save(t, n.FSM)
+		f := newFSM(t, Options{})
+		if load(t, f, file); contents(t, f) != contents(t, n.FSM) {
+			t.Error("the snapshot gives another state")
+		}
+		r, _, err := snapshot.NewReader(bytes.NewReader(file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		for frame, block, _ := r.Frame(); frame == snapshot.FrameBlock; frame, block, _ = r.Frame() {
+			count += bytes.Count(block, bytes.Repeat([]byte("1"), 1000))
+		}
+		return count
+	}
+	below := copies()
+	n.ok(command.FeatureLevel{Level: command.LevelHistory})
+	if from := copies(); below != 6 || from != 2 {
+		t.Errorf("two keys hold a text %d times below the level, and %d times from it on", below, from)
 	}
 }

@@ -19,13 +19,14 @@ type record struct {
 
 func (r record) decode() (codec.Record, error) { return codec.DecodeRecord(string(r.bytes)) }
 
-// eachRecord calls visit for the records of a snapshot, in order.
+// eachRecord calls visit for the whole records of a snapshot, in order.
 func eachRecord(from io.Reader, visit func(record) error) (codec.SnapshotHeader, error) {
 	r, header, err := snapshot.NewReader(from)
 	if err != nil {
 		return header, err
 	}
 	defer r.Close()
+	unpacker := codec.Unpacker{Level: header.Level}
 	for {
 		frame, block, err := r.Frame()
 		if err != nil || frame != snapshot.FrameBlock {
@@ -35,6 +36,11 @@ func eachRecord(from io.Reader, visit func(record) error) (codec.SnapshotHeader,
 			bytes, n := protowire.ConsumeBytes(block)
 			if n < 0 {
 				return header, protowire.ParseError(n)
+			}
+			if whole, err := unpacker.Unpack(bytes); err != nil {
+				return header, err
+			} else if whole != nil {
+				bytes = whole
 			}
 			kind, _, _ := protowire.ConsumeTag(bytes)
 			if err := visit(record{codec.RecordKind(kind), bytes}); err != nil {

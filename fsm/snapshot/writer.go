@@ -48,6 +48,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 type Writer struct {
 	to      *bufio.Writer
 	zip     *zstd.Encoder
+	packer  codec.Packer
 	block   []byte
 	stored  []byte
 	buf     []byte
@@ -61,7 +62,7 @@ func NewWriter(to io.Writer, h codec.SnapshotHeader) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Writer{to: bufio.NewWriterSize(to, 1<<20), zip: zip}
+	w := &Writer{to: bufio.NewWriterSize(to, 1<<20), zip: zip, packer: codec.Packer{Level: h.Level}}
 	_, w.err = w.to.WriteString(magic)
 	w.write(binary.BigEndian.AppendUint32(nil, versionOf(h.Level)))
 	content := codec.AppendSnapshotHeader(nil, h)
@@ -79,10 +80,10 @@ func (w *Writer) Err() error { return w.err }
 // Scratch is an empty buffer for the next record.
 func (w *Writer) Scratch() []byte { return w.buf[:0] }
 
-// Record adds one record and keeps its memory for the next Scratch.
+// Record adds one whole record and keeps its memory for the next Scratch.
 func (w *Writer) Record(r []byte) {
 	w.buf = r
-	w.block = codec.AppendRecord(w.block, r)
+	w.block = codec.AppendRecord(w.block, w.packer.Pack(r))
 	w.records++
 	if len(w.block) >= blockSize {
 		w.closeBlock()

@@ -31,10 +31,11 @@ type builder struct {
 	owned     []registry.InstanceKey // by a session
 	ids       map[string]string      // of sessions
 	configs   configReader
+	unpacker  codec.Unpacker
 }
 
 func newBuilder(h codec.SnapshotHeader) *builder {
-	b := &builder{header: h, state: New(), texts: intern.New()}
+	b := &builder{header: h, state: New(), texts: intern.New(), unpacker: codec.Unpacker{Level: h.Level}}
 	b.state.Sum = Sum{}
 	b.state.Index, b.state.Term = h.Index, h.Term
 	return b
@@ -49,8 +50,14 @@ func (b *builder) block(content []byte) error {
 			return fmt.Errorf("record %d: %w", b.records+1, err)
 		}
 		end := len(content) - len(after)
-		b.state.Sum.Add(HashOf(content[end-len(record) : end]))
+		stored := content[end-len(record) : end]
 		b.records++
+		if whole, err := b.unpacker.Unpack(stored); err != nil {
+			return fmt.Errorf("record %d: %w", b.records, err)
+		} else if whole != nil {
+			stored, record = whole, string(whole)
+		}
+		b.state.Sum.Add(HashOf(stored))
 		if err := b.record(record); err != nil {
 			return fmt.Errorf("record %d: %w", b.records, err)
 		}

@@ -16,6 +16,13 @@ type ConfigVersion struct {
 
 // AppendConfigVersion appends the record of one version of a configuration.
 func AppendConfigVersion(b []byte, k config.Key, v *config.Version) []byte {
+	return appendStoredVersion(b, k, v, 0)
+}
+
+// fieldContentOf holds a reference; see Packer.
+const fieldContentOf = 28
+
+func appendStoredVersion(b []byte, k config.Key, v *config.Version, contentOf uint64) []byte {
 	e := &wire.Encoder{Buf: b}
 	mark := e.Begin(protowire.Number(RecordConfigVersion))
 	value.WriteConfig(e, k, v.Gray, &v.Value)
@@ -28,6 +35,7 @@ func AppendConfigVersion(b []byte, k config.Key, v *config.Version) []byte {
 	value.WriteOrigin(e, 21, &v.Author)
 	e.Str(24, v.Reason)
 	value.WriteCause(e, 25, v.Cause)
+	e.Uint(fieldContentOf, contentOf)
 	e.End(mark)
 	return e.Buf
 }

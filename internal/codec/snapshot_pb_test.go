@@ -2278,6 +2278,9 @@ type ConfigVersion struct {
 	Cause         uint32 `protobuf:"varint,25,opt,name=cause,proto3" json:"cause,omitempty"`
 	CauseRevision uint64 `protobuf:"varint,26,opt,name=cause_revision,json=causeRevision,proto3" json:"cause_revision,omitempty"`
 	CauseGray     string `protobuf:"bytes,27,opt,name=cause_gray,json=causeGray,proto3" json:"cause_gray,omitempty"`
+	// From feature level 10 on, in place of content: the revision of an earlier record of this key that holds it.
+	// Digests cover the record with the content and without this field.
+	ContentOf     uint64 `protobuf:"varint,28,opt,name=content_of,json=contentOf,proto3" json:"content_of,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2501,6 +2504,13 @@ func (x *ConfigVersion) GetCauseGray() string {
 	return ""
 }
 
+func (x *ConfigVersion) GetContentOf() uint64 {
+	if x != nil {
+		return x.ContentOf
+	}
+	return 0
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -2717,7 +2727,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12\x17\n" +
-	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\xc1\x05\n" +
+	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\xe0\x05\n" +
 	"\rConfigVersion\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
@@ -2748,7 +2758,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x05cause\x18\x19 \x01(\rR\x05cause\x12%\n" +
 	"\x0ecause_revision\x18\x1a \x01(\x04R\rcauseRevision\x12\x1d\n" +
 	"\n" +
-	"cause_gray\x18\x1b \x01(\tR\tcauseGrayb\x06proto3"
+	"cause_gray\x18\x1b \x01(\tR\tcauseGray\x12\x1d\n" +
+	"\n" +
+	"content_of\x18\x1c \x01(\x04R\tcontentOfb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once

@@ -67,7 +67,7 @@ func Read(file io.Reader) (*Outline, error) {
 			return nil, fmt.Errorf("read the head of the backup: %w", err)
 		}
 	}
-	r, _, err := snapshot.NewReader(from)
+	r, header, err := snapshot.NewReader(from)
 	if err != nil {
 		return nil, err
 	}
@@ -77,22 +77,28 @@ func Read(file io.Reader) (*Outline, error) {
 		ephemeral: map[registry.InstanceKey]bool{}, edited: map[registry.InstanceKey]bool{}, overrides: map[registry.InstanceKey]override{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
 	}
+	unpacker := &codec.Unpacker{Level: header.Level}
 	for {
 		frame, block, err := r.Frame()
 		if err != nil || frame != snapshot.FrameBlock {
 			return o, err
 		}
-		if err := o.addBlock(string(block)); err != nil {
+		if err := o.addBlock(string(block), unpacker); err != nil {
 			return nil, err
 		}
 	}
 }
 
-func (o *Outline) addBlock(block string) error {
+func (o *Outline) addBlock(block string, unpacker *codec.Unpacker) error {
 	for block != "" {
 		text, rest, err := codec.NextRecord(block)
 		if err != nil {
 			return err
+		}
+		if whole, err := unpacker.Unpack([]byte(text)); err != nil {
+			return err
+		} else if whole != nil {
+			text = string(whole)
 		}
 		r, err := codec.DecodeRecord(text)
 		if err != nil {

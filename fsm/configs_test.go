@@ -79,7 +79,7 @@ func genConfigWrites(t *rapid.T) (writes []command.Command) {
 		}
 		if rapid.Bool().Draw(t, "bounded") {
 			scope := config.Scope{Namespace: rapid.SampledFrom([]string{"", w.Ops[0].Key.Namespace}).Draw(t, "scope"), OnlyHistory: rapid.Bool().Draw(t, "history")}
-			w.Reason, w.Bounds = "why", []config.Bound{{Scope: scope, Bytes: rapid.Int64Range(0, 3000).Draw(t, "bound")}}
+			w.Reason, w.Bounds = "why", []config.Bound{{Scope: scope, Bytes: rapid.Int64Range(0, 3000).Draw(t, "bound"), Purges: rapid.Bool().Draw(t, "purges")}}
 		}
 		writes = append(writes, w)
 	}

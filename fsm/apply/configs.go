@@ -24,10 +24,13 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 		t.State.ReplaceConfig(r)
 	}
 	dropExpiredConfigs(t)
-	onlyRepeats := config.OnlyRepeats(plan)
+	onlyEquals := config.KeepsTexts(plan)
 	for _, ceiling := range ceilings {
-		for r := range t.State.Configs.Excess(ceiling, onlyRepeats) {
+		for r := range t.State.Configs.Excess(ceiling, onlyEquals) {
 			t.State.ReplaceConfig(r)
+		}
+		for _, c := range t.State.Configs.Purges(ceiling, last) {
+			purgeConfig(t, c)
 		}
 	}
 	return t.Done(slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))

@@ -23,7 +23,15 @@ func (s *State) ReplaceConfig(r config.Replacement) {
 
 func (s *State) storeConfig(r config.Replacement) {
 	s.Configs.Replace(r)
+	s.countConfigs()
+}
+
+// countConfigs estimates for the member that needs most: below command.LevelHistory one may share no texts.
+func (s *State) countConfigs() {
 	s.ledger.Totals[usage.Configs] = s.Configs.Weight("").Total()
+	if s.Globals.Level < command.LevelHistory {
+		s.ledger.Totals[usage.Configs] = s.Configs.Unshared()
+	}
 }
 
 // ConfigWeights is what configurations hold.

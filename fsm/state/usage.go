@@ -17,8 +17,9 @@ func (s *State) SettleUsage() usage.Summary {
 	if s.counted != s.Accounts {
 		s.counted, l.Totals[usage.Access] = s.Accounts, usage.Accounts(s.Accounts)
 	}
+	s.countConfigs() // the level may have risen
 	l.Departures.Expire(s.Globals.LastTime)
-	return usage.Summary{Bytes: l.Totals.Sum(), Quotas: s.Quotas, Level: s.Globals.Level, Configs: s.Configs.Weight("")}
+	return usage.Summary{Bytes: l.Totals.Sum(), Quotas: s.Quotas, Level: s.Globals.Level, Configs: s.Configs.Weight(""), Hold: s.Globals.ConfigHold}
 }
 
 // CountClaims counts claims that wait: sign is 1 when they come and -1 when they go.

@@ -19,12 +19,19 @@ func limitsConfigs(quotas registry.Quotas, w config.Write) bool {
 	return slices.ContainsFunc(w.Ops, func(op config.Op) bool { return quotas.Get(op.Key.Namespace).ConfigBytes != 0 })
 }
 
-// judgeConfigs refuses a write only for what it needs after all spare history has given way.
-func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending) *refusal {
-	summary, needs := g.state.Summary(), int64(0)
+// judgeConfigs refuses a write only for what it needs after all spare history has given way, and with
+// purging the deleted keys too.
+func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending, purging bool) *refusal {
+	summary, weights, needs := g.state.Summary(), v.ConfigWeights(), int64(0)
+	purgeable := func(namespace string) int64 {
+		if purging {
+			return weights.Purgeable(namespace)
+		}
+		return 0
+	}
 	for _, namespace := range slices.Sorted(maps.Keys(d.ConfigNeeds)) {
-		adds, limit, held := d.ConfigNeeds[namespace], summary.Quotas.Get(namespace).ConfigBytes, v.ConfigWeights().Weight(namespace)
-		if needs += adds; limit != 0 && adds > 0 && held.Needed()+p.configs[namespace]+adds > limit {
+		adds, limit, held := d.ConfigNeeds[namespace], summary.Quotas.Get(namespace).ConfigBytes, weights.Weight(namespace)
+		if needs += adds; limit != 0 && adds > 0 && held.Needed()-purgeable(namespace)+p.configs[namespace]+adds > limit {
 			return &refusal{limitConfigBytes, fmt.Sprintf(
 				"quota exceeded: namespace %q has a quota of %d bytes for configurations, holds %d in contents and %d in previous or deleted ones, and this request adds %d",
 				namespace, limit, held.Contents+p.configs[namespace], held.History-held.Spare, adds), registry.ErrTooManyInstances}
@@ -34,9 +41,32 @@ func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending) *refusal {
 		return nil
 	}
 	if summary.Level >= command.LevelHistory {
-		needs -= max(v.ConfigWeights().Weight("").Spare-p.configs[""], 0)
+		needs -= max(weights.Weight("").Spare+purgeable("")-p.configs[""], 0)
 	}
 	return g.budget.Load().judge(v, &usage.Demand{Other: needs}, p)
+}
+
+// judgeWrite lets deleted keys give way to a write that is refused otherwise. Under the hold they stay,
+// since a listener keeps its copy of a key without history.
+func (g *Gate) judgeWrite(v usage.View, d *usage.Demand, p pending) (refused *refusal, purges bool) {
+	summary := g.state.Summary()
+	refused = g.judgeConfigs(v, d, p, false)
+	if refused == nil || summary.Level < command.LevelHistory || g.judgeConfigs(v, d, p, true) != nil {
+		return refused, false
+	}
+	if summary.Hold == config.HoldSet {
+		refused.reason += "; deleted configurations do not give way while the hold is set (rollcall configs hold)"
+		return refused, false
+	}
+	return nil, true
+}
+
+// boundDeletion is the ticket of a write without a Put. It is never refused, but moves contents into the history.
+func (g *Gate) boundDeletion(w config.Write) (ticket Ticket) {
+	if slices.ContainsFunc(w.Ops, func(op config.Op) bool { return op.Action == config.Delete }) {
+		g.state.Inspect(func(v usage.View) { ticket.bounded = g.boundAll(w, v, false) })
+	}
+	return ticket
 }
 
 // boundHistory returns w with the bound of the history's share, or nil if it needs none.
@@ -53,7 +83,7 @@ func (g *Gate) boundHistory(w config.Write, s *usage.Summary) *config.Write {
 
 // boundAll is boundHistory for a write that may meet a quota or the reserve. The narrowest bounds come
 // first, since what they free counts for the others.
-func (g *Gate) boundAll(w config.Write, v usage.View) *config.Write {
+func (g *Gate) boundAll(w config.Write, v usage.View, purges bool) *config.Write {
 	b, s := g.budget.Load(), g.state.Summary()
 	bounded := g.boundHistory(w, s)
 	if bounded == nil {
@@ -71,6 +101,9 @@ func (g *Gate) boundAll(w config.Write, v usage.View) *config.Write {
 	bounded.Bounds = append(bounds, bounded.Bounds...)
 	if held := s.Configs.Total(); b.Bytes != 0 {
 		bounded.Bounds = append(bounded.Bounds, g.marks.bound(config.Scope{}, b.Bytes-b.percent(reservePercent)-(s.Bytes-held), held, b))
+	}
+	for i := range bounded.Bounds {
+		bounded.Bounds[i].Purges = purges && !bounded.Bounds[i].OnlyHistory
 	}
 	return bounded
 }

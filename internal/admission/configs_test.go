@@ -3,6 +3,7 @@ package admission_test
 import (
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -160,4 +161,124 @@ func TestConfigQuota_CountsWritesInFlight(t *testing.T) {
 	l.refuses(publishIn("dev", "b", 0, 6000), "quota exceeded")
 	ticket.Release()
 	l.must(publishIn("dev", "b", 0, 6000))
+}
+
+func deleteIn(namespace string, dataID any, g config.Gray) config.Write {
+	return config.Write{Ops: []config.Op{{Action: config.Delete, Key: config.NewKey(namespace, "g", fmt.Sprint(dataID)), Gray: g}}}
+}
+
+func TestHistory_KeepsItsShareThroughCycles(t *testing.T) {
+	const bytes = 1 << 20
+	beta, random := config.Beta("127.0.0.9"), rand.New(rand.NewPCG(1, 2))
+	for name, cycle := range map[string]func(w config.Write, k int) []command.Command{
+		"gray": func(w config.Write, k int) []command.Command {
+			w.Ops[0].Gray = beta
+			return []command.Command{w, deleteIn("dev", k, beta)}
+		},
+		"deletion": func(w config.Write, k int) []command.Command {
+			return []command.Command{w, deleteIn("dev", k, config.Gray{})}
+		},
+		"repeat": func(w config.Write, _ int) []command.Command {
+			w.Ops[0].Content = w.Ops[0].Content[:100+random.IntN(900)]
+			return []command.Command{w, w}
+		},
+	} {
+		l := newLeader(t)
+		l.limit(bytes)
+		for i := range 300 {
+			l.must(cycle(publishIn("dev", i%6, i, 4000), i%6)...)
+		}
+		if held := l.configs().History; held > usage.HistoryShare(bytes)+2000 {
+			t.Errorf("%s: the history takes %d bytes, its share is %d", name, held, usage.HistoryShare(bytes))
+		}
+	}
+}
+
+func TestDeletion_IsTakenAndTrimsOnlyWhatItAdds(t *testing.T) {
+	l := newLeader(t)
+	for i := range 30 {
+		l.must(publishIn("dev", "large", i, 10_000))
+	}
+	l.must(publishIn("dev", "doomed", 0, 15_000))
+	before := l.configs().History
+	l.limit(100 << 10)
+	l.must(deleteIn("dev", "doomed", config.Gray{}))
+	if after := l.configs().History; after > before || after < before-12_000 || l.stored("dev", "doomed").Previous("") == nil {
+		t.Errorf("the deletion took the history from %d to %d bytes", before, after)
+	}
+}
+
+func TestWrite_IsJudgedByEachOfItsContents(t *testing.T) {
+	l := newLeader(t)
+	l.limit(512 << 10)
+	l.must(command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: 10_000}})
+	for namespace, refusal := range map[string]string{"dev": "quota exceeded", "prod": "state budget exceeded"} {
+		l.must(publishIn(namespace, "a", 0, 10))
+		for _, second := range []config.Write{publishIn(namespace, "a", 2, 10), deleteIn(namespace, "a", config.Gray{})} {
+			l.refuses(config.Write{Ops: append(publishIn(namespace, "a", 1, 600_000).Ops, second.Ops...)}, refusal)
+		}
+	}
+}
+
+func TestHistory_SwitchesCostNoOtherVersionWhenTheShareIsFull(t *testing.T) {
+	l := newLeader(t)
+	l.limit(256 << 10)
+	for i := range 60 {
+		l.must(publishIn("dev", "switch", i, 1000))
+	}
+	oldest := l.stored("dev", "switch").Versions[0]
+	for i := range 60 {
+		l.must(publishIn("dev", "switch", 58+i%2, 1000))
+	}
+	if got := l.stored("dev", "switch").Versions[0]; got != oldest {
+		t.Errorf("the history began with %.6s, and now with %.6s", oldest.Content, got.Content)
+	}
+}
+
+func TestDeletedKeys_GiveWayOnlyToAPublishThatWouldBeRefused(t *testing.T) {
+	const bytes = 1 << 20
+	for _, quota := range []int64{0, bytes / 2} {
+		l := newLeader(t)
+		l.limit(bytes)
+		l.must(command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: quota}},
+			publishIn("prod", "gone", 0, 100), deleteIn("prod", "gone", config.Gray{}))
+		for i := range 100 {
+			l.must(publishIn("dev", i, i, 30_000), deleteIn("dev", i, config.Gray{}))
+			if i == 12 && l.stored("dev", 0) == nil { // far beyond the share
+				t.Fatal("a deleted key went although there was room")
+			}
+		}
+		if l.stored("dev", 0) != nil || l.stored("dev", 88) == nil || l.used() > bytes*88/100 || quota != 0 && l.configs().Total() > quota+3000 {
+			t.Errorf("quota %d: configurations hold %+v, or the wrong keys went", quota, l.configs())
+		}
+		if kept := l.stored("prod", "gone") != nil; kept != (quota != 0) {
+			t.Errorf("quota %d: the oldest deleted key of another namespace was kept: %t", quota, kept)
+		}
+	}
+}
+
+// Under the hold, a listener would keep its copy of a key without history.
+func TestDeletedKeys_StayWhileTheHoldIsSet(t *testing.T) {
+	l := newLeader(t)
+	l.must(config.HoldChange{}, command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: 10_000}},
+		publishIn("dev", "a", 0, 6000), deleteIn("dev", "a", config.Gray{}))
+	l.refuses(publishIn("dev", "b", 0, 6000), "while the hold is set")
+	l.must(config.HoldChange{Release: true}, publishIn("dev", "b", 0, 6000))
+}
+
+func TestEqualTexts_CountAsCopiesWhileAMemberMayHoldThem(t *testing.T) {
+	for _, texts := range []int{1, 2} {
+		l := newLeaderAt(t, command.LevelHistory-1)
+		l.limit(1 << 20)
+		taken := 0
+		for taken < 40 && l.write(publishIn("dev", "a", taken%texts, 40_000)) == nil {
+			taken++
+		}
+		if taken < 15 || taken*40_000 > 1<<20 || l.used() < int64(taken)*40_000 {
+			t.Errorf("%d publishes of 40,000 bytes were taken, and count as %d", taken, l.used())
+		}
+		if l.apply(command.FeatureLevel{Level: command.LevelHistory}); l.used() > 120_000 {
+			t.Errorf("the state still counts as %d bytes when all members share", l.used())
+		}
+	}
 }

@@ -95,6 +95,10 @@ func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 	if !known {
 		return g.check(c)
 	}
+	w, writesConfigs := c.(config.Write)
+	if most == 0 && writesConfigs {
+		return g.boundDeletion(w), nil
+	}
 	if most == 0 {
 		return Ticket{}, nil
 	}
@@ -102,7 +106,6 @@ func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 	inFlight := g.unchecked.Add(most) + g.inFlight.bytes.Load()
 	summary := g.state.Summary()
 	limited := summary.Quotas.Get(namespace).Limit != registry.Amount{}
-	w, writesConfigs := c.(config.Write)
 	if !limited && !limitsConfigs(summary.Quotas, w) && g.budget.Load().openToAll(summary.Bytes+inFlight) {
 		ticket := Ticket{gate: g, unchecked: most}
 		if writesConfigs {
@@ -143,11 +146,13 @@ func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *r
 		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 && d.ConfigNeeds == nil {
 			return
 		}
-		refused := g.judge(v, d, g.inFlight.beside(d))
-		if refused != nil && g.judge(v, d, pending{}) == nil {
-			// Some of what is in flight may be in the state already.
-			g.inFlight.refresh(v)
-			refused = g.judge(v, d, g.inFlight.beside(d))
+		refused, purges := g.judge(v, d, g.inFlight.beside(d))
+		if refused != nil {
+			if alone, _ := g.judge(v, d, pending{}); alone == nil {
+				// Some of what is in flight may be in the state already.
+				g.inFlight.refresh(v)
+				refused, purges = g.judge(v, d, g.inFlight.beside(d))
+			}
 		}
 		if refused != nil {
 			g.refusals.WithLabelValues(refused.limit).Inc()
@@ -156,7 +161,7 @@ func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *r
 		}
 		ticket = Ticket{gate: g, checked: g.inFlight.add(c, *d)}
 		if w, is := c.(config.Write); is {
-			ticket.bounded = g.boundAll(w, v)
+			ticket.bounded = g.boundAll(w, v, purges)
 		}
 	})
 	return ticket, err
@@ -168,15 +173,16 @@ type refusal struct {
 	kind          *registry.Error
 }
 
-func (g *Gate) judge(v usage.View, d *usage.Demand, p pending) *refusal {
+// judge also reports whether the demand fits only if deleted configurations give way.
+func (g *Gate) judge(v usage.View, d *usage.Demand, p pending) (_ *refusal, purges bool) {
 	if limit, limited := g.state.Summary().Quotas.Of(d.Service.Namespace); limited {
 		if refused := judgeQuota(v.Ledger(), limit, d, p.namespace); refused != nil {
-			return refused
+			return refused, false
 		}
 	}
 	p.bytes += g.unchecked.Load()
 	if d.ConfigNeeds != nil {
-		return g.judgeConfigs(v, d, p)
+		return g.judgeWrite(v, d, p)
 	}
-	return g.budget.Load().judge(v, d, p)
+	return g.budget.Load().judge(v, d, p), false
 }

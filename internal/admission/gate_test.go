@@ -26,11 +26,13 @@ type leader struct {
 	now   int64
 }
 
-func newLeader(tb testing.TB) *leader {
+func newLeader(tb testing.TB) *leader { return newLeaderAt(tb, fsm.Level) }
+
+func newLeaderAt(tb testing.TB, level uint32) *leader {
 	l := &leader{tb: tb, state: fsm.New(fsm.Options{}), now: 1_000_000}
 	tb.Cleanup(l.state.Close)
 	l.Gate = admission.New(l.state.Meter(), admission.Budget{Bytes: budget, Node: "n1"}, nil)
-	l.apply(command.FeatureLevel{Level: fsm.Level})
+	l.apply(command.FeatureLevel{Level: level})
 	return l
 }
 

@@ -4659,9 +4659,11 @@ func (x *ConfigWrite) GetBounds() []*ConfigBound {
 type ConfigBound struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty for the whole cluster.
-	Namespace     string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
-	OnlyHistory   bool   `protobuf:"varint,2,opt,name=only_history,json=onlyHistory,proto3" json:"only_history,omitempty"`
-	Bytes         int64  `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Namespace   string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	OnlyHistory bool   `protobuf:"varint,2,opt,name=only_history,json=onlyHistory,proto3" json:"only_history,omitempty"`
+	Bytes       int64  `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// The oldest deleted keys go too, once nothing is spare.
+	Purges        bool `protobuf:"varint,4,opt,name=purges,proto3" json:"purges,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4715,6 +4717,13 @@ func (x *ConfigBound) GetBytes() int64 {
 		return x.Bytes
 	}
 	return 0
+}
+
+func (x *ConfigBound) GetPurges() bool {
+	if x != nil {
+		return x.Purges
+	}
+	return false
 }
 
 type ConfigHold struct {
@@ -5363,11 +5372,12 @@ const file_log_proto_rawDesc = "" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12+\n" +
 	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\x12\x16\n" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x124\n" +
-	"\x06bounds\x18\x06 \x03(\v2\x1c.rollcall.log.v1.ConfigBoundR\x06bounds\"d\n" +
+	"\x06bounds\x18\x06 \x03(\v2\x1c.rollcall.log.v1.ConfigBoundR\x06bounds\"|\n" +
 	"\vConfigBound\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12!\n" +
 	"\fonly_history\x18\x02 \x01(\bR\vonlyHistory\x12\x14\n" +
-	"\x05bytes\x18\x03 \x01(\x03R\x05bytes\"&\n" +
+	"\x05bytes\x18\x03 \x01(\x03R\x05bytes\x12\x16\n" +
+	"\x06purges\x18\x04 \x01(\bR\x06purges\"&\n" +
 	"\n" +
 	"ConfigHold\x12\x18\n" +
 	"\arelease\x18\x01 \x01(\bR\arelease\"\xe5\x04\n" +

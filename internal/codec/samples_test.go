@@ -102,7 +102,7 @@ var samples = map[string]command.Command{
 	"config-write-bounded": config.Write{Reason: "工单 7", Ops: []config.Op{
 		{Action: config.Put, Key: sampleVersion.Key, Cause: config.Cause{Kind: config.Promoted, From: 300, Gray: "beta"}},
 		{Action: config.Trim, Key: sampleVersion.Key, Through: 200},
-	}, Bounds: []config.Bound{{Scope: config.Scope{OnlyHistory: true}, Bytes: 1 << 20}, {Scope: config.Scope{Namespace: "dev"}}}},
+	}, Bounds: []config.Bound{{Scope: config.Scope{OnlyHistory: true}, Bytes: 1 << 20}, {Scope: config.Scope{Namespace: "dev"}, Purges: true}}},
 	"quota-set-configs":    command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: 1 << 20}},
 	"token-create-configs": command.TokenCreate{Token: account.APIToken{Name: "deploy", ConfigAction: "rw"}},
 	"quota-set":            command.QuotaSet{Quota: sampleQuota},

@@ -22,6 +22,8 @@ type Scope struct {
 type Bound struct {
 	Scope
 	Bytes int64
+	// Purges lets the oldest deleted keys go too, once nothing is spare.
+	Purges bool
 }
 
 // holdings know who holds how much.
@@ -42,13 +44,13 @@ func newHoldings() holdings {
 	}
 }
 
-// givesWay puts keys with spare repeats first, so that those never push out another version, and then
+// givesWay puts keys with spare repeats or returns first, so that those never push out another version, and then
 // the largest holders.
 func givesWay(a, b *Config) int {
 	switch {
-	case a.hasSpareRepeats == b.hasSpareRepeats:
+	case a.hasSpareEquals == b.hasSpareEquals:
 		return cmp.Or(cmp.Compare(b.weight.Spare, a.weight.Spare), a.Key.Compare(b.Key))
-	case a.hasSpareRepeats:
+	case a.hasSpareEquals:
 		return -1
 	}
 	return 1
@@ -100,12 +102,12 @@ func (h *holdings) Ceilings(bounds []Bound) []Bound {
 }
 
 // Excess yields trimmings until a bound holds or nothing is spare. The caller carries out each before it
-// takes the next. With onlyRepeats no other version goes.
-func (h *holdings) Excess(b Bound, onlyRepeats bool) iter.Seq[Replacement] {
+// takes the next. With onlyEquals no text goes.
+func (h *holdings) Excess(b Bound, onlyEquals bool) iter.Seq[Replacement] {
 	return func(yield func(Replacement) bool) {
 		for h.held(b.Scope) > b.Bytes {
 			c := h.first(b.Namespace)
-			if c == nil || onlyRepeats && !c.hasSpareRepeats || !yield(Replacement{c.Key, c, c.trimmed(c.nextCut())}) {
+			if c == nil || onlyEquals && !c.hasSpareEquals || !yield(Replacement{c.Key, c, c.trimmed(c.nextCut())}) {
 				return
 			}
 		}
@@ -118,7 +120,7 @@ func (h *holdings) first(namespace string) (first *Config) {
 		first, _ = h.inCluster.Min()
 		return first
 	}
-	least := &Config{Key: Key{Namespace: namespace}, hasSpareRepeats: true, weight: Weight{Spare: 1 << 62}}
+	least := &Config{Key: Key{Namespace: namespace}, hasSpareEquals: true, weight: Weight{Spare: 1 << 62}}
 	h.inNamespace.Ascend(least, func(c *Config) bool {
 		if c.Key.Namespace == namespace {
 			first = c
@@ -128,11 +130,15 @@ func (h *holdings) first(namespace string) (first *Config) {
 	return first
 }
 
-// OnlyRepeats reports whether a plan adds nothing but versions that change nothing.
-func OnlyRepeats(plan []Replacement) bool {
+// KeepsTexts reports whether a plan adds nothing but versions with the text of the one before, and no larger attributes.
+func KeepsTexts(plan []Replacement) bool {
 	return !slices.ContainsFunc(plan, func(r Replacement) bool {
 		return r.After != nil && slices.ContainsFunc(r.After.Versions, func(v *Version) bool {
-			return r.Before.Version(v.Revision) == nil && !r.After.Repeats(v)
+			if r.Before.Version(v.Revision) != nil {
+				return false
+			}
+			before := r.After.Before(v)
+			return before == nil || !before.sameText(v) || v.Size() > before.Size()
 		})
 	})
 }
@@ -150,7 +156,7 @@ func PlanTrim(configs iter.Seq[*Config], keep int64) (cuts []Cut) {
 	for c := range configs {
 		h.replace(Replacement{Key: c.Key, After: c})
 	}
-	for r := range h.Excess(Bound{Scope{OnlyHistory: true}, keep}, false) {
+	for r := range h.Excess(Bound{Scope: Scope{OnlyHistory: true}, Bytes: keep}, false) {
 		if planned[r.Key] == nil {
 			planned[r.Key] = &Cut{Replacement: r}
 		}

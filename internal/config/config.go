@@ -1,6 +1,6 @@
 // Package config is the domain of configurations: texts under a key, with attributes, gray contents
 // and a history. It holds every rule about them, and the protocols only translate. It is pure, like
-// registry. Whatever Store.PlanAt, Store.Excess and Store.Expired depend on is a rule of Apply, limits
+// registry. Whatever Store.PlanAt, Store.Excess, Store.Purges and Store.Expired depend on is a rule of Apply, limits
 // and weights included, so changing it needs a new feature level.
 package config
 
@@ -104,8 +104,9 @@ type Config struct {
 	// Versions are the present contents and what the history needs, the oldest first.
 	Versions []*Version
 
-	weight          Weight
-	hasSpareRepeats bool
+	weight         Weight
+	unshared       int64
+	hasSpareEquals bool
 }
 
 // Assemble makes a Config of its versions, which ascend by revision. It is nil without any.

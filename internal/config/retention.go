@@ -11,10 +11,10 @@ const (
 	MaxHistory = 100
 	// MaxRepeats bounds the versions that changed nothing.
 	MaxRepeats = 10
-	// MaxReturns bounds the versions to which a later one has returned.
+	// MaxReturns bounds the versions whose text a later one has again.
 	MaxReturns = 50
 	// MaxHistoryBytes bounds the contents that were replaced or deleted, and apart from them the equal
-	// ones, of which snapshots hold copies.
+	// ones, each of which a digest must read.
 	MaxHistoryBytes = 8 << 20
 )
 
@@ -24,10 +24,11 @@ type role uint8
 const (
 	// served is a present content.
 	served role = iota
-	// kept is a previous content, the version that a present one repeats, or a deletion that is in effect.
+	// kept is a previous content, the version that first had a present text, or a deletion that is in effect.
 	kept
 	spare
-	spareRepeat
+	// spareEqual is a repeat or a return. It goes first, since no text goes with it.
+	spareEqual
 
 	roles
 )
@@ -37,7 +38,8 @@ type part struct {
 	role role
 	// earlier is the position of the stored version before it with its gray name, or -1.
 	earlier int
-	repeats bool
+	// repeats is set if it changed nothing, and returned as markReturns says.
+	repeats, returned bool
 }
 
 // parts has one element for each version. Of deleted gray contents, whose names have no limit, only one
@@ -49,7 +51,7 @@ func (c *Config) parts() []part {
 		if earlier, found := last[v.Gray.Name]; found {
 			parts[i].earlier = earlier
 			if v.Replaces != 0 && v.repeats(c.Versions[earlier]) {
-				parts[i].role, parts[i].repeats = spareRepeat, true
+				parts[i].role, parts[i].repeats = spareEqual, true
 			}
 		}
 		last[v.Gray.Name] = i
@@ -59,13 +61,14 @@ func (c *Config) parts() []part {
 			c.keep(parts, i)
 		}
 	}
+	c.markReturns(parts)
 	return parts
 }
 
 // keep marks what must stay of one content, whose last version is at a position.
 func (c *Config) keep(parts []part, at int) {
 	last, i := c.Versions[at], at
-	for parts[i].repeats {
+	for !last.Deleted() && c.Versions[i].Replaces != 0 && parts[i].earlier >= 0 && c.Versions[parts[i].earlier].sameText(last) {
 		i = parts[i].earlier
 	}
 	if parts[i].role = kept; !last.Deleted() {
@@ -79,7 +82,7 @@ func (c *Config) keep(parts []part, at int) {
 	}
 }
 
-// trimmed is c without its spare repeats, and without the other spare versions up to a revision.
+// trimmed is c without its spare repeats and returns, and without the other spare versions up to a revision.
 func (c *Config) trimmed(through uint64) *Config {
 	if c.Weight().Spare == 0 {
 		return c
@@ -93,12 +96,12 @@ func (c *Config) trimmed(through uint64) *Config {
 	if len(rest) == len(c.Versions) {
 		return c
 	}
-	return Assemble(c.Key, rest)
+	return Assemble(c.Key, rest).trimmed(0) // a deletion may have lost what it deleted
 }
 
 // nextCut is the revision for the least trimming that frees anything.
 func (c *Config) nextCut() uint64 {
-	if c.hasSpareRepeats {
+	if c.hasSpareEquals {
 		return 0
 	}
 	return c.Versions[slices.IndexFunc(c.parts(), func(p part) bool { return p.role == spare })].Revision
@@ -128,20 +131,19 @@ func (c *Config) surplus() int {
 		return -1
 	}
 	parts := c.parts()
-	returned := c.returned(parts)
 	repeats, returns, distinct := tally{oldest: -1}, tally{oldest: -1}, tally{oldest: -1}
 	for i, v := range slices.Backward(c.Versions) {
 		class := &distinct
 		if parts[i].repeats {
 			class = &repeats
-		} else if returned[i] {
+		} else if parts[i].returned {
 			class = &returns
 		}
-		class.count, class.bytes = class.count+1, class.bytes+v.Size()
+		if parts[i].role != served || class != &distinct {
+			class.count, class.bytes = class.count+1, class.bytes+v.Size()
+		}
 		if parts[i].role >= spare {
 			class.oldest = i
-		} else if parts[i].role == served { // it, or the version that it repeats, is no history
-			distinct.count, distinct.bytes = distinct.count-1, distinct.bytes-v.Size()
 		}
 	}
 	large := repeats.bytes+returns.bytes > MaxHistoryBytes
@@ -157,23 +159,50 @@ func (c *Config) surplus() int {
 	return -1
 }
 
-// returned marks the versions that a later change has made again, and the deletions between them.
-func (c *Config) returned(parts []part) []bool {
-	type text struct{ gray, md5 string }
-	returned, later := make([]bool, len(parts)), make(map[text]*Version, len(parts))
+// markReturns marks the versions whose text a later one has, whatever their attributes, and the deletions
+// of these. A gray version does not stand in for a formal one.
+func (c *Config) markReturns(parts []part) {
+	if len(parts) == 1 && !c.Versions[0].Deleted() {
+		return
+	}
+	later := make(map[string]*Version, len(parts))
 	for i, v := range slices.Backward(c.Versions) {
-		if !parts[i].repeats && !v.Deleted() {
-			returned[i] = v.repeats(later[text{v.Gray.Name, v.MD5}])
-			later[text{v.Gray.Name, v.MD5}] = v
+		if v.Deleted() || parts[i].role == spareEqual {
+			continue
+		}
+		if twin := later[v.MD5]; twin != nil && twin.sameText(v) && (twin.Gray.Name == "" || v.Gray.Name != "") {
+			parts[i].returned = true
+		} else {
+			later[v.MD5] = v
 		}
 	}
+	followed := make([]bool, len(parts))
 	for _, p := range parts {
-		if i := p.earlier; i >= 0 && c.Versions[i].Deleted() {
-			deleted := parts[i].earlier
-			returned[i] = deleted < 0 || returned[deleted] || c.Versions[deleted].Revision != c.Versions[i].Replaces
+		if p.earlier >= 0 {
+			followed[p.earlier] = true
 		}
 	}
-	return returned
+	// alone: nothing of its gray name up to here stays longer than a return.
+	alone := make([]bool, len(parts))
+	for i, v := range c.Versions {
+		p := &parts[i]
+		first := p.earlier < 0 || alone[p.earlier]
+		switch {
+		case !v.Deleted():
+		case first:
+			p.returned = true
+		case followed[i]: // or else what it deleted would be served again
+			deleted := p.earlier
+			for parts[deleted].repeats {
+				deleted = parts[deleted].earlier
+			}
+			p.returned = parts[deleted].returned || c.Versions[p.earlier].Revision != v.Replaces
+		}
+		if p.returned && p.role == spare {
+			p.role = spareEqual
+		}
+		alone[i] = first && p.role == spareEqual
+	}
 }
 
 // lastChanges is the rule below command.LevelHistory. It keeps the present contents, and both sides of

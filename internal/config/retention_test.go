@@ -166,3 +166,31 @@ func TestTrimming_KeepsPresentAndPreviousContents(t *testing.T) {
 		}
 	})
 }
+
+func TestEqualTexts_PushOutNoOtherWhateverElseDiffers(t *testing.T) {
+	for name, ops := range map[string]func(i int) []Op{
+		"attributes": func(i int) []Op {
+			op := put("bad", Gray{})
+			op.AppName = fmt.Sprint("app", i%2)
+			return []Op{op}
+		},
+		"gray names": func(i int) []Op {
+			g := Tag(fmt.Sprint("t", i))
+			return []Op{put("bad", g), {Action: Delete, Key: key, Gray: g}}
+		},
+	} {
+		w := newWorld()
+		w.publish(t, "v1", "v2", "v3", "good", "bad")
+		first := w.Get(key).Formal
+		for i := range 110 {
+			w.do(t, ops(i)...)
+		}
+		c := w.Get(key)
+		if got := strings.Join(texts(c)[:4], " "); got != "v1 v2 v3 good" || len(c.Grays) != 0 || len(c.Versions) > 7+MaxReturns {
+			t.Errorf("%s: %d versions begin with %q, beside %d gray contents", name, len(c.Versions), got, len(c.Grays))
+		}
+		if c.trimmed(w.last).Version(first.Revision) != first {
+			t.Errorf("%s: the version that first had the present text is gone", name)
+		}
+	}
+}

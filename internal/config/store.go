@@ -26,6 +26,9 @@ type Store struct {
 	deleted       *btree.BTreeG[*Config]
 	deletedBytes  int
 	deletedWeight int64
+	// purgeable is what these need, by namespace and under "" together.
+	purgeable map[string]int64
+	unshared  int64
 }
 
 var unlocked = btree.Options{NoLocks: true, Degree: 16}
@@ -33,9 +36,10 @@ var unlocked = btree.Options{NoLocks: true, Degree: 16}
 // NewStore is an empty store.
 func NewStore() *Store {
 	return &Store{
-		holdings: newHoldings(),
-		View:     View{keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
-		deleted:  btree.NewBTreeGOptions(func(a, b *Config) bool { return a.newest().Revision < b.newest().Revision }, unlocked),
+		holdings:  newHoldings(),
+		purgeable: make(map[string]int64),
+		View:      View{keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
+		deleted:   btree.NewBTreeGOptions(func(a, b *Config) bool { return a.newest().Revision < b.newest().Revision }, unlocked),
 	}
 }
 
@@ -83,14 +87,14 @@ func (s *Store) PlanAt(level uint32, w Write, nowMs int64, lastRevision uint64) 
 // Replace carries out one replacement.
 func (s *Store) Replace(r Replacement) {
 	s.holdings.replace(r)
+	s.unshared += r.After.Unshared() - r.Before.Unshared()
 	if c := r.Before; c != nil {
 		if c.Formal != nil {
 			s.formal--
 		}
 		if !c.Live() {
 			s.deleted.Delete(c)
-			s.deletedBytes -= c.Size()
-			s.deletedWeight -= c.weight.History
+			s.countDeleted(c, -1)
 		}
 	}
 	c := r.After
@@ -104,9 +108,41 @@ func (s *Store) Replace(r Replacement) {
 	}
 	if !c.Live() {
 		s.deleted.Set(c)
-		s.deletedBytes += c.Size()
-		s.deletedWeight += c.weight.History
+		s.countDeleted(c, 1)
 	}
+}
+
+func (s *Store) countDeleted(c *Config, sign int64) {
+	s.deletedBytes += int(sign) * c.Size()
+	s.deletedWeight += sign * c.weight.History
+	for _, scope := range [...]string{strings.Clone(c.Key.Namespace), ""} {
+		if s.purgeable[scope] += sign * c.weight.Needed(); s.purgeable[scope] == 0 {
+			delete(s.purgeable, scope)
+		}
+	}
+}
+
+// Unshared is the sum of Config.Unshared.
+func (s *Store) Unshared() int64 { return s.unshared }
+
+// Purgeable is what deleted keys hold beside their spare versions, in a namespace or for "" in the cluster.
+func (s *Store) Purgeable(namespace string) int64 { return s.purgeable[namespace] }
+
+// Purges lists the deleted keys that must go for a bound, the oldest first. Those deleted after a revision stay.
+func (s *Store) Purges(b Bound, through uint64) (doomed []*Config) {
+	excess := s.held(b.Scope) - b.Bytes
+	if !b.Purges || excess <= 0 {
+		return nil
+	}
+	for c := range s.deleted.Scan {
+		if excess <= 0 || c.newest().Revision > through {
+			break
+		}
+		if b.Namespace == "" || b.Namespace == c.Key.Namespace {
+			doomed, excess = append(doomed, c), excess-c.weight.History
+		}
+	}
+	return doomed
 }
 
 // Expired is the next deleted configuration whose history must go, nil if there is none.

@@ -36,6 +36,14 @@ func (c *Config) Weight() Weight {
 	return c.weight
 }
 
+// Unshared is what a key weighs on a member from before command.LevelHistory, which holds a copy of each equal text.
+func (c *Config) Unshared() int64 {
+	if c == nil {
+		return 0
+	}
+	return c.unshared
+}
+
 // LargestFirst orders keys by their whole weight.
 func LargestFirst(a, b *Config) int {
 	return cmp.Or(cmp.Compare(b.weight.Total(), a.weight.Total()), a.Key.Compare(b.Key))
@@ -78,13 +86,14 @@ func (c *Config) weigh() {
 			twin := counted[v.MD5]
 			byRole[role] += v.Weight(twin != nil && twin.sameText(v))
 			counted[v.MD5] = v
+			c.unshared += v.Weight(false)
 		}
 	}
-	if c.Live() {
+	if c.unshared += c.Key.Weight(); c.Live() {
 		byRole[served] += c.Key.Weight()
 	} else {
 		byRole[kept] += c.Key.Weight()
 	}
-	free := byRole[spare] + byRole[spareRepeat]
-	c.weight, c.hasSpareRepeats = Weight{byRole[served], byRole[kept] + free, free}, byRole[spareRepeat] > 0
+	free := byRole[spare] + byRole[spareEqual]
+	c.weight, c.hasSpareEquals = Weight{byRole[served], byRole[kept] + free, free}, byRole[spareEqual] > 0
 }

@@ -34,7 +34,7 @@ const (
 	Delete
 	// Purge removes everything under a key, its history too.
 	Purge
-	// Trim removes the spare repeats of a key, and its other spare versions up to Op.Through.
+	// Trim removes the spare repeats and returns of a key, and its other spare versions up to Op.Through.
 	Trim
 )
 
@@ -62,6 +62,11 @@ type Op struct {
 func (op *Op) Size() int {
 	return len(op.Key.Namespace) + len(op.Key.Group) + len(op.Key.DataID) + len(op.Gray.Name) + len(op.Gray.Rule) +
 		op.Value.size() + len(op.IfMD5) + len(op.Cause.Gray)
+}
+
+// SizeOver is the Size of the version that a Put makes over a present one, which may be nil.
+func (op *Op) SizeOver(present *Version) int {
+	return (&Version{Gray: op.Gray, Value: Value{op.Content, op.EncryptedDataKey, op.over(present, op.Keep)}}).Size()
 }
 
 // Size is the number of bytes that all operations carry.

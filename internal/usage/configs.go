@@ -19,28 +19,30 @@ type ConfigWeights interface {
 	// Weight is that of a namespace, or for "" of the cluster.
 	Weight(namespace string) config.Weight
 	Weights() iter.Seq2[string, config.Weight]
+	// Purgeable is what deleted keys hold beside their spare versions.
+	Purgeable(namespace string) int64
 }
 
 // ConfigDemand is the Demand of a write that has a plan at a feature level.
 func ConfigDemand(w config.Write, plan []config.Replacement, level uint32) (d Demand) {
-	trims := level >= command.LevelHistory
 	changes, asks := make(map[config.Key]config.Replacement, len(plan)), make(map[config.Key]bool)
 	for _, r := range plan {
 		changes[r.Key] = r
 	}
 	for i := range w.Ops {
-		if op := &w.Ops[i]; op.Action == config.Put && !alwaysTaken(op, changes[op.Key], trims) {
+		if op := &w.Ops[i]; op.Action == config.Put && !alwaysTaken(op, changes[op.Key].Before, level) {
 			asks[op.Key] = true
 		}
 	}
 	d.ConfigNeeds = make(map[string]int64)
 	for _, r := range plan {
 		growth := r.After.Weight().Minus(r.Before.Weight())
-		d.Other += growth.Total()
-		needs := growth.Total()
-		if trims {
-			needs = growth.Needed()
+		adds, needs := growth.Total(), growth.Needed()
+		if level < command.LevelHistory {
+			adds = r.After.Unshared() - r.Before.Unshared()
+			needs = adds
 		}
+		d.Other += adds
 		if asks[r.Key] || needs < 0 {
 			d.ConfigNeeds[r.Key.Namespace] += needs
 		}
@@ -48,19 +50,18 @@ func ConfigDemand(w config.Write, plan []config.Replacement, level uint32) (d De
 	return d
 }
 
-// alwaysTaken reports whether a Put returns to a stored version, or makes its content no larger. The
-// latter needs a history that gives way.
-func alwaysTaken(op *config.Op, r config.Replacement, trims bool) bool {
-	next, present := r.After.Content(op.Gray.Name), r.Before.Content(op.Gray.Name)
+// alwaysTaken reports whether a Put returns to a version that was stored before its write, or makes its
+// content no larger. Both need shared texts and a history that gives way.
+func alwaysTaken(op *config.Op, before *config.Config, level uint32) bool {
 	switch {
-	case op.Cause.Kind == config.RolledBack, next == nil:
+	case op.Cause.Kind == config.RolledBack:
 		return true
-	case r.Before == nil:
+	case before == nil || level < command.LevelHistory:
 		return false
-	case trims && present != nil && next.Size() <= present.Size():
-		return true
 	}
-	return slices.ContainsFunc(r.Before.Versions, func(v *config.Version) bool {
-		return v.MD5 == next.MD5 && v.Size() >= next.Size() && (v.Gray.Name == op.Gray.Name || op.Gray.Name == "")
+	present := before.Content(op.Gray.Name)
+	size := op.SizeOver(present)
+	return present != nil && size <= present.Size() || slices.ContainsFunc(before.Versions, func(v *config.Version) bool {
+		return v.Content == op.Content && v.Size() >= size && (v.Gray.Name == op.Gray.Name || op.Gray.Name == "")
 	})
 }

@@ -52,6 +52,7 @@ type Summary struct {
 	// Level is the feature level.
 	Level   uint32
 	Configs config.Weight
+	Hold    config.Hold
 }
 
 // Most bounds the Demand of the frequent commands, in bytes, without reading the state. It is 0 for

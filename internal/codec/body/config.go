@@ -30,6 +30,7 @@ func writeConfigWrite(e *wire.Encoder, c config.Write) {
 		e.Str(1, b.Namespace)
 		e.Bool(2, b.OnlyHistory)
 		e.Int(3, b.Bytes)
+		e.Bool(4, b.Purges)
 		e.End(mark)
 	}
 }
@@ -52,7 +53,7 @@ func readConfigWrite(d *wire.Decoder) config.Write {
 	c.Reason = d.Str(5)
 	for range d.Count(6) {
 		outer, _ := d.Begin(6)
-		c.Bounds = append(c.Bounds, config.Bound{Scope: config.Scope{Namespace: d.Str(1), OnlyHistory: d.Bool(2)}, Bytes: d.Int(3)})
+		c.Bounds = append(c.Bounds, config.Bound{Scope: config.Scope{Namespace: d.Str(1), OnlyHistory: d.Bool(2)}, Bytes: d.Int(3), Purges: d.Bool(4)})
 		d.Finish("ConfigBound", outer)
 	}
 	return c

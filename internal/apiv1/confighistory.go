@@ -36,7 +36,7 @@ type ConfigMemory struct {
 // ConfigCut names the versions of one configuration that a trim removes.
 type ConfigCut struct {
 	ConfigKey
-	Through uint64 `json:"through" doc:"Versions up to this revision go, and repeats of any revision. Present and previous contents always stay."`
+	Through uint64 `json:"through" doc:"Versions up to this revision go, and of any revision those whose text another one has. Present and previous contents always stay."`
 }
 
 // ConfigTrimItem is one line of the plan of a trim.

@@ -58,6 +58,8 @@ func (handlers) trimPlan(c *call, in *trimPlanInput) (page apiv1.Page[apiv1.Conf
 		selected = slices.Values([]*config.Config{state.Get(e)})
 	} else if in.Group != "" {
 		return page, registry.Invalid("group", in.Group, "needs a dataId")
+	} else if in.Namespace != "" && len(slices.Collect(selected)) == 0 {
+		return page, rest.Errorf(apiv1.CodeNotFound, "namespace %q has no configurations", in.Namespace)
 	}
 	return rest.Paginate(in.Paging, slices.Values(config.PlanTrim(selected, in.KeepBytes)),
 		func(key []byte, cut config.Cut) []byte { return appendKey(key, cut.Before) },

@@ -77,6 +77,11 @@ func trimming(s shell) {
 	s.Fails("configs trim --namespace= --yes", cli.ExitUsage, "-n is empty")
 	s.Fails("configs trim a --namespace= --yes", cli.ExitUsage, "-n is empty")
 	s.Fails("configs trim c --yes", cli.ExitNotFound, "does not exist")
+	s.Fails("configs trim -n typo --yes", cli.ExitNotFound, "has no configurations")
+	s.asSDK("gone", "1")
+	s.Must("configs delete gone --yes")
+	s.prints("configs trim --dry-run -n "+s.namespace, 0, "1 deleted configurations")
+	s.Must("configs delete gone --purge --yes")
 	s.prints("configs trim --dry-run -n "+s.namespace, 0, "remove 3 versions")
 	if r := s.Exec("configs trim a"); r.Code == 0 || versions("a") != 4 {
 		s.T.Errorf("without a confirmation %d versions are left: %+v", versions("a"), r)

@@ -23,6 +23,8 @@ type trimOutcome struct {
 	Versions   int                    `json:"versions"`
 	FreedBytes int64                  `json:"freedBytes"`
 	Trimmed    bool                   `json:"trimmed"`
+	// Deleted are the deleted configurations, whose last contents a trim keeps, the largest first.
+	Deleted []apiv1.ConfigHolder `json:"deleted,omitempty"`
 }
 
 func newTrim() *cobra.Command {
@@ -48,8 +50,16 @@ contents. Present and previous contents always stay, and no client notices.`,
 		for _, item := range out.Items {
 			out.Versions, out.FreedBytes = out.Versions+item.Versions, out.FreedBytes+item.FreedBytes
 		}
+		if len(args) == 0 {
+			if out.Deleted, err = s.deletedHolders(ctx, selection.Get("namespace")); err != nil {
+				return err
+			}
+		}
 		if len(out.Items) == 0 {
-			return s.Print(out, func(t *output.Text) { t.Line("Nothing to trim in %s.", where) })
+			return s.Print(out, func(t *output.Text) {
+				t.Line("Nothing to trim in %s.", where)
+				out.renderDeleted(t)
+			})
 		}
 		plan := func(t *output.Text) { out.render(t, where) }
 		if *dryRun {
@@ -97,7 +107,12 @@ func (s session) trimSelection(ctx context.Context, args []string) (selection ur
 		output.Bytes(uint64(b.Configs.History)), output.Bytes(uint64(b.HistoryShareBytes))), nil
 }
 
-// trim removes no revision above those of the plan, apart from repeats.
+func (s session) deletedHolders(ctx context.Context, namespace string) ([]apiv1.ConfigHolder, error) {
+	holders, err := api.List[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), api.Query("namespace", namespace))
+	return slices.DeleteFunc(holders, func(h apiv1.ConfigHolder) bool { return !h.Deleted }), err
+}
+
+// trim removes no revision above those of the plan, apart from those whose text stays.
 func (s session) trim(ctx context.Context, items []apiv1.ConfigTrimItem) error {
 	done := 0
 	for batch := range slices.Chunk(items, apiv1.MaxConfigCuts) {
@@ -119,6 +134,23 @@ func (o trimOutcome) render(t *output.Text, where string) {
 		t.Row(item.Namespace, name(item.ConfigKey), item.Versions, item.Left, output.Bytes(uint64(item.FreedBytes)))
 	}
 	t.Line("Plan for %s: remove %s.", where, o.total())
+	o.renderDeleted(t)
+}
+
+func (o trimOutcome) renderDeleted(t *output.Text) {
+	const named = 5
+	if len(o.Deleted) == 0 {
+		return
+	}
+	var bytes int64
+	for _, h := range o.Deleted {
+		bytes += h.History - h.Spare
+	}
+	t.Line("A trim keeps the last contents of %d deleted configurations (%s); rollcall configs delete --purge erases them. The largest (-o json lists all):",
+		len(o.Deleted), output.Bytes(uint64(bytes)))
+	for _, h := range o.Deleted[:min(len(o.Deleted), named)] {
+		t.Line("  %s in namespace %s", name(h.ConfigKey), h.Namespace)
+	}
 }
 
 func (o trimOutcome) total() string {

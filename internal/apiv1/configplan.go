@@ -24,11 +24,12 @@ const (
 
 // ConfigWarning is something that the author of a change should know.
 type ConfigWarning struct {
-	Code    string `json:"code" enum:"later-change,similar-namespace,no-listener,syntax,type,note" doc:"later-change: a promotion undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
-	Message string `json:"message"`
-	Line    int    `json:"line,omitempty"`
-	Column  int    `json:"column,omitempty"`
-	Stops   bool   `json:"stops,omitempty" doc:"The change is refused for it, as the request stands."`
+	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,syntax,type,note" doc:"later-change: a promotion undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
+	Message  string `json:"message"`
+	Line     int    `json:"line,omitempty"`
+	Column   int    `json:"column,omitempty"`
+	Revision uint64 `json:"revision,omitempty" doc:"For later-change, the revision that would be undone."`
+	Stops    bool   `json:"stops,omitempty" doc:"The change is refused for it, as the request stands."`
 }
 
 // ConfigStay is a gray content that a change leaves in place.

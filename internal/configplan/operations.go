@@ -155,12 +155,13 @@ func (s *Step) rollback(op *config.Op, c Change) (err error) {
 		s.Source, err = Earlier(s.Key, c.Stored, c.Revision)
 	} else {
 		s.Source, err = lastGood(s.Key, c.Stored)
-		s.pin(op)
 	}
 	if err != nil {
 		return err
 	}
-	op.Gray, op.Value = s.Source.Gray, s.Source.Value
+	if op.Gray, op.Value = s.Source.Gray, s.Source.Value; c.Revision == 0 {
+		s.pin(op)
+	}
 	op.Cause = config.Cause{Kind: config.RolledBack, From: s.Source.Revision}
 	if s.before.Content(op.Gray.Name) == nil {
 		op.Cause.Kind = config.Restored

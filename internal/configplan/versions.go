@@ -42,7 +42,9 @@ func lastGood(k config.Key, stored *config.Config) (*config.Version, error) {
 	if stored == nil {
 		return Content(k, nil, "")
 	}
-	if gray := lastGrayChange(stored); gray != nil && gray.Deleted() {
+	if gray := lastGrayChange(stored); gray != nil && !stored.Live() && stored.Previous("") == nil && stored.Before(gray) != nil {
+		return stored.Before(gray), nil // the key had only gray contents
+	} else if gray != nil && gray.Deleted() {
 		return nil, failure(apiv1.CodeInvalid, "the last change of %s ended the gray content %s, so nothing was changed. "+
 			"Name the revision to go back to; rollcall configs history lists them", k, gray.Gray.Name)
 	} else if gray != nil {

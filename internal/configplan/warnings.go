@@ -18,8 +18,12 @@ func (p *Planner) review(s *Step, c Change) error {
 	}
 	if s.Action == apiv1.ConfigPromote {
 		if later := laterChange(c.Stored, s.Source); later != nil {
-			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnLaterChange, Message: fmt.Sprintf(
-				"promoting %s undoes %s: the gray content does not have that change", s.Source.Gray.Name, s.mention(later))})
+			w := apiv1.ConfigWarning{Code: apiv1.WarnLaterChange, Message: fmt.Sprintf(
+				"promoting %s undoes %s: the gray content does not have that change", s.Source.Gray.Name, s.mention(later))}
+			if !s.Hidden {
+				w.Revision = later.Revision
+			}
+			p.warn(s, w)
 		} else if missed := missedChange(c.Stored, s.Source); missed != nil {
 			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: fmt.Sprintf(
 				"during this gray release came %s. The gray content was written later, but may lack lines of it", s.mention(missed))})

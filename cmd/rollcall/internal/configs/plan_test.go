@@ -39,6 +39,10 @@ func goingBack(s shell) {
 	s.serves(group, "twice", "good")
 	s.prints("configs rollback twice --dry-run", 0, "was itself a rollback", "with the content of revision")
 
+	s.set("canary --gray-tag blue", "only gray")
+	s.Must("configs delete canary")
+	s.prints("configs rollback canary", 0, "as gray content tag_blue")
+
 	s.publishAsSDK("same", "bad")
 	s.publishAsSDK("same", "bad")
 	s.Fails("configs rollback same", cli.ExitNotFound, "no other content")

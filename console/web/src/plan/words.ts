@@ -41,8 +41,8 @@ export function warningOf(warning: Warning, { dataId, replaces }: Step) {
   if (code === 'type' && !line)
     return t('The type contradicts the name, which says {type}.', { type: typeOfName(dataId) });
   // The later change may be older than the present revision, if that repeats it. Only the message names it then.
-  if (code === 'later-change' && replaces && warning.message.includes(`revision ${replaces.revision},`))
-    return t('{user} published revision {n} after this gray content was written. Promoting undoes that change.', {
+  if (code === 'later-change' && replaces && warning.revision === replaces.revision)
+    return t('{user} published revision {n}, which this gray content lacks. Promoting undoes that change.', {
       user: authorOf(replaces),
       n: replaces.revision,
     });

@@ -177,8 +177,8 @@ export default {
   'This rule reaches no listener, so nobody would try the gray content.':
     '该规则未匹配任何监听者，灰度内容不会得到验证。',
   'The type contradicts the name, which says {type}.': '所选格式与扩展名（{type}）不符。',
-  '{user} published revision {n} after this gray content was written. Promoting undoes that change.':
-    '在此灰度内容之后，{user} 又发布了版本 {n}。全量发布将撤销该修改。',
+  '{user} published revision {n}, which this gray content lacks. Promoting undoes that change.':
+    '{user} 发布了版本 {n}，此灰度内容不包含该修改。全量发布将撤销该修改。',
   Reaches: '影响范围',
   '{n} of {total} listeners': '{n} / {total} 个监听者',
   'Import into namespace {name}': '导入到命名空间 {name}',

@@ -95,16 +95,17 @@ func (s *scanner) continuation(line string) []span {
 }
 
 var (
-	word = regexp.MustCompile(`([\pL\d_.-]+)(?:\[\d+\])?`)
+	word = regexp.MustCompile(`[\pL\d_.-]+(?:\[[\pL\d_.-]+\][\pL\d_.-]*)*`)
 	// lead is what may precede the key that a whole line is about.
-	lead              = regexp.MustCompile(`^[\s#!/-]*(?:export\s+)?`)
-	nameValue         = regexp.MustCompile(`^(["']?\s*[:=>]\s*["']?[\w.-]+)(?:["']>([^<]+))?`)
-	passwordInAddress = regexp.MustCompile(`://[^\s/:"']*:([^\s/"]+)@|:([^\s:"]+)@tcp\(|:thin:[^\s/@]+/([^\s@]+)@`)
+	lead      = regexp.MustCompile(`^[\s#!/-]*(?:export\s+)?`)
+	nameValue = regexp.MustCompile(`^(["']?\s*[:=>]\s*["']?[\w.-]+)(?:["']>([^<]+))?`)
+	// The second form has a slash in the password. It must not start like a port.
+	passwordInAddress = regexp.MustCompile(`://[^\s/:"']*:([^\s/"]+)@|://[^\s/:"'\[]*:(\d*[^\s\d/"$,;{@?][^\s"@?]*)@|:([^\s:"]+)@tcp\(|:thin:[^\s/@]+/([^\s@]+)@`)
 )
 
 func (s *scanner) own(line string) (spans []span) {
 	keyColumn, isMarkup, done := len(lead.FindString(line)), strings.Contains(line, "<"), 0
-	for _, m := range word.FindAllStringSubmatchIndex(line, -1) {
+	for _, m := range word.FindAllStringIndex(line, -1) {
 		start, end := m[0], m[1]
 		switch key, rest := line[start:end], line[end:]; {
 		case start < done || strings.HasSuffix(line[:start], "</"):
@@ -115,11 +116,11 @@ func (s *scanner) own(line string) (spans []span) {
 					spans, done = append(spans, span{end + name[4], end + name[5]}), end+name[5]
 				}
 			}
-		case IsKey(line[start:m[3]]) || key == "value" && (s.named > 0 || precedesSecretName(rest)):
+		case hasSecretPart(key) || key == "value" && (s.named > 0 || precedesSecretName(rest)):
 			if value, ok := valueOf(line, span{start, end}, start <= keyColumn && keyColumn < end); ok {
 				spans, done = append(spans, value), value.to
-				if start <= keyColumn+1 {
-					s.open(line, strings.TrimSpace(line[value.from:value.to]))
+				if text := strings.TrimSpace(line[value.from:value.to]); start <= keyColumn+1 || text == "{" || text == "[" {
+					s.open(line, text)
 				}
 			}
 		}
@@ -128,10 +129,18 @@ func (s *scanner) own(line string) (spans []span) {
 		s.until = "-----END"
 	}
 	for _, m := range passwordInAddress.FindAllStringSubmatchIndex(line, -1) {
-		spans = append(spans, span{max(m[2], m[4], m[6]), max(m[3], m[5], m[7])})
+		spans = append(spans, span{max(m[2], m[4], m[6], m[8]), max(m[3], m[5], m[7], m[9])})
 	}
 	return spans
 }
+
+// hasSecretPart is IsKey for a key with indexes, such as passwords[db] or map[password].
+func hasSecretPart(key string) bool {
+	return slices.ContainsFunc(strings.FieldsFunc(key, func(r rune) bool { return r == '[' || r == ']' }), IsKey)
+}
+
+// closed is a value that has ended at its quote.
+var closed = regexp.MustCompile(`^(?:"(?:.*[^\\])?"|'.*')$`)
 
 // open notes how the value of a line's secret key can go on.
 func (s *scanner) open(line, value string) {
@@ -141,7 +150,7 @@ func (s *scanner) open(line, value string) {
 		s.until = quotes
 	case strings.HasSuffix(value, `\`):
 		s.until = `\`
-	case strings.IndexAny(text, "#!/") != 0:
+	case strings.IndexAny(text, "#!/") != 0 && !closed.MatchString(value):
 		s.inBlock, s.column, s.literal = true, len(line)-len(text), value != "" && value != "[" && value != "{"
 	}
 }
@@ -159,20 +168,26 @@ func precedesSecretName(rest string) bool {
 
 const quoted = `\\".*?(?:\\"|$)|"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*(?:''[^']*)*'?|\[[^\]]*\]?|\{[^}]*\}?`
 
+// restOfLine ends early at a quote that the end of a tag or another setting follows.
+const restOfLine = `(?:("[^"\\]*(?:\\.[^"\\]*)*"|'[^']*')(?:\s*/?>|[\s,;]+[\w.:-]+\s*[:=])|(.*))`
+
+var tagPrefix = regexp.MustCompile(`<[\w.-]+:$`)
+
 // What follows a key, up to the end of its value, which is a group. Each has one ^, outside all alternatives:
 // otherwise it would be tried along the whole line, for every key.
 var (
 	afterTag        = regexp.MustCompile(`^[^<>]*>(<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*)`)
-	afterFirstKey   = regexp.MustCompile(`^(?:\s*[:=：]\s*|\s+)(.*)`)
-	afterCommentKey = regexp.MustCompile(`^\s*[:=：]\s*(.*)`)
-	afterInnerKey   = regexp.MustCompile(`^(?:(?:\\?["']\s*[:=]\s*|:\s+|：)(` + quoted + `|[^,}\]]*)|\s*=\s*(` + quoted + `|[^\s&;"<]*))`)
+	afterFirstKey   = regexp.MustCompile(`^(?:\s*[:=：]\s*|\s+)` + restOfLine)
+	afterCommentKey = regexp.MustCompile(`^\s*[:=：]\s*` + restOfLine)
+	afterInnerKey   = regexp.MustCompile(`^(?:(?:\]?\\?["']\]?\s*[:=]\s*|:\s+|：)(` + quoted + `|[^,}\]]*)|\s*=\s*(` + quoted + `|[^\s&;"<]*))`)
 )
 
-// valueOf returns the value of a word, if that is a key. The first key of a line has all the rest.
+// valueOf returns the value of a word, if that is a key.
 func valueOf(line string, key span, first bool) (span, bool) {
 	after := afterInnerKey
 	switch before := line[:key.from]; {
-	case strings.HasSuffix(before, "<"):
+	case strings.HasSuffix(before, "<"),
+		strings.HasPrefix(line[key.to:], ">") && tagPrefix.MatchString(before[max(len(before)-40, 0):]):
 		after = afterTag
 	case first && strings.ContainsAny(before, "#!/"):
 		after = afterCommentKey
@@ -183,5 +198,5 @@ func valueOf(line string, key span, first bool) (span, bool) {
 	if m == nil {
 		return span{}, false
 	}
-	return span{key.to + max(m[2], m[len(m)-2]), key.to + m[1]}, true
+	return span{key.to + max(m[2], m[len(m)-2]), key.to + max(m[3], m[len(m)-1])}, true
 }

@@ -11,14 +11,19 @@ export const mask = '••••••';
 /** Offsets in a line. */
 export type Span = [from: number, to: number];
 
-const word = /[\p{L}\d_.-]+(?:\[\d+\])?/gu;
+const word = /[\p{L}\d_.-]+(?:\[[\p{L}\d_.-]+\][\p{L}\d_.-]*)*/gu;
 /** What may precede the key that a whole line is about. */
 const lead = /^[\s#!/-]*(?:export\s+)?/;
 const quoted = /\\".*?(?:\\"|$)|"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*(?:''[^']*)*'?|\[[^\]]*\]?|\{[^}]*\}?/sy;
+/** A quoted value that the end of a tag or another setting follows. */
+const quotedBeforeMore = /(?:"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*')(?=\s*\/?>|[\s,;]+[\w.:-]+\s*[:=])/sy;
+/** The second form has a slash in the password. It must not start like a port. */
 const passwordInAddress =
-  /:\/\/[^\s/:"']*:([^\s/"]+)@|:([^\s:"]{1,200})@tcp\(|:thin:[^\s/@]{1,200}\/([^\s@]{1,200})@/dg;
+  /:\/\/[^\s/:"']*:([^\s/"]+)@|:\/\/[^\s/:"'[]*:(\d*[^\s\d/"$,;{@?][^\s"@?]{0,200})@|:([^\s:"]{1,200})@tcp\(|:thin:[^\s/@]{1,200}\/([^\s@]{1,200})@/dg;
 /** Not a secret itself: a reference to one, or the start of a value on the next lines. */
 const harmless = /^(?:["']?\$\{[\w.-]+\}["']?|[|>][-+\d]*|[[\]{},]*|""|''|"""|'''|\\)$/;
+/** A value that has ended at its quote. */
+const closed = /^(?:"(?:.*[^\\])?"|'.*')$/s;
 
 function matchAt(pattern: RegExp, line: string, at: number) {
   pattern.lastIndex = at;
@@ -32,14 +37,17 @@ function valueOf(line: string, start: number, end: number, first: boolean): Span
     const from = end + separator.length;
     return [from, from + ((mayQuote && matchAt(quoted, line, from)) || matchAt(bare, line, from) || '').length];
   };
-  if (line[start - 1] === '<') return after(matchAt(/[^<>]*>/y, line, end), /<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*/sy, false);
+  const isTag =
+    line[start - 1] === '<' || (line[end] === '>' && /<[\w.-]+:$/.test(line.slice(Math.max(start - 40, 0), start)));
+  if (isTag) return after(matchAt(/[^<>]*>/y, line, end), /<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*/sy, false);
   if (first) {
     const isComment = /[#!/]/.test(line.slice(0, start));
     const separator = matchAt(/\s*[:=：]\s*/y, line, end) ?? (isComment ? undefined : matchAt(/\s+/y, line, end));
-    return after(separator, /.*/sy, false);
+    const isFollowed = separator !== undefined && matchAt(quotedBeforeMore, line, end + separator.length);
+    return after(separator, isFollowed ? quotedBeforeMore : /.*/sy, false);
   }
   return (
-    after(matchAt(/\\?["']\s*[:=]\s*|:\s+|：/y, line, end), /[^,}\]]*/y) ??
+    after(matchAt(/\]?\\?["']\]?\s*[:=]\s*|:\s+|：/y, line, end), /[^,}\]]*/y) ??
     after(matchAt(/\s*=\s*/y, line, end), /[^\s&;"<]*/y)
   );
 }
@@ -96,14 +104,15 @@ class Scanner {
         const element = this.#named ? matchAt(/["']>[^<]+/y, line, end + name!.length) : undefined;
         if (element) spans.push([end + name!.length + 2, (done = end + name!.length + element.length)]);
       } else if (
-        secretKey.test(key.replace(/\[\d+\]$/, '')) ||
+        key.split(/[[\]]/).some((part) => secretKey.test(part)) ||
         (key === 'value' && (this.#named > 0 || precedesSecretName(line, end)))
       ) {
         const value = valueOf(line, start, end, first);
         if (!value) continue;
         spans.push(value);
         done = value[1];
-        if (start <= keyColumn + 1) this.#open(line, line.slice(...value).trim());
+        const text = line.slice(...value).trim();
+        if (start <= keyColumn + 1 || text === '{' || text === '[') this.#open(line, text);
       }
     }
     if (line.includes('PRIVATE KEY-----') && !line.includes('-----END')) this.#until = /-----END/;
@@ -117,7 +126,8 @@ class Scanner {
     const quotes = /^(?:"""|''')/.exec(value)?.[0];
     if (quotes && !value.includes(quotes, 3)) this.#until = new RegExp(quotes);
     else if (value.endsWith('\\')) this.#until = /(?<!\\)$/;
-    else if (!'#!/'.includes(line[column]!)) this.#block = { column, literal: !/^[[{]?$/.test(value) };
+    else if (!'#!/'.includes(line[column]!) && !closed.test(value))
+      this.#block = { column, literal: !/^[[{]?$/.test(value) };
   }
 }
 

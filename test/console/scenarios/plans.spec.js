@@ -27,9 +27,13 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   const gray = text('old-one', 10);
   await expect.poll(held).toEqual([gray, gray, text('old-one', 1), text('old-one', 1)]);
 
+  await expect(ui.editor).toContainText('password: ••••••');
   await ui.append('password', '');
-  await page.keyboard.press('Backspace');
+  for (const _ of 'old-one') await page.keyboard.press('Backspace');
+  await page.keyboard.type('""');
+  await page.keyboard.press('ArrowLeft');
   await page.keyboard.type('new-one');
+  await expect(ui.editor).toContainText('password: "new-one"');
   await ui.button('Review and publish').click();
   await expect(ui.diff).toHaveText(Array(2).fill('  password: •••••• ‹secret differs›'));
   await expect(ui.plan).toContainText('Listeners that it keeps this change from: 2.');
@@ -37,7 +41,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   await ui.shoot('gray-stays-plan');
   await ui.confirm();
   await expect(ui.result).toContainText('Gray content beta (Addresses 127.0.0.11,127.0.0.12) stays.');
-  const formal = text('new-one', 1);
+  const formal = text('"new-one"', 1);
   await expect.poll(held).toEqual([gray, gray, formal, formal]);
   await expect(ui.panel('Rollout')).toContainText('4 of 4 current2 on gray content beta');
   await ui.shoot('gray-stays-result');
@@ -45,7 +49,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   const { version } = await cluster.call('GET /config', key);
   await ui.button('Promote').click();
   await expect(ui.dialog.getByRole('heading')).toHaveText('Promote db.yaml (beta)live / SHOP');
-  await expect(ui.plan).toContainText(`admin published revision ${version.revision} after this gray content`);
+  await expect(ui.plan).toContainText(`admin published revision ${version.revision}, which this gray content lacks.`);
   await ui.shoot('promotion-undoes');
   await ui.consent('Undo the later change');
   await ui.confirm({ Reason: 'the canary is fine' });

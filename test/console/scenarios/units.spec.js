@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { findSecrets, mask, masked } from '../../../console/web/src/editor/secrets.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
-import { pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
+import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
 
 const read = (name) => readFileSync(new URL(`../../../internal/secrets/${name}`, import.meta.url), 'utf8');
 
@@ -27,7 +27,22 @@ test('every key that the audit log redacts is masked', () => {
 });
 
 test('a long line of unfinished constructs is read to its end', () => {
-  for (const part of ['a', 'key', '://a:', ':thin:', '<key ', 'x key=[', 'x "key":"', 'name="', ' ', 'key ', '<key>'])
+  for (const part of [
+    'a',
+    'key',
+    '://a:',
+    ':thin:',
+    '<key ',
+    'x key=[',
+    'x "key":"',
+    'name="',
+    ' ',
+    'key ',
+    '<key>',
+    'a[b]',
+    '<a:key>',
+    '://a:b/',
+  ])
     expect(onScreen(`x ${part.repeat(2 ** 18 / part.length)}\n\npwd=x`).endsWith(`pwd=${mask}`), part).toBe(true);
 });
 
@@ -64,6 +79,20 @@ test('a commit names the revisions that its plan saw', () => {
     from: { group: 'g', revision: 3 },
   });
   expect(pinned({ action: 'publish' }, { hidden: true })).toEqual({ action: 'publish' });
+});
+
+test('a tick holds for one content only', () => {
+  const slip = (md5, line) => questionsOf([{ md5, warnings: [{ code: 'syntax', message: 'tab', line }] }]);
+  expect(slip('a', 1)).toEqual(slip('a', 1));
+  expect(slip('a', 1)).not.toEqual(slip('b', 1));
+  expect(slip('a', 1)).not.toEqual(slip('a', 2));
+  expect(overwriteOf({ source: { revision: 1 } })).not.toBe(overwriteOf({ source: { revision: 2 } }));
+});
+
+test('clones with one target collide, and 5 MiB bound what they copy', () => {
+  expect(collisions(['x', 'y', 'x'].map((dataId) => ({ group: 'C', dataId })))).toEqual([true, false, true]);
+  const copies = (n) => Array(n).fill({ source: { bytes: 1_000_000 } });
+  expect([5, 6].map((n) => copiesTooMuch(copies(n)))).toEqual([false, true]);
 });
 
 test('each kind of warning is one question, and another warning is another question', () => {

@@ -34,6 +34,41 @@ test('secrets stay off the screen until asked for, and are published as they are
   await expect(ui.editor).toContainText('hunter2');
 });
 
+test('only the line that the user edits shows its secret', async ({ ui, page, cluster }) => {
+  const key = { namespace: 'secrets', dataId: 'lines.properties' };
+  await cluster.publish({ ...key, content: 'pwd=one\ntoken=two\nsecret=three' });
+  const lines = ui.editor.locator('.cm-line');
+  await ui.open(at('/config', key));
+  await ui.editor.focus();
+  await expect(page.locator('.cm-focused')).toBeVisible();
+  await expect(lines).toHaveText(['pwd=••••••', 'token=••••••', 'secret=••••••']);
+  await page.keyboard.press('ArrowDown');
+  await expect(lines).toHaveText(['pwd=••••••', 'token=two', 'secret=••••••']);
+  await ui.editor.blur();
+  await expect(lines).toHaveText(['pwd=••••••', 'token=••••••', 'secret=••••••']);
+});
+
+test('a clone refuses colliding targets and more than one change can hold', async ({ ui, cluster }) => {
+  const cloneAll = async (namespace) => {
+    await ui.open(at('/configs', { namespace }));
+    await ui.field('Select all').check();
+    await ui.button('Clone').click();
+    await ui.field('Group', ui.dialog).fill('C');
+  };
+  for (const [group, dataId] of ['Ax', 'Bx', 'By'])
+    await cluster.publish({ namespace: 'twins', group, dataId, content: group });
+  await cloneAll('twins');
+  await expect(ui.plan).toContainText('Not cloned from group A: another selected configuration has the same target');
+  await ui.confirm();
+  await expect(ui.result).toContainText('skipped: 2 · created: 1');
+  await expect(contentOf(cluster, { namespace: 'twins', group: 'C', dataId: 'x' })).rejects.toThrow();
+
+  for (const dataId of 'abc') await cluster.publish({ namespace: 'large', dataId, content: dataId.repeat(1_800_000) });
+  await cloneAll('large');
+  await expect(ui.plan).toContainText('at most 5 MiB');
+  await expect(ui.submitButton).toBeDisabled();
+});
+
 test('a warning about the syntax has its place, and needs a tick', async ({ ui, cluster }) => {
   const key = { namespace: 'slips', dataId: 'log.properties' };
   await cluster.publish({ ...key, content: 'level=info\n' });
@@ -147,7 +182,10 @@ test("an import's plan has diffs and reasons, and does not overwrite a later cha
   const [download] = await Promise.all([page.waitForEvent('download'), ui.button('Export').click()]);
   await ui.field('Namespace').selectOption('unzipped');
   await ui.button('Import').click();
+  await ui.dialog.locator('[type=file]').setInputFiles({ name: 'a.zip', mimeType: '', buffer: Buffer.from('a') });
+  await ui.field('Accept syntax errors').check();
   await ui.dialog.locator('[type=file]').setInputFiles(await download.path());
+  await expect(ui.field('Accept syntax errors')).not.toBeChecked();
   await ui.field('Overwrite configurations that exist and differ').check();
   await expect(ui.row('broken.json', ui.dialog)).toContainText('not valid JSON');
   await expect(ui.row('a.yaml', ui.dialog)).toContainText('keeps this change from: 1');

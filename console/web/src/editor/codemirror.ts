@@ -7,7 +7,7 @@ import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { html, xml } from '@codemirror/legacy-modes/mode/xml';
 import { yaml } from '@codemirror/legacy-modes/mode/yaml';
 import { search, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, StateField, type Extension, type Text } from '@codemirror/state';
+import { Compartment, EditorState, Transaction, type Extension, type Text } from '@codemirror/state';
 import {
   Decoration,
   EditorView,
@@ -15,7 +15,10 @@ import {
   highlightSpecialChars,
   keymap,
   lineNumbers,
+  ViewPlugin,
   WidgetType,
+  type DecorationSet,
+  type ViewUpdate,
 } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import { getNonce } from 'get-nonce';
@@ -63,11 +66,32 @@ function masksOf(doc: Text) {
   return Decoration.set(ranges);
 }
 
-/** Draws a mask over each secret. The document keeps the value, and the cursor treats it as one character. */
-const masks = StateField.define({
-  create: ({ doc }) => masksOf(doc),
-  update: (value, { docChanged, newDoc }) => (docChanged ? masksOf(newDoc) : value),
-  provide: (field) => [EditorView.decorations.from(field), EditorView.atomicRanges.from(field, (set) => () => set)],
+/** Draws a mask over each secret, except in the line of the cursor: nobody can edit what they do not see. */
+class Masks {
+  shown: DecorationSet;
+  #all: DecorationSet;
+  /** Until the user has clicked or typed, the cursor is not where they put it, and reveals nothing. */
+  #used = false;
+
+  constructor({ state }: EditorView) {
+    this.shown = this.#all = masksOf(state.doc);
+  }
+
+  update({ docChanged, state, transactions, view }: ViewUpdate) {
+    if (docChanged) this.#all = masksOf(state.doc);
+    this.#used ||= transactions.some((transaction) => transaction.annotation(Transaction.userEvent));
+    this.shown = this.#all;
+    if (!this.#used || !view.hasFocus) return;
+    // Only the ends of a selection, so that Select all does not show every secret.
+    const { anchor, head } = state.selection.main;
+    for (const { from, to } of [state.doc.lineAt(anchor), state.doc.lineAt(head)])
+      this.shown = this.shown.update({ filterFrom: from, filterTo: to, filter: () => false });
+  }
+}
+
+const masks = ViewPlugin.fromClass(Masks, {
+  decorations: ({ shown }) => shown,
+  provide: (plugin) => EditorView.atomicRanges.of((view) => view.plugin(plugin)?.shown ?? Decoration.none),
 });
 
 /** A place in a text. Both count from 1, the column in characters. */

@@ -4,11 +4,11 @@ import type { ComponentProps } from 'react';
 import { hasStatus } from '../api/client';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { t } from '../i18n';
-import { ErrorNotice, Loaded } from '../ui/status';
+import { ErrorNotice, Loaded, Notice } from '../ui/status';
 import type { Entry, Planner } from './planner';
 import { PlanView } from './PlanView';
 import { reportOf } from './report';
-import { questionsOf, stopping } from './steps';
+import { copiesTooMuch, maxWriteMiB, overwriteOf, questionsOf, stopping } from './steps';
 
 const answers = {
   syntax: 'Publish although applications may fail to load it',
@@ -38,12 +38,14 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     checked: ticked.has(id),
     onChange: () => (ticked.has(id) ? ticked.delete(id) : ticked.add(id)),
   });
-  const overwriteId = ({ name, step }: Entry) => JSON.stringify([step?.namespace, name, step?.replaces?.revision]);
+  const overwriteId = ({ name, step }: Entry) => (step ? overwriteOf(step) : name);
   const needsTick = (entry: Entry) => Boolean(askToOverwrite) && entry.outcome === 'updated';
   const chosen = (planner.data?.entries ?? []).filter(
     (entry) => !['refused', 'skipped'].includes(entry.outcome) && (!needsTick(entry) || ticked.has(overwriteId(entry))),
   );
-  const questions = questionsOf(chosen.flatMap(({ step }) => step ?? []));
+  const steps = chosen.flatMap(({ step }) => step ?? []);
+  const questions = questionsOf(steps);
+  const tooLarge = copiesTooMuch(steps);
   const idle = chosen.every(({ outcome, step }) => outcome === 'unchanged' && step?.action !== 'promote');
 
   const apply = async (reason: string) => {
@@ -63,7 +65,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       wide
       {...frame}
       danger={frame.danger || questions.length > 0}
-      invalid={!planner.current || idle || questions.some(({ id }) => !ticked.has(id))}
+      invalid={!planner.current || idle || tooLarge || questions.some(({ id }) => !ticked.has(id))}
       apply={apply}
       report={reportOf}
     >
@@ -80,6 +82,14 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
                   list={list}
                   overwrite={(entry) => (needsTick(entry) ? tick(overwriteId(entry)) : undefined)}
                 />
+                {tooLarge && !idle && (
+                  <Notice tone="bad">
+                    {t(
+                      'One clone can copy at most {n} MiB, and these configurations are larger. Select fewer, or export and import them.',
+                      { n: maxWriteMiB },
+                    )}
+                  </Notice>
+                )}
                 {questions.map(({ code, id }) => (
                   <Checkbox key={code} label={t(answers[code])} {...tick(id)} />
                 ))}

@@ -1,7 +1,8 @@
 import { useDebouncedValue } from '@mantine/hooks';
 import { api, bodyOf, withQuery, type Schemas } from '../api/client';
 import { configKey, readConfig, readRevision, useSnapshot, type Version } from '../api/configs';
-import { pinned, stopping, syntaxRefusal, type Change, type Step } from './steps';
+import { t } from '../i18n';
+import { collisions, pinned, stopping, syntaxRefusal, type Change, type Step } from './steps';
 
 /** A text to compare. One that is not stored yet has no version. */
 export interface Content {
@@ -14,7 +15,7 @@ export interface Entry {
   name: string;
   outcome: Step['outcome'];
   reason?: string;
-  /** Absent for an entry of a file that is no configuration. */
+  /** Absent for an entry of a file that is no configuration, and for clones with the same target. */
   step?: Step;
   /** Reads the content that the step publishes. */
   read?: () => Promise<Content>;
@@ -59,6 +60,15 @@ export async function readReplaced(step: Step): Promise<Content | undefined> {
 
 const typeWarnings = ({ warnings = [] }: Step) => warnings.filter(({ code }) => code === 'type');
 
+const collided = (step: Step, { from }: Change): Entry => ({
+  name: entryOf(step).name,
+  outcome: 'refused',
+  reason: t(
+    'Not cloned from group {group}: another selected configuration has the same target. Keep the groups, or select only one.',
+    { group: from?.group ?? step.group },
+  ),
+});
+
 async function plan(wanted: Change[]): Promise<Plan> {
   const ask = (changes: Change[]) => bodyOf(api.POST('/configs/plan', { body: { changes, allow: stopping } }));
   const checked = await ask(wanted);
@@ -66,7 +76,7 @@ async function plan(wanted: Change[]): Promise<Plan> {
   const refusals = checked.steps.map(syntaxRefusal);
   const changes = wanted.map((change, i) => (refusals[i] ? { ...change, force: true } : change));
   const { steps, ...rest } = refusals.some(Boolean) ? await ask(changes) : checked;
-  const entries = steps.map((step, i) => ({
+  const planned = steps.map((step, i) => ({
     ...entryOf(
       refusals[i] && !step.error
         ? { ...step, warnings: [refusals[i], ...typeWarnings(checked.steps[i]!), ...(step.warnings ?? [])] }
@@ -76,9 +86,11 @@ async function plan(wanted: Change[]): Promise<Plan> {
       step.action === 'delete' || (step.error && !changes[i]!.content) ? undefined : () => readNew(changes[i]!, step),
     change: pinned(changes[i]!, step),
   }));
+  const collides = collisions(steps);
+  const entries = planned.map((entry, i) => (collides[i] ? collided(steps[i]!, changes[i]!) : entry));
   const commit: Plan['commit'] = async (chosen, allow, reason) => {
     const names = new Set(chosen.map(({ name }) => name));
-    const body = { changes: entries.filter(({ name }) => names.has(name)).map(({ change }) => change), allow };
+    const body = { changes: planned.filter(({ name }) => names.has(name)).map(({ change }) => change), allow };
     const done = (await bodyOf(api.POST('/configs/changes', { ...withQuery({ reason }), body }))).steps.map(entryOf);
     return entries.map((entry) => (names.has(entry.name) ? done.shift()! : { ...entry, outcome: 'skipped' }));
   };

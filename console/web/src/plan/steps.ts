@@ -22,20 +22,43 @@ export function syntaxRefusal({ error }: Step): Warning | undefined {
   return { code: 'syntax', message: error.message, line: error.line, column: error.column, stops: true };
 }
 
+/** Names what a step overwrites and with what, so that a tick never carries over to other contents. */
+export const overwriteOf = ({ namespace, group, dataId, replaces, source, md5 }: Step) =>
+  JSON.stringify([namespace, group, dataId, replaces?.revision, source?.revision, md5]);
+
+/** For each step, whether another one has the same target. */
+export function collisions(steps: Step[]): boolean[] {
+  const targets = steps.map(({ namespace, group, dataId }) => JSON.stringify([namespace, group, dataId]));
+  const counts = new Map<string, number>();
+  for (const target of targets) counts.set(target, (counts.get(target) ?? 0) + 1);
+  return targets.map((target) => counts.get(target)! > 1);
+}
+
+/** The most that the server stores in one change. */
+export const maxWriteMiB = 5;
+
+/** Whether the copies exceed one change. Names and attributes count too, so this errs a little on the safe side. */
+export function copiesTooMuch(steps: Step[]) {
+  const sizeOf = ({ namespace, group, dataId, source }: Step) =>
+    source ? source.bytes + new Blob([JSON.stringify([namespace, group, dataId, source])]).size : 0;
+  return steps.reduce((sum, step) => sum + sizeOf(step), 0) > maxWriteMiB * 2 ** 20;
+}
+
 export interface Question {
   code: Exclude<Warning['code'], 'note'>;
-  /** Differs whenever the warnings do, so that an answer never carries over to others. */
+  /** Differs whenever the warnings or the contents do, so that an answer never carries over to others. */
   id: string;
 }
 
 /** One question for each kind of warning that the steps have. */
 export function questionsOf(steps: Step[]): Question[] {
   const about = new Map<Question['code'], unknown[]>();
-  for (const { namespace, group, dataId, gray, replaces, warnings = [] } of steps)
-    for (const { code, message } of warnings) {
+  for (const { namespace, group, dataId, gray, replaces, md5, warnings = [] } of steps)
+    for (const { code, message, line, column } of warnings) {
       if (code === 'note') continue;
       if (!about.has(code)) about.set(code, []);
-      about.get(code)!.push([namespace, group, dataId, message, code === 'no-listener' ? gray : replaces?.revision]);
+      const against = code === 'no-listener' ? gray : replaces?.revision;
+      about.get(code)!.push([namespace, group, dataId, md5, message, line, column, against]);
     }
   return [...about].map(([code, warnings]) => ({ code, id: JSON.stringify([code, warnings]) }));
 }

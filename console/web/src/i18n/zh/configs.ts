@@ -188,6 +188,10 @@ export default {
   'Publish although no listener gets it': '即使没有监听者收到，仍然发布',
   'Undo the later change': '确认撤销之后的修改',
   'Create a second namespace': '确认新建另一个命名空间',
+  'One clone can copy at most {n} MiB, and these configurations are larger. Select fewer, or export and import them.':
+    '一次克隆最多复制 {n} MiB，所选配置超出此限制。请减少选择，或改用导出和导入。',
+  'Not cloned from group {group}: another selected configuration has the same target. Keep the groups, or select only one.':
+    '未从分组 {group} 克隆：另一个所选配置的目标与它相同。请保留原分组，或只选择其中一个。',
   'Overwrite the configuration that exists': '覆盖已存在的配置',
   'Someone else changed this meanwhile. Check the plan again.': '其他人已修改此配置，请重新查看计划。',
 

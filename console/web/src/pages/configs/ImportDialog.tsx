@@ -47,6 +47,13 @@ export function ImportDialog({ namespace }: { namespace: string }) {
   const label = useNamespaceLabel()(namespace);
   const options = { namespace, overwrite, force };
   const planner = usePlanner([count, options], async () => (file ? planImport(file, options) : null));
+  const choose = (next?: File) => {
+    setChosen({ file: next, count: count + 1 });
+    // The ticks were given for the file before.
+    if (!file) return;
+    setOverwrite(false);
+    setForce(false);
+  };
   return (
     <PlanDialog
       list
@@ -61,7 +68,7 @@ export function ImportDialog({ namespace }: { namespace: string }) {
         label={t('Zip file from Nacos or rollcall')}
         variant="unstyled"
         data-autofocus
-        onChange={({ target }) => setChosen({ file: target.files?.[0], count: count + 1 })}
+        onChange={({ target }) => choose(target.files?.[0])}
       />
       <Checkbox
         label={t('Overwrite configurations that exist and differ')}

@@ -29,6 +29,9 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 		for r := range t.State.Configs.Excess(ceiling, onlyEquals) {
 			t.State.ReplaceConfig(r)
 		}
+		if onlyEquals { // a repeat costs no text
+			continue
+		}
 		for _, c := range t.State.Configs.Purges(ceiling, last) {
 			purgeConfig(t, c)
 		}

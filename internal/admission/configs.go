@@ -25,7 +25,7 @@ func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending, purging bo
 	summary, weights, needs := g.state.Summary(), v.ConfigWeights(), int64(0)
 	purgeable := func(namespace string) int64 {
 		if purging {
-			return weights.Purgeable(namespace)
+			return weights.Purgeable(namespace) - d.Revives[namespace]
 		}
 		return 0
 	}

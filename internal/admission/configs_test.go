@@ -282,3 +282,11 @@ func TestEqualTexts_CountAsCopiesWhileAMemberMayHoldThem(t *testing.T) {
 		}
 	}
 }
+
+// A deleted key that is published again keeps its previous content, so it cannot make room for itself.
+func TestDeletedKey_DoesNotGiveWayToItself(t *testing.T) {
+	l := newLeader(t)
+	l.must(command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: 10_000}},
+		publishIn("dev", "a", 0, 8000), deleteIn("dev", "a", config.Gray{}))
+	l.refuses(publishIn("dev", "a", 1, 8000), "quota exceeded")
+}

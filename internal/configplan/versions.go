@@ -27,10 +27,10 @@ func Earlier(k config.Key, stored *config.Config, revision uint64) (*config.Vers
 	switch v := stored.Version(revision); {
 	case v == nil:
 		return nil, failure(apiv1.CodeNotFound, "the history of configuration %s has no revision %d", k, revision)
-	case v.Deleted() && stored.Before(v) == nil:
+	case v.Deleted() && stored.Version(v.Replaces) == nil:
 		return nil, failure(apiv1.CodeNotFound, "revision %d deleted configuration %s", revision, k)
 	case v.Deleted():
-		return nil, failure(apiv1.CodeNotFound, "revision %d deleted configuration %s; the content is in revision %d", revision, k, stored.Before(v).Revision)
+		return nil, failure(apiv1.CodeNotFound, "revision %d deleted configuration %s; the content is in revision %d", revision, k, v.Replaces)
 	default:
 		return v, nil
 	}

@@ -42,7 +42,13 @@ func ConfigDemand(w config.Write, plan []config.Replacement, level uint32) (d De
 			adds = r.After.Unshared() - r.Before.Unshared()
 			needs = adds
 		}
-		d.Other += adds
+		if d.Other += adds; r.Before != nil && !r.Before.Live() {
+			if d.Revives == nil {
+				d.Revives = make(map[string]int64)
+			}
+			d.Revives[""] += r.Before.Weight().Needed()
+			d.Revives[r.Key.Namespace] += r.Before.Weight().Needed()
+		}
 		if asks[r.Key] || needs < 0 {
 			d.ConfigNeeds[r.Key.Namespace] += needs
 		}

@@ -19,6 +19,8 @@ type Demand struct {
 	// ConfigNeeds is the part of Other for which a write of configurations can be refused, by namespace. It is
 	// nil for other commands.
 	ConfigNeeds map[string]int64
+	// Revives is what the deleted keys hold that the write touches, by namespace and for "" in all. They cannot give way to it.
+	Revives map[string]int64
 
 	// Client is who would own what is added, if Owned. Settings, edits and accounts have no owner.
 	Client Client

@@ -29,6 +29,9 @@ const overflowing = () =>
     .filter((part) => part.scrollWidth > part.clientWidth + 1)
     .map((part) => part.innerText.slice(0, 80));
 
+/** Outside a long run, only these are also checked for their colors as a dark phone. */
+const darkSample = ['override dialog', 'services', 'config'];
+
 /** Checks the page as a light desktop and as a dark phone. */
 async function inspect(page, name) {
   const desktop = page.viewportSize();
@@ -42,7 +45,8 @@ async function inspect(page, name) {
   await page.setViewportSize(phone);
   await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', 'dark');
   await expect.poll(() => page.evaluate(overflowing), `${name}, phone`).toEqual([]);
-  await expectAccessible(page, `${name}, dark`, ['color-contrast', 'button-name', 'scrollable-region-focusable']);
+  if (process.env.ROLLCALL_E2E === 'long' || darkSample.includes(name))
+    await expectAccessible(page, `${name}, dark`, ['color-contrast', 'button-name', 'scrollable-region-focusable']);
   await page.emulateMedia({ colorScheme: 'light' });
   await page.setViewportSize(desktop);
 }

@@ -29,7 +29,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
 
   await expect(ui.editor).toContainText('password: ••••••');
   await ui.append('password', '');
-  for (const _ of 'old-one') await page.keyboard.press('Backspace');
+  for (let i = 0; i < 'old-one'.length; i++) await page.keyboard.press('Backspace');
   await page.keyboard.type('""');
   await page.keyboard.press('ArrowLeft');
   await page.keyboard.type('new-one');

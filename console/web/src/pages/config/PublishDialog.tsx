@@ -59,7 +59,7 @@ export function PublishDialog({ name, gray, rule = '', draft, onFault, onTakeThe
   const theirs = inPlace ? step.replaces : edited?.version;
   const conflict = snapshot.data && (theirs?.revision ?? 0) !== draft.base;
   const fault = step?.warnings?.find(({ line }) => line);
-  useEffect(() => fault && onFault(fault), [fault?.message]);
+  useEffect(() => fault && onFault(fault), [fault, onFault]);
 
   const published = async () => {
     await refresh();

@@ -70,7 +70,8 @@ func stopsFor(step apiv1.ConfigStep, code string) bool {
 func (s session) checkOpen(ctx context.Context, namespace string) error {
 	var target apiv1.ConfigTarget
 	switch err := s.API.Get(ctx, api.Path("configs", "namespace"), api.Query("namespace", namespace), &target); {
-	case api.Status(err) == http.StatusForbidden:
+	case api.IsNotFound(err), api.Status(err) == http.StatusBadRequest: // an older node, or an id that holds nothing
+	case err != nil:
 		return err
 	case target.SimilarTo != "":
 		s.Note("Namespace %s does not exist, but %s does. Ids are case-sensitive.", namespace, target.SimilarTo)

@@ -3,19 +3,16 @@ package configs
 import (
 	"context"
 	"fmt"
-	"net/http"
 
 	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // single is one change, on its way from the plan to the listeners.
 type single struct {
 	session
-	change apiv1.ConfigChange
-	// planned has no step if the caller lacks the permission.
+	change  apiv1.ConfigChange
 	planned apiv1.ConfigPlan
 	// told says that the plan has been printed.
 	told bool
@@ -32,19 +29,10 @@ func (s session) prepare(ctx context.Context, c apiv1.ConfigChange) (*single, er
 
 func (o *single) plan(ctx context.Context) (err error) {
 	o.planned, err = o.session.plan(ctx, o.change)
-	if api.Status(err) == http.StatusForbidden && !o.given("dry-run") { // the commit gets that refusal too, and into the audit log
-		return nil
-	}
 	return err
 }
 
-// step is zero without a plan.
-func (o *single) step() (step apiv1.ConfigStep) {
-	if len(o.planned.Steps) > 0 {
-		step = o.planned.Steps[0]
-	}
-	return step
-}
+func (o *single) step() apiv1.ConfigStep { return o.planned.Steps[0] }
 
 // tell prints the plan before a question.
 func (o *single) tell() {

@@ -114,10 +114,11 @@ func (s *Server) configCallers() configCallers {
 
 func (c configCallers) Bind(r *request.Context) configservice.Access {
 	if !c.enforce {
-		return c.gate.For(configservice.Principal{Admin: true})
+		return c.gate.For(configservice.Principal{Admin: true, Native: r.Native})
 	}
 	// Nacos' routes have nothing for administrators, and skip the question.
-	return c.gate.For(configservice.Principal{Caller: requestCaller{r, c.authority}, Admin: r.Native && c.authority.Administer(r.Caller) == nil})
+	return c.gate.For(configservice.Principal{Caller: requestCaller{r, c.authority}, Native: r.Native,
+		Admin: r.Native && c.authority.Administer(r.Caller) == nil})
 }
 
 // requestCaller is the account.Caller of a request. It gives no grants, since a request keeps none.

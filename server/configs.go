@@ -18,7 +18,7 @@ import (
 func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service {
 	s := configservice.New(configservice.Options{
 		Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Log: n.log.Named("configs"), Metrics: metrics,
-		Limits: configservice.Limits{Memory: n.memory.Subscriptions},
+		Limits: configservice.Limits{Memory: n.memory.Subscriptions}, AwaitImport: n.opts.AwaitConfigImport,
 	})
 	n.state.ObserveConfigs(s)
 	return s

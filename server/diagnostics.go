@@ -24,7 +24,7 @@ func (n *Node) diagnoser() diagnostics.Node {
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
-				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Holds(), WideRoles: n.wideRoles(),
+				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Holds(), AwaitsImport: n.configs.AwaitsImport(), WideRoles: n.wideRoles(),
 				OversizedLists: n.oversizedLists(), OldMembers: n.raft.OldMembers(),
 				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(),
 			}

@@ -121,6 +121,9 @@ type Options struct {
 
 	// NoConfigService refuses reads and writes of configurations, so that clients use their snapshots.
 	NoConfigService bool
+	// AwaitConfigImport sets the hold in a cluster that has never held a configuration. Until that is released, Nacos'
+	// clients cannot publish, and get "unavailable" instead of "absent". The native API works as usual.
+	AwaitConfigImport bool
 
 	// Backup schedules backups, once it has a target.
 	Backup schedule.Settings

@@ -192,9 +192,10 @@ const MaxConfigCopies = 1000
 
 // ConfigHold says whether listeners are left their copies of configurations that the cluster has never had.
 type ConfigHold struct {
-	Set        bool         `json:"set"`
-	Copies     []ConfigCopy `json:"copies" doc:"Of the clients that listen now, up to 1,000 keys from each node."`
-	Unanswered []string     `json:"unanswered,omitempty" doc:"Members whose listeners are missing."`
+	Set          bool         `json:"set"`
+	AwaitsImport bool         `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
+	Copies       []ConfigCopy `json:"copies" doc:"Of the clients that listen now, up to 1,000 keys from each node."`
+	Unanswered   []string     `json:"unanswered,omitempty" doc:"Members whose listeners are missing."`
 }
 
 // ConfigCopy is a configuration that only clients have.

@@ -27,6 +27,8 @@ type Principal struct {
 	Connection Connection
 	// Admin may also erase histories, and see and release the hold.
 	Admin bool
+	// Native is for rollcall's own API, through which an import arrives, so it does not wait for one.
+	Native bool
 }
 
 // Connection ends when a permission that it was told of is revoked.
@@ -114,8 +116,9 @@ func (a Access) Reaches(namespace, group, dataID string) error {
 
 // Entry is a key that a caller may read. It is meant for one request.
 type Entry struct {
-	gate *Gate
-	key  config.Key
+	gate   *Gate
+	key    config.Key
+	native bool
 }
 
 // Open checks that the caller may read a key. The error is a *Denied.
@@ -123,7 +126,7 @@ func (a Access) Open(k config.Key) (Entry, error) {
 	if err := a.permit(k, false); err != nil {
 		return Entry{}, err
 	}
-	return Entry{a.gate, k}, nil
+	return Entry{a.gate, k, a.who.Native}, nil
 }
 
 // Key is the key that was opened.
@@ -132,10 +135,10 @@ func (e Entry) Key() config.Key { return e.key }
 // Read is the content that a client gets, and all that is stored under the key. A nil content
 // without an error says that it is absent for certain. Errors: *config.Violation and Unavailable.
 func (e Entry) Read(ctx context.Context, client *config.Client) (*config.Version, *config.Config, error) {
-	return e.gate.service.read(ctx, e.key, func(c *config.Config) *config.Version { return c.For(client) })
+	return e.read(ctx, func(c *config.Config) *config.Version { return c.For(client) })
 }
 
 // ReadNamed is Read for one gray content, or with "" for the formal one, whatever the client.
 func (e Entry) ReadNamed(ctx context.Context, grayName string) (*config.Version, *config.Config, error) {
-	return e.gate.service.read(ctx, e.key, func(c *config.Config) *config.Version { return c.Content(grayName) })
+	return e.read(ctx, func(c *config.Config) *config.Version { return c.Content(grayName) })
 }

@@ -39,7 +39,7 @@ func (s *Service) due(w *watch, v *config.View) bool {
 
 // holds needs the service's lock.
 func (s *Service) holds(v *config.View) bool {
-	return v.Hold == config.HoldSet || v.Hold == config.HoldUnset && s.wantsHold
+	return v.Hold == config.HoldSet || v.Hold == config.HoldUnset && s.wantsHold || s.awaits(v)
 }
 
 // holdChanged wakes tendHold. It does not block.
@@ -65,7 +65,9 @@ func (s *Service) tendHold(ctx context.Context) {
 		s.mu.Lock()
 		holds := s.holds(view)
 		s.mu.Unlock()
-		if holds && !logged {
+		if s.awaits(view) && !logged {
+			s.log.Warn("clients keep to their snapshots", "reason", errAwaitsImport)
+		} else if holds && !logged {
 			s.log.Warn("listeners hold configurations that this cluster has never had, so it may have lost its data: " +
 				"they are not told that these are gone. Restore a backup, or see `rollcall configs hold`")
 		} else if logged && !holds {
@@ -81,7 +83,16 @@ func (s *Service) tendHold(ctx context.Context) {
 func (s *Service) setHold(ctx context.Context) {
 	attempt, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	if _, err := s.replica.Propose(attempt, config.HoldChange{}); err != nil {
+	s.mu.Lock()
+	wanted := s.wantsHold
+	s.mu.Unlock()
+	var err error
+	if wanted {
+		_, err = s.replica.Propose(attempt, config.HoldChange{})
+	} else {
+		err = s.holdForImport(attempt)
+	}
+	if err != nil {
 		s.log.Debug("the hold on absent configurations is set later", "err", err)
 		clock.Sleep(ctx, holdRetry)
 		s.holdChanged()

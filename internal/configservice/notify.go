@@ -117,6 +117,9 @@ func (s *Service) notify(ctx context.Context, keys []config.Key, all bool) bool 
 	}
 	// The suspects are chosen first: a read index covers only what a client held before it was asked for.
 	suspects, observers := s.suspects(view, keys, all)
+	if s.awaits(view) {
+		observers = nil // they would report keys as deleted; the end of the hold is a reset
+	}
 	if observers = slices.DeleteFunc(observers, func(o Observer) bool { return !o.Watching() }); len(suspects)+len(observers) == 0 {
 		return true
 	}

@@ -42,6 +42,8 @@ type Options struct {
 	Replica Replica
 	// Disabled refuses reads and writes and keeps listeners waiting.
 	Disabled bool
+	// AwaitImport keeps the clients of a new cluster to their snapshots until the hold is released.
+	AwaitImport bool
 	// Limits that are zero have their defaults.
 	Limits Limits
 	// Log and Metrics may be nil.
@@ -53,6 +55,7 @@ type Options struct {
 type Service struct {
 	replica      Replica
 	disabled     bool
+	awaitImport  bool
 	limits       Limits
 	metrics      metrics
 	changes      changes
@@ -74,7 +77,7 @@ type Service struct {
 // New makes a service. Listeners are notified while Run runs.
 func New(o Options) *Service {
 	s := &Service{
-		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
+		replica: o.Replica, disabled: o.Disabled, awaitImport: o.AwaitImport && !o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
 		small: newLane(smallLaneBytes), large: newLane(largeLaneBytes),
 		log: cmp.Or(o.Log, hclog.NewNullLogger()), holdDue: make(chan struct{}, 1),
 		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
@@ -101,10 +104,13 @@ var (
 	errLevel    = notNow(fmt.Sprintf("the configuration service needs feature level %d: upgrade all members", command.LevelConfigs))
 )
 
-// Available is nil unless the service is off or below its feature level. Protocols put its error before
+// Available is nil unless the service is off, below its feature level or awaits an import. Protocols put its error before
 // a refusal of credentials: a cluster that waits for its restore does not know its clients' accounts.
 func (s *Service) Available() error {
-	_, err := s.applied()
+	view, err := s.applied()
+	if s.awaits(view) {
+		return errAwaitsImport
+	}
 	return err
 }
 
@@ -140,7 +146,8 @@ func (s *Service) confirmed(ctx context.Context) (*config.View, error) {
 }
 
 // read is what pick finds under a key. It is nil only if a confirmed state has none.
-func (s *Service) read(ctx context.Context, k config.Key, pick func(*config.Config) *config.Version) (*config.Version, *config.Config, error) {
+func (e Entry) read(ctx context.Context, pick func(*config.Config) *config.Version) (*config.Version, *config.Config, error) {
+	s, k := e.gate.service, e.key
 	if err := k.Validate(); err != nil {
 		return nil, nil, err
 	}
@@ -155,6 +162,8 @@ func (s *Service) read(ctx context.Context, k config.Key, pick func(*config.Conf
 	if view, err = s.confirmed(ctx); err != nil {
 		return nil, nil, err
 	}
-	c = view.Get(k)
+	if c = view.Get(k); c == nil && !e.native && s.awaits(view) {
+		return nil, nil, errAwaitsImport
+	}
 	return pick(c), c, nil
 }

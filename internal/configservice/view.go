@@ -18,12 +18,18 @@ type View struct {
 // Local is this node's state, which may be stale. It proves that something exists, but not that it is
 // absent. The error is Unavailable.
 func (a Access) Local(ctx context.Context) (View, error) {
+	if err := a.admit(ctx); err != nil {
+		return View{}, err
+	}
 	state, err := a.gate.service.local(ctx)
 	return View{a, state}, err
 }
 
 // Confirmed is a state that holds every write acknowledged before the call. The error is Unavailable.
 func (a Access) Confirmed(ctx context.Context) (View, error) {
+	if err := a.admit(ctx); err != nil {
+		return View{}, err
+	}
 	state, err := a.gate.service.confirmed(ctx)
 	return View{a, state}, err
 }

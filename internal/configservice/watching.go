@@ -67,6 +67,8 @@ func (a Access) ListenersAt(ctx context.Context, address string) []Listening {
 type Held struct {
 	// Set says that this node leaves listeners their copies of configurations that it lacks.
 	Set bool
+	// AwaitsImport is Service.AwaitsImport.
+	AwaitsImport bool
 	// Copies has a watch of each such key from each member, up to a bound.
 	Copies     []Listening
 	Unanswered []string
@@ -77,6 +79,7 @@ func (a Access) Held(ctx context.Context) (h Held, err error) {
 	if !a.who.Admin {
 		return h, &Denied{Cause: ErrHold}
 	}
+	h.AwaitsImport = a.gate.service.AwaitsImport()
 	if h.Set = a.gate.service.Holds(); h.Set {
 		h.Copies, h.Unanswered = a.gate.roster.Listeners(ctx, ListenerQuery{Held: true})
 	}

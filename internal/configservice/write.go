@@ -38,6 +38,9 @@ func (s *Service) write(ctx context.Context, via Proposer, w config.Write) (none
 	if _, err := s.applied(); err != nil {
 		return none, err
 	}
+	if err := s.holdForImport(ctx); err != nil {
+		return none, err
+	}
 	way, size := s.small, int64(w.Size())
 	if size >= largeWrite {
 		way = s.large

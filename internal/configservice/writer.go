@@ -44,6 +44,9 @@ func (w Writer) Write(ctx context.Context, write config.Write) (command.Result, 
 			return command.Result{}, err
 		}
 	}
+	if err := w.access.admit(ctx); err != nil {
+		return command.Result{}, err
+	}
 	return w.access.gate.service.write(ctx, w.access.gate.via, write)
 }
 
@@ -58,6 +61,9 @@ func (w Writer) WriteEach(ctx context.Context, author registry.Origin, ops []con
 		if _, err := w.Target(ops[i].Action, ops[i].Key); err != nil {
 			return Outcome{}, err
 		}
+	}
+	if err := w.access.admit(ctx); err != nil {
+		return Outcome{}, err
 	}
 	return w.access.gate.service.writeEach(ctx, w.access.gate.via, author, ops, p)
 }

@@ -13,7 +13,7 @@ func (handlers) hold(c *call, _ *struct{}) (apiv1.ConfigHold, error) {
 	if err != nil {
 		return apiv1.ConfigHold{}, err
 	}
-	out := apiv1.ConfigHold{Set: held.Set, Copies: []apiv1.ConfigCopy{}, Unanswered: held.Unanswered}
+	out := apiv1.ConfigHold{Set: held.Set, AwaitsImport: held.AwaitsImport, Copies: []apiv1.ConfigCopy{}, Unanswered: held.Unanswered}
 	slices.SortFunc(held.Copies, func(a, b configservice.Listening) int {
 		return cmp.Or(a.Key.Compare(b.Key), cmp.Compare(a.Address, b.Address))
 	})

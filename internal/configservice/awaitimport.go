@@ -1,0 +1,52 @@
+package configservice
+
+import (
+	"context"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// A node with Options.AwaitImport has taken the place of a Nacos whose configurations are still in its
+// database. It sets the hold without waiting for a listener, and makes it stricter: Nacos' protocols serve what
+// has been imported, and are unavailable for all else. A read would delete a snapshot, and a publish
+// would take the key from the content that is yet to come.
+
+var errAwaitsImport = notNow("the configurations of Nacos' database have not been imported yet: " +
+	"run `rollcall configs import FILE` or `rollcall import --configs`, or do without them by `rollcall configs hold --release`")
+
+// awaits is false in a cluster that had configurations before this node joined it. v may be nil.
+func (s *Service) awaits(v *config.View) bool {
+	return s.awaitImport && v != nil && (v.Hold == config.HoldSet || v.Hold == config.HoldUnset && v.Unused)
+}
+
+// AwaitsImport reports whether this node keeps Nacos' clients waiting for an import.
+func (s *Service) AwaitsImport() bool { return s.awaits(s.replica.Configs()) }
+
+// admit refuses a caller that has to wait for the import. The error is Unavailable.
+func (a Access) admit(ctx context.Context) error {
+	s := a.gate.service
+	if a.who.Native || !s.AwaitsImport() {
+		return nil
+	}
+	view, err := s.confirmed(ctx) // another node may just have ended the wait
+	if err == nil && s.awaits(view) {
+		return errAwaitsImport
+	}
+	return err
+}
+
+// holdForImport sets the hold if the wait rests only on the cluster being unused, which the first write ends.
+func (s *Service) holdForImport(ctx context.Context) error {
+	due := func(v *config.View) bool { return s.awaits(v) && v.Hold == config.HoldUnset }
+	if !due(s.replica.Configs()) {
+		return nil
+	}
+	view, err := s.confirmed(ctx) // to a node that replays the log, every cluster looks unused at first
+	if err != nil || !due(view) {
+		return err
+	}
+	if _, err := s.replica.Propose(ctx, config.HoldChange{}); err != nil {
+		return notNow("the hold on absent configurations could not be set: " + err.Error())
+	}
+	return nil
+}

@@ -38,6 +38,8 @@ type batch struct {
 	entries    []entry
 	namespaces []apiv1.ConfigTarget
 	unanswered []string
+	// complete is set by store once all that was due is committed.
+	complete bool
 }
 
 // planBatch plans any number of changes, in pieces. It fails if one meets a stop that is about its namespace.
@@ -274,6 +276,7 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 			return done > 0, err
 		}
 	}
+	b.complete = committed
 	counts := map[string]int{}
 	result.Items = append(b.items(), skipped...)
 	for _, item := range result.Items {

@@ -20,7 +20,8 @@ func newHold() *cobra.Command {
 		Use: "hold", Short: "Show or release the hold on configurations that only clients have",
 		Long: `A cluster that has never held a configuration sets the hold when a listener reports a content: it has
 probably lost its data. Listeners are then not told that a configuration without history is gone, so they
-keep their copies. A restore ends the hold. --release ends it for good, and the clients delete those copies.`,
+keep their copies. A restore ends the hold. --release ends it for good, and the clients delete those copies.
+A new cluster that starts with the database variables of Nacos' image has the hold too, until an import.`,
 		Example: "  rollcall configs hold\n  rollcall configs hold --release",
 	})
 	cmd.Flags().BoolVar(&release, "release", false, "end the hold, and never set it again")
@@ -39,6 +40,9 @@ keep their copies. A restore ends the hold. --release ends it for good, and the 
 }
 
 func renderHold(t *output.Text, hold apiv1.ConfigHold) {
+	if hold.AwaitsImport {
+		t.Line("The cluster waits for an import of Nacos' database: clients cannot publish, and configurations that it lacks are unavailable.")
+	}
 	switch {
 	case !hold.Set:
 		t.Line("The hold is not set.")

@@ -35,6 +35,7 @@ The exit code is 7 if anything was skipped. To copy from a running Nacos, use ro
 		},
 	})
 	overwrite := cmd.Flags().Bool("overwrite", false, "replace the configurations that exist and differ; otherwise they are skipped")
+	cmd.Flags().Bool("keep-hold", false, "more files follow: a cluster that waits for an import goes on waiting")
 	addSelection(cmd)
 	backups.AddReadFlags(cmd)
 	addDiffFlags(cmd)
@@ -53,9 +54,11 @@ The exit code is 7 if anything was skipped. To copy from a running Nacos, use ro
 		if err != nil {
 			return err
 		}
+		inFile := len(from.keys())
 		if err := s.narrow(from, sel); err != nil {
 			return err
 		}
+		from.partial = len(from.keys()) < inFile
 		return s.importSource(ctx, from, sel, *overwrite)
 	})
 	cmd.Flags().Lookup("group").Hidden = true
@@ -95,7 +98,23 @@ func (s session) importSource(ctx context.Context, from *source, sel selection, 
 	if committed {
 		err = errors.Join(s.createRecords(ctx, records), err)
 	}
+	if b.complete {
+		err = errors.Join(s.EndImportWait(ctx, b.leftToImport(from, skipped)), err)
+	}
 	return err
+}
+
+// leftToImport says why the cluster may still lack configurations after this import, or is empty.
+func (b *batch) leftToImport(from *source, skipped []apiv1.ConfigImportItem) string {
+	switch {
+	case b.given("keep-hold"):
+		return "--keep-hold was given"
+	case from.partial:
+		return "only a part of the file was selected"
+	case len(skipped) > 0 || slices.ContainsFunc(b.entries, func(e entry) bool { return e.step.Outcome == apiv1.StepRefused }):
+		return "some configurations could not be taken"
+	}
+	return ""
 }
 
 // entries are the changes for what a node can take, skipped the rest.

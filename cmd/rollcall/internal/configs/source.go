@@ -27,6 +27,8 @@ type source struct {
 	name string
 	// zip has neither namespaces nor data keys. Its keys are in the session's namespace.
 	zip bool
+	// partial says that a selection has left out some of the file.
+	partial bool
 	// ops publish the contents, a formal one before its gray ones. They are not validated.
 	ops     []config.Op
 	unread  []unread

@@ -10,7 +10,11 @@ import (
 // checkConfigs warns of the hold, of nodes that do not serve configurations, and of roles that may read them
 // only because a permission names no kind of resource.
 func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
-	if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ConfigHold }) {
+	if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.AwaitsImport }) {
+		findings = append(findings, finding{"configurations", "", warned,
+			"the cluster started with Nacos' database variables and waits for an import; until then clients keep to their snapshots",
+			"run `rollcall configs import FILE` or `rollcall import --configs`, or do without by `rollcall configs hold --release`"})
+	} else if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ConfigHold }) {
 		findings = append(findings, finding{"configurations", "", warned,
 			"listeners reported configurations when this cluster had never had any, so it may have lost its data; they are left their copies",
 			"restore a backup, or publish what `rollcall configs hold` lists and then add --release"})

@@ -97,6 +97,9 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 		return m.follow(ctx, f)
 	}
 	result, err := m.copy(ctx, f)
+	if err == nil {
+		err = m.endImportWait(ctx, result)
+	}
 	if err != nil {
 		return err
 	}

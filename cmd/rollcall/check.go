@@ -17,8 +17,8 @@ import (
 )
 
 // checkSettings is serve --check for valid options: it prints them and reads the files that a
-// start would read. It writes and locks no file and opens no port.
-func checkSettings(stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.Options, warnings []string) error {
+// start would read. It writes and locks no file and opens no port. refusal is what else would stop the start.
+func checkSettings(stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.Options, warnings []string, refusal error) error {
 	table := output.Render(func(t *output.Text) {
 		t.Row("SETTING", "VALUE", "SOURCE")
 		flags.VisitAll(func(f *pflag.Flag) {
@@ -36,7 +36,7 @@ func checkSettings(stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.O
 	for _, warning := range warnings {
 		fmt.Fprintln(stderr, "rollcall: warning:", output.Escape(warning))
 	}
-	if err := checkFiles(opts); err != nil {
+	if err := errors.Join(refusal, checkFiles(opts)); err != nil {
 		return err
 	}
 	fmt.Fprintln(stderr, "The settings are valid.")

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -26,9 +25,7 @@ import (
 const stopTimeout = 10 * time.Second
 
 func newServe() *cobra.Command {
-	opts := server.DefaultOptions()
-	var configFile string
-	var check bool
+	s := &start{opts: server.DefaultOptions()}
 	cmd := &cobra.Command{
 		Use:     "serve",
 		GroupID: cli.GroupCluster,
@@ -38,44 +35,26 @@ func newServe() *cobra.Command {
 
 Every flag can also come from the environment (--data-dir is ROLLCALL_DATA_DIR) and from
 the YAML file named by --config (data-dir: ...). A flag wins over the environment, the
-environment over the file. --check shows the result.`,
+environment over the file. --check shows the result, and what becomes of the variables
+of Nacos' image, such as NACOS_AUTH_ENABLE. --check, --dev and --seed are flags only.`,
 		Example: `  rollcall serve
+  rollcall serve --dev --seed ./configs
   rollcall serve --node-id n1 --data-dir /var/lib/rollcall --advertise n1:7848 \
     --bootstrap-expect 3 --join n1:7848,n2:7848,n3:7848 --cluster-secret-file secret`,
 		Args: cli.Args(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := fillIn(cmd.Flags(), configFile); err != nil {
-				return cli.Usagef("%w", err)
-			}
-			if err := errors.Join(readBackupRecipients(cmd.Flags(), &opts), opts.Validate()); err != nil {
-				return cli.Usagef("%w", err)
-			}
-			warnings, err := keepEarlierNode(cmd.Flags(), &opts)
-			if err != nil {
-				return cli.Usagef("%w", err)
-			}
-			warnings = append(warnings, settingWarnings(cmd.Flags(), opts)...)
-			for _, name := range strayEnv(cmd.Flags(), os.Environ()) {
-				cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)
-			}
-			if check {
-				return checkSettings(cmd.OutOrStdout(), cmd.ErrOrStderr(), cmd.Flags(), opts, warnings)
-			}
-			log := newAnnouncer(cmd.ErrOrStderr(), opts)
-			for _, warning := range warnings {
-				log.Warn(warning)
-			}
-			return serve(cmd.Context(), opts, log)
-		},
+		RunE: s.run,
 	}
-	addServeFlags(cmd.Flags(), &opts)
-	addHTTPSFlags(cmd.Flags(), &opts)
-	addBackupFlags(cmd.Flags(), &opts)
-	addDNSFlags(cmd.Flags(), &opts)
-	addTraceFlags(cmd.Flags(), &opts)
-	addConfigServiceFlag(cmd.Flags(), &opts)
-	cmd.Flags().StringVar(&configFile, "config", "", "YAML `file` with settings, keys named like the flags")
-	cmd.Flags().BoolVar(&check, "check", false, "check the settings, print them with their sources and exit; safe beside a running node")
+	addServeFlags(cmd.Flags(), &s.opts)
+	addHTTPSFlags(cmd.Flags(), &s.opts)
+	addBackupFlags(cmd.Flags(), &s.opts)
+	addDNSFlags(cmd.Flags(), &s.opts)
+	addTraceFlags(cmd.Flags(), &s.opts)
+	addConfigServiceFlag(cmd.Flags(), &s.opts)
+	cmd.Flags().StringVar(&s.configFile, "config", "", "YAML `file` with settings, keys named like the flags")
+	cmd.Flags().BoolVar(&s.check, "check", false, "check the settings, print them with their sources and exit; safe beside a running node")
+	cmd.Flags().BoolVar(&s.dev, "dev", false, "run one node for development and tests: it listens on loopback and keeps nothing")
+	cmd.Flags().StringArrayVar(&s.seeds, "seed", nil,
+		"with --dev: start with the configurations in `[NAMESPACE=]PATH`, a folder, a zip or a SQL dump of Nacos; may be repeated")
 	return cmd
 }
 
@@ -210,22 +189,26 @@ func addDNSFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringSliceVar(&d.Recursors, "dns-recursors", d.Recursors, "`ip:port` of resolvers for other names, comma separated")
 }
 
-// serve runs a node until the context ends, then stops it in order.
-func serve(ctx context.Context, opts server.Options, log hclog.Logger) error {
+// setUpProcess makes this process fit to run nodes.
+func setUpProcess(opts *server.Options) {
 	// A log whose reader has gone away is lost; by default the runtime ends the process.
 	signal.Ignore(syscall.SIGPIPE)
 	memlimit.Detect().Enforce()
+	opts.Version, opts.Fatal = buildVersion(), os.Exit
+	gin.SetMode(gin.ReleaseMode)
+}
+
+// serve runs a node until the context ends, then stops it in order.
+func serve(ctx context.Context, opts server.Options, log hclog.Logger, start func(context.Context, *server.Node) error) error {
 	pacing, endPace := context.WithCancel(context.WithoutCancel(ctx))
 	paced := make(chan struct{})
 	go func() { defer close(paced); paceCollector(pacing) }()
 	defer func() { endPace(); <-paced }()
-	opts.Version, opts.Fatal = buildVersion(), os.Exit
-	gin.SetMode(gin.ReleaseMode)
 	node, err := server.New(opts)
 	if err != nil {
 		return err
 	}
-	err = node.Start(ctx)
+	err = start(ctx, node)
 	if err == nil {
 		stopping := systemd.Notify(node.Raft().Ready)
 		silence := announceReady(log, node.Raft().Ready, consoleURL(opts, node.HTTPAddr()))

@@ -44,7 +44,7 @@ func sourceOf(f *pflag.Flag) string {
 
 // isSetting is false for the flags that only the command line can give.
 func isSetting(f *pflag.Flag) bool {
-	return f != nil && f.Name != "config" && f.Name != "help" && f.Name != "check"
+	return f != nil && !slices.Contains([]string{"config", "help", "check", "dev", "seed"}, f.Name)
 }
 
 // fillIn gives every flag that the command line left alone the value of its environment
@@ -127,7 +127,7 @@ func strayEnv(flags *pflag.FlagSet, environ []string) []string {
 			continue
 		}
 		flag := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, envPrefix), "_", "-"))
-		if flags.Lookup(flag) == nil || flag == "check" || cli.EnvName(flag) != name {
+		if !isSetting(flags.Lookup(flag)) && flag != "config" || cli.EnvName(flag) != name {
 			stray = append(stray, name)
 		}
 	}

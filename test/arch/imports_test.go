@@ -173,6 +173,8 @@ var allowed = map[string][]string{
 
 	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/config"},
 
+	cliTree + "devnode":  {"fsm", "raftnode", "server", "server/grpcport"},
+	cliTree + "nacosenv": {"internal/atomicfile", "internal/input"},
 	cliTree + "certs":    commandsMay("internal/pki"),
 	cliTree + "contexts": {"internal/atomicfile", "internal/input"},
 	cliTree + "members":  commandsMay("server/offline"),

@@ -1,0 +1,64 @@
+// Package devnode holds what serve --dev adds to an ordinary node: a temporary data directory, a first run that
+// fills it out of the clients' sight, an election without a timeout, and a choice of ports.
+package devnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/raftnode"
+	"github.com/rollcall-io/rollcall/server"
+)
+
+// patience bounds each wait for a node that is alone, which only a stalled disk can hold up.
+const patience = time.Minute
+
+// Start starts a node that is alone, and has it elect itself at once.
+func Start(ctx context.Context, node *server.Node) error {
+	if err := node.Start(ctx); err != nil {
+		return err
+	}
+	return await(ctx, func() bool { return raftnode.Campaign(ctx, node.Raft()) })
+}
+
+// Prepare founds the cluster in o.DataDir, calls fill with its HTTP address, and stops it. That address is a
+// random port of loopback, so the node that clients then find has all data and features from its first response.
+func Prepare(ctx context.Context, o server.Options, fill func(address string) error) (err error) {
+	first := server.DefaultOptions()
+	first.NodeID, first.DataDir, first.LogStore, first.PeerAddr, first.Advertise = o.NodeID, o.DataDir, o.LogStore, o.PeerAddr, o.Advertise
+	first.StateBudget, first.RequestMemory, first.Version, first.Fatal = o.StateBudget, o.RequestMemory, o.Version, o.Fatal
+	first.HTTPAddr, first.PushAddr, first.GRPCAddr, first.Audit.Path = "127.0.0.1:0", "127.0.0.1:0", "off", "off"
+	first.LogLevel, first.LogFormat = "error", o.LogFormat
+	node, err := server.New(first)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		defer cancel()
+		err = errors.Join(err, node.Stop(stopping))
+	}()
+	if err := Start(ctx, node); err != nil {
+		return err
+	}
+	if err := await(ctx, func() bool { return node.Raft().Ready() == nil && node.State().FeatureLevel() == fsm.Level }); err != nil {
+		return err
+	}
+	return fill(node.HTTPAddr())
+}
+
+func await(ctx context.Context, done func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for !done() {
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("wait for the node to start: %w", ctx.Err())
+		case <-time.After(2 * time.Millisecond):
+		}
+	}
+	return nil
+}

@@ -1,0 +1,133 @@
+package nacosenv
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+)
+
+// Node is what rollcall's own settings and its data directory say.
+type Node struct {
+	// Empty is true until the node has been part of a cluster.
+	Empty bool
+	// Kept is nil unless an earlier start saved a record.
+	Kept *Record
+	// Auth is rollcall's own setting, nil if none is given.
+	Auth *bool
+	// Joins says that --join is set.
+	Joins bool
+	// Dev is for a node that is meant to be alone and without Nacos' data.
+	Dev bool
+}
+
+// Decision is what a start does about the variables.
+type Decision struct {
+	Record
+	// Save says that Record must be saved before the node opens its data directory.
+	Save bool
+	// AuthBy, unless empty, is what turns accounts on in the absence of rollcall's own setting.
+	AuthBy   string
+	Warnings []string
+	// Reminder may be out of date, which only a running node can tell. It is for serve --check.
+	Reminder string
+}
+
+// Decide fails if the node must not start; the decision is complete all the same. The variables never change or
+// stop a node that was set up without them, as all nodes of earlier releases were.
+func Decide(env Env, n Node) (d Decision, err error) {
+	if n.Kept != nil {
+		d.Record = *n.Kept
+	}
+	err = d.decideAuth(env, n)
+	if !n.Dev {
+		err = errors.Join(err, d.decideCluster(env, n))
+		d.decideDatabase(env, n)
+	}
+	d.Warnings = append(d.Warnings, env.ignored()...)
+	if n.Kept != nil {
+		d.Save = d.Record != *n.Kept
+	}
+	return d, err
+}
+
+func (d *Decision) warn(format string, args ...any) {
+	d.Warnings = append(d.Warnings, fmt.Sprintf(format, args...))
+}
+
+func (d *Decision) decideAuth(env Env, n Node) error {
+	on, by, err := env.auth()
+	follows := n.Empty || n.Kept != nil
+	d.Save = follows && by != ""
+	switch {
+	case n.Auth != nil && *n.Auth:
+		d.Auth = d.Auth || on && follows
+	case n.Auth != nil && on:
+		d.warn("%s asks for accounts, but they are off: rollcall's own setting auth is false, and wins", by)
+	case n.Auth != nil:
+	case on && follows:
+		d.Auth, d.AuthBy = true, by
+		d.warn("%s turns accounts on, also at later starts without it. Nacos' users can log in once they are imported", by)
+	case d.Auth:
+		d.AuthBy = FileName
+		d.warn("accounts stay on, since NACOS_AUTH_ENABLE turned them on at an earlier start; only --auth=false (ROLLCALL_AUTH) turns them off")
+	case on:
+		d.warn("%s is ignored and accounts stay OFF, since this data directory was set up without them; an empty node would turn them on. "+
+			"Set --auth (ROLLCALL_AUTH) to true or false on all nodes", by)
+	case follows:
+		return err
+	case err != nil:
+		d.warn("accounts stay off: %v", err)
+	}
+	return nil
+}
+
+func (d *Decision) decideCluster(env Env, n Node) error {
+	switch servers := env.servers(); {
+	case len(servers) < 2 || n.Joins:
+	case strings.EqualFold(env.value("MODE"), "standalone"):
+		d.warn("NACOS_SERVERS is ignored with MODE=standalone, as in Nacos: this node does not look for the others")
+	case !n.Empty:
+		d.warn("NACOS_SERVERS names %d servers and is ignored: this node keeps the cluster in its data directory, "+
+			"which `rollcall members` shows. An empty node would need --join", len(servers))
+	default:
+		return fmt.Errorf(`NACOS_SERVERS names %d servers, but --join is not set, so each would start a cluster of its own. Set on every node:
+  ROLLCALL_JOIN=%s (--join)
+  ROLLCALL_BOOTSTRAP_EXPECT=%[1]d (--bootstrap-expect)
+  ROLLCALL_ADVERTISE=the node's own address in that list (--advertise)
+  ROLLCALL_CLUSTER_SECRET_FILE=a file from "rollcall secret", the same on all (--cluster-secret-file)
+For one node alone, remove NACOS_SERVERS or set MODE=standalone`, len(servers), strings.Join(peerAddresses(servers), ","))
+	}
+	return nil
+}
+
+// peerPort is rollcall's default.
+const peerPort = 7848
+
+// peerAddresses gives servers on the same host consecutive ports.
+func peerAddresses(servers []string) (peers []string) {
+	onHost := map[string]int{}
+	for _, server := range servers {
+		host, _, err := net.SplitHostPort(server)
+		if err != nil {
+			host = strings.Trim(server, "[]")
+		}
+		peers = append(peers, net.JoinHostPort(host, fmt.Sprint(peerPort+onHost[host])))
+		onHost[host]++
+	}
+	return peers
+}
+
+func (d *Decision) decideDatabase(env Env, n Node) {
+	const until = "configurations are unavailable to clients until `rollcall configs import`, `rollcall import --configs` " +
+		"or `rollcall configs hold --release`"
+	switch by := env.database(); {
+	case by != "" && n.Empty:
+		d.AwaitImport, d.Save = true, true
+		d.warn("%s is set, but rollcall reads no database: in a new cluster, %s", by, until)
+	case d.AwaitImport:
+		d.Reminder = "this node first started with Nacos' database variables, so " + until + " has run once; `rollcall configs hold` shows whether it has"
+	case by != "":
+		d.warn("%s is ignored: rollcall reads no database, and serves the configurations in its data directory", by)
+	}
+}

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/nacosenv"
+	"github.com/rollcall-io/rollcall/server"
+)
+
+// start is one run of serve, from its flags to the node.
+type start struct {
+	opts       server.Options
+	configFile string
+	check, dev bool
+	seeds      []string
+}
+
+func (s *start) run(cmd *cobra.Command, _ []string) error {
+	flags, stderr := cmd.Flags(), cmd.ErrOrStderr()
+	warnings, err := s.readSettings(flags)
+	if err != nil {
+		return cli.Usagef("%w", err)
+	}
+	image, refusal := followNacosImage(flags, &s.opts, s.dev)
+	warnings = slices.Concat(warnings, image.Warnings, settingWarnings(flags, s.opts))
+	for _, name := range strayEnv(flags, os.Environ()) {
+		cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)
+	}
+	seeds, err := readSeeds(cmd, s.seeds)
+	if refusal = errors.Join(refusal, err); s.check {
+		if image.Reminder != "" {
+			warnings = append(warnings, image.Reminder)
+		}
+		return checkSettings(cmd.OutOrStdout(), stderr, flags, s.opts, warnings, refusal)
+	} else if refusal != nil {
+		return refusal
+	}
+	log := newAnnouncer(stderr, s.opts)
+	for _, warning := range warnings {
+		log.Warn(warning)
+	}
+	setUpProcess(&s.opts)
+	if s.dev {
+		return serveDev(cmd.Context(), s.opts, seeds, log)
+	}
+	// Before the node writes anything, so that no crash leaves a directory that looks like an earlier release's.
+	if image.Save {
+		if err := nacosenv.Save(s.opts.DataDir, image.Record); err != nil {
+			return err
+		}
+	}
+	return serve(cmd.Context(), s.opts, log, func(ctx context.Context, node *server.Node) error { return node.Start(ctx) })
+}
+
+// readSettings completes and validates s.opts.
+func (s *start) readSettings(flags *pflag.FlagSet) (warnings []string, err error) {
+	if err := fillIn(flags, s.configFile); err != nil {
+		return nil, err
+	}
+	if s.dev {
+		if err := confineToDev(flags, &s.opts); err != nil {
+			return nil, err
+		}
+	} else if flags.Changed("seed") {
+		return nil, errors.New("--seed needs --dev; a node that keeps its data takes files by rollcall configs import or configs apply")
+	}
+	if err := errors.Join(readBackupRecipients(flags, &s.opts), s.opts.Validate()); err != nil || s.dev {
+		return nil, err
+	}
+	return keepEarlierNode(flags, &s.opts)
+}

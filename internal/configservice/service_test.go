@@ -101,7 +101,7 @@ func (f *follower) Propose(_ context.Context, c command.Command) (command.Result
 	return command.Result{}, f.commit(c.(config.Write).Ops...)
 }
 
-func opened(s *Service, k config.Key) Entry { return Entry{s.Gate(nil, nil), k} }
+func opened(s *Service, k config.Key) Entry { return Entry{gate: s.Gate(nil, nil), key: k} }
 
 func put(dataID, content string) config.Op {
 	return config.Op{Action: config.Put, Key: config.NewKey("", "g", dataID), Value: config.Value{Content: content}}

@@ -1,4 +1,4 @@
-// Package nacosdump reads the configurations in a SQL dump of Nacos' MySQL database. It takes the literal
+// Package nacosdump reads the configurations or the accounts in a SQL dump of Nacos' MySQL database. It takes the literal
 // values of INSERT statements and executes nothing. It reads a stream once, and holds only the rows that it
 // returns. The package is pure.
 package nacosdump
@@ -57,25 +57,32 @@ type Skipped struct {
 // Read reads a dump in UTF-8 or UTF-16, plain or compressed with gzip. Keys that are not wanted get
 // operations without a content, so that they can be counted.
 func Read(from io.Reader, wanted func(config.Key) bool, limits Limits) (*Dump, error) {
-	text, err := decode(from, limits.Text)
-	if err != nil {
+	rows := newCollector(wanted, limits)
+	if err := parse(from, limits, tables, rows); err != nil {
 		return nil, err
 	}
-	p := parser{scanner: newScanner(text), into: newCollector(wanted, limits), layouts: map[string][]string{}}
-	err = p.statements()
-	switch {
-	case p.readErr != nil:
-		return nil, p.readErr
-	case !p.sawTable && !errors.Is(err, errDialect): // so whatever else is wrong, it may be no SQL at all
-		return nil, ErrNotDump
-	case err != nil:
-		return nil, err
-	}
-	d := p.into.finish()
+	d := rows.finish()
 	if len(d.Ops)+len(d.Skipped) == 0 {
 		return nil, ErrNotDump
 	}
 	return d, nil
+}
+
+// parse gives a sink the rows of some tables.
+func parse(from io.Reader, limits Limits, tables map[string]*table, into sink) error {
+	text, err := decode(from, limits.Text)
+	if err != nil {
+		return err
+	}
+	p := parser{scanner: newScanner(text), tables: tables, into: into, layouts: map[string][]string{}}
+	err = p.statements()
+	switch {
+	case p.readErr != nil:
+		return p.readErr
+	case !p.sawTable && !errors.Is(err, errDialect): // so whatever else is wrong, it may be no SQL at all
+		return ErrNotDump
+	}
+	return err
 }
 
 func syntaxError(line int, format string, args ...any) error {

@@ -13,10 +13,23 @@ const maxName, maxDelimiter, maxColumns = 256, 16, 64
 
 var errDialect = fmt.Errorf("%w: it is not in MySQL's dialect, and other databases write strings differently; export zips from Nacos instead", ErrSyntax)
 
+// sink takes the rows of the tables that matter, and the statements that affect them.
+type sink interface {
+	add(t *table, r row, onDuplicate duplicates) error
+	// endInsert follows the rows of one statement. updateLine is that of its ON DUPLICATE KEY UPDATE, or 0.
+	endInsert(updateLine int) error
+	skip(Skipped) error
+	hasRows(*table) bool
+	drop(t *table, line int)
+	commit()
+	rollback(line int) error
+}
+
 // parser finds the rows of the tables that matter, and passes over all other statements.
 type parser struct {
 	*scanner
-	into *collector
+	tables map[string]*table
+	into   sink
 	// layouts are the columns from CREATE TABLE.
 	layouts map[string][]string
 	// database is that of USE, source the one that the rows come from.
@@ -120,7 +133,7 @@ func (p *parser) table() (t *table, database string, err error) {
 	if p.take(".") {
 		database, name = name, p.name()
 	}
-	if t = tables[name]; t != nil && (foreign || database == "public") {
+	if t = p.tables[name]; t != nil && (foreign || database == "public") {
 		return nil, "", errDialect
 	}
 	p.sawTable = p.sawTable || t != nil
@@ -201,7 +214,6 @@ func (p *parser) insert(line int, onDuplicate duplicates) error {
 	if !p.take("VALUES", "VALUE") {
 		return p.into.skip(Skipped{Line: line, Reason: "an INSERT into " + t.name + " without VALUES is not executed: load the file into MySQL and dump that"})
 	}
-	p.into.repeated = nil
 	for more := true; more; more = p.take(",") {
 		r, err := p.row(t, columns)
 		if err != nil {
@@ -215,9 +227,9 @@ func (p *parser) insert(line int, onDuplicate duplicates) error {
 		return syntaxError(p.at, "a row of %s must be followed by a comma or %q", t.name, p.delimiter)
 	}
 	if p.whole = true; !p.ended() {
-		withhold(p.into.repeated, fmt.Sprintf("ON DUPLICATE KEY UPDATE at line %d would change it, and is not executed: load the file into MySQL and dump that", p.at))
+		return p.into.endInsert(p.at)
 	}
-	return nil
+	return p.into.endInsert(0)
 }
 
 // row reads one row. columns is nil if the dump has not named them.

@@ -47,7 +47,7 @@ func (p *parser) change(line int) error {
 			return err
 		}
 		empties := verb == "TRUNCATE" || verb == "DELETE" && p.ended()
-		if t != nil && (!empties || p.into.filled[t]) {
+		if t != nil && (!empties || p.into.hasRows(t)) {
 			return p.into.skip(Skipped{Line: line, Reason: verb + " on " + t.name + " is not executed: make that change afterwards"})
 		}
 	}
@@ -64,7 +64,7 @@ func (p *parser) drop(line int) error {
 	}
 	if database {
 		if p.isSource(p.name()) {
-			for _, t := range tables {
+			for _, t := range p.tables {
 				p.into.drop(t, line)
 			}
 		}
@@ -85,6 +85,16 @@ func (p *parser) drop(line int) error {
 // isSource reports whether the rows may have come from a database.
 func (p *parser) isSource(database string) bool {
 	return database == "" || p.source == "" || database == p.source
+}
+
+func (c *collector) hasRows(t *table) bool { return c.filled[t] }
+
+func (c *collector) endInsert(updateLine int) error {
+	if updateLine > 0 {
+		withhold(c.repeated, fmt.Sprintf("ON DUPLICATE KEY UPDATE at line %d would change it, and is not executed: load the file into MySQL and dump that", updateLine))
+	}
+	c.repeated = nil
+	return nil
 }
 
 func (c *collector) drop(t *table, line int) {

@@ -76,7 +76,7 @@ var allowed = map[string][]string{
 	"console":                       {"internal/contextpath"},
 	"dnsapi":                        {"internal/readyonce", "registry"},
 	"auth":                          {"internal/wildcard", "registry"},
-	"httpapi":                       {"internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configplan", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/secrets", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
+	"httpapi":                       {"internal/pwhash", "internal/quotaedit", "internal/inflight", "internal/jsonwrite", "internal/printable", "internal/contextpath", "internal/config", "internal/configplan", "internal/configservice", "internal/configsyntax", "internal/configzip", "internal/secrets", "internal/wildcard", "internal/jsonscan", "internal/usage", "internal/readyonce", "internal/tracing", "internal/listcache", "internal/note", "registry", "auth", "internal/apiv1", "httpapi/..."},
 	"server/internal/checks":        {"registry", "internal/apiv1", "health/probe"},
 	"server/internal/cleanup":       {"registry"},
 	"push":                          {"internal/listsize", "registry", "push/..."},
@@ -149,7 +149,8 @@ var allowed = map[string][]string{
 	"internal/config":        {"internal/wildcard", "registry"},
 	"internal/configsyntax":  {"internal/config", "internal/configsyntax/snakeyaml"},
 	"internal/configplan":    {"registry", "internal/apiv1", "internal/config", "internal/configsyntax"},
-	"internal/nacosdump":     {"internal/config", "registry"},
+	"internal/pwhash":        {},
+	"internal/nacosdump":     {"internal/pwhash", "internal/config", "registry"},
 	"internal/configzip":     {"internal/configsyntax", "internal/config"},
 	"internal/configservice": {"internal/inflight", "registry", "internal/config", "internal/clock"},
 

@@ -149,3 +149,18 @@ func TestGrant_EndsWithEachKindOfRevocation(t *testing.T) {
 		}
 	}
 }
+
+func TestGrant_EndsWithTheAdministratorsRole(t *testing.T) {
+	w := newWorld(t)
+	alice, _ := w.accounts.User("alice")
+	w.apply(t, command.UserCreate{User: account.User{Name: "other", Hash: alice.Hash}},
+		command.AdminSet{User: "other", Admin: true}, command.AdminSet{User: "alice", Admin: true})
+	calls, proof := Calls{Authority: w.Authority}, account.Proof{Token: w.Token(alice)}
+	g, err := calls.Service(proof, orders, false)
+	if err != nil || !g.Holds() {
+		t.Fatal(err)
+	}
+	if w.apply(t, command.AdminSet{User: "alice"}); g.Holds() {
+		t.Error("the grant outlives the role")
+	}
+}

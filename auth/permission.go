@@ -53,10 +53,10 @@ func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
 	return allowed
 }
 
-// allowedBy is Allowed with the permission that decides; an administrator needs none.
+// allowedBy is Allowed with the permission that decides; that of an administrator has only the role.
 func allowedBy(a *account.Accounts, user string, r Resource, action Action, need extent) (by account.Permission, allowed bool) {
 	if Admin(a, user) {
-		return by, r.Kind.rules() != nil
+		return account.Permission{Role: account.RoleAdmin}, r.Kind.rules() != nil
 	}
 	for _, b := range a.Bindings {
 		if b.User != user {
@@ -151,8 +151,7 @@ func (c Calls) may(p account.Proof, action Action, r Resource) (account.Grant, e
 	return who.may(action, r)
 }
 
-// grant implements account.Grant. by is zero for an administrator and for an API token, whose
-// rights never change.
+// grant implements account.Grant. by is zero for an API token, whose rights never change.
 type grant struct {
 	authority *Authority
 	id        Identity
@@ -166,5 +165,5 @@ func (g grant) Holds() bool {
 		return err == nil
 	}
 	_, found := slices.BinarySearchFunc(accounts.Permissions, g.by, account.Permission.Compare)
-	return found && accounts.Has(g.id.Name, g.by.Role)
+	return (found || g.by.Role == account.RoleAdmin) && accounts.Has(g.id.Name, g.by.Role)
 }

@@ -65,6 +65,8 @@ func ownAccounts(c command.Command) command.Command {
 		return command.UserUpdate{User: c.User.Clone()}
 	case command.RoleAdd:
 		return command.RoleAdd{Binding: c.Binding.Clone()}
+	case command.AdminSet:
+		return command.AdminSet{User: strings.Clone(c.User), Admin: c.Admin}
 	case command.PermissionAdd:
 		return command.PermissionAdd{Permission: c.Permission.Clone()}
 	}

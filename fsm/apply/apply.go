@@ -47,6 +47,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindUserDelete:       accounts,
 	command.KindRoleAdd:          accounts,
 	command.KindRoleRemove:       accounts,
+	command.KindAdminSet:         accounts,
 	command.KindPermissionAdd:    accounts,
 	command.KindPermissionRemove: accounts,
 	command.KindTokenCreate:      accounts,

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/secrets"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -77,6 +78,11 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.role("role.grant", c.Binding.Role)
 	case command.RoleRemove:
 		return w.role("role.revoke", c.Binding.Role)
+	case command.AdminSet:
+		if c.Admin {
+			return w.role("role.grant", account.RoleAdmin)
+		}
+		return w.role("role.revoke", account.RoleAdmin)
 	case command.PermissionAdd:
 		return w.role("permission.add", c.Permission.Role)
 	case command.PermissionRemove:

@@ -37,9 +37,23 @@ type PasswordChange struct {
 
 // User is an account.
 type User struct {
-	Name  string   `json:"name"`
-	Admin bool     `json:"admin"`
-	Roles []string `json:"roles"`
+	Name       string   `json:"name"`
+	Admin      bool     `json:"admin"`
+	Roles      []string `json:"roles"`
+	NoPassword bool     `json:"noPassword,omitempty" doc:"The user was imported without a password, and cannot log in until one is set."`
+}
+
+// UserFingerprint lets whoever has a password hash see whether it is a user's.
+type UserFingerprint struct {
+	User        string `json:"user"`
+	Fingerprint string `json:"fingerprint" doc:"The first 16 hex digits of the SHA-256 of the bcrypt hash."`
+}
+
+// ImportedUser is an account whose password was hashed elsewhere.
+type ImportedUser struct {
+	User     string `json:"user"`
+	Hash     string `json:"hash,omitempty" doc:"A bcrypt hash with a cost of at most 14. Without it, a new user has no password."`
+	Replaces string `json:"replaces,omitempty" doc:"The fingerprint of an existing user's present hash. Without it, the user is created."`
 }
 
 // Role is a set of permissions. It exists while a user has it.

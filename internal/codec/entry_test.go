@@ -22,7 +22,7 @@ var entryFiles = map[uint32]string{
 	1: "entry-v1.hex", command.LevelSessions: "entry-v1-level2.hex", command.LevelClaims: "entry-v1-level5.hex",
 	command.LevelRestore: "entry-v1-level6.hex", command.LevelQuotas: "entry-v1-level7.hex",
 	command.LevelConfigs: "entry-v1-level8.hex", command.LevelLiveClients: "entry-v1-level9.hex",
-	command.LevelHistory: "entry-v1-level10.hex",
+	command.LevelHistory: "entry-v1-level10.hex", command.LevelAdmins: "entry-v1-level11.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

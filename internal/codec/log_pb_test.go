@@ -154,6 +154,7 @@ type Command struct {
 	//	*Command_QuotaSet
 	//	*Command_ConfigWrite
 	//	*Command_ConfigHold
+	//	*Command_AdminSet
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -640,6 +641,15 @@ func (x *Command) GetConfigHold() *ConfigHold {
 	return nil
 }
 
+func (x *Command) GetAdminSet() *AdminSet {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_AdminSet); ok {
+			return x.AdminSet
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -832,6 +842,10 @@ type Command_ConfigHold struct {
 	ConfigHold *ConfigHold `protobuf:"bytes,50,opt,name=config_hold,json=configHold,proto3,oneof"`
 }
 
+type Command_AdminSet struct {
+	AdminSet *AdminSet `protobuf:"bytes,51,opt,name=admin_set,json=adminSet,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -925,6 +939,8 @@ func (*Command_QuotaSet) isCommand_Kind() {}
 func (*Command_ConfigWrite) isCommand_Kind() {}
 
 func (*Command_ConfigHold) isCommand_Kind() {}
+
+func (*Command_AdminSet) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4985,6 +5001,59 @@ func (x *ConfigOp) GetThrough() uint64 {
 	return 0
 }
 
+// From feature level 11 on.
+type AdminSet struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Admin         bool                   `protobuf:"varint,2,opt,name=admin,proto3" json:"admin,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AdminSet) Reset() {
+	*x = AdminSet{}
+	mi := &file_log_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdminSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdminSet) ProtoMessage() {}
+
+func (x *AdminSet) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdminSet.ProtoReflect.Descriptor instead.
+func (*AdminSet) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *AdminSet) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *AdminSet) GetAdmin() bool {
+	if x != nil {
+		return x.Admin
+	}
+	return false
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -4995,7 +5064,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x8c\x19\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xc6\x19\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5059,7 +5128,8 @@ const file_log_proto_rawDesc = "" +
 	"\tquota_set\x180 \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\bquotaSet\x12A\n" +
 	"\fconfig_write\x181 \x01(\v2\x1c.rollcall.log.v1.ConfigWriteH\x00R\vconfigWrite\x12>\n" +
 	"\vconfig_hold\x182 \x01(\v2\x1b.rollcall.log.v1.ConfigHoldH\x00R\n" +
-	"configHoldB\x06\n" +
+	"configHold\x128\n" +
+	"\tadmin_set\x183 \x01(\v2\x19.rollcall.log.v1.AdminSetH\x00R\badminSetB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -5406,7 +5476,10 @@ const file_log_proto_rawDesc = "" +
 	"\x0ecause_revision\x18\x14 \x01(\x04R\rcauseRevision\x12\x1d\n" +
 	"\n" +
 	"cause_gray\x18\x15 \x01(\tR\tcauseGray\x12\x18\n" +
-	"\athrough\x18\x16 \x01(\x04R\athroughb\x06proto3"
+	"\athrough\x18\x16 \x01(\x04R\athrough\"4\n" +
+	"\bAdminSet\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
+	"\x05admin\x18\x02 \x01(\bR\x05adminb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -5420,7 +5493,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 59)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -5481,6 +5554,7 @@ var file_log_proto_goTypes = []any{
 	(*ConfigBound)(nil),        // 56: rollcall.log.v1.ConfigBound
 	(*ConfigHold)(nil),         // 57: rollcall.log.v1.ConfigHold
 	(*ConfigOp)(nil),           // 58: rollcall.log.v1.ConfigOp
+	(*AdminSet)(nil),           // 59: rollcall.log.v1.AdminSet
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -5531,38 +5605,39 @@ var file_log_proto_depIdxs = []int32{
 	54, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
 	55, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
 	57, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
-	3,  // 48: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 49: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 50: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 51: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 52: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 53: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 54: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 55: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 56: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 57: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 58: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 59: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 60: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 61: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 62: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 63: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 64: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 65: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 66: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 67: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 68: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 69: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 70: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 71: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	58, // 72: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	56, // 73: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 74: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	75, // [75:75] is the sub-list for method output_type
-	75, // [75:75] is the sub-list for method input_type
-	75, // [75:75] is the sub-list for extension type_name
-	75, // [75:75] is the sub-list for extension extendee
-	0,  // [0:75] is the sub-list for field type_name
+	59, // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
+	3,  // 49: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 50: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 51: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 52: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 53: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 54: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 55: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 56: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 57: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 58: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 59: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 60: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 61: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 62: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 63: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 64: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 65: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 66: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 67: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 68: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 69: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 70: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 71: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 72: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	58, // 73: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	56, // 74: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 75: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	76, // [76:76] is the sub-list for method output_type
+	76, // [76:76] is the sub-list for method input_type
+	76, // [76:76] is the sub-list for extension type_name
+	76, // [76:76] is the sub-list for extension extendee
+	0,  // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -5618,6 +5693,7 @@ func file_log_proto_init() {
 		(*Command_QuotaSet)(nil),
 		(*Command_ConfigWrite)(nil),
 		(*Command_ConfigHold)(nil),
+		(*Command_AdminSet)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -5627,7 +5703,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   59,
+			NumMessages:   60,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -81,6 +81,8 @@ var samples = map[string]command.Command{
 	"user-create":       command.UserCreate{User: sampleUser},
 	"user-update":       command.UserUpdate{User: sampleUser},
 	"user-delete":       command.UserDelete{Name: "alice"},
+	"admin-grant":       command.AdminSet{User: "alice", Admin: true},
+	"admin-withdraw":    command.AdminSet{User: "alice"},
 	"role-add":          command.RoleAdd{Binding: sampleBinding},
 	"role-remove":       command.RoleRemove{Binding: account.RoleBinding{Role: "ops"}},
 	"permission-add":    command.PermissionAdd{Permission: samplePermission},

@@ -10,8 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// RoleAdmin is the role that may do everything. It is given once, to the first account,
-// by an AuthInit, and can neither be granted nor taken away afterwards (Nacos 1.4.7).
+// RoleAdmin is the role that may do everything. Init gives it to the first account, and only
+// SetAdmin changes who has it: Grant and Revoke refuse it, as Nacos does.
 const RoleAdmin = "ROLE_ADMIN"
 
 // User is an account. Hash is the bcrypt hash of its password; no password is ever part
@@ -173,6 +173,10 @@ func (a *Accounts) Grant(b RoleBinding) (*Accounts, error) {
 	if _, found := a.User(b.User); !found {
 		return a, registry.ErrUserNotFound
 	}
+	return a.bind(b)
+}
+
+func (a *Accounts) bind(b RoleBinding) (*Accounts, error) {
 	if a.Has(b.User, b.Role) {
 		return a, nil
 	}

@@ -22,6 +22,11 @@ type (
 	RoleAdd struct{ Binding account.RoleBinding }
 	// RoleRemove is Accounts.Revoke.
 	RoleRemove struct{ Binding account.RoleBinding }
+	// AdminSet is Accounts.SetAdmin.
+	AdminSet struct {
+		User  string
+		Admin bool
+	}
 	// PermissionAdd is Accounts.Allow.
 	PermissionAdd struct{ Permission account.Permission }
 	// PermissionRemove is Accounts.Forbid.
@@ -53,6 +58,8 @@ func ApplyToAccounts(a *account.Accounts, c Command) (next *account.Accounts, ok
 		next, err = a.Grant(c.Binding)
 	case RoleRemove:
 		next, err = a.Revoke(c.Binding)
+	case AdminSet:
+		next, err = a.SetAdmin(c.User, c.Admin)
 	case PermissionAdd:
 		next, err = a.Allow(c.Permission)
 	case PermissionRemove:

@@ -65,8 +65,10 @@ const (
 	// KindConfigHold sets or releases the hold on absent configurations. Its type is not part of this package.
 	KindConfigHold Kind = 50
 
+	KindAdminSet Kind = 51
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 51
+	KindEnd Kind = 52
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -105,10 +107,15 @@ const LevelLiveClients = 9
 // and gives way to what clients need, and configurations have a quota.
 const LevelHistory = 10
 
+// LevelAdmins is the feature level from which the administrator's role can be granted and withdrawn.
+const LevelAdmins = 11
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindConfigHold:
+		return LevelAdmins
 	case k > KindConfigWrite:
 		return LevelLiveClients
 	case k > KindQuotaSet:
@@ -203,6 +210,9 @@ func (UserUpdate) CommandKind() Kind { return KindUserUpdate }
 
 // CommandKind is KindUserDelete.
 func (UserDelete) CommandKind() Kind { return KindUserDelete }
+
+// CommandKind is KindAdminSet.
+func (AdminSet) CommandKind() Kind { return KindAdminSet }
 
 // CommandKind is KindRoleAdd.
 func (RoleAdd) CommandKind() Kind { return KindRoleAdd }

@@ -2,11 +2,13 @@ package accounts
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -51,16 +53,21 @@ type passwordReset struct {
 	Body apiv1.Password
 }
 
+var errOwnPassword = rest.Errorf(apiv1.CodeForbidden, "changing your own password needs the old one: use PUT %s/whoami/password", apiv1.Prefix)
+
 func (a *API) resetPassword(c *rest.Call, in *passwordReset) (apiv1.Result, error) {
 	if in.User == c.Request.Caller.Name {
-		return apiv1.Result{}, rest.Errorf(apiv1.CodeForbidden,
-			"changing your own password needs the old one: use PUT %s/whoami/password", apiv1.Prefix)
+		return apiv1.Result{}, errOwnPassword
 	}
 	return a.setPassword(c, in.User, in.Body.Password)
 }
 
-func deleteUser(c *rest.Call, in *UserRef) (apiv1.Result, error) {
-	return c.Commit(command.UserDelete{Name: in.User})
+func (a *API) deleteUser(c *rest.Call, in *UserRef) (apiv1.Result, error) {
+	result, err := c.Commit(command.UserDelete{Name: in.User})
+	if errors.Is(err, registry.ErrInvalid) && a.Accounts().Has(in.User, account.RoleAdmin) {
+		err = registry.Invalid("user", in.User, "is an administrator: take "+account.RoleAdmin+" away first")
+	}
+	return result, err
 }
 
 func (a *API) roles(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Role], error) {
@@ -80,6 +87,9 @@ type grant struct {
 }
 
 func grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
+	if in.Role == account.RoleAdmin {
+		return c.Commit(command.AdminSet{User: in.User, Admin: true})
+	}
 	return c.Commit(command.RoleAdd{Binding: account.RoleBinding{Role: in.Role, User: in.User}})
 }
 
@@ -89,6 +99,9 @@ type revocation struct {
 }
 
 func revokeRole(c *rest.Call, in *revocation) (apiv1.Result, error) {
+	if in.Role == account.RoleAdmin && in.User != "" {
+		return c.Commit(command.AdminSet{User: in.User})
+	}
 	return c.Commit(command.RoleRemove{Binding: account.RoleBinding(*in)})
 }
 

@@ -10,6 +10,8 @@ import (
 // User describes an account without its password hash.
 func User(a *account.Accounts, name string) apiv1.User {
 	user := apiv1.User{Name: name, Admin: a.Has(name, account.RoleAdmin), Roles: []string{}}
+	stored, _ := a.User(name)
+	user.NoPassword = stored.Hash == account.NoPassword
 	for _, b := range a.Bindings {
 		if b.User == name {
 			user.Roles = append(user.Roles, b.Role)

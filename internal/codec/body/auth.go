@@ -69,3 +69,12 @@ func writeLogout(e *wire.Encoder, c command.Logout) {
 func readLogout(d *wire.Decoder) command.Logout {
 	return command.Logout{Login: value.ReadLogin(d), User: d.Str(3)}
 }
+
+func writeAdminSet(e *wire.Encoder, c command.AdminSet) {
+	e.Str(1, c.User)
+	e.Bool(2, c.Admin)
+}
+
+func readAdminSet(d *wire.Decoder) command.AdminSet {
+	return command.AdminSet{User: d.Str(1), Admin: d.Bool(2)}
+}

@@ -77,6 +77,8 @@ var bodies = [command.KindEnd]Body{
 
 	command.KindConfigWrite: row("config_write", 2, writeConfigWrite, readConfigWrite),
 	command.KindConfigHold:  row("config_hold", 1, writeConfigHold, readConfigHold),
+
+	command.KindAdminSet: row("admin_set", 1, writeAdminSet, readAdminSet),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -47,6 +47,25 @@ test('a read-only role sees no change buttons', async ({ ui, page, cluster }) =>
   await expect(ui.button('Drain')).toBeVisible();
 });
 
+test('the role of administrators is granted and withdrawn, but not from the last one', async ({
+  ui,
+  page,
+  cluster,
+}) => {
+  await cluster.call('POST /users/import', {}, { user: 'deputy' });
+  await ui.open('/access');
+  const deputy = ui.row('No password yet');
+  await ui.change('Make admin', deputy);
+  await expect(deputy).toContainText('ROLE_ADMIN');
+  await ui.change('Withdraw admin', deputy);
+  await expect(deputy).not.toContainText('ROLE_ADMIN');
+
+  await ui.button('Withdraw admin').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('button', { name: 'Withdraw admin' }).click();
+  await expect(dialog).toContainText('is the last administrator');
+});
+
 test('changes of namespaces and switches are audited with user and reason', async ({ ui, page }) => {
   await ui.open('/namespaces');
   await ui.change('New namespace', page, { ID: 'trial', Reason: 'for the fair' });

@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,10 +17,12 @@ func newAccounts() *cobra.Command {
 		Use:     "accounts",
 		GroupID: cli.GroupAccess,
 		Short:   "List and manage users, roles and permissions",
-		Long:    "List the users. A user has roles, and a role has permissions. A role exists while a user has it.",
+		Long: "List the users. A user has roles, and a role has permissions. A role exists while a user has it.\n" +
+			"Users with ROLE_ADMIN are administrators. The last one cannot lose that role.",
 		Example: `  rollcall accounts create ann
   rollcall accounts bind ann shop
-  rollcall accounts grant shop 'prod:*:naming/*' rw`,
+  rollcall accounts grant shop 'prod:*:naming/*' rw
+  rollcall accounts bind bob ROLE_ADMIN`,
 	}
 	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRoles(),
 		newBinding("bind", http.MethodPut, "Give a user a role", "%s has the role %s"),
@@ -27,12 +30,29 @@ func newAccounts() *cobra.Command {
 		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s"),
 		newPermission("revoke", http.MethodDelete, "Take a permission from a role", "Revoked %s on %s from %s"))
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		users, err := api.List[apiv1.User](ctx, s.API, api.Path("users"), nil)
+		if err != nil {
+			return err
+		}
+		defer noteMissingPasswords(s, users)
 		return cli.Listing[apiv1.User]{
 			Header: []any{"USER", "ADMIN", "ROLES"},
 			Row:    func(u apiv1.User) []any { return []any{u.Name, u.Admin, u.Roles} },
 			Empty:  "No accounts. Start the nodes with --auth to create the first one.",
-		}.Fetch(ctx, s, "users", nil)
+		}.Print(s, users)
 	})
+}
+
+func noteMissingPasswords(s *cli.Session, users []apiv1.User) {
+	var names []string
+	for _, u := range users {
+		if u.NoPassword {
+			names = append(names, u.Name)
+		}
+	}
+	if len(names) > 0 {
+		s.Note("No password yet: %s. Set one with rollcall accounts password USER.", strings.Join(names, ", "))
+	}
 }
 
 func userNames() cobra.CompletionFunc {

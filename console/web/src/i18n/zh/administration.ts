@@ -64,6 +64,12 @@ export default {
   'Read and write': '读写',
   'New user': '新建用户',
   'Set password': '设置密码',
+  'Make admin': '设为管理员',
+  'Withdraw admin': '取消管理员',
+  'No password yet': '尚未设置密码',
+  'The user keeps all other roles. The last administrator cannot be withdrawn.':
+    '该用户的其他角色保持不变。不能取消最后一名管理员。',
+  'An administrator may read and change everything, including accounts.': '管理员可以读取和修改所有内容，包括账号。',
   'Assign role': '绑定角色',
   'Grant permission': '添加权限',
   'API tokens': 'API 令牌',

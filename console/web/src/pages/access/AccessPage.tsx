@@ -22,15 +22,36 @@ function PasswordButton({ user }: { user: string }) {
   );
 }
 
+function AdminButton({ user, admin }: { user: string; admin: boolean }) {
+  const query = (reason: string) => withQuery({ role: 'ROLE_ADMIN', user, reason });
+  return (
+    <ConfirmButton
+      action={admin ? t('Withdraw admin') : t('Make admin')}
+      subject={user}
+      effect={
+        admin
+          ? t('The user keeps all other roles. The last administrator cannot be withdrawn.')
+          : t('An administrator may read and change everything, including accounts.')
+      }
+      danger={admin}
+      apply={(reason) => (admin ? api.DELETE('/role', query(reason)) : api.PUT('/role', query(reason)))}
+    />
+  );
+}
+
 const userColumns: Column<Schemas['User']>[] = [
-  { title: 'User', cell: ({ name }) => <Captioned text={name} /> },
+  {
+    title: 'User',
+    cell: ({ name, noPassword }) => <Captioned text={name} caption={noPassword ? t('No password yet') : undefined} />,
+  },
   { title: 'Roles', cell: ({ roles }) => <UserText text={roles.join(', ')} /> },
   {
     title: 'Actions',
-    width: 240,
-    cell: ({ name: user }) => (
+    width: 360,
+    cell: ({ name: user, admin }) => (
       <Group gap={6}>
         <PasswordButton user={user} />
+        <AdminButton user={user} admin={admin} />
         <ConfirmButton
           action={t('Delete')}
           subject={user}

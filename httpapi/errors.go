@@ -167,6 +167,17 @@ func replyTo(err error) (e *request.Error, known bool) {
 // the budget of answers says, so even escaped they have to stay below budget.Free.
 const maxErrorText = 4 << 10
 
+// asNacos2 is an error as the v1 naming routes of Nacos 2 send it. A 503 or 504 keeps its `caused:`,
+// by which rollcall's Go client tells a node's refusal from a proxy's.
+func asNacos2(e *request.Error) *request.Error {
+	if e.Nacos2 != nil {
+		return e.Nacos2
+	}
+	sent := *e
+	sent.Bare = e.Bare || e.Status < http.StatusInternalServerError
+	return &sent
+}
+
 // fail answers an error by the error table.
 func (s *Server) fail(r *request.Context, err error) {
 	if r.Native {
@@ -176,6 +187,9 @@ func (s *Server) fail(r *request.Context, err error) {
 	e, known := replyTo(err)
 	if !known {
 		s.log.Error("request failed", "method", r.Gin.Request.Method, "path", r.Gin.Request.URL.Path, "err", err)
+	}
+	if r.V1Compat2 && strings.HasPrefix(s.root.Declared(r.Gin.Request.URL.Path), request.NamingPrefix+"/") {
+		e = asNacos2(e)
 	}
 	if len(e.Text) > maxErrorText {
 		e = new(*e) // it may be shared
@@ -189,6 +203,10 @@ func (s *Server) fail(r *request.Context, err error) {
 	}
 	if (r.V2 || r.V3) && !e.Plain {
 		envelope.Fail(r, e)
+		return
+	}
+	if e.Page {
+		_ = errorPage(r, e.Status, e.Text)
 		return
 	}
 	text := e.Text

@@ -52,12 +52,16 @@ func (s *Server) v1Routes() []request.Route {
 	catalog := &console.Catalog{Reader: o.Reader, LastBeats: o.LastBeats, ProbeTimes: o.ProbeTimes, ReadTimeout: o.ReadTimeout}
 	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log,
 		CountClients: s.directory().Count}
-	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
+	core := &operator.Core{Cluster: o.Cluster, Logger: s.log, Auth: o.Enforce}
 	namespaces := &console.Namespaces{Reader: s.namespaceReader(), Writer: o.Writer}
 	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login,
 		StrictPasswordChange: o.StrictPasswordChange}
-	return slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
+	routes := slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())
+	if o.V1Compat2 {
+		routes = append(routes, core.Nacos2Routes()...)
+	}
+	return routes
 }
 
 // v2Routes are the routes of the open API of Nacos 2, and those of Nacos 3 that build on them.

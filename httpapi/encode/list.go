@@ -16,7 +16,7 @@ type View struct {
 	CacheMillis uint32 // how long the client may do without asking again
 	HealthyOnly bool   // leaves out the unhealthy ones
 	Grouped     bool   // names the service with its group
-	V1Compat2   bool   // selects hosts by the rules of Nacos 2
+	V1Compat2   bool   // selects hosts by the rules of Nacos 2, and adds its fields
 }
 
 // Cacheable tells whether the view may be kept. What a client can vary freely is not:
@@ -45,12 +45,24 @@ func (v View) Select(s *registry.Service) registry.Selection {
 	return registry.Select(s, v.Query())
 }
 
-// AppendUnknownList is the list of a service that does not exist: four keys only.
+// AppendUnknownList is the list of a service that does not exist: four keys only in Nacos 1.4.
 func AppendUnknownList(b []byte, key registry.ServiceKey, v View) []byte {
 	b = AppendString(append(b, `{"name":`...), key.Grouped)
 	b = AppendString(append(b, `,"clusters":`...), v.Clusters)
 	b = AppendInt(append(b, `,"cacheMillis":`...), int64(v.CacheMillis))
-	return append(b, `,"hosts":[]}`...)
+	b = append(b, `,"hosts":[]`...)
+	if v.V1Compat2 {
+		// With the current time, clients could drop the service's first list as outdated.
+		b = appendNacos2Fields(append(b, `,"lastRefTime":0,"checksum":""`...), key, false)
+	}
+	return append(b, '}')
+}
+
+// appendNacos2Fields appends the fields of a list that Nacos 2 has and 1.4 lacks.
+func appendNacos2Fields(b []byte, key registry.ServiceKey, protected bool) []byte {
+	b = AppendString(append(b, `,"groupName":`...), key.Group())
+	b = strconv.AppendBool(append(b, `,"allIPs":false,"reachProtectionThreshold":`...), protected)
+	return append(b, `,"valid":true`...)
 }
 
 // AppendList is the list of a service that exists, its keys in the order in which Nacos
@@ -73,6 +85,9 @@ func AppendList(b []byte, s *registry.Service, v View, checksum string) []byte {
 		b = append(b, `,"hosts":[]`...)
 	}
 	b = AppendMetadata(append(b, `,"metadata":`...), s.Metadata)
+	if v.V1Compat2 {
+		b = appendNacos2Fields(b, s.Key, selection.Protected)
+	}
 	return append(b, '}')
 }
 
@@ -86,12 +101,18 @@ func (v View) serviceName(key registry.ServiceKey) string {
 
 func appendHosts(b []byte, s *registry.Service, v View, hosts []registry.Selected) []byte {
 	name := v.serviceName(s.Key)
+	if v.V1Compat2 {
+		name = s.Key.Grouped
+	}
 	b = append(b, `"hosts":[`...)
 	for i, in := range hosts {
 		if i > 0 {
 			b = append(b, ',')
 		}
 		b = appendHost(b, s.Key, in.Instance, in.Healthy, true, name)
+		if v.V1Compat2 {
+			b = append(AppendTimeouts(b[:len(b)-len("}")], in.Instance), '}')
+		}
 	}
 	return append(b, ']')
 }

@@ -10,7 +10,7 @@ import (
 
 const (
 	// hostNames covers the member names, numbers and booleans of an instance in any dialect.
-	hostNames = 320
+	hostNames = 336
 	// shortList is the size up to which a list's escapes are not counted: that would take longer than to render it.
 	shortList = 16 << 10
 )
@@ -31,6 +31,9 @@ func hostsSize(key registry.ServiceKey, instances []*registry.Instance, text fun
 		size += 2*(len(in.IP)+len(in.Cluster)) + text(in.InstanceID) + text(in.App)
 		for _, p := range in.Metadata {
 			size += text(p.Key) + text(p.Value) + len(":,")
+			if p.Key == registry.KeyIDGenerator { // Nacos 2 repeats it as a field
+				size += text(p.Value)
+			}
 		}
 	}
 	return size

@@ -49,6 +49,29 @@ func (s Selector) MarshalJSON() ([]byte, error) {
 	return AppendSelector(nil, registry.Selector(s)), nil
 }
 
+// V1Selector is a selector for a v1 response. Nacos 2 adds the source of its labels.
+func V1Selector(s registry.Selector, nacos2 bool) json.RawMessage {
+	b := AppendSelector(nil, s)
+	if !nacos2 {
+		return b
+	}
+	source := "NONE"
+	if s.Type == registry.SelectorLabel {
+		source = "CMDB"
+	}
+	return append(b[:len(b)-len("}")], `,"contextType":"`+source+`"}`...)
+}
+
+// CheckerTypes lists the kinds of probes with the defaults of their settings.
+func CheckerTypes() map[string]map[string]any {
+	return map[string]map[string]any{
+		registry.CheckTCP:   {},
+		registry.CheckHTTP:  {"path": "", "headers": "", "expectedResponseCode": 200},
+		registry.CheckMySQL: {"user": nil, "pwd": nil, "cmd": nil},
+		registry.CheckNone:  {},
+	}
+}
+
 // Checker is the probe of a cluster as Nacos prints it.
 type Checker registry.Checker
 

@@ -1,6 +1,7 @@
 package form
 
 import (
+	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
@@ -22,7 +23,7 @@ func ParseMetadata(text string) (registry.Metadata, error) {
 	}
 	pairs, ok := listPairs(text)
 	if !ok {
-		return nil, request.Failed("metadata format incorrect:" + request.Shorten(text))
+		return nil, request.Raised(http.StatusBadRequest, "metadata format incorrect:"+request.Shorten(text))
 	}
 	return registry.NewMetadata(pairs), nil
 }

@@ -4,6 +4,7 @@
 package form
 
 import (
+	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
@@ -64,12 +65,18 @@ func BoundService(r *request.Context) (registry.ServiceKey, error) {
 func CheckGrouped(grouped string) error {
 	group, rest, found := strings.Cut(grouped, "@@")
 	if !found || strings.Trim(rest, "@") == "" {
-		return request.Illegal(badGroupedName)
+		return malformedName(badGroupedName)
 	}
 	if request.JavaTrim(group) == "" {
-		return request.Illegal(emptyGroup)
+		return malformedName(emptyGroup)
 	}
 	return nil
+}
+
+// malformedName is an error page in Nacos 2, where a servlet filter checks the name.
+func malformedName(text string) error {
+	page := &request.Error{Status: http.StatusBadRequest, Text: "Service name filter error,caused: " + text + ";", Page: true}
+	return &request.Error{Status: http.StatusBadRequest, Text: text, Nacos2: page}
 }
 
 // CheckServiceKey is the rule of Nacos 1.4 for the name of a new service: its text for

@@ -1,6 +1,7 @@
 package form
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 
@@ -38,7 +39,8 @@ func ParseSelector(text string) (registry.Selector, error) {
 			return none, registry.Invalid("selector", sel.Expression, "expression is too long")
 		}
 		if _, ok := encode.SelectorLabels(sel.Expression); !ok {
-			return none, request.Failed("parse expression failed!")
+			return none, request.InNacos2(request.Failed("parse expression failed!"),
+				http.StatusInternalServerError, "Selector parses failed: parse expression failed!")
 		}
 		return sel, nil
 	}

@@ -31,7 +31,7 @@ func (p *Params) Optional(name, fallback string) string {
 func (p *Params) Bound(name string) (string, error) {
 	v, found := p.Get(name)
 	if !found {
-		return "", Failed("Required request parameter '" + name + "' for method parameter type String is not present")
+		return "", unbound(name, "String")
 	}
 	return v, nil
 }
@@ -58,7 +58,7 @@ func (p *Params) Either(name, alias, fallback string) string {
 func (p *Params) BoundInteger(name string) (int, error) {
 	text, found := p.Get(name)
 	if !found {
-		return 0, Failed("Required request parameter '" + name + "' for method parameter type int is not present")
+		return 0, unbound(name, "int")
 	}
 	n, err := Integer(JavaTrim(text))
 	if err != nil {

@@ -25,6 +25,10 @@ type Error struct {
 	Retry bool
 	// closing ends the connection after the answer.
 	Closing bool
+	// Page sends Text in Spring Boot's error page.
+	Page bool
+	// Nacos2, unless nil, replaces the error on a v1 naming route that follows Nacos 2.
+	Nacos2 *Error
 }
 
 // Error is the text.
@@ -35,6 +39,27 @@ func Illegal(text string) error { return &Error{Status: http.StatusBadRequest, T
 
 // Failed is what Nacos 1.4 answers to its own exceptions, whatever code they carry: 500.
 func Failed(text string) error { return &Error{Status: http.StatusInternalServerError, Text: text} }
+
+// Raised is an exception of Nacos that carries a status. Nacos 2 responds with that status, and 1.4 with 500.
+func Raised(status int, text string) error { return InNacos2(Failed(text), status, text) }
+
+// InNacos2 returns err with the status and text that the v1 naming routes of Nacos 2 have for it.
+// Anything but an *Error is returned as it is.
+func InNacos2(err error, status int, text string) error {
+	e, ok := errors.AsType[*Error](err)
+	if !ok {
+		return err
+	}
+	both := *e
+	both.Nacos2 = &Error{Status: status, Text: text, Bare: true}
+	return &both
+}
+
+// unbound refuses a request without a parameter that Nacos binds by annotation; kind is its Java type.
+func unbound(name, kind string) error {
+	return InNacos2(Failed("Required request parameter '"+name+"' for method parameter type "+kind+" is not present"),
+		http.StatusBadRequest, "Parameter '"+name+"' is missing")
+}
 
 // Missing is the refusal of a request without a parameter that it needs.
 func Missing(name string) error { return Illegal("Param '" + name + "' is required.") }

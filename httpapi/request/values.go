@@ -2,6 +2,7 @@ package request
 
 import (
 	"math"
+	"net/http"
 	"strconv"
 	"strings"
 
@@ -46,7 +47,7 @@ func LenientInteger(v string) int {
 func Port(v string) (uint16, error) {
 	n, err := Integer(v)
 	if err != nil {
-		return 0, err
+		return 0, InNacos2(err, http.StatusBadRequest, "Param 'port' is illegal, the value should be between 0 and 65535.\r\n")
 	}
 	if n < 0 || n > math.MaxUint16 {
 		return 0, registry.Invalid("port", v, "must be a number from 0 to 65535")
@@ -86,10 +87,10 @@ func Weight(v string) (float64, error) {
 	return w, nil
 }
 
-// CheckWeight refuses a weight out of range with the text of Nacos, as a 500.
+// CheckWeight refuses a weight out of range with the text of Nacos.
 func CheckWeight(w float64) error {
 	if w < 0 || w > registry.MaxWeight {
-		return Failed("instance format invalid: The weights range from 0.0 to 10000.0")
+		return Raised(http.StatusBadRequest, "instance format invalid: The weights range from 0.0 to 10000.0")
 	}
 	return nil
 }

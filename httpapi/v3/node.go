@@ -52,8 +52,8 @@ func (h *Node) state(r *request.Context) error {
 	if len(h.Console.Cluster.Members()) > 1 {
 		mode = "cluster"
 	}
-	return envelope.Data(r, map[string]string{
-		"version": nacosVersion, "startup_mode": mode, "function_mode": "naming",
+	return envelope.Data(r, map[string]any{
+		"version": nacosVersion, "startup_mode": mode, "function_mode": nil, // null means naming and configurations
 		"auth_enabled": strconv.FormatBool(h.Auth),
 	})
 }

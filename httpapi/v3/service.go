@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -51,15 +52,7 @@ func selectorTypes(r *request.Context) error {
 	return envelope.Data(r, []string{registry.SelectorLabel, registry.SelectorNone})
 }
 
-// checkerTypes lists the kinds of probes with the defaults of their settings.
-func checkerTypes(r *request.Context) error {
-	return envelope.Data(r, map[string]map[string]any{
-		registry.CheckTCP:   {},
-		registry.CheckHTTP:  {"path": "", "headers": "", "expectedResponseCode": http.StatusOK},
-		registry.CheckMySQL: {"user": nil, "pwd": nil, "cmd": nil},
-		registry.CheckNone:  {},
-	})
-}
+func checkerTypes(r *request.Context) error { return envelope.Data(r, encode.CheckerTypes()) }
 
 func (h *Services) detail(r *request.Context, key registry.ServiceKey) error {
 	service := h.V2.Reader.Service(key)

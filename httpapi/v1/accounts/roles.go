@@ -26,13 +26,8 @@ func (h *Accounts) roleRoutes() []request.Route {
 
 // roles is GET /auth/roles: who has which role, of one user or of all.
 func (h *Accounts) roles(r *request.Context) error {
-	user := r.Optional("username", "")
-	var kept []account.RoleBinding
-	for _, b := range h.Reader.Accounts().Bindings {
-		if user == "" || b.User == user {
-			kept = append(kept, b)
-		}
-	}
+	user, role := nameFilter(r, "username"), nameFilter(r, "role")
+	kept := matching(h.Reader.Accounts().Bindings, func(b account.RoleBinding) bool { return user(b.User) && (!r.V1Compat2 || role(b.Role)) })
 	return accountPage(r, kept, func(b account.RoleBinding) roleRow { return roleRow(b) })
 }
 
@@ -86,11 +81,11 @@ func (h *Accounts) removeRole(r *request.Context) error {
 
 // permissions is GET /auth/permissions, of one role or of all.
 func (h *Accounts) permissions(r *request.Context) error {
-	accounts := h.Reader.Accounts()
-	kept := accounts.Permissions
-	if role := r.Optional("role", ""); role != "" {
-		kept = accounts.PermissionsOf(role)
+	if r.V1Compat2 && r.Either("search", "pageNo", "") == "" {
+		return h.hasPermission(r)
 	}
+	role := nameFilter(r, "role")
+	kept := matching(h.Reader.Accounts().Permissions, func(p account.Permission) bool { return role(p.Role) })
 	return accountPage(r, kept, func(p account.Permission) permissionRow { return permissionRow(p) })
 }
 
@@ -175,10 +170,14 @@ func restOK(r *request.Context, text string, err error) error {
 	if err != nil {
 		return err
 	}
-	return request.Answer(r, result{Code: 200, Message: text})
+	done := result{Code: 200, Message: text}
+	if r.V1Compat2 {
+		done.Data = &text
+	}
+	return request.Answer(r, done)
 }
 
-// result is what Nacos calls a result; Data is always null.
+// result is what Nacos calls a result. Clients of Nacos 1.4 read Message, those of Nacos 2 Data.
 type result struct {
 	Code    int     `json:"code"`
 	Message string  `json:"message"`

@@ -137,7 +137,12 @@ type userRow struct {
 
 // users is GET /auth/users. Nacos shows the hashes of passwords there; here they are "".
 func (h *Accounts) users(r *request.Context) error {
-	return accountPage(r, h.Reader.Accounts().Users, func(u account.User) userRow { return userRow{Name: u.Name} })
+	users := h.Reader.Accounts().Users
+	if r.V1Compat2 {
+		name := nameFilter(r, "username")
+		users = matching(users, func(u account.User) bool { return name(u.Name) })
+	}
+	return accountPage(r, users, func(u account.User) userRow { return userRow{Name: u.Name} })
 }
 
 func (h *Accounts) searchUsers(r *request.Context) error {

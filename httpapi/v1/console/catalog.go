@@ -5,6 +5,7 @@ package console
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"strconv"
 	"time"
 
@@ -54,9 +55,9 @@ func (h *Catalog) catalogService(r *request.Context) error {
 	}
 	service := h.Reader.Service(key)
 	if service == nil {
-		return request.Failed("service " + request.Shorten(key.Grouped) + " is not found!")
+		return request.Raised(http.StatusNotFound, "service "+request.Shorten(key.Grouped)+" is not found!")
 	}
-	return request.Answer(r, detailOf(request.Redacted(r, service)))
+	return request.Answer(r, detailOf(request.Redacted(r, service), r.V1Compat2))
 }
 
 // catalogServices is GET /catalog/services: a page of services with their numbers, or
@@ -74,8 +75,8 @@ func (h *Catalog) catalogServices(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	if withInstances {
-		pageNo++ // counted from 0 here
+	if withInstances && !r.V1Compat2 {
+		pageNo++ // Nacos 1.4 counts from 0 here
 	}
 	total := len(services)
 	if pageSize < total {
@@ -86,9 +87,9 @@ func (h *Catalog) catalogServices(r *request.Context) error {
 		services = services[from:to]
 	}
 	if withInstances {
-		return request.Answer(r, hostsOf(services))
+		return request.Answer(r, hostsOf(services, r.V1Compat2))
 	}
-	if len(services) == 0 {
+	if len(services) == 0 && !r.V1Compat2 {
 		total = 0
 	}
 	return request.Answer(r, servicePage{rowsOf(services), total})

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"math"
+	"net/http"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -33,10 +34,10 @@ func (h *Catalog) catalogInstances(r *request.Context) error {
 	}
 	service := h.Reader.Service(key)
 	if service == nil {
-		return request.Failed("service " + request.Shorten(key.Grouped) + " is not found!")
+		return request.Raised(http.StatusNotFound, "service "+request.Shorten(key.Grouped)+" is not found!")
 	}
 	if _, found := service.Cluster(cluster); !found {
-		return request.Failed("cluster " + request.Shorten(cluster) + " is not found!")
+		return request.Raised(http.StatusNotFound, "cluster "+request.Shorten(cluster)+" is not found!")
 	}
 	members := service.InCluster(cluster)
 	from, to, err := form.PageOf(len(members), pageNo, pageSize)

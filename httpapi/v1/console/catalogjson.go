@@ -1,6 +1,7 @@
 package console
 
 import (
+	"encoding/json"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -17,12 +18,12 @@ type serviceSettings struct {
 	Name             string          `json:"name"`
 	ProtectThreshold encode.Float    `json:"protectThreshold"`
 	Group            string          `json:"groupName"`
-	Selector         encode.Selector `json:"selector"`
+	Selector         json.RawMessage `json:"selector"`
 	Metadata         encode.Metadata `json:"metadata"`
 }
 
 // clusterSettings are a cluster's, with the two ports that follow its check port and the two
-// that Nacos never changes.
+// that Nacos 1.4 never changes.
 type clusterSettings struct {
 	ServiceName      string          `json:"serviceName"`
 	Name             string          `json:"name"`
@@ -40,15 +41,19 @@ type clusterSettings struct {
 // defaultPort is what Nacos says of every cluster.
 const defaultPort = 80
 
-func detailOf(s *registry.Service) serviceDetail {
+func detailOf(s *registry.Service, nacos2 bool) serviceDetail {
 	d := serviceDetail{Clusters: make([]clusterSettings, 0, len(s.Clusters)), Service: serviceSettings{
 		Name: s.Key.Name(), ProtectThreshold: encode.Float(s.ProtectThreshold), Group: s.Key.Group(),
-		Selector: encode.Selector(s.Selector), Metadata: encode.Metadata(s.Metadata),
+		Selector: encode.V1Selector(s.Selector, nacos2), Metadata: encode.Metadata(s.Metadata),
 	}}
 	for _, c := range s.Clusters {
+		checkPort := defaultPort
+		if nacos2 {
+			checkPort = int(c.CheckPort)
+		}
 		d.Clusters = append(d.Clusters, clusterSettings{
 			ServiceName: s.Key.Grouped, Name: c.Name, Checker: encode.Checker(c.Checker), DefaultPort: defaultPort,
-			DefaultCheckPort: defaultPort, UseInstancePort: c.UseInstancePort, Metadata: encode.Metadata(c.Metadata),
+			DefaultCheckPort: checkPort, UseInstancePort: c.UseInstancePort, Metadata: encode.Metadata(c.Metadata),
 			CheckPort: c.CheckPort, Empty: !encode.HasCluster(s, c.Name), IPPort: c.CheckPort,
 		})
 	}
@@ -94,10 +99,26 @@ type serviceHosts struct {
 	Group    string                  `json:"groupName"`
 	Clusters map[string]clusterHosts `json:"clusterMap"`
 	Metadata encode.Metadata         `json:"metadata"`
+	*blankService
 }
 
 type clusterHosts struct {
 	Hosts []host `json:"hosts"`
+	*blankCluster
+}
+
+// blankService and blankCluster are fields that Nacos 2 sends in this list and never fills.
+type blankService struct {
+	Namespace        any          `json:"namespace"`
+	ProtectThreshold encode.Float `json:"protectThreshold"`
+	Selector         any          `json:"selector"`
+	Ephemeral        any          `json:"ephemeral"`
+}
+
+type blankCluster struct {
+	Name     any `json:"clusterName"`
+	Checker  any `json:"healthChecker"`
+	Metadata any `json:"metadata"`
 }
 
 type host struct {
@@ -109,7 +130,12 @@ type host struct {
 	Enabled  bool            `json:"enabled"`
 }
 
-func hostsOf(services []*registry.Service) []serviceHosts {
+func hostsOf(services []*registry.Service, nacos2 bool) []serviceHosts {
+	var ofService *blankService
+	var ofCluster *blankCluster
+	if nacos2 {
+		ofService, ofCluster = &blankService{}, &blankCluster{}
+	}
 	list := make([]serviceHosts, 0, len(services))
 	for _, s := range services {
 		clusters := make(map[string]clusterHosts, len(s.Clusters))
@@ -119,9 +145,9 @@ func hostsOf(services []*registry.Service) []serviceHosts {
 				hosts = append(hosts, host{Valid: in.Healthy, Metadata: encode.Metadata(in.Metadata), Port: in.Port,
 					IP: in.IP, Weight: encode.Double(in.Weight), Enabled: in.Enabled})
 			}
-			clusters[c.Name] = clusterHosts{hosts}
+			clusters[c.Name] = clusterHosts{hosts, ofCluster}
 		}
-		list = append(list, serviceHosts{s.Key.Name(), s.Key.Group(), clusters, encode.Metadata(s.Metadata)})
+		list = append(list, serviceHosts{s.Key.Name(), s.Key.Group(), clusters, encode.Metadata(s.Metadata), ofService})
 	}
 	return list
 }

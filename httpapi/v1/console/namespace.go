@@ -71,11 +71,20 @@ type namespaceRow struct {
 	Quota       int    `json:"quota"`
 	ConfigCount int    `json:"configCount"`
 	Type        int64  `json:"type"`
+	// Description is absent from the lists of Nacos 1.4.
+	Description *string `json:"namespaceDesc,omitempty"`
 }
 
 func (h *Namespaces) rowOf(r *request.Context, n registry.Namespace) namespaceRow {
-	return namespaceRow{ID: n.ID, Name: n.Name, Quota: form.NamespaceQuota, Type: form.NamespaceType(n),
+	row := namespaceRow{ID: n.ID, Name: n.Name, Quota: form.NamespaceQuota, Type: form.NamespaceType(n),
 		ConfigCount: form.ConfigCount(r, h.Reader, n.ID)}
+	if r.V1Compat2 {
+		if n.ID == "" {
+			n.Description = "Default Namespace"
+		}
+		row.Description = &n.Description
+	}
+	return row
 }
 
 func (h *Namespaces) namespaceDetail(r *request.Context) error {
@@ -87,13 +96,15 @@ func (h *Namespaces) namespaceDetail(r *request.Context) error {
 	if !found {
 		return registry.ErrNamespaceNotFound.Because("namespaceId [ " + request.Shorten(id) + " ] not exist")
 	}
+	if r.V1Compat2 {
+		return request.Answer(r, h.rowOf(r, n))
+	}
 	if n.ID == "" {
 		n.Name, n.Description = "Public", "Public Namespace"
 	}
-	return request.Answer(r, struct {
-		namespaceRow
-		Description string `json:"namespaceDesc"`
-	}{h.rowOf(r, n), n.Description})
+	row := h.rowOf(r, n)
+	row.Description = &n.Description
+	return request.Answer(r, row)
 }
 
 // createNamespace is POST /console/namespaces. An id that is illegal or taken is answered

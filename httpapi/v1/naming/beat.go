@@ -21,23 +21,27 @@ func (h *Instances) beat(r *request.Context) error {
 	}
 	if nameless {
 		interval := h.Reader.Switches().ClientBeatInterval
-		return beatReply(r, liveness.BeatReply{Interval: interval})
+		return h.beatReply(r, liveness.BeatReply{Interval: interval})
 	}
 	reply, err := h.Beater.Beat(r.Context(), beat)
 	if err != nil {
 		return err
 	}
-	return beatReply(r, reply)
+	return h.beatReply(r, reply)
 }
 
 // beatReply answers a beat. An unknown instance's answer leaves out lightBeatEnabled, so
-// that the client's next beat is a full one.
-func beatReply(r *request.Context, reply liveness.BeatReply) error {
+// that the client's next beat is a full one. Nacos 2 sends it, and relies on a new registration.
+func (h *Instances) beatReply(r *request.Context, reply liveness.BeatReply) error {
 	b := append(r.Buffer(), `{"clientBeatInterval":`...)
 	b = encode.AppendInt(b, int64(reply.Interval))
 	b = append(b, `,"code":`...)
 	if !reply.Known {
-		return r.JSON(append(encode.AppendInt(b, form.BeatUnknown), '}'))
+		b = encode.AppendInt(b, form.BeatUnknown)
+		if r.V1Compat2 {
+			b = encode.AppendBool(append(b, `,"lightBeatEnabled":`...), h.Reader.Switches().LightBeatEnabled)
+		}
+		return r.JSON(append(b, '}'))
 	}
 	b = append(encode.AppendInt(b, form.BeatOK), `,"lightBeatEnabled":`...)
 	if reply.LightEnabled {

@@ -3,6 +3,7 @@ package naming
 import (
 	"context"
 	"errors"
+	"net/http"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
@@ -76,7 +77,7 @@ func (h *Clusters) commit(r *request.Context, key registry.ServiceKey, c registr
 	}
 	err := r.Commit(h.Writer, command.ClusterUpdate{Key: key, Cluster: c})
 	if errors.Is(err, registry.ErrServiceNotFound) {
-		return request.Failed("service not found:" + key.Grouped)
+		return request.Raised(http.StatusBadRequest, "service not found:"+key.Grouped)
 	}
 	return err
 }
@@ -124,13 +125,17 @@ func (h *Clusters) checked(key registry.ServiceKey, cluster string) error {
 	if _, found := service.Cluster(cluster); !found {
 		return registry.Invalid("clusterName", cluster, "no such cluster")
 	}
-	return request.Illegal("health check is still working, service: " + key.Grouped)
+	text := "health check is still working, service: " + key.Grouped
+	return request.InNacos2(request.Illegal(text), http.StatusBadRequest, text+", cluster: "+cluster)
 }
 
 // healthServer is GET /health/server, a greeting with the number of services.
 func (h *Clusters) healthServer(r *request.Context) error {
 	services, _ := h.Reader.Counts()
-	b := append(r.Buffer(), `{"msg":"Hello! I am Nacos-Naming and healthy! total services: raft `...)
+	b := append(r.Buffer(), `{"msg":"Hello! I am Nacos-Naming and healthy! total services: `...)
+	if !r.V1Compat2 {
+		b = append(b, "raft "...)
+	}
 	b = encode.AppendInt(b, int64(services))
 	b = append(b, ", local port:"...)
 	b = encode.AppendInt(b, int64(r.LocalPort()))

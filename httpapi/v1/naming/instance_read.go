@@ -22,20 +22,21 @@ func (h *Instances) detail(r *request.Context) error {
 		return err
 	}
 	service := h.Reader.Service(key)
-	missing := "no ips found for cluster " + request.Shorten(cluster) + " in service " + key.Grouped
 	switch {
 	case service == nil && !r.V1Compat2:
-		missing = "no service " + key.Grouped + " found!"
-	case service == nil:
-	case service.Instance(address) != nil:
-		return r.JSON(appendDetail(r.Buffer(), key, service.Instance(address)))
-	case encode.HasCluster(service, cluster):
-		missing = "no matched ip found!"
+		return request.Failed("no service " + key.Grouped + " found!")
+	case service == nil || service.Instance(address) == nil:
+		return request.Raised(http.StatusNotFound, noInstance(service, key, cluster))
 	}
-	if r.V1Compat2 {
-		return &request.Error{Status: http.StatusNotFound, Text: missing, Bare: true}
+	return r.JSON(appendDetail(r.Buffer(), key, service.Instance(address)))
+}
+
+// noInstance is Nacos' text for an instance that a service, which may be nil, does not have.
+func noInstance(service *registry.Service, key registry.ServiceKey, cluster string) string {
+	if service != nil && encode.HasCluster(service, cluster) {
+		return "no matched ip found!"
 	}
-	return request.Failed(missing)
+	return "no ips found for cluster " + request.Shorten(cluster) + " in service " + key.Grouped
 }
 
 func appendDetail(b []byte, key registry.ServiceKey, in *registry.Instance) []byte {
@@ -62,6 +63,9 @@ func (h *Instances) statuses(r *request.Context) error {
 		return err
 	}
 	service := h.Reader.Service(key)
+	if service == nil && r.V1Compat2 {
+		return r.JSON(append(r.Buffer(), `{"ips":[]}`...))
+	}
 	if service == nil {
 		return request.Failed("service: " + request.Shorten(key.Grouped) + " not found.")
 	}

@@ -3,6 +3,7 @@ package naming
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
@@ -162,13 +163,13 @@ func (h *Instances) patch(r *request.Context) error {
 	if err := form.AwaitSpelling(r, address); err != nil {
 		return err
 	}
-	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key)}
+	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key), Merge: r.V1Compat2}
 	if err := form.PatchFields(r, &p); err != nil {
 		return err
 	}
 	err = r.Commit(h.Writer, p)
 	if errors.Is(err, registry.ErrServiceNotFound) || errors.Is(err, registry.ErrInstanceNotFound) {
-		return request.Illegal("instance not found")
+		return request.InNacos2(request.Illegal("instance not found"), http.StatusNotFound, noInstance(h.Reader.Service(key), key, address.Cluster))
 	}
 	return err
 }

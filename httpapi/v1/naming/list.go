@@ -43,7 +43,7 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 	if service == nil {
 		return r.JSON(encode.AppendUnknownList(r.Buffer(), key, view))
 	}
-	if isCheck(r) && view.Select(service).Found > 0 {
+	if !r.V1Compat2 && isCheck(r) && view.Select(service).Found > 0 {
 		return r.JSON(append(r.Buffer(), "{}"...))
 	}
 	if !view.Cacheable(service) {

@@ -4,7 +4,9 @@ package naming
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"net/http"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -75,7 +77,8 @@ func (h *Services) createService(r *request.Context) error {
 	}
 	err = r.Commit(h.Writer, command.ServiceCreate{Key: key, Spec: spec})
 	if errors.Is(err, registry.ErrServiceExists) {
-		return request.Illegal("specified service already exists, serviceName : " + key.Grouped)
+		return request.InNacos2(request.Illegal("specified service already exists, serviceName : "+key.Grouped),
+			http.StatusBadRequest, "specified service "+key.Grouped+" already exists!")
 	}
 	return err
 }
@@ -107,7 +110,7 @@ func (h *Services) updateService(r *request.Context) error {
 	}
 	err = r.Commit(h.Writer, command.ServiceUpdate{Key: key, Spec: spec})
 	if errors.Is(err, registry.ErrServiceNotFound) {
-		return request.Failed("service " + key.Grouped + " not found!")
+		return request.Raised(http.StatusBadRequest, "service "+key.Grouped+" not found!")
 	}
 	return err
 }
@@ -124,9 +127,11 @@ func (h *Services) deleteService(r *request.Context) error {
 	err = r.Commit(h.Writer, command.ServiceDelete{Key: key})
 	switch {
 	case errors.Is(err, registry.ErrServiceNotFound):
-		return request.Illegal("specified service not exist, serviceName : " + key.Grouped)
+		return request.InNacos2(request.Illegal("specified service not exist, serviceName : "+key.Grouped),
+			http.StatusBadRequest, "service "+key.Grouped+" not found!")
 	case errors.Is(err, registry.ErrServiceNotEmpty):
-		return request.Illegal("specified service has instances, serviceName : " + key.Grouped)
+		return request.InNacos2(request.Illegal("specified service has instances, serviceName : "+key.Grouped),
+			http.StatusBadRequest, "Service "+key.Grouped+" is not empty, can't be delete. Please unregister instance first")
 	}
 	return err
 }
@@ -137,7 +142,7 @@ type serviceAnswer struct {
 	Namespace        string          `json:"namespaceId"`
 	ProtectThreshold encode.Float    `json:"protectThreshold"`
 	Metadata         encode.Metadata `json:"metadata"`
-	Selector         encode.Selector `json:"selector"`
+	Selector         json.RawMessage `json:"selector"`
 	Group            string          `json:"groupName"`
 	Clusters         []clusterAnswer `json:"clusters"`
 }
@@ -156,11 +161,12 @@ func (h *Services) service(r *request.Context) error {
 	}
 	service := h.Reader.Service(key)
 	if service == nil {
-		return request.Failed("service " + request.Shorten(key.Grouped) + " is not found!")
+		return request.InNacos2(request.Failed("service "+request.Shorten(key.Grouped)+" is not found!"),
+			http.StatusBadRequest, "service not found, namespace: "+request.Shorten(key.Namespace)+", serviceName: "+request.Shorten(key.Grouped))
 	}
 	answer := serviceAnswer{
 		Name: key.Name(), Namespace: key.Namespace, ProtectThreshold: encode.Float(service.ProtectThreshold),
-		Metadata: encode.Metadata(service.Metadata), Selector: encode.Selector(service.Selector), Group: key.Group(),
+		Metadata: encode.Metadata(service.Metadata), Selector: encode.V1Selector(service.Selector, r.V1Compat2), Group: key.Group(),
 		Clusters: make([]clusterAnswer, 0, len(service.Clusters)),
 	}
 	for _, c := range request.Redacted(r, service).Clusters {

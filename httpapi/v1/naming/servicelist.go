@@ -1,6 +1,7 @@
 package naming
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -45,7 +46,7 @@ func (h *Services) serviceList(r *request.Context) error {
 }
 
 // serviceNames is GET /service/names: bare names by namespace, of one or of all. count
-// is the number of namespaces, those without a match included.
+// is the number of namespaces, those without a match included. Nacos 2 counts services.
 func (h *Services) serviceNames(r *request.Context) error {
 	pattern, err := form.CompilePattern(r, "expr", h.ReadTimeout)
 	if err != nil {
@@ -57,6 +58,9 @@ func (h *Services) serviceNames(r *request.Context) error {
 	}
 	if err := reserveNames(r, h.Reader, ids); err != nil {
 		return err
+	}
+	if r.V1Compat2 {
+		return h.namesAsNacos2(r, ids, pattern)
 	}
 	b := append(r.Buffer(), `{"services":{`...)
 	for i, id := range ids {
@@ -72,6 +76,26 @@ func (h *Services) serviceNames(r *request.Context) error {
 	}
 	b = encode.AppendInt(append(b, `},"count":`...), int64(len(ids)))
 	return r.JSON(append(b, '}'))
+}
+
+// namesAsNacos2 adds the grouped names, under the odd key that Nacos 2 has for them.
+func (h *Services) namesAsNacos2(r *request.Context, namespaces []string, pattern *form.Pattern) error {
+	bare, grouped, count := map[string]json.RawMessage{}, map[string][]string{}, 0
+	for _, id := range namespaces {
+		var matches []*registry.Service
+		names := []string{}
+		for _, service := range h.Reader.Services(id) {
+			if pattern.Matches(service.Key.Grouped) {
+				matches, names = append(matches, service), append(names, service.Key.Grouped)
+			}
+		}
+		bare[id], grouped[id] = appendNames(nil, matches, nil), names
+		count += len(names)
+	}
+	if err := pattern.Err(); err != nil {
+		return err
+	}
+	return request.Answer(r, map[string]any{"services": bare, "META-INF/services": grouped, "count": count})
 }
 
 // reserveNames makes room for the names of the services in some namespaces.

@@ -29,8 +29,12 @@ func (h *Services) subscribers(r *request.Context) error {
 	}
 	answer := subscriberPage{Subscribers: make([]subscriberRow, 0, to-from), Count: len(list)}
 	for _, sub := range list[from:to] {
-		answer.Subscribers = append(answer.Subscribers, subscriberRow{sub.Addr.String(), sub.Agent, sub.App,
-			sub.Addr.Addr().String(), sub.Service.Namespace, sub.Service.Grouped})
+		row := subscriberRow{Address: sub.Addr.String(), Agent: sub.Agent, App: sub.App,
+			IP: sub.Addr.Addr().String(), Namespace: sub.Service.Namespace, Service: sub.Service.Grouped}
+		if r.V1Compat2 {
+			row.Port, row.Clusters = new(sub.Addr.Port()), new(sub.Clusters)
+		}
+		answer.Subscribers = append(answer.Subscribers, row)
 	}
 	return request.Answer(r, answer)
 }
@@ -48,4 +52,7 @@ type subscriberRow struct {
 	IP        string `json:"ip"`
 	Namespace string `json:"namespaceId"`
 	Service   string `json:"serviceName"`
+	// Only Nacos 2 has these.
+	Port     *uint16 `json:"port,omitempty"`
+	Clusters *string `json:"cluster,omitempty"`
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 )
 
-// nacosVersion is the edition whose answers the v1 routes give.
+// nacosVersion is the edition whose answers the v1 routes give by default.
 const nacosVersion = "1.4.7"
 
 // Core answers the routes of the core of Nacos: the members and the state of a node.
@@ -20,6 +20,8 @@ type Core struct {
 	Cluster CoreCluster
 	// Logger is the log of this node.
 	Logger hclog.Logger
+	// Auth tells that callers need an account.
+	Auth bool
 }
 
 // CoreCluster tells of this node and its cluster. It is safe for concurrent use.
@@ -49,6 +51,9 @@ func (h *Core) serverState(r *request.Context) error {
 	mode := "standalone"
 	if len(h.Cluster.Members()) > 1 {
 		mode = "cluster"
+	}
+	if r.V1Compat2 {
+		return request.Answer(r, h.nacos2State(mode, r.LocalPort()))
 	}
 	b := encode.AppendString(append(r.Buffer(), `{"version":"`+nacosVersion+`","standalone_mode":`...), mode)
 	return r.JSON(append(b, `,"function_mode":null}`...))

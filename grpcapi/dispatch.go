@@ -67,7 +67,7 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 		return message.Error(message.ErrorServer, in.Refused.Error())
 	case p.Type != message.TypeServerCheck && !known:
 		s.metrics.count("other", outcomeUnknown)
-		return message.Error(message.ErrorNoHandler, fmt.Sprintf("%.128s is not served here", p.Type))
+		return unserved(p.Type)
 	case !s.ready() || p.Type == message.TypeServerCheck && !s.welcome():
 		s.metrics.count(p.Type, outcomeStarting)
 		return message.Error(message.ErrorStarting, starting)

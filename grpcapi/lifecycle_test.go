@@ -33,7 +33,7 @@ func TestLifecycle_TheHandshakeOfEachClient(t *testing.T) {
 	}
 	c.SetUp(grpcclient.JavaSetup)
 	ack := c.Push("SetupAckRequest")["abilityTable"].(object)
-	if ack["supportPersistentInstanceByGrpc"] != true || ack["fuzzyWatch"] != true || len(ack) != 2 {
+	if ack["supportPersistentInstanceByGrpc"] != true || ack["fuzzyWatch"] != true || len(ack) != 5 {
 		t.Errorf("abilities %v", ack)
 	}
 	empty := w.open()
@@ -101,7 +101,7 @@ func TestLifecycle_UnknownTypesAreTold302AndKeepTheConnection(t *testing.T) {
 	if ack := c.Push("SetupAckRequest")["abilityTable"].(object); ack["fuzzyWatch"] != nil {
 		t.Errorf("a client of configurations is told %v", ack)
 	}
-	for _, kind := range []string{"ConfigQueryRequest", "ConfigBatchListenRequest", "LockOperationRequest", "DistroDataRequest", "NoSuch", ""} {
+	for _, kind := range []string{"ConfigQueryRequest", "ConfigBatchListenRequest", "DistroDataRequest", "NoSuch", ""} {
 		if answer, got := c.Call(kind, object{}); answer != "ErrorResponse" || got["errorCode"] != 302.0 {
 			t.Errorf("%s: %s %v", kind, answer, got)
 		}

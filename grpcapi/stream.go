@@ -19,6 +19,9 @@ import (
 const (
 	abilityPersistent = "supportPersistentInstanceByGrpc"
 	abilityFuzzyWatch = "fuzzyWatch"
+	abilityLock       = "lock"
+	abilityMCP        = "mcp"
+	abilityAgent      = "agent"
 )
 
 // serveStream is the stream of a connection, whose first message tells who the client is; loan holds
@@ -75,7 +78,8 @@ func (s *Server) serveStream(stream payload.Stream, loan *inflight.Loan) error {
 // acknowledge ends the negotiation with a client that began one. Watching by pattern is a
 // promise for configurations too, so their clients hear of it only if they are served.
 func (s *Server) acknowledge(c *conn.Conn, info conn.Info) {
-	abilities := map[string]bool{abilityPersistent: true}
+	// Java 3.2 tries a feature unless its ability is explicitly false.
+	abilities := map[string]bool{abilityPersistent: true, abilityLock: false, abilityMCP: false, abilityAgent: false}
 	if info.Module == conn.ModuleNaming || info.Module == conn.ModuleConfig && s.configs != nil {
 		abilities[abilityFuzzyWatch] = true
 	}

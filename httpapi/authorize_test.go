@@ -89,7 +89,7 @@ func TestAuth_EveryRouteIsGuarded(t *testing.T) {
 	t.Parallel()
 	s, f := newGuardedServer(t, nil)
 	proposed := len(f.proposed)
-	open := map[string]bool{"/livez": true, "/readyz": true, "/nacos/actuator/health": true,
+	open := map[string]bool{"/livez": true, "/readyz": true, "/nacos/actuator/health": true, "/nacos/serverlist": true,
 		request.ConsolePrefix + "/health/liveness": true, request.ConsolePrefix + "/health/readiness": true,
 		request.V2ConsolePrefix + "/health/liveness": true, request.V2ConsolePrefix + "/health/readiness": true,
 		"/nacos/v3/admin/core/state/liveness": true, "/nacos/v3/admin/core/state/readiness": true,

@@ -11,7 +11,7 @@ import (
 )
 
 // nacosRoute matches what follows the context path in the requests of SDKs and tools.
-var nacosRoute = regexp.MustCompile(`/v[123]/(ns|cs|auth|core|console|client|admin)/`)
+var nacosRoute = regexp.MustCompile(`/v[123]/(ns|cs|auth|core|console|client|admin)/|/serverlist$`)
 
 // FastPaths is the function of that name under the server's context path.
 func (s *Server) FastPaths() []string {

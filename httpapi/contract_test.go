@@ -154,6 +154,9 @@ func (c contractStep) run(s *Server) []string {
 	s.Handler().ServeHTTP(w, req)
 	head := fmt.Sprintf("= %d %s", w.Code, w.Header().Get("Content-Type"))
 	body := strings.ReplaceAll(w.Body.String(), "\r\n", `\r\n`)
+	if line, found := strings.CutSuffix(body, "\n"); found { // a blank line would end the step
+		body = line + `\n`
+	}
 	for _, m := range moving {
 		body = m.pattern.ReplaceAllString(body, m.mark)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
+	"github.com/rollcall-io/rollcall/httpapi/internal/serverlist"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
 	"github.com/rollcall-io/rollcall/httpapi/v1/console"
@@ -26,7 +27,7 @@ import (
 // allRoutes are all routes there are.
 func (s *Server) allRoutes() []request.Route {
 	return slices.Concat(s.v1Routes(), s.v2Routes(), s.configRoutes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes(),
-		promsd.Routes(s.opts.Reader))
+		promsd.Routes(s.opts.Reader), serverlist.Routes(s.opts.Cluster, s.opts.Condition))
 }
 
 // FastPaths are the paths that an SDK calls while it runs. Their handlers keep the rules of

@@ -200,6 +200,11 @@ drills:
 rebalance-test:
 	test/compat/run rebalance
 
+# Java clients with only `endpoint` while all nodes are replaced; Java 3.2's errors for features that are not served.
+.PHONY: endpoint-test unserved-test
+endpoint-test unserved-test:
+	test/compat/run $(@:-test=)
+
 # The Java, Go and Python SDKs against a list that is too large for them.
 .PHONY: oversized-test
 oversized-test:

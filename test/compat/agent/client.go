@@ -9,7 +9,7 @@ type Client struct {
 }
 
 // Open makes a client of that name, which knows the servers (host:port, comma separated),
-// in a namespace; "" is for the client to understand.
+// in a namespace; "" is for the client to understand. Java also takes "endpoint=HOST" for the servers.
 func (a *Agent) Open(ctx context.Context, name, servers, namespace string) (*Client, error) {
 	_, err := a.call(ctx, Request{Do: "open", Client: name, Servers: servers, Namespace: namespace})
 	return &Client{agent: a, name: name}, err

@@ -90,7 +90,11 @@ final class Clients {
             p.put(PropertyKeyConst.ACCESS_KEY, System.getenv("AGENT_ACCESS_KEY"));
             p.put(PropertyKeyConst.SECRET_KEY, System.getenv("AGENT_SECRET_KEY"));
         }
-        p.put(PropertyKeyConst.SERVER_ADDR, r.servers);
+        if (r.servers.startsWith("endpoint=")) {
+            p.put(PropertyKeyConst.ENDPOINT, r.servers.substring("endpoint=".length()));
+        } else {
+            p.put(PropertyKeyConst.SERVER_ADDR, r.servers);
+        }
         if (r.namespace != null) {
             p.put(PropertyKeyConst.NAMESPACE, r.namespace);
         }

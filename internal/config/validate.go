@@ -59,24 +59,35 @@ type Violation struct {
 	// Limit is for TooLong and TooMany; Form says what a Malformed value must be.
 	Limit int
 	Form  string
+	// Length is that of a value that is TooLong and is not shown, with its unit.
+	Length string
 }
 
-func (v *Violation) Error() string { return v.Unwrap().Error() }
+func (v *Violation) Error() string {
+	if v.Length != "" { // an empty Value would read as an empty content
+		return v.Field + " " + v.reason()
+	}
+	return v.Unwrap().Error()
+}
 
 // Unwrap is the violation as a *registry.Error.
-func (v *Violation) Unwrap() error {
-	var reason string
+func (v *Violation) Unwrap() error { return registry.Invalid(v.Field, v.Value, v.reason()) }
+
+func (v *Violation) reason() (reason string) {
 	switch v.Problem {
 	case Missing:
 		reason = "must not be blank"
 	case TooLong:
 		reason = fmt.Sprintf("is longer than the limit of %d", v.Limit)
+		if v.Length != "" {
+			reason = fmt.Sprintf("has %s, more than the limit of %d", v.Length, v.Limit)
+		}
 	case TooMany:
 		reason = fmt.Sprintf("are more than the limit of %d", v.Limit)
 	case Malformed:
 		reason = "must be " + v.Form
 	}
-	return registry.Invalid(v.Field, v.Value, reason)
+	return reason
 }
 
 // ValidateNamespace checks the namespace of a key. The error is a *Violation, as for all that follow.
@@ -123,7 +134,7 @@ func (op *Op) Validate() error {
 func (v *Value) validate() error {
 	switch {
 	case len(v.Content) > MaxContent:
-		return &Violation{Field: "content", Problem: TooLong, Limit: MaxContent}
+		return &Violation{Field: "content", Problem: TooLong, Limit: MaxContent, Length: fmt.Sprint(len(v.Content), " bytes")}
 	case strings.Trim(v.Content, " \t\n\v\f\r") == "":
 		return &Violation{Field: "content", Problem: Missing}
 	case strings.Count(strings.TrimRight(v.Tags, ","), ",") >= maxSearchTags:
@@ -201,7 +212,7 @@ func name(field, value string, limit int, signs string) error {
 func text(field, value string, limit int) error {
 	switch {
 	case len(value) > limit && utf8.RuneCountInString(value) > limit:
-		return &Violation{Field: field, Problem: TooLong, Limit: limit}
+		return &Violation{Field: field, Problem: TooLong, Limit: limit, Length: fmt.Sprint(utf8.RuneCountInString(value), " characters")}
 	case !utf8.ValidString(value):
 		return &Violation{Field: field, Problem: Malformed, Form: "UTF-8"}
 	}

@@ -87,6 +87,9 @@ func explain(err error) apiv1.Error {
 	e := rest.Translate(err)
 	if v, ok := errors.AsType[*config.Violation](err); ok {
 		e.Field = cmp.Or(fieldNames[v.Field], e.Field)
+		if v.Length != "" {
+			e.Message = v.Error()
+		}
 	}
 	return e
 }

@@ -3,7 +3,7 @@ package manifest
 import (
 	"cmp"
 	"context"
-	"slices"
+	"errors"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -16,6 +16,11 @@ type Inventory struct {
 	Services   []apiv1.Service
 	Instances  []apiv1.Instance
 	Users      []string
+	// Ephemeral instances are only checked against rollcall's rules.
+	Ephemeral []apiv1.Instance
+	// Scope has the namespaces that were read, and is empty for all. Unread services are left alone.
+	Scope  []string
+	Unread []apiv1.ServiceKey
 }
 
 // Step is one request of a merge, or an entry that rollcall cannot hold.
@@ -39,9 +44,9 @@ func (s Step) Request() api.Request { return s.request }
 // Render adds the step to t as diff shows it.
 func (s Step) Render(t *output.Text) { renderChanges(t, []change{s.change}) }
 
-// Merge reads the cluster and returns the steps that add an inventory to it, each after those
-// that it depends on. No step deletes anything, and an invalid entry does not affect the others.
-func Merge(ctx context.Context, c *api.Client, from Inventory) ([]Step, error) {
+// Merge reads the cluster and pairs it with an inventory, each entry after those that it depends on.
+// An invalid entry does not affect the others.
+func Merge(ctx context.Context, c *api.Client, from Inventory) ([]Pair, error) {
 	l, err := readLive(ctx, c, "")
 	if err == nil && len(from.Users) > 0 {
 		err = l.readAccounts(ctx, c)
@@ -49,23 +54,32 @@ func Merge(ctx context.Context, c *api.Client, from Inventory) ([]Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := merger{live: l, clusters: map[string]apiv1.ClusterSpec{}}
-	m.add(from)
-	for _, c := range plan(m.want, l, false) {
-		if c.Kind == "cluster" {
-			c.request.Body = m.clusters[c.Name]
-		}
-		m.steps = append(m.steps, Step{change: c})
+	m := merger{
+		live: l, clusters: map[string]apiv1.ClusterSpec{}, instances: map[string]apiv1.Instance{},
+		healthy: map[string]bool{}, parents: map[string]bool{},
 	}
-	return m.steps, nil
+	if len(from.Instances) > 0 {
+		instances, err := api.List[apiv1.Instance](ctx, c, api.Path("instances"), nil)
+		if err != nil {
+			return nil, err
+		}
+		for _, in := range instances {
+			m.instances[instanceName(in.InstanceKey)] = in
+		}
+	}
+	m.add(from)
+	return append(m.failed, m.pairs(from)...), nil
 }
 
-// merger turns an inventory into a manifest.
+// merger turns an inventory into a manifest. Its maps are keyed by the names of resources.
 type merger struct {
-	live     *live
-	want     manifest
-	steps    []Step
-	clusters map[string]apiv1.ClusterSpec // with their secrets, by the name of their resource
+	live      *live
+	want      manifest
+	failed    []Pair
+	clusters  map[string]apiv1.ClusterSpec // of the inventory, with their secrets
+	healthy   map[string]bool              // in the inventory
+	parents   map[string]bool              // services that a cluster's settings need
+	instances map[string]apiv1.Instance    // of the cluster
 }
 
 func (m *merger) add(from Inventory) {
@@ -77,18 +91,26 @@ func (m *merger) add(from Inventory) {
 	for _, s := range from.Services {
 		m.addService(s)
 	}
-	apps := map[apiv1.InstanceKey]string{} // Nacos 2 and 3 have no such field, so it never differs
-	for _, in := range m.live.Instances {
-		apps[in.InstanceKey] = in.App
-	}
 	known := m.live.instanceAddresses()
 	for _, in := range from.Instances {
-		entry := instance{in.InstanceKey, &in.Weight, &in.Enabled, apps[in.InstanceKey], in.Metadata}
-		if m.valid("instance", instanceName(in.InstanceKey), cmp.Or(entry.normalize(""), known.check(in.InstanceKey))) {
+		name := instanceName(in.InstanceKey)
+		ours := m.instances[name] // Nacos 2 and 3 have no app, so it never differs
+		entry := instance{in.InstanceKey, &in.Weight, &in.Enabled, ours.App, in.Metadata}
+		err := cmp.Or(entry.normalize(""), known.check(in.InstanceKey))
+		if ours.Ephemeral {
+			err = errors.New("instance is registered as ephemeral")
+		}
+		if m.healthy[name] = in.Healthy; m.valid("instance", name, err) {
 			m.want.Instances = append(m.want.Instances, entry)
 		}
 		if _, probed := m.live.unhealthy[entry.InstanceKey]; !probed {
 			m.live.unhealthy[entry.InstanceKey] = !in.Healthy
+		}
+	}
+	for _, in := range from.Ephemeral {
+		if _, err := serviceKey(&in.ServiceKey, ""); err == nil { // or else its service has been named
+			entry := instance{in.InstanceKey, &in.Weight, &in.Enabled, "", in.Metadata}
+			m.valid("instance", instanceName(in.InstanceKey), cmp.Or(entry.normalize(""), known.check(in.InstanceKey)))
 		}
 	}
 	for _, name := range from.Users {
@@ -96,24 +118,26 @@ func (m *merger) add(from Inventory) {
 	}
 }
 
-// addService leaves out a service that has instances and no settings: its instances create it,
-// and it should vanish with them.
 func (m *merger) addService(s apiv1.Service) {
 	entry := service{ServiceKey: s.ServiceKey, ServiceSpec: s.ServiceSpec}
-	for _, c := range slices.DeleteFunc(slices.Clone(s.Clusters), hasDefaults) {
+	for _, c := range s.Clusters {
+		if !hasDefaults(c) {
+			m.parents[serviceName(s.ServiceKey)] = true
+		} else if normalizeCluster(&c, "") != nil {
+			continue // its instances are named, and must not fail the service
+		}
 		m.clusters[serviceName(s.ServiceKey)+" "+c.Name] = c.ClusterSpec
 		c.Checker.Headers, c.Checker.Password = nil, nil
 		entry.Clusters = append(entry.Clusters, c)
 	}
-	configured := s.ProtectThreshold != 0 || s.Selector != "" || len(s.Metadata)+len(entry.Clusters) > 0
-	if (configured || s.Instances == 0) && m.valid("service", serviceName(s.ServiceKey), entry.normalize("")) {
+	if m.valid("service", serviceName(s.ServiceKey), entry.normalize("")) {
 		m.want.Services = append(m.want.Services, entry)
 	}
 }
 
 func (m *merger) valid(kind, name string, err error) bool {
 	if err != nil {
-		m.steps = append(m.steps, Failed(kind, name, err))
+		m.failed = append(m.failed, Pair{Step: Failed(kind, name, err)})
 	}
 	return err == nil
 }

@@ -25,14 +25,14 @@ func newCompare() *cobra.Command {
 consumer would. A difference counts if it is still there after --interval. Without any
 subscribers, all services are compared. --configs adds contents, types and attributes.
 
---switch-off asks every member of Nacos who still uses it, and checks that rollcall has its
-configurations and persistent instances. It exits 0 if Nacos can be switched off, 7 if not, and
-with another code if it could not look everywhere.`,
+--switch-off asks every member of Nacos who still uses it, and compares all that import copies.
+It exits 0 if Nacos can be switched off, 7 if not, and with another code if it could not look
+everywhere.`,
 		Example: `  rollcall compare nacos://nacos.internal --all
   rollcall compare nacos://nacos.internal --follow -o json
   rollcall compare nacos://admin@n1,n2,n3 --switch-off`,
 	}
-	all := cmd.Flags().Bool("all", false, "also compare services without subscribers")
+	all := cmd.Flags().Bool("all", false, "also compare services without subscribers, and the settings that import copies")
 	follow := cmd.Flags().Bool("follow", false, "keep comparing; print each difference when it appears and ends")
 	switchOff := cmd.Flags().Bool("switch-off", false, "say whether Nacos can be switched off, or name what still uses it")
 	return withSource(cmd, 5*time.Second, func(ctx context.Context, m *migration) error {
@@ -63,14 +63,21 @@ func (c comparer) once(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if c.all {
+		s, err := c.surveySource(ctx)
+		if err != nil {
+			return err
+		}
+		r.Findings = s.findings()
+	}
 	r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
-	if err == nil && len(r.items(anyItem)) > 0 && api.Pause(ctx, c.interval) { // a bridge may be about to copy them
+	if err == nil && len(r.items(matters)) > 0 && api.Pause(ctx, c.interval) { // a bridge may be about to copy them
 		r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
 	}
 	if err := cmp.Or(err, ctx.Err(), c.requireNamespaces(append(r.namespaces, r.configNamespaces()...))); err != nil {
 		return err
 	}
-	if err := c.Print(r, r.render); err != nil || len(r.Differences)+len(r.items(anyItem)) == 0 {
+	if err := c.Print(r, r.render); err != nil || len(r.Differences)+len(r.items(matters))+len(r.Findings.blocking()) == 0 {
 		return err
 	}
 	return cli.Exitf(cli.ExitDiffers, "the registries differ")
@@ -81,7 +88,9 @@ type comparison struct {
 	Services    int               `json:"services"`
 	Compared    int               `json:"compared"`
 	Differences []plan.Difference `json:"differences"`
-	namespaces  []string          // that have a service on either side
+	// Findings are the differences in what an import copies, with --all.
+	Findings   findings `json:"findings,omitempty"`
+	namespaces []string // that have a service on either side
 	configsPart
 }
 
@@ -99,6 +108,7 @@ func (r comparison) render(t *output.Text) {
 	}
 	t.Line("%s", r.summary())
 	r.renderComparison(t)
+	r.Findings.render(t)
 }
 
 func instanceOf(d plan.Difference) string {

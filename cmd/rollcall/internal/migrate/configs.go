@@ -74,16 +74,21 @@ func (p configsPart) configNamespaces() []string {
 
 func written(item configsync.Item) bool { return item.Written }
 func failed(item configsync.Item) bool  { return item.State == plan.ConfigFailed }
-func anyItem(configsync.Item) bool      { return true }
+
+// matters leaves out Dubbo's metadata that both sides have: it differs after each start of a provider.
+func matters(item configsync.Item) bool { return !item.Generated || item.State == plan.ConfigMissing }
 
 var stateTexts = map[plan.ConfigState]string{
 	plan.ConfigMissing: "not in rollcall", plan.ConfigOutdated: "changed in Nacos", plan.ConfigDeleted: "deleted in Nacos",
 	plan.ConfigEdited: "changed in rollcall", plan.ConfigConflict: "changed on both sides", plan.ConfigFailed: "cannot be copied",
+	plan.ConfigUnshared: "Dubbo providers unknown to Nacos",
 }
 
 // describe says how an item differs. It never shows a content.
 func describe(item configsync.Item) string {
 	switch text := stateTexts[item.State]; {
+	case item.Generated && !failed(item):
+		return text + ": Dubbo's own metadata"
 	case item.Reason != "" && (item.State == plan.ConfigEdited || item.State == plan.ConfigDeleted):
 		return item.Reason
 	case item.Reason != "":
@@ -129,7 +134,7 @@ func (p configsPart) renderComparison(t *output.Text) {
 		return
 	}
 	renderItems(t, p.Configs.Items)
-	t.Line("Compared %s: %s.", output.Count(p.Configs.Total, "configuration"), output.Count(len(p.Configs.Items), "difference"))
+	t.Line("Compared %s: %s.", output.Count(p.Configs.Total, "configuration"), output.Count(len(p.items(matters)), "difference"))
 }
 
 func renderItems(t *output.Text, items []configsync.Item) {
@@ -144,7 +149,7 @@ func renderItems(t *output.Text, items []configsync.Item) {
 // configEvent is one line of the output of --follow --configs.
 type configEvent struct {
 	Time time.Time `json:"time"`
-	// Event is copied, deleted, differs or resolved.
+	// Event is copied, shared (written to Nacos), deleted, differs or resolved.
 	Event string `json:"event"`
 	configsync.Item
 }
@@ -193,6 +198,8 @@ func (m *migration) streamConfigs(round, before, now []configsync.Item) (err err
 	for _, item := range round {
 		if item.Written && item.State == plan.ConfigDeleted {
 			stream("deleted", item)
+		} else if item.Written && item.State == plan.ConfigUnshared {
+			stream("shared", item)
 		} else if item.Written {
 			stream("copied", item)
 		}

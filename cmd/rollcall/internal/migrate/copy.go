@@ -1,7 +1,6 @@
 package migrate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,22 +62,40 @@ func (r *copied) render(t *output.Text) {
 func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
 	none := []manifest.Step{}
 	r := &copied{Source: m.source.Product(), DryRun: f.dryRun, Changes: none, Kept: none, Failed: none}
-	inventory, err := m.inventory(ctx, r)
+	from, err := m.inventory(ctx)
+	if err == nil {
+		err = m.requireScope(ctx, from)
+	}
+	if err == nil && len(m.namespaces) == 0 { // accounts belong to no namespace
+		if from.Users, err = m.source.Users(ctx); nacos.IsRefusal(err) {
+			m.Note("Leaving out the accounts: %s does not list them, or only to an administrator.", r.Source)
+			err = nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	steps, err := manifest.Merge(ctx, m.API, inventory)
+	s, err := m.survey(ctx, from)
 	if err != nil {
 		return nil, err
 	}
-	if err := m.writeAll(ctx, steps, f, r); err != nil {
+	if err := m.writeAll(ctx, s, f, r); err != nil {
 		return nil, err
 	}
-	m.noteChecks(ctx, inventory)
+	m.noteChecks(ctx, from.Inventory)
 	r.configsPart, err = m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
 	if err != nil {
 		return nil, fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",
 			err, output.Count(len(r.items(written)), "configuration"))
+	}
+	// The record is a configuration. As a cluster's first, it would keep listeners from setting the hold
+	// that protects their snapshots, so only --configs starts one.
+	if !f.dryRun && (m.configs || s.record.Exists()) {
+		if err := s.record.Save(ctx); err != nil && m.configs {
+			return nil, fmt.Errorf("cannot record the import, so run it again: %w", err)
+		} else if err != nil {
+			m.Note("Cannot record the import for compare --switch-off: %v", err)
+		}
 	}
 	return r, nil
 }
@@ -99,21 +116,49 @@ func (m *migration) noteChecks(ctx context.Context, from manifest.Inventory) {
 	}
 }
 
-func (m *migration) writeAll(ctx context.Context, steps []manifest.Step, f importFlags, r *copied) error {
-	bar := m.progress("writing", len(steps), "item")
+func (m *migration) writeAll(ctx context.Context, s *survey, f importFlags, r *copied) error {
+	r.Ephemeral = len(s.Ephemeral)
+	for _, service := range s.readings {
+		if service.refusal != nil {
+			r.Failed = append(r.Failed, manifest.Failed("service", plan.ServiceName(service.ServiceKey), service.refusal))
+		}
+	}
+	if s.overlaps() {
+		s.presumeCopied()
+	}
+	var due []item
+	for _, it := range s.items {
+		switch s.remember(it); {
+		case it.Action == "" || it.Removes() || it.kept && it.Error != "":
+		case it.Defaults && !it.recorded: // settings that were made in rollcall
+		case (it.Overwrites() || it.kept) && !f.overwrite:
+			r.Kept = append(r.Kept, it.Step)
+		default:
+			due = append(due, it)
+		}
+	}
+	bar := m.progress("writing", len(due), "item")
 	defer bar.end()
-	for _, step := range steps {
-		if step.Overwrites() && !f.overwrite {
-			r.Kept = append(r.Kept, step)
-		} else if err := m.write(ctx, step, r); err != nil {
+	for _, it := range due {
+		if err := m.writeItem(ctx, s, it, r); err != nil {
 			return fmt.Errorf("%s %s: %w\nImported %s so far: run the import again to continue",
-				step.Kind, step.Name, err, output.Count(len(r.Changes), "item"))
+				it.Kind, it.Name, err, output.Count(len(r.Changes), "item"))
 		}
 		if !f.dryRun {
 			bar.step()
 		}
 	}
 	return nil
+}
+
+// writeItem is write, and adds a step that succeeds to the record.
+func (m *migration) writeItem(ctx context.Context, s *survey, it item, r *copied) error {
+	before := len(r.Changes)
+	err := m.write(ctx, it.Step, r)
+	if len(r.Changes) > before {
+		s.agree(it)
+	}
+	return err
 }
 
 // write makes a step and records it in r. It returns only errors that would stop other steps too.
@@ -140,79 +185,4 @@ func (m *migration) write(ctx context.Context, step manifest.Step, r *copied) er
 		r.Failed = append(r.Failed, step)
 	}
 	return nil
-}
-
-// inventory reads the source. Accounts belong to no namespace, so --namespace leaves them out.
-func (m *migration) inventory(ctx context.Context, r *copied) (all manifest.Inventory, err error) {
-	if all.Namespaces, err = m.source.Namespaces(ctx); err != nil {
-		return all, err
-	}
-	if len(m.namespaces) > 0 {
-		all.Namespaces = slices.DeleteFunc(all.Namespaces, func(n apiv1.Namespace) bool {
-			return !slices.Contains(m.namespaces, n.ID)
-		})
-	} else if all.Users, err = m.source.Users(ctx); nacos.IsRefusal(err) {
-		m.Note("Leaving out the accounts: %s does not list them, or only to an administrator.", r.Source)
-	} else if err != nil {
-		return all, err
-	}
-	services, err := m.readServices(ctx)
-	var found []string
-	for _, n := range all.Namespaces {
-		found = append(found, n.ID)
-	}
-	for _, s := range services {
-		s.addTo(&all, r)
-		found = append(found, s.Namespace)
-	}
-	if err == nil && m.configs && len(without(m.namespaces, found)) > 0 {
-		var counts map[string]int
-		counts, err = m.source.CountConfigs(ctx, m.namespaces)
-		maps.DeleteFunc(counts, func(_ string, count int) bool { return count == 0 })
-		found = slices.AppendSeq(found, maps.Keys(counts))
-	}
-	return all, cmp.Or(err, m.requireNamespaces(found))
-}
-
-// reading is what the source answered for one service.
-type reading struct {
-	apiv1.Service
-	instances []plan.Instance
-	refusal   error
-}
-
-func (m *migration) readServices(ctx context.Context) ([]reading, error) {
-	keys, err := m.source.Services(ctx, m.namespaces)
-	if err != nil {
-		return nil, err
-	}
-	all, bar := make([]reading, len(keys)), m.progress("reading", len(keys), "service")
-	defer bar.end()
-	return all, api.Each(ctx, keys, func(ctx context.Context, i int, key apiv1.ServiceKey) error {
-		service, instances, err := m.source.Service(ctx, key)
-		if err != nil && !nacos.IsRefusal(err) {
-			return err
-		}
-		service.ServiceKey = key
-		all[i] = reading{service, instances, err}
-		bar.step()
-		return nil
-	})
-}
-
-func (s reading) addTo(all *manifest.Inventory, r *copied) {
-	if s.refusal != nil {
-		r.Failed = append(r.Failed, manifest.Failed("service", plan.ServiceName(s.ServiceKey), s.refusal))
-		return
-	}
-	all.Services = append(all.Services, s.Service)
-	slices.SortFunc(s.instances, func(a, b plan.Instance) int { return plan.CompareKeys(a.InstanceKey, b.InstanceKey) })
-	for _, in := range s.instances {
-		if !in.Ephemeral {
-			persistent := apiv1.Instance{InstanceKey: in.InstanceKey, Values: in.Values, Healthy: in.Healthy}
-			all.Instances = append(all.Instances, persistent)
-		} else if in.Source() == "" {
-			r.Ephemeral++
-		}
-	}
 }

@@ -36,14 +36,15 @@ func (e mirrorEvent) render(t *output.Text) {
 
 // follow runs the bridge and, with --configs, copies changes of configurations.
 func (m *migration) follow(ctx context.Context, f importFlags) error {
-	services, mode := func(ctx context.Context) error { return m.mirror(ctx, f) }, configsync.Mode{Copy: true, Delete: true, DryRun: f.dryRun}
+	services := func(ctx context.Context) error { return m.mirror(ctx, f) }
+	mode := configsync.Mode{Copy: true, Delete: true, Back: !f.bridge.OneWay, DryRun: f.dryRun}
 	if !f.dryRun {
 		return m.followBoth(ctx, services, mode)
 	}
 	if m.configs {
 		r, err := m.syncer.Round(ctx, mode, m.configProgress)
 		for _, item := range r.Items {
-			if item.Written && (f.skipCopy || item.State == plan.ConfigDeleted) { // the copy has shown the others
+			if item.Written && (f.skipCopy || item.State == plan.ConfigDeleted || item.State == plan.ConfigUnshared) { // the copy has shown the others
 				m.Note("Would follow configuration %s (%s)", item.ConfigKey, describe(item))
 			}
 		}

@@ -21,6 +21,7 @@ const minTTL = time.Minute
 
 type importFlags struct {
 	dryRun, overwrite, follow, skipCopy bool
+	take, keep                          []string
 	bridge                              bridge.Options
 }
 
@@ -35,15 +36,22 @@ interruption, run it again.
 
 --follow then mirrors the ephemeral instances of each registry into the other until it is
 stopped, so that clients can move one by one, and move back. With --configs it also copies
-changes and deletions of configurations from Nacos, and reports those edited on both sides.`,
+changes and deletions of configurations from Nacos, and reports those edited on both sides.
+The keys by which Dubbo's consumers find providers cross in both directions.
+
+--take and --keep settle differences that compare has named, and change nothing else. Both can
+be repeated, and * stands for any text.`,
 		Example: `  rollcall import nacos://nacos.internal --configs --dry-run
   rollcall import nacos://admin@n1,n2,n3 -n public,prod
-  rollcall import nacos://nacos.internal --configs --follow --skip-copy`,
+  rollcall import nacos://nacos.internal --configs --follow --skip-copy
+  rollcall import nacos://nacos.internal --take prod/SHOP/shop.yaml`,
 	}
 	var f importFlags
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show the changes without making them")
 	cmd.Flags().BoolVar(&f.overwrite, "overwrite", false, "also replace what has other values in rollcall")
 	cmd.Flags().BoolVar(&f.follow, "follow", false, "keep mirroring ephemeral instances in both directions")
+	cmd.Flags().StringArrayVar(&f.take, "take", nil, "give rollcall Nacos' side of the difference with this `name`, even a deletion")
+	cmd.Flags().StringArrayVar(&f.keep, "keep", nil, "accept rollcall's side of the difference with this `name`")
 	following := f.followFlags()
 	cmd.Flags().AddFlagSet(following)
 	return withSource(cmd, time.Second, func(ctx context.Context, m *migration) error {
@@ -66,6 +74,8 @@ func (f *importFlags) followFlags() *pflag.FlagSet {
 	return flags
 }
 
+func (f *importFlags) settles() bool { return len(f.take)+len(f.keep) > 0 }
+
 func (f *importFlags) validate(following *pflag.FlagSet) (err error) {
 	following.VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && !f.follow {
@@ -77,6 +87,8 @@ func (f *importFlags) validate(following *pflag.FlagSet) (err error) {
 	switch b := f.bridge; {
 	case b.TTL < minTTL || b.TTL > time.Hour:
 		return cli.Usagef("--ttl %s: must be between 1m and 1h", b.TTL)
+	case f.settles() && (f.follow || f.overwrite):
+		return cli.Usagef("--take and --keep change only what they name: they take neither --follow nor --overwrite")
 	case f.skipCopy && f.overwrite:
 		return cli.Usagef("--overwrite has no effect with --skip-copy")
 	}
@@ -88,10 +100,13 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 	if err := m.connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
 		return err
 	}
-	if m.configs {
+	if m.configs = m.configs || f.settles(); m.configs {
 		if err := m.checkConfigs(ctx); err != nil && !(f.skipCopy && errors.Is(err, api.ErrUnavailable)) {
 			return err
 		}
+	}
+	if f.settles() {
+		return m.settle(ctx, f)
 	}
 	if f.skipCopy {
 		return m.follow(ctx, f)

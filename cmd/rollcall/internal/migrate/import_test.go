@@ -98,7 +98,7 @@ func TestImport_CopiesAndResumes(t *testing.T) {
 	run := func(flags string) { sh.Record("import SOURCE"+flags, sh.Exec("import "+source+flags)) }
 	run(" --dry-run")
 	run(" --dry-run -n prod -o json")
-	sh.Fails("import "+source+" --addr "+expiring, cli.ExitDenied, "Imported 5 items so far")
+	sh.Fails("import "+source+" --addr "+expiring, cli.ExitDenied, "Imported 4 items so far")
 	run("")
 	theirs.instance("DELETE", "db", "taken", "&ephemeral=false")
 	ours.instance("POST", "db", "a", "&ephemeral=false&weight=7")

@@ -25,12 +25,12 @@ type response struct {
 	Body   string
 }
 
-// recording maps request URIs to the responses of a live Nacos 2.5.1; see testdata/answers/README.md.
+// recording maps request URIs to the responses of a live Nacos; see testdata/answers/README.md.
 type recording map[string]response
 
-// recorded returns Nacos while an application uses it, and after all providers have moved.
-func recorded(t *testing.T) (before, after recording) {
-	file, err := os.Open("testdata/answers/nacos-2.5.1-live.json.gz")
+// recorded returns the two phases of a recording.
+func recorded(t *testing.T, release string) (before, after recording) {
+	file, err := os.Open("testdata/answers/nacos-" + release + "-live.json.gz")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func (s side) moveProviders(nacos recording) {
 }
 
 func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
-	before, after := recorded(t)
+	before, after := recorded(t, "2.5.1")
 	ours, node := startNode(t)
 	sh, source := ours.shell(t), before.serve(t, asNacos1)+fast
 	prints := func(line string, code int, texts ...string) {
@@ -186,4 +186,19 @@ func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
 	ours.moveProviders(before)
 	sh.Record("compare --switch-off AFTER", sh.Exec("compare --switch-off "+source))
 	sh.Golden("switch-off")
+}
+
+func TestRecordedNacos3_ChangesAfterTheImportBlockUntilTaken(t *testing.T) {
+	before, after := recorded(t, "3.0.3")
+	ours, _ := startNode(t)
+	ours.publish("own", "1")
+	sh := ours.shell(t)
+	run := func(line, phase string, nacos recording) {
+		sh.Record(line+" "+phase, sh.Exec(line+" "+nacos.serve(t, asNacos1)+fast))
+	}
+	run("import --configs", "BEFORE", before)
+	run("compare --switch-off", "AFTER", after)
+	run("import --take *", "AFTER", after)
+	run("compare --switch-off", "AFTER", after)
+	sh.Golden("nacos3")
 }

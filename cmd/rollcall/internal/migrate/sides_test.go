@@ -86,6 +86,7 @@ func (s side) must(method, target string) (body []byte) {
 		req := httptest.NewRequest(method, s.base+"/nacos/v1"+target, nil)
 		req.RequestURI = ""
 		req.Header.Set("Authorization", "Bearer "+s.token)
+		req.Header.Set("betaIps", req.URL.Query().Get("betaIps"))
 		resp, err := s.client.Do(req)
 		if err != nil {
 			return false

@@ -38,9 +38,11 @@ type verdict struct {
 	Users   []user `json:"users"`
 	// Configs have a content in Nacos that rollcall never had.
 	Configs []configsync.Item `json:"configs"`
+	// Findings are all differences in the data, also those in Configs.
+	Findings findings `json:"findings"`
 	// Unchecked says what could not be looked at.
 	Unchecked []string `json:"unchecked"`
-	// Blind says what a safe verdict does not cover.
+	// Blind says what no verdict can cover.
 	Blind   []string `json:"blind"`
 	failure error    // the first
 }
@@ -52,19 +54,20 @@ func (v *verdict) render(t *output.Text) {
 	for _, u := range v.Users {
 		t.Row(u.Role, u.Address, u.Uses, u.App, u.Agent, u.Member)
 	}
-	if len(v.Users) > 0 && len(v.Configs) > 0 {
+	if len(v.Users) > 0 && len(v.Findings) > 0 {
 		t.Line("")
 	}
-	renderItems(t, v.Configs)
+	v.Findings.render(t)
 	for _, text := range v.Unchecked {
 		t.Line("Not checked: %s", text)
 	}
 	if v.Safe {
-		t.Line("Safe to switch off %s: no provider, subscriber, listener or connection on its %s, and rollcall has its data.",
+		t.Line("Safe to switch off %s: no provider, subscriber, listener or connection on its %s, and no difference that blocks.",
 			v.Source, output.Count(v.Members, "member"))
-		for _, text := range v.Blind {
-			t.Line("%s", text)
-		}
+	}
+	t.Line("This verdict does not cover:")
+	for _, text := range v.Blind {
+		t.Line("  %s", text)
 	}
 }
 
@@ -90,37 +93,33 @@ func (c comparer) switchOff(ctx context.Context) error {
 	switch err := c.Print(v, v.render); {
 	case err != nil || v.Safe:
 		return err
-	case len(v.Users)+len(v.Configs) > 0:
-		return cli.Exitf(cli.ExitDiffers, "not safe to switch off: %s of Nacos, %s to copy",
-			output.Count(len(v.Users), "use"), output.Count(len(v.Configs), "configuration"))
+	case len(v.Users)+len(v.Findings.blocking()) > 0:
+		return cli.Exitf(cli.ExitDiffers, "not safe to switch off: %s of Nacos, %s to copy, %s", output.Count(len(v.Users), "use"),
+			output.Count(len(v.Configs), "configuration"), output.Count(len(v.Findings.blocking())-len(v.Configs), "other difference"))
 	}
 	return fmt.Errorf("cannot tell whether it is safe to switch off: %w", v.failure)
 }
 
 func (c comparer) inspect(ctx context.Context) *verdict {
-	v := &verdict{Source: c.source.Product(), Users: []user{}, Configs: []configsync.Item{}, Unchecked: []string{}}
-	v.Blind = []string{"Nacos does not track clients that only poll over HTTP, such as gateways: check its access log."}
-	if c.source.HidesNamespaces() {
-		v.Blind = append(v.Blind, "Nacos 3 does not list namespaces without a record: copy any that rollcall lacks with import --configs -n.")
+	v := &verdict{
+		Source: c.source.Product(), Users: []user{}, Configs: []configsync.Item{}, Findings: findings{}, Unchecked: []string{}, Blind: c.source.Blind(),
 	}
+	services, err := api.List[apiv1.ServiceKey](ctx, c.API, api.Path("services"), nil)
+	v.checked("the services of rollcall", err)
+	if s, err := c.surveySource(ctx); v.checked("the services", err) {
+		v.checked("the services", s.unlisted)
+		for _, service := range s.readings {
+			services = append(services, service.ServiceKey)
+			v.checked("service "+plan.ServiceName(service.ServiceKey), service.refusal)
+		}
+		v.Findings = append(v.Findings, s.findings()...)
+		v.checked("the providers", c.addProviders(ctx, v, s))
+		c.addChecks(ctx, v, s)
+	}
+	services = distinct(services)
 	report, err := c.syncer.Round(ctx, configsync.Mode{}, c.configProgress)
 	v.checked("the configurations", err)
-	var encrypted []string
-	for _, item := range report.Items {
-		if item.State != plan.ConfigEdited && item.State != plan.ConfigDeleted {
-			v.Configs = append(v.Configs, item)
-		} else if item.Encrypted {
-			encrypted = append(encrypted, item.ConfigKey.String())
-		}
-	}
-	if len(encrypted) > 0 {
-		v.Blind = append(v.Blind, "Encrypted, so not compared: "+strings.Join(encrypted, ", ")+".")
-	}
-	services, err := c.services(ctx)
-	hidden, hiddenErr := c.source.HiddenServices(ctx)
-	if services = distinct(append(services, hidden...)); v.checked("the services", cmp.Or(err, hiddenErr)) {
-		v.checked("the providers", c.addProviders(ctx, v, services))
-	}
+	v.addConfigs(report)
 	members, err := c.source.Members(ctx)
 	v.checked("the members", err)
 	for _, m := range members {
@@ -129,13 +128,46 @@ func (c comparer) inspect(ctx context.Context) *verdict {
 	slices.SortFunc(v.Users, func(a, b user) int {
 		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Address, b.Address), cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)))
 	})
-	v.Members, v.Safe = len(members), len(v.Users)+len(v.Configs)+len(v.Unchecked) == 0
+	v.Members, v.Safe = len(members), len(v.Users)+len(v.Findings.blocking())+len(v.Unchecked) == 0
 	return v
+}
+
+func (v *verdict) addConfigs(report configsync.Report) {
+	var encrypted []string
+	for _, item := range report.Items {
+		f := configFinding(item)
+		if v.Findings = append(v.Findings, f); f.Blocks {
+			v.Configs = append(v.Configs, item)
+		} else if item.Encrypted {
+			encrypted = append(encrypted, f.Name)
+		}
+	}
+	if len(encrypted) > 0 {
+		v.Blind = append(v.Blind, "Encrypted, so not compared: "+strings.Join(encrypted, ", ")+".")
+	}
+	if len(report.Uncompared) > 0 {
+		v.Blind = append(v.Blind, "Gray contents that Nacos does not hand out, so not compared: "+strings.Join(report.Uncompared, ", ")+".")
+	}
+}
+
+// addChecks adds what the settings of the clusters do not tell about their health checks.
+func (c comparer) addChecks(ctx context.Context, v *verdict, s *survey) {
+	if slices.ContainsFunc(s.items, func(it item) bool { return it.Secrets != "" }) {
+		v.Blind = append(v.Blind, "rollcall does not return the headers and passwords of health checks: only a change in Nacos after import --configs shows.")
+	}
+	if len(s.Instances) == 0 {
+		return
+	}
+	if off, err := c.source.ChecksOff(ctx); err != nil {
+		v.Blind = append(v.Blind, "Nacos did not say whether its health checks are off.")
+	} else if off {
+		v.Findings = append(v.Findings, notice("switch", "healthCheckEnabled", "off in Nacos, but rollcall probes persistent instances"))
+	}
 }
 
 // addProviders adds the ephemeral instances that are not mirrors of rollcall's, and the persistent ones that
 // rollcall lacks.
-func (c comparer) addProviders(ctx context.Context, v *verdict, services []apiv1.ServiceKey) error {
+func (c comparer) addProviders(ctx context.Context, v *verdict, s *survey) error {
 	ours, err := api.ListIn[apiv1.InstanceKey](ctx, c.API, api.Path("instances"), nil)
 	if err != nil {
 		return err
@@ -144,16 +176,19 @@ func (c comparer) addProviders(ctx context.Context, v *verdict, services []apiv1
 	for _, key := range ours {
 		copied[key] = true
 	}
-	theirs, err := collect(ctx, c.progress("reading", len(services), "service"), services,
-		func(ctx context.Context, key apiv1.ServiceKey) ([]plan.Instance, error) {
-			_, instances, err := c.source.Service(ctx, key)
-			return instances, err
-		})
+	var theirs []plan.Instance
+	for _, service := range s.readings {
+		theirs = append(theirs, service.instances...)
+	}
+	kept := map[string]bool{}
+	for _, it := range s.items {
+		kept[it.Name] = it.kept
+	}
 	for _, in := range theirs {
 		u := user{Role: "provider", Address: address(in.InstanceKey), Uses: plan.ServiceName(in.ServiceKey)}
 		mirror := in.Source() == bridge.RollcallName
 		switch {
-		case (mirror || !in.Ephemeral) && copied[in.InstanceKey]:
+		case (mirror || !in.Ephemeral) && copied[in.InstanceKey], !in.Ephemeral && kept[u.Uses+" "+u.Address+" "+in.Cluster]:
 			continue
 		case !in.Ephemeral:
 			u.Role = "persistent"
@@ -162,7 +197,7 @@ func (c comparer) addProviders(ctx context.Context, v *verdict, services []apiv1
 		}
 		v.Users = append(v.Users, u)
 	}
-	return err
+	return nil
 }
 
 // addClients adds what one member serves. Connections also cover names that neither side has.

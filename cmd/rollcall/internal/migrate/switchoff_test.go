@@ -102,6 +102,11 @@ func TestSwitchOff_FindsProvidersInNamespacesThatNacos3DoesNotList(t *testing.T)
 	if r := sh.Exec("compare --switch-off " + source + fast); r.Code != cli.ExitDiffers || !strings.Contains(r.Stdout, "undeclared/DEFAULT_GROUP@@web") {
 		t.Errorf("%+v", r)
 	}
+	theirs.publish("app", "1", "&tenant=undeclared")
+	if out := sh.Must("import --configs --dry-run " + source); !strings.Contains(out, "+ configuration undeclared/G/app") {
+		t.Errorf("the provider's namespace was not searched:\n%s", out)
+	}
+	theirs.unpublish("app&tenant=undeclared")
 	theirs.instance("DELETE", "web&namespaceId=undeclared", "127.0.0.5", "")
 	sh.Must("compare --switch-off " + source + fast)
 }

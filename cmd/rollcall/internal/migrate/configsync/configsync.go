@@ -1,4 +1,4 @@
-// Package configsync compares the configurations of Nacos with those of rollcall, and copies them one way.
+// Package configsync compares the configurations of Nacos with those of rollcall, and copies them to rollcall.
 // A ledger in rollcall tells which side has changed, so a run can be killed, restarted or started twice.
 package configsync
 
@@ -31,6 +31,11 @@ type Mode struct {
 	// Copy writes what is missing or outdated. Overwrite adds what was edited in rollcall, and Delete
 	// what was deleted in Nacos.
 	Copy, Overwrite, Delete bool
+	// Back writes to Nacos what Dubbo's consumers need there.
+	Back bool
+	// Take has keys that get Nacos' side whatever their state. Keep has keys whose present state in
+	// Nacos counts as copied, so that rollcall's is the newer.
+	Take, Keep map[apiv1.ConfigKey]bool
 	// DryRun reports the writes without making them.
 	DryRun bool
 }
@@ -46,10 +51,14 @@ type Item struct {
 	// Fields name what differs, if both sides have the key.
 	Fields []string `json:"fields,omitempty"`
 	Reason string   `json:"reason,omitempty"`
-	// Written says that rollcall now has what Nacos has.
+	// Written says that rollcall now has what Nacos has or, if it was unshared, the reverse.
 	Written bool `json:"written"`
 	// Encrypted says that both sides have the key, and that their contents cannot be compared.
 	Encrypted bool `json:"encrypted,omitempty"`
+	// Generated marks metadata that Dubbo publishes anew at each start.
+	Generated bool `json:"generated,omitempty"`
+	// Unread marks a failure to get a content from Nacos.
+	Unread bool `json:"-"`
 }
 
 // Report is the result of a round.
@@ -59,6 +68,8 @@ type Report struct {
 	Equal int `json:"equal"`
 	// Items are sorted by key.
 	Items []Item `json:"items"`
+	// Uncompared names the gray contents that both sides have and Nacos does not hand out.
+	Uncompared []string `json:"-"`
 	// Keys are those of both sides, and Namespaces those in which the source has any.
 	Keys       []apiv1.ConfigKey `json:"-"`
 	Namespaces []string          `json:"-"`
@@ -69,13 +80,18 @@ type Syncer struct {
 	opts     Options
 	source   source
 	target   Rollcall
+	hinted   []string
 	dataKeys map[uint64]string // by revision
+	texts    map[apiv1.ConfigKey]plan.Content
 }
 
 // New returns a Syncer for a connected source.
 func New(from *nacos.Client, to Rollcall, opts Options) *Syncer {
-	return &Syncer{opts: opts, source: source{client: from}, target: to, dataKeys: map[uint64]string{}}
+	return &Syncer{opts: opts, source: source{client: from}, target: to, dataKeys: map[uint64]string{}, texts: map[apiv1.ConfigKey]plan.Content{}}
 }
+
+// Hint names namespaces that are in use in the source, which may not list them.
+func (s *Syncer) Hint(namespaces []string) { s.hinted = namespaces }
 
 // Round reads both sides and makes the writes that mode allows. After an error the report holds those that were made.
 func (s *Syncer) Round(ctx context.Context, mode Mode, progress Progress) (r Report, err error) {
@@ -84,7 +100,7 @@ func (s *Syncer) Round(ctx context.Context, mode Mode, progress Progress) (r Rep
 		r, err = s.pass(ctx, mode, progress)
 		r.Equal, r.Items = max(0, r.Equal-len(written)), append(written, r.Items...)
 		written = slices.DeleteFunc(slices.Clone(r.Items), func(item Item) bool { return !item.Written })
-		if api.Status(err) != http.StatusPreconditionFailed {
+		if !lostRace(err) {
 			break
 		}
 	}
@@ -142,6 +158,7 @@ func (s *Syncer) listSource(ctx context.Context, recorded []string) (nacos.Stamp
 		if err != nil {
 			return nil, err
 		}
+		more = append(more, s.hinted...)
 		for _, n := range ours {
 			more = append(more, n.ID)
 		}
@@ -166,6 +183,8 @@ func (s *Syncer) ours(ctx context.Context, summary apiv1.ConfigSummary, theirs p
 	}
 	return c, nil
 }
+
+func lostRace(err error) bool { return api.Status(err) == http.StatusPreconditionFailed }
 
 // refusedKey reports whether rollcall works, but does not take these changes.
 func refusedKey(err error) bool {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
 )
 
 // LedgerNamespace holds one configuration for each source (its group) and namespace (its dataId), with the
@@ -27,14 +28,22 @@ type ledger struct {
 
 func entryOf(k apiv1.ConfigKey) string { return plan.ShortHash(k.Group + "/" + k.DataID) }
 
+// asDataID replaces a name that rollcall does not take as a dataId.
+func asDataID(name string) string {
+	if config.NewKey("", recordGroup, name).Validate() != nil {
+		return plan.ShortHash(name)
+	}
+	return name
+}
+
 // readLedger returns an empty ledger unless rollcall lists one.
-func (s *Syncer) readLedger(ctx context.Context, namespace string, listed map[apiv1.ConfigKey]apiv1.ConfigSummary) (*ledger, error) {
-	l := &ledger{key: apiv1.ConfigKey{Namespace: LedgerNamespace, Group: s.opts.Name, DataID: namespace}, stored: map[string]string{}}
+func (r Rollcall) readLedger(ctx context.Context, key apiv1.ConfigKey, listed map[apiv1.ConfigKey]apiv1.ConfigSummary) (*ledger, error) {
+	l := &ledger{key: key, stored: map[string]string{}}
 	formal := listed[l.key].Formal
 	if formal == nil {
 		return l, nil
 	}
-	read, err := s.target.version(ctx, l.key, formal.Revision)
+	read, err := r.version(ctx, l.key, formal.Revision)
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
@@ -13,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/configplan"
 )
 
-// A write holds this many keys or bytes of content, or one larger key.
 // namespace is one pass over one namespace.
 type namespace struct {
 	*Syncer
@@ -36,16 +36,14 @@ type pair struct {
 }
 
 func (n *namespace) sync(ctx context.Context, id string, keys []apiv1.ConfigKey, progress Progress) (err error) {
-	if n.ledger, err = n.readLedger(ctx, id, n.listed); err != nil {
+	key := apiv1.ConfigKey{Namespace: LedgerNamespace, Group: n.opts.Name, DataID: asDataID(id)}
+	if n.ledger, err = n.target.readLedger(ctx, key, n.listed); err != nil {
 		return err
 	}
 	n.entries = map[string]string{}
 	var due []pair
 	for _, k := range keys {
 		base := n.ledger.stored[entryOf(k)]
-		if _, inSource := n.source.readings[k]; !inSource && (base == "" || isEncryptedEntry(base)) {
-			continue // rollcall's own
-		}
 		p, err := n.examine(ctx, k, base)
 		if err != nil {
 			return err
@@ -61,7 +59,18 @@ func (n *namespace) sync(ctx context.Context, id string, keys []apiv1.ConfigKey,
 
 // examine finds the state of a key. It trusts the cache only for a state that leads to no write.
 func (n *namespace) examine(ctx context.Context, k apiv1.ConfigKey, base string) (p pair, err error) {
+	if shared, err := n.share(ctx, k, base); err != nil {
+		return p, err
+	} else if shared != nil {
+		return *shared, nil
+	}
 	cached, listed := n.source.readings[k]
+	if n.mode.Keep[k] && cached.refusal == nil {
+		base = cached.Digest()
+	}
+	if !listed && !n.mode.Take[k] && (base == "" || isEncryptedEntry(base)) {
+		return pair{Item: Item{ConfigKey: k, State: plan.ConfigEqual}}, nil // rollcall's own
+	}
 	if p, err = n.judge(ctx, k, base, cached); err != nil || listed && !n.writes(p) {
 		return p, err
 	}
@@ -83,7 +92,8 @@ func (n *namespace) examine(ctx context.Context, k apiv1.ConfigKey, base string)
 }
 
 func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, theirs reading) (p pair, err error) {
-	p = pair{Item: Item{ConfigKey: k}, theirs: theirs, entry: base}
+	p = pair{Item: Item{ConfigKey: k, Unread: theirs.refusal != nil}, theirs: theirs, entry: base}
+	p.Generated = !p.Unread && plan.DubboMetadata(k, theirs.Contents[""].Text)
 	if p.ours, err = n.ours(ctx, n.listed[k], theirs.Config); err != nil {
 		return p, err
 	}
@@ -103,12 +113,16 @@ func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, t
 		}
 	case theirs.refusal != nil:
 		p.State, p.Reason = plan.ConfigFailed, theirs.refusal.Error()
-	case p.State == plan.ConfigMissing || p.State == plan.ConfigOutdated:
+	case p.State == plan.ConfigMissing || p.State == plan.ConfigOutdated || n.writes(p) && len(theirs.Contents) > 0:
 		if err := validate(k, theirs.Config); err != nil {
 			p.State, p.Reason = plan.ConfigFailed, err.Error()
+		} else if len(p.ours.Contents) == 0 && p.State != plan.ConfigMissing {
+			p.Reason = "deleted in rollcall"
 		}
 	case p.State == plan.ConfigEqual:
 		p.entry = theirs.Digest()
+	case len(p.ours.Contents) == 0 && validate(k, theirs.Config) != nil:
+		p.Reason = "left behind, since rollcall cannot store it"
 	case len(p.ours.Contents) == 0:
 		p.Reason = "deleted in rollcall"
 	case len(theirs.Contents) == 0:
@@ -118,6 +132,9 @@ func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, t
 }
 
 func (n *namespace) writes(p pair) bool {
+	if n.mode.Take[p.ConfigKey] {
+		return p.State != plan.ConfigEqual && p.State != plan.ConfigFailed && !p.Unread
+	}
 	switch p.State {
 	case plan.ConfigMissing, plan.ConfigOutdated:
 		return n.mode.Copy
@@ -136,9 +153,17 @@ func (n *namespace) add(p pair) {
 	} else if len(p.theirs.Contents) > 0 {
 		n.report.Equal++
 	}
+	for _, name := range p.theirs.UnreadGrays {
+		if !slices.Contains(p.lacking, name) {
+			n.report.Uncompared = append(n.report.Uncompared, p.ConfigKey.String()+" "+name)
+		}
+	}
 	if len(p.lacking) > 0 {
 		reason := "Nacos does not hand out these gray contents: " + strings.Join(p.lacking, ", ")
-		n.report.Items = append(n.report.Items, Item{ConfigKey: p.ConfigKey, State: plan.ConfigFailed, Reason: reason})
+		if p.theirs.InBeta {
+			reason += "; this host gets the beta content instead, so import from a host that is not in betaIps"
+		}
+		n.report.Items = append(n.report.Items, Item{ConfigKey: p.ConfigKey, State: plan.ConfigFailed, Reason: reason, Unread: true})
 	}
 }
 
@@ -154,7 +179,7 @@ func (n *namespace) writeAll(ctx context.Context, due []pair, progress Progress)
 			step()
 		}
 	}
-	if !n.mode.Copy || maps.Equal(n.entries, n.ledger.stored) {
+	if !n.mode.Copy && len(n.mode.Keep) == 0 || maps.Equal(n.entries, n.ledger.stored) {
 		return nil
 	}
 	return n.commit(ctx, nil)

@@ -45,7 +45,7 @@ func (r Rollcall) Check(ctx context.Context) error {
 
 // list reads the configurations of the namespaces in scope, or of all, and the ledgers.
 func (r Rollcall) list(ctx context.Context, scope []string) (map[apiv1.ConfigKey]apiv1.ConfigSummary, error) {
-	if len(scope) > 0 {
+	if len(scope) > 0 && !slices.Contains(scope, LedgerNamespace) {
 		scope = append(slices.Clone(scope), LedgerNamespace)
 	}
 	all, err := api.ListIn[apiv1.ConfigSummary](ctx, r.API, api.Path("configs"), scope)
@@ -127,16 +127,25 @@ func changesOf(k apiv1.ConfigKey, theirs, ours plan.Config) (changes []apiv1.Con
 
 // validate applies rollcall's rules without a request, so that a dry run names what would be refused.
 func validate(k apiv1.ConfigKey, c plan.Config) error {
-	a := c.Attributes
+	a, size := c.Attributes, 0
 	for _, name := range slices.Sorted(maps.Keys(c.Contents)) {
 		content := c.Contents[name]
 		op := config.Op{Action: config.Put, Key: config.Key(k), Gray: config.Gray(content.Gray), Value: config.Value{
 			Content: content.Text, EncryptedDataKey: content.DataKey,
 			Attributes: config.Attributes{Type: a.Type, AppName: a.AppName, Desc: a.Description, Tags: a.Tags, Use: a.Use, Effect: a.Effect, Schema: a.Schema},
 		}}
-		if err := op.Validate(); err != nil {
+		if err := op.Validate(); err != nil && name != "" {
+			return fmt.Errorf("gray content %s: %w", name, err)
+		} else if err != nil {
 			return err
 		}
+		size += op.Size()
+	}
+	if grays := len(c.Contents) - 1; grays > config.MaxGrays {
+		return fmt.Errorf("it has %d gray contents, more than the limit of %d", grays, config.MaxGrays)
+	}
+	if size > config.MaxWrite {
+		return fmt.Errorf("with its gray contents it has %d bytes, more than the limit of %d for one write", size, config.MaxWrite)
 	}
 	return nil
 }

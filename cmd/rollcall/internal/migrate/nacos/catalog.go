@@ -18,7 +18,15 @@ import (
 // Namespaces lists the namespaces, sorted by id. Manual marks those that an operator created.
 // Clients can use others, which only Nacos 1 and 2 and r-nacos reveal.
 func (c *Client) Namespaces(ctx context.Context) ([]apiv1.Namespace, error) {
-	var declared []struct{ Namespace, NamespaceShowName, NamespaceDesc string }
+	return c.namespaces(ctx, true)
+}
+
+// namespaces spends a request on each description that the list lacks, as that of Nacos 1 does, if described is set.
+func (c *Client) namespaces(ctx context.Context, described bool) ([]apiv1.Namespace, error) {
+	var declared []struct {
+		Namespace, NamespaceShowName string
+		NamespaceDesc                *string
+	}
 	if err := c.get(ctx, c.route("/console/namespaces", "/admin/core/namespace/list"), nil, &declared); err != nil {
 		return nil, err
 	}
@@ -38,7 +46,12 @@ func (c *Client) Namespaces(ctx context.Context) ([]apiv1.Namespace, error) {
 	}
 	for _, n := range declared {
 		id := cmp.Or(n.Namespace, registry.DefaultNamespace)
-		spec := apiv1.NamespaceSpec{Name: n.NamespaceShowName, Description: n.NamespaceDesc}
+		if described && n.NamespaceDesc == nil && c.edition <= nacos2 && id != registry.DefaultNamespace {
+			if err := c.get(ctx, "/v1/console/namespaces", api.Query("show", "all", "namespaceId", id), &n); err != nil && !IsRefusal(err) {
+				return nil, err
+			}
+		}
+		spec := apiv1.NamespaceSpec{Name: n.NamespaceShowName, Description: *cmp.Or(n.NamespaceDesc, new(""))}
 		all[id] = apiv1.Namespace{ID: id, NamespaceSpec: spec, Manual: id != registry.DefaultNamespace}
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b apiv1.Namespace) int { return cmp.Compare(a.ID, b.ID) }), nil
@@ -47,7 +60,7 @@ func (c *Client) Namespaces(ctx context.Context) ([]apiv1.Namespace, error) {
 // namespaceIDs returns scope or, if that is empty, the namespaces that the server reveals and those in more.
 func (c *Client) namespaceIDs(ctx context.Context, scope, more []string) ([]string, error) {
 	if len(scope) == 0 {
-		all, err := c.Namespaces(ctx)
+		all, err := c.namespaces(ctx, false)
 		if err != nil {
 			return nil, err
 		}

@@ -120,9 +120,29 @@ func (c *Client) addTagged(ctx context.Context, k apiv1.ConfigKey, known []strin
 		text, err := c.read(ctx, "/v1/cs/configs", c.configParams(k, "tag", tag))
 		if err == nil {
 			to.Contents[e.GrayName] = (&configDetail{Content: string(text)}).content(config.Tag(tag))
+		} else if errors.Is(err, errBeta) {
+			to.UnreadGrays, to.InBeta = append(to.UnreadGrays, e.GrayName), true
 		} else if !isNotFound(err) {
 			return err
 		}
+	}
+	return err
+}
+
+// Swap publishes text with the attributes of old, if the formal content is still that of old. Otherwise it
+// returns an *Error. Servers that know no such condition on this route publish anyway.
+func (c *Client) Swap(ctx context.Context, k apiv1.ConfigKey, old plan.Config, text string) error {
+	if err := c.limiter.Wait(ctx); err != nil {
+		return err
+	}
+	const absent = "0" // equals no checksum, and a new key is created whatever the condition
+	a, path := old.Attributes, c.route("/cs/configs", "/admin/cs/config")
+	body, err := c.send(ctx, http.MethodPost, path, c.configParams(k, "content", text, "casMd5", cmp.Or(old.Contents[""].MD5, absent),
+		"type", a.Type, "appName", a.AppName, "desc", a.Description, "config_tags", a.Tags, "configTags", a.Tags,
+		"use", a.Use, "effect", a.Effect, "schema", a.Schema))
+	var envelope struct{ Data bool }
+	if err == nil && string(body) != "true" && (json.Unmarshal(body, &envelope) != nil || !envelope.Data) {
+		return &Error{path, http.StatusOK, string(body)}
 	}
 	return err
 }

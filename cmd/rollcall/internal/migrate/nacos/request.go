@@ -21,6 +21,9 @@ const maxAnswer = 64 << 20
 // ErrUnavailable says that no node of the source could serve a request.
 var ErrUnavailable = errors.New("the source is unavailable")
 
+// errBeta says that a read of a tag was given the beta content, which Nacos prefers for the beta's addresses.
+var errBeta = errors.New("the beta content in place of a tag's")
+
 // Error is a refusal by the server, or an answer that cannot be understood.
 type Error struct {
 	Path    string
@@ -144,6 +147,9 @@ func (c *Client) failover(ctx context.Context, method, path string, params url.V
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
+		if errors.Is(err, errBeta) {
+			return nil, err
+		}
 		if err == nil {
 			c.first.Store(int64(node))
 			if status != http.StatusOK {
@@ -166,7 +172,7 @@ func (c *Client) attempt(ctx context.Context, method, target string, params url.
 	if method == http.MethodGet || method == http.MethodDelete {
 		target, form = target+"?"+form, ""
 	} else { // a Nacos cluster routes by the query; long and secret values belong in the body
-		query, rest := split(params, "metadata", "beat", "password")
+		query, rest := split(params, "metadata", "beat", "password", "content", "schema")
 		target, form = target+"?"+query.Encode(), rest.Encode()
 	}
 	req, err := http.NewRequestWithContext(ctx, method, target, strings.NewReader(form))
@@ -175,6 +181,9 @@ func (c *Client) attempt(ctx context.Context, method, target string, params url.
 	}
 	req.Header.Set("User-Agent", "rollcall-cli")
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded;charset=UTF-8")
+	if md5 := params.Get("casMd5"); md5 != "" { // Nacos reads it only from the header
+		req.Header.Set("casMd5", md5)
+	}
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
@@ -185,6 +194,9 @@ func (c *Client) attempt(ctx context.Context, method, target string, params url.
 	defer resp.Body.Close()
 	if resp.Header.Get("X-Rollcall-Node") != "" {
 		c.rollcall.Store(true)
+	}
+	if params.Has("tag") && resp.Header.Get("isBeta") == "true" {
+		return resp.StatusCode, nil, errBeta
 	}
 	body, err = io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if resp.StatusCode >= http.StatusBadGateway || resp.StatusCode == http.StatusTooManyRequests {

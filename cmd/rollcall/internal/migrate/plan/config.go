@@ -30,6 +30,8 @@ type Config struct {
 	Contents map[string]Content
 	// UnreadGrays names the gray contents that exist and that the source does not hand out.
 	UnreadGrays []string
+	// InBeta says that the source gave the beta content for a tag, because this host is among its addresses.
+	InBeta bool
 	// Ciphertext identifies the stored form of a content that the source hands out only decrypted.
 	Ciphertext string
 }
@@ -95,6 +97,8 @@ const (
 	ConfigEdited ConfigState = "edited"
 	// ConfigConflict was changed on both sides.
 	ConfigConflict ConfigState = "conflict"
+	// ConfigUnshared tells of Dubbo providers that consumers on Nacos cannot find.
+	ConfigUnshared ConfigState = "unshared"
 	// ConfigFailed cannot be read from Nacos or stored in rollcall.
 	ConfigFailed ConfigState = "failed"
 )

@@ -25,11 +25,12 @@ type mutation struct {
 }
 
 const (
-	aService  = "/ns/service?serviceName=s#"
-	aCluster  = "/ns/cluster?serviceName=s#&clusterName=A&checkPort=1&useInstancePort4Check="
-	aHost     = "/ns/instance?serviceName=s#&clusterName=B&ip=127.0.0.1&port=1&ephemeral=false"
-	aConfig   = "/cs/configs?group=G&dataId=c#"
-	httpCheck = `&healthChecker={"type":"HTTP","path":"/up"}`
+	aService     = "/ns/service?serviceName=s#"
+	aCluster     = "/ns/cluster?serviceName=s#&clusterName=A&checkPort=1&useInstancePort4Check="
+	otherCluster = "/ns/cluster?serviceName=s#&checkPort=1&useInstancePort4Check=true&clusterName="
+	aHost        = "/ns/instance?serviceName=s#&clusterName=B&ip=127.0.0.1&port=1&ephemeral=false"
+	aConfig      = "/cs/configs?group=G&dataId=c#"
+	httpCheck    = `&healthChecker={"type":"HTTP","path":"/up"}`
 
 	serviceName = "public/DEFAULT_GROUP@@s#"
 	hostName    = serviceName + " 127.0.0.1:1 B"
@@ -40,7 +41,8 @@ var fixture = []string{
 	"POST " + aService + "&protectThreshold=0.2&metadata=a=1",
 	"POST " + aService + "-idle&protectThreshold=0.2",
 	"PUT " + aCluster + "true" + httpCheck,
-	`PUT /ns/cluster?serviceName=s#&clusterName=B&checkPort=1&useInstancePort4Check=true&healthChecker={"type":"NONE"}`,
+	"PUT " + otherCluster + "C" + httpCheck,
+	"PUT " + otherCluster + `B&healthChecker={"type":"NONE"}`,
 	"POST " + aHost + "&weight=3&metadata=a=1",
 	"POST " + aConfig + "&content=1&desc=D",
 	"POST " + aConfig + "&content=blue&tag=blue",
@@ -62,7 +64,8 @@ var mutations = []mutation{
 	{"PUT " + aCluster + "true&metadata=a=1" + httpCheck, "cluster", serviceName + " A", "metadata.a is 1", true},
 	{"PUT " + aCluster + `true&healthChecker={"type":"HTTP","path":"/other"}`, "cluster", serviceName + " A", "checker.path is /other", true},
 	{"PUT " + aCluster + `true&healthChecker={"type":"HTTP","path":"/up","headers":"k:secret"}`, "cluster", serviceName + " A", "checker.secrets", true},
-	{"PUT " + aCluster + `true&healthChecker={"type":"TCP"}`, "cluster", serviceName + " A", "checker.type is TCP", true},
+	{"PUT " + otherCluster + `C&healthChecker={"type":"TCP"}`, "cluster", serviceName + " C", "checker.type is TCP", true},
+	{"PUT " + otherCluster + "D" + httpCheck, "cluster", serviceName + " D", "its settings are not in rollcall", true},
 	{"PUT " + aHost + "&enabled=false&weight=3", "instance", hostName, "enabled is false", true},
 	{"PUT " + aHost + "&weight=0", "instance", hostName, "weight is 0", true},
 	{"PUT " + aHost + "&weight=1", "instance", hostName, "weight is 1", true},

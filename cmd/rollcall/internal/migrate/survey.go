@@ -134,6 +134,8 @@ func (s *survey) judge(it item) (f finding, differs bool) {
 	switch {
 	case it.Error != "":
 		detail, remedy = "cannot be copied: "+it.Error, remedyFix
+	case it.Creates() && (it.Kind == "service" || it.Kind == "cluster"): // it may be there with the defaults
+		detail, remedy = "its settings are not in rollcall", remedyImport
 	case it.Creates():
 		detail, remedy = "not in rollcall", remedyImport
 	case s.own(it):

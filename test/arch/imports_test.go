@@ -183,12 +183,13 @@ var allowed = map[string][]string{
 	cliTree + "cli":      {"internal/input", "internal/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
 
-	cliTree + "migrate":        commandsMay("registry", "internal/config", cliTree+"manifest", cliTree+"migrate/..."),
+	cliTree + "migrate":        commandsMay("registry", "internal/config", "internal/nacosdump", cliTree+"manifest", cliTree+"migrate/..."),
 	cliTree + "migrate/plan":   {"registry", "internal/apiv1"},
-	cliTree + "migrate/nacos":  {"registry", "internal/apiv1", "internal/config", cliTree + "api", cliTree + "migrate/plan"},
+	cliTree + "migrate/nacos":  {"internal/pwhash", "registry", "internal/apiv1", "internal/config", cliTree + "api", cliTree + "migrate/plan"},
 	cliTree + "migrate/bridge": {"internal/apiv1", cliTree + "api", cliTree + "migrate/plan"},
 
-	cliTree + "migrate/configsync": {"internal/apiv1", "internal/config", "internal/configplan", cliTree + "api", cliTree + "migrate/plan", cliTree + "migrate/nacos"},
+	cliTree + "migrate/accountsync": {"registry", "internal/apiv1", "internal/pwhash", "internal/wildcard", cliTree + "api"},
+	cliTree + "migrate/configsync":  {"internal/apiv1", "internal/config", "internal/configplan", cliTree + "api", cliTree + "migrate/plan", cliTree + "migrate/nacos"},
 }
 
 // cliTree holds the packages of the command line.

@@ -91,8 +91,8 @@ func (l *live) readInstances(ctx context.Context, c *api.Client, scope string) e
 	return err
 }
 
-// readAccounts adds users and permissions. The administrator's role cannot be granted or
-// taken away, so no manifest has it.
+// readAccounts adds users and permissions. No manifest has the administrator's role, so that
+// apply never changes who administers the cluster.
 func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
 	users, err := api.List[apiv1.User](ctx, c, api.Path("users"), nil)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/http"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -15,7 +16,6 @@ type Inventory struct {
 	Namespaces []apiv1.Namespace
 	Services   []apiv1.Service
 	Instances  []apiv1.Instance
-	Users      []string
 	// Ephemeral instances are only checked against rollcall's rules.
 	Ephemeral []apiv1.Instance
 	// Scope has the namespaces that were read, and is empty for all. Unread services are left alone.
@@ -28,6 +28,15 @@ type Step struct {
 	change
 	// Error says why the step cannot be made.
 	Error string `json:"error,omitempty"`
+}
+
+// NewStep returns the step of a request that creates or deletes something without fields to show.
+func NewStep(kind, name string, request api.Request) Step {
+	action := create
+	if request.Method == http.MethodDelete {
+		action = remove
+	}
+	return Step{change: change{Action: action, Kind: kind, Name: name, request: request}}
 }
 
 // Failed returns the step of an entry that cannot be created.
@@ -48,9 +57,6 @@ func (s Step) Render(t *output.Text) { renderChanges(t, []change{s.change}) }
 // An invalid entry does not affect the others.
 func Merge(ctx context.Context, c *api.Client, from Inventory) ([]Pair, error) {
 	l, err := readLive(ctx, c, "")
-	if err == nil && len(from.Users) > 0 {
-		err = l.readAccounts(ctx, c)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -112,9 +118,6 @@ func (m *merger) add(from Inventory) {
 			entry := instance{in.InstanceKey, &in.Weight, &in.Enabled, "", in.Metadata}
 			m.valid("instance", instanceName(in.InstanceKey), cmp.Or(entry.normalize(""), known.check(in.InstanceKey)))
 		}
-	}
-	for _, name := range from.Users {
-		m.want.Users = append(m.want.Users, user{Name: name})
 	}
 }
 

@@ -148,7 +148,7 @@ func (u *user) normalize(string) error {
 	case u.Name == "" || slices.Contains(u.Roles, ""):
 		return errors.New("the names of a user and of its roles must not be empty")
 	case slices.Contains(u.Roles, account.RoleAdmin):
-		return registry.Invalid("roles", account.RoleAdmin, "cannot be granted")
+		return registry.Invalid("roles", account.RoleAdmin, "cannot be granted by a manifest: use rollcall accounts bind")
 	}
 	return nil
 }

@@ -24,6 +24,7 @@ func newCompare() *cobra.Command {
 		Long: `Ask both registries for the instances of each service that has subscribers on either, as a
 consumer would. A difference counts if it is still there after --interval. Without any
 subscribers, all services are compared. --configs adds contents, types and attributes.
+Users who cannot log in to rollcall, or have other rights there, are named too.
 
 --switch-off asks every member of Nacos who still uses it, and compares all that import copies.
 It exits 0 if Nacos can be switched off, 7 if not, and with another code if it could not look
@@ -38,6 +39,12 @@ everywhere.`,
 	return withSource(cmd, 5*time.Second, func(ctx context.Context, m *migration) error {
 		if m.configs = m.configs || *switchOff; *switchOff && (*follow || len(m.namespaces) > 0) {
 			return cli.Usagef("--switch-off judges all of Nacos once: it takes neither --follow nor --namespace")
+		}
+		if m.dump != "" {
+			return cli.Usagef("compare needs a running Nacos; for a dump, run rollcall import FILE --accounts --dry-run")
+		}
+		if m.accounts && *follow {
+			return cli.Usagef("--follow does not compare accounts: leave out one of --accounts and --follow")
 		}
 		if err := m.connect(ctx); err != nil {
 			return err
@@ -70,6 +77,11 @@ func (c comparer) once(ctx context.Context) error {
 		}
 		r.Findings = s.findings()
 	}
+	accounts, err := c.compareAccounts(ctx)
+	if err != nil {
+		return err
+	}
+	r.Findings = append(r.Findings, accounts...)
 	r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
 	if err == nil && len(r.items(matters)) > 0 && api.Pause(ctx, c.interval) { // a bridge may be about to copy them
 		r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
@@ -88,7 +100,7 @@ type comparison struct {
 	Services    int               `json:"services"`
 	Compared    int               `json:"compared"`
 	Differences []plan.Difference `json:"differences"`
-	// Findings are the differences in what an import copies, with --all.
+	// Findings are the differences in accounts and, with --all, in the rest of what an import copies.
 	Findings   findings `json:"findings,omitempty"`
 	namespaces []string // that have a service on either side
 	configsPart

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/accountsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
@@ -28,6 +30,12 @@ type copied struct {
 	// Ephemeral counts the instances that are left to --follow.
 	Ephemeral int `json:"ephemeral"`
 	configsPart
+	accountsPart
+}
+
+func newCopied(source string, dryRun bool) *copied {
+	none := []manifest.Step{}
+	return &copied{Source: source, DryRun: dryRun, Changes: none, Kept: none, Failed: none}
 }
 
 func (r *copied) render(t *output.Text) {
@@ -52,24 +60,21 @@ func (r *copied) render(t *output.Text) {
 	if r.Ephemeral > 0 {
 		t.Line("The source also has %s, which --follow mirrors.", output.Count(r.Ephemeral, "ephemeral instance"))
 	}
-	if !r.DryRun && slices.ContainsFunc(r.Changes, func(s manifest.Step) bool { return s.Kind == "user" }) {
-		t.Line("New users have no password and no role yet: see rollcall accounts --help.")
-	}
+	r.renderAccounts(t)
 }
 
 // copy compares the source with the cluster and writes what is missing. It needs no record of
 // an earlier run to continue it.
 func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
-	none := []manifest.Step{}
-	r := &copied{Source: m.source.Product(), DryRun: f.dryRun, Changes: none, Kept: none, Failed: none}
+	r := newCopied(m.source.Product(), f.dryRun)
 	from, err := m.inventory(ctx)
 	if err == nil {
 		err = m.requireScope(ctx, from)
 	}
-	if err == nil && len(m.namespaces) == 0 { // accounts belong to no namespace
-		if from.Users, err = m.source.Users(ctx); nacos.IsRefusal(err) {
-			m.Note("Leaving out the accounts: %s does not list them, or only to an administrator.", r.Source)
-			err = nil
+	var users *accounts
+	if err == nil && m.accounts {
+		if users, err = m.readAccounts(ctx); err == nil {
+			err = users.requireAdmins(f.admins)
 		}
 	}
 	if err != nil {
@@ -82,22 +87,33 @@ func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
 	if err := m.writeAll(ctx, s, f, r); err != nil {
 		return nil, err
 	}
+	if m.accounts {
+		err = m.copyAccounts(ctx, users, f.admins, r)
+	} else if len(m.namespaces) == 0 { // accounts belong to no namespace
+		err = m.copyNames(ctx, r)
+	}
+	if err != nil {
+		return nil, err
+	}
 	m.noteChecks(ctx, from.Inventory)
 	r.configsPart, err = m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
 	if err != nil {
 		return nil, fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",
 			err, output.Count(len(r.items(written)), "configuration"))
 	}
-	// The record is a configuration. As a cluster's first, it would keep listeners from setting the hold
-	// that protects their snapshots, so only --configs starts one.
-	if !f.dryRun && (m.configs || s.record.Exists()) {
-		if err := s.record.Save(ctx); err != nil && m.configs {
-			return nil, fmt.Errorf("cannot record the import, so run it again: %w", err)
-		} else if err != nil {
-			m.Note("Cannot record the import for compare --switch-off: %v", err)
-		}
+	if err := m.saveRecord(ctx, s.record, f); err != nil || users == nil {
+		return r, err
 	}
-	return r, nil
+	return r, m.saveRecord(ctx, users.record, f)
+}
+
+// printCopy fails if something could not be copied.
+func (m *migration) printCopy(r *copied) error {
+	failures := len(r.Failed) + len(r.items(failed))
+	if err := m.Print(r, r.render); err != nil || failures == 0 {
+		return cmp.Or(err, r.incomplete())
+	}
+	return errors.Join(fmt.Errorf("cannot import %s: correct the source and run the import again", output.Count(failures, "item")), r.incomplete())
 }
 
 // noteChecks says where the copied health checks will not act as they did.
@@ -164,13 +180,7 @@ func (m *migration) writeItem(ctx context.Context, s *survey, it item, r *copied
 // write makes a step and records it in r. It returns only errors that would stop other steps too.
 func (m *migration) write(ctx context.Context, step manifest.Step, r *copied) error {
 	if step.Error == "" && !r.DryRun {
-		if err := m.limiter.Wait(ctx); err != nil {
-			return err
-		}
-		request := step.Request()
-		request.Query, request.Repeatable = api.Query("reason", "import from "+r.Source), true
-		maps.Copy(request.Query, step.Request().Query)
-		err := m.API.Do(ctx, request, nil)
+		err := m.send(ctx, step.Request(), r.Source)
 		switch refusal, refused := errors.AsType[*api.Error](err); {
 		case err == nil || refused && refusal.Code == apiv1.CodeExists: // a repeated or a concurrent import
 		case !refused || refusal.Status == http.StatusUnauthorized:
@@ -185,4 +195,15 @@ func (m *migration) write(ctx context.Context, step manifest.Step, r *copied) er
 		r.Failed = append(r.Failed, step)
 	}
 	return nil
+}
+
+// send makes a write within the rate limit, with a reason that names the source.
+func (m *migration) send(ctx context.Context, request api.Request, source string) error {
+	if err := m.limiter.Wait(ctx); err != nil {
+		return err
+	}
+	query := api.Query("reason", accountsync.ReasonPrefix+source)
+	maps.Copy(query, request.Query)
+	request.Query, request.Repeatable = query, true
+	return m.API.Do(ctx, request, nil)
 }

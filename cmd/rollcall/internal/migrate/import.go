@@ -1,9 +1,9 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,7 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 )
 
 // minTTL keeps the beats of a bridge, one every third of the TTL, distinct from those of a client.
@@ -21,7 +20,8 @@ const minTTL = time.Minute
 
 type importFlags struct {
 	dryRun, overwrite, follow, skipCopy bool
-	take, keep                          []string
+	nacosVersion                        string
+	admins, take, keep                  []string
 	bridge                              bridge.Options
 }
 
@@ -34,15 +34,20 @@ func newImport() *cobra.Command {
 --configs also configurations. The copy adds what is missing and deletes nothing: after an
 interruption, run it again.
 
+--accounts copies users with their passwords, roles and permissions, and names what it leaves
+out. A user or role that has other rights in rollcall stays as it is, also with --overwrite. For
+accounts alone, SOURCE can be a SQL dump of Nacos' database, or - for standard input.
+
 --follow then mirrors the ephemeral instances of each registry into the other until it is
 stopped, so that clients can move one by one, and move back. With --configs it also copies
 changes and deletions of configurations from Nacos, and reports those edited on both sides.
 The keys by which Dubbo's consumers find providers cross in both directions.
 
 --take and --keep settle differences that compare has named, and change nothing else. Both can
-be repeated, and * stands for any text.`,
+be repeated, and * stands for any text. Accounts are named user/NAME and role/NAME.`,
 		Example: `  rollcall import nacos://nacos.internal --configs --dry-run
   rollcall import nacos://admin@n1,n2,n3 -n public,prod
+  rollcall import nacos.sql --accounts --admin nacos
   rollcall import nacos://nacos.internal --configs --follow --skip-copy
   rollcall import nacos://nacos.internal --take prod/SHOP/shop.yaml`,
 	}
@@ -52,11 +57,16 @@ be repeated, and * stands for any text.`,
 	cmd.Flags().BoolVar(&f.follow, "follow", false, "keep mirroring ephemeral instances in both directions")
 	cmd.Flags().StringArrayVar(&f.take, "take", nil, "give rollcall Nacos' side of the difference with this `name`, even a deletion")
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil, "accept rollcall's side of the difference with this `name`")
+	cmd.Flags().StringArrayVar(&f.admins, "admin", nil, "with --accounts: let this `user`, an administrator in Nacos, be one in rollcall; can be repeated")
+	cmd.Flags().StringVar(&f.nacosVersion, "nacos-version", "", "the `version` of the Nacos that wrote a dump, which decides what the permission public:*:* means")
 	following := f.followFlags()
 	cmd.Flags().AddFlagSet(following)
 	return withSource(cmd, time.Second, func(ctx context.Context, m *migration) error {
-		if err := f.validate(following); err != nil {
+		if err := cmp.Or(f.validate(following), f.validateAccounts(m)); err != nil {
 			return err
+		}
+		if m.dump != "" {
+			return m.importDump(ctx, f)
 		}
 		return m.runImport(ctx, f)
 	})
@@ -95,6 +105,18 @@ func (f *importFlags) validate(following *pflag.FlagSet) (err error) {
 	return err
 }
 
+func (f *importFlags) validateAccounts(m *migration) error {
+	switch {
+	case len(f.admins) > 0 && (!m.accounts || f.settles()):
+		return cli.Usagef("--admin needs --accounts, without --take or --keep")
+	case m.accounts && f.skipCopy:
+		return cli.Usagef("--accounts has no effect with --skip-copy: the bridge does not follow accounts")
+	case f.nacosVersion != "" && m.dump == "":
+		return cli.Usagef("--nacos-version is for a dump: a running Nacos tells its version")
+	}
+	return nil
+}
+
 func (m *migration) runImport(ctx context.Context, f importFlags) error {
 	// A bridge that restarts during an outage must still renew the mirrors that it can reach.
 	if err := m.connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
@@ -124,10 +146,5 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 		}
 		return m.follow(ctx, f)
 	}
-	failures := len(result.Failed) + len(result.items(failed))
-	if err := m.Print(result, result.render); err != nil || failures == 0 {
-		return err
-	}
-	return fmt.Errorf("cannot import %s: correct the source and run the import again",
-		output.Count(failures, "item"))
+	return m.printCopy(result)
 }

@@ -46,6 +46,8 @@ type migration struct {
 	interval   time.Duration
 	name       string // of the source
 	configs    bool
+	accounts   bool
+	dump       string // the file that is the source, if there is no server
 	syncer     *configsync.Syncer
 	printing   sync.Mutex // services and configurations are followed at the same time
 }
@@ -82,11 +84,15 @@ func withSource(cmd *cobra.Command, interval time.Duration, action func(context.
 	flags.StringSliceVarP(&m.namespaces, "namespace", "n", nil, "only the namespaces with these `ids`; default: all")
 	flags.DurationVar(&m.interval, "interval", interval, "pause between two readings")
 	flags.BoolVar(&m.configs, "configs", false, "include configurations")
+	flags.BoolVar(&m.accounts, "accounts", false, "include passwords, roles and permissions, of all namespaces")
 	flags.StringVar(&m.name, "name", "nacos", "the `name` of the source in the marks of its mirrors and the record of its configurations")
 	limit := flags.Int("rate", 200, "at most this many `requests` per second to each registry, not counting beats")
 	cmd.Long += sourceHelp
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		cfg, err := nacos.ParseURL(args[0])
+		if isFile(args[0]) {
+			m.dump, cfg, err = args[0], nacos.Config{}, nil
+		}
 		cfg.Password, cfg.Rate, cfg.Timeout = os.Getenv(nacos.EnvPassword), *limit, s.API.Config().Timeout
 		switch {
 		case err != nil:

@@ -116,11 +116,15 @@ func verdictOf(sh *clitest.Shell, source string) (v verdict) {
 	return v
 }
 
-func TestSwitchOff_NamesEveryChangeOfWhatWasCopied(t *testing.T) {
-	const copies = 2
+func seeded() (*rand.Rand, uint64) {
 	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
 	seed = cmp.Or(seed, 1)
-	random := rand.New(rand.NewPCG(seed, 0))
+	return rand.New(rand.NewPCG(seed, 0)), seed
+}
+
+func TestSwitchOff_NamesEveryChangeOfWhatWasCopied(t *testing.T) {
+	const copies = 2
+	random, seed := seeded()
 	theirs, ours := startPair(t)
 	for number := range copies {
 		theirs.send(number, fixture...)

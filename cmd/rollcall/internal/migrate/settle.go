@@ -52,14 +52,17 @@ func (r *settled) render(t *output.Text) {
 
 // choose maps the names that the flags select to the winning side. A name that is given in full
 // selects only itself, even if it holds a star.
-func choose(f importFlags, differing []string) (map[string]string, error) {
+func choose(f importFlags, data, accounts []string) (map[string]string, error) {
 	winners := map[string]string{}
 	for i, pattern := range slices.Concat(f.take, f.keep) {
 		flag, side := "--take", forNacos
 		if i >= len(f.take) {
 			flag, side = "--keep", forRollcall
 		}
-		names := []string{pattern}
+		names, differing := []string{pattern}, data
+		if namesAccount(pattern) {
+			differing = slices.Concat(data, accounts)
+		}
 		if !slices.Contains(differing, pattern) {
 			glob, err := regexp.Compile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$")
 			if err != nil {
@@ -100,7 +103,15 @@ func (m *migration) settle(ctx context.Context, f importFlags) error {
 	for _, c := range configs.Items {
 		differing = append(differing, c.ConfigKey.String())
 	}
-	winners, err := choose(f, differing)
+	var users *accounts
+	var accountNames []string
+	if slices.ContainsFunc(slices.Concat(f.take, f.keep), func(name string) bool { return namesAccount(name) && !slices.Contains(differing, name) }) {
+		if users, err = m.readAccounts(ctx); err != nil {
+			return err
+		}
+		accountNames = users.differing()
+	}
+	winners, err := choose(f, differing, accountNames)
 	if err != nil {
 		return err
 	}
@@ -108,9 +119,16 @@ func (m *migration) settle(ctx context.Context, f importFlags) error {
 	if err = m.settleItems(ctx, s, winners, r); err == nil {
 		err = m.settleConfigs(ctx, configs.Items, winners, r)
 	}
+	if err == nil && users != nil {
+		err = m.settleAccounts(ctx, users, winners, r)
+	}
 	if err != nil {
 		return fmt.Errorf("%w\nrollcall compare SOURCE --all --configs shows what is left to settle", err)
 	}
+	return m.printSettled(r)
+}
+
+func (m *migration) printSettled(r *settled) error {
 	failures := len(slices.DeleteFunc(slices.Clone(r.Decisions), func(d decision) bool { return d.Error == "" }))
 	if err := m.Print(r, r.render); err != nil || failures == 0 {
 		return err

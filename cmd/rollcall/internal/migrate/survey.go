@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
@@ -46,19 +45,15 @@ func fingerprint(p manifest.Pair) (string, error) {
 	return hex.EncodeToString(sum), err
 }
 
-// survey compares an inventory with the cluster. Without --configs it does not need the record: the
-// cluster may store no configurations, or the account may not read them.
+// survey compares an inventory with the cluster.
 func (m *migration) survey(ctx context.Context, from inventory) (*survey, error) {
 	pairs, err := manifest.Merge(ctx, m.API, from.Inventory)
 	if err != nil {
 		return nil, err
 	}
 	s := &survey{inventory: from}
-	s.record, err = configsync.Rollcall{API: m.API, Limiter: m.limiter}.Record(ctx, m.name+".services")
-	if err != nil && (m.configs || ctx.Err() != nil) {
+	if s.record, err = m.readRecord(ctx, "services"); err != nil {
 		return nil, err
-	} else if err != nil && api.Status(err) == 0 {
-		m.Note("Cannot read the record of earlier imports: %v", err)
 	}
 	for _, p := range pairs {
 		it := item{Pair: p}
@@ -110,7 +105,7 @@ func (s *survey) presumeCopied() {
 
 // overlaps reports whether both sides have some item, as they do after an import.
 func (s *survey) overlaps() bool {
-	return slices.ContainsFunc(s.items, func(it item) bool { return it.Kind != "user" && !it.Creates() && !it.Removes() })
+	return slices.ContainsFunc(s.items, func(it item) bool { return !it.Creates() && !it.Removes() })
 }
 
 func (s *survey) findings() (all findings) {

@@ -116,6 +116,7 @@ func (c comparer) inspect(ctx context.Context) *verdict {
 		v.checked("the providers", c.addProviders(ctx, v, s))
 		c.addChecks(ctx, v, s)
 	}
+	c.addAccounts(ctx, v)
 	services = distinct(services)
 	report, err := c.syncer.Round(ctx, configsync.Mode{}, c.configProgress)
 	v.checked("the configurations", err)

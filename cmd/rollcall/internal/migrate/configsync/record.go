@@ -15,6 +15,7 @@ type Record struct {
 	Entries map[string]string
 	ledger  *ledger
 	target  Rollcall
+	ledgers int
 }
 
 // Record reads the record with a name. Also with an error it returns one, which is then empty.
@@ -25,6 +26,7 @@ func (r Rollcall) Record(ctx context.Context, name string) (*Record, error) {
 	if err != nil {
 		return record, err
 	}
+	record.ledgers = len(listed)
 	l, err := r.readLedger(ctx, key, listed)
 	if err == nil {
 		record.ledger, record.Entries = l, maps.Clone(l.stored)
@@ -34,6 +36,9 @@ func (r Rollcall) Record(ctx context.Context, name string) (*Record, error) {
 
 // Exists reports whether an earlier run has saved the record.
 func (r *Record) Exists() bool { return r.ledger.revision != 0 }
+
+// AnyExists reports whether an earlier run has saved any record or ledger.
+func (r *Record) AnyExists() bool { return r.ledgers > 0 }
 
 // Save writes the entries that have changed. If another run has saved first, they are added to its own.
 func (r *Record) Save(ctx context.Context) (err error) {

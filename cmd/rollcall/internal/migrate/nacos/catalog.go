@@ -194,14 +194,3 @@ func (c *Client) Subscribed(ctx context.Context, k apiv1.ServiceKey) (bool, erro
 	_, total, err := getPage[struct{}](ctx, c, path, c.params(k), 1, 1)
 	return total > 0, err
 }
-
-// Users lists the names of the accounts, sorted. It needs an administrator; r-nacos refuses it.
-func (c *Client) Users(ctx context.Context) (names []string, err error) {
-	path := c.route("/auth/users", "/auth/user/list")
-	users, err := getAll[struct{ Username string }](ctx, c, path, api.Query("search", "accurate"))
-	for _, u := range users {
-		names = append(names, u.Username)
-	}
-	slices.Sort(names)
-	return names, err
-}

@@ -1,0 +1,124 @@
+package migrate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/accountsync"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+)
+
+// accountsPart is what a copy says about accounts, besides its steps.
+type accountsPart struct {
+	// Accounts are the differences that remain after --accounts.
+	Accounts findings `json:"accounts,omitempty"`
+	// namesOnly counts the users of a source whose accounts were not asked for.
+	namesOnly int
+}
+
+func (p accountsPart) renderAccounts(t *output.Text) {
+	p.Accounts.render(t)
+	if p.namesOnly > 0 {
+		t.Line("This run copies only the names of %s. Add --accounts for passwords, roles and permissions.", output.Count(p.namesOnly, "user"))
+	}
+}
+
+// incomplete is the error of a copy after which some user or role needs the operator.
+func (p accountsPart) incomplete() error {
+	var names []string
+	for _, f := range p.Accounts.blocking() {
+		if f.Remedy != string(accountsync.RemedyAdmin) {
+			names = append(names, f.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	slices.Sort(names)
+	return fmt.Errorf("cannot copy these as they are in Nacos: %s. The lines above say what to do", strings.Join(slices.Compact(names), ", "))
+}
+
+// requireAdmins refuses an --admin that would give more than Nacos did.
+func (a *accounts) requireAdmins(names []string) error {
+	for _, name := range names {
+		if !a.theirs.IsAdmin(name) {
+			return cli.Usagef("--admin %q: Nacos has no administrator of this name, so nothing was changed", name)
+		}
+	}
+	return nil
+}
+
+// copyAccounts does not bring back a user whose absence, or missing password, --keep has accepted.
+func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
+	choices := accountsync.Choices{Admins: admins, Skip: map[string]bool{}}
+	for _, f := range a.compare() {
+		if a.kept(f) && f.Remedy == accountsync.RemedyImport {
+			choices.Skip[accountsync.ID(f.Kind, f.Name)] = true
+		}
+	}
+	if err := m.writeAccounts(ctx, a, choices, r); err != nil {
+		return fmt.Errorf("%w\nImported %s so far: run the import again to continue", err, output.Count(len(r.Changes), "item"))
+	}
+	r.Accounts = a.findings()
+	for _, name := range admins {
+		if !a.ours.IsAdmin(name) {
+			r.Accounts = append(r.Accounts, blocker(accountsync.KindUser, accountsync.ID(accountsync.KindUser, name),
+				"not made an administrator: in rollcall this may be somebody else", "If it is the same person, run rollcall accounts bind USER ROLE_ADMIN."))
+		}
+	}
+	if !a.ours.Enforced {
+		r.Accounts = append(r.Accounts, accountsOff)
+	}
+	return nil
+}
+
+// writeAccounts stops at the first refusal, so that no user gets a password before its rights are complete.
+func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices accountsync.Choices, r *copied) error {
+	steps := accountsync.Plan(a.theirs, a.ours, choices)
+	bar := m.progress("accounts", len(steps), "item")
+	defer bar.end()
+	for _, s := range steps {
+		if !r.DryRun {
+			if err := m.send(ctx, s.Request, r.Source); err != nil {
+				return fmt.Errorf("%s %s: %w", s.Kind, s.Name, err)
+			}
+			bar.step()
+		}
+		r.Changes = append(r.Changes, manifest.NewStep(s.Kind, s.Name, s.Request))
+	}
+	for _, name := range accountsync.Copied(a.theirs, a.ours) {
+		a.record.Entries[userEntry(name)] = "copied"
+	}
+	return nil
+}
+
+// copyNames creates the missing users, without passwords and roles.
+func (m *migration) copyNames(ctx context.Context, r *copied) error {
+	users, err := m.source.Users(ctx)
+	if nacos.IsRefusal(err) {
+		m.Note("Leaving out the accounts: %s does not list them, or only to an administrator.", r.Source)
+		return nil
+	} else if err != nil || len(users) == 0 {
+		return err
+	}
+	steps, refused, err := accountsync.PlanNames(ctx, m.API, users)
+	if err != nil {
+		return err
+	}
+	r.namesOnly = len(users)
+	for _, f := range refused {
+		r.Failed = append(r.Failed, manifest.Failed(f.Kind, f.Name, errors.New(f.Detail)))
+	}
+	for _, s := range steps {
+		if err := m.write(ctx, manifest.NewStep(s.Kind, s.Name, s.Request), r); err != nil {
+			return fmt.Errorf("user %s: %w\nImported %s so far: run the import again to continue", s.Name, err, output.Count(len(r.Changes), "item"))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,124 @@
+package migrate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/accountsync"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+)
+
+// accounts are the users and roles of both sides.
+type accounts struct {
+	theirs *accountsync.Source
+	ours   *accountsync.Target
+	// record has an entry for each user who came from Nacos, and for each finding that --keep has accepted.
+	record *configsync.Record
+}
+
+func userEntry(name string) string { return plan.ShortHash(accountsync.ID(accountsync.KindUser, name)) }
+
+func keptEntry(f accountsync.Finding) string {
+	return plan.ShortHash(f.Kind + " " + f.Name + " " + f.Detail)
+}
+
+// readAccounts needs an administrator on both sides.
+func (m *migration) readAccounts(ctx context.Context) (_ *accounts, err error) {
+	var rows accountsync.Rows
+	if rows.Users, err = m.source.Users(ctx); err == nil {
+		rows.Bindings, rows.Permissions, err = m.source.Rights(ctx)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s does not list its accounts: %w", m.source.Product(), err)
+	}
+	return m.pairAccounts(ctx, accountsync.NewSource(rows, accountsync.ParseVersion(strings.TrimPrefix(m.source.Product(), "Nacos "))))
+}
+
+// pairAccounts works without the record if the cluster serves no configurations.
+func (m *migration) pairAccounts(ctx context.Context, theirs *accountsync.Source) (_ *accounts, err error) {
+	a := &accounts{theirs: theirs}
+	if a.ours, err = accountsync.ReadTarget(ctx, m.API); err != nil {
+		return nil, fmt.Errorf("cannot read rollcall's accounts: %w", err)
+	}
+	a.record, err = m.readRecord(ctx, "accounts")
+	return a, err
+}
+
+func (a *accounts) compare() []accountsync.Finding {
+	return accountsync.Compare(a.theirs, a.ours, func(user string) bool { return a.record.Entries[userEntry(user)] != "" })
+}
+
+func (a *accounts) kept(f accountsync.Finding) bool { return a.record.Entries[keptEntry(f)] != "" }
+
+// findings has blockers also while rollcall's accounts are off.
+func (a *accounts) findings() (all findings) {
+	for _, f := range a.compare() {
+		switch id := accountsync.ID(f.Kind, f.Name); {
+		case f.Remedy == "":
+			all = append(all, notice(f.Kind, id, f.Detail))
+		case a.kept(f):
+			all = append(all, notice(f.Kind, id, f.Detail+" (settled with --keep)"))
+		default:
+			all = append(all, blocker(f.Kind, id, f.Detail, string(f.Remedy)))
+		}
+	}
+	return all
+}
+
+var accountsOff = notice("setting", "--auth", "off in rollcall, so accounts have no effect and everybody may do everything")
+
+// accountFindings are those of a comparison. While rollcall lets everybody in, they block only with --accounts.
+func (m *migration) accountFindings(ctx context.Context) (findings, error) {
+	a, err := m.readAccounts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all := a.findings()
+	if a.ours.Enforced || len(a.theirs.Users()) == 0 {
+		return all, nil
+	}
+	for i, f := range all {
+		if !m.accounts {
+			all[i] = notice(f.Kind, f.Name, f.Detail)
+		}
+	}
+	return append(all, accountsOff), nil
+}
+
+// accountsHidden reports whether a side does not show its accounts, or not to this caller.
+func accountsHidden(err error) bool {
+	return nacos.IsRefusal(err) || errors.Is(err, accountsync.ErrOldNode) || api.Status(err) == http.StatusForbidden
+}
+
+// compareAccounts goes on without accounts that are hidden, unless they were asked for. They belong to no
+// namespace, so --namespace leaves them out too.
+func (m *migration) compareAccounts(ctx context.Context) (findings, error) {
+	if len(m.namespaces) > 0 && !m.accounts {
+		return nil, nil
+	}
+	all, err := m.accountFindings(ctx)
+	if accountsHidden(err) && !m.accounts {
+		m.Note("Accounts are not compared: %v", err)
+		return nil, nil
+	}
+	return all, err
+}
+
+// addAccounts lets a verdict pass over hidden accounts only if rollcall asks for none.
+func (m *migration) addAccounts(ctx context.Context, v *verdict) {
+	all, err := m.accountFindings(ctx)
+	if accountsHidden(err) && !m.accounts {
+		if on, authErr := accountsync.Enforced(ctx, m.API); authErr == nil && !on {
+			v.Blind = append(v.Blind, "Accounts, which are off in rollcall: "+err.Error())
+			return
+		}
+	}
+	v.checked("the accounts", err)
+	v.Findings = append(v.Findings, all...)
+}

@@ -1,0 +1,146 @@
+package accountsync
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// Finding is one way in which a user or a role differs between the sides.
+type Finding struct {
+	Kind, Name, Detail string
+	// Remedy is empty if nobody needs to act.
+	Remedy Remedy
+}
+
+// Remedy is a sentence that says what to do.
+type Remedy string
+
+// RemedyAdmin is the one remedy for something that an import was not asked to copy.
+const RemedyAdmin Remedy = "Give an administrator of Nacos a role, or ROLE_ADMIN, with rollcall accounts bind USER ROLE."
+
+// RemedyImport is that of everything that the next import would change.
+const RemedyImport Remedy = "To copy passwords, roles and permissions, run rollcall import SOURCE --accounts."
+
+const (
+	remedyPassword Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
+	remedySettle   Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."
+	remedyOurAdmin Remedy = "An import changes none of rollcall's administrators: use rollcall accounts, or accept the difference with rollcall import SOURCE --keep 'NAME'."
+	remedyFirst    Remedy = "Start the nodes with --auth, which creates the user admin."
+	remedyGrant    Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
+	remedyRename   Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
+)
+
+// Compare lists the differences, by kind and name. wasInNacos tells a user who was deleted there from one of rollcall's own.
+func Compare(from *Source, to *Target, wasInNacos func(user string) bool) []Finding {
+	p, all := pair{from, to}, slices.Clone(from.remarks)
+	for name := range from.users {
+		all = append(all, p.login(name), p.userRoles(name), p.adminRole(name))
+	}
+	for name := range to.users {
+		switch {
+		case from.users[name] != nil:
+		case wasInNacos(name) && !to.users[name].noPassword:
+			all = append(all, Finding{KindUser, name, "deleted in Nacos, but can log in to rollcall", p.settling(name)})
+		case name != firstAccount:
+			all = append(all, Finding{KindUser, name, "only in rollcall", ""})
+		}
+	}
+	for role := range from.roles {
+		all = append(all, p.roleRights(role))
+	}
+	all = slices.DeleteFunc(all, func(f Finding) bool { return f.Detail == "" })
+	slices.SortStableFunc(all, func(a, b Finding) int { return strings.Compare(ID(a.Kind, a.Name), ID(b.Kind, b.Name)) })
+	return all
+}
+
+// Copied lists the users of Nacos whose account in rollcall is, or waits to become, the same.
+func Copied(from *Source, to *Target) []string {
+	return slices.DeleteFunc(from.Users(), func(name string) bool {
+		return to.users[name] == nil || !to.users[name].noPassword && !pair{from, to}.samePassword(name)
+	})
+}
+
+// settling is the remedy for a user with other rights.
+func (p pair) settling(name string) Remedy {
+	if p.to.IsAdmin(name) {
+		return remedyOurAdmin
+	}
+	return remedySettle
+}
+
+func (p pair) login(name string) Finding {
+	f := Finding{Kind: KindUser, Name: name}
+	switch theirs, ours := p.from.users[name], p.to.users[name]; {
+	case name == firstAccount && !p.to.Enforced && (ours == nil || ours.noPassword):
+		f.Detail, f.Remedy = "cannot log in: the name is kept for rollcall's first administrator", remedyFirst
+	case ours == nil:
+		f.Detail, f.Remedy = "cannot log in: not in rollcall", RemedyImport
+	case p.samePassword(name):
+	case !ours.noPassword && theirs.Hash == "":
+		f.Detail = "the password is not compared: the source does not show its hash"
+	case !ours.noPassword:
+		f.Detail = "its password was set separately on the two sides, and may differ"
+	case theirs.withheld() != "":
+		f.Detail, f.Remedy = "cannot log in: "+theirs.withheld(), remedyPassword
+	case p.unfinished(name):
+		f.Detail, f.Remedy = "cannot log in: no password in rollcall", RemedyImport
+	default:
+		f.Detail, f.Remedy = "cannot log in: its password would have more rights than in Nacos", p.settling(name)
+	}
+	return f
+}
+
+func (p pair) userRoles(name string) Finding {
+	theirs, ours := p.from.users[name], p.to.users[name]
+	if ours == nil {
+		return Finding{}
+	}
+	lacking, extra := without(theirs.roles, ours.roles), without(ours.roles, theirs.roles)
+	if ours.admin && !theirs.admin {
+		extra = append(extra, account.RoleAdmin)
+	}
+	f := Finding{KindUser, name, difference("roles", lacking, extra), p.settling(name)}
+	if theirs.admin && (ours.admin || len(lacking) == 0) { // no role gives more than Nacos did
+		f.Remedy = ""
+	} else if p.unfinished(name) && slices.ContainsFunc(lacking, p.roleFits) {
+		f.Remedy = RemedyImport
+	}
+	return f
+}
+
+// adminRole needs action if the user may do nothing at all, since many applications log in as Nacos' administrator.
+func (p pair) adminRole(name string) Finding {
+	switch ours := p.to.users[name]; {
+	case !p.from.IsAdmin(name) || ours == nil || ours.admin:
+		return Finding{}
+	case len(ours.roles) == 0:
+		return Finding{KindUser, name, "an administrator in Nacos, and without any role in rollcall", RemedyAdmin}
+	}
+	return Finding{KindUser, name, "an administrator only in Nacos", ""}
+}
+
+// roleRights is silent about a role that rollcall lacks: its users are named.
+func (p pair) roleRights(role string) Finding {
+	theirs, ours := p.from.roles[role], p.to.rightsOf(role)
+	if len(p.to.roles[role].users)+len(ours) == 0 {
+		return Finding{}
+	}
+	f := Finding{KindRole, role, difference("permissions", theirs.without(ours).texts(), ours.without(theirs).texts()), remedySettle}
+	if p.roleFits(role) {
+		f.Remedy = RemedyImport
+	}
+	return f
+}
+
+func difference(what string, theirs, ours []string) string {
+	var parts []string
+	if len(theirs) > 0 {
+		parts = append(parts, what+" only in Nacos: "+strings.Join(theirs, ", "))
+	}
+	if len(ours) > 0 {
+		parts = append(parts, what+" only in rollcall: "+strings.Join(ours, ", "))
+	}
+	return strings.Join(parts, "; ")
+}

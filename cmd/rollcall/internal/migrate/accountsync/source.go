@@ -1,0 +1,111 @@
+package accountsync
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/rollcall-io/rollcall/internal/pwhash"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// Rows are accounts as Nacos stores them, in any order.
+type Rows struct {
+	Users       []account.User
+	Bindings    []account.RoleBinding
+	Permissions []account.Permission
+}
+
+// Source is the part of Nacos' accounts that rollcall can hold.
+type Source struct {
+	users map[string]*sourceUser
+	roles map[string]rights
+	// remarks are about the rows that are left out, or mean less in rollcall.
+	remarks []Finding
+}
+
+type sourceUser struct {
+	account.User
+	admin bool
+	roles []string // sorted, without the administrator's
+	// withheld says why the hash must not be copied, "" if it may. The first call takes as long as a login.
+	withheld func() string
+}
+
+// NewSource translates the accounts of a Nacos.
+func NewSource(rows Rows, v Version) *Source {
+	s := &Source{users: map[string]*sourceUser{}, roles: map[string]rights{}}
+	for _, u := range rows.Users {
+		if err := account.ValidateUser(account.User{Name: u.Name, Hash: account.NoPassword}); err != nil {
+			s.remarks = append(s.remarks, Finding{KindUser, u.Name, "cannot log in: " + err.Error(), remedyRename})
+		} else {
+			s.users[u.Name] = &sourceUser{User: u, withheld: sync.OnceValue(func() string { return whyWithheld(u) })}
+		}
+	}
+	for _, b := range slices.Compact(slices.SortedFunc(slices.Values(rows.Bindings), account.RoleBinding.Compare)) {
+		s.bind(b)
+	}
+	// In this order a role's `:*:*` comes before its `public:*:*`, which then needs no remark.
+	for _, p := range slices.Compact(slices.SortedFunc(slices.Values(rows.Permissions), account.Permission.Compare)) {
+		s.allow(p, v)
+	}
+	return s
+}
+
+func (s *Source) bind(b account.RoleBinding) {
+	u := s.users[b.User]
+	switch err := account.ValidatePermission(account.Permission{Role: b.Role, Resource: "*", Action: "r"}); {
+	case u == nil:
+		s.remarks = append(s.remarks, Finding{KindRole, b.Role, "not bound to " + b.User + ": there is no such user", ""})
+	case err != nil:
+		s.remarks = append(s.remarks, Finding{KindRole, b.Role, "not bound to " + b.User + ": " + err.Error(), remedyRename})
+	case b.Role == account.RoleAdmin:
+		u.admin = true
+	default:
+		u.roles, s.roles[b.Role] = append(u.roles, b.Role), rights{}
+	}
+}
+
+func (s *Source) allow(p account.Permission, v Version) {
+	role := s.roles[p.Role]
+	switch {
+	case p.Role == account.RoleAdmin: // which needs none
+	case role == nil:
+		s.remarks = append(s.remarks, Finding{KindRole, p.Role, permissionText(p) + " is not copied: no user has this role", ""})
+	case len(rightsOf(p).without(role)) > 0:
+		t := translate(p, v)
+		maps.Copy(role, t.rights)
+		if t.remark != "" {
+			s.remarks = append(s.remarks, Finding{KindRole, p.Role, permissionText(p) + " is " + t.remark, t.remedy})
+		}
+	}
+}
+
+// IsAdmin reports whether a user is an administrator in Nacos.
+func (s *Source) IsAdmin(name string) bool { return s.users[name] != nil && s.users[name].admin }
+
+func whyWithheld(u account.User) string {
+	switch err := pwhash.Check(u.Hash); {
+	case strings.HasPrefix(u.Name, "LDAP_"):
+		return "Nacos stores only a placeholder password for a directory user"
+	case u.Hash == "":
+		return "the source does not show its password hash, which a SQL dump would"
+	case err != nil:
+		return "its password in Nacos " + err.Error()
+	case pwhash.Matches(u.Hash, "nacos"):
+		return "it has Nacos' default password, which everybody knows"
+	}
+	return ""
+}
+
+// Users lists the names, sorted.
+func (s *Source) Users() []string { return sortedKeys(s.users) }
+
+// DependOnVersion reports whether Nacos 2 and 3 give other rights for these rows, as they do for `public:*:*`.
+func (r Rows) DependOnVersion() bool {
+	return !maps.EqualFunc(NewSource(r, Version{2, 5}).roles, NewSource(r, Version{3, 0}).roles, maps.Equal)
+}
+
+// Has reports whether Nacos has a user.
+func (s *Source) Has(name string) bool { return s.users[name] != nil }

@@ -1,0 +1,139 @@
+package accountsync
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// ReasonPrefix begins the reason of each change that an import makes.
+const ReasonPrefix = "import from "
+
+// ErrOldNode says that a node can neither take nor compare password hashes.
+var ErrOldNode = errors.New("this rollcall node is too old to import or compare accounts: upgrade all members")
+
+// Target is rollcall's accounts.
+type Target struct {
+	// Enforced says that accounts are on.
+	Enforced bool
+	users    map[string]*targetUser
+	roles    map[string]targetRole
+}
+
+type targetUser struct {
+	admin, noPassword bool
+	// placeholder marks a user without a password who is stored with a random one.
+	placeholder bool
+	fingerprint string
+	roles       []string // without the administrator's
+}
+
+type targetRole struct {
+	users       []string
+	permissions []account.Permission
+}
+
+// ReadTarget needs an administrator.
+func ReadTarget(ctx context.Context, c *api.Client) (*Target, error) {
+	// These come first, so that a password that is set meanwhile fails the step that would replace it.
+	fingerprints, err := api.List[apiv1.UserFingerprint](ctx, c, api.Path("users", "fingerprints"), nil)
+	if api.IsNotFound(err) {
+		return nil, ErrOldNode
+	} else if err != nil {
+		return nil, err
+	}
+	users, err := api.List[apiv1.User](ctx, c, api.Path("users"), nil)
+	if err != nil {
+		return nil, err
+	}
+	roles, err := api.List[apiv1.Role](ctx, c, api.Path("roles"), nil)
+	if err != nil {
+		return nil, err
+	}
+	t := newTarget(users, fingerprints, roles)
+	if t.Enforced, err = Enforced(ctx, c); err != nil {
+		return nil, err
+	}
+	return t, t.findPlaceholders(ctx, c)
+}
+
+// Enforced reports whether rollcall's accounts are on.
+func Enforced(ctx context.Context, c *api.Client) (bool, error) {
+	var caller apiv1.Identity
+	err := c.Get(ctx, api.Path("whoami"), nil, &caller)
+	return caller.Auth, err
+}
+
+func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles []apiv1.Role) *Target {
+	t := &Target{users: map[string]*targetUser{}, roles: map[string]targetRole{}}
+	for _, u := range users {
+		t.users[u.Name] = &targetUser{admin: u.Admin, noPassword: u.NoPassword, roles: without(u.Roles, []string{account.RoleAdmin})}
+	}
+	for _, f := range fingerprints {
+		if u := t.users[f.User]; u != nil {
+			u.fingerprint = f.Fingerprint
+		}
+	}
+	for _, r := range roles {
+		role := targetRole{users: r.Users}
+		for _, p := range r.Permissions {
+			role.permissions = append(role.permissions, account.Permission(p))
+		}
+		t.roles[r.Name] = role
+	}
+	return t
+}
+
+// findPlaceholders finds the users whom an import gave a random password, as it does with older nodes and did in
+// older releases. Only the audit log tells them from others, and it can have gaps, so a user with a role never counts.
+func (t *Target) findPlaceholders(ctx context.Context, c *api.Client) error {
+	undecided := map[string]*targetUser{}
+	for name, u := range t.users {
+		if !u.noPassword && !u.admin && len(u.roles) == 0 {
+			undecided[name] = u
+		}
+	}
+	for query := api.Query("action", "user.", "limit", "1000"); len(undecided) > 0; {
+		var page apiv1.AuditFeed
+		if err := c.Get(ctx, api.Path("audit"), query, &page); err != nil || len(page.Unanswered) > 0 {
+			return err
+		}
+		for _, r := range page.Items { // newest first
+			if u := undecided[r.Target]; u != nil && r.Outcome != "refused" {
+				u.placeholder = r.Outcome == "ok" && r.Request == "POST "+api.Path("users") && strings.HasPrefix(r.Reason, ReasonPrefix)
+				u.noPassword = u.placeholder
+				delete(undecided, r.Target)
+			}
+		}
+		if query.Set("cursor", page.Next); page.Next == "" {
+			break
+		}
+	}
+	return nil
+}
+
+func (t *Target) rightsOf(roles ...string) rights {
+	var all []account.Permission
+	for _, name := range roles {
+		all = append(all, t.roles[name].permissions...)
+	}
+	return rightsOf(all...)
+}
+
+func without(all, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(others, name) })
+}
+
+// IsAdmin reports whether a user is an administrator in rollcall.
+func (t *Target) IsAdmin(name string) bool { return t.users[name] != nil && t.users[name].admin }
+
+func (t *Target) unbind(role, user string) {
+	u, r := t.users[user], t.roles[role]
+	u.roles, r.users = without(u.roles, []string{role}), without(r.users, []string{user})
+	t.roles[role] = r
+}

@@ -189,21 +189,21 @@ func addDNSFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringSliceVar(&d.Recursors, "dns-recursors", d.Recursors, "`ip:port` of resolvers for other names, comma separated")
 }
 
-// setUpProcess makes this process fit to run nodes.
-func setUpProcess(opts *server.Options) {
+// setUpProcess makes this process fit to run nodes, until end is called.
+func setUpProcess(opts *server.Options) (end func()) {
 	// A log whose reader has gone away is lost; by default the runtime ends the process.
 	signal.Ignore(syscall.SIGPIPE)
 	memlimit.Detect().Enforce()
 	opts.Version, opts.Fatal = buildVersion(), os.Exit
 	gin.SetMode(gin.ReleaseMode)
+	pacing, endPace := context.WithCancel(context.Background())
+	paced := make(chan struct{})
+	go func() { defer close(paced); paceCollector(pacing) }()
+	return func() { endPace(); <-paced }
 }
 
 // serve runs a node until the context ends, then stops it in order.
 func serve(ctx context.Context, opts server.Options, log hclog.Logger, start func(context.Context, *server.Node) error) error {
-	pacing, endPace := context.WithCancel(context.WithoutCancel(ctx))
-	paced := make(chan struct{})
-	go func() { defer close(paced); paceCollector(pacing) }()
-	defer func() { endPace(); <-paced }()
 	node, err := server.New(opts)
 	if err != nil {
 		return err

@@ -46,7 +46,7 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 	for _, warning := range warnings {
 		log.Warn(warning)
 	}
-	setUpProcess(&s.opts)
+	defer setUpProcess(&s.opts)()
 	if s.dev {
 		return serveDev(cmd.Context(), s.opts, seeds, log)
 	}

@@ -98,7 +98,8 @@ func (seed *Seed) Store(ctx context.Context, address string) (stored int, err er
 	if err != nil {
 		return 0, err
 	}
-	for _, e := range b.entries {
+	for i, e := range b.entries {
+		b.entries[i].change.Force = true // the plan has checked the syntax, which is most of the time of a start
 		if e.step.Outcome == apiv1.StepRefused {
 			err = errors.Join(err, fmt.Errorf("%s: %w", cmp.Or(e.label, b.nameOf(e)), refusalOf(e.step)))
 		}

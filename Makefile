@@ -99,6 +99,16 @@ bench-configs:
 syntax-check:
 	test/syntax/run $(FLAGS)
 
+# The time until serve --dev is ready with 100 configurations.
+.PHONY: bench-dev
+bench-dev:
+	scripts/test.sh ./cmd/rollcall -run '^$$' -bench DevStart -benchtime 20x
+
+# Three arm64 nodes under QEMU; the Windows binary under Wine. Each script says what it needs.
+.PHONY: arm64-test windows-test
+arm64-test windows-test:
+	test/platforms/$(@:-test=)
+
 # Needs r-nacos.
 .PHONY: rnacos-test
 rnacos-test:

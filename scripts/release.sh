@@ -1,21 +1,25 @@
 #!/usr/bin/env bash
-# Builds the files of a release for Linux. It publishes nothing.
+# Builds the files of a release. It publishes nothing.
 #
-#   scripts/release.sh VERSION [ARCH...]     as 1.2.3 or 1.2.3-rc.1; amd64 and arm64 by default
+#   scripts/release.sh VERSION [TARGET...]     as 1.2.3 or 1.2.3-rc.1
 #
-# Writes to bin/release/VERSION, or to $ROLLCALL_RELEASE_DIR: an archive, a deb and an SBOM for each
-# architecture, one image for all, and SHA256SUMS. Needs Go, GNU tar, jq and buildah. The same source, tools and
+# The targets are amd64 and arm64 for Linux, darwin/arm64, darwin/amd64 and windows/amd64, which needs zip; all by default.
+# Writes to bin/release/VERSION, or to $ROLLCALL_RELEASE_DIR: an archive and an SBOM for each target, for Linux
+# also debs and one image, and SHA256SUMS. Needs Go, GNU tar, jq and buildah. The same source, tools and
 # $SOURCE_DATE_EPOCH (default: the time of the commit) give the same bytes.
 set -euo pipefail
 umask 022
 die() { echo "release.sh: $*" >&2; exit 2; }
-case ${1:--h} in -h | --help) sed -n '2,8p' "$0" | cut -c3-; exit $(($# ? 0 : 2)) ;; esac
+case ${1:--h} in -h | --help) sed -n '2,9p' "$0" | cut -c3-; exit $(($# ? 0 : 2)) ;; esac
 
 version=${1#v}; shift
 [[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]] || die "version '$version': must be like 1.2.3"
-[ $# -gt 0 ] || set -- amd64 arm64
-for arch; do [[ $arch =~ ^(amd64|arm64)$ ]] || die "architecture '$arch': must be amd64 or arm64"; done
-for tool in buildah jq; do command -v $tool >/dev/null || die "$tool is missing: apt-get install $tool"; done
+targets=(amd64 arm64 darwin/arm64 darwin/amd64 windows/amd64)
+[ $# -gt 0 ] || set -- "${targets[@]}"
+for target; do [[ $target != *' '* && " ${targets[*]} " == *" $target "* ]] || die "target '$target': must be one of ${targets[*]}"; done
+tools=(buildah jq)
+[[ $* != *windows* ]] || tools+=(zip)
+for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || die "$tool is missing: apt-get install $tool"; done
 dest=$(realpath -m "${ROLLCALL_RELEASE_DIR:-$(dirname "$0")/../bin/release/$version}")
 [ ! -e "$dest" ] || die "$dest exists: remove it, or set ROLLCALL_RELEASE_DIR"
 
@@ -29,6 +33,13 @@ mkdir -p "$out" "$root/data" "$root/secret" "$(dirname "$dest")"
 
 archive() { tar -c --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=root:0 --group=root:0 --mode=u=rwX,go=rX "$@"; }
 builder() { buildah --root "$work/storage" --runroot "$work/run" --storage-driver vfs "$@" >/dev/null; }
+
+# zip_for_windows passes the files through tar, which fixes their times and modes.
+zip_for_windows() { # file
+  mkdir -p "$work/zip"
+  archive README.md CHANGELOG.md docs/development.md -C "$root" rollcall THIRD_PARTY_NOTICES | tar -x -C "$work/zip"
+  (cd "$work/zip" && mv rollcall rollcall.exe && find . -type f | sort | TZ=UTC zip -qX "$1" -@)
+}
 
 # add_image uses Docker's format, because OCI's has no health check.
 add_image() { # architecture
@@ -52,20 +63,32 @@ echo "building the packaging tools"
 CGO_ENABLED=0 go build -C scripts/tools -trimpath -buildvcs=false -ldflags '-s -w' -o "$work/" tool
 
 builder manifest create rollcall
-for arch; do
-  echo "building linux/$arch"
-  name=$out/rollcall_${version}_linux_$arch
-  GOOS=linux GOARCH=$arch scripts/build.sh "$root/rollcall"
+has_image=false
+for target; do
+  [[ $target == */* ]] || target=linux/$target
+  echo "building $target"
+  os=${target%/*} arch=${target#*/}
+  name=$out/rollcall_${version}_${os}_$arch
+  GOOS=$os GOARCH=$arch scripts/build.sh "$root/rollcall"
   scripts/notices.sh "$root/rollcall" >"$root/THIRD_PARTY_NOTICES"
-  archive README.md CHANGELOG.md deploy/systemd -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz"
-  ARCH=$arch BINARY=$root/rollcall NOTICES=$root/THIRD_PARTY_NOTICES \
-    "$work/nfpm" package -f deploy/package/nfpm.yaml -t "$name.deb" >/dev/null
   "$work/cyclonedx-gomod" bin -json -std -noserial -notimestamp -version "v$version" \
     -output "$name.cdx.json" "$root/rollcall"
-  add_image "$arch"
+  case $os in
+    linux)
+      archive README.md CHANGELOG.md deploy/systemd -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz"
+      ARCH=$arch BINARY=$root/rollcall NOTICES=$root/THIRD_PARTY_NOTICES \
+        "$work/nfpm" package -f deploy/package/nfpm.yaml -t "$name.deb" >/dev/null
+      add_image "$arch"
+      has_image=true
+      ;;
+    windows) zip_for_windows "$name.zip" ;;
+    darwin) archive README.md CHANGELOG.md docs/development.md -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz" ;;
+  esac
 done
-builder manifest push --quiet --all --format v2s2 rollcall "dir:$work/image"
-archive -C "$work" image | gzip -n >"$out/rollcall_${version}_image.tar.gz"
+if $has_image; then
+  builder manifest push --quiet --all --format v2s2 rollcall "dir:$work/image"
+  archive -C "$work" image | gzip -n >"$out/rollcall_${version}_image.tar.gz"
+fi
 
 (cd "$out" && sha256sum rollcall_* | tee SHA256SUMS)
 mv "$out" "$dest"

@@ -82,7 +82,7 @@ func TestNacos2_ResponsesHaveItsFieldsAndThoseOf14(t *testing.T) {
 	for _, c := range [][]string{ // in order: a request, and parts of its response
 		{"GET ns/instance/list?serviceName=a", `"groupName":"DEFAULT_GROUP","allIPs":false,"reachProtectionThreshold":false,"valid":true}`,
 			`"instanceHeartBeatInterval":5000,"instanceHeartBeatTimeOut":15000,"ipDeleteTimeout":30000,"instanceIdGenerator":"simple"`,
-			`"serviceName":"DEFAULT_GROUP@@a"`, `"dom":"a"`, `"marked":false`},
+			`"dom":"a"`, `"marked":false`},
 		{"GET ns/instance/list?serviceName=g@@b", `"groupName":"g"`, `"reachProtectionThreshold":true`},
 		{"GET ns/instance/list?serviceName=g@@x", `"hosts":[],"lastRefTime":0,"checksum":"","groupName":"g"`, `"valid":true`},
 		{"GET ns/instance/list?serviceName=a&isCheck=true", `"ip":"127.0.0.1"`},
@@ -91,7 +91,7 @@ func TestNacos2_ResponsesHaveItsFieldsAndThoseOf14(t *testing.T) {
 		{"PATCH ns/instance?serviceName=g@@b&ip=127.0.0.1&port=80&metadata=y=2", "200 ok"},
 		{"GET ns/instance?serviceName=g@@b&ip=127.0.0.1&port=80", `{"x":"1","y":"2"}`},
 		{"GET ns/service?serviceName=a", `"selector":{"type":"none","contextType":"NONE"}`},
-		{"GET ns/service/names", `"services":{"p`, `"public":["a","b"]`, `"META-INF/services":{`, `"public":["DEFAULT_GROUP@@a","g@@b"]`, `"count":2`},
+		{"GET ns/service/names", `"services":{"p`, `"public":["a","b"]`, `"META-INF/services":{`, `"public":["DEFAULT_GROUP@@a","g@@b"]`},
 		{"GET ns/service/selector/types", `"data":["label","none"]`},
 		{"GET ns/health/checkers", `"expectedResponseCode":200`, `"TCP":{}`},
 		{"GET ns/operator/distro/client?ip=127.0.0.1&port=80", `{"responsibleServer":"10.0.0.1:8848"}`},
@@ -99,7 +99,6 @@ func TestNacos2_ResponsesHaveItsFieldsAndThoseOf14(t *testing.T) {
 		{"GET ns/catalog/services?pageNo=9&pageSize=1", `{"serviceList":[],"count":2}`},
 		{"GET ns/catalog/services?pageNo=1&pageSize=1&withInstances=true", `"serviceName":"a"`, `"namespace":null`, `"healthChecker":null`},
 		{"GET console/namespaces", `"namespaceDesc":"live"`, `"namespaceDesc":"Default Namespace"`},
-		{"GET console/namespaces?show=all&namespaceId=", `"namespaceShowName":"public"`, `"namespaceDesc":"Default Namespace"`},
 		{"GET console/server/state", `"version":"2.5.1"`, `"auth_enabled":"false"`, `"startup_mode":"cluster"`, `"standalone_mode":"cluster"`},
 		{"POST auth/users?username=shop&password=long-enough-1", `"message":"create user ok!","data":"create user ok!"`},
 		{"POST auth/roles?username=shop&role=sales", `"data":"add role ok!"`},
@@ -117,6 +116,22 @@ func TestNacos2_ResponsesHaveItsFieldsAndThoseOf14(t *testing.T) {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s lacks %s: %s", c[0], part, got)
 			}
+		}
+	}
+}
+
+func TestNacos2_FieldsOf14KeepTheirValues(t *testing.T) {
+	t.Parallel()
+	s, _ := nacos2Server(t)
+	for _, c := range [][2]string{
+		{"GET ns/instance/list?serviceName=a", `"serviceName":"a"`},
+		{"GET ns/service/names?namespaceId=public", `"count":1,`},
+		{"GET ns/health/server", "total services: raft 2,"},
+		{"GET console/namespaces?show=all&namespaceId=", `"namespaceShowName":"Public"`},
+		{"GET auth/permissions?role=sales", "'pageNo'"},
+	} {
+		if got := v1Request(s, c[0]); !strings.Contains(got, c[1]) {
+			t.Errorf("%s lacks %s: %s", c[0], c[1], got)
 		}
 	}
 }

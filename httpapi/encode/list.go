@@ -101,9 +101,6 @@ func (v View) serviceName(key registry.ServiceKey) string {
 
 func appendHosts(b []byte, s *registry.Service, v View, hosts []registry.Selected) []byte {
 	name := v.serviceName(s.Key)
-	if v.V1Compat2 {
-		name = s.Key.Grouped
-	}
 	b = append(b, `"hosts":[`...)
 	for i, in := range hosts {
 		if i > 0 {

@@ -81,7 +81,7 @@ func (h *Accounts) removeRole(r *request.Context) error {
 
 // permissions is GET /auth/permissions, of one role or of all.
 func (h *Accounts) permissions(r *request.Context) error {
-	if r.V1Compat2 && r.Either("search", "pageNo", "") == "" {
+	if r.V1Compat2 && r.Optional("resource", "") != "" && r.Either("search", "pageNo", "") == "" {
 		return h.hasPermission(r)
 	}
 	role := nameFilter(r, "role")

@@ -96,9 +96,6 @@ func (h *Namespaces) namespaceDetail(r *request.Context) error {
 	if !found {
 		return registry.ErrNamespaceNotFound.Because("namespaceId [ " + request.Shorten(id) + " ] not exist")
 	}
-	if r.V1Compat2 {
-		return request.Answer(r, h.rowOf(r, n))
-	}
 	if n.ID == "" {
 		n.Name, n.Description = "Public", "Public Namespace"
 	}

@@ -132,10 +132,7 @@ func (h *Clusters) checked(key registry.ServiceKey, cluster string) error {
 // healthServer is GET /health/server, a greeting with the number of services.
 func (h *Clusters) healthServer(r *request.Context) error {
 	services, _ := h.Reader.Counts()
-	b := append(r.Buffer(), `{"msg":"Hello! I am Nacos-Naming and healthy! total services: `...)
-	if !r.V1Compat2 {
-		b = append(b, "raft "...)
-	}
+	b := append(r.Buffer(), `{"msg":"Hello! I am Nacos-Naming and healthy! total services: raft `...)
 	b = encode.AppendInt(b, int64(services))
 	b = append(b, ", local port:"...)
 	b = encode.AppendInt(b, int64(r.LocalPort()))

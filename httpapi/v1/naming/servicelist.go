@@ -46,7 +46,7 @@ func (h *Services) serviceList(r *request.Context) error {
 }
 
 // serviceNames is GET /service/names: bare names by namespace, of one or of all. count
-// is the number of namespaces, those without a match included. Nacos 2 counts services.
+// is the number of namespaces, those without a match included.
 func (h *Services) serviceNames(r *request.Context) error {
 	pattern, err := form.CompilePattern(r, "expr", h.ReadTimeout)
 	if err != nil {
@@ -80,7 +80,7 @@ func (h *Services) serviceNames(r *request.Context) error {
 
 // namesAsNacos2 adds the grouped names, under the odd key that Nacos 2 has for them.
 func (h *Services) namesAsNacos2(r *request.Context, namespaces []string, pattern *form.Pattern) error {
-	bare, grouped, count := map[string]json.RawMessage{}, map[string][]string{}, 0
+	bare, grouped := map[string]json.RawMessage{}, map[string][]string{}
 	for _, id := range namespaces {
 		var matches []*registry.Service
 		names := []string{}
@@ -90,12 +90,11 @@ func (h *Services) namesAsNacos2(r *request.Context, namespaces []string, patter
 			}
 		}
 		bare[id], grouped[id] = appendNames(nil, matches, nil), names
-		count += len(names)
 	}
 	if err := pattern.Err(); err != nil {
 		return err
 	}
-	return request.Answer(r, map[string]any{"services": bare, "META-INF/services": grouped, "count": count})
+	return request.Answer(r, map[string]any{"services": bare, "META-INF/services": grouped, "count": len(namespaces)})
 }
 
 // reserveNames makes room for the names of the services in some namespaces.

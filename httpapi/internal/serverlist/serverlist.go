@@ -3,6 +3,7 @@
 package serverlist
 
 import (
+	"net"
 	"net/http"
 	"strings"
 
@@ -23,8 +24,9 @@ var (
 // Routes is the address server's route. SDKs call it without credentials, and cannot start without
 // it, so it needs neither a login nor a majority.
 func Routes(cluster node.Cluster, condition func() roster.Condition) []request.Route {
+	names := &fullNames{resolver: net.DefaultResolver}
 	return []request.Route{request.Get("/nacos/serverlist", request.Probe, func(r *request.Context) error {
-		v := view{self: cluster.NodeID(), serves: condition().Serves(), members: cluster.Members()}
+		v := view{self: cluster.NodeID(), serves: condition().Serves(), members: names.complete(r.Context(), cluster.Members(), r.Start)}
 		list := v.addresses(client{peer: r.PeerHost(), host: r.Gin.Request.Host, port: r.LocalPort()})
 		if len(list) == 0 {
 			return errNoAddress

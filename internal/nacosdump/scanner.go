@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"unicode"
+	"unicode/utf8"
 )
 
 // maxToken is where a token is cut: beyond the largest content in hexadecimal digits.
@@ -115,7 +117,7 @@ func (s *scanner) next() {
 		s.quoted(c, quotedName)
 	case inWord(c):
 		s.kind = word
-		for s.keep(c); len(s.peek(1)) == 1 && inWord(s.peek(1)[0]) && !s.before(s.delimiter); s.keep(c) {
+		for s.keep(c); len(s.peek(1)) == 1 && inWord(s.peek(1)[0]) && !s.before(s.delimiter) && s.wideSpace() == ""; s.keep(c) {
 			c, _ = s.byte()
 		}
 	default:
@@ -126,6 +128,15 @@ func (s *scanner) next() {
 
 func inWord(c byte) bool {
 	return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_' || c == '$' || c >= 0x80
+}
+
+// wideSpace returns the space beyond ASCII that comes next, if any. Text from a web page has such spaces, and as
+// part of a word one would hide its whole statement.
+func (s *scanner) wideSpace() string {
+	if r, size := utf8.DecodeRune(s.peek(utf8.UTFMax)); size > 1 && unicode.IsSpace(r) {
+		return string(r)
+	}
+	return ""
 }
 
 // skipBlank passes over one space or comment, and reports whether there was one.
@@ -139,6 +150,8 @@ func (s *scanner) skipBlank() bool {
 	case s.before(s.delimiter):
 		return false
 	case s.skip("\ufeff"): // also where files were joined
+	case s.wideSpace() != "":
+		s.skip(s.wideSpace())
 	case s.skip("--"), s.skip("#"):
 		s.lineComment()
 	case s.versioned && s.skip("*/"):

@@ -3,6 +3,7 @@ package accounts
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -88,9 +89,18 @@ type grant struct {
 
 func grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
 	if in.Role == account.RoleAdmin {
-		return c.Commit(command.AdminSet{User: in.User, Admin: true})
+		return setAdmin(c, in.User, true)
 	}
 	return c.Commit(command.RoleAdd{Binding: account.RoleBinding{Role: in.Role, User: in.User}})
+}
+
+func setAdmin(c *rest.Call, user string, admin bool) (apiv1.Result, error) {
+	result, err := c.Commit(command.AdminSet{User: user, Admin: admin})
+	if errors.Is(err, registry.ErrUnsupported) { // the status that older nodes give; a 503 would be repeated on every node
+		err = registry.Invalid("role", account.RoleAdmin,
+			fmt.Sprintf("changes only from feature level %d on: upgrade all members and remove --max-feature-level", command.LevelAdmins))
+	}
+	return result, err
 }
 
 type revocation struct {
@@ -100,7 +110,7 @@ type revocation struct {
 
 func revokeRole(c *rest.Call, in *revocation) (apiv1.Result, error) {
 	if in.Role == account.RoleAdmin && in.User != "" {
-		return c.Commit(command.AdminSet{User: in.User})
+		return setAdmin(c, in.User, false)
 	}
 	return c.Commit(command.RoleRemove{Binding: account.RoleBinding(*in)})
 }

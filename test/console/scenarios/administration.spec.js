@@ -62,6 +62,7 @@ test('the role of administrators is granted and withdrawn, but not from the last
 
   await ui.button('Withdraw admin').click();
   const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Reason').fill('by mistake');
   await dialog.getByRole('button', { name: 'Withdraw admin' }).click();
   await expect(dialog).toContainText('is the last administrator');
 });

@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -248,5 +249,14 @@ INSERT INTO permissions VALUES ('sellers','public:*:*','r');`, hashOf("old"))
 	sh.Must(line + " --keep user/plain")
 	if sh.Must(line + " --admin boss"); !ours.as("boss", "old").may(administer) {
 		t.Error("boss is no administrator")
+	}
+}
+
+func TestImport_SaysWhichLevelAdministratorsNeed(t *testing.T) {
+	node := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelAdmins - 1 }).Leader()
+	sh := side{base: node.HTTP}.shell(t)
+	sh.Stdin = "INSERT users VALUES ('boss','" + hashOf("old") + "',1); INSERT roles VALUES ('boss','ROLE_ADMIN');"
+	if r := sh.Exec("import - --accounts --admin boss"); r.Code == cli.ExitOK || !strings.Contains(r.Stderr, "level 11 on: upgrade all members") {
+		t.Errorf("%+v", r)
 	}
 }

@@ -72,7 +72,7 @@ func choose(f importFlags, data, accounts []string) (map[string]string, error) {
 		}
 		if len(names) == 0 {
 			return nil, cli.Exitf(cli.ExitNotFound, "%s %q: no difference to settle has this name, so nothing was changed; "+
-				"rollcall compare SOURCE --all --configs lists the names", flag, pattern)
+				"rollcall compare SOURCE --all --configs lists the names. To select accounts, begin with user/ or role/", flag, pattern)
 		}
 		for _, name := range names {
 			if cmp.Or(winners[name], side) != side {

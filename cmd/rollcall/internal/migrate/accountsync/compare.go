@@ -18,7 +18,7 @@ type Finding struct {
 type Remedy string
 
 // RemedyAdmin is the one remedy for something that an import was not asked to copy.
-const RemedyAdmin Remedy = "Give an administrator of Nacos a role, or ROLE_ADMIN, with rollcall accounts bind USER ROLE."
+const RemedyAdmin Remedy = "Before clients log in as Nacos' administrator, import it with --accounts --admin USER, or give it a role with rollcall accounts bind. If nobody does, use --keep 'NAME'."
 
 // RemedyImport is that of everything that the next import would change.
 const RemedyImport Remedy = "To copy passwords, roles and permissions, run rollcall import SOURCE --accounts."

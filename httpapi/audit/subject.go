@@ -15,7 +15,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/secrets"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -80,9 +79,9 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.role("role.revoke", c.Binding.Role)
 	case command.AdminSet:
 		if c.Admin {
-			return w.role("role.grant", account.RoleAdmin)
+			return w.user("admin.grant", c.User)
 		}
-		return w.role("role.revoke", account.RoleAdmin)
+		return w.user("admin.revoke", c.User)
 	case command.PermissionAdd:
 		return w.role("permission.add", c.Permission.Role)
 	case command.PermissionRemove:

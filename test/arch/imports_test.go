@@ -183,7 +183,7 @@ var allowed = map[string][]string{
 	cliTree + "cli":      {"internal/input", "internal/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
 
-	cliTree + "migrate":        commandsMay("registry", "internal/config", "internal/nacosdump", cliTree+"manifest", cliTree+"migrate/..."),
+	cliTree + "migrate":        commandsMay("registry", "internal/config", "internal/nacosdump", "internal/wildcard", cliTree+"manifest", cliTree+"migrate/..."),
 	cliTree + "migrate/plan":   {"registry", "internal/apiv1"},
 	cliTree + "migrate/nacos":  {"internal/pwhash", "registry", "internal/apiv1", "internal/config", cliTree + "api", cliTree + "migrate/plan"},
 	cliTree + "migrate/bridge": {"internal/apiv1", cliTree + "api", cliTree + "migrate/plan"},

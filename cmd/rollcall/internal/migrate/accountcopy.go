@@ -54,14 +54,43 @@ func (a *accounts) requireAdmins(names []string) error {
 	return nil
 }
 
-// copyAccounts does not bring back a user whose absence, or missing password, --keep has accepted.
-func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
-	choices := accountsync.Choices{Admins: admins, Skip: map[string]bool{}}
+// accountsForCopy reads the accounts before anything is written. A copy of names needs them only for their record,
+// and gets nil if they are hidden.
+func (m *migration) accountsForCopy(ctx context.Context, admins []string) (*accounts, error) {
+	if !m.accounts && len(m.namespaces) > 0 {
+		return nil, nil
+	}
+	a, err := m.readAccounts(ctx)
+	if accountsHidden(err) && !m.accounts {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return a, a.requireAdmins(admins)
+}
+
+// unwanted has the IDs of the users whose absence, or missing password, --keep has accepted.
+func (a *accounts) unwanted() map[string]bool {
+	if !a.record.Exists() {
+		return nil
+	}
+	ids := map[string]bool{}
 	for _, f := range a.compare() {
 		if a.kept(f) && f.Remedy == accountsync.RemedyImport {
-			choices.Skip[accountsync.ID(f.Kind, f.Name)] = true
+			ids[accountsync.ID(f.Kind, f.Name)] = true
 		}
 	}
+	return ids
+}
+
+func (a *accounts) recordCopied() {
+	for _, name := range accountsync.Copied(a.theirs, a.ours) {
+		a.record.Entries[userEntry(name)] = "copied"
+	}
+}
+
+func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
+	choices := accountsync.Choices{Admins: admins, Skip: a.unwanted()}
 	if err := m.writeAccounts(ctx, a, choices, r); err != nil {
 		return fmt.Errorf("%w\nImported %s so far: run the import again to continue", err, output.Count(len(r.Changes), "item"))
 	}
@@ -81,6 +110,7 @@ func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []stri
 // writeAccounts stops at the first refusal, so that no user gets a password before its rights are complete.
 func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices accountsync.Choices, r *copied) error {
 	steps := accountsync.Plan(a.theirs, a.ours, choices)
+	a.recordCopied()
 	bar := m.progress("accounts", len(steps), "item")
 	defer bar.end()
 	for _, s := range steps {
@@ -92,14 +122,11 @@ func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices acco
 		}
 		r.Changes = append(r.Changes, manifest.NewStep(s.Kind, s.Name, s.Request))
 	}
-	for _, name := range accountsync.Copied(a.theirs, a.ours) {
-		a.record.Entries[userEntry(name)] = "copied"
-	}
 	return nil
 }
 
-// copyNames creates the missing users, without passwords and roles.
-func (m *migration) copyNames(ctx context.Context, r *copied) error {
+// copyNames creates the missing users, without passwords and roles. a may be nil.
+func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error {
 	users, err := m.source.Users(ctx)
 	if nacos.IsRefusal(err) {
 		m.Note("Leaving out the accounts: %s does not list them, or only to an administrator.", r.Source)
@@ -111,7 +138,11 @@ func (m *migration) copyNames(ctx context.Context, r *copied) error {
 	if err != nil {
 		return err
 	}
-	r.namesOnly = len(users)
+	if r.namesOnly = len(users); a != nil {
+		a.recordCopied()
+		unwanted := a.unwanted()
+		steps = slices.DeleteFunc(steps, func(s accountsync.Step) bool { return unwanted[accountsync.ID(s.Kind, s.Name)] })
+	}
 	for _, f := range refused {
 		r.Failed = append(r.Failed, manifest.Failed(f.Kind, f.Name, errors.New(f.Detail)))
 	}

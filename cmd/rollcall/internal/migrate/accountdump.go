@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -38,17 +39,14 @@ func (m *migration) importDump(ctx context.Context, f importFlags) error {
 		return err
 	}
 	r := newCopied(m.dumpName(), f.dryRun)
-	if err := m.copyAccounts(ctx, a, f.admins, r); err != nil {
-		return err
-	}
-	if err := m.saveRecord(ctx, a.record, f); err != nil {
+	if err := cmp.Or(m.copyAccounts(ctx, a, f.admins, r), m.saveRecords(ctx, r, a.record)); err != nil {
 		return err
 	}
 	return m.printCopy(r)
 }
 
 func (m *migration) settleDump(ctx context.Context, a *accounts, f importFlags) error {
-	winners, err := choose(f, nil, a.differing())
+	winners, err := choose(f, a.differing())
 	if err != nil {
 		return err
 	}

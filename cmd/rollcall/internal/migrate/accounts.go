@@ -43,7 +43,7 @@ func (m *migration) readAccounts(ctx context.Context) (_ *accounts, err error) {
 // pairAccounts works without the record if the cluster serves no configurations.
 func (m *migration) pairAccounts(ctx context.Context, theirs *accountsync.Source) (_ *accounts, err error) {
 	a := &accounts{theirs: theirs}
-	if a.ours, err = accountsync.ReadTarget(ctx, m.API); err != nil {
+	if a.ours, err = accountsync.ReadTarget(ctx, m.API, theirs); err != nil {
 		return nil, fmt.Errorf("cannot read rollcall's accounts: %w", err)
 	}
 	a.record, err = m.readRecord(ctx, "accounts")
@@ -74,21 +74,17 @@ func (a *accounts) findings() (all findings) {
 var accountsOff = notice("setting", "--auth", "off in rollcall, so accounts have no effect and everybody may do everything")
 
 // accountFindings are those of a comparison. While rollcall lets everybody in, they block only with --accounts.
-func (m *migration) accountFindings(ctx context.Context) (findings, error) {
-	a, err := m.readAccounts(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (m *migration) accountFindings(a *accounts) findings {
 	all := a.findings()
 	if a.ours.Enforced || len(a.theirs.Users()) == 0 {
-		return all, nil
+		return all
 	}
 	for i, f := range all {
 		if !m.accounts {
 			all[i] = notice(f.Kind, f.Name, f.Detail)
 		}
 	}
-	return append(all, accountsOff), nil
+	return append(all, accountsOff)
 }
 
 // accountsHidden reports whether a side does not show its accounts, or not to this caller.
@@ -102,23 +98,29 @@ func (m *migration) compareAccounts(ctx context.Context) (findings, error) {
 	if len(m.namespaces) > 0 && !m.accounts {
 		return nil, nil
 	}
-	all, err := m.accountFindings(ctx)
+	a, err := m.readAccounts(ctx)
 	if accountsHidden(err) && !m.accounts {
 		m.Note("Accounts are not compared: %v", err)
 		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
-	return all, err
+	return m.accountFindings(a), nil
 }
 
 // addAccounts lets a verdict pass over hidden accounts only if rollcall asks for none.
 func (m *migration) addAccounts(ctx context.Context, v *verdict) {
-	all, err := m.accountFindings(ctx)
+	a, err := m.readAccounts(ctx)
 	if accountsHidden(err) && !m.accounts {
 		if on, authErr := accountsync.Enforced(ctx, m.API); authErr == nil && !on {
 			v.Blind = append(v.Blind, "Accounts, which are off in rollcall: "+err.Error())
 			return
 		}
 	}
-	v.checked("the accounts", err)
-	v.Findings = append(v.Findings, all...)
+	if !v.checked("the accounts", err) {
+		return
+	}
+	if v.Findings = append(v.Findings, m.accountFindings(a)...); a.ours.Enforced && !a.record.Exists() {
+		v.Blind = append(v.Blind, "Without the record of an import --configs, a user who was deleted in Nacos counts as only in rollcall.")
+	}
 }

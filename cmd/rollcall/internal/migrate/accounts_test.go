@@ -260,3 +260,43 @@ func TestImport_SaysWhichLevelAdministratorsNeed(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 }
+
+func TestImport_OfNamesRecordsUsersAndHonoursKeep(t *testing.T) {
+	theirs, ours, sh := startGuarded(t)
+	var nacos listedAccounts
+	unwanted := "users unwanted " + hashOf("old")
+	nacos.set(append(shopRows(), unwanted)...)
+	source := nacos.before(theirs)
+	sh.Must("import --accounts " + source)
+	sh.Must("import --configs " + source)
+	ours.must("DELETE", "/auth/users?username=unwanted")
+	sh.Must("import --keep user/unwanted " + source)
+	nacos.set(unwanted)
+	sh.Must("import --configs " + source)
+	if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || f[0].Name != "user/shop" {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestImport_FailsForAccessThatDidNotMove(t *testing.T) {
+	theirs, ours, sh := startGuarded(t)
+	var nacos listedAccounts
+	source, hash := nacos.before(theirs), hashOf("old")
+	nacos.set("users boss "+hashOf("nacos"), "roles boss ROLE_ADMIN")
+	sh.Fails("import --accounts --admin boss "+source, 1, "user/boss")
+	for want, rows := range map[string][]string{
+		"user/admin": {"users admin " + hash, "roles admin ROLE_ADMIN"},
+		"user/boss":  {"users boss " + hash, "roles boss ROLE_ADMIN"},
+		"role/wide":  {"users a " + hash, "roles a wide", "permissions wide prod.*:*:* r"},
+		"role/dev":   {"users b " + hash, "roles b DEV", "permissions dev prod:*:* r"},
+		"role/ops":   {"users c " + hash, "roles C ops"},
+	} {
+		nacos.set(rows...)
+		if r := sh.Exec("import --accounts " + source); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, want) {
+			t.Errorf("%s: %+v", want, r)
+		}
+	}
+	if ours.as("boss", "old").token != "" {
+		t.Error("an administrator got a password without --admin")
+	}
+}

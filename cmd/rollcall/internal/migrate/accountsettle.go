@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,19 +16,20 @@ func namesAccount(pattern string) bool {
 	return kind == accountsync.KindUser || kind == accountsync.KindRole
 }
 
-// differing lists the names that can be settled, which those of rollcall's own users cannot.
-func (a *accounts) differing() (names []string) {
+// differing lists what can be settled, which rollcall's own users cannot.
+func (a *accounts) differing() (all candidates) {
 	for _, f := range a.compare() {
 		if f.Remedy != "" || f.Kind == accountsync.KindUser && a.theirs.Has(f.Name) {
-			names = append(names, accountsync.ID(f.Kind, f.Name))
+			deletes := f.Kind == accountsync.KindUser && !a.theirs.Has(f.Name)
+			all = append(all, candidate{accountsync.ID(f.Kind, f.Name), true, f.Remedy == "" || a.kept(f) || deletes})
 		}
 	}
-	return slices.Compact(names)
+	return all
 }
 
 func (m *migration) settleAccounts(ctx context.Context, a *accounts, winners map[string]string, r *settled) error {
 	before, choices := a.compare(), accountsync.Choices{Take: map[string]bool{}}
-	chosen := slices.DeleteFunc(a.differing(), func(id string) bool { return winners[id] == "" })
+	chosen := slices.DeleteFunc(slices.Sorted(maps.Keys(winners)), func(id string) bool { return len(about(id, before)) == 0 })
 	for _, id := range chosen {
 		if winners[id] == forNacos {
 			choices.Take[id] = true

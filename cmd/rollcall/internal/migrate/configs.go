@@ -76,7 +76,10 @@ func written(item configsync.Item) bool { return item.Written }
 func failed(item configsync.Item) bool  { return item.State == plan.ConfigFailed }
 
 // matters leaves out Dubbo's metadata that both sides have: it differs after each start of a provider.
-func matters(item configsync.Item) bool { return !item.Generated || item.State == plan.ConfigMissing }
+// It also leaves out what was left behind, which can never become equal.
+func matters(item configsync.Item) bool {
+	return !item.LeftBehind && (!item.Generated || item.State == plan.ConfigMissing)
+}
 
 var stateTexts = map[plan.ConfigState]string{
 	plan.ConfigMissing: "not in rollcall", plan.ConfigOutdated: "changed in Nacos", plan.ConfigDeleted: "deleted in Nacos",

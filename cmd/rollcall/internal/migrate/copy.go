@@ -71,12 +71,10 @@ func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
 	if err == nil {
 		err = m.requireScope(ctx, from)
 	}
-	var users *accounts
-	if err == nil && m.accounts {
-		if users, err = m.readAccounts(ctx); err == nil {
-			err = users.requireAdmins(f.admins)
-		}
+	if err != nil {
+		return nil, err
 	}
+	users, err := m.accountsForCopy(ctx, f.admins)
 	if err != nil {
 		return nil, err
 	}
@@ -84,27 +82,32 @@ func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := m.writeAll(ctx, s, f, r); err != nil {
-		return nil, err
+	records := []*configsync.Record{s.record}
+	if users != nil {
+		records = append(records, users.record)
 	}
-	if m.accounts {
+	err = m.writeCopy(ctx, s, users, f, r)
+	return r, cmp.Or(err, m.saveRecords(ctx, r, records...))
+}
+
+func (m *migration) writeCopy(ctx context.Context, s *survey, users *accounts, f importFlags, r *copied) error {
+	err := m.writeAll(ctx, s, f, r)
+	if err == nil && m.accounts {
 		err = m.copyAccounts(ctx, users, f.admins, r)
-	} else if len(m.namespaces) == 0 { // accounts belong to no namespace
-		err = m.copyNames(ctx, r)
+	} else if err == nil && len(m.namespaces) == 0 { // accounts belong to no namespace
+		err = m.copyNames(ctx, users, r)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	m.noteChecks(ctx, from.Inventory)
-	r.configsPart, err = m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
+	m.noteChecks(ctx, s.Inventory)
+	configs, err := m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
 	if err != nil {
-		return nil, fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",
-			err, output.Count(len(r.items(written)), "configuration"))
+		return fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",
+			err, output.Count(len(configs.items(written)), "configuration"))
 	}
-	if err := m.saveRecord(ctx, s.record, f); err != nil || users == nil {
-		return r, err
-	}
-	return r, m.saveRecord(ctx, users.record, f)
+	r.configsPart = configs
+	return nil
 }
 
 // printCopy fails if something could not be copied.

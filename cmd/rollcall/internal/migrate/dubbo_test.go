@@ -73,8 +73,8 @@ func TestSwitchOff_DubbosMetadataBlocksNothing(t *testing.T) {
 	theirs, ours := startPair(t)
 	sh, source := ours.shell(t), theirs.idleSource()
 	for _, key := range []string{"dubbo/a.Api:::provider:shop", "own-group/a.Api:1.0:g:consumer:web"} {
-		theirs.store(key, `{"pid":"1"}`)
-		ours.store(key, `{"pid":"2"}`)
+		theirs.store(key, `{"pid":"1","side":"consumer"}`)
+		ours.store(key, `{"pid":"2","side":"consumer"}`)
 	}
 	sh.Must("compare --configs " + source)
 	ours.store("mapping/a.Api", "shop")
@@ -86,5 +86,21 @@ func TestSwitchOff_DubbosMetadataBlocksNothing(t *testing.T) {
 	theirs.store("mapping/a.Api", "other")
 	if v := verdictOf(sh, source); len(v.Findings.blocking()) != 3 {
 		t.Errorf("%+v", v)
+	}
+}
+
+func TestImport_TakesNoKeyOfPeopleForDubbos(t *testing.T) {
+	theirs, ours := startPair(t)
+	sh, source := ours.shell(t), theirs.idleSource()
+	theirs.store("mapping/db.host", "first")
+	sh.Must("import --configs " + source)
+	theirs.store("mapping/db.host", "second")
+	theirs.store("SHOP/kafka:consumer:orders", `{"threads":8}`)
+	if v := verdictOf(sh, source); len(v.Findings.blocking()) != 2 {
+		t.Errorf("%+v", v.Findings)
+	}
+	sh.Must("import --configs " + source)
+	if got := string(ours.must("GET", configPath("mapping/db.host"))); got != "second" {
+		t.Error(got)
 	}
 }

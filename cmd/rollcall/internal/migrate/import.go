@@ -44,7 +44,8 @@ changes and deletions of configurations from Nacos, and reports those edited on 
 The keys by which Dubbo's consumers find providers cross in both directions.
 
 --take and --keep settle differences that compare has named, and change nothing else. Both can
-be repeated, and * stands for any text. Accounts are named user/NAME and role/NAME.`,
+be repeated, and * stands for any text. With --take, * selects only differences that block, and
+no deletion. Accounts are named user/NAME and role/NAME.`,
 		Example: `  rollcall import nacos://nacos.internal --configs --dry-run
   rollcall import nacos://admin@n1,n2,n3 -n public,prod
   rollcall import nacos.sql --accounts --admin nacos
@@ -122,7 +123,7 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 	if err := m.connect(ctx); err != nil && !(f.skipCopy && errors.Is(err, nacos.ErrUnavailable)) {
 		return err
 	}
-	if m.configs = m.configs || f.settles(); m.configs {
+	if m.configs = m.configs || len(f.keep) > 0; m.configs { // a decision to keep is stored as a configuration
 		if err := m.checkConfigs(ctx); err != nil && !(f.skipCopy && errors.Is(err, api.ErrUnavailable)) {
 			return err
 		}

@@ -1,6 +1,11 @@
 package migrate
 
-import "context"
+import (
+	"context"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+)
 
 // endImportWait tells a cluster that waits for Nacos' configurations that a copy has brought them.
 func (m *migration) endImportWait(ctx context.Context, r *copied) error {
@@ -13,4 +18,13 @@ func (m *migration) endImportWait(ctx context.Context, r *copied) error {
 		return m.EndImportWait(ctx, "some configurations could not be copied")
 	}
 	return m.EndImportWait(ctx, "")
+}
+
+// addImportWait blocks while the cluster waits. An older node never waits.
+func (m *migration) addImportWait(ctx context.Context, v *verdict) {
+	var hold apiv1.ConfigHold
+	if err := m.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); !api.IsNotFound(err) && v.checked("the wait for an import", err) && hold.AwaitsImport {
+		v.Findings = append(v.Findings, blocker("setting", "hold", "rollcall still waits for an import, so clients cannot publish",
+			"Once all configurations are imported, run rollcall configs hold --release."))
+	}
 }

@@ -16,6 +16,9 @@ func TestImport_OfAllConfigsEndsTheWait(t *testing.T) {
 			t.Fatalf("%s has ended the wait", line)
 		}
 	}
+	if v := verdictOf(sh, theirs.idleSource()); v.Safe {
+		t.Error("safe while clients cannot publish")
+	}
 	sh.Must("import --configs" + source)
 	if got := ours.contents("a", "absent"); got != "1 -" {
 		t.Errorf("clients get %q", got)

@@ -198,7 +198,7 @@ func TestRecordedNacos3_ChangesAfterTheImportBlockUntilTaken(t *testing.T) {
 	}
 	run("import --configs", "BEFORE", before)
 	run("compare --switch-off", "AFTER", after)
-	run("import --take *", "AFTER", after)
+	run(`import --take * --take "public/DEFAULT_GROUP@@db 127.0.0.1:2 DEFAULT"`, "AFTER", after)
 	run("compare --switch-off", "AFTER", after)
 	sh.Golden("nacos3")
 }

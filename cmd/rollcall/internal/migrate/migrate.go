@@ -48,6 +48,7 @@ type migration struct {
 	configs    bool
 	accounts   bool
 	dump       string // the file that is the source, if there is no server
+	noRecords  bool   // the cluster serves no configurations, and each further request for one would wait for its timeout
 	syncer     *configsync.Syncer
 	printing   sync.Mutex // services and configurations are followed at the same time
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/wildcard"
 )
 
 // The sides in whose favour a difference is settled.
@@ -50,29 +50,46 @@ func (r *settled) render(t *output.Text) {
 	}
 }
 
-// choose maps the names that the flags select to the winning side. A name that is given in full
-// selects only itself, even if it holds a star.
-func choose(f importFlags, data, accounts []string) (map[string]string, error) {
+// candidate is a difference that can be settled.
+type candidate struct {
+	name    string
+	account bool
+	// delicate says that Nacos' side is a deletion, or undoes something that blocks nothing, such as a drain.
+	delicate bool
+}
+
+type candidates []candidate
+
+func (all candidates) has(name string) bool {
+	return slices.ContainsFunc(all, func(c candidate) bool { return c.name == name })
+}
+
+// selectedBy lets a name that is given in full select only itself, even if it holds a star.
+func (all candidates) selectedBy(pattern, side string) (names []string) {
+	if all.has(pattern) {
+		return []string{pattern}
+	}
+	for _, c := range all {
+		if wildcard.Match(pattern, c.name) && (!c.account || namesAccount(pattern)) && (!c.delicate || side == forRollcall) {
+			names = append(names, c.name)
+		}
+	}
+	return names
+}
+
+// choose maps the names that the flags select to the winning side.
+func choose(f importFlags, all candidates) (map[string]string, error) {
 	winners := map[string]string{}
 	for i, pattern := range slices.Concat(f.take, f.keep) {
 		flag, side := "--take", forNacos
 		if i >= len(f.take) {
 			flag, side = "--keep", forRollcall
 		}
-		names, differing := []string{pattern}, data
-		if namesAccount(pattern) {
-			differing = slices.Concat(data, accounts)
-		}
-		if !slices.Contains(differing, pattern) {
-			glob, err := regexp.Compile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$")
-			if err != nil {
-				return nil, cli.Usagef("%s %q: %w", flag, pattern, err)
-			}
-			names = slices.DeleteFunc(slices.Clone(differing), func(name string) bool { return !glob.MatchString(name) })
-		}
+		names := all.selectedBy(pattern, side)
 		if len(names) == 0 {
 			return nil, cli.Exitf(cli.ExitNotFound, "%s %q: no difference to settle has this name, so nothing was changed; "+
-				"rollcall compare SOURCE --all --configs lists the names. To select accounts, begin with user/ or role/", flag, pattern)
+				"rollcall compare SOURCE --all --configs lists the names.\n"+
+				"A pattern selects accounts only if it begins with user/ or role/, and takes only differences that block and delete nothing", flag, pattern)
 		}
 		for _, name := range names {
 			if cmp.Or(winners[name], side) != side {
@@ -90,28 +107,29 @@ func (m *migration) settle(ctx context.Context, f importFlags) error {
 	if err != nil {
 		return err
 	}
-	configs, err := m.syncer.Round(ctx, configsync.Mode{}, m.configProgress)
-	if err != nil {
-		return err
+	var configs configsync.Report
+	if !m.noRecords {
+		if configs, err = m.syncer.Round(ctx, configsync.Mode{}, m.configProgress); err != nil {
+			return err
+		}
 	}
-	var differing []string
+	var differing candidates
 	for _, it := range s.items {
-		if _, differs := s.judge(it); differs && !s.own(it) {
-			differing = append(differing, it.Name)
+		if found, differs := s.judge(it); differs && !s.own(it) {
+			differing = append(differing, candidate{name: it.Name, delicate: !found.Blocks || it.Removes()})
 		}
 	}
 	for _, c := range configs.Items {
-		differing = append(differing, c.ConfigKey.String())
+		differing = append(differing, candidate{name: c.ConfigKey.String(), delicate: !configFinding(c).Blocks || c.Gone})
 	}
 	var users *accounts
-	var accountNames []string
-	if slices.ContainsFunc(slices.Concat(f.take, f.keep), func(name string) bool { return namesAccount(name) && !slices.Contains(differing, name) }) {
+	if slices.ContainsFunc(slices.Concat(f.take, f.keep), func(name string) bool { return namesAccount(name) && !differing.has(name) }) {
 		if users, err = m.readAccounts(ctx); err != nil {
 			return err
 		}
-		accountNames = users.differing()
+		differing = append(differing, users.differing()...)
 	}
-	winners, err := choose(f, differing, accountNames)
+	winners, err := choose(f, differing)
 	if err != nil {
 		return err
 	}
@@ -157,7 +175,7 @@ func (m *migration) settleItems(ctx context.Context, s *survey, winners map[stri
 		}
 		r.Decisions = append(r.Decisions, d)
 	}
-	if r.DryRun || len(r.Decisions) == 0 {
+	if r.DryRun || len(r.Decisions) == 0 || !m.configs && !s.record.AnyExists() {
 		return nil
 	}
 	return s.record.Save(ctx)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 func TestSettle_ChangesOnlyWhatIsNamed(t *testing.T) {
@@ -106,6 +107,9 @@ func TestImport_DryRunNamesWhatCannotMove(t *testing.T) {
 	}
 	sh.Must("import --keep * " + source)
 	sh.Must("import --configs " + source)
+	if r := sh.Exec("compare --configs " + source); strings.Contains(r.Stdout, "1 configuration: 1 difference") {
+		t.Errorf("what is left behind still differs: %+v", r)
+	}
 }
 
 func TestImport_DoesNotTakeTheBetaForATag(t *testing.T) {
@@ -125,5 +129,51 @@ func TestImport_DoesNotTakeTheBetaForATag(t *testing.T) {
 	ours.awaitContents("blue", "c0&tag=blue")
 	if v := verdictOf(sh, inBeta); !v.Safe || !strings.Contains(fmt.Sprint(v.Blind), "public/G/c0 tag_blue") {
 		t.Errorf("%+v", v)
+	}
+}
+
+func TestSettle_APatternDeletesNothing(t *testing.T) {
+	theirs, ours := startPair(t)
+	sh, source := ours.shell(t), theirs.idleSource()
+	theirs.send(0, "POST "+aHost)
+	sh.Must("import --configs " + source)
+	theirs.send(0, "DELETE "+aHost, "POST "+aConfig+"&content=1")
+	ours.store("mapping/a.New", "new")
+	if out := sh.Must("import --take * " + source); strings.Contains(out, "mapping") || len(ours.list("s0")) != 1 {
+		t.Error(out)
+	}
+}
+
+func TestSwitchOff_ASecondSourceDoesNotClaimTheFirstOnesInstances(t *testing.T) {
+	theirs, ours := startPair(t)
+	sh, source := ours.shell(t), theirs.idleSource()
+	theirs.send(0, fixture[0], "POST "+aHost)
+	sh.Must("import --configs --name a " + source)
+	theirs.send(0, "DELETE "+aHost)
+	sh.Must("import --configs --name b " + source)
+	if a, b := verdictOf(sh, source+" --name a"), verdictOf(sh, source+" --name b"); a.Safe || !b.Safe {
+		t.Errorf("%+v\n%+v", a.Findings, b.Findings)
+	}
+}
+
+func TestSwitchOff_KnowsWhatAnInterruptedImportCopied(t *testing.T) {
+	theirs, ours := startPair(t)
+	sh, source := ours.shell(t), theirs.idleSource()
+	sh.Must("import --configs " + source)
+	theirs.send(0, "POST "+aHost)
+	sh.Fails("import --configs "+sourceURL(theirs.front(responding("/cs/configs", http.StatusServiceUnavailable, "down")))+fast, cli.ExitUnavailable, "again")
+	theirs.send(0, "DELETE "+aHost)
+	if v := verdictOf(sh, source); v.Safe {
+		t.Errorf("%+v", v.Findings)
+	}
+}
+
+func TestSettle_TakesWithoutAConfigurationService(t *testing.T) {
+	theirs, ours := startPair(t, func(o *server.Options) { o.NoConfigService = true })
+	theirs.send(0, "POST "+aHost)
+	sh := ours.shell(t)
+	t.Setenv(cli.EnvName("timeout"), "3s")
+	if sh.Must("import --take * " + theirs.idleSource()); len(ours.list("s0")) != 1 {
+		t.Error("not taken")
 	}
 }

@@ -86,7 +86,7 @@ func (s *survey) remember(it item) {
 }
 
 // own reports whether an item is known never to have been in Nacos.
-func (s *survey) own(it item) bool { return it.Removes() && !it.recorded && s.record.Exists() }
+func (s *survey) own(it item) bool { return it.Removes() && !it.recorded && s.record.AnySourceHas() }
 
 // keep records that rollcall's side of an item stands until Nacos' changes again.
 func (s *survey) keep(it item) {
@@ -97,7 +97,7 @@ func (s *survey) keep(it item) {
 // presumeCopied starts a record after imports that kept none. What only rollcall has may be their work.
 func (s *survey) presumeCopied() {
 	for _, it := range s.items {
-		if it.Removes() && !s.record.Exists() {
+		if it.Removes() && !s.record.AnySourceHas() {
 			s.record.Entries[it.id()] = "/"
 		}
 	}

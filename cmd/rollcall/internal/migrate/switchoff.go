@@ -117,6 +117,7 @@ func (c comparer) inspect(ctx context.Context) *verdict {
 		c.addChecks(ctx, v, s)
 	}
 	c.addAccounts(ctx, v)
+	c.addImportWait(ctx, v)
 	services = distinct(services)
 	report, err := c.syncer.Round(ctx, configsync.Mode{}, c.configProgress)
 	v.checked("the configurations", err)
@@ -212,7 +213,7 @@ func (c comparer) addClients(ctx context.Context, v *verdict, m nacos.Member, se
 	}
 	subscribers, subErr := collect(ctx, c.progress("subscribers", len(services), "service"), services,
 		func(ctx context.Context, key apiv1.ServiceKey) (users []user, err error) {
-			found, err := m.Subscribers(ctx, key)
+			found, err := m.Subscribers(ctx, key, services)
 			for _, s := range found {
 				users = append(users, user{"subscriber", s.IP, plan.ServiceName(key), s.App, s.Agent, m.Address})
 			}

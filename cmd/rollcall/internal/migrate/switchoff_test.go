@@ -129,3 +129,14 @@ func TestSwitchOff_FindsConfigsInNamespacesThatOnlyRollcallLists(t *testing.T) {
 	ours.awaitContents("1", "app&tenant=undeclared")
 	sh.Must("compare --switch-off " + source + fast)
 }
+
+func TestSwitchOff_NamesASubscriberWithItsOwnService(t *testing.T) {
+	theirs, ours := startPair(t)
+	ours.instance("POST", "web", "127.0.0.1", lasting)
+	ours.instance("POST", "web-api", "127.0.0.1", lasting)
+	bySubstring := responding("/subscribers", 200, `{"count":1,"subscribers":[{"ip":"127.0.0.9","serviceName":"DEFAULT_GROUP@@web-api"}]}`)
+	source := theirs.front(func(w http.ResponseWriter, r *http.Request) bool { return bySubstring(w, r) || asIdleNacos2(w, r) })
+	if v := verdictOf(ours.shell(t), sourceURL(source)+fast); len(v.Users) != 1 || v.Users[0].Uses != "public/DEFAULT_GROUP@@web-api" {
+		t.Errorf("%+v", v.Users)
+	}
+}

@@ -24,12 +24,15 @@ const RemedyAdmin Remedy = "Before clients log in as Nacos' administrator, impor
 const RemedyImport Remedy = "To copy passwords, roles and permissions, run rollcall import SOURCE --accounts."
 
 const (
-	remedyPassword Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
-	remedySettle   Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."
-	remedyOurAdmin Remedy = "An import changes none of rollcall's administrators: use rollcall accounts, or accept the difference with rollcall import SOURCE --keep 'NAME'."
-	remedyFirst    Remedy = "Start the nodes with --auth, which creates the user admin."
-	remedyGrant    Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
-	remedyRename   Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
+	remedyPassword  Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
+	remedySettle    Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."
+	remedyOurAdmin  Remedy = "An import changes none of rollcall's administrators: use rollcall accounts, or accept the difference with rollcall import SOURCE --keep 'NAME'."
+	remedyWithAdmin Remedy = "To give Nacos' password to an administrator of rollcall, run rollcall import SOURCE --accounts --admin USER."
+	remedyBind      Remedy = "A role with other permissions than in Nacos is given to no user: take the role with rollcall import SOURCE --take 'role/NAME', or run rollcall accounts bind USER ROLE."
+	remedyCase      Remedy = "Names that differ only in case may be one in Nacos' database: spell them alike there, or run rollcall import SOURCE --keep 'NAME'."
+	remedyFirst     Remedy = "Start the nodes with --auth, which creates the user admin."
+	remedyGrant     Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
+	remedyRename    Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
 )
 
 // Compare lists the differences, by kind and name. wasInNacos tells a user who was deleted there from one of rollcall's own.
@@ -78,12 +81,18 @@ func (p pair) login(name string) Finding {
 	case ours == nil:
 		f.Detail, f.Remedy = "cannot log in: not in rollcall", RemedyImport
 	case p.samePassword(name):
+	case ours.placeholder && !ours.noPassword:
+		f.Detail, f.Remedy = "cannot log in: an earlier import gave it a random password", p.settling(name)
 	case !ours.noPassword && theirs.Hash == "":
 		f.Detail = "the password is not compared: the source does not show its hash"
+	case !ours.noPassword && name == firstAccount && ours.admin:
+		f.Detail, f.Remedy = "its password is not copied: rollcall has its own administrator of this name", remedyOurAdmin
 	case !ours.noPassword:
 		f.Detail = "its password was set separately on the two sides, and may differ"
 	case theirs.withheld() != "":
 		f.Detail, f.Remedy = "cannot log in: "+theirs.withheld(), remedyPassword
+	case p.unfinished(name) && ours.admin:
+		f.Detail, f.Remedy = "cannot log in: no password in rollcall", remedyWithAdmin
 	case p.unfinished(name):
 		f.Detail, f.Remedy = "cannot log in: no password in rollcall", RemedyImport
 	default:
@@ -106,6 +115,8 @@ func (p pair) userRoles(name string) Finding {
 		f.Remedy = ""
 	} else if p.unfinished(name) && slices.ContainsFunc(lacking, p.roleFits) {
 		f.Remedy = RemedyImport
+	} else if len(extra) == 0 && !slices.ContainsFunc(lacking, p.roleFits) {
+		f.Remedy = remedyBind
 	}
 	return f
 }

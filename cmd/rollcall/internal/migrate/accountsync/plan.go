@@ -106,6 +106,9 @@ func (p *planner) takes(user string) bool {
 
 func (p *planner) copies(user string) bool {
 	id := ID(KindUser, user)
+	if p.to.IsAdmin(user) && !slices.Contains(p.Admins, user) { // its password would administer the cluster
+		return false
+	}
 	if len(p.Take) == 0 {
 		return !p.Skip[id] && p.unfinished(user)
 	}

@@ -116,7 +116,7 @@ func translate(p account.Permission, v Version) translation {
 	if v.Major >= 3 && !public && wildcard.Match(namespace, registry.DefaultNamespace) && !wildcard.Match(namespace, "") {
 		t.remark, t.remedy = "narrower in rollcall, where it does not match the default namespace", remedyGrant
 	} else if strings.Contains(p.Resource, ".*") {
-		t.remark = "narrower in rollcall, where the dot before * matches only a dot"
+		t.remark, t.remedy = "narrower in rollcall, where the dot before * matches only a dot", remedyGrant
 	}
 	return t
 }

@@ -57,7 +57,7 @@ func (s *Source) bind(b account.RoleBinding) {
 	u := s.users[b.User]
 	switch err := account.ValidatePermission(account.Permission{Role: b.Role, Resource: "*", Action: "r"}); {
 	case u == nil:
-		s.remarks = append(s.remarks, Finding{KindRole, b.Role, "not bound to " + b.User + ": there is no such user", ""})
+		s.remarks = append(s.remarks, Finding{KindRole, b.Role, "not bound to " + b.User + ": there is no such user", remedyForCase(b.User, s.users)})
 	case err != nil:
 		s.remarks = append(s.remarks, Finding{KindRole, b.Role, "not bound to " + b.User + ": " + err.Error(), remedyRename})
 	case b.Role == account.RoleAdmin:
@@ -72,7 +72,7 @@ func (s *Source) allow(p account.Permission, v Version) {
 	switch {
 	case p.Role == account.RoleAdmin: // which needs none
 	case role == nil:
-		s.remarks = append(s.remarks, Finding{KindRole, p.Role, permissionText(p) + " is not copied: no user has this role", ""})
+		s.remarks = append(s.remarks, Finding{KindRole, p.Role, permissionText(p) + " is not copied: no user has this role", remedyForCase(p.Role, s.roles)})
 	case len(rightsOf(p).without(role)) > 0:
 		t := translate(p, v)
 		maps.Copy(role, t.rights)
@@ -80,6 +80,16 @@ func (s *Source) allow(p account.Permission, v Version) {
 			s.remarks = append(s.remarks, Finding{KindRole, p.Role, permissionText(p) + " is " + t.remark, t.remedy})
 		}
 	}
+}
+
+// remedyForCase is empty unless a name exists in another case, which MySQL takes for the same and other databases do not.
+func remedyForCase[V any](name string, known map[string]V) Remedy {
+	for other := range known {
+		if strings.EqualFold(name, other) {
+			return remedyCase
+		}
+	}
+	return ""
 }
 
 // IsAdmin reports whether a user is an administrator in Nacos.

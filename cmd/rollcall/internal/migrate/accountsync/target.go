@@ -27,7 +27,7 @@ type Target struct {
 
 type targetUser struct {
 	admin, noPassword bool
-	// placeholder marks a user without a password who is stored with a random one.
+	// placeholder marks a user who is stored with a random password.
 	placeholder bool
 	fingerprint string
 	roles       []string // without the administrator's
@@ -39,7 +39,7 @@ type targetRole struct {
 }
 
 // ReadTarget needs an administrator.
-func ReadTarget(ctx context.Context, c *api.Client) (*Target, error) {
+func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, error) {
 	// These come first, so that a password that is set meanwhile fails the step that would replace it.
 	fingerprints, err := api.List[apiv1.UserFingerprint](ctx, c, api.Path("users", "fingerprints"), nil)
 	if api.IsNotFound(err) {
@@ -59,7 +59,7 @@ func ReadTarget(ctx context.Context, c *api.Client) (*Target, error) {
 	if t.Enforced, err = Enforced(ctx, c); err != nil {
 		return nil, err
 	}
-	return t, t.findPlaceholders(ctx, c)
+	return t, t.findPlaceholders(ctx, c, from)
 }
 
 // Enforced reports whether rollcall's accounts are on.
@@ -90,11 +90,11 @@ func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles [
 }
 
 // findPlaceholders finds the users whom an import gave a random password, as it does with older nodes and did in
-// older releases. Only the audit log tells them from others, and it can have gaps, so a user with a role never counts.
-func (t *Target) findPlaceholders(ctx context.Context, c *api.Client) error {
+// older releases. Only the audit log tells them from others, and it can have gaps, so a user with a role is not completed unasked.
+func (t *Target) findPlaceholders(ctx context.Context, c *api.Client, from *Source) error {
 	undecided := map[string]*targetUser{}
 	for name, u := range t.users {
-		if !u.noPassword && !u.admin && len(u.roles) == 0 {
+		if !u.noPassword && !u.admin && from.Has(name) && !(pair{from, t}).samePassword(name) {
 			undecided[name] = u
 		}
 	}
@@ -106,7 +106,7 @@ func (t *Target) findPlaceholders(ctx context.Context, c *api.Client) error {
 		for _, r := range page.Items { // newest first
 			if u := undecided[r.Target]; u != nil && r.Outcome != "refused" {
 				u.placeholder = r.Outcome == "ok" && r.Request == "POST "+api.Path("users") && strings.HasPrefix(r.Reason, ReasonPrefix)
-				u.noPassword = u.placeholder
+				u.noPassword = u.placeholder && len(u.roles) == 0
 				delete(undecided, r.Target)
 			}
 		}

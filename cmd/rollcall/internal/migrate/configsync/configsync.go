@@ -59,6 +59,8 @@ type Item struct {
 	Generated bool `json:"generated,omitempty"`
 	// Unread marks a failure to get a content from Nacos.
 	Unread bool `json:"-"`
+	// Gone marks a key that Nacos lacks, and LeftBehind one that rollcall cannot store and is to do without.
+	Gone, LeftBehind bool `json:"-"`
 }
 
 // Report is the result of a round.

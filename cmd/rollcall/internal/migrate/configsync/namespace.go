@@ -93,6 +93,7 @@ func (n *namespace) examine(ctx context.Context, k apiv1.ConfigKey, base string)
 
 func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, theirs reading) (p pair, err error) {
 	p = pair{Item: Item{ConfigKey: k, Unread: theirs.refusal != nil}, theirs: theirs, entry: base}
+	p.Gone = !p.Unread && len(theirs.Contents) == 0
 	p.Generated = !p.Unread && plan.DubboMetadata(k, theirs.Contents[""].Text)
 	if p.ours, err = n.ours(ctx, n.listed[k], theirs.Config); err != nil {
 		return p, err
@@ -122,7 +123,7 @@ func (n *namespace) judge(ctx context.Context, k apiv1.ConfigKey, base string, t
 	case p.State == plan.ConfigEqual:
 		p.entry = theirs.Digest()
 	case len(p.ours.Contents) == 0 && validate(k, theirs.Config) != nil:
-		p.Reason = "left behind, since rollcall cannot store it"
+		p.Reason, p.LeftBehind = "left behind, since rollcall cannot store it", true
 	case len(p.ours.Contents) == 0:
 		p.Reason = "deleted in rollcall"
 	case len(theirs.Contents) == 0:

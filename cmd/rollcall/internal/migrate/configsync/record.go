@@ -3,6 +3,8 @@ package configsync
 import (
 	"context"
 	"maps"
+	"path"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
@@ -15,19 +17,25 @@ type Record struct {
 	Entries map[string]string
 	ledger  *ledger
 	target  Rollcall
-	ledgers int
+	// stored are the keys of all records and ledgers.
+	stored []apiv1.ConfigKey
+}
+
+// EmptyRecord stands for a record that cannot be read.
+func (r Rollcall) EmptyRecord(name string) *Record {
+	key := apiv1.ConfigKey{Namespace: LedgerNamespace, Group: recordGroup, DataID: asDataID(name)}
+	return &Record{Entries: map[string]string{}, ledger: &ledger{key: key}, target: r}
 }
 
 // Record reads the record with a name. Also with an error it returns one, which is then empty.
 func (r Rollcall) Record(ctx context.Context, name string) (*Record, error) {
-	key := apiv1.ConfigKey{Namespace: LedgerNamespace, Group: recordGroup, DataID: asDataID(name)}
-	record := &Record{Entries: map[string]string{}, ledger: &ledger{key: key}, target: r}
+	record := r.EmptyRecord(name)
 	listed, err := r.list(ctx, []string{LedgerNamespace})
 	if err != nil {
 		return record, err
 	}
-	record.ledgers = len(listed)
-	l, err := r.readLedger(ctx, key, listed)
+	record.stored = slices.Collect(maps.Keys(listed))
+	l, err := r.readLedger(ctx, record.ledger.key, listed)
 	if err == nil {
 		record.ledger, record.Entries = l, maps.Clone(l.stored)
 	}
@@ -38,7 +46,14 @@ func (r Rollcall) Record(ctx context.Context, name string) (*Record, error) {
 func (r *Record) Exists() bool { return r.ledger.revision != 0 }
 
 // AnyExists reports whether an earlier run has saved any record or ledger.
-func (r *Record) AnyExists() bool { return r.ledgers > 0 }
+func (r *Record) AnyExists() bool { return len(r.stored) > 0 }
+
+// AnySourceHas reports whether the record exists, or one of another source with the same extension.
+func (r *Record) AnySourceHas() bool {
+	return r.Exists() || slices.ContainsFunc(r.stored, func(k apiv1.ConfigKey) bool {
+		return k.Group == recordGroup && path.Ext(k.DataID) == path.Ext(r.ledger.key.DataID)
+	})
+}
 
 // Save writes the entries that have changed. If another run has saved first, they are added to its own.
 func (r *Record) Save(ctx context.Context) (err error) {

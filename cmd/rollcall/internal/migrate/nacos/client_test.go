@@ -127,8 +127,8 @@ func TestLogin_RenewsTheTokenOnAnyNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	token = "second"
-	if names, err := c.Users(t.Context()); err != nil || !slices.Equal(names, []string{"ann"}) {
-		t.Errorf("%v, %v", names, err)
+	if users, err := c.Users(t.Context()); err != nil || len(users) != 1 || users[0].Name != "ann" {
+		t.Errorf("%v, %v", users, err)
 	}
 }
 

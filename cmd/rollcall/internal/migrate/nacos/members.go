@@ -126,12 +126,17 @@ func (m Member) Connections(ctx context.Context) (all []Connection, err error) {
 	return all, err
 }
 
-// Subscribers lists the gRPC and UDP subscribers of a service on the member.
-func (m Member) Subscribers(ctx context.Context, k apiv1.ServiceKey) (all []Connection, err error) {
+// Subscribers lists the gRPC and UDP subscribers of a service on the member. Nacos 2 adds those of all services
+// whose names contain this one. They are left out if their own service is among known, and so is asked for too.
+func (m Member) Subscribers(ctx context.Context, k apiv1.ServiceKey, known []apiv1.ServiceKey) (all []Connection, err error) {
 	c := m.client
-	found, err := getAll[struct{ IP, App, AppName, Agent string }](ctx, c,
+	found, err := getAll[struct{ IP, App, AppName, Agent, ServiceName string }](ctx, c,
 		c.route("/ns/service/subscribers", "/admin/ns/service/subscribers"), c.params(k, "aggregation", "false"))
 	for _, s := range found {
+		own := k
+		if own.Group, own.Service, _ = strings.Cut(s.ServiceName, "@@"); own != k && slices.Contains(known, own) {
+			continue
+		}
 		all = append(all, Connection{IP: s.IP, App: cmp.Or(s.App, s.AppName), Agent: s.Agent})
 	}
 	return all, err

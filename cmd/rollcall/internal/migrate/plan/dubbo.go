@@ -20,11 +20,12 @@ var (
 	dubboNames      = regexp.MustCompile(`^\s*([\w.-]+\s*(,\s*|$))*$`)
 	dubboRevision   = regexp.MustCompile(`^[0-9a-f]{32}$`)
 	dubboDefinition = regexp.MustCompile(`^[^:]+:([^:]*:){0,2}(provider|consumer):[^:]+$`)
-	fileName        = regexp.MustCompile(`\.(txt|text|csv|conf|cfg|ini|properties|ya?ml|json|xml|html?|toml)$`)
+	dubboSide       = regexp.MustCompile(`"side"\s*:\s*"(provider|consumer)"`)
+	javaClass       = regexp.MustCompile(`^([\w$]+\.)+[A-Z][\w$]*$`)
 )
 
 func isMapping(k apiv1.ConfigKey) bool {
-	return k.Group == "mapping" && !fileName.MatchString(k.DataID)
+	return k.Group == "mapping" && javaClass.MatchString(k.DataID)
 }
 
 func isRevision(k apiv1.ConfigKey, text string) bool {
@@ -34,8 +35,8 @@ func isRevision(k apiv1.ConfigKey, text string) bool {
 
 // DubboMetadata reports whether Dubbo publishes this content anew at each start, so that losing it does no harm.
 func DubboMetadata(k apiv1.ConfigKey, text string) bool {
-	isObject := text == "" || strings.HasPrefix(text, "{")
-	return isObject && dubboDefinition.MatchString(k.DataID) && !fileName.MatchString(k.DataID) || isRevision(k, text)
+	fits := text == "" || strings.HasPrefix(text, "{") && (k.Group == "dubbo" || dubboSide.MatchString(text))
+	return fits && dubboDefinition.MatchString(k.DataID) || isRevision(k, text)
 }
 
 // MayShare reports whether Share can apply to a key, whatever its contents.

@@ -28,6 +28,7 @@ func (n *Node) status() report.NodeStatus {
 		s.GRPC = new(n.grpc.Roster().Status())
 	}
 	s.FeatureLevel, s.LevelWaitsFor = n.state.FeatureLevel(), n.raft.Membership().LevelWaitsFor()
+	s.AwaitsImport = n.configs.AwaitsImport()
 	_, s.Diverged = n.state.Diverged()
 	s.Services, s.Instances = n.state.Counts()
 	return s

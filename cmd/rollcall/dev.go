@@ -46,6 +46,11 @@ func confineToDev(flags *pflag.FlagSet, opts *server.Options) (err error) {
 		opts.PushAddr = net.JoinHostPort(host, "0")
 		annotate(flags.Lookup("push-addr"), sourceKey, devSource)
 	}
+	// A leftover setting names the file of a real node, which this one would append to and rotate.
+	if audit := flags.Lookup("audit-log"); audit.Changed && sourceOf(audit) != "flag" && opts.Audit.Path != "off" {
+		opts.Audit.Path = ""
+		annotate(audit, sourceKey, devSource)
+	}
 	if level := flags.Lookup("log-level"); !level.Changed {
 		opts.LogLevel = "warn"
 		annotate(level, sourceKey, devSource)

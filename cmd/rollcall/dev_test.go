@@ -190,3 +190,14 @@ func BenchmarkDevStart(b *testing.B) {
 		b.Errorf("ready after %s, want less than a second", mean)
 	}
 }
+
+func TestDev_LeavesTheAuditLogOfARealNodeAlone(t *testing.T) {
+	logs := t.TempDir()
+	p, _ := launch(t, freeport.FreeAddress(t), []string{"TMPDIR=" + t.TempDir(), "ROLLCALL_AUDIT_LOG=" + logs + "/audit.log"}, "--dev", "--grpc-addr", "off")
+	p.until(t, "takes a publish", func() bool {
+		_, text := p.ask(http.MethodPost, readConfig+"a&content=1")
+		return text == "true"
+	})
+	p.end(syscall.SIGTERM)
+	wantEntries(t, logs, 0)
+}

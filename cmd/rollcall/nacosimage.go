@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -40,9 +41,14 @@ func followNacosImage(flags *pflag.FlagSet, opts *server.Options, dev bool) (d n
 		opts.Auth = true
 		annotate(flags.Lookup("auth"), sourceKey, d.AuthBy)
 	}
-	if d.AwaitImport && opts.MaxFeatureLevel == levelWithoutHold {
-		d.Warnings = append(d.Warnings, fmt.Sprintf("--max-feature-level %d has no hold, so the node cannot wait for an import: "+
-			"remove the setting, or set --config-service=false", levelWithoutHold))
+	if d.AwaitImport && opts.MaxFeatureLevel == levelWithoutHold && !opts.NoConfigService {
+		problem := cli.Usagef("--max-feature-level %d has no hold, so a new cluster cannot wait for an import: "+
+			"remove the setting, or set --config-service=false", levelWithoutHold)
+		if node.Empty && !node.Joins {
+			err = errors.Join(err, problem)
+		} else { // it may belong to a cluster that has its configurations
+			d.Warnings = append(d.Warnings, problem.Error())
+		}
 	}
 	if _, missing := os.Stat(nacosVolume); missing == nil && !dev && filepath.Clean(opts.DataDir) == ownVolume {
 		d.Warnings = append(d.Warnings, fmt.Sprintf("%s is neither read nor written: mount a volume on %s, "+

@@ -84,3 +84,9 @@ func TestNacosImage_CheckShowsEverythingAndWritesNothing(t *testing.T) {
 	wantEntries(t, empty, 0)
 	checkCase{args: []string{"--data-dir", folderOf(t, "nacos-env.json", "{")}, code: 1, says: []string{"nacos-env.json is damaged"}}.run(t)
 }
+
+func TestNacosImage_RefusesALevelThatCannotWait(t *testing.T) {
+	database := map[string]string{"MYSQL_SERVICE_HOST": "db"}
+	checkCase{env: database, args: []string{"--max-feature-level=8"}, code: 2, says: []string{"cannot wait for an import"}}.run(t)
+	checkCase{env: database, args: []string{"--max-feature-level=8", "--config-service=false"}, says: []string{"are valid"}}.run(t)
+}

@@ -55,6 +55,7 @@ type Status struct {
 
 	FeatureLevel  uint32   `json:"featureLevel,omitempty"`
 	LevelWaitsFor []string `json:"levelWaitsFor,omitempty" doc:"Members that are older, hold the level or are down."`
+	AwaitsImport  bool     `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
 }
 
 // GRPCPort summarises a node's gRPC clients. Counters start at zero with the process.

@@ -26,6 +26,8 @@ type NodeStatus struct {
 	// FeatureLevel is the cluster's; LevelWaitsFor are the members that keep it from rising.
 	FeatureLevel  uint32
 	LevelWaitsFor []string
+	// AwaitsImport says that the node keeps Nacos' clients waiting for an import of configurations.
+	AwaitsImport bool
 	// FreeDisk is what is free in the data directory, in bytes; 0 when not known.
 	FreeDisk uint64
 	// Diverged is true once the node's state was found to differ from the leader's.

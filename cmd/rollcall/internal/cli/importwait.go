@@ -4,38 +4,85 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
-// EndImportWait follows an import of configurations. If the node has been waiting for one, it releases the hold,
-// unless clients would lose their last copies by that. incomplete says why the import is not the last, or is empty.
+// surveyTime is how long a node may take to collect the diagnostics of all members.
+const surveyTime = 8 * time.Second
+
+// EndImportWait follows an import of configurations. If the cluster has been waiting for one, it releases the hold,
+// unless clients could lose their last copies by that. incomplete says why the import is not the last, or is empty.
+// If the wait outlasts a complete import, the command goes on and fails at its end.
 func (s *Session) EndImportWait(ctx context.Context, incomplete string) error {
-	var hold apiv1.ConfigHold
-	path, release := api.Path("configs", "hold"), s.CommandLine("configs", "hold", "--release")
-	switch err := s.API.Get(ctx, path, nil, &hold); {
-	case api.IsNotFound(err), api.Status(err) == http.StatusForbidden: // an older node, or no administrator
-		return nil
+	switch waits, obstacle, err := s.importWait(ctx); {
 	case err != nil:
 		return Exitf(ExitFailure, "the configurations are stored, but the hold on absent ones cannot be read: %v\nRun the import again", err)
-	case !hold.AwaitsImport:
+	case !waits:
 		return nil
 	case incomplete != "":
-	case len(hold.Copies) > 0:
-		incomplete = fmt.Sprintf("clients listen to %s that only they have, such as %s",
-			output.Count(len(hold.Copies), "configuration"), hold.Copies[0].ConfigKey)
-	}
-	if incomplete != "" {
-		s.Note("The cluster still waits for an import, because %s. Clients get what is imported, but cannot publish, "+
-			"and other configurations are unavailable. Import the rest, or run: %s", incomplete, release)
+		s.noteStillWaits(incomplete)
+		return nil
+	case obstacle != "":
+		s.noteStillWaits(obstacle)
+		s.unmet = Exitf(ExitFailure, "the configurations are stored, but the cluster still waits, because %s", obstacle)
 		return nil
 	}
-	request := api.Request{Method: http.MethodDelete, Path: path, Query: api.Query("reason", "configurations imported"), Repeatable: true}
+	request := api.Request{Method: http.MethodDelete, Path: api.Path("configs", "hold"), Query: api.Query("reason", "configurations imported"), Repeatable: true}
 	if err := s.API.Do(ctx, request, nil); err != nil {
-		return Exitf(ExitFailure, "the configurations are stored, but the cluster may still wait for an import: %v\nRun %s", err, release)
+		return Exitf(ExitFailure, "the configurations are stored, but the cluster may still wait for an import: %v\nRun %s",
+			err, s.CommandLine("configs", "hold", "--release"))
 	}
 	s.Note("The cluster was waiting for this import, and now serves configurations as usual.")
 	return nil
+}
+
+// NoteImportWait is for a command that users may take for an import. It says nothing if the node cannot be asked.
+func (s *Session) NoteImportWait(ctx context.Context) {
+	if waits, _ := s.nodeAwaitsImport(ctx); waits {
+		s.noteStillWaits("this command does not end the wait")
+	}
+}
+
+func (s *Session) noteStillWaits(because string) {
+	s.Note("The cluster still waits for an import, because %s. Clients get what is imported, but cannot publish, and other configurations "+
+		"are unavailable. As an administrator, import the rest, or run: %s", because, s.CommandLine("configs", "hold", "--release"))
+}
+
+// importWait reports whether a member waits for an import, and what, if anything, keeps this caller from ending that.
+func (s *Session) importWait(ctx context.Context) (waits bool, obstacle string, err error) {
+	var hold apiv1.ConfigHold
+	switch err := s.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); {
+	case api.IsNotFound(err): // an older node
+		return false, "", nil
+	case api.Status(err) == http.StatusForbidden:
+		waits, err = s.nodeAwaitsImport(ctx)
+		return waits, "only an administrator can end the wait", err
+	case err != nil:
+		return false, "", err
+	case len(hold.Copies) > 0:
+		obstacle = fmt.Sprintf("clients listen to %s that only they have, such as %s",
+			output.Count(len(hold.Copies), "configuration"), hold.Copies[0].ConfigKey)
+	case len(hold.Unanswered) > 0:
+		obstacle = strings.Join(hold.Unanswered, ", ") + " did not respond, and clients there may have the last copy of a configuration"
+	}
+	if hold.AwaitsImport || !hold.Set {
+		return hold.AwaitsImport, obstacle, nil
+	}
+	// This node may have started without the variables that make the others wait.
+	var all apiv1.Diagnostics
+	err = s.API.Do(ctx, api.Request{Method: http.MethodGet, Path: api.Path("diagnostics"), Hold: surveyTime}, &all)
+	return slices.ContainsFunc(all.Nodes, func(n apiv1.NodeDiagnostics) bool { return n.AwaitsImport }), obstacle, err
+}
+
+// nodeAwaitsImport needs no administrator.
+func (s *Session) nodeAwaitsImport(ctx context.Context) (bool, error) {
+	var status apiv1.Status
+	err := s.API.Get(ctx, api.Path("status"), nil, &status)
+	return status.AwaitsImport, err
 }

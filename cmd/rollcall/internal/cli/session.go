@@ -24,6 +24,8 @@ type Session struct {
 	Saved contexts.Context
 
 	answers input.Lines
+	// unmet fails a Remote command after it has printed its result, unless it is interrupted or fails anyway.
+	unmet error
 }
 
 // Action is the body of a command.
@@ -54,7 +56,10 @@ func Remote(cmd *cobra.Command, action Action) *cobra.Command {
 			return Usagef("%w", err)
 		}
 		defer s.API.Close()
-		return action(ctx, s, args)
+		if err := action(ctx, s, args); err != nil || ctx.Err() != nil {
+			return err
+		}
+		return s.unmet
 	})
 }
 

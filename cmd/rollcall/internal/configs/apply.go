@@ -199,5 +199,6 @@ func (b *batch) apply(ctx context.Context) (err error) {
 	if err != nil || b.given("dry-run") {
 		return err
 	}
+	b.NoteImportWait(ctx)
 	return b.await(ctx)
 }

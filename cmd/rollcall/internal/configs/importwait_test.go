@@ -1,14 +1,18 @@
 package configs
 
 import (
+	"io"
 	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/crypto/bcrypt"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -28,7 +32,7 @@ func TestImport_EndsTheWaitUnlessSomethingIsMissing(t *testing.T) {
 		{pack("G/a", "1"), "--keep-hold", "because --keep-hold", 0, 503},
 		{dump, "-n prod", "only a part", 0, 503},
 		{pack("G/bad.json", "{"), "", "could not be taken", cli.ExitDiffers, 503},
-		{dump, "", "such as public/G/db", 0, 503},
+		{dump, "", "such as public/G/db", cli.ExitFailure, 503},
 		{pack("G/db", "1"), "", "serves configurations as usual", 0, 404},
 	} {
 		s.Stdin = step.file
@@ -37,5 +41,61 @@ func TestImport_EndsTheWaitUnlessSomethingIsMissing(t *testing.T) {
 		if r.Code != step.code || !strings.Contains(r.Stderr, step.says) || err != nil || got.Status != step.absent {
 			t.Fatalf("%s: %+v, then %+v, %v", step.says, r, got, err)
 		}
+	}
+}
+
+// importing is a shell that talks to one node, and has a zip on its standard input.
+func importing(t *testing.T, address string) shell {
+	s := shell{Shell: clitest.New(t, func() []*cobra.Command { return []*cobra.Command{Command()} })}
+	t.Setenv("ROLLCALL_ADDR", address)
+	s.Stdin = pack("G/a", "1")
+	return s
+}
+
+func TestImport_SaysThatOnlyAnAdministratorEndsTheWait(t *testing.T) {
+	c := cluster.StartCalm(t, 1, func(o *server.Options) { o.AwaitConfigImport, o.Auth, o.Stdout = true, true, io.Discard })
+	m := c.Leader()
+	c.Until("accounts and configurations", func() bool { return m.Node.State().Accounts().Key != "" && m.Node.State().Configs() != nil })
+	hash, err := bcrypt.GenerateFromPassword([]byte("password"), bcrypt.MinCost)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, one := range []command.Command{
+		command.UserCreate{User: account.User{Name: "ann", Hash: string(hash)}},
+		command.RoleAdd{Binding: account.RoleBinding{Role: "dev", User: "ann"}},
+		command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: "dev:*:config/*", Action: "rw"}},
+	} {
+		if _, err := m.Node.Raft().Propose(t.Context(), one); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s := importing(t, m.HTTP)
+	t.Setenv("ROLLCALL_PASSWORD", "password")
+	s.write("folder/b", "1")
+	for line, code := range map[string]int{"import -": cli.ExitFailure, "import - --keep-hold": 0, "apply $DIR/folder": 0} {
+		s.Stdin = pack("G/a", "1")
+		if r := s.Exec("configs " + line + " --yes -n dev --user ann"); r.Code != code || !strings.Contains(r.Stderr, "still waits") || !strings.Contains(r.Stderr, "administrator") {
+			t.Errorf("%s: %+v", line, r)
+		}
+	}
+}
+
+func TestImport_EndsTheWaitThroughAnyNodeOnceAllRespond(t *testing.T) {
+	await := true
+	c := cluster.Start(t, 3, func(o *server.Options) { o.AwaitConfigImport = await })
+	c.WaitReady()
+	waiting, other := c.Leader(), c.Followers()[0]
+	c.Until("configurations", func() bool { return waiting.Node.State().Configs() != nil })
+	other.Stop()
+	if r := importing(t, waiting.HTTP).Exec("configs import - --yes"); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "still waits") {
+		t.Errorf("with the listeners of one member unknown: %+v", r)
+	}
+	await = false
+	other.Start()
+	c.WaitReady()
+	r := importing(t, other.HTTP).Exec("configs import - --yes")
+	got, err := waiting.Call(http.MethodGet, "/nacos/v1/cs/configs?group=G&dataId=absent", "")
+	if r.Code != 0 || !strings.Contains(r.Stderr, "as usual") || err != nil || got.Status != http.StatusNotFound {
+		t.Errorf("through a node that does not wait: %+v, then %+v, %v", r, got, err)
 	}
 }

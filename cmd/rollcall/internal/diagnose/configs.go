@@ -14,6 +14,13 @@ func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 		findings = append(findings, finding{"configurations", "", warned,
 			"the cluster started with Nacos' database variables and waits for an import; until then clients keep to their snapshots",
 			"run `rollcall configs import FILE` or `rollcall import --configs`, or do without by `rollcall configs hold --release`"})
+		for _, n := range nodes {
+			if !n.AwaitsImport && !n.ConfigServiceOff {
+				findings = append(findings, finding{"configurations", n.ID, warned,
+					"this node does not wait: it calls missing configurations absent, and clients that read one delete their snapshot",
+					"import now, or restart it with --config-service=false until then"})
+			}
+		}
 	} else if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ConfigHold }) {
 		findings = append(findings, finding{"configurations", "", warned,
 			"listeners reported configurations when this cluster had never had any, so it may have lost its data; they are left their copies",

@@ -25,3 +25,12 @@ func TestCheckConfigs_ReportsTheHoldOnce(t *testing.T) {
 		t.Errorf("got %+v", found)
 	}
 }
+
+func TestDoctor_NamesANodeThatLacksTheVariablesOfTheOthers(t *testing.T) {
+	nodes := []apiv1.NodeDiagnostics{{ID: "n1", Auth: true, ConfigHold: true, AwaitsImport: true}, {ID: "n2", ConfigHold: true}}
+	for says, found := range map[string][]finding{"absent": checkConfigs(nodes), "accounts are off": checkOpenNodes(nodes)} {
+		if last := found[len(found)-1]; last.Node != "n2" || !strings.Contains(last.Detail, says) {
+			t.Errorf("want %q of n2: %+v", says, found)
+		}
+	}
+}

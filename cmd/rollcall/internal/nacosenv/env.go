@@ -19,16 +19,20 @@ type Env func(name string) string
 func (e Env) value(name string) string { return input.Trim(strings.Trim(input.Trim(e(name)), `"'`)) }
 
 // authOption finds the property among the options of the JVM.
-var authOption = regexp.MustCompile(`-[D-]nacos\.core\.auth\.enabled=(\S*)`)
+var authOption = regexp.MustCompile(`-[D-]nacos\.core\.auth\.enabled=["']?([^\s"']*)`)
+
+// authVariables hold the property, or with JAVA_ in their names, options of the JVM.
+var authVariables = []string{"NACOS_AUTH_ENABLE", "NACOS_CORE_AUTH_ENABLED", "nacos.core.auth.enabled",
+	"JAVA_OPT", "JAVA_OPT_EXT", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"}
 
 // auth reads the image's variable and the other ways to set the property behind it; any that is true wins.
 // by names the deciding one, and is empty if none is set.
 func (e Env) auth() (on bool, by string, err error) {
-	for _, name := range []string{"NACOS_AUTH_ENABLE", "NACOS_CORE_AUTH_ENABLED", "nacos.core.auth.enabled", "JAVA_OPT", "JAVA_OPT_EXT"} {
+	for _, name := range authVariables {
 		text := e.value(name)
-		if option := authOption.FindStringSubmatch(text); option != nil {
-			text = option[1]
-		} else if strings.HasPrefix(name, "JAVA_") {
+		if options := authOption.FindAllStringSubmatch(text, -1); options != nil {
+			text = options[len(options)-1][1] // the JVM takes the last
+		} else if strings.Contains(name, "JAVA_") {
 			continue
 		}
 		switch strings.ToLower(text) { // Spring's spellings

@@ -67,7 +67,8 @@ func (d *Decision) decideAuth(env Env, n Node) error {
 	case n.Auth != nil:
 	case on && follows:
 		d.Auth, d.AuthBy = true, by
-		d.warn("%s turns accounts on, also at later starts without it. Nacos' users can log in once they are imported", by)
+		d.warn("%s turns accounts on, also at later starts without it. Nacos' users can log in once they are imported. "+
+			"Nacos' tokens are not accepted: restart the applications then, or some stay locked out for hours", by)
 	case d.Auth:
 		d.AuthBy = FileName
 		d.warn("accounts stay on, since NACOS_AUTH_ENABLE turned them on at an earlier start; only --auth=false (ROLLCALL_AUTH) turns them off")

@@ -39,6 +39,7 @@ func TestDecide(t *testing.T) {
 	}{
 		"no variables":         {"MODE=cluster;JVM_XMX=1g;JAVA_OPT=1;NACOS_APPLICATION_PORT=8848", empty, "", ""},
 		"accounts":             {auth, empty, "auth save", "turns accounts on"},
+		"old tokens":           {auth, empty, "auth save", "restart the applications"},
 		"the property":         {"NACOS_AUTH_ENABLE=false;NACOS_CORE_AUTH_ENABLED=true", empty, "auth save", "NACOS_CORE_AUTH_ENABLED"},
 		"a JVM option":         {"JAVA_OPT=-Dpassword=hunter2 -Dnacos.core.auth.enabled=true -Xss1m", empty, "auth save", "JAVA_OPT"},
 		"a repeated option":    {"JAVA_OPT=-Dnacos.core.auth.enabled=false -Dnacos.core.auth.enabled=true", empty, "auth save", "JAVA_OPT"},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
@@ -95,6 +96,9 @@ func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 		return rt.Handler(r)
 	}
 	if auth.Refused(err) {
+		if rt.Method == http.MethodPost && strings.HasSuffix(rt.Path, "/listener") {
+			s.opts.Configs.Service.RefusedListener(s.configCallers().Address(r))
+		}
 		if off := s.opts.Configs.Service.Available(); off != nil {
 			return &request.Error{Status: http.StatusServiceUnavailable, Text: off.Error()}
 		}

@@ -56,6 +56,8 @@ type NodeDiagnostics struct {
 	AwaitsImport     bool     `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
 	ConfigHold       bool     `json:"configHold,omitempty" doc:"Listeners are not told that configurations without history are gone."`
 	WideRoles        []string `json:"wideRoles,omitempty" doc:"Roles with a permission that covers configurations without naming them."`
+
+	LockedOutListener string `json:"lockedOutListener,omitempty" doc:"While an import is awaited: the address of a listener whose credentials were just refused."`
 }
 
 // OversizedList is a service whose list was too large for a gRPC client, and still is.

@@ -2,6 +2,7 @@ package configservice
 
 import (
 	"context"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -49,4 +50,27 @@ func (s *Service) holdForImport(ctx context.Context) error {
 		return notNow("the hold on absent configurations could not be set: " + err.Error())
 	}
 	return nil
+}
+
+// refusalMemory covers two repetitions of a refused listen, which Java's SDK sends at least every 5 s.
+const refusalMemory = 12 * time.Second
+
+// RefusedListener notes a listener with bad credentials, such as a token of Nacos. The hold cannot list its copies.
+func (s *Service) RefusedListener(address string) {
+	if !s.AwaitsImport() {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.refusedAt, s.refusedFrom = time.Now(), address
+}
+
+// LockedOutListener is the address of a listener that was refused in the last seconds of the wait, or empty.
+func (s *Service) LockedOutListener() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.refusedAt) > refusalMemory {
+		return ""
+	}
+	return s.refusedFrom
 }

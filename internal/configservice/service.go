@@ -72,6 +72,9 @@ type Service struct {
 	ended     endedListeners
 	// wantsHold says that a listener of this node has called for the hold.
 	wantsHold bool
+	// refusedAt and refusedFrom are the time and the address of the last call of RefusedListener.
+	refusedAt   time.Time
+	refusedFrom string
 }
 
 // New makes a service. Listeners are notified while Run runs.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -71,13 +70,20 @@ func (s *Session) importWait(ctx context.Context) (waits bool, obstacle string, 
 	case len(hold.Unanswered) > 0:
 		obstacle = strings.Join(hold.Unanswered, ", ") + " did not respond, and clients there may have the last copy of a configuration"
 	}
-	if hold.AwaitsImport || !hold.Set {
+	if !hold.Set || hold.AwaitsImport && obstacle != "" {
 		return hold.AwaitsImport, obstacle, nil
 	}
-	// This node may have started without the variables that make the others wait.
 	var all apiv1.Diagnostics
 	err = s.API.Do(ctx, api.Request{Method: http.MethodGet, Path: api.Path("diagnostics"), Hold: surveyTime}, &all)
-	return slices.ContainsFunc(all.Nodes, func(n apiv1.NodeDiagnostics) bool { return n.AwaitsImport }), obstacle, err
+	waits = hold.AwaitsImport
+	for _, n := range all.Nodes {
+		waits = waits || n.AwaitsImport // this node may have started without the variables of the others
+		if n.LockedOutListener != "" && obstacle == "" {
+			obstacle = "a listener at " + n.LockedOutListener + " has not logged in yet, and may have the last copy of a configuration " +
+				"(import its account, and repeat this import in a minute; older SDKs need a restart)"
+		}
+	}
+	return waits, obstacle, err
 }
 
 // nodeAwaitsImport needs no administrator.

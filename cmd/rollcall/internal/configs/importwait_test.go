@@ -52,7 +52,8 @@ func importing(t *testing.T, address string) shell {
 	return s
 }
 
-func TestImport_SaysThatOnlyAnAdministratorEndsTheWait(t *testing.T) {
+// waitingWithAccounts starts a node that waits for an import, and has the users ann and admin.
+func waitingWithAccounts(t *testing.T) *cluster.Member {
 	c := cluster.StartCalm(t, 1, func(o *server.Options) { o.AwaitConfigImport, o.Auth, o.Stdout = true, true, io.Discard })
 	m := c.Leader()
 	c.Until("accounts and configurations", func() bool { return m.Node.State().Accounts().Key != "" && m.Node.State().Configs() != nil })
@@ -62,6 +63,7 @@ func TestImport_SaysThatOnlyAnAdministratorEndsTheWait(t *testing.T) {
 	}
 	for _, one := range []command.Command{
 		command.UserCreate{User: account.User{Name: "ann", Hash: string(hash)}},
+		command.UserUpdate{User: account.User{Name: "admin", Hash: string(hash)}},
 		command.RoleAdd{Binding: account.RoleBinding{Role: "dev", User: "ann"}},
 		command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: "dev:*:config/*", Action: "rw"}},
 	} {
@@ -69,7 +71,31 @@ func TestImport_SaysThatOnlyAnAdministratorEndsTheWait(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s := importing(t, m.HTTP)
+	return m
+}
+
+func TestImport_LeavesTheWaitWhileListenersCannotLogIn(t *testing.T) {
+	for protocol, listen := range map[string]func(*cluster.Member){
+		"HTTP": func(m *cluster.Member) {
+			_, _ = m.Call(http.MethodPost, "/nacos/v1/cs/configs/listener?accessToken=old", "Listening-Configs=db%02G%02abc%01")
+		},
+		"gRPC": func(m *cluster.Member) {
+			grpcclient.Dial(t, m.Node.GRPC().Addr().String()).Call("ConfigBatchListenRequest", grpcclient.Object{"listen": true,
+				"configListenContexts": []grpcclient.Object{grpcclient.Config{Group: "G", DataID: "db"}.Holding("last copy")}})
+		},
+	} {
+		m := waitingWithAccounts(t)
+		s := importing(t, m.HTTP)
+		t.Setenv("ROLLCALL_PASSWORD", "password")
+		listen(m)
+		if r := s.Exec("configs import - --yes --user admin"); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "not logged in") {
+			t.Errorf("%s: %+v", protocol, r)
+		}
+	}
+}
+
+func TestImport_SaysThatOnlyAnAdministratorEndsTheWait(t *testing.T) {
+	s := importing(t, waitingWithAccounts(t).HTTP)
 	t.Setenv("ROLLCALL_PASSWORD", "password")
 	s.write("folder/b", "1")
 	for line, code := range map[string]int{"import -": cli.ExitFailure, "import - --keep-hold": 0, "apply $DIR/folder": 0} {

@@ -135,7 +135,8 @@ func TestDev_FailsOnABadSeed(t *testing.T) {
 	files := folderOf(t, "cut.sql", insert+"('a', 'G", "row.sql", insert+"('a', 'G', '1', ''), ('b', 'G', now(), '');", "a.yaml", "a: 1", "cut.zip", "PK\x03\x04")
 	seeds := map[string]string{
 		"": "neither may be empty", "=" + files: "neither may be empty", files + "/none": "no such file", t.TempDir(): "holds no configuration",
-		files + "/cut.sql": "cut off", files + "/row.sql": "public/G/b: line 1", files + "/a.yaml": "is not a zip", files + "/cut.zip": "cut.zip: ",
+		files + "/cut.sql": "cut off", files + "/row.sql": "public/G/b: line 1", files + "/./row.sql": "start without it",
+		files + "/a.yaml": "is not a zip", files + "/cut.zip": "cut.zip: ",
 		"prod=" + files + "/row.sql": "its own namespaces", "a b=" + files: "namespace", folderOf(t, "a", "1", "b.json", "{"): "b.json: not valid JSON",
 	}
 	temporary := t.TempDir()

@@ -54,6 +54,9 @@ func ReadSeed(cmd *cobra.Command, value string) (*Seed, error) {
 	for _, item := range skipped {
 		err = errors.Join(err, cli.Usagef("%s: %s", item.Name, item.Reason))
 	}
+	if err != nil {
+		err = errors.Join(err, errors.New("a seed is taken whole: to use the rest of this file, start without it and run rollcall configs import"))
+	}
 	return seed, err
 }
 

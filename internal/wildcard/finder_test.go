@@ -22,8 +22,8 @@ func TestFinder_FindsAPatternInAnyCaseAcrossWindows(t *testing.T) {
 
 func TestFinder_DoesNotCopyTheText(t *testing.T) {
 	finder, text := NewFinder("absent"), strings.Repeat("Key=Value\n", 20_000)
-	finder.In(text)
-	if allocs := testing.AllocsPerRun(1, func() { finder.In(text) }); allocs > 0 || cap(finder.folded) > 2*window {
+	// The count includes what the runtime allocates meanwhile. Over many runs that rounds down to 0, and a copy does not.
+	if allocs := testing.AllocsPerRun(20, func() { finder.In(text) }); allocs > 0 || cap(finder.folded) > 2*window {
 		t.Errorf("%v allocations, a buffer of %d bytes", allocs, cap(finder.folded))
 	}
 }

@@ -49,3 +49,15 @@ func TestAdmins_OneWhoCanLogInRemains(t *testing.T) {
 		t.Error("the digest is not that of the records")
 	}
 }
+
+func TestAdmins_NoneIsNeededBeforeAccountsAreOn(t *testing.T) {
+	n := newNode(t)
+	n.ok(command.FeatureLevel{Level: command.LevelAdmins})
+	n.ok(command.UserCreate{User: testUser("alice")})
+	n.ok(command.AdminSet{User: "alice", Admin: true})
+	n.ok(command.AdminSet{User: "alice"})
+	n.ok(command.AuthInit{Key: testAuthKey, Admin: testUser("admin")})
+	if a := n.Accounts(); a.Has("alice", account.RoleAdmin) || !a.Has("admin", account.RoleAdmin) {
+		t.Errorf("%+v", a.Bindings)
+	}
+}

@@ -11,7 +11,8 @@ import (
 const NoPassword = "$2a$10$......................!!!!!!!!!!!!!!!!!!!!!!!!!!!!!!!"
 
 // SetAdmin is a with RoleAdmin given to a user or taken away; a itself when that changes nothing.
-// No such user: ErrUserNotFound. Taking it away is ErrInvalid unless another administrator has a password.
+// No such user: ErrUserNotFound. Taking it away is ErrInvalid unless another administrator has a password,
+// or Init is yet to make one.
 func (a *Accounts) SetAdmin(user string, admin bool) (*Accounts, error) {
 	if _, found := a.User(user); !found {
 		return a, registry.ErrUserNotFound
@@ -25,7 +26,7 @@ func (a *Accounts) SetAdmin(user string, admin bool) (*Accounts, error) {
 	}
 	next := *a
 	next.Bindings = without(a.Bindings, b)
-	if !slices.ContainsFunc(a.Users, func(u User) bool { return u.Hash != NoPassword && next.Has(u.Name, RoleAdmin) }) {
+	if a.Key != "" && !slices.ContainsFunc(a.Users, func(u User) bool { return u.Hash != NoPassword && next.Has(u.Name, RoleAdmin) }) {
 		return a, registry.Invalid("username", user, "is the last administrator: first give "+RoleAdmin+" to another user who has a password")
 	}
 	return &next, nil

@@ -31,6 +31,9 @@ func (a *API) importUser(c *rest.Call, in *struct{ Body apiv1.ImportedUser }) (a
 	if err := account.ValidateUser(user); err != nil {
 		return apiv1.Result{}, err
 	}
+	if err := c.Request.CatchUp(c); err != nil { // the password may just have been changed through another node
+		return apiv1.Result{}, err
+	}
 	switch present, found := a.Accounts().User(user.Name); {
 	case present == user:
 		return apiv1.Result{}, nil

@@ -99,3 +99,16 @@ func BenchmarkLists(b *testing.B) {
 		})
 	}
 }
+
+func TestImportUser_AFollowerThatIsBehindDoesNotJudgeByItsOldPassword(t *testing.T) {
+	nodes := cluster.StartCalm(t, 3, nil)
+	leader, behind := nodes.Leader(), nodes.Followers()[0]
+	importOld := call{method: "POST", target: "/users/import", body: `{"user":"ann","hash":"$2a$04$` + strings.Repeat("a", 53) + `"}`}
+	newClient(t, leader).await(importOld, 200, "")
+	nodes.Sync()
+	nodes.Link(leader, behind, cluster.Fault{Drop: true})
+	newClient(t, leader).await(call{method: "PUT", target: "/user?user=ann", body: `{"password":"newer"}`}, 200, "")
+	if a := newClient(t, behind).send(importOld); a.Status == http.StatusOK {
+		t.Errorf("ann has another password, but the import is done: %s", a.Body)
+	}
+}

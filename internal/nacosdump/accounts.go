@@ -22,6 +22,8 @@ var (
 // ErrNoAccounts says that a file has no users, whether or not it is SQL.
 var ErrNoAccounts = errors.New("no rows of Nacos' table users")
 
+var errNoPermissions = errors.New("it has roles, but no table permissions: dump the tables users, roles and permissions together, with their definitions")
+
 // Accounts are the rows of the tables users, roles and permissions. They are not validated.
 type Accounts struct {
 	Users       []account.User
@@ -46,6 +48,10 @@ func ReadAccounts(from io.Reader, limits Limits) (*Accounts, error) {
 	for _, r := range rows.of[roleTable] {
 		all.Bindings = append(all.Bindings, account.RoleBinding{User: r[0], Role: r[1]})
 	}
+	needsPermissions := slices.ContainsFunc(all.Bindings, func(b account.RoleBinding) bool { return b.Role != account.RoleAdmin })
+	if needsPermissions && !rows.hasRows(permissionTable) && !rows.permissionsDefined {
+		return nil, errNoPermissions
+	}
 	for _, r := range rows.of[permissionTable] {
 		all.Permissions = append(all.Permissions, account.Permission{Role: r[0], Resource: r[1], Action: r[2]})
 	}
@@ -60,6 +66,8 @@ type accountRows struct {
 	of          map[*table][][]string
 	userAt      map[string]int
 	uncommitted bool
+	// permissionsDefined tells an empty table from one that was left out of the dump.
+	permissionsDefined bool
 }
 
 func (a *accountRows) add(t *table, r row, onDuplicate duplicates) error {
@@ -110,6 +118,10 @@ func (a *accountRows) endInsert(updateLine int) error {
 }
 
 func (a *accountRows) hasRows(t *table) bool { return len(a.of[t]) > 0 }
+
+func (a *accountRows) create(t *table) {
+	a.permissionsDefined = a.permissionsDefined || t == permissionTable
+}
 
 func (a *accountRows) drop(t *table, _ int) {
 	if delete(a.of, t); t == userTable {

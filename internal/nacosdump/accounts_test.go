@@ -10,11 +10,15 @@ func TestReadAccounts(t *testing.T) {
 	const (
 		ann    = "INSERT INTO users (username, password, enabled) VALUES ('ann', '$2a$10$one', TRUE);\n"
 		rights = "insert into `roles` values ('ann','dev');\nINSERT INTO permissions VALUES ('dev',':*:*','rw');\n"
+
+		noPermissions = "CREATE TABLE permissions (role text, resource text, action text);"
 	)
 	for _, tc := range []struct{ sql, want string }{
 		{ann + rights, "&{[{ann $2a$10$one}] [{dev ann}] [{dev :*:* rw}]}"},
 		{"CREATE TABLE users (enabled bit, password text, username text);\nINSERT INTO users VALUES (b'0','x','bob');", "&{[{bob x}] [] []}"},
-		{strings.ReplaceAll(ann, " ", "\u00a0") + "\u3000INSERT roles VALUES ('ann','a\u00a0b');", "&{[{ann $2a$10$one}] [{a\u00a0b ann}] []}"},
+		{strings.ReplaceAll(ann, " ", "\u00a0") + "\u3000INSERT roles VALUES ('ann','a\u00a0b');" + noPermissions, "&{[{ann $2a$10$one}] [{a\u00a0b ann}] []}"},
+		{ann + "INSERT roles VALUES ('ann','ROLE_ADMIN');", "[{ROLE_ADMIN ann}] []}"},
+		{ann + "INSERT roles VALUES ('ann','dev');", "no table permissions"},
 		{"DELETE FROM users;" + ann + ann + "UPDATE config_info SET content = 1;", "&{[{ann $2a$10$one}] [] []}"},
 		{ann + "REPLACE users VALUES ('ann','two',1); INSERT IGNORE users VALUES ('ann','three',1);", "&{[{ann two}] [] []}"},
 		{ann + rights + "DROP TABLE users, roles; INSERT INTO users VALUES ('ann','two',1);", "&{[{ann two}] [] [{dev :*:* rw}]}"},

@@ -20,6 +20,7 @@ type sink interface {
 	endInsert(updateLine int) error
 	skip(Skipped) error
 	hasRows(*table) bool
+	create(*table)
 	drop(t *table, line int)
 	commit()
 	rollback(line int) error
@@ -186,6 +187,7 @@ func (p *parser) create() error {
 		p.skipElement()
 	}
 	p.layouts[t.name] = columns
+	p.into.create(t)
 	return nil
 }
 

@@ -89,6 +89,8 @@ func (p *parser) isSource(database string) bool {
 
 func (c *collector) hasRows(t *table) bool { return c.filled[t] }
 
+func (c *collector) create(*table) {}
+
 func (c *collector) endInsert(updateLine int) error {
 	if updateLine > 0 {
 		withhold(c.repeated, fmt.Sprintf("ON DUPLICATE KEY UPDATE at line %d would change it, and is not executed: load the file into MySQL and dump that", updateLine))

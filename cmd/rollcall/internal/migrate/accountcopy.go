@@ -85,9 +85,11 @@ func (a *accounts) unwanted() map[string]bool {
 
 func (a *accounts) recordCopied() {
 	for _, name := range accountsync.Copied(a.theirs, a.ours) {
-		a.record.Entries[userEntry(name)] = "copied"
+		a.recordUser(name)
 	}
 }
+
+func (a *accounts) recordUser(name string) { a.record.Entries[userEntry(name)] = "copied" }
 
 func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
 	choices := accountsync.Choices{Admins: admins, Skip: a.unwanted()}
@@ -142,6 +144,9 @@ func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error
 		a.recordCopied()
 		unwanted := a.unwanted()
 		steps = slices.DeleteFunc(steps, func(s accountsync.Step) bool { return unwanted[accountsync.ID(s.Kind, s.Name)] })
+		for _, s := range steps {
+			a.recordUser(s.Name)
+		}
 	}
 	for _, f := range refused {
 		r.Failed = append(r.Failed, manifest.Failed(f.Kind, f.Name, errors.New(f.Detail)))

@@ -278,6 +278,33 @@ func TestImport_OfNamesRecordsUsersAndHonoursKeep(t *testing.T) {
 	}
 }
 
+func TestSwitchOff_NoticesTheDeletionOfAUserWhoseNameWasCopied(t *testing.T) {
+	theirs, ours, sh := startGuarded(t)
+	var nacos listedAccounts
+	nacos.set("users ann " + hashOf("old"))
+	source := nacos.before(theirs)
+	sh.Must("import --configs " + source)
+	ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
+	nacos.set()
+	if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || !strings.Contains(f[0].Detail, "deleted in Nacos") {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestImport_NacosAdministratorKeepsANarrowerRole(t *testing.T) {
+	theirs, ours, sh := startGuarded(t)
+	var nacos listedAccounts
+	source, others := nacos.before(theirs), append(shopRows(), "roles boss ROLE_ADMIN")
+	nacos.set(append(others, "users boss "+hashOf("nacos"))...)
+	sh.Fails("import --accounts "+source, 1, "user/boss")
+	ours.must("POST", "/auth/roles?role=sellers&username=boss")
+	nacos.set(append(others, "users boss "+hashOf("new"))...)
+	sh.Must("import --accounts " + source)
+	if boss := ours.as("boss", "new"); !boss.may(readProd) || boss.may(administer) {
+		t.Error("boss must have the password from Nacos, and only the role from rollcall")
+	}
+}
+
 func TestImport_FailsForAccessThatDidNotMove(t *testing.T) {
 	theirs, ours, sh := startGuarded(t)
 	var nacos listedAccounts

@@ -145,6 +145,7 @@ func (m *migration) writeAll(ctx context.Context, s *survey, f importFlags, r *c
 	if s.overlaps() {
 		s.presumeCopied()
 	}
+	s.extendRecord()
 	var due []item
 	for _, it := range s.items {
 		switch s.remember(it); {

@@ -45,7 +45,7 @@ The keys by which Dubbo's consumers find providers cross in both directions.
 
 --take and --keep settle differences that compare has named, and change nothing else. Both can
 be repeated, and * stands for any text. With --take, * selects only differences that block, and
-no deletion. Accounts are named user/NAME and role/NAME.`,
+neither a deletion nor an instance with an override. Accounts are named user/NAME and role/NAME.`,
 		Example: `  rollcall import nacos://nacos.internal --configs --dry-run
   rollcall import nacos://admin@n1,n2,n3 -n public,prod
   rollcall import nacos.sql --accounts --admin nacos

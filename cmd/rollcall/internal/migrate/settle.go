@@ -54,7 +54,7 @@ func (r *settled) render(t *output.Text) {
 type candidate struct {
 	name    string
 	account bool
-	// delicate says that Nacos' side is a deletion, or undoes something that blocks nothing, such as a drain.
+	// delicate says that Nacos' side deletes something, clears an override such as a drain, or undoes what blocks nothing.
 	delicate bool
 }
 
@@ -77,6 +77,27 @@ func (all candidates) selectedBy(pattern, side string) (names []string) {
 	return names
 }
 
+func (s *survey) differing() (all candidates) {
+	for _, it := range s.items {
+		if found, differs := s.judge(it); differs && !it.own() {
+			all = append(all, candidate{name: it.Name, delicate: !found.Blocks || it.Removes() || it.Override != nil})
+		}
+	}
+	return all
+}
+
+// differingConfigs judges a key by all its items: one of Dubbo's has two if each side lacks a provider.
+func differingConfigs(items []configsync.Item) (all candidates) {
+	delicate := map[apiv1.ConfigKey]bool{}
+	for _, c := range items {
+		delicate[c.ConfigKey] = delicate[c.ConfigKey] || !configFinding(c).Blocks || c.Gone
+	}
+	for _, c := range items {
+		all = append(all, candidate{name: c.ConfigKey.String(), delicate: delicate[c.ConfigKey]})
+	}
+	return all
+}
+
 // choose maps the names that the flags select to the winning side.
 func choose(f importFlags, all candidates) (map[string]string, error) {
 	winners := map[string]string{}
@@ -89,7 +110,7 @@ func choose(f importFlags, all candidates) (map[string]string, error) {
 		if len(names) == 0 {
 			return nil, cli.Exitf(cli.ExitNotFound, "%s %q: no difference to settle has this name, so nothing was changed; "+
 				"rollcall compare SOURCE --all --configs lists the names.\n"+
-				"A pattern selects accounts only if it begins with user/ or role/, and takes only differences that block and delete nothing", flag, pattern)
+				"A pattern selects accounts only if it begins with user/ or role/, and takes only differences that block, without a deletion or an override", flag, pattern)
 		}
 		for _, name := range names {
 			if cmp.Or(winners[name], side) != side {
@@ -113,15 +134,7 @@ func (m *migration) settle(ctx context.Context, f importFlags) error {
 			return err
 		}
 	}
-	var differing candidates
-	for _, it := range s.items {
-		if found, differs := s.judge(it); differs && !s.own(it) {
-			differing = append(differing, candidate{name: it.Name, delicate: !found.Blocks || it.Removes()})
-		}
-	}
-	for _, c := range configs.Items {
-		differing = append(differing, candidate{name: c.ConfigKey.String(), delicate: !configFinding(c).Blocks || c.Gone})
-	}
+	differing := slices.Concat(s.differing(), differingConfigs(configs.Items))
 	var users *accounts
 	if slices.ContainsFunc(slices.Concat(f.take, f.keep), func(name string) bool { return namesAccount(name) && !differing.has(name) }) {
 		if users, err = m.readAccounts(ctx); err != nil {
@@ -156,6 +169,7 @@ func (m *migration) printSettled(r *settled) error {
 
 func (m *migration) settleItems(ctx context.Context, s *survey, winners map[string]string, r *settled) error {
 	s.presumeCopied()
+	s.extendRecord()
 	for _, it := range s.items {
 		found, _ := s.judge(it)
 		d := decision{Kind: it.Kind, Name: it.Name, Detail: found.Detail, Winner: winners[it.Name]}

@@ -28,7 +28,8 @@ func TestSettle_ChangesOnlyWhatIsNamed(t *testing.T) {
 	sh.Mask(`(?m)^  (Nacos|Keys|Tagged) .*\n`, "")
 	for _, line := range []string{
 		"compare --switch-off", "import --take * --dry-run", "import --take public/G/c0 --keep typo", "import --take */c0 --keep */G/*",
-		"import --take public/G/c0 --overwrite", "import --take public/G/c0 --keep public/G/c1", "import --take *@@s0* --keep *@@s1*",
+		"import --take public/G/c0 --overwrite", "import --take public/G/c0 --keep public/G/c1", "import --take *@@s0*",
+		`import --take "public/DEFAULT_GROUP@@s0 127.0.0.1:1 B" --keep *@@s1*`,
 		"import --configs", "compare --switch-off",
 	} {
 		sh.Record(line+" SOURCE", sh.Exec(line+" "+source))
@@ -64,6 +65,26 @@ func TestSwitchOff_NoticesARemovalAfterAnImportWithoutARecord(t *testing.T) {
 	}
 	if v := verdictOf(sh, source); !v.Safe || len(ours.list("s0")) != 1 {
 		t.Errorf("%+v", v)
+	}
+}
+
+func TestSwitchOff_ARecordOfOneNamespaceSaysNothingOfOthers(t *testing.T) {
+	theirs, ours := startPair(t)
+	theirs.send(0, fixture[0], "POST "+aHost)
+	sh, source := ours.shell(t), theirs.idleSource()
+	sh.Must("import " + source)
+	sh.Must("import --configs -n n0 " + source)
+	theirs.send(0, "DELETE "+aHost)
+	ours.instance("POST", "own", "127.0.0.1", "&ephemeral=false&namespaceId=n0")
+	for _, next := range []string{"import --configs ", "import --keep * "} {
+		if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || f[0].Name != numbered(hostName, 0) {
+			t.Errorf("before %s: %+v", next, f)
+		}
+		sh.Must(next + source)
+	}
+	ours.instance("POST", "later", "127.0.0.1", "&ephemeral=false")
+	if v := verdictOf(sh, source); !v.Safe {
+		t.Errorf("%+v", v.Findings)
 	}
 }
 
@@ -139,6 +160,8 @@ func TestSettle_APatternDeletesNothing(t *testing.T) {
 	sh.Must("import --configs " + source)
 	theirs.send(0, "DELETE "+aHost, "POST "+aConfig+"&content=1")
 	ours.store("mapping/a.New", "new")
+	theirs.store("mapping/a.Both", "old,theirs")
+	ours.store("mapping/a.Both", "old,ours")
 	if out := sh.Must("import --take * " + source); strings.Contains(out, "mapping") || len(ours.list("s0")) != 1 {
 		t.Error(out)
 	}

@@ -27,8 +27,15 @@ type survey struct {
 type item struct {
 	manifest.Pair
 	recorded, kept bool
-	fingerprint    string
+	// tracked says that the record would have the item if an import had copied it.
+	tracked     bool
+	fingerprint string
 }
+
+// partialEntry marks a record that began with --namespace. It tracks only the namespaces that have a namespaceEntry.
+const partialEntry = "partial"
+
+func namespaceEntry(id string) string { return plan.ShortHash("tracked " + id) }
 
 func (it item) id() string { return plan.ShortHash(it.Kind + " " + it.Name) }
 
@@ -56,7 +63,7 @@ func (m *migration) survey(ctx context.Context, from inventory) (*survey, error)
 		return nil, err
 	}
 	for _, p := range pairs {
-		it := item{Pair: p}
+		it := item{Pair: p, tracked: s.tracks(p.Request().Query.Get("namespace"))}
 		if it.fingerprint, err = fingerprint(p); err != nil {
 			return nil, err
 		}
@@ -86,7 +93,23 @@ func (s *survey) remember(it item) {
 }
 
 // own reports whether an item is known never to have been in Nacos.
-func (s *survey) own(it item) bool { return it.Removes() && !it.recorded && s.record.AnySourceHas() }
+func (it item) own() bool { return it.Removes() && !it.recorded && it.tracked }
+
+func (s *survey) tracks(namespace string) bool {
+	return s.record.AnySourceHas() && (s.record.Entries[partialEntry] == "" || s.record.Entries[namespaceEntry(namespace)] != "")
+}
+
+// extendRecord makes the record track the namespaces of this survey.
+func (s *survey) extendRecord() {
+	if len(s.Scope) == 0 {
+		delete(s.record.Entries, partialEntry)
+	}
+	for _, id := range s.Scope {
+		if !s.tracks(id) {
+			s.record.Entries[partialEntry], s.record.Entries[namespaceEntry(id)] = "yes", "yes"
+		}
+	}
+}
 
 // keep records that rollcall's side of an item stands until Nacos' changes again.
 func (s *survey) keep(it item) {
@@ -97,7 +120,7 @@ func (s *survey) keep(it item) {
 // presumeCopied starts a record after imports that kept none. What only rollcall has may be their work.
 func (s *survey) presumeCopied() {
 	for _, it := range s.items {
-		if it.Removes() && !s.record.AnySourceHas() {
+		if it.Removes() && !it.tracked {
 			s.record.Entries[it.id()] = "/"
 		}
 	}
@@ -133,7 +156,7 @@ func (s *survey) judge(it item) (f finding, differs bool) {
 		detail, remedy = "its settings are not in rollcall", remedyImport
 	case it.Creates():
 		detail, remedy = "not in rollcall", remedyImport
-	case s.own(it):
+	case it.own():
 		detail = "only in rollcall"
 	case it.Removes() && it.Kind != "instance": // Nacos drops empty services and clusters by itself
 		detail = "not listed in Nacos"

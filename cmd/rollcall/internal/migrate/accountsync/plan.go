@@ -85,9 +85,10 @@ func (p pair) unfinished(name string) bool {
 	if name == firstAccount && !p.to.Enforced {
 		return false
 	}
-	return ours == nil || ours.noPassword && (theirs.admin || !ours.admin) && !slices.ContainsFunc(ours.roles, func(role string) bool {
+	widens := func(role string) bool {
 		return !slices.Contains(theirs.roles, role) || len(p.to.rightsOf(role).without(p.from.roles[role])) > 0
-	})
+	}
+	return ours == nil || ours.noPassword && (theirs.admin || !ours.admin && !slices.ContainsFunc(ours.roles, widens))
 }
 
 type planner struct {
@@ -147,10 +148,11 @@ func (p *planner) prepareUser(u *sourceUser) {
 		p.add(userStep(KindUser, apiv1.ImportedUser{User: u.Name}))
 		p.to.users[u.Name] = &targetUser{noPassword: true, fingerprint: pwhash.Fingerprint(account.NoPassword)}
 	}
-	ours := p.to.users[u.Name]
-	for _, role := range without(ours.roles, u.roles) {
-		p.add(bindingStep(http.MethodDelete, role, u.Name))
-		p.to.unbind(role, u.Name)
+	if !u.admin { // no role gives an administrator of Nacos more than it had
+		for _, role := range without(p.to.users[u.Name].roles, u.roles) {
+			p.add(bindingStep(http.MethodDelete, role, u.Name))
+			p.to.unbind(role, u.Name)
+		}
 	}
 	for _, role := range u.roles {
 		if p.usable[role] {

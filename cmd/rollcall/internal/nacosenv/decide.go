@@ -1,6 +1,7 @@
 package nacosenv
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -34,7 +35,7 @@ type Decision struct {
 }
 
 // Decide fails if the node must not start; the decision is complete all the same. The variables never change or
-// stop a node that was set up without them, as all nodes of earlier releases were.
+// stop a node that was set up without any of them, as all nodes of earlier releases were.
 func Decide(env Env, n Node) (d Decision, err error) {
 	if n.Kept != nil {
 		d.Record = *n.Kept
@@ -84,20 +85,21 @@ func (d *Decision) decideAuth(env Env, n Node) error {
 }
 
 func (d *Decision) decideCluster(env Env, n Node) error {
-	switch servers := env.servers(); {
-	case len(servers) < 2 || n.Joins:
+	switch c := env.cluster(); {
+	case c.size < 2 || n.Joins:
 	case strings.EqualFold(env.value("MODE"), "standalone"):
-		d.warn("NACOS_SERVERS is ignored with MODE=standalone, as in Nacos: this node does not look for the others")
+		d.warn("%s is ignored with MODE=standalone, as in Nacos: this node does not look for the others", c.by)
 	case !n.Empty:
-		d.warn("NACOS_SERVERS names %d servers and is ignored: this node keeps the cluster in its data directory, "+
-			"which `rollcall members` shows. An empty node would need --join", len(servers))
+		d.warn("%s names %d servers and is ignored: this node keeps the cluster in its data directory, "+
+			"which `rollcall members` shows. An empty node would need --join", c.by, c.size)
 	default:
-		return fmt.Errorf(`NACOS_SERVERS names %d servers, but --join is not set, so each would start a cluster of its own. Set on every node:
-  ROLLCALL_JOIN=%s (--join)
-  ROLLCALL_BOOTSTRAP_EXPECT=%[1]d (--bootstrap-expect)
+		join := cmp.Or(strings.Join(peerAddresses(c.servers), ","), fmt.Sprintf("HOST:%d of every node, separated by commas", peerPort))
+		return fmt.Errorf(`%[1]s names %[2]d servers, but --join is not set, so each would start a cluster of its own. Set on every node:
+  ROLLCALL_JOIN=%[3]s (--join)
+  ROLLCALL_BOOTSTRAP_EXPECT=%[2]d (--bootstrap-expect)
   ROLLCALL_ADVERTISE=the node's own address in that list (--advertise)
   ROLLCALL_CLUSTER_SECRET_FILE=a file from "rollcall secret", the same on all (--cluster-secret-file)
-For one node alone, remove NACOS_SERVERS or set MODE=standalone`, len(servers), strings.Join(peerAddresses(servers), ","))
+For one node alone, remove %[1]s or set MODE=standalone`, c.by, c.size, join)
 	}
 	return nil
 }

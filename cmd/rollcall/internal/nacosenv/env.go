@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/input"
@@ -22,7 +23,7 @@ func (e Env) value(name string) string { return input.Trim(strings.Trim(input.Tr
 var authOption = regexp.MustCompile(`-[D-]nacos\.core\.auth\.enabled=["']?([^\s"']*)`)
 
 // authVariables hold the property, or with JAVA_ in their names, options of the JVM.
-var authVariables = []string{"NACOS_AUTH_ENABLE", "NACOS_CORE_AUTH_ENABLED", "nacos.core.auth.enabled",
+var authVariables = []string{"NACOS_AUTH_ENABLE", "NACOS_CORE_AUTH_ENABLED", "nacos_core_auth_enabled", "nacos.core.auth.enabled",
 	"JAVA_OPT", "JAVA_OPT_EXT", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"}
 
 // auth reads the image's variable and the other ways to set the property behind it; any that is true wins.
@@ -48,9 +49,20 @@ func (e Env) auth() (on bool, by string, err error) {
 	return false, by, err
 }
 
-// servers are the distinct members of the Nacos cluster.
-func (e Env) servers() []string {
-	return slices.Compact(slices.Sorted(slices.Values(input.Addresses(e.value("NACOS_SERVERS")))))
+// cluster is what a variable says about the members of the Nacos cluster.
+type cluster struct {
+	by   string
+	size int
+	// servers is empty if only their number is known, as in Kubernetes manifests that find them by DNS.
+	servers []string
+}
+
+func (e Env) cluster() cluster {
+	servers := slices.Compact(slices.Sorted(slices.Values(input.Addresses(e.value("NACOS_SERVERS")))))
+	if replicas, err := strconv.Atoi(e.value("NACOS_REPLICAS")); err == nil && len(servers) < 2 {
+		return cluster{by: "NACOS_REPLICAS", size: replicas}
+	}
+	return cluster{"NACOS_SERVERS", len(servers), servers}
 }
 
 // database names a variable which says that Nacos kept its configurations in a database server, or is empty.

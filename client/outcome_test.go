@@ -180,9 +180,17 @@ func TestWriteConfig_OverGRPCIsNotRepeatedAfterALostResponse(t *testing.T) {
 	}
 }
 
-// A node without the configuration service declines every write, on both protocols.
+// Such a node declines every write, on both protocols.
 func TestWriteConfig_IsRepeatedWhileANodeDeclines(t *testing.T) {
-	nodes := cluster.StartCalm(t, 1, func(o *server.Options) { o.NoConfigService = true })
+	for name, tweak := range map[string]func(*server.Options){
+		"without the service":   func(o *server.Options) { o.NoConfigService = true },
+		"waiting for an import": func(o *server.Options) { o.AwaitConfigImport = true },
+	} {
+		t.Run(name, func(t *testing.T) { expectRepeatedWrites(t, cluster.StartCalm(t, 1, tweak)) })
+	}
+}
+
+func expectRepeatedWrites(t *testing.T, nodes *cluster.Cluster) {
 	at := targetOf(nodes)
 	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
 		attempts := prometheus.NewRegistry()

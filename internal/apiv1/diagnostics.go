@@ -57,7 +57,7 @@ type NodeDiagnostics struct {
 	ConfigHold       bool     `json:"configHold,omitempty" doc:"Listeners are not told that configurations without history are gone."`
 	WideRoles        []string `json:"wideRoles,omitempty" doc:"Roles with a permission that covers configurations without naming them."`
 
-	LockedOutListener string `json:"lockedOutListener,omitempty" doc:"While an import is awaited: the address of a listener whose credentials were just refused."`
+	LockedOutListener string `json:"lockedOutListener,omitempty" doc:"While an import is awaited: the address of a listener that was just refused for its credentials or permissions."`
 }
 
 // OversizedList is a service whose list was too large for a gRPC client, and still is.

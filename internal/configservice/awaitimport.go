@@ -12,7 +12,8 @@ import (
 // has been imported, and are unavailable for all else. A read would delete a snapshot, and a publish
 // would take the key from the content that is yet to come.
 
-var errAwaitsImport = notNow("the configurations of Nacos' database have not been imported yet: " +
+// The first three words tell the Go client that a write had no effect.
+var errAwaitsImport = notNow("the configuration service waits, because Nacos' database has not been imported yet: " +
 	"run `rollcall configs import FILE` or `rollcall import --configs`, or do without them by `rollcall configs hold --release`")
 
 // awaits is false in a cluster that had configurations before this node joined it. v may be nil.
@@ -55,7 +56,8 @@ func (s *Service) holdForImport(ctx context.Context) error {
 // refusalMemory covers two repetitions of a refused listen, which Java's SDK sends at least every 5 s.
 const refusalMemory = 12 * time.Second
 
-// RefusedListener notes a listener with bad credentials, such as a token of Nacos. The hold cannot list its copies.
+// RefusedListener notes a listener without permission, or with bad credentials such as a token of Nacos. The hold cannot
+// list its copies.
 func (s *Service) RefusedListener(address string) {
 	if !s.AwaitsImport() {
 		return
@@ -63,6 +65,15 @@ func (s *Service) RefusedListener(address string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.refusedAt, s.refusedFrom = time.Now(), address
+}
+
+// permitWatch is permit for a listener.
+func (a Access) permitWatch(l *Listener, k config.Key) error {
+	err := a.permit(k, false)
+	if err != nil {
+		a.gate.service.RefusedListener(l.client.Address)
+	}
+	return err
 }
 
 // LockedOutListener is the address of a listener that was refused in the last seconds of the wait, or empty.

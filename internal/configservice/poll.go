@@ -37,7 +37,7 @@ func (p *Poll) Watch(ctx context.Context, watches []Watch) (changed []Name, err 
 		if err := k.Validate(); err != nil {
 			return nil, err
 		}
-		if err := p.access.permit(k, false); err != nil {
+		if err := p.access.permitWatch(p.listener, k); err != nil {
 			return nil, err
 		}
 	}

@@ -31,7 +31,7 @@ type Dropped struct {
 func (a Access) Watch(ctx context.Context, l *Listener, watches []Watch) (changed []Name, dropped Dropped, err error) {
 	watches = slices.DeleteFunc(watches, func(w Watch) bool {
 		k := w.Key()
-		err := cmp.Or(a.permit(k, false), k.Validate())
+		err := cmp.Or(a.permitWatch(l, k), k.Validate())
 		if err != nil && dropped.Err == nil {
 			dropped = Dropped{w.Name, err}
 		}

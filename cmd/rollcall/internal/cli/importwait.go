@@ -68,22 +68,28 @@ func (s *Session) importWait(ctx context.Context) (waits bool, obstacle string, 
 		obstacle = fmt.Sprintf("clients listen to %s that only they have, such as %s",
 			output.Count(len(hold.Copies), "configuration"), hold.Copies[0].ConfigKey)
 	case len(hold.Unanswered) > 0:
-		obstacle = strings.Join(hold.Unanswered, ", ") + " did not respond, and clients there may have the last copy of a configuration"
+		obstacle = silentMembers(hold.Unanswered)
 	}
 	if !hold.Set || hold.AwaitsImport && obstacle != "" {
 		return hold.AwaitsImport, obstacle, nil
 	}
 	var all apiv1.Diagnostics
 	err = s.API.Do(ctx, api.Request{Method: http.MethodGet, Path: api.Path("diagnostics"), Hold: surveyTime}, &all)
-	waits = hold.AwaitsImport
+	if waits = hold.AwaitsImport; obstacle == "" && len(all.Unreachable) > 0 {
+		obstacle = silentMembers(all.Unreachable)
+	}
 	for _, n := range all.Nodes {
 		waits = waits || n.AwaitsImport // this node may have started without the variables of the others
 		if n.LockedOutListener != "" && obstacle == "" {
-			obstacle = "a listener at " + n.LockedOutListener + " has not logged in yet, and may have the last copy of a configuration " +
-				"(import its account, and repeat this import in a minute; older SDKs need a restart)"
+			obstacle = "a listener at " + n.LockedOutListener + " has not logged in yet or lacks a permission, and may have the last copy " +
+				"of a configuration (import its account and its rights, and repeat this import in a minute; older SDKs need a restart)"
 		}
 	}
 	return waits, obstacle, err
+}
+
+func silentMembers(ids []string) string {
+	return strings.Join(ids, ", ") + " did not respond, and clients there may have the last copy of a configuration"
 }
 
 // nodeAwaitsImport needs no administrator.

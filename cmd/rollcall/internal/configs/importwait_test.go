@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"encoding/json"
 	"io"
 	"net/http"
 	"strings"
@@ -74,22 +75,32 @@ func waitingWithAccounts(t *testing.T) *cluster.Member {
 	return m
 }
 
-func TestImport_LeavesTheWaitWhileListenersCannotLogIn(t *testing.T) {
-	for protocol, listen := range map[string]func(*cluster.Member){
-		"HTTP": func(m *cluster.Member) {
-			_, _ = m.Call(http.MethodPost, "/nacos/v1/cs/configs/listener?accessToken=old", "Listening-Configs=db%02G%02abc%01")
+func TestImport_LeavesTheWaitWhileListenersAreRefused(t *testing.T) {
+	for protocol, listen := range map[string]func(m *cluster.Member, token string){
+		"HTTP": func(m *cluster.Member, token string) {
+			_, _ = m.Call(http.MethodPost, "/nacos/v1/cs/configs/listener?accessToken="+token, "Listening-Configs=db%02G%02abc%01")
 		},
-		"gRPC": func(m *cluster.Member) {
-			grpcclient.Dial(t, m.Node.GRPC().Addr().String()).Call("ConfigBatchListenRequest", grpcclient.Object{"listen": true,
+		"gRPC": func(m *cluster.Member, token string) {
+			c := grpcclient.Dial(t, m.Node.GRPC().Addr().String())
+			c.Headers = map[string]string{"accessToken": token}
+			c.Call("ConfigBatchListenRequest", grpcclient.Object{"listen": true,
 				"configListenContexts": []grpcclient.Object{grpcclient.Config{Group: "G", DataID: "db"}.Holding("last copy")}})
 		},
 	} {
-		m := waitingWithAccounts(t)
-		s := importing(t, m.HTTP)
-		t.Setenv("ROLLCALL_PASSWORD", "password")
-		listen(m)
-		if r := s.Exec("configs import - --yes --user admin"); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "not logged in") {
-			t.Errorf("%s: %+v", protocol, r)
+		for _, loggedIn := range []bool{false, true} {
+			m := waitingWithAccounts(t)
+			login := struct{ AccessToken string }{"of-nacos"}
+			if loggedIn { // ann may not read the default namespace
+				if err := json.Unmarshal([]byte(m.Must(t, http.MethodPost, "/nacos/v1/auth/login", "username=ann&password=password")), &login); err != nil {
+					t.Fatal(err)
+				}
+			}
+			s := importing(t, m.HTTP)
+			t.Setenv("ROLLCALL_PASSWORD", "password")
+			listen(m, login.AccessToken)
+			if r := s.Exec("configs import - --yes --user admin"); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "a listener at 127.0.0.1") {
+				t.Errorf("%s, logged in %t: %+v", protocol, loggedIn, r)
+			}
 		}
 	}
 }

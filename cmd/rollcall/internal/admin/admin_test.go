@@ -107,6 +107,7 @@ func TestAccounts(t *testing.T) {
 		logoutRevokes(s, *password.Load())
 
 		s.LoseQuorum(c)
+		saveOnly(s, c.Members()[0])
 		s.Until("logout --timeout 200ms", func(r clitest.Result) bool { return strings.Contains(r.Stderr, "--local") })
 		s.Must("logout --local")
 		s.T.Setenv(cli.EnvPassword, *password.Load())
@@ -117,6 +118,20 @@ func TestAccounts(t *testing.T) {
 		s.Stdin = "another secret"
 		s.NeedLeader("accounts password bob")
 	})
+}
+
+// saveOnly leaves one node in the current context, whose addresses logout uses whatever the environment says.
+// The port of a stopped node may by now belong to another test's server.
+func saveOnly(s *clitest.Shell, m *cluster.Member) {
+	err := contexts.Update(func(f *contexts.File) error {
+		saved := f.Contexts[f.Current]
+		saved.Addrs = []string{m.HTTP}
+		f.Contexts[f.Current] = saved
+		return nil
+	})
+	if err != nil {
+		s.T.Fatal(err)
+	}
 }
 
 func useToken(s *clitest.Shell) {

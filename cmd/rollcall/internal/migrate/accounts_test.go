@@ -303,6 +303,9 @@ func TestImport_NacosAdministratorKeepsANarrowerRole(t *testing.T) {
 	if boss := ours.as("boss", "new"); !boss.may(readProd) || boss.may(administer) {
 		t.Error("boss must have the password from Nacos, and only the role from rollcall")
 	}
+	if sh.Must("import --take user/boss " + source); ours.as("boss", "new").may(readProd) {
+		t.Error("--take must remove the role")
+	}
 }
 
 func TestImport_FailsForAccessThatDidNotMove(t *testing.T) {

@@ -148,7 +148,7 @@ func (p *planner) prepareUser(u *sourceUser) {
 		p.add(userStep(KindUser, apiv1.ImportedUser{User: u.Name}))
 		p.to.users[u.Name] = &targetUser{noPassword: true, fingerprint: pwhash.Fingerprint(account.NoPassword)}
 	}
-	if !u.admin { // no role gives an administrator of Nacos more than it had
+	if !u.admin || p.Take[ID(KindUser, u.Name)] { // no role gives an administrator of Nacos more than it had
 		for _, role := range without(p.to.users[u.Name].roles, u.roles) {
 			p.add(bindingStep(http.MethodDelete, role, u.Name))
 			p.to.unbind(role, u.Name)

@@ -25,7 +25,7 @@ func genAccountsCommand(t *rapid.T) command.Command {
 	}
 	binding := account.RoleBinding{Role: rapid.SampledFrom([]string{"ops", "dev", account.RoleAdmin}).Draw(t, "role"), User: user.Name}
 	permission := account.Permission{Role: binding.Role, Resource: rapid.SampledFrom([]string{"*:*:*", "dev:*:*", ""}).Draw(t, "resource"), Action: "r"}
-	switch rapid.IntRange(0, 11).Draw(t, "about accounts") {
+	switch rapid.IntRange(0, 13).Draw(t, "about accounts") {
 	case 0:
 		return command.AuthInit{Key: testAuthKey, Admin: user}
 	case 1:
@@ -46,6 +46,12 @@ func genAccountsCommand(t *rapid.T) command.Command {
 		return command.TokenRevoke{Name: user.Name}
 	case 9:
 		return command.AdminSet{User: user.Name, Admin: rapid.Bool().Draw(t, "admin")}
+	case 11:
+		p := testPerson(user.Name, rapid.SampledFrom([]string{account.IssuerLDAP, "https://id"}).Draw(t, "issuer"), "1")
+		p.Roles = rapid.SampledFrom([][]string{nil, {"dev"}, {account.RoleAdmin, "ops"}}).Draw(t, "roles of groups")
+		return command.PersonSet{Person: p, Role: rapid.SampledFrom([]string{"", binding.Role}).Draw(t, "bound")}
+	case 12:
+		return command.PermissionAhead{Permission: permission}
 	case 10:
 		return command.Logout{User: user.Name, Login: account.Login{Expires: rapid.Int64Range(0, 3).Draw(t, "expires")}}
 	}

@@ -55,6 +55,7 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 		members.Endpoints(n.raft.Membership()),
 		backups.Endpoints(n.backups),
 		native.RebalanceEndpoints(n.balancer),
+		n.webhookEndpoints(),
 	)
 }
 
@@ -65,6 +66,6 @@ func (n *Node) registryEndpoints() []rest.Endpoint {
 		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(),
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}
-	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now}
+	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now, Namespaces: n.state}
 	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.auditEndpoints())
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/contextpath"
 	"github.com/rollcall-io/rollcall/internal/tracing"
+	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server/https"
 	"github.com/rollcall-io/rollcall/server/peerauth"
@@ -129,6 +130,11 @@ type Options struct {
 	Backup schedule.Settings
 	// BackupRecipients are the keys to which scheduled backups are encrypted; without any they are plain.
 	BackupRecipients []age.Recipient
+
+	// Webhooks are off unless there are any.
+	Webhooks webhook.Settings
+	// ExternalURL is the URL under which people reach the cluster, such as https://rollcall.example.com.
+	ExternalURL string
 
 	// DNS is off unless it has an address.
 	DNS dnsapi.Settings

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"maps"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -28,6 +29,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		return n.monitor.HandleBeats(ctx, b)
 	}
 	o.QueryHandlers = n.queryHandlers()
+	maps.Copy(o.QueryHandlers, n.webhookQueries())
 	o.LeaderJobs = []raftnode.LeaderJob{
 		func(ctx context.Context, term uint64) { n.monitor.Lead(ctx, term) },
 		func(ctx context.Context, term uint64) { n.sessions.Lead(ctx, term) },
@@ -36,6 +38,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		func(ctx context.Context, _ uint64) { n.budgets.Refresh(ctx) },
 		n.expireOverrides,
 		n.leadUpgrade,
+		n.deliverWebhooks,
 	}
 	o.Unchanged = n.unchanged
 	o.Gate = admission.New(n.state.Meter(), admission.Budget{Bytes: n.opts.stateBudget()}, metrics)

@@ -69,6 +69,7 @@ type Node struct {
 	recorder  *audit.Recorder
 	backups   *backup.Service
 	schedule  *schedule.Scheduler
+	webhooks  webhooks
 
 	// epoch is that of this start: milliseconds since 1970.
 	epoch    uint64
@@ -153,6 +154,9 @@ func (n *Node) assemble() (err error) {
 		return err
 	}
 	if n.pusher, err = n.newPusher(metrics); err != nil {
+		return err
+	}
+	if err = n.newWebhooks(metrics); err != nil {
 		return err
 	}
 	n.balancer = n.newBalancer()

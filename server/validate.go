@@ -38,7 +38,7 @@ func (o Options) Validate() error {
 		add("--node-id %q: must be 1 to 64 letters, digits and . _ -", o.NodeID)
 	}
 	o.validateAddresses(add)
-	bad = append(bad, o.DNS.Validate(), o.HTTPS.Validate(), o.Audit.Validate(), o.Backup.Validate(), o.Trace.Validate())
+	bad = append(bad, o.DNS.Validate(), o.HTTPS.Validate(), o.Audit.Validate(), o.Backup.Validate(), o.Trace.Validate(), o.Webhooks.Validate())
 	o.validateCluster(add)
 	o.validateNumbers(add)
 	if store.Backend(o.LogStore).Validate() != nil {

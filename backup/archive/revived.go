@@ -49,6 +49,8 @@ func (a *accountSet) add(r record) error {
 		a.Tokens = append(a.Tokens, decoded.APIToken)
 	case codec.RecordLogouts:
 		a.Logouts = append(a.Logouts, decoded.Logouts)
+	case codec.RecordPerson:
+		a.People = append(a.People, decoded.Person)
 	}
 	return err
 }
@@ -61,7 +63,8 @@ func revived(live, restored *account.Accounts, now time.Time) *Revived {
 			r.Users = append(r.Users, user.Name)
 		case present.Hash != user.Hash:
 			r.Passwords = append(r.Passwords, user.Name)
-		case undoesLogout(logoutsOf(live, user.Name), logoutsOf(restored, user.Name), now.Unix()):
+		case stampOf(live, user.Name) != stampOf(restored, user.Name),
+			undoesLogout(logoutsOf(live, user.Name), logoutsOf(restored, user.Name), now.Unix()):
 			r.Logins = append(r.Logins, user.Name)
 		}
 	}
@@ -72,8 +75,15 @@ func revived(live, restored *account.Accounts, now time.Time) *Revived {
 		}
 	}
 	for _, b := range restored.Bindings {
-		if _, found := slices.BinarySearchFunc(live.Bindings, b, account.RoleBinding.Compare); !found {
+		if !live.Has(b.User, b.Role) {
 			r.Roles = append(r.Roles, b.Role+" of "+b.User)
+		}
+	}
+	for _, p := range restored.People {
+		for _, role := range p.Roles {
+			if !live.Holds(p.User, role) && !restored.Has(p.User, role) {
+				r.Roles = append(r.Roles, role+" of "+p.User)
+			}
 		}
 	}
 	for _, p := range restored.Permissions {
@@ -85,6 +95,14 @@ func revived(live, restored *account.Accounts, now time.Time) *Revived {
 		return nil
 	}
 	return &r
+}
+
+// stampOf is what the login tokens of an outside identity are bound to, "" for a local user.
+func stampOf(a *account.Accounts, user string) string {
+	if p := a.Person(user); p != nil {
+		return p.Stamp
+	}
+	return ""
 }
 
 func logoutsOf(a *account.Accounts, user string) *account.Logouts {

@@ -23,6 +23,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/webhooks"
 )
 
 func main() {
@@ -44,6 +45,6 @@ func commands() []*cobra.Command {
 		members.Commands(),
 		[]*cobra.Command{newServe(), newBench(), newHealth(), newSecret(), newVersion()},
 		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(), migrate.Commands(),
-		[]*cobra.Command{configs.Command(), backups.Command(), certs.Command()},
+		[]*cobra.Command{configs.Command(), backups.Command(), certs.Command(), webhooks.Command()},
 	)
 }

@@ -50,6 +50,7 @@ of Nacos' image, such as NACOS_AUTH_ENABLE. --check, --dev and --seed are flags 
 	addDNSFlags(cmd.Flags(), &s.opts)
 	addTraceFlags(cmd.Flags(), &s.opts)
 	addConfigServiceFlag(cmd.Flags(), &s.opts)
+	addWebhookSetting(cmd.Flags(), &s.opts)
 	cmd.Flags().StringVar(&s.configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	cmd.Flags().BoolVar(&s.check, "check", false, "check the settings, print them with their sources and exit; safe beside a running node")
 	cmd.Flags().BoolVar(&s.dev, "dev", false, "run one node for development and tests: it listens on loopback and keeps nothing")
@@ -68,6 +69,8 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.GRPCTLSClientCAFile, "grpc-tls-client-ca-file", o.GRPCTLSClientCAFile, "PEM `file` with the CA that signed gRPC clients' certificates; they must show one then, and plain text is refused")
 	f.BoolVar(&o.HTTPFastPath, "http-fast-path", o.HTTPFastPath, "serve registrations, heartbeats and lists with less CPU; false leaves them to Go's HTTP server")
 	f.StringVar(&o.ContextPath, "context-path", o.ContextPath, "URL `path` of the Nacos routes, as the clients' contextPath; / for none; the same on all nodes")
+	f.StringVar(&o.ExternalURL, "external-url", o.ExternalURL,
+		"`URL` under which people reach the cluster, without /ui/; for OpenID Connect and the links in webhooks")
 	f.StringVar(&o.V1Compat, "v1-compat", o.V1Compat, "Nacos `release` whose v1 API to follow where they differ: 1.4 or 2; the same on all nodes")
 	f.IntVar(&o.MaxConnections, "max-connections", o.MaxConnections, "client `connections` at a time, of HTTP and of gRPC each; more are refused")
 	f.StringVar(&o.PeerAddr, "peer-addr", o.PeerAddr, "`host:port` for the other nodes")

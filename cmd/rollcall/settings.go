@@ -75,9 +75,22 @@ func fillIn(flags *pflag.FlagSet, configFile string) (err error) {
 		}
 	})
 	for _, s := range file.settings {
-		if f := flags.Lookup(s.key); !isSetting(f) {
+		f := flags.Lookup(s.key)
+		if !isSetting(f) {
 			bad = append(bad, fmt.Errorf("%s: unknown key %.80q: %s", file.place(s), s.key, keyAdvice(flags, s.key)))
-		} else if !f.Changed {
+			continue
+		}
+		switch section, isSection := f.Value.(structured); {
+		case !isSection && s.notText != nil:
+			bad = append(bad, fmt.Errorf("--config %s: %s: %w", file.place(s), s.key, s.notText))
+		case f.Changed:
+		case isSection:
+			if err := section.SetYAML(s.value); err != nil {
+				bad = append(bad, fmt.Errorf("%s: %s: %w", file.path, s.key, err))
+			}
+			f.Changed = true
+			annotate(f, sourceKey, file.place(s))
+		default:
 			set(f, s.text, file.place(s), file.place(s)+": "+s.key+": ")
 		}
 	}

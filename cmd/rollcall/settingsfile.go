@@ -23,6 +23,15 @@ type settingsFile struct {
 type setting struct {
 	key, text string
 	line      int
+	value     yamldoc.Value
+	// notText says why the value has no text.
+	notText error
+}
+
+// structured is the value of a flag whose key in the settings file holds mappings.
+type structured interface {
+	// SetYAML's errors name the line.
+	SetYAML(yamldoc.Value) error
 }
 
 func (f settingsFile) place(s setting) string { return fmt.Sprintf("%s: line %d", f.path, s.line) }
@@ -48,10 +57,7 @@ func parseSettings(raw []byte) (settings []setting, err error) {
 	fields, err := document.Fields()
 	for _, f := range fields {
 		text, err := settingText(f.Value)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %.80s: %w", f.Line, f.Key, err)
-		}
-		settings = append(settings, setting{f.Key, text, f.Line})
+		settings = append(settings, setting{f.Key, text, f.Line, f.Value, err})
 	}
 	return settings, err
 }

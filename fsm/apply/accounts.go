@@ -25,6 +25,7 @@ func accounts(t *txn.Tx, c command.Command) command.Result {
 	compareLists(t, before.Permissions, next.Permissions, codec.AppendPermission)
 	compareLists(t, before.Tokens, next.Tokens, codec.AppendAPIToken)
 	compareLists(t, before.Logouts, next.Logouts, codec.AppendLogouts)
+	compareLists(t, before.People, next.People, codec.AppendPerson)
 	if before.Key != next.Key {
 		t.AddRecord(codec.AppendAuthKey(nil, next.Key))
 	}
@@ -67,6 +68,10 @@ func ownAccounts(c command.Command) command.Command {
 		return command.RoleAdd{Binding: c.Binding.Clone()}
 	case command.AdminSet:
 		return command.AdminSet{User: strings.Clone(c.User), Admin: c.Admin}
+	case command.PersonSet:
+		return command.PersonSet{Person: *c.Person.Clone(), Role: strings.Clone(c.Role)}
+	case command.PermissionAhead:
+		return command.PermissionAhead{Permission: c.Permission.Clone()}
 	case command.PermissionAdd:
 		return command.PermissionAdd{Permission: c.Permission.Clone()}
 	}

@@ -48,6 +48,8 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindRoleAdd:          accounts,
 	command.KindRoleRemove:       accounts,
 	command.KindAdminSet:         accounts,
+	command.KindPersonSet:        accounts,
+	command.KindPermissionAhead:  accounts,
 	command.KindPermissionAdd:    accounts,
 	command.KindPermissionRemove: accounts,
 	command.KindTokenCreate:      accounts,

@@ -113,6 +113,7 @@ func (s *Capture) Write(to io.Writer) error {
 		w.Record(codec.AppendQuota(w.Scratch(), q))
 	}
 	s.writeConfigs(w)
+	writePeople(w, s.accounts)
 	return w.Finish(s.digest)
 }
 
@@ -185,5 +186,12 @@ func writeTokens(w recordSink, a *account.Accounts) {
 	}
 	for _, l := range a.Logouts {
 		w.Record(codec.AppendLogouts(w.Scratch(), l))
+	}
+}
+
+// writePeople writes outside identities by user.
+func writePeople(w recordSink, a *account.Accounts) {
+	for _, p := range a.People {
+		w.Record(codec.AppendPerson(w.Scratch(), p))
 	}
 }

@@ -29,8 +29,12 @@ func (s *State) Demand(cmd command.Command) usage.Demand {
 		return bytesIn(c.Override.Key.Service, s.overrideGrowth(&c.Override))
 	case config.Write:
 		return s.configDemand(c)
-	case command.UserCreate, command.RoleAdd, command.PermissionAdd, command.TokenCreate:
+	case command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.TokenCreate:
 		return usage.Demand{Other: usage.AccountBytes}
+	case command.PersonSet:
+		if s.Accounts.Person(c.Person.User) == nil || c.Role != "" { // a known person can always log in, and lose roles
+			return usage.Demand{Other: usage.AccountBytes}
+		}
 	}
 	return s.settingsDemand(opened.Command)
 }

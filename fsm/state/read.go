@@ -76,6 +76,11 @@ func (b *builder) account(r codec.Record) (err error) {
 	case codec.RecordLogouts:
 		r.Logouts.User = strings.Clone(r.Logouts.User)
 		a.Logouts, err = ascending(a.Logouts, r.Logouts, a.ValidateLogouts(r.Logouts))
+	case codec.RecordPerson:
+		a.People, err = ascending(a.People, r.Person.Clone(), r.Person.Validate())
+		if u, _ := a.User(r.Person.User); err == nil && u.Hash != account.NoPassword {
+			err = fmt.Errorf("outside identity of user %q, who is not there or has a password", r.Person.User)
+		}
 	default:
 		err = noPlaceFor(r.Kind)
 	}

@@ -115,6 +115,7 @@ func sumOfAccounts(a *account.Accounts) Sum {
 	var sum summer
 	writeAccounts(&sum, a)
 	writeTokens(&sum, a)
+	writePeople(&sum, a)
 	return sum.Sum
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/secrets"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -84,6 +85,16 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.user("admin.revoke", c.User)
 	case command.PermissionAdd:
 		return w.role("permission.add", c.Permission.Role)
+	case command.PermissionAhead:
+		return w.role("permission.add", c.Permission.Role)
+	case command.PersonSet:
+		switch c.Role {
+		case "":
+			return w.user("user.groups", c.Person.User)
+		case account.RoleAdmin:
+			return w.user("admin.grant", c.Person.User)
+		}
+		return w.role("role.grant", c.Role)
 	case command.PermissionRemove:
 		return w.role("permission.remove", c.Permission.Role)
 	case command.TokenCreate:

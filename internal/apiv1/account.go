@@ -19,6 +19,7 @@ type Token struct {
 type Identity struct {
 	Auth        bool         `json:"auth" doc:"False when accounts are off: everybody may do everything."`
 	User        string       `json:"user,omitempty"`
+	Source      string       `json:"source,omitempty" enum:"ldap,oidc" doc:"Where the user signs in. Absent for a local account."`
 	Admin       bool         `json:"admin"`
 	Roles       []string     `json:"roles"`
 	Permissions []Permission `json:"permissions"`
@@ -39,8 +40,12 @@ type PasswordChange struct {
 type User struct {
 	Name       string   `json:"name"`
 	Admin      bool     `json:"admin"`
-	Roles      []string `json:"roles"`
-	NoPassword bool     `json:"noPassword,omitempty" doc:"The user was imported without a password, and cannot log in until one is set."`
+	Roles      []string `json:"roles" doc:"The roles that are bound to the user."`
+	NoPassword bool     `json:"noPassword,omitempty" doc:"The user has no password here. Without a source, they cannot log in until one is set."`
+	Source     string   `json:"source,omitempty" enum:"ldap,oidc" doc:"Where the user signs in. Absent for a local account."`
+	GroupRoles []string `json:"groupRoles,omitempty" doc:"The roles that the user's groups gave at the last login."`
+	Issuer     string   `json:"issuer,omitempty" doc:"With the subject, the identity in OpenID Connect."`
+	Subject    string   `json:"subject,omitempty"`
 }
 
 // UserFingerprint lets whoever has a password hash see whether it is a user's.
@@ -56,10 +61,12 @@ type ImportedUser struct {
 	Replaces string `json:"replaces,omitempty" doc:"The fingerprint of an existing user's present hash. Without it, the user is created."`
 }
 
-// Role is a set of permissions. It exists while a user has it.
+// Role is a set of permissions. It exists while a user has it, or a group is mapped to it.
 type Role struct {
 	Name        string       `json:"name"`
-	Users       []string     `json:"users"`
+	Users       []string     `json:"users" doc:"The users to whom the role is bound."`
+	Groups      []string     `json:"groups,omitempty" doc:"The groups that this node's settings map to the role."`
+	GroupUsers  []string     `json:"groupUsers,omitempty" doc:"The users who got the role through a group."`
 	Permissions []Permission `json:"permissions"`
 }
 

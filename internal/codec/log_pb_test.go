@@ -155,6 +155,8 @@ type Command struct {
 	//	*Command_ConfigWrite
 	//	*Command_ConfigHold
 	//	*Command_AdminSet
+	//	*Command_PersonSet
+	//	*Command_PermissionAhead
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -650,6 +652,24 @@ func (x *Command) GetAdminSet() *AdminSet {
 	return nil
 }
 
+func (x *Command) GetPersonSet() *PersonSet {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_PersonSet); ok {
+			return x.PersonSet
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetPermissionAhead() *Permission {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_PermissionAhead); ok {
+			return x.PermissionAhead
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -846,6 +866,14 @@ type Command_AdminSet struct {
 	AdminSet *AdminSet `protobuf:"bytes,51,opt,name=admin_set,json=adminSet,proto3,oneof"`
 }
 
+type Command_PersonSet struct {
+	PersonSet *PersonSet `protobuf:"bytes,52,opt,name=person_set,json=personSet,proto3,oneof"`
+}
+
+type Command_PermissionAhead struct {
+	PermissionAhead *Permission `protobuf:"bytes,53,opt,name=permission_ahead,json=permissionAhead,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -941,6 +969,10 @@ func (*Command_ConfigWrite) isCommand_Kind() {}
 func (*Command_ConfigHold) isCommand_Kind() {}
 
 func (*Command_AdminSet) isCommand_Kind() {}
+
+func (*Command_PersonSet) isCommand_Kind() {}
+
+func (*Command_PermissionAhead) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5054,6 +5086,136 @@ func (x *AdminSet) GetAdmin() bool {
 	return false
 }
 
+// From feature level 12 on.
+type Person struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Issuer        string                 `protobuf:"bytes,2,opt,name=issuer,proto3" json:"issuer,omitempty"`
+	Subject       string                 `protobuf:"bytes,3,opt,name=subject,proto3" json:"subject,omitempty"`
+	Stamp         string                 `protobuf:"bytes,4,opt,name=stamp,proto3" json:"stamp,omitempty"`
+	Roles         []*Text                `protobuf:"bytes,5,rep,name=roles,proto3" json:"roles,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Person) Reset() {
+	*x = Person{}
+	mi := &file_log_proto_msgTypes[60]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Person) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Person) ProtoMessage() {}
+
+func (x *Person) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[60]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Person.ProtoReflect.Descriptor instead.
+func (*Person) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{60}
+}
+
+func (x *Person) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Person) GetIssuer() string {
+	if x != nil {
+		return x.Issuer
+	}
+	return ""
+}
+
+func (x *Person) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *Person) GetStamp() string {
+	if x != nil {
+		return x.Stamp
+	}
+	return ""
+}
+
+func (x *Person) GetRoles() []*Text {
+	if x != nil {
+		return x.Roles
+	}
+	return nil
+}
+
+// From feature level 12 on.
+type PersonSet struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Person        *Person                `protobuf:"bytes,1,opt,name=person,proto3" json:"person,omitempty"` // always there
+	Role          string                 `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PersonSet) Reset() {
+	*x = PersonSet{}
+	mi := &file_log_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PersonSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PersonSet) ProtoMessage() {}
+
+func (x *PersonSet) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PersonSet.ProtoReflect.Descriptor instead.
+func (*PersonSet) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *PersonSet) GetPerson() *Person {
+	if x != nil {
+		return x.Person
+	}
+	return nil
+}
+
+func (x *PersonSet) GetRole() string {
+	if x != nil {
+		return x.Role
+	}
+	return ""
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5064,7 +5226,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xc6\x19\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcd\x1a\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5129,7 +5291,10 @@ const file_log_proto_rawDesc = "" +
 	"\fconfig_write\x181 \x01(\v2\x1c.rollcall.log.v1.ConfigWriteH\x00R\vconfigWrite\x12>\n" +
 	"\vconfig_hold\x182 \x01(\v2\x1b.rollcall.log.v1.ConfigHoldH\x00R\n" +
 	"configHold\x128\n" +
-	"\tadmin_set\x183 \x01(\v2\x19.rollcall.log.v1.AdminSetH\x00R\badminSetB\x06\n" +
+	"\tadmin_set\x183 \x01(\v2\x19.rollcall.log.v1.AdminSetH\x00R\badminSet\x12;\n" +
+	"\n" +
+	"person_set\x184 \x01(\v2\x1a.rollcall.log.v1.PersonSetH\x00R\tpersonSet\x12H\n" +
+	"\x10permission_ahead\x185 \x01(\v2\x1b.rollcall.log.v1.PermissionH\x00R\x0fpermissionAheadB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -5479,7 +5644,16 @@ const file_log_proto_rawDesc = "" +
 	"\athrough\x18\x16 \x01(\x04R\athrough\"4\n" +
 	"\bAdminSet\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
-	"\x05admin\x18\x02 \x01(\bR\x05adminb\x06proto3"
+	"\x05admin\x18\x02 \x01(\bR\x05admin\"\x91\x01\n" +
+	"\x06Person\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06issuer\x18\x02 \x01(\tR\x06issuer\x12\x18\n" +
+	"\asubject\x18\x03 \x01(\tR\asubject\x12\x14\n" +
+	"\x05stamp\x18\x04 \x01(\tR\x05stamp\x12+\n" +
+	"\x05roles\x18\x05 \x03(\v2\x15.rollcall.log.v1.TextR\x05roles\"P\n" +
+	"\tPersonSet\x12/\n" +
+	"\x06person\x18\x01 \x01(\v2\x17.rollcall.log.v1.PersonR\x06person\x12\x12\n" +
+	"\x04role\x18\x02 \x01(\tR\x04roleb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -5493,7 +5667,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -5555,6 +5729,8 @@ var file_log_proto_goTypes = []any{
 	(*ConfigHold)(nil),         // 57: rollcall.log.v1.ConfigHold
 	(*ConfigOp)(nil),           // 58: rollcall.log.v1.ConfigOp
 	(*AdminSet)(nil),           // 59: rollcall.log.v1.AdminSet
+	(*Person)(nil),             // 60: rollcall.log.v1.Person
+	(*PersonSet)(nil),          // 61: rollcall.log.v1.PersonSet
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -5606,38 +5782,42 @@ var file_log_proto_depIdxs = []int32{
 	55, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
 	57, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
 	59, // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
-	3,  // 49: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 50: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 51: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 52: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 53: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 54: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 55: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 56: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 57: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 58: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 59: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 60: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 61: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 62: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 63: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 64: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 65: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 66: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 67: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 68: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 69: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 70: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 71: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 72: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	58, // 73: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	56, // 74: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 75: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	76, // [76:76] is the sub-list for method output_type
-	76, // [76:76] is the sub-list for method input_type
-	76, // [76:76] is the sub-list for extension type_name
-	76, // [76:76] is the sub-list for extension extendee
-	0,  // [0:76] is the sub-list for field type_name
+	61, // 49: rollcall.log.v1.Command.person_set:type_name -> rollcall.log.v1.PersonSet
+	40, // 50: rollcall.log.v1.Command.permission_ahead:type_name -> rollcall.log.v1.Permission
+	3,  // 51: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 52: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 53: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 54: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 55: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 56: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 57: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 58: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 59: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 60: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 61: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 62: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 63: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 64: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 65: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 66: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 67: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 68: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 69: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 70: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 71: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 72: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 73: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 74: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	58, // 75: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	56, // 76: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 77: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	13, // 78: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	60, // 79: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	80, // [80:80] is the sub-list for method output_type
+	80, // [80:80] is the sub-list for method input_type
+	80, // [80:80] is the sub-list for extension type_name
+	80, // [80:80] is the sub-list for extension extendee
+	0,  // [0:80] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -5694,6 +5874,8 @@ func file_log_proto_init() {
 		(*Command_ConfigWrite)(nil),
 		(*Command_ConfigHold)(nil),
 		(*Command_AdminSet)(nil),
+		(*Command_PersonSet)(nil),
+		(*Command_PermissionAhead)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -5703,7 +5885,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   60,
+			NumMessages:   62,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -56,6 +56,8 @@ const (
 	RecordQuota RecordKind = 27
 	// RecordConfigVersion is one version of a configuration.
 	RecordConfigVersion RecordKind = 28
+	// RecordPerson is the outside identity of a user.
+	RecordPerson RecordKind = 29
 )
 
 // Globals are the single values of the replicated state.
@@ -96,13 +98,14 @@ type Record struct {
 	Override *registry.Override
 	Event    *timeline.Event
 	Minute   *timeline.Minute
-	// User, Binding, Permission, AuthKey, APIToken and Logouts are the parts of the accounts.
+	// User, Binding, Permission, AuthKey, APIToken, Logouts and Person are the parts of the accounts.
 	User       account.User
 	Binding    account.RoleBinding
 	Permission account.Permission
 	AuthKey    string
 	APIToken   *account.APIToken
 	Logouts    *account.Logouts
+	Person     *account.Person
 	Member     roster.Record
 	// Session is a session without its publications.
 	Session *registry.Session
@@ -280,7 +283,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Event = readEvent(d)
 	case RecordMinute:
 		r.Minute = readMinute(d)
-	case RecordUser, RecordBinding, RecordPermission, RecordAuthKey, RecordAPIToken, RecordLogouts:
+	case RecordUser, RecordBinding, RecordPermission, RecordAuthKey, RecordAPIToken, RecordLogouts, RecordPerson:
 		readAccountRecord(d, r)
 	case RecordMember:
 		r.Member = value.ReadMember(d)

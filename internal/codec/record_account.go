@@ -68,6 +68,15 @@ func AppendLogouts(b []byte, l *account.Logouts) []byte {
 	return e.Buf
 }
 
+// AppendPerson appends the outside identity of a user.
+func AppendPerson(b []byte, p *account.Person) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordPerson))
+	value.WritePerson(e, p)
+	e.End(mark)
+	return e.Buf
+}
+
 func readAccountRecord(d *wire.Decoder, r *Record) {
 	switch r.Kind {
 	case RecordUser:
@@ -80,6 +89,8 @@ func readAccountRecord(d *wire.Decoder, r *Record) {
 		r.AuthKey = d.Str(1)
 	case RecordAPIToken:
 		r.APIToken = value.ReadAPIToken(d)
+	case RecordPerson:
+		r.Person = value.ReadPerson(d)
 	case RecordLogouts:
 		r.Logouts = &account.Logouts{User: d.Str(1), Cutoff: d.Int(2)}
 		for range d.Count(3) {

@@ -58,6 +58,7 @@ var recordKinds = [...]RecordInfo{
 	RecordQuota:       {"quota", command.LevelQuotas, DomainNaming, true},
 
 	RecordConfigVersion: {"configuration", command.LevelConfigs, DomainConfigs, true},
+	RecordPerson:        {"person", command.LevelSignIn, DomainAccounts, true},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

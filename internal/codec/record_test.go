@@ -140,7 +140,8 @@ var records = map[string]struct {
 	"logouts": {
 		codec.AppendLogouts(nil, &sampleLogouts), codec.Record{Kind: codec.RecordLogouts, Logouts: &sampleLogouts},
 	},
-	"edit": {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
+	"person": {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
+	"edit":   {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
 	"challenge": {
 		codec.AppendChallenge(nil, registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}),
 		codec.Record{Kind: codec.RecordChallenge, Challenge: registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}},
@@ -297,6 +298,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendAPIToken(nil, r.APIToken)
 		case codec.RecordLogouts:
 			again = codec.AppendLogouts(nil, r.Logouts)
+		case codec.RecordPerson:
+			again = codec.AppendPerson(nil, r.Person)
 		case codec.RecordAuthKey:
 			again = codec.AppendAuthKey(nil, r.AuthKey)
 		case codec.RecordOverride:

@@ -82,6 +82,9 @@ var samples = map[string]command.Command{
 	"user-update":       command.UserUpdate{User: sampleUser},
 	"user-delete":       command.UserDelete{Name: "alice"},
 	"admin-grant":       command.AdminSet{User: "alice", Admin: true},
+	"person-login":      command.PersonSet{Person: samplePerson},
+	"person-bind":       command.PersonSet{Person: samplePerson, Role: "ops"},
+	"permission-ahead":  command.PermissionAhead{Permission: samplePermission},
 	"admin-withdraw":    command.AdminSet{User: "alice"},
 	"role-add":          command.RoleAdd{Binding: sampleBinding},
 	"role-remove":       command.RoleRemove{Binding: account.RoleBinding{Role: "ops"}},
@@ -127,5 +130,6 @@ var samples = map[string]command.Command{
 var (
 	sampleToken = account.APIToken{Name: "ci", Signs: true, Verifier: "ab", Namespaces: []string{"dev", ""},
 		Action: "rw", Created: 1_800_000_000_000, Expires: 1_900_000_000_000}
+	samplePerson  = account.Person{User: "OIDC_ann", Issuer: "https://id.example.com", Subject: "4711", Stamp: "s", Roles: []string{"dev", "ops"}}
 	sampleLogouts = account.Logouts{User: "alice", Cutoff: 7, Logins: []account.Login{{Expires: 9, ID: 1 << 63}, {}}}
 )

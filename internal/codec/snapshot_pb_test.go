@@ -182,6 +182,7 @@ type Record struct {
 	//	*Record_StagedChunk
 	//	*Record_Quota
 	//	*Record_ConfigVersion
+	//	*Record_Person
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -458,6 +459,15 @@ func (x *Record) GetConfigVersion() *ConfigVersion {
 	return nil
 }
 
+func (x *Record) GetPerson() *Person {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Person); ok {
+			return x.Person
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -566,6 +576,10 @@ type Record_ConfigVersion struct {
 	ConfigVersion *ConfigVersion `protobuf:"bytes,28,opt,name=config_version,json=configVersion,proto3,oneof"`
 }
 
+type Record_Person struct {
+	Person *Person `protobuf:"bytes,29,opt,name=person,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -617,6 +631,8 @@ func (*Record_StagedChunk) isRecord_Kind() {}
 func (*Record_Quota) isRecord_Kind() {}
 
 func (*Record_ConfigVersion) isRecord_Kind() {}
+
+func (*Record_Person) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -2525,7 +2541,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xb4\f\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe7\f\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -2555,7 +2571,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\tchallenge\x18\x19 \x01(\v2\x1f.rollcall.snapshot.v1.ChallengeH\x00R\tchallenge\x12F\n" +
 	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunk\x12.\n" +
 	"\x05quota\x18\x1b \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\x05quota\x12L\n" +
-	"\x0econfig_version\x18\x1c \x01(\v2#.rollcall.snapshot.v1.ConfigVersionH\x00R\rconfigVersionB\x06\n" +
+	"\x0econfig_version\x18\x1c \x01(\v2#.rollcall.snapshot.v1.ConfigVersionH\x00R\rconfigVersion\x121\n" +
+	"\x06person\x18\x1d \x01(\v2\x17.rollcall.log.v1.PersonH\x00R\x06personB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -2806,11 +2823,12 @@ var file_snapshot_proto_goTypes = []any{
 	(*MemberRecord)(nil),  // 27: rollcall.log.v1.MemberRecord
 	(*APIToken)(nil),      // 28: rollcall.log.v1.APIToken
 	(*Quota)(nil),         // 29: rollcall.log.v1.Quota
-	(*Pair)(nil),          // 30: rollcall.log.v1.Pair
-	(*Cluster)(nil),       // 31: rollcall.log.v1.Cluster
-	(*Spec)(nil),          // 32: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),      // 33: rollcall.log.v1.LeaseRef
-	(*Address)(nil),       // 34: rollcall.log.v1.Address
+	(*Person)(nil),        // 30: rollcall.log.v1.Person
+	(*Pair)(nil),          // 31: rollcall.log.v1.Pair
+	(*Cluster)(nil),       // 32: rollcall.log.v1.Cluster
+	(*Spec)(nil),          // 33: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),      // 34: rollcall.log.v1.LeaseRef
+	(*Address)(nil),       // 35: rollcall.log.v1.Address
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -2839,22 +2857,23 @@ var file_snapshot_proto_depIdxs = []int32{
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
 	29, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
 	19, // 25: rollcall.snapshot.v1.Record.config_version:type_name -> rollcall.snapshot.v1.ConfigVersion
-	30, // 26: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	31, // 27: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	32, // 28: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	33, // 29: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	34, // 30: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 31: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	32, // 32: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 33: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	21, // 34: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	30, // 35: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	30, // 36: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	37, // [37:37] is the sub-list for method output_type
-	37, // [37:37] is the sub-list for method input_type
-	37, // [37:37] is the sub-list for extension type_name
-	37, // [37:37] is the sub-list for extension extendee
-	0,  // [0:37] is the sub-list for field type_name
+	30, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
+	31, // 27: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	32, // 28: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	33, // 29: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	34, // 30: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	35, // 31: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 32: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	33, // 33: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 34: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	21, // 35: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	31, // 36: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	31, // 37: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	38, // [38:38] is the sub-list for method output_type
+	38, // [38:38] is the sub-list for method input_type
+	38, // [38:38] is the sub-list for extension type_name
+	38, // [38:38] is the sub-list for extension extendee
+	0,  // [0:38] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -2890,6 +2909,7 @@ func file_snapshot_proto_init() {
 		(*Record_StagedChunk)(nil),
 		(*Record_Quota)(nil),
 		(*Record_ConfigVersion)(nil),
+		(*Record_Person)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}

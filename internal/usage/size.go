@@ -96,5 +96,8 @@ func Accounts(a *account.Accounts) int64 {
 	for _, t := range a.Tokens {
 		texts += len(t.Namespaces) * registry.MaxNamespace
 	}
-	return int64(len(a.Users)+len(a.Bindings)+len(a.Permissions)+len(a.Tokens)+len(a.Logouts))*AccountBytes + text(texts)
+	for _, p := range a.People {
+		texts += len(p.Issuer) + len(p.Subject) + len(p.Roles)*account.MaxRole
+	}
+	return int64(len(a.Users)+len(a.Bindings)+len(a.Permissions)+len(a.Tokens)+len(a.Logouts)+len(a.People))*AccountBytes + text(texts)
 }

@@ -61,6 +61,7 @@ type Accounts struct {
 	Permissions []Permission
 	Tokens      []*APIToken
 	Logouts     []*Logouts
+	People      []*Person
 }
 
 // User is the account of a name, and whether there is one.
@@ -77,10 +78,11 @@ func (a *Accounts) Has(user, role string) bool {
 	return found
 }
 
-// RoleExists tells whether any user has a role.
+// RoleExists tells whether any user holds a role.
 func (a *Accounts) RoleExists(role string) bool {
 	i, _ := slices.BinarySearchFunc(a.Bindings, RoleBinding{Role: role}, RoleBinding.Compare)
-	return i < len(a.Bindings) && a.Bindings[i].Role == role
+	return i < len(a.Bindings) && a.Bindings[i].Role == role ||
+		slices.ContainsFunc(a.People, func(p *Person) bool { return slices.Contains(p.Roles, role) })
 }
 
 // PermissionsOf are the permissions of one role. The slice is shared: do not modify it.
@@ -128,7 +130,7 @@ func (a *Accounts) AddUser(u User) (*Accounts, error) {
 	return &next, nil
 }
 
-// SetUser is a with another password of an account. Not there: ErrUserNotFound.
+// SetUser is a with another password of an account. Not there: ErrUserNotFound; a Person: ErrInvalid.
 func (a *Accounts) SetUser(u User) (*Accounts, error) {
 	if err := ValidateUser(u); err != nil {
 		return a, err
@@ -136,6 +138,9 @@ func (a *Accounts) SetUser(u User) (*Accounts, error) {
 	old, found := a.User(u.Name)
 	if !found {
 		return a, registry.ErrUserNotFound
+	}
+	if a.Person(u.Name) != nil {
+		return a, registry.Invalid("username", u.Name, "signs in with a company account and has no password here")
 	}
 	next := *a
 	if old != u { // the new password revokes all login tokens
@@ -157,6 +162,7 @@ func (a *Accounts) DropUser(name string) (*Accounts, error) {
 	next := *a
 	next.Users = without(a.Users, User{Name: name})
 	next.Logouts = without(a.Logouts, &Logouts{User: name})
+	next.People = without(a.People, &Person{User: name})
 	next.Bindings = slices.DeleteFunc(slices.Clone(a.Bindings), func(b RoleBinding) bool { return b.User == name })
 	return &next, nil
 }
@@ -214,6 +220,14 @@ func (a *Accounts) Allow(p Permission) (*Accounts, error) {
 	}
 	if !a.RoleExists(p.Role) {
 		return a, registry.Invalid("role", p.Role, "no such role")
+	}
+	return a.AllowAhead(p)
+}
+
+// AllowAhead is Allow for a role that nobody needs to have yet, such as one that a group will give.
+func (a *Accounts) AllowAhead(p Permission) (*Accounts, error) {
+	if err := ValidatePermission(p); err != nil {
+		return a, err
 	}
 	next := *a
 	next.Permissions = with(a.Permissions, p)

@@ -29,6 +29,13 @@ type (
 	}
 	// PermissionAdd is Accounts.Allow.
 	PermissionAdd struct{ Permission account.Permission }
+	// PermissionAhead is Accounts.AllowAhead.
+	PermissionAhead struct{ Permission account.Permission }
+	// PersonSet is Accounts.SetPerson.
+	PersonSet struct {
+		Person account.Person
+		Role   string
+	}
 	// PermissionRemove is Accounts.Forbid.
 	PermissionRemove struct{ Permission account.Permission }
 	// TokenCreate is Accounts.AddToken.
@@ -62,6 +69,10 @@ func ApplyToAccounts(a *account.Accounts, c Command) (next *account.Accounts, ok
 		next, err = a.SetAdmin(c.User, c.Admin)
 	case PermissionAdd:
 		next, err = a.Allow(c.Permission)
+	case PermissionAhead:
+		next, err = a.AllowAhead(c.Permission)
+	case PersonSet:
+		next, err = a.SetPerson(&c.Person, c.Role)
 	case PermissionRemove:
 		next = a.Forbid(c.Permission)
 	case TokenCreate:

@@ -67,8 +67,11 @@ const (
 
 	KindAdminSet Kind = 51
 
+	KindPersonSet       Kind = 52
+	KindPermissionAhead Kind = 53
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 52
+	KindEnd Kind = 54
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -110,10 +113,15 @@ const LevelHistory = 10
 // LevelAdmins is the feature level from which the administrator's role can be granted and withdrawn.
 const LevelAdmins = 11
 
+// LevelSignIn is the feature level of people who sign in through LDAP or OpenID Connect.
+const LevelSignIn = 12
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindAdminSet:
+		return LevelSignIn
 	case k > KindConfigHold:
 		return LevelAdmins
 	case k > KindConfigWrite:
@@ -243,3 +251,9 @@ func (TokenRevoke) CommandKind() Kind { return KindTokenRevoke }
 
 // CommandKind is KindLogout.
 func (Logout) CommandKind() Kind { return KindLogout }
+
+// CommandKind is KindPersonSet.
+func (PersonSet) CommandKind() Kind { return KindPersonSet }
+
+// CommandKind is KindPermissionAhead.
+func (PermissionAhead) CommandKind() Kind { return KindPermissionAhead }

@@ -115,16 +115,7 @@ func revokeRole(c *rest.Call, in *revocation) (apiv1.Result, error) {
 	return c.Commit(command.RoleRemove{Binding: account.RoleBinding(*in)})
 }
 
-type permission struct {
-	Role     string `query:"role" required:"true" example:"developers"`
-	Resource string `query:"resource" required:"true" example:"staging:*:*"`
-	Action   string `query:"action" required:"true" enum:"r,w,rw"`
-}
-
-func addPermission(c *rest.Call, in *permission) (apiv1.Result, error) {
-	return c.Commit(command.PermissionAdd{Permission: account.Permission(*in)})
-}
-
-func removePermission(c *rest.Call, in *permission) (apiv1.Result, error) {
-	return c.Commit(command.PermissionRemove{Permission: account.Permission(*in)})
+// allow is the command that adds a permission.
+func (a *API) allow(p account.Permission) command.Command {
+	return command.PermissionAdd{Permission: p}
 }

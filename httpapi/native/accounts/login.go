@@ -10,16 +10,19 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
-// API serves accounts. All fields are required and safe for concurrent use.
+// API serves accounts. Its fields are safe for concurrent use, and required unless they say otherwise.
 type API struct {
 	// Accounts returns the present accounts, an immutable value.
 	Accounts func() *account.Accounts
 	Auth     *auth.Authority
 	// Now is the clock that Auth uses.
 	Now func() time.Time
+	// Namespaces lets a new permission be checked against the namespaces; it may be nil.
+	Namespaces interface{ Namespaces() []registry.Namespace }
 }
 
 // Endpoints returns all endpoints of the package.
@@ -40,7 +43,7 @@ func (a *API) Endpoints() []rest.Endpoint {
 		rest.JSON(rest.Get("/roles", "listRoles", "List roles with users and permissions", read), a.roles),
 		rest.JSON(rest.Put("/role", "grantRole", "Give a role to a user; ROLE_ADMIN makes an administrator", write), grantRole),
 		rest.JSON(rest.Delete("/role", "revokeRole", "Take a role from a user, or delete it", write), revokeRole),
-		rest.JSON(rest.Put("/permission", "addPermission", "Give a permission to a role", write), addPermission),
+		rest.JSON(rest.Put("/permission", "addPermission", "Give a permission to a role", write), a.addPermission),
 		rest.JSON(rest.Delete("/permission", "removePermission", "Take a permission away", write), removePermission),
 		rest.JSON(rest.Get("/tokens", "listTokens", "List API tokens, without secrets", read), a.tokens),
 		rest.JSON(rest.Post("/tokens", "createToken", "Create an API token or access key", write), a.createToken),

@@ -78,3 +78,30 @@ func writeAdminSet(e *wire.Encoder, c command.AdminSet) {
 func readAdminSet(d *wire.Decoder) command.AdminSet {
 	return command.AdminSet{User: d.Str(1), Admin: d.Bool(2)}
 }
+
+func writePersonSet(e *wire.Encoder, c command.PersonSet) {
+	mark := e.Begin(1)
+	value.WritePerson(e, &c.Person)
+	e.End(mark)
+	e.Str(2, c.Role)
+}
+
+func readPersonSet(d *wire.Decoder) (c command.PersonSet) {
+	outer, found := d.Begin(1)
+	if !found {
+		d.Fail("PersonSet", 1, "is missing")
+		return c
+	}
+	c.Person = *value.ReadPerson(d)
+	d.Finish("Person", outer)
+	c.Role = d.Str(2)
+	return c
+}
+
+func writePermissionAhead(e *wire.Encoder, c command.PermissionAhead) {
+	value.WritePermission(e, c.Permission)
+}
+
+func readPermissionAhead(d *wire.Decoder) command.PermissionAhead {
+	return command.PermissionAhead{Permission: value.ReadPermission(d)}
+}

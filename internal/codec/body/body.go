@@ -79,6 +79,9 @@ var bodies = [command.KindEnd]Body{
 	command.KindConfigHold:  row("config_hold", 1, writeConfigHold, readConfigHold),
 
 	command.KindAdminSet: row("admin_set", 1, writeAdminSet, readAdminSet),
+
+	command.KindPersonSet:       row("person_set", 1, writePersonSet, readPersonSet),
+	command.KindPermissionAhead: row("permission_ahead", 1, writePermissionAhead, readPermissionAhead),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

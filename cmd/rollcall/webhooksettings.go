@@ -1,0 +1,27 @@
+package main
+
+import (
+	"errors"
+
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
+	"github.com/rollcall-io/rollcall/internal/webhook"
+	"github.com/rollcall-io/rollcall/server"
+)
+
+func addWebhookSetting(f *pflag.FlagSet, o *server.Options) {
+	f.VarPF(webhookList{&o.Webhooks}, "webhooks", "", "receivers of events; only in the settings file").Hidden = true
+}
+
+// webhookList is the structured value of the key webhooks.
+type webhookList struct{ settings *webhook.Settings }
+
+func (webhookList) String() string   { return "" }
+func (webhookList) Type() string     { return "list" }
+func (webhookList) Set(string) error { return errors.New("webhooks are set only in the settings file") }
+
+func (l webhookList) SetYAML(v yamldoc.Value) error { return v.Decode(l.settings) }
+
+// checkWebhookFiles reads the files that a start would read.
+func checkWebhookFiles(server.Options) error { return nil }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"golang.org/x/crypto/bcrypt"
 
@@ -22,6 +23,10 @@ type Options struct {
 	Cost int
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
+	// MinPassword is the least length of a new password, in characters.
+	MinPassword int
+	// Directory, unless nil, is asked for the names that have no local password.
+	Directory Directory
 }
 
 // DefaultTokenTTL is that of Nacos.
@@ -40,6 +45,10 @@ type Authority struct {
 	turns  turns
 	proven proven
 	opened openedTokens
+
+	minPassword int
+	directory   *directoryGate // nil without one
+	renewals    renewals
 }
 
 // New makes an Authority.
@@ -53,7 +62,10 @@ func New(o Options) *Authority {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	a := &Authority{accounts: o.Accounts, ttl: o.TokenTTL, cost: o.Cost, now: o.Now, matches: matches}
+	a := &Authority{accounts: o.Accounts, ttl: o.TokenTTL, cost: o.Cost, now: o.Now, matches: matches, minPassword: max(o.MinPassword, 1)}
+	if o.Directory != nil {
+		a.directory = newDirectoryGate(a, o.Directory)
+	}
 	a.turns.init(o.Now)
 	a.proven.init()
 	return a
@@ -65,6 +77,9 @@ func matches(hash, password string) bool {
 
 // TokenTTL is how long a token is good.
 func (a *Authority) TokenTTL() time.Duration { return a.ttl }
+
+// MinPassword is the least length of a new password, in characters.
+func (a *Authority) MinPassword() int { return a.minPassword }
 
 // MaxPassword is the longest password that bcrypt takes, in bytes.
 const MaxPassword = 72
@@ -84,10 +99,13 @@ func CheckPassword(field, password string) error {
 }
 
 // Hash is the hash under which a password is kept. The error is that of CheckPassword with
-// the field `password`, or that of a turn that did not come: see Password.
+// the field `password`, the same for one below MinPassword, or that of a turn that did not come: see Password.
 func (a *Authority) Hash(ctx context.Context, password string) (string, error) {
 	if err := CheckPassword("password", password); err != nil {
 		return "", err
+	}
+	if utf8.RuneCountInString(password) < a.minPassword {
+		return "", registry.Invalid("password", "", fmt.Sprintf("must have at least %d characters", a.minPassword))
 	}
 	if err := a.turns.take(ctx, caller{}); err != nil {
 		return "", err

@@ -3,6 +3,8 @@ package auth
 import (
 	"errors"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 )
 
 // refusal is an error by its text, which clients see as it is.
@@ -38,7 +40,7 @@ var (
 // the lists above, wrapped or not.
 func Refused(err error) bool {
 	var r refusal
-	return errors.As(err, &r)
+	return errors.As(err, &r) || errors.As(err, new(*outside.Refusal))
 }
 
 // SlowedError is an ErrUnknownUser after which the same user has to wait at the same

@@ -5,6 +5,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -20,6 +21,8 @@ type Credentials struct {
 	// Address is where the caller is, for slowing those who guess: the address of the peer,
 	// or what Proxies.Client makes of it. No text of the caller's own choice.
 	Address string
+	// Login says that the caller asks for a token. A directory is then asked anew, not by a recent check.
+	Login bool
 }
 
 // Empty reports whether the caller is anonymous.
@@ -34,7 +37,8 @@ type Identity struct {
 	// Name is the user's, or `token:NAME`. A user may have such a name too: ask APIToken.
 	Name     string
 	token    string
-	verifier string // the user's password hash or the API token's verifier
+	verifier string // the user's password hash, the person's stamp or the API token's verifier
+	outside  bool   // the user is an account.Person
 	login    account.Login
 	scope    scope
 }
@@ -58,7 +62,13 @@ func (a *Authority) Authenticate(ctx context.Context, c Credentials) (Identity, 
 		if id, err := a.bySecret(c.Password); err != ErrTokenInvalid { // else it may be a user's password
 			return id, err
 		}
+	} else if a.directory != nil {
+		return a.byAnyPassword(ctx, c)
 	}
+	return a.byPassword(ctx, c)
+}
+
+func (a *Authority) byPassword(ctx context.Context, c Credentials) (Identity, error) {
 	u, err := a.Password(ctx, c.User, c.Password, c.Address)
 	return Identity{Name: u.Name, verifier: u.Hash}, err
 }
@@ -84,6 +94,9 @@ func (a *Authority) Claimed(c Credentials) string {
 	}
 	if u, found := accounts.User(c.User); found {
 		return u.Name
+	}
+	if p := accounts.PersonOf(account.IssuerLDAP, outside.SubjectOf(c.User)); p != nil {
+		return p.User
 	}
 	if t := accounts.Token(cmp.Or(nameInSecret(c.Token), c.User, c.Signature.AccessKey)); t != nil {
 		return machine(t).Name
@@ -175,11 +188,20 @@ func (a *Authority) present(id Identity) (*account.Accounts, error) {
 			return nil, ErrTokenExpired
 		}
 	default:
-		u, found := accounts.User(id.Name)
+		now := userIdentity(accounts, id.Name)
 		login, byToken := id.Login()
-		if !found || u.Hash != id.verifier || byToken && accounts.LoggedOut(id.Name, login) {
+		if now.Name == "" || now.verifier != id.verifier || byToken && accounts.LoggedOut(id.Name, login) {
 			return nil, ErrTokenInvalid
 		}
 	}
 	return accounts, nil
+}
+
+// userIdentity is a user as a login would prove them now, or nobody.
+func userIdentity(accounts *account.Accounts, name string) Identity {
+	if p := accounts.Person(name); p != nil {
+		return person(p)
+	}
+	u, _ := accounts.User(name)
+	return Identity{Name: u.Name, verifier: u.Hash}
 }

@@ -45,7 +45,7 @@ const (
 )
 
 // Admin tells whether a user may do everything.
-func Admin(a *account.Accounts, user string) bool { return a.Has(user, account.RoleAdmin) }
+func Admin(a *account.Accounts, user string) bool { return a.Holds(user, account.RoleAdmin) }
 
 // Allowed tells whether one of the user's roles permits an action on a resource.
 func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
@@ -62,10 +62,24 @@ func allowedBy(a *account.Accounts, user string, r Resource, action Action, need
 		if b.User != user {
 			continue
 		}
-		for _, p := range a.PermissionsOf(b.Role) {
-			if strings.IndexByte(p.Action, byte(action)) >= 0 && need.permission(p.Resource, r) {
-				return p, true
+		if by, allowed = roleAllows(a, b.Role, r, action, need); allowed {
+			return by, true
+		}
+	}
+	if p := a.Person(user); p != nil {
+		for _, role := range p.Roles {
+			if by, allowed = roleAllows(a, role, r, action, need); allowed {
+				return by, true
 			}
+		}
+	}
+	return by, false
+}
+
+func roleAllows(a *account.Accounts, role string, r Resource, action Action, need extent) (by account.Permission, allowed bool) {
+	for _, p := range a.PermissionsOf(role) {
+		if strings.IndexByte(p.Action, byte(action)) >= 0 && need.permission(p.Resource, r) {
+			return p, true
 		}
 	}
 	return by, false
@@ -158,12 +172,16 @@ type grant struct {
 	by        account.Permission
 }
 
-// Holds ignores the expiry of a login token: clients renew theirs without subscribing again.
+// Holds ignores the expiry of a login token: clients renew theirs without subscribing again. An outside identity's
+// ends with the newest token that this node knows of.
 func (g grant) Holds() bool {
+	if g.id.outside && g.authority.now().Unix() >= g.authority.renewals.end(g.id.Name) {
+		return false
+	}
 	accounts, err := g.authority.present(g.id)
 	if err != nil || g.by.Role == "" {
 		return err == nil
 	}
 	_, found := slices.BinarySearchFunc(accounts.Permissions, g.by, account.Permission.Compare)
-	return (found || g.by.Role == account.RoleAdmin) && accounts.Has(g.id.Name, g.by.Role)
+	return (found || g.by.Role == account.RoleAdmin) && accounts.Holds(g.id.Name, g.by.Role)
 }

@@ -51,6 +51,9 @@ func (a *Authority) tokenOf(id Identity) string {
 		return ""
 	}
 	c := claims{id.Name, a.now().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token}
+	if id.outside {
+		a.renewals.note(id.Name, c.Expires)
+	}
 	text, _ := json.Marshal(c) // never fails: texts and a number
 	signed := header + "." + encode(text)
 	return signed + "." + encode(sign(key, signed))
@@ -68,15 +71,19 @@ func (a *Authority) Verify(token string) (Identity, error) {
 	}
 	var id Identity
 	if c.APIToken == "" {
-		u, _ := accounts.User(c.Subject)
-		id = Identity{Name: u.Name, verifier: u.Hash, login: account.Login{Expires: c.Expires, ID: c.id}}
+		id = userIdentity(accounts, c.Subject)
+		id.login = account.Login{Expires: c.Expires, ID: c.id}
 	} else if t := accounts.Token(c.APIToken); t != nil {
 		id = machine(t)
 	}
 	if id.Name == "" || !c.issuedFor(id.verifier) {
 		return Identity{}, ErrTokenInvalid
 	}
-	return a.confirmed(id)
+	id, err := a.confirmed(id)
+	if id.outside {
+		a.renewals.note(id.Name, c.Expires)
+	}
+	return id, err
 }
 
 // openToken returns the claims of a token that key signed. Its id comes from the signature, so

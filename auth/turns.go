@@ -24,7 +24,8 @@ const (
 // ever. Whoever has to wait after wrong tries has no turn before. It has no goroutine: who
 // waits or is done looks who is next.
 type turns struct {
-	now func() time.Time
+	now    func() time.Time
+	atOnce int
 
 	mu      sync.Mutex
 	failed  failures
@@ -51,7 +52,7 @@ type line struct {
 }
 
 func (t *turns) init(now func() time.Time) {
-	t.now, t.lines = now, make(map[string]*line)
+	t.now, t.atOnce, t.lines = now, hashesAtOnce, make(map[string]*line)
 	t.failed.init()
 }
 
@@ -162,7 +163,7 @@ func (t *turns) end() {
 
 // grant gives turns while there are any and somebody may have one.
 func (t *turns) grant() {
-	for t.hashing < hashesAtOnce {
+	for t.hashing < t.atOnce {
 		w := t.next()
 		if w == nil {
 			return

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/contextpath"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -66,7 +67,9 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	}
 	err := a.check(r, want)
 	if err != nil && auth.Refused(err) && !errors.Is(err, auth.ErrDenied) {
-		a.record(r, audit.ActionRefused, a.credentials(r), "", err)
+		if c := a.credentials(r); !c.Empty() {
+			a.record(r, audit.ActionRefused, c, "", err)
+		}
 	}
 	if recorded {
 		r.Origin.User = r.Caller.Name
@@ -92,17 +95,29 @@ func (a *authorizer) check(r *request.Context, want request.Access) error {
 
 // login is prove with a line in the audit log.
 func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identity, error) {
+	c.Login = true
 	id, err := a.prove(r, c)
-	if err == nil || auth.Refused(err) {
+	if (err == nil || auth.Refused(err)) && !c.Empty() {
 		a.record(r, audit.ActionLogin, c, id.Name, err)
 	}
 	return id, err
 }
 
-// record writes an access record, unless the caller showed no credentials.
+// recordOutsideLogin is for a login that no password decided.
+func (a *authorizer) recordOutsideLogin(r *request.Context, user string, err error) {
+	if err != nil {
+		a.metrics.refused(err)
+	}
+	a.record(r, audit.ActionLogin, auth.Credentials{}, user, err)
+}
+
+// record writes an access record.
 func (a *authorizer) record(r *request.Context, action string, c auth.Credentials, proven string, err error) {
-	if a.audit == nil || c.Empty() {
+	if a.audit == nil {
 		return
+	}
+	if refusal, is := errors.AsType[*outside.Refusal](err); is {
+		proven = refusal.User
 	}
 	who := audit.Request{Method: r.Gin.Request.Method, Path: r.Gin.FullPath()}
 	who.Origin.User, who.Origin.Addr = proven, a.clientAddress(r)

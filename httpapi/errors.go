@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -159,6 +160,9 @@ func replyTo(err error) (e *request.Error, known bool) {
 			row.Code = envelope.Fields[re.Field]
 		}
 		return &row, true
+	}
+	if errors.As(err, new(*outside.Unavailable)) {
+		return &request.Error{Status: http.StatusServiceUnavailable, Text: err.Error()}, true
 	}
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		return &request.Error{Status: http.StatusServiceUnavailable, Text: uncertainText}, true

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -80,7 +81,9 @@ func (m *metrics) refused(err error) {
 		reason = "signature invalid"
 	case errors.Is(err, auth.ErrSignatureExpired):
 		reason = "signature expired"
-	case errors.Is(err, auth.ErrDenied):
+	case errors.As(err, new(*outside.Unavailable)):
+		reason = "source unavailable"
+	case errors.Is(err, auth.ErrDenied), errors.As(err, new(*outside.Refusal)):
 		reason = "denied"
 	case errors.Is(err, registry.ErrOverloaded):
 		reason = "no turn"

@@ -20,7 +20,8 @@ const setUpEvery = 200 * time.Millisecond
 
 // authOptions are those of the node's Authority.
 func (n *Node) authOptions() auth.Options {
-	return auth.Options{Accounts: n.state.Accounts, TokenTTL: n.opts.AuthTokenTTL}
+	return auth.Options{Accounts: n.state.Accounts, TokenTTL: n.opts.AuthTokenTTL,
+		MinPassword: n.opts.AuthMinPasswordLength, Directory: n.authDirectory()}
 }
 
 // setUpAccounts makes the key that signs tokens and the first account, unless the cluster
@@ -28,6 +29,9 @@ func (n *Node) authOptions() auth.Options {
 // to standard output, once. It is never logged.
 func (n *Node) setUpAccounts(ctx context.Context) error {
 	password := rand.Text()
+	for len(password) < n.authority.MinPassword() {
+		password += rand.Text()[:1]
+	}
 	hash, err := hashed(ctx, n.authority.Hash, password)
 	if err != nil {
 		return nil // ctx ended

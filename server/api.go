@@ -16,12 +16,13 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/signin"
 )
 
 // newAPI builds the HTTP face.
 func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err error) {
 	apiOpts := httpapi.DefaultOptions()
-	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.quotas, n.monitor, cluster{n.raft}
+	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.httpWriter(), n.monitor, cluster{n.raft}
 	apiOpts.Pusher, apiOpts.Watcher = n.clientRoster(), watcher{n.watches}
 	apiOpts.Connections, apiOpts.Balancer = n.clientRoster().Connections, n.balancer
 	apiOpts.LastBeats, apiOpts.ProbeTimes = n.lastBeats().Of, n.probes().Times
@@ -35,7 +36,10 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 		return nil, err
 	}
 	if n.recorder != nil {
-		apiOpts.Writer, apiOpts.Audit = n.recorder, n.recorder.Record
+		apiOpts.Audit = n.recorder.Record
+	}
+	if n.opts.LDAP.On() || n.opts.OIDC.On() {
+		apiOpts.Writer = signin.Writer{Service: n.signIn, Next: apiOpts.Writer}
 	}
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	// Long polls leave half of the connections to the registry's clients.
@@ -66,6 +70,6 @@ func (n *Node) registryEndpoints() []rest.Endpoint {
 		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(),
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}
-	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now, Namespaces: n.state}
-	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.auditEndpoints())
+	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now, Namespaces: n.state, SignIn: n.signIn}
+	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.signInEndpoints(), n.auditEndpoints())
 }

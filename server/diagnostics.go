@@ -26,7 +26,7 @@ func (n *Node) diagnoser() diagnostics.Node {
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
 				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Holds(), AwaitsImport: n.configs.AwaitsImport(), WideRoles: n.wideRoles(),
 				OversizedLists: n.oversizedLists(), OldMembers: n.raft.OldMembers(), LockedOutListener: n.configs.LockedOutListener(),
-				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(),
+				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(), SignIn: n.signIn.Digest(),
 			}
 		},
 	}

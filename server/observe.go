@@ -60,6 +60,7 @@ func (o Options) effective() []any {
 		"empty_service_ttl", o.EmptyServiceTTL,
 		"state_budget", o.stateBudget(), "memory_limit", memlimit.Detect().Bytes, "memory_limit_source", memlimit.Detect().Source,
 		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "auth_strict_password_change", o.AuthStrictPasswordChange,
+		"auth_min_password_length", o.AuthMinPasswordLength, "ldap_url", strings.Join(o.LDAP.URLs, ","), "oidc_issuer", o.OIDC.Issuer,
 		"trusted_proxies", strings.Join(o.TrustedProxies, ","),
 		"backup_dir", o.Backup.Dir, "backup_s3_url", o.Backup.S3URL,
 		"backup_interval", o.Backup.Interval, "backup_keep", o.Backup.Keep, "backup_recipients", len(o.BackupRecipients),

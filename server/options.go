@@ -16,6 +16,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/contextpath"
+	"github.com/rollcall-io/rollcall/internal/signin/directory"
+	"github.com/rollcall-io/rollcall/internal/signin/openid"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -116,6 +118,11 @@ type Options struct {
 	// AuthStrictPasswordChange makes the Nacos routes ask for the present password when callers
 	// change their own.
 	AuthStrictPasswordChange bool
+	// AuthMinPasswordLength is the least length of a new password, in characters.
+	AuthMinPasswordLength int
+	// LDAP is off unless it has a URL, and OIDC unless it has an issuer.
+	LDAP directory.Settings
+	OIDC openid.Settings
 	// TrustedProxies are networks (10.0.0.0/8) and addresses of proxies whose
 	// X-Forwarded-For says where a login comes from; those who guess are slowed by address.
 	TrustedProxies []string
@@ -182,13 +189,16 @@ func DefaultOptions() Options {
 		HealthScanInterval: 500 * time.Millisecond, SessionTTL: session.DefaultTTL, EmptyServiceTTL: time.Minute,
 		StaleRestartWindow: 10 * time.Minute,
 
-		ClientPauseLimit: grpcapi.DefaultClientPause,
-		GRPCMaxListMiB:   grpcapi.DefaultMaxListBytes >> 20,
-		AuthTokenTTL:     auth.DefaultTokenTTL,
-		DNS:              dnsapi.DefaultSettings(),
-		Trace:            tracing.DefaultSettings(),
-		Backup:           schedule.DefaultSettings(),
-		LogLevel:         "info", LogFormat: "text",
+		ClientPauseLimit:      grpcapi.DefaultClientPause,
+		GRPCMaxListMiB:        grpcapi.DefaultMaxListBytes >> 20,
+		AuthTokenTTL:          auth.DefaultTokenTTL,
+		AuthMinPasswordLength: 1,
+		LDAP:                  directory.DefaultSettings(),
+		OIDC:                  openid.DefaultSettings(),
+		DNS:                   dnsapi.DefaultSettings(),
+		Trace:                 tracing.DefaultSettings(),
+		Backup:                schedule.DefaultSettings(),
+		LogLevel:              "info", LogFormat: "text",
 	}
 }
 

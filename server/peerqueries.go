@@ -22,6 +22,7 @@ import (
 func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 	return map[string]raftnode.QueryHandler{
 		n.statusTopic().Name: n.statusTopic().Answer,
+		signInTopic:          n.answerSignInCheck,
 		auditTopic:           auditLogs{n}.answer,
 
 		n.configListenersTopic().Name: n.configListenersTopic().Answer,

@@ -30,6 +30,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/configservice"
 	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/quotaedit"
+	"github.com/rollcall-io/rollcall/internal/signin"
 	"github.com/rollcall-io/rollcall/internal/tracing"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -65,6 +66,7 @@ type Node struct {
 	balancer  *rebalance.Balancer
 	api       *httpapi.Server
 	authority *auth.Authority
+	signIn    *signin.Service
 	audit     *audit.Log // nil, as the next, when off
 	recorder  *audit.Recorder
 	backups   *backup.Service
@@ -137,6 +139,9 @@ func (n *Node) assemble() (err error) {
 	n.catchUp = catchup.New(replica{n.raft, n.state})
 	n.configs = n.newConfigs(metrics)
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
+	if err = n.openSignIn(); err != nil {
+		return err
+	}
 	n.authority = auth.New(n.authOptions())
 	if err = n.newBackups(metrics); err != nil {
 		return err

@@ -50,6 +50,8 @@ of Nacos' image, such as NACOS_AUTH_ENABLE. --check, --dev and --seed are flags 
 	addDNSFlags(cmd.Flags(), &s.opts)
 	addTraceFlags(cmd.Flags(), &s.opts)
 	addConfigServiceFlag(cmd.Flags(), &s.opts)
+	addLDAPFlags(cmd.Flags(), &s.opts)
+	addOIDCFlags(cmd.Flags(), &s.opts)
 	addWebhookSetting(cmd.Flags(), &s.opts)
 	cmd.Flags().StringVar(&s.configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	cmd.Flags().BoolVar(&s.check, "check", false, "check the settings, print them with their sources and exit; safe beside a running node")
@@ -110,6 +112,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,
 		"ask for the present password when users change their own through the Nacos routes")
+	f.IntVar(&o.AuthMinPasswordLength, "auth-min-password-length", o.AuthMinPasswordLength, "`characters` that a new password needs at least; present ones keep working")
 	f.DurationVar(&o.AuthTokenTTL, "auth-token-ttl", o.AuthTokenTTL, "how long a login is good")
 	f.StringSliceVar(&o.TrustedProxies, "trusted-proxies", o.TrustedProxies, "`networks` (CIDR) of proxies whose X-Forwarded-For says where a login comes from, comma separated; none unless set")
 	f.StringVar(&o.Audit.Path, "audit-log", o.Audit.Path, "`file` of the audit log, or off (default DATA-DIR/audit/audit.log)")

@@ -52,6 +52,8 @@ type NodeDiagnostics struct {
 	OldMembers   []string `json:"oldMembers,omitempty" doc:"Nodes that dial it with the data of a cluster that a recovery replaced."`
 	OutOfContact []string `json:"outOfContact,omitempty" doc:"On the leader: the members that writes do not wait for."`
 
+	SignIn string `json:"signIn,omitempty" doc:"A digest of the settings of LDAP and OpenID Connect, if either is on."`
+
 	ConfigServiceOff bool     `json:"configServiceOff,omitempty"`
 	AwaitsImport     bool     `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
 	ConfigHold       bool     `json:"configHold,omitempty" doc:"Listeners are not told that configurations without history are gone."`

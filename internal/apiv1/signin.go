@@ -31,3 +31,37 @@ type OIDCFinish struct {
 	Code  string `json:"code" maxLength:"8192"`
 	State string `json:"state" maxLength:"256"`
 }
+
+// RoleExplanation says which roles a person would get at a login, and why.
+type RoleExplanation struct {
+	User      string       `json:"user" doc:"The name of the account."`
+	Source    string       `json:"source,omitempty" enum:"ldap,oidc" doc:"Absent for a local account."`
+	Entry     string       `json:"entry,omitempty" doc:"The person's DN."`
+	Groups    []string     `json:"groups,omitempty" doc:"All groups of the person, also those without a role."`
+	LastLogin bool         `json:"lastLogin,omitempty" doc:"The source cannot be asked, so the groups' roles are those of the last login."`
+	Roles     []RoleReason `json:"roles" doc:"A person without any is refused."`
+}
+
+// RoleReason is a role with the ways by which a person gets it.
+type RoleReason struct {
+	Role        string       `json:"role"`
+	Bound       bool         `json:"bound"`
+	FromGroups  bool         `json:"fromGroups"`
+	Groups      []string     `json:"groups,omitempty"`
+	Permissions []Permission `json:"permissions"`
+}
+
+// SignInChecks is what one member found when it tried its sources.
+type SignInChecks struct {
+	Node   string        `json:"node"`
+	Checks []SourceCheck `json:"checks"`
+}
+
+// SourceCheck is the result for one directory server or for the provider.
+type SourceCheck struct {
+	Source   string `json:"source" enum:"ldap,oidc"`
+	URL      string `json:"url"`
+	Problem  string `json:"problem,omitempty"`
+	Plain    bool   `json:"plain,omitempty" doc:"Passwords travel unencrypted."`
+	Callback string `json:"callback,omitempty" doc:"The redirect URI that the provider must know."`
+}

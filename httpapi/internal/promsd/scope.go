@@ -41,11 +41,8 @@ func examples(accounts *account.Accounts, caller auth.Identity) []Scope {
 		}
 		return found
 	}
-	for _, binding := range accounts.Bindings {
-		if binding.User != caller.Name {
-			continue
-		}
-		for _, permission := range accounts.PermissionsOf(binding.Role) {
+	for _, role := range accounts.RolesOf(caller.Name) {
+		for _, permission := range accounts.PermissionsOf(role) {
 			found = append(found, exampleOf(permission.Resource))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -77,17 +78,36 @@ func (a *API) roles(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Role], 
 	for _, p := range accounts.Permissions { // they outlive the last user of their role
 		names = append(names, p.Role)
 	}
+	for _, p := range accounts.People {
+		names = append(names, p.Roles...)
+	}
+	var groups map[string][]string
+	if a.SignIn != nil {
+		groups = a.SignIn.GroupsByRole()
+	}
+	names = slices.AppendSeq(names, maps.Keys(groups))
 	slices.Sort(names)
-	return rest.Paginate(*paging, slices.Values(slices.Compact(names)), rest.ByName,
-		func(name string) apiv1.Role { return view.Role(accounts, name) })
+	return rest.Paginate(*paging, slices.Values(slices.Compact(names)), rest.ByName, func(name string) apiv1.Role {
+		role := view.Role(accounts, name)
+		role.Groups = groups[name]
+		return role
+	})
 }
 
 type grant struct {
 	Role string `query:"role" required:"true" example:"developers"`
 	UserRef
+	Subject string `query:"subject" maxLength:"255" doc:"The person's subject in OpenID Connect, for a user who has not signed in yet."`
 }
 
-func grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
+func (a *API) grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
+	if in.Subject != "" && a.SignIn != nil {
+		cmd, err := a.SignIn.BindSubject(account.RoleBinding{Role: in.Role, User: in.User}, in.Subject)
+		if err != nil {
+			return apiv1.Result{}, err
+		}
+		return c.Commit(cmd)
+	}
 	if in.Role == account.RoleAdmin {
 		return setAdmin(c, in.User, true)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/signin"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -23,12 +24,14 @@ type API struct {
 	Now func() time.Time
 	// Namespaces lets a new permission be checked against the namespaces; it may be nil.
 	Namespaces interface{ Namespaces() []registry.Namespace }
+	// SignIn adds the endpoints of company sign-in; it may be nil.
+	SignIn *signin.Service
 }
 
 // Endpoints returns all endpoints of the package.
 func (a *API) Endpoints() []rest.Endpoint {
 	read, write := request.AdminReads, request.AdminWrite
-	return rest.Tagged("accounts",
+	return rest.Tagged("accounts", append(a.signInEndpoints(),
 		rest.JSON(rest.Post("/login", "login", "Exchange a password for a token", request.Login), a.login),
 		rest.JSON(rest.Post("/logout", "logout", "Revoke the login token that you send", request.UserWrite), logout),
 		rest.JSON(rest.Get("/whoami", "whoami", "Get your roles and permissions", request.Shared), a.whoami),
@@ -41,14 +44,14 @@ func (a *API) Endpoints() []rest.Endpoint {
 		rest.JSON(rest.Put("/user", "resetPassword", "Set another user's password", write), a.resetPassword),
 		rest.JSON(rest.Delete("/user", "deleteUser", "Delete a user", write), a.deleteUser),
 		rest.JSON(rest.Get("/roles", "listRoles", "List roles with users and permissions", read), a.roles),
-		rest.JSON(rest.Put("/role", "grantRole", "Give a role to a user; ROLE_ADMIN makes an administrator", write), grantRole),
+		rest.JSON(rest.Put("/role", "grantRole", "Give a role to a user; ROLE_ADMIN makes an administrator", write), a.grantRole),
 		rest.JSON(rest.Delete("/role", "revokeRole", "Take a role from a user, or delete it", write), revokeRole),
 		rest.JSON(rest.Put("/permission", "addPermission", "Give a permission to a role", write), a.addPermission),
 		rest.JSON(rest.Delete("/permission", "removePermission", "Take a permission away", write), removePermission),
 		rest.JSON(rest.Get("/tokens", "listTokens", "List API tokens, without secrets", read), a.tokens),
 		rest.JSON(rest.Post("/tokens", "createToken", "Create an API token or access key", write), a.createToken),
 		rest.JSON(rest.Delete("/token", "revokeToken", "Revoke an API token", write), revokeToken),
-	)
+	)...)
 }
 
 type credentials struct{ Body apiv1.Credentials }
@@ -61,6 +64,10 @@ func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
 	if err != nil {
 		return apiv1.Token{}, err
 	}
+	return a.issue(c, id)
+}
+
+func (a *API) issue(c *rest.Call, id auth.Identity) (apiv1.Token, error) {
 	expires := a.Now().Add(a.Auth.TokenTTL()).UTC().Truncate(time.Second)
 	if t := a.Accounts().Token(id.APIToken()); t != nil && t.Expires < expires.UnixMilli() {
 		expires = time.UnixMilli(t.Expires).UTC()
@@ -79,9 +86,9 @@ func (a *API) identity(c *rest.Call, id auth.Identity) apiv1.Identity {
 		return apiv1.Identity{Auth: true, User: name, Roles: []string{},
 			Permissions: view.TokenPermissions(accounts.Token(id.APIToken()))}
 	}
-	user := view.User(accounts, name)
-	return apiv1.Identity{Auth: c.Enforced(), User: name, Admin: user.Admin || !c.Enforced(), Roles: user.Roles,
-		Permissions: view.Permissions(accounts, user.Roles...)}
+	user, roles := view.User(accounts, name), append([]string{}, accounts.RolesOf(name)...)
+	return apiv1.Identity{Auth: c.Enforced(), User: name, Source: user.Source, Admin: user.Admin || !c.Enforced(), Roles: roles,
+		Permissions: view.Permissions(accounts, roles...)}
 }
 
 // changePassword asks for the old password: a token alone does not show that its owner is present.
@@ -89,8 +96,12 @@ func (a *API) changePassword(c *rest.Call, in *struct{ Body apiv1.PasswordChange
 	if !c.Enforced() {
 		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict, "accounts are off, so you are not logged in")
 	}
-	id, err := c.Prove(c.Request.Caller.Name, in.Body.OldPassword)
-	if auth.Refused(err) || id.APIToken() != "" { // not 401: the caller's token is still good
+	name := c.Request.Caller.Name
+	if a.Accounts().Person(name) != nil {
+		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict, "%s is a company account: change its password where the company keeps it", name)
+	}
+	id, err := c.Prove(name, in.Body.OldPassword)
+	if auth.Refused(err) || id.APIToken() != "" || err == nil && id.Name != name { // not 401: the caller's token is still good
 		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Message: "the old password is wrong"}
 	}
 	if err != nil {

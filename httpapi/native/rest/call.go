@@ -24,6 +24,8 @@ type Env struct {
 	Writer request.Proposer
 	// Audit records a change that is not a command; nil records nothing.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
+	// AuditLogin records a login that Prove did not decide; nil records nothing.
+	AuditLogin func(r *request.Context, user string, err error)
 }
 
 // Call is one request to an endpoint. It is valid until the handler returns.
@@ -66,6 +68,13 @@ func (c *Call) Commit(cmd command.Command) (apiv1.Result, error) {
 func (c *Call) Audit(action, target string, before, after any, err error) {
 	if c.env.Audit != nil {
 		c.env.Audit(c.Context, action, target, before, after, err)
+	}
+}
+
+// AuditLogin records a login that did not go through Prove; err is its outcome.
+func (c *Call) AuditLogin(user string, err error) {
+	if c.env.AuditLogin != nil {
+		c.env.AuditLogin(c.Request, user, err)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -98,6 +99,10 @@ func Translate(err error) apiv1.Error {
 		return apiv1.Error{Code: middlewareCodes[e.Status], Message: e.Text}
 	}
 	switch {
+	case errors.As(err, new(*outside.Refusal)):
+		return apiv1.Error{Code: apiv1.CodeForbidden, Message: err.Error()}
+	case errors.As(err, new(*outside.Unavailable)):
+		return apiv1.Error{Code: apiv1.CodeUnavailable, Message: err.Error()}
 	case errors.Is(err, auth.ErrDenied):
 		return apiv1.Error{Code: apiv1.CodeForbidden, Message: "none of your roles permits this: ask an administrator"}
 	case errors.Is(err, auth.ErrUnknownUser):

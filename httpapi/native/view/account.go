@@ -2,16 +2,24 @@ package view
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // User describes an account without its password hash.
 func User(a *account.Accounts, name string) apiv1.User {
-	user := apiv1.User{Name: name, Admin: a.Has(name, account.RoleAdmin), Roles: []string{}}
+	user := apiv1.User{Name: name, Admin: a.Holds(name, account.RoleAdmin), Roles: []string{}}
 	stored, _ := a.User(name)
 	user.NoPassword = stored.Hash == account.NoPassword
+	if p := a.Person(name); p != nil {
+		user.Source, user.GroupRoles = outside.Source(p.Issuer), p.Roles
+		if user.Source == apiv1.SourceOIDC {
+			user.Issuer, user.Subject = p.Issuer, p.Subject
+		}
+	}
 	for _, b := range a.Bindings {
 		if b.User == name {
 			user.Roles = append(user.Roles, b.Role)
@@ -26,6 +34,11 @@ func Role(a *account.Accounts, name string) apiv1.Role {
 	for _, b := range a.Bindings {
 		if b.Role == name {
 			role.Users = append(role.Users, b.User)
+		}
+	}
+	for _, p := range a.People {
+		if slices.Contains(p.Roles, name) {
+			role.GroupUsers = append(role.GroupUsers, p.User)
 		}
 	}
 	return role

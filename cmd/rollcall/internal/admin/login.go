@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 )
 
 const defaultContext = "default"
@@ -28,15 +30,20 @@ func newLogin() *cobra.Command {
 		Short:   "Save a cluster's addresses and a token, so other commands need no flags",
 		Long: `Log in and make the cluster the current context. The password comes from ROLLCALL_PASSWORD,
 a prompt or standard input, and is not saved. The token goes into a file that only you can
-read. A cluster without accounts needs no user: login then saves its addresses.`,
+read. A cluster without accounts needs no user: login then saves its addresses.
+Where the cluster has OpenID Connect and no user is given, you sign in with your browser.`,
 		Example: `  rollcall login prod --addr n1,n2,n3 --ca-file ca.pem --user ann
+  rollcall login prod --addr https://rollcall.example.com --oidc
   rollcall login   # again, when the token has expired`,
 		ValidArgsFunction: cli.Positional(cli.CompleteContexts),
 		PreRunE:           selectSaved,
 	}
 	namespace := cmd.Flags().StringP("namespace", "n", "", "default namespace `id` of the context")
+	var way loginWay
+	cmd.Flags().BoolVar(&way.oidc, "oidc", false, "sign in with your browser, whichever user the context has")
+	cmd.Flags().BoolVar(&way.paste, "no-browser", false, "like --oidc, for a browser on another machine: paste the address at which it ends")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		saved, err := login(ctx, s)
+		saved, err := login(ctx, s, way)
 		if err != nil {
 			return err
 		}
@@ -66,8 +73,23 @@ func selectSaved(cmd *cobra.Command, args []string) error {
 	return cmd.Flags().Set("context", args[0])
 }
 
+// loginWay holds the flags that choose the browser.
+type loginWay struct{ oidc, paste bool }
+
+// usesBrowser is also true where the cluster offers it and nothing points to a password.
+func (w loginWay) usesBrowser(ctx context.Context, c *api.Client, who apiv1.Credentials) bool {
+	if w.oidc || w.paste {
+		return true
+	}
+	if who.Password != "" || who.User != "" && !strings.HasPrefix(who.User, outside.PrefixOIDC) {
+		return false
+	}
+	var offered apiv1.SignIn
+	return c.Do(ctx, api.Request{Path: api.Path("sign-in"), Local: true}, &offered) == nil && offered.OIDC // older nodes lack the route
+}
+
 // login returns the context to save. It sends no old token: the addresses may be new.
-func login(ctx context.Context, s *cli.Session) (saved contexts.Context, err error) {
+func login(ctx context.Context, s *cli.Session, way loginWay) (saved contexts.Context, err error) {
 	cfg := s.API.Config()
 	credentials := apiv1.Credentials{User: cmp.Or(cfg.User, s.Saved.User), Password: cfg.Password}
 	cfg.Token, cfg.User = "", ""
@@ -87,7 +109,12 @@ func login(ctx context.Context, s *cli.Session) (saved contexts.Context, err err
 	if _, err := whoami(ctx, anonymous); api.Status(err) != http.StatusUnauthorized {
 		return saved, err
 	}
-	token, err := requestToken(ctx, s, anonymous, credentials)
+	var token apiv1.Token
+	if way.usesBrowser(ctx, anonymous, credentials) {
+		token, err = browserLogin{s, anonymous, way.paste}.run(ctx)
+	} else {
+		token, err = requestToken(ctx, s, anonymous, credentials)
+	}
 	saved.User, saved.Token, saved.Expires = token.User, token.Token, token.ExpiresAt
 	return saved, err
 }
@@ -115,7 +142,7 @@ func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.
 		err = cli.Exitf(cli.ExitDenied, "log in as %q: %w", who.User, err)
 	}
 	t.User = who.User // the next login needs NAME, not token:NAME
-	return t, err
+	return t, refusedLogin(err)
 }
 
 func whoami(ctx context.Context, c *api.Client) (id apiv1.Identity, err error) {

@@ -17,8 +17,10 @@ import (
 
 // Commands returns the top-level commands of this package.
 func Commands() []*cobra.Command {
+	accounts := newAccounts()
+	accounts.AddCommand(newRoleExplanation())
 	return []*cobra.Command{
-		newNamespaces(), newQuotas(), newSwitches(), newAccounts(), newTokens(), newAudit(),
+		newNamespaces(), newQuotas(), newSwitches(), accounts, newTokens(), newAudit(),
 		newLogin(), newLogout(), newWhoami(), newContexts(),
 	}
 }

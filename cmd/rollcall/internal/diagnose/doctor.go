@@ -57,7 +57,8 @@ warnings do not count.`,
 			return err
 		}
 		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
-			checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), reachAll(ctx, s.API, d.Nodes))
+			checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
+			reachAll(ctx, s.API, d.Nodes))
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
 			return err
 		}

@@ -92,6 +92,7 @@ var withoutEffect = []struct{ name, harmless, instead string }{
 	{"NACOS_AUTH_TOKEN_EXPIRE_SECONDS", "18000", "--auth-token-ttl (ROLLCALL_AUTH_TOKEN_TTL) sets how long a login is good"},
 	{"NACOS_AUTH_ADMIN_ENABLE", "false", "--auth (ROLLCALL_AUTH) guards all routes, and without it none is guarded"},
 	{"NACOS_AUTH_CONSOLE_ENABLE", "false", "--auth (ROLLCALL_AUTH) guards the console together with all routes"},
+	{"NACOS_AUTH_SYSTEM_TYPE", "nacos", "--ldap-url (ROLLCALL_LDAP_URL) and --oidc-issuer (ROLLCALL_OIDC_ISSUER) turn company sign-in on"},
 	{"NACOS_CONSOLE_PORT", "", "the console is at /ui/ on the HTTP port"},
 	{"NACOS_AUTH_TOKEN", "", "the cluster makes its own key for tokens"},
 	{"NACOS_AUTH_IDENTITY_KEY", "", "no header replaces a login, and nodes know each other by --cluster-secret-file"},

@@ -1,0 +1,188 @@
+package auth
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+const (
+	// checksAtOnce bounds a node's connections to the directory.
+	checksAtOnce = 8
+	// checkEvery is the least time between two checks of one right password. Logins in between share the next check.
+	checkEvery = 250 * time.Millisecond
+	// reuseFor is how long a check also counts for requests that carry the password instead of a token.
+	reuseFor = time.Minute
+)
+
+// directoryGate keeps logins from flooding the directory. It has turns of its own, so a slow directory delays no local
+// login. A login is always decided by a check that began after it came, so it sees the person's present groups. The gate
+// has no goroutine: the first login that waits for a check runs it.
+type directoryGate struct {
+	authority *Authority
+	directory Directory
+	turns     turns
+
+	mu               sync.Mutex
+	waiting, running map[secretID]*sharedCheck
+	right            map[secretID]rightPassword
+}
+
+// secretID is a keyed digest of a name with a password.
+type secretID [sha256.Size]byte
+
+// sharedCheck is one question to the directory. The other fields are set before done is closed.
+type sharedCheck struct {
+	done      chan struct{}
+	id        Identity
+	err       error
+	abandoned bool // the request of the login that ran it has ended
+}
+
+// rightPassword is the last check that the directory accepted. id is zero if the person was refused after that.
+type rightPassword struct {
+	id    Identity
+	began time.Time
+}
+
+func newDirectoryGate(a *Authority, d Directory) *directoryGate {
+	g := &directoryGate{authority: a, directory: d,
+		waiting: map[secretID]*sharedCheck{}, running: map[secretID]*sharedCheck{}, right: map[secretID]rightPassword{}}
+	g.turns.init(a.now)
+	g.turns.atOnce = checksAtOnce
+	return g
+}
+
+func (g *directoryGate) secretID(c Credentials) secretID {
+	return g.authority.proven.digest(c.User + "\x00" + c.Password)
+}
+
+// recent is the check of the last reuseFor that accepted the password, or zero.
+func (g *directoryGate) recent(secret secretID) rightPassword {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if last := g.right[secret]; g.authority.now().Sub(last.began) < reuseFor {
+		return last
+	}
+	return rightPassword{}
+}
+
+func (g *directoryGate) remembers(c Credentials) bool {
+	return g.recent(g.secretID(c)).id.Name != ""
+}
+
+func (g *directoryGate) prove(ctx context.Context, name string, c Credentials) (Identity, error) {
+	secret := g.secretID(c)
+	if id := g.recent(secret).id; !c.Login && g.authority.Present(id) == nil {
+		return id, nil
+	}
+	for {
+		check, previous, mine := g.join(secret)
+		if mine {
+			check.id, check.err = g.run(ctx, secret, previous, name, c)
+			check.abandoned = check.err != nil && ctx.Err() != nil
+			g.finish(secret, check)
+		}
+		select {
+		case <-check.done:
+			if mine || !check.abandoned {
+				return check.id, check.err
+			}
+		case <-ctx.Done():
+			return Identity{}, ctx.Err()
+		}
+	}
+}
+
+// join returns the next check of a secret. If it is new, the caller must run it after the previous one, which may be nil.
+func (g *directoryGate) join(secret secretID) (next, previous *sharedCheck, mine bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if next = g.waiting[secret]; next != nil {
+		return next, nil, false
+	}
+	next = &sharedCheck{done: make(chan struct{})}
+	g.waiting[secret] = next
+	return next, g.running[secret], true
+}
+
+func (g *directoryGate) run(ctx context.Context, secret secretID, previous *sharedCheck, name string, c Credentials) (id Identity, err error) {
+	who := caller{outside.SubjectOf(name), place(c.Address)}
+	if err := g.awaitTurn(ctx, secret, previous, who); err != nil {
+		return id, err
+	}
+	g.mu.Lock()
+	g.running[secret] = g.waiting[secret]
+	delete(g.waiting, secret)
+	g.mu.Unlock()
+	began := g.authority.now()
+	user, err := g.directory.SignIn(ctx, name, c.Password)
+	if err == nil {
+		id, err = g.authority.SignedIn(user)
+	}
+	switch {
+	case errors.Is(err, ErrUnknownUser):
+		g.forget(secret)
+		g.turns.wrong(who)
+	case err == nil || Refused(err):
+		g.remember(secret, rightPassword{id, began})
+		g.turns.right(who)
+	case ctx.Err() != nil: // hanging up must not make a guess free
+		g.turns.wrong(who)
+	default:
+		g.turns.done()
+	}
+	return id, err
+}
+
+func (g *directoryGate) awaitTurn(ctx context.Context, secret secretID, previous *sharedCheck, who caller) error {
+	if previous != nil {
+		select {
+		case <-previous.done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	if pause := g.recent(secret).began.Add(checkEvery).Sub(g.authority.now()); pause > 0 {
+		select {
+		case <-time.After(min(pause, checkEvery)):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return g.turns.take(ctx, who)
+}
+
+func (g *directoryGate) finish(secret secretID, check *sharedCheck) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, checks := range []map[secretID]*sharedCheck{g.waiting, g.running} {
+		if checks[secret] == check {
+			delete(checks, secret)
+		}
+	}
+	close(check.done)
+}
+
+func (g *directoryGate) remember(secret secretID, last rightPassword) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for other := range g.right {
+		if len(g.right) < account.MaxUsers {
+			break
+		}
+		delete(g.right, other)
+	}
+	g.right[secret] = last
+}
+
+func (g *directoryGate) forget(secret secretID) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.right, secret)
+}

@@ -1,0 +1,88 @@
+package diagnose
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+const signInCheck = "sign-in"
+
+// checkSignIn has the members try the directory and the provider. It finds nothing in a cluster without either.
+func checkSignIn(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics, level uint32) (findings []finding) {
+	if !slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.SignIn != "" }) {
+		return nil
+	}
+	if level < command.LevelSignIn {
+		findings = append(findings, finding{signInCheck, "", failed, fmt.Sprintf("the cluster is at feature level %d, and company sign-in needs %d", level, command.LevelSignIn),
+			"upgrade all members and remove --max-feature-level"})
+	}
+	var results []apiv1.SignInChecks
+	checks := survey("sign-in")
+	checks.Path += "/checks"
+	err := c.Do(ctx, checks, &results)
+	var roles []apiv1.Role
+	if err == nil {
+		roles, err = api.List[apiv1.Role](ctx, c, api.Path("roles"), nil)
+	}
+	if err != nil {
+		findings = append(findings, finding{signInCheck, "", failed, "not checked: " + err.Error(), "run doctor again"})
+	}
+	return slices.Concat(findings, compareSignIn(nodes), judgeSources(nodes, results), checkMappedRoles(roles))
+}
+
+func compareSignIn(nodes []apiv1.NodeDiagnostics) (findings []finding) {
+	for _, n := range nodes {
+		if n.SignIn != nodes[0].SignIn {
+			findings = append(findings, finding{signInCheck, n.ID, warned,
+				"its ldap or oidc settings differ from those of " + nodes[0].ID + ", so a person's roles depend on the node that takes the login",
+				"give all nodes the same settings; rollcall serve --check prints them"})
+		}
+	}
+	return findings
+}
+
+func judgeSources(nodes []apiv1.NodeDiagnostics, results []apiv1.SignInChecks) (findings []finding) {
+	for _, n := range nodes {
+		at := slices.IndexFunc(results, func(r apiv1.SignInChecks) bool { return r.Node == n.ID })
+		if at >= 0 {
+			for _, c := range results[at].Checks {
+				findings = append(findings, judgeSource(n.ID, c))
+			}
+		} else if n.SignIn != "" && len(results) > 0 {
+			findings = append(findings, finding{signInCheck, n.ID, failed, "it did not report on its directory or provider", "run doctor again"})
+		}
+	}
+	return findings
+}
+
+func judgeSource(node string, c apiv1.SourceCheck) finding {
+	switch {
+	case c.Problem != "":
+		return finding{c.Source, node, failed, c.URL + ": " + c.Problem,
+			"correct the " + c.Source + " settings, or let the node reach that server; local accounts work meanwhile"}
+	case c.Plain:
+		return finding{c.Source, node, warned, c.URL + " works, but gets people's passwords as plain text", "use ldaps://, or turn ldap-start-tls on"}
+	case c.Source == apiv1.SourceLDAP:
+		return finding{c.Source, node, passed, c.URL + " lets rollcall find people", ""}
+	}
+	return finding{c.Source, node, passed, c.URL + " accepts the client; its redirect URI must be " + c.Callback, ""}
+}
+
+// checkMappedRoles finds a misspelt role in the settings.
+func checkMappedRoles(roles []apiv1.Role) (findings []finding) {
+	for _, r := range roles {
+		if len(r.Groups) > 0 && len(r.Permissions) == 0 && r.Name != account.RoleAdmin {
+			findings = append(findings, finding{signInCheck, "", warned,
+				fmt.Sprintf("the role %s, which %s gives, has no permission", r.Name, strings.Join(r.Groups, " and ")),
+				"correct the role's name in the settings, or use rollcall accounts grant"})
+		}
+	}
+	return findings
+}

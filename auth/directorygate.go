@@ -4,10 +4,13 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"strings"
 	"sync"
 	"time"
+	"unicode"
 
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -112,7 +115,7 @@ func (g *directoryGate) join(secret secretID) (next, previous *sharedCheck, mine
 }
 
 func (g *directoryGate) run(ctx context.Context, secret secretID, previous *sharedCheck, name string, c Credentials) (id Identity, err error) {
-	who := caller{outside.SubjectOf(name), place(c.Address)}
+	who := caller{guessed(name), place(c.Address)}
 	if err := g.awaitTurn(ctx, secret, previous, who); err != nil {
 		return id, err
 	}
@@ -138,6 +141,17 @@ func (g *directoryGate) run(ctx context.Context, secret secretID, previous *shar
 		g.turns.done()
 	}
 	return id, err
+}
+
+// guessed is the name under which wrong passwords count. A directory takes many spellings for one name (RFC 4518), and
+// each would otherwise have its own free tries.
+func guessed(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Z, unicode.C, unicode.M) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFKD.String(name))
 }
 
 func (g *directoryGate) awaitTurn(ctx context.Context, secret secretID, previous *sharedCheck, who caller) error {

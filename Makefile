@@ -215,6 +215,11 @@ rebalance-test:
 endpoint-test unserved-test:
 	test/compat/run $(@:-test=)
 
+# SDKs with a password from an LDAP directory, through the ends of their tokens.
+.PHONY: directory-test
+directory-test:
+	test/compat/run directory -renewals
+
 # The Java, Go and Python SDKs against a list that is too large for them.
 .PHONY: oversized-test
 oversized-test:

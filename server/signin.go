@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/signin"
+	"github.com/rollcall-io/rollcall/internal/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -54,7 +56,18 @@ func (n *Node) authDirectory() auth.Directory {
 	if !n.opts.LDAP.On() {
 		return nil
 	}
-	return n.signIn
+	return passwordDirectory{n.signIn}
+}
+
+// passwordDirectory is an auth.Directory.
+type passwordDirectory struct{ people *signin.Service }
+
+func (d passwordDirectory) SignIn(ctx context.Context, name, password string) (string, error) {
+	user, err := d.people.SignIn(ctx, name, password)
+	if errors.Is(err, outside.ErrNotProven) {
+		err = auth.ErrUnknownUser
+	}
+	return user, err
 }
 
 // httpWriter is what HTTP requests commit their commands with.

@@ -10,7 +10,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/time/rate"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/signin/directory"
 	"github.com/rollcall-io/rollcall/internal/signin/openid"
@@ -76,12 +75,11 @@ func (s *Service) Sources() apiv1.SignIn {
 	return sources
 }
 
-// SignIn makes the Service an auth.Directory. LDAP must be on.
+// SignIn checks a password with the directory, which must be on, and returns the person's account name. A wrong name or
+// password is an outside.ErrNotProven.
 func (s *Service) SignIn(ctx context.Context, name, password string) (user string, err error) {
 	p, err := s.directory.Prove(ctx, name, password)
-	if errors.Is(err, outside.ErrNotProven) {
-		return "", auth.ErrUnknownUser
-	} else if err != nil {
+	if err != nil {
 		return "", s.logged(err)
 	}
 	return s.enroll(ctx, p)

@@ -38,8 +38,9 @@ func upward(pkgs []pkg) []string {
 		}
 		for _, imp := range p.imports {
 			inside, ours := strings.CutPrefix(imp, module+"/")
-			// The command line's test kit is test code, but Go's rule on internal keeps it in cmd.
-			if !ours || p.path == cliTree+"clitest" && strings.HasPrefix(inside, "test/") {
+			// These kits are test code, but Go's rule on internal keeps them out of test.
+			kit := p.path == cliTree+"clitest" || p.path == "internal/signin/signintest"
+			if !ours || kit && strings.HasPrefix(inside, "test/") {
 				continue
 			}
 			if to, other := floorOf(inside); other != room && to <= from {

@@ -21,7 +21,7 @@ func (a *API) signInEndpoints() []rest.Endpoint {
 		return nil
 	}
 	callback := rest.Get(signin.CallbackPath, "oidcCallback", "Send a browser from the provider on to the console or command that began the sign-in", request.Login)
-	callback.Produces = "text/plain"
+	callback.Redirects = true
 	return []rest.Endpoint{
 		rest.JSON(rest.Get("/sign-in", "getSignIn", "List the ways to sign in", request.Probe), a.sources),
 		rest.JSON(rest.Get("/sign-in/roles", "explainRoles", "Show which roles a person would get, and why", request.AdminReads), a.explain),
@@ -38,7 +38,7 @@ func (a *API) sources(*rest.Call, *struct{}) (apiv1.SignIn, error) {
 }
 
 type explained struct {
-	User   string   `query:"user" required:"true" maxLength:"128" example:"ann"`
+	User   string   `query:"user" required:"true" maxLength:"128" example:"alice"`
 	Groups []string `query:"group,explode" maxItems:"256" doc:"The groups that the OpenID Connect provider would name."`
 }
 
@@ -69,11 +69,11 @@ const consolePage = "../../../ui/#/oidc?"
 // there without the secret of whoever began the sign-in.
 func (a *API) callback(c *rest.Call, in *providerResponse) error {
 	port, known := a.SignIn.PortOf(in.State)
+	if !known {
+		return rest.Errorf(apiv1.CodeInvalid, "this sign-in was not begun at this cluster: open the console and sign in there")
+	}
 	result := url.Values{"state": {in.State}, "code": {in.Code}}
-	switch {
-	case !known:
-		result = url.Values{"error": {"this sign-in was not begun here"}}
-	case in.Error != "" || in.Code == "":
+	if in.Error != "" || in.Code == "" {
 		reason := strings.TrimSuffix(fmt.Sprintf("%.60s: %.200s", cmp.Or(in.Error, "no code"), in.Description), ": ")
 		result = url.Values{"state": {in.State}, "error": {"the provider refused the sign-in: " + reason}}
 	}

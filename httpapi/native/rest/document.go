@@ -65,6 +65,10 @@ func (e Endpoint) complete(op *huma.Operation, schemas huma.Registry) {
 		"200":     {Description: "OK", Content: content(schemas, e.answer, e.Produces)},
 		"default": {Ref: "#/components/responses/Error"},
 	}
+	if e.Redirects {
+		delete(op.Responses, "200")
+		op.Responses["303"] = &huma.Response{Description: "See Other"}
+	}
 	if e.Consumes != "" {
 		op.RequestBody = &huma.RequestBody{Required: true, Content: content(schemas, nil, e.Consumes)}
 	}

@@ -29,6 +29,8 @@ type Op struct {
 	Access request.Access
 	// Produces is the media type of an answer that is not JSON.
 	Produces string
+	// Redirects says that a success is 303, without a body.
+	Redirects bool
 	// Consumes is the media type of a body that the handler reads, and bounds, itself.
 	Consumes string
 	// MaxBody, unless 0, replaces the server's limit of a JSON body, for one that holds documents.

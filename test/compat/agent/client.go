@@ -15,6 +15,12 @@ func (a *Agent) Open(ctx context.Context, name, servers, namespace string) (*Cli
 	return &Client{agent: a, name: name}, err
 }
 
+// OpenAs is Open for the default namespace of a cluster with accounts.
+func (a *Agent) OpenAs(ctx context.Context, name, servers string, as Account) (*Client, error) {
+	_, err := a.call(ctx, Request{Do: "open", Client: name, Servers: servers, User: as.User, Password: as.Password})
+	return &Client{agent: a, name: name}, err
+}
+
 // do asks for something about a service; the times of the call are in the line.
 func (c *Client) do(ctx context.Context, what, group, service string, hosts ...Host) (Line, error) {
 	return c.agent.call(ctx, Request{Do: what, Client: c.name, Group: group, Service: service, Hosts: hosts})

@@ -19,7 +19,8 @@ import (
 
 // needsCluster reports whether a change needs more than a script offers, and has a test of its own.
 func needsCluster(op operation) bool {
-	return strings.HasPrefix(op.path, "/members/") || op.path == "/backup/restore" || op.path == "/configs/import"
+	return strings.HasPrefix(op.path, "/members/") || op.path == "/backup/restore" || op.path == "/configs/import" ||
+		strings.HasPrefix(op.path, "/oidc/")
 }
 
 func get(target string) call { return call{method: "GET", target: target} }

@@ -82,7 +82,7 @@ func seed(c *client) {
 
 // A new route must refuse a user without roles unless it is listed here.
 var (
-	openToAnybody = []string{"POST /login", "GET /openapi.json"}
+	openToAnybody = []string{"POST /login", "GET /openapi.json", "GET /sign-in", "POST /oidc/start", "GET /oidc/callback", "POST /oidc/finish"}
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/configs", "/configs/listeners",
@@ -95,7 +95,7 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 	seed(c)
 	c.tokens["forger"] = "x.y.z"
 	for _, op := range operations() {
-		if op.method == "GET" {
+		if op.method == "GET" && op.path != "/oidc/callback" { // which needs a provider, see test/integration/signin
 			c.await(example(op, "admin"), 200, "")
 		}
 		if op.path == "/backup/restore" {

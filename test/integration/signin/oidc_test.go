@@ -116,9 +116,7 @@ func TestOIDC_RefusesWhatIsNotThisSignIn(t *testing.T) {
 	c.token(c.finish(mine), "OIDC_1")
 	c.expect(c.finish(mine), 403, "refuses the code")
 
-	if got := c.consoleGets("code=a&state=" + strings.Replace(mine.State, ".0.", ".8080.", 1)); got.Has("code") {
-		t.Errorf("a forged state passes its code on: %v", got)
-	}
+	c.expect(c.call(0, "", "GET /oidc/callback?code=a&state="+strings.Replace(mine.State, ".0.", ".8080.", 1), nil), 400, "not begun at this cluster")
 	if got := c.consoleGets("error=access_denied&state=" + mine.State); !strings.Contains(got.Get("error"), "access_denied") {
 		t.Errorf("the provider's refusal arrives as %v", got)
 	}

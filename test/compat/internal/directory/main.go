@@ -10,10 +10,13 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,7 +29,11 @@ const (
 	group    = "STAFF"
 )
 
-var ann = agent.Account{User: "ann", Password: "ann-secret"}
+// Providers have an account of their own. They make no call after registering, so some node hears of no renewal.
+var (
+	ann       = agent.Account{User: "ann", Password: "ann-secret"}
+	providers = agent.Account{User: "LDAP_admin", Password: "admin-secret"}
+)
 
 type trial struct {
 	binary, dir, ldif string
@@ -110,17 +117,13 @@ func (t *trial) start(url string) error {
 }
 
 func (t *trial) asAdmin(args ...string) (string, error) {
-	out, err := t.adminCommand(context.Background(), args...).CombinedOutput()
+	cmd := exec.Command(t.binary, args...)
+	cmd.Env = []string{"HOME=" + t.dir, "ROLLCALL_ADDR=" + t.Servers(), "ROLLCALL_TIMEOUT=1m", "ROLLCALL_USER=admin", "ROLLCALL_PASSWORD=" + t.adminPassword}
+	out, err := cmd.CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("rollcall %s: %w: %s", strings.Join(args, " "), err, out)
 	}
 	return string(out), nil
-}
-
-func (t *trial) adminCommand(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, t.binary, args...)
-	cmd.Env = []string{"HOME=" + t.dir, "ROLLCALL_ADDR=" + t.Servers(), "ROLLCALL_TIMEOUT=1m", "ROLLCALL_USER=admin", "ROLLCALL_PASSWORD=" + t.adminPassword}
-	return cmd
 }
 
 // logIn leaves the agent with a registered instance.
@@ -141,7 +144,7 @@ func (t *trial) logIn(ctx context.Context, a *agent.Agent, kind string) error {
 	if other, err := a.OpenConfigs(ctx, "elsewhere", t.Servers(), "prod", ann); err != nil || other.Publish(ctx, kind, "x") == nil {
 		return fmt.Errorf("she is not refused in another namespace: %v", err)
 	}
-	provider, err := a.OpenAs(ctx, "provider", t.Servers(), ann)
+	provider, err := a.OpenAs(ctx, "provider", t.Servers(), providers)
 	if err != nil {
 		return err
 	}
@@ -163,7 +166,11 @@ func (t *trial) outlastTokens(ctx context.Context, kinds []string) error {
 	if strings.Count(events, `"registered"`) != len(kinds) || regexp.MustCompile(`"(disconnected|evicted|unhealthy)"`).MatchString(events) {
 		return fmt.Errorf("instances left their lists while the tokens were renewed:\n%s", events)
 	}
-	fmt.Println("ok    every instance stays through two renewals of the tokens")
+	closed, err := t.closedConnections()
+	if err != nil {
+		return err
+	}
+	fmt.Printf("ok    every instance stays through two renewals of the tokens; %d connections were closed and came back\n", closed)
 	t.stopSlapd()
 	began := time.Now()
 	err = cluster.Poll(tokenTTL+2*time.Minute, "instances outlast the last token", func() bool {
@@ -174,4 +181,25 @@ func (t *trial) outlastTokens(ctx context.Context, kinds []string) error {
 		fmt.Printf("ok    without new tokens every instance leaves, after %.0f s\n", time.Since(began).Seconds())
 	}
 	return err
+}
+
+var revoked = regexp.MustCompile(`rollcall_grpc_connections_ended_total\{reason="revoked"\} (\d+)`)
+
+// closedConnections counts those that a node closed because it had not seen the newer token.
+func (t *trial) closedConnections() (total int, err error) {
+	for _, n := range t.Nodes {
+		res, err := http.Get("http://admin:" + t.adminPassword + "@" + n.HTTP + "/metrics")
+		if err != nil {
+			return 0, err
+		}
+		metrics, err := io.ReadAll(res.Body)
+		if res.Body.Close(); err != nil || res.StatusCode != http.StatusOK {
+			return 0, fmt.Errorf("metrics of %s: %s %v", n.HTTP, res.Status, err)
+		}
+		if found := revoked.FindSubmatch(metrics); found != nil {
+			count, _ := strconv.Atoi(string(found[1])) // digits
+			total += count
+		}
+	}
+	return total, nil
 }

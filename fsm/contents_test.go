@@ -54,6 +54,7 @@ func contents(tb testing.TB, f *FSM) string {
 	fmt.Fprintf(&b, "edits %s\n", asJSON(tb, table.SortEdits(f.state.Edits.List())))
 	fmt.Fprintf(&b, "challenges %+v\n", table.SortChallenges(f.state.Challenges.List()))
 	fmt.Fprintf(&b, "offset %d of restore %q, staged %d bytes of %q\n", g.IndexOffset, g.LastRestore, f.state.Staged.Size(), f.state.Staged.ID())
+	fmt.Fprintf(&b, "outbox %s\n", asJSON(tb, f.state.Outbox.Records()))
 	line := &f.state.Timeline
 	fmt.Fprintf(&b, "events %s of %d bytes, %v\n", asJSON(tb, line.Find(timeline.Query{})), line.Bytes(), line.Minutes)
 	return b.String()

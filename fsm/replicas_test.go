@@ -40,6 +40,7 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 				commands = append(commands, quota(genNamespace(t).ID, limit.Draw(t, "instances"), 0, limit.Draw(t, "bytes")))
 			}
 			commands = append(commands, genConfigWrites(t)...)
+			commands = withWebhookCommands(t, f, commands)
 			commands = withRestoreSteps(t, f, s, commands)
 			if index, d := f.Digest(); index > 0 && rapid.Bool().Draw(t, "check") {
 				commands = append(commands, command.DigestCheck{At: index, Digest: d})

@@ -73,6 +73,10 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 
 	command.KindConfigWrite: on(configWrite),
 	command.KindConfigHold:  on(configHold),
+
+	command.KindWebhookSubscribe: on(webhookSubscribe),
+	command.KindWebhookAdvance:   on(webhookAdvance),
+	command.KindWebhookSighting:  on(webhookSighting),
 }
 
 // on makes a row of a function for commands of type C.

@@ -22,6 +22,7 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 	ceilings := t.State.Configs.Ceilings(w.Bounds)
 	for _, r := range plan {
 		t.State.ReplaceConfig(r)
+		announceConfig(t, &w, r)
 	}
 	dropExpiredConfigs(t)
 	onlyEquals := config.KeepsTexts(plan)

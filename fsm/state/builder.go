@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -31,6 +32,7 @@ type builder struct {
 	owned     []registry.InstanceKey // by a session
 	ids       map[string]string      // of sessions
 	configs   configReader
+	outbox    outbox.Loader
 	unpacker  codec.Unpacker
 }
 
@@ -114,6 +116,8 @@ func (b *builder) record(text string) error {
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:
 		return b.configVersion(r.Config)
+	case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage:
+		return b.outbox.Load(r.Outbox)
 	default:
 		return noPlaceFor(r.Kind)
 	}
@@ -202,6 +206,9 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 	}
 	if d := b.state.Sum.Digest(); d != t.Digest {
 		return fmt.Errorf("digest is %x instead of %x", d, t.Digest)
+	}
+	if b.state.Outbox, err = b.outbox.Finish(); err != nil {
+		return err
 	}
 	applyOverlays(b.state)
 	b.closeConfig()

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -36,6 +37,7 @@ type Capture struct {
 	staged     Staged
 	quotas     registry.Quotas
 	configs    *config.View
+	outbox     []outbox.Record
 	digest     registry.Digest
 }
 
@@ -64,6 +66,7 @@ func (s *State) Capture() *Capture {
 		staged:     s.Staged,
 		quotas:     s.Quotas,
 		configs:    s.settledConfigs,
+		outbox:     s.Outbox.Records(),
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -114,6 +117,9 @@ func (s *Capture) Write(to io.Writer) error {
 	}
 	s.writeConfigs(w)
 	writePeople(w, s.accounts)
+	for _, r := range s.outbox {
+		w.Record(codec.AppendOutbox(w.Scratch(), r))
+	}
 	return w.Finish(s.digest)
 }
 

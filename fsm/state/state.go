@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/internal/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -36,6 +37,7 @@ type State struct {
 	Closed     table.Marks[SessionMark]
 	Staged     Staged
 	Configs    *config.Store // see ReplaceConfig
+	Outbox     outbox.Outbox // changed with OutboxDigest
 	Globals    codec.Globals
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.

@@ -15,7 +15,8 @@ func (s Overrides) Set(given registry.Override) {
 	t := s.tx
 	given.Since, given.Revision = t.Now, t.Index
 	o := t.Texts.Override(given)
-	if before := t.State.Overrides.Get(o.Key); before != nil {
+	before := t.State.Overrides.Get(o.Key)
+	if before != nil {
 		t.DropRecord(codec.AppendOverride(t.Scratch(), before))
 		s.count(before, -1)
 	}
@@ -24,6 +25,7 @@ func (s Overrides) Set(given registry.Override) {
 	t.AddRecord(codec.AppendOverride(t.Scratch(), o))
 	s.republish(o.Key, o)
 	t.Timeline.add(o.Key, timeline.OverrideSet, timeline.ByRequest, timeline.OverrideDetail(o))
+	t.Webhooks.overrideChanged(before, o, timeline.ByRequest)
 }
 
 // Clear removes a key's override and tells whether there was one.
@@ -38,6 +40,7 @@ func (s Overrides) Clear(k registry.InstanceKey, cause timeline.Cause) bool {
 	t.DropRecord(codec.AppendOverride(t.Scratch(), o))
 	s.republish(k, nil)
 	t.Timeline.add(o.Key, timeline.OverrideCleared, cause, timeline.OverrideDetail(o))
+	t.Webhooks.overrideChanged(o, nil, cause)
 	return true
 }
 

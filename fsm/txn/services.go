@@ -40,6 +40,8 @@ type Edit struct {
 	// changes and edited are what the current entry did, for its event.
 	changes []notify.InstanceEvent
 	edited  bool
+	// usable is what the current entry did to the usable instances.
+	usable usableChange
 }
 
 // Get is a service as it stands after the commands so far, nil when it is not there.
@@ -158,6 +160,7 @@ func (s *Services) instanceChanged(e *Edit, before, after *registry.Instance) {
 		reason := reasonOf(s.tx.Kind, s.tx.Timeline.Cause == timeline.ByNodeLost, before, after)
 		e.changes = append(e.changes, notify.InstanceEvent{Reason: reason, Before: before, After: after})
 	}
+	s.tx.Webhooks.instanceChanged(e, before, after)
 	s.show(e)
 }
 
@@ -175,6 +178,7 @@ func (s *Services) endEntry() {
 				Service: e.Key, Index: s.tx.Index, Changes: e.changes, Edited: e.edited, Deleted: e.Draft == nil,
 			})
 		}
+		s.tx.Webhooks.endEntry(e)
 		sum.Sub(e.hash)
 		e.dirty, e.edited, e.changes, e.hash = false, false, nil, state.Sum{}
 		if e.Draft != nil {

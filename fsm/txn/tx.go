@@ -28,6 +28,7 @@ type Tx struct {
 	Overrides  Overrides
 	Edits      InstanceEdits
 	Timeline   Timeline
+	Webhooks   Webhooks
 
 	// Index, Term and Now (milliseconds, never going back) belong to the current entry.
 	Index uint64
@@ -59,6 +60,7 @@ func New(s *state.State, o Observer) *Tx {
 	t.Overrides = Overrides{t}
 	t.Edits = InstanceEdits{t}
 	t.Timeline = Timeline{tx: t}
+	t.Webhooks = Webhooks{t}
 	return t
 }
 

@@ -157,6 +157,9 @@ type Command struct {
 	//	*Command_AdminSet
 	//	*Command_PersonSet
 	//	*Command_PermissionAhead
+	//	*Command_WebhookSubscribe
+	//	*Command_WebhookAdvance
+	//	*Command_WebhookSighting
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -670,6 +673,33 @@ func (x *Command) GetPermissionAhead() *Permission {
 	return nil
 }
 
+func (x *Command) GetWebhookSubscribe() *WebhookSubscribe {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_WebhookSubscribe); ok {
+			return x.WebhookSubscribe
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetWebhookAdvance() *WebhookAdvance {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_WebhookAdvance); ok {
+			return x.WebhookAdvance
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetWebhookSighting() *WebhookSighting {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_WebhookSighting); ok {
+			return x.WebhookSighting
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -874,6 +904,18 @@ type Command_PermissionAhead struct {
 	PermissionAhead *Permission `protobuf:"bytes,53,opt,name=permission_ahead,json=permissionAhead,proto3,oneof"`
 }
 
+type Command_WebhookSubscribe struct {
+	WebhookSubscribe *WebhookSubscribe `protobuf:"bytes,54,opt,name=webhook_subscribe,json=webhookSubscribe,proto3,oneof"`
+}
+
+type Command_WebhookAdvance struct {
+	WebhookAdvance *WebhookAdvance `protobuf:"bytes,55,opt,name=webhook_advance,json=webhookAdvance,proto3,oneof"`
+}
+
+type Command_WebhookSighting struct {
+	WebhookSighting *WebhookSighting `protobuf:"bytes,56,opt,name=webhook_sighting,json=webhookSighting,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -973,6 +1015,12 @@ func (*Command_AdminSet) isCommand_Kind() {}
 func (*Command_PersonSet) isCommand_Kind() {}
 
 func (*Command_PermissionAhead) isCommand_Kind() {}
+
+func (*Command_WebhookSubscribe) isCommand_Kind() {}
+
+func (*Command_WebhookAdvance) isCommand_Kind() {}
+
+func (*Command_WebhookSighting) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5216,6 +5264,242 @@ func (x *PersonSet) GetRole() string {
 	return ""
 }
 
+// From feature level 12 on.
+type WebhookSubscribe struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Kinds         uint32                 `protobuf:"varint,2,opt,name=kinds,proto3" json:"kinds,omitempty"` // bit 1<<k for each kind k of internal/outbox
+	Namespaces    []*Text                `protobuf:"bytes,3,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebhookSubscribe) Reset() {
+	*x = WebhookSubscribe{}
+	mi := &file_log_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebhookSubscribe) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebhookSubscribe) ProtoMessage() {}
+
+func (x *WebhookSubscribe) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebhookSubscribe.ProtoReflect.Descriptor instead.
+func (*WebhookSubscribe) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *WebhookSubscribe) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *WebhookSubscribe) GetKinds() uint32 {
+	if x != nil {
+		return x.Kinds
+	}
+	return 0
+}
+
+func (x *WebhookSubscribe) GetNamespaces() []*Text {
+	if x != nil {
+		return x.Namespaces
+	}
+	return nil
+}
+
+// From feature level 12 on.
+type WebhookProgress struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Position      uint64                 `protobuf:"varint,1,opt,name=position,proto3" json:"position,omitempty"`
+	Delivered     uint64                 `protobuf:"varint,2,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	Announced     uint64                 `protobuf:"varint,3,opt,name=announced,proto3" json:"announced,omitempty"`
+	Pace          int64                  `protobuf:"varint,4,opt,name=pace,proto3" json:"pace,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebhookProgress) Reset() {
+	*x = WebhookProgress{}
+	mi := &file_log_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebhookProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebhookProgress) ProtoMessage() {}
+
+func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebhookProgress.ProtoReflect.Descriptor instead.
+func (*WebhookProgress) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *WebhookProgress) GetPosition() uint64 {
+	if x != nil {
+		return x.Position
+	}
+	return 0
+}
+
+func (x *WebhookProgress) GetDelivered() uint64 {
+	if x != nil {
+		return x.Delivered
+	}
+	return 0
+}
+
+func (x *WebhookProgress) GetAnnounced() uint64 {
+	if x != nil {
+		return x.Announced
+	}
+	return 0
+}
+
+func (x *WebhookProgress) GetPace() int64 {
+	if x != nil {
+		return x.Pace
+	}
+	return 0
+}
+
+// From feature level 12 on.
+type WebhookAdvance struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Progress      *WebhookProgress       `protobuf:"bytes,2,opt,name=progress,proto3" json:"progress,omitempty"` // always there
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebhookAdvance) Reset() {
+	*x = WebhookAdvance{}
+	mi := &file_log_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebhookAdvance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebhookAdvance) ProtoMessage() {}
+
+func (x *WebhookAdvance) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebhookAdvance.ProtoReflect.Descriptor instead.
+func (*WebhookAdvance) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *WebhookAdvance) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *WebhookAdvance) GetProgress() *WebhookProgress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+// From feature level 12 on.
+type WebhookSighting struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Member        string                 `protobuf:"bytes,1,opt,name=member,proto3" json:"member,omitempty"`
+	Presence      uint32                 `protobuf:"varint,2,opt,name=presence,proto3" json:"presence,omitempty"` // 0 responding, 1 silent, 2 removed
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebhookSighting) Reset() {
+	*x = WebhookSighting{}
+	mi := &file_log_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebhookSighting) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebhookSighting) ProtoMessage() {}
+
+func (x *WebhookSighting) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebhookSighting.ProtoReflect.Descriptor instead.
+func (*WebhookSighting) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *WebhookSighting) GetMember() string {
+	if x != nil {
+		return x.Member
+	}
+	return ""
+}
+
+func (x *WebhookSighting) GetPresence() uint32 {
+	if x != nil {
+		return x.Presence
+	}
+	return 0
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5226,7 +5510,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcd\x1a\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xba\x1c\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5294,7 +5578,10 @@ const file_log_proto_rawDesc = "" +
 	"\tadmin_set\x183 \x01(\v2\x19.rollcall.log.v1.AdminSetH\x00R\badminSet\x12;\n" +
 	"\n" +
 	"person_set\x184 \x01(\v2\x1a.rollcall.log.v1.PersonSetH\x00R\tpersonSet\x12H\n" +
-	"\x10permission_ahead\x185 \x01(\v2\x1b.rollcall.log.v1.PermissionH\x00R\x0fpermissionAheadB\x06\n" +
+	"\x10permission_ahead\x185 \x01(\v2\x1b.rollcall.log.v1.PermissionH\x00R\x0fpermissionAhead\x12P\n" +
+	"\x11webhook_subscribe\x186 \x01(\v2!.rollcall.log.v1.WebhookSubscribeH\x00R\x10webhookSubscribe\x12J\n" +
+	"\x0fwebhook_advance\x187 \x01(\v2\x1f.rollcall.log.v1.WebhookAdvanceH\x00R\x0ewebhookAdvance\x12M\n" +
+	"\x10webhook_sighting\x188 \x01(\v2 .rollcall.log.v1.WebhookSightingH\x00R\x0fwebhookSightingB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -5653,7 +5940,24 @@ const file_log_proto_rawDesc = "" +
 	"\x05roles\x18\x05 \x03(\v2\x15.rollcall.log.v1.TextR\x05roles\"P\n" +
 	"\tPersonSet\x12/\n" +
 	"\x06person\x18\x01 \x01(\v2\x17.rollcall.log.v1.PersonR\x06person\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\tR\x04roleb\x06proto3"
+	"\x04role\x18\x02 \x01(\tR\x04role\"s\n" +
+	"\x10WebhookSubscribe\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05kinds\x18\x02 \x01(\rR\x05kinds\x125\n" +
+	"\n" +
+	"namespaces\x18\x03 \x03(\v2\x15.rollcall.log.v1.TextR\n" +
+	"namespaces\"}\n" +
+	"\x0fWebhookProgress\x12\x1a\n" +
+	"\bposition\x18\x01 \x01(\x04R\bposition\x12\x1c\n" +
+	"\tdelivered\x18\x02 \x01(\x04R\tdelivered\x12\x1c\n" +
+	"\tannounced\x18\x03 \x01(\x04R\tannounced\x12\x12\n" +
+	"\x04pace\x18\x04 \x01(\x03R\x04pace\"b\n" +
+	"\x0eWebhookAdvance\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
+	"\bprogress\x18\x02 \x01(\v2 .rollcall.log.v1.WebhookProgressR\bprogress\"E\n" +
+	"\x0fWebhookSighting\x12\x16\n" +
+	"\x06member\x18\x01 \x01(\tR\x06member\x12\x1a\n" +
+	"\bpresence\x18\x02 \x01(\rR\bpresenceb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -5667,7 +5971,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -5731,6 +6035,10 @@ var file_log_proto_goTypes = []any{
 	(*AdminSet)(nil),           // 59: rollcall.log.v1.AdminSet
 	(*Person)(nil),             // 60: rollcall.log.v1.Person
 	(*PersonSet)(nil),          // 61: rollcall.log.v1.PersonSet
+	(*WebhookSubscribe)(nil),   // 62: rollcall.log.v1.WebhookSubscribe
+	(*WebhookProgress)(nil),    // 63: rollcall.log.v1.WebhookProgress
+	(*WebhookAdvance)(nil),     // 64: rollcall.log.v1.WebhookAdvance
+	(*WebhookSighting)(nil),    // 65: rollcall.log.v1.WebhookSighting
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -5784,40 +6092,45 @@ var file_log_proto_depIdxs = []int32{
 	59, // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
 	61, // 49: rollcall.log.v1.Command.person_set:type_name -> rollcall.log.v1.PersonSet
 	40, // 50: rollcall.log.v1.Command.permission_ahead:type_name -> rollcall.log.v1.Permission
-	3,  // 51: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 52: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 53: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 54: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 55: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 56: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 57: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 58: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 59: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 60: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 61: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 62: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 63: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 64: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 65: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 66: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 67: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 68: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 69: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 70: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 71: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 72: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 73: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 74: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	58, // 75: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	56, // 76: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 77: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	13, // 78: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	60, // 79: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	80, // [80:80] is the sub-list for method output_type
-	80, // [80:80] is the sub-list for method input_type
-	80, // [80:80] is the sub-list for extension type_name
-	80, // [80:80] is the sub-list for extension extendee
-	0,  // [0:80] is the sub-list for field type_name
+	62, // 51: rollcall.log.v1.Command.webhook_subscribe:type_name -> rollcall.log.v1.WebhookSubscribe
+	64, // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
+	65, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
+	3,  // 54: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 55: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 56: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 57: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 58: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 59: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 60: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 61: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 62: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 63: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 64: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 65: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 66: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 67: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 68: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 69: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 70: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 71: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 72: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 73: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 74: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 75: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 76: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 77: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	58, // 78: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	56, // 79: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 80: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	13, // 81: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	60, // 82: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	13, // 83: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	63, // 84: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	85, // [85:85] is the sub-list for method output_type
+	85, // [85:85] is the sub-list for method input_type
+	85, // [85:85] is the sub-list for extension type_name
+	85, // [85:85] is the sub-list for extension extendee
+	0,  // [0:85] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -5876,6 +6189,9 @@ func file_log_proto_init() {
 		(*Command_AdminSet)(nil),
 		(*Command_PersonSet)(nil),
 		(*Command_PermissionAhead)(nil),
+		(*Command_WebhookSubscribe)(nil),
+		(*Command_WebhookAdvance)(nil),
+		(*Command_WebhookSighting)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -5885,7 +6201,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   62,
+			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

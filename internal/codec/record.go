@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -58,6 +59,11 @@ const (
 	RecordConfigVersion RecordKind = 28
 	// RecordPerson is the outside identity of a user.
 	RecordPerson RecordKind = 29
+	// The outbox of webhooks.
+	RecordOutboxHead   RecordKind = 30
+	RecordWebhook      RecordKind = 31
+	RecordWebhookEvent RecordKind = 32
+	RecordOutage       RecordKind = 33
 )
 
 // Globals are the single values of the replicated state.
@@ -121,6 +127,7 @@ type Record struct {
 	Chunk     *StagedChunk
 	Quota     registry.Quota
 	Config    *ConfigVersion
+	Outbox    outbox.Record
 }
 
 // AppendGlobals appends a globals record to b.
@@ -305,6 +312,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:
 		r.Config = readConfigVersion(d)
+	case RecordOutboxHead, RecordWebhook, RecordWebhookEvent, RecordOutage:
+		r.Outbox = readOutbox(d, r.Kind)
 	default:
 		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
 	}

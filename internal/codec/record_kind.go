@@ -59,6 +59,11 @@ var recordKinds = [...]RecordInfo{
 
 	RecordConfigVersion: {"configuration", command.LevelConfigs, DomainConfigs, true},
 	RecordPerson:        {"person", command.LevelSignIn, DomainAccounts, true},
+
+	RecordOutboxHead:   {"outbox", command.LevelWebhooks, DomainCluster, false},
+	RecordWebhook:      {"webhook", command.LevelWebhooks, DomainCluster, false},
+	RecordWebhookEvent: {"webhook event", command.LevelWebhooks, DomainCluster, false},
+	RecordOutage:       {"outage", command.LevelWebhooks, DomainCluster, false},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

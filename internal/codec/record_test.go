@@ -140,8 +140,12 @@ var records = map[string]struct {
 	"logouts": {
 		codec.AppendLogouts(nil, &sampleLogouts), codec.Record{Kind: codec.RecordLogouts, Logouts: &sampleLogouts},
 	},
-	"person": {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
-	"edit":   {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
+	"outbox":        {codec.AppendOutbox(nil, &sampleHead), codec.Record{Kind: codec.RecordOutboxHead, Outbox: &sampleHead}},
+	"webhook":       {codec.AppendOutbox(nil, &sampleHook), codec.Record{Kind: codec.RecordWebhook, Outbox: &sampleHook}},
+	"webhook event": {codec.AppendOutbox(nil, &sampleWebhookEvent), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleWebhookEvent}},
+	"outage":        {codec.AppendOutbox(nil, &sampleOutage), codec.Record{Kind: codec.RecordOutage, Outbox: &sampleOutage}},
+	"person":        {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
+	"edit":          {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
 	"challenge": {
 		codec.AppendChallenge(nil, registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}),
 		codec.Record{Kind: codec.RecordChallenge, Challenge: registry.Challenge{Claim: sampleClaim, Index: 9, Withdrawn: true}},
@@ -300,6 +304,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendLogouts(nil, r.Logouts)
 		case codec.RecordPerson:
 			again = codec.AppendPerson(nil, r.Person)
+		case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage:
+			again = codec.AppendOutbox(nil, r.Outbox)
 		case codec.RecordAuthKey:
 			again = codec.AppendAuthKey(nil, r.AuthKey)
 		case codec.RecordOverride:

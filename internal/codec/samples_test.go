@@ -2,6 +2,7 @@ package codec_test
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -85,6 +86,10 @@ var samples = map[string]command.Command{
 	"person-login":      command.PersonSet{Person: samplePerson},
 	"person-bind":       command.PersonSet{Person: samplePerson, Role: "ops"},
 	"permission-ahead":  command.PermissionAhead{Permission: samplePermission},
+	"webhook-subscribe": outbox.Subscribe{Name: "ops", Filter: sampleHook.Filter},
+	"webhook-remove":    outbox.Subscribe{Name: "ops"},
+	"webhook-advance":   outbox.Advance{Name: "ops", Progress: sampleHook.Progress},
+	"webhook-sighting":  outbox.Sighting{Member: "n3", Presence: outbox.Silent},
 	"admin-withdraw":    command.AdminSet{User: "alice"},
 	"role-add":          command.RoleAdd{Binding: sampleBinding},
 	"role-remove":       command.RoleRemove{Binding: account.RoleBinding{Role: "ops"}},
@@ -132,4 +137,14 @@ var (
 		Action: "rw", Created: 1_800_000_000_000, Expires: 1_900_000_000_000}
 	samplePerson  = account.Person{User: "OIDC_ann", Issuer: "https://id.example.com", Subject: "4711", Stamp: "s", Roles: []string{"dev", "ops"}}
 	sampleLogouts = account.Logouts{User: "alice", Cutoff: 7, Logins: []account.Login{{Expires: 9, ID: 1 << 63}, {}}}
+)
+
+var (
+	sampleHead = outbox.Head{LastSeq: 9, Lost: []string{"n2", "n3"}}
+	sampleHook = outbox.Hook{Name: "ops", Filter: outbox.Filter{Kinds: 6, Namespaces: []string{"dev", "prod"}},
+		Progress: outbox.Progress{Position: 7, Delivered: 4, Announced: 1, Pace: 1_800_000_000_000}, Skipped: 2, SkippedAt: 5}
+	sampleWebhookEvent = outbox.Event{Seq: 8, Stamp: outbox.Stamp{Index: 20, Time: 21}, Kind: outbox.InstanceDrained,
+		Namespace: "dev", Group: "g", Name: "orders", Gray: "beta", Revision: 19, Instance: sampleSpec.Address, Until: 22, Since: 18,
+		User: "alice", Addr: "10.0.0.9", Reason: "deploy", Cause: outbox.ByExpiry}
+	sampleOutage = outbox.Outage{Service: sampleService, Since: 3}
 )

@@ -183,6 +183,10 @@ type Record struct {
 	//	*Record_Quota
 	//	*Record_ConfigVersion
 	//	*Record_Person
+	//	*Record_OutboxHead
+	//	*Record_Webhook
+	//	*Record_WebhookEvent
+	//	*Record_Outage
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -468,6 +472,42 @@ func (x *Record) GetPerson() *Person {
 	return nil
 }
 
+func (x *Record) GetOutboxHead() *OutboxHead {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_OutboxHead); ok {
+			return x.OutboxHead
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetWebhook() *Webhook {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Webhook); ok {
+			return x.Webhook
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetWebhookEvent() *WebhookEvent {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_WebhookEvent); ok {
+			return x.WebhookEvent
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetOutage() *Outage {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Outage); ok {
+			return x.Outage
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -580,6 +620,22 @@ type Record_Person struct {
 	Person *Person `protobuf:"bytes,29,opt,name=person,proto3,oneof"`
 }
 
+type Record_OutboxHead struct {
+	OutboxHead *OutboxHead `protobuf:"bytes,30,opt,name=outbox_head,json=outboxHead,proto3,oneof"`
+}
+
+type Record_Webhook struct {
+	Webhook *Webhook `protobuf:"bytes,31,opt,name=webhook,proto3,oneof"`
+}
+
+type Record_WebhookEvent struct {
+	WebhookEvent *WebhookEvent `protobuf:"bytes,32,opt,name=webhook_event,json=webhookEvent,proto3,oneof"`
+}
+
+type Record_Outage struct {
+	Outage *Outage `protobuf:"bytes,33,opt,name=outage,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -633,6 +689,14 @@ func (*Record_Quota) isRecord_Kind() {}
 func (*Record_ConfigVersion) isRecord_Kind() {}
 
 func (*Record_Person) isRecord_Kind() {}
+
+func (*Record_OutboxHead) isRecord_Kind() {}
+
+func (*Record_Webhook) isRecord_Kind() {}
+
+func (*Record_WebhookEvent) isRecord_Kind() {}
+
+func (*Record_Outage) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -2527,6 +2591,386 @@ func (x *ConfigVersion) GetContentOf() uint64 {
 	return 0
 }
 
+// From feature level 12 on, while there is a webhook.
+type OutboxHead struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	LastSeq       uint64                 `protobuf:"varint,1,opt,name=last_seq,json=lastSeq,proto3" json:"last_seq,omitempty"`
+	LostMembers   []*Text                `protobuf:"bytes,2,rep,name=lost_members,json=lostMembers,proto3" json:"lost_members,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OutboxHead) Reset() {
+	*x = OutboxHead{}
+	mi := &file_snapshot_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OutboxHead) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OutboxHead) ProtoMessage() {}
+
+func (x *OutboxHead) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OutboxHead.ProtoReflect.Descriptor instead.
+func (*OutboxHead) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *OutboxHead) GetLastSeq() uint64 {
+	if x != nil {
+		return x.LastSeq
+	}
+	return 0
+}
+
+func (x *OutboxHead) GetLostMembers() []*Text {
+	if x != nil {
+		return x.LostMembers
+	}
+	return nil
+}
+
+// From feature level 12 on.
+type Webhook struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Kinds         uint32                 `protobuf:"varint,2,opt,name=kinds,proto3" json:"kinds,omitempty"`
+	Namespaces    []*Text                `protobuf:"bytes,3,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
+	Progress      *WebhookProgress       `protobuf:"bytes,4,opt,name=progress,proto3" json:"progress,omitempty"` // always there
+	Skipped       uint64                 `protobuf:"varint,5,opt,name=skipped,proto3" json:"skipped,omitempty"`
+	SkippedAt     int64                  `protobuf:"varint,6,opt,name=skipped_at,json=skippedAt,proto3" json:"skipped_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Webhook) Reset() {
+	*x = Webhook{}
+	mi := &file_snapshot_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Webhook) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Webhook) ProtoMessage() {}
+
+func (x *Webhook) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Webhook.ProtoReflect.Descriptor instead.
+func (*Webhook) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Webhook) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Webhook) GetKinds() uint32 {
+	if x != nil {
+		return x.Kinds
+	}
+	return 0
+}
+
+func (x *Webhook) GetNamespaces() []*Text {
+	if x != nil {
+		return x.Namespaces
+	}
+	return nil
+}
+
+func (x *Webhook) GetProgress() *WebhookProgress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+func (x *Webhook) GetSkipped() uint64 {
+	if x != nil {
+		return x.Skipped
+	}
+	return 0
+}
+
+func (x *Webhook) GetSkippedAt() int64 {
+	if x != nil {
+		return x.SkippedAt
+	}
+	return 0
+}
+
+// From feature level 12 on.
+type WebhookEvent struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
+	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
+	Time          int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`
+	Kind          uint32                 `protobuf:"varint,4,opt,name=kind,proto3" json:"kind,omitempty"`
+	Namespace     string                 `protobuf:"bytes,5,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group         string                 `protobuf:"bytes,6,opt,name=group,proto3" json:"group,omitempty"`
+	Name          string                 `protobuf:"bytes,7,opt,name=name,proto3" json:"name,omitempty"`
+	Gray          string                 `protobuf:"bytes,8,opt,name=gray,proto3" json:"gray,omitempty"`
+	Revision      uint64                 `protobuf:"varint,9,opt,name=revision,proto3" json:"revision,omitempty"`
+	Cluster       string                 `protobuf:"bytes,10,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip            string                 `protobuf:"bytes,11,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port          uint32                 `protobuf:"varint,12,opt,name=port,proto3" json:"port,omitempty"`
+	Until         int64                  `protobuf:"varint,13,opt,name=until,proto3" json:"until,omitempty"`
+	Since         int64                  `protobuf:"varint,14,opt,name=since,proto3" json:"since,omitempty"`
+	User          string                 `protobuf:"bytes,15,opt,name=user,proto3" json:"user,omitempty"`
+	Addr          string                 `protobuf:"bytes,16,opt,name=addr,proto3" json:"addr,omitempty"`
+	Reason        string                 `protobuf:"bytes,17,opt,name=reason,proto3" json:"reason,omitempty"`
+	Cause         string                 `protobuf:"bytes,18,opt,name=cause,proto3" json:"cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebhookEvent) Reset() {
+	*x = WebhookEvent{}
+	mi := &file_snapshot_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebhookEvent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebhookEvent) ProtoMessage() {}
+
+func (x *WebhookEvent) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebhookEvent.ProtoReflect.Descriptor instead.
+func (*WebhookEvent) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *WebhookEvent) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetTime() int64 {
+	if x != nil {
+		return x.Time
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetKind() uint32 {
+	if x != nil {
+		return x.Kind
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetGray() string {
+	if x != nil {
+		return x.Gray
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetIp() string {
+	if x != nil {
+		return x.Ip
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetAddr() string {
+	if x != nil {
+		return x.Addr
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+// From feature level 12 on.
+type Outage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Outage) Reset() {
+	*x = Outage{}
+	mi := &file_snapshot_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Outage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Outage) ProtoMessage() {}
+
+func (x *Outage) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Outage.ProtoReflect.Descriptor instead.
+func (*Outage) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *Outage) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Outage) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *Outage) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -2541,7 +2985,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe7\f\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xea\x0e\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -2572,7 +3016,12 @@ const file_snapshot_proto_rawDesc = "" +
 	"\fstaged_chunk\x18\x1a \x01(\v2!.rollcall.snapshot.v1.StagedChunkH\x00R\vstagedChunk\x12.\n" +
 	"\x05quota\x18\x1b \x01(\v2\x16.rollcall.log.v1.QuotaH\x00R\x05quota\x12L\n" +
 	"\x0econfig_version\x18\x1c \x01(\v2#.rollcall.snapshot.v1.ConfigVersionH\x00R\rconfigVersion\x121\n" +
-	"\x06person\x18\x1d \x01(\v2\x17.rollcall.log.v1.PersonH\x00R\x06personB\x06\n" +
+	"\x06person\x18\x1d \x01(\v2\x17.rollcall.log.v1.PersonH\x00R\x06person\x12C\n" +
+	"\voutbox_head\x18\x1e \x01(\v2 .rollcall.snapshot.v1.OutboxHeadH\x00R\n" +
+	"outboxHead\x129\n" +
+	"\awebhook\x18\x1f \x01(\v2\x1d.rollcall.snapshot.v1.WebhookH\x00R\awebhook\x12I\n" +
+	"\rwebhook_event\x18  \x01(\v2\".rollcall.snapshot.v1.WebhookEventH\x00R\fwebhookEvent\x126\n" +
+	"\x06outage\x18! \x01(\v2\x1c.rollcall.snapshot.v1.OutageH\x00R\x06outageB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -2777,7 +3226,45 @@ const file_snapshot_proto_rawDesc = "" +
 	"\n" +
 	"cause_gray\x18\x1b \x01(\tR\tcauseGray\x12\x1d\n" +
 	"\n" +
-	"content_of\x18\x1c \x01(\x04R\tcontentOfb\x06proto3"
+	"content_of\x18\x1c \x01(\x04R\tcontentOf\"a\n" +
+	"\n" +
+	"OutboxHead\x12\x19\n" +
+	"\blast_seq\x18\x01 \x01(\x04R\alastSeq\x128\n" +
+	"\flost_members\x18\x02 \x03(\v2\x15.rollcall.log.v1.TextR\vlostMembers\"\xe1\x01\n" +
+	"\aWebhook\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05kinds\x18\x02 \x01(\rR\x05kinds\x125\n" +
+	"\n" +
+	"namespaces\x18\x03 \x03(\v2\x15.rollcall.log.v1.TextR\n" +
+	"namespaces\x12<\n" +
+	"\bprogress\x18\x04 \x01(\v2 .rollcall.log.v1.WebhookProgressR\bprogress\x12\x18\n" +
+	"\askipped\x18\x05 \x01(\x04R\askipped\x12\x1d\n" +
+	"\n" +
+	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\x96\x03\n" +
+	"\fWebhookEvent\x12\x10\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
+	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
+	"\x04time\x18\x03 \x01(\x03R\x04time\x12\x12\n" +
+	"\x04kind\x18\x04 \x01(\rR\x04kind\x12\x1c\n" +
+	"\tnamespace\x18\x05 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x06 \x01(\tR\x05group\x12\x12\n" +
+	"\x04name\x18\a \x01(\tR\x04name\x12\x12\n" +
+	"\x04gray\x18\b \x01(\tR\x04gray\x12\x1a\n" +
+	"\brevision\x18\t \x01(\x04R\brevision\x12\x18\n" +
+	"\acluster\x18\n" +
+	" \x01(\tR\acluster\x12\x0e\n" +
+	"\x02ip\x18\v \x01(\tR\x02ip\x12\x12\n" +
+	"\x04port\x18\f \x01(\rR\x04port\x12\x14\n" +
+	"\x05until\x18\r \x01(\x03R\x05until\x12\x14\n" +
+	"\x05since\x18\x0e \x01(\x03R\x05since\x12\x12\n" +
+	"\x04user\x18\x0f \x01(\tR\x04user\x12\x12\n" +
+	"\x04addr\x18\x10 \x01(\tR\x04addr\x12\x16\n" +
+	"\x06reason\x18\x11 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05cause\x18\x12 \x01(\tR\x05cause\"V\n" +
+	"\x06Outage\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x14\n" +
+	"\x05since\x18\x03 \x01(\x03R\x05sinceb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -2791,89 +3278,101 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_snapshot_proto_goTypes = []any{
-	(*Header)(nil),        // 0: rollcall.snapshot.v1.Header
-	(*Trailer)(nil),       // 1: rollcall.snapshot.v1.Trailer
-	(*Record)(nil),        // 2: rollcall.snapshot.v1.Record
-	(*Globals)(nil),       // 3: rollcall.snapshot.v1.Globals
-	(*Service)(nil),       // 4: rollcall.snapshot.v1.Service
-	(*Instance)(nil),      // 5: rollcall.snapshot.v1.Instance
-	(*Event)(nil),         // 6: rollcall.snapshot.v1.Event
-	(*Minute)(nil),        // 7: rollcall.snapshot.v1.Minute
-	(*Tombstone)(nil),     // 8: rollcall.snapshot.v1.Tombstone
-	(*Session)(nil),       // 9: rollcall.snapshot.v1.Session
-	(*Publication)(nil),   // 10: rollcall.snapshot.v1.Publication
-	(*Covered)(nil),       // 11: rollcall.snapshot.v1.Covered
-	(*Claim)(nil),         // 12: rollcall.snapshot.v1.Claim
-	(*SessionMark)(nil),   // 13: rollcall.snapshot.v1.SessionMark
-	(*Logouts)(nil),       // 14: rollcall.snapshot.v1.Logouts
-	(*Login)(nil),         // 15: rollcall.snapshot.v1.Login
-	(*Edit)(nil),          // 16: rollcall.snapshot.v1.Edit
-	(*Challenge)(nil),     // 17: rollcall.snapshot.v1.Challenge
-	(*StagedChunk)(nil),   // 18: rollcall.snapshot.v1.StagedChunk
-	(*ConfigVersion)(nil), // 19: rollcall.snapshot.v1.ConfigVersion
-	(*MetadataSet)(nil),   // 20: rollcall.log.v1.MetadataSet
-	(*Text)(nil),          // 21: rollcall.log.v1.Text
-	(*Namespace)(nil),     // 22: rollcall.log.v1.Namespace
-	(*User)(nil),          // 23: rollcall.log.v1.User
-	(*RoleBinding)(nil),   // 24: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),    // 25: rollcall.log.v1.Permission
-	(*Override)(nil),      // 26: rollcall.log.v1.Override
-	(*MemberRecord)(nil),  // 27: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),      // 28: rollcall.log.v1.APIToken
-	(*Quota)(nil),         // 29: rollcall.log.v1.Quota
-	(*Person)(nil),        // 30: rollcall.log.v1.Person
-	(*Pair)(nil),          // 31: rollcall.log.v1.Pair
-	(*Cluster)(nil),       // 32: rollcall.log.v1.Cluster
-	(*Spec)(nil),          // 33: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),      // 34: rollcall.log.v1.LeaseRef
-	(*Address)(nil),       // 35: rollcall.log.v1.Address
+	(*Header)(nil),          // 0: rollcall.snapshot.v1.Header
+	(*Trailer)(nil),         // 1: rollcall.snapshot.v1.Trailer
+	(*Record)(nil),          // 2: rollcall.snapshot.v1.Record
+	(*Globals)(nil),         // 3: rollcall.snapshot.v1.Globals
+	(*Service)(nil),         // 4: rollcall.snapshot.v1.Service
+	(*Instance)(nil),        // 5: rollcall.snapshot.v1.Instance
+	(*Event)(nil),           // 6: rollcall.snapshot.v1.Event
+	(*Minute)(nil),          // 7: rollcall.snapshot.v1.Minute
+	(*Tombstone)(nil),       // 8: rollcall.snapshot.v1.Tombstone
+	(*Session)(nil),         // 9: rollcall.snapshot.v1.Session
+	(*Publication)(nil),     // 10: rollcall.snapshot.v1.Publication
+	(*Covered)(nil),         // 11: rollcall.snapshot.v1.Covered
+	(*Claim)(nil),           // 12: rollcall.snapshot.v1.Claim
+	(*SessionMark)(nil),     // 13: rollcall.snapshot.v1.SessionMark
+	(*Logouts)(nil),         // 14: rollcall.snapshot.v1.Logouts
+	(*Login)(nil),           // 15: rollcall.snapshot.v1.Login
+	(*Edit)(nil),            // 16: rollcall.snapshot.v1.Edit
+	(*Challenge)(nil),       // 17: rollcall.snapshot.v1.Challenge
+	(*StagedChunk)(nil),     // 18: rollcall.snapshot.v1.StagedChunk
+	(*ConfigVersion)(nil),   // 19: rollcall.snapshot.v1.ConfigVersion
+	(*OutboxHead)(nil),      // 20: rollcall.snapshot.v1.OutboxHead
+	(*Webhook)(nil),         // 21: rollcall.snapshot.v1.Webhook
+	(*WebhookEvent)(nil),    // 22: rollcall.snapshot.v1.WebhookEvent
+	(*Outage)(nil),          // 23: rollcall.snapshot.v1.Outage
+	(*MetadataSet)(nil),     // 24: rollcall.log.v1.MetadataSet
+	(*Text)(nil),            // 25: rollcall.log.v1.Text
+	(*Namespace)(nil),       // 26: rollcall.log.v1.Namespace
+	(*User)(nil),            // 27: rollcall.log.v1.User
+	(*RoleBinding)(nil),     // 28: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),      // 29: rollcall.log.v1.Permission
+	(*Override)(nil),        // 30: rollcall.log.v1.Override
+	(*MemberRecord)(nil),    // 31: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),        // 32: rollcall.log.v1.APIToken
+	(*Quota)(nil),           // 33: rollcall.log.v1.Quota
+	(*Person)(nil),          // 34: rollcall.log.v1.Person
+	(*Pair)(nil),            // 35: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 36: rollcall.log.v1.Cluster
+	(*Spec)(nil),            // 37: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 38: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 39: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 40: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	20, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	21, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	22, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	24, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	25, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	26, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	23, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	24, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	25, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	21, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	27, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	28, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	29, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	25, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	26, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	30, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	27, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	28, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	31, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	32, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
 	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
-	29, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
+	33, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
 	19, // 25: rollcall.snapshot.v1.Record.config_version:type_name -> rollcall.snapshot.v1.ConfigVersion
-	30, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
-	31, // 27: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	32, // 28: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	33, // 29: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	34, // 30: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	35, // 31: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 32: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	33, // 33: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 34: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	21, // 35: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	31, // 36: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	31, // 37: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	38, // [38:38] is the sub-list for method output_type
-	38, // [38:38] is the sub-list for method input_type
-	38, // [38:38] is the sub-list for extension type_name
-	38, // [38:38] is the sub-list for extension extendee
-	0,  // [0:38] is the sub-list for field type_name
+	34, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
+	20, // 27: rollcall.snapshot.v1.Record.outbox_head:type_name -> rollcall.snapshot.v1.OutboxHead
+	21, // 28: rollcall.snapshot.v1.Record.webhook:type_name -> rollcall.snapshot.v1.Webhook
+	22, // 29: rollcall.snapshot.v1.Record.webhook_event:type_name -> rollcall.snapshot.v1.WebhookEvent
+	23, // 30: rollcall.snapshot.v1.Record.outage:type_name -> rollcall.snapshot.v1.Outage
+	35, // 31: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	36, // 32: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	37, // 33: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	38, // 34: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	39, // 35: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 36: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	37, // 37: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 38: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	25, // 39: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	35, // 40: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	35, // 41: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	25, // 42: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	25, // 43: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	40, // 44: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	45, // [45:45] is the sub-list for method output_type
+	45, // [45:45] is the sub-list for method input_type
+	45, // [45:45] is the sub-list for extension type_name
+	45, // [45:45] is the sub-list for extension extendee
+	0,  // [0:45] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -2910,6 +3409,10 @@ func file_snapshot_proto_init() {
 		(*Record_Quota)(nil),
 		(*Record_ConfigVersion)(nil),
 		(*Record_Person)(nil),
+		(*Record_OutboxHead)(nil),
+		(*Record_Webhook)(nil),
+		(*Record_WebhookEvent)(nil),
+		(*Record_Outage)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
@@ -2918,7 +3421,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -70,8 +70,13 @@ const (
 	KindPersonSet       Kind = 52
 	KindPermissionAhead Kind = 53
 
+	// The kinds of webhooks. Their types are not part of this package.
+	KindWebhookSubscribe Kind = 54
+	KindWebhookAdvance   Kind = 55
+	KindWebhookSighting  Kind = 56
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 54
+	KindEnd Kind = 57
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -115,6 +120,9 @@ const LevelAdmins = 11
 
 // LevelSignIn is the feature level of people who sign in through LDAP or OpenID Connect.
 const LevelSignIn = 12
+
+// LevelWebhooks is the feature level of the outbox of webhooks.
+const LevelWebhooks = 12
 
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.

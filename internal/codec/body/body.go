@@ -2,6 +2,7 @@
 package body
 
 import (
+	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -82,6 +83,10 @@ var bodies = [command.KindEnd]Body{
 
 	command.KindPersonSet:       row("person_set", 1, writePersonSet, readPersonSet),
 	command.KindPermissionAhead: row("permission_ahead", 1, writePermissionAhead, readPermissionAhead),
+
+	command.KindWebhookSubscribe: row("webhook_subscribe", 1, value.WriteSubscribe, value.ReadSubscribe),
+	command.KindWebhookAdvance:   row("webhook_advance", 1, writeAdvance, readAdvance),
+	command.KindWebhookSighting:  row("webhook_sighting", 1, writeSighting, readSighting),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -1,0 +1,11 @@
+package fsm
+
+import "github.com/rollcall-io/rollcall/internal/outbox"
+
+// ReadOutbox calls read with the applied outbox of webhooks. Apply waits meanwhile. read must not change the
+// outbox, and may keep only what its methods return.
+func (f *FSM) ReadOutbox(read func(*outbox.Outbox)) {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	read(&f.state.Outbox)
+}

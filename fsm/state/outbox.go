@@ -1,0 +1,46 @@
+package state
+
+import (
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/outbox"
+)
+
+// OutboxDigest keeps the digest in step with Outbox.
+func (s *State) OutboxDigest() outbox.Digest { return outboxDigest{&s.Sum} }
+
+type outboxDigest struct{ sum *Sum }
+
+func (d outboxDigest) Add(r outbox.Record)  { d.sum.Add(hashOfOutbox(r)) }
+func (d outboxDigest) Drop(r outbox.Record) { d.sum.Sub(hashOfOutbox(r)) }
+
+func hashOfOutbox(r outbox.Record) Sum { return HashOf(codec.AppendOutbox(make([]byte, 0, 192), r)) }
+
+// adoptOutbox gives a restored state the outbox of live, and adds events for the restore and for the services
+// that it takes down or brings up.
+func (s *State) adoptOutbox(live *State) {
+	d, at := s.OutboxDigest(), outbox.Stamp{Index: s.Index, Time: s.Globals.LastTime}
+	for _, r := range s.Outbox.Records() {
+		d.Drop(r)
+	}
+	if s.Outbox = live.Outbox.Clone(); !s.Outbox.Active() {
+		return
+	}
+	for _, r := range s.Outbox.Records() {
+		d.Add(r)
+	}
+	s.Outbox.Append(d, outbox.Event{Stamp: at, Kind: outbox.BackupRestored})
+	for _, namespace := range live.Reg.Namespaces() {
+		for _, svc := range live.Reg.Services(namespace) {
+			if outbox.Serves(svc) && !outbox.Serves(s.Reg.Service(svc.Key)) {
+				s.Outbox.Down(d, svc.Key, at, outbox.ByRestore)
+			}
+		}
+	}
+	for _, namespace := range s.Reg.Namespaces() {
+		for _, svc := range s.Reg.Services(namespace) {
+			if outbox.Serves(svc) {
+				s.Outbox.Up(d, svc.Key, at, outbox.ByRestore)
+			}
+		}
+	}
+}

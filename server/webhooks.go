@@ -2,22 +2,59 @@ package server
 
 import (
 	"context"
+	"errors"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/webhook"
+	"github.com/rollcall-io/rollcall/internal/webhook/dispatch"
 	"github.com/rollcall-io/rollcall/raftnode"
 )
 
 // webhooks is the node's part in them.
-type webhooks struct{}
+type webhooks struct{ *dispatch.Dispatcher }
 
-func (n *Node) newWebhooks(prometheus.Registerer) error { return nil }
+func (n *Node) newWebhooks(metrics prometheus.Registerer) error {
+	n.webhooks.Dispatcher = dispatch.New(dispatch.Options{
+		Settings: n.opts.Webhooks, ExternalURL: n.opts.ExternalURL, State: n.state, Cluster: n.raft,
+		Client: webhook.NewClient(nil), Log: n.log.Named("webhooks"), Metrics: metrics,
+	})
+	return n.opts.Webhooks.CheckFiles()
+}
 
 // deliverWebhooks is a leader's job.
-func (n *Node) deliverWebhooks(context.Context, uint64) {}
+func (n *Node) deliverWebhooks(ctx context.Context, term uint64) { n.webhooks.Lead(ctx, term) }
 
-// webhookQueries is called before n.raft is set.
-func (n *Node) webhookQueries() map[string]raftnode.QueryHandler { return nil }
+// webhookQueries is called before n.webhooks is set.
+func (n *Node) webhookQueries() map[string]raftnode.QueryHandler {
+	return map[string]raftnode.QueryHandler{
+		dispatch.TopicNames:  func(ctx context.Context, q []byte) ([]byte, error) { return n.webhooks.AnswerNames(ctx, q) },
+		dispatch.TopicStatus: func(ctx context.Context, q []byte) ([]byte, error) { return n.webhooks.AnswerStatus(ctx, q) },
+		dispatch.TopicTest:   func(ctx context.Context, q []byte) ([]byte, error) { return n.webhooks.AnswerTest(ctx, q) },
+	}
+}
 
-func (n *Node) webhookEndpoints() []rest.Endpoint { return nil }
+type webhookRef struct {
+	Name string `query:"name" required:"true" maxLength:"64" example:"ops"`
+}
+
+func (n *Node) webhookEndpoints() []rest.Endpoint {
+	anyTime := request.Access{State: request.NeedNothing, Right: request.RightAdmin}
+	return rest.Tagged("cluster",
+		rest.JSON(rest.Get("/webhooks", "listWebhooks", "Show the state of the webhooks", anyTime),
+			func(c *rest.Call, _ *struct{}) (apiv1.Webhooks, error) { return n.webhooks.Status(c), nil }),
+		rest.JSON(rest.Post("/webhook/test", "testWebhook", "Have the leader send a test message", request.AdminWrite), n.testWebhook),
+	)
+}
+
+func (n *Node) testWebhook(c *rest.Call, in *webhookRef) (apiv1.WebhookTest, error) {
+	result, err := n.webhooks.Test(c, in.Name)
+	c.Audit("webhook.test", in.Name, nil, result, err)
+	if errors.Is(err, dispatch.ErrNoSuchWebhook) {
+		err = rest.Errorf(apiv1.CodeNotFound, "webhook %q: %v", in.Name, err)
+	}
+	return result, err
+}

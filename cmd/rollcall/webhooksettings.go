@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -17,11 +18,21 @@ func addWebhookSetting(f *pflag.FlagSet, o *server.Options) {
 // webhookList is the structured value of the key webhooks.
 type webhookList struct{ settings *webhook.Settings }
 
-func (webhookList) String() string   { return "" }
+func (l webhookList) String() string {
+	var names []string
+	for _, h := range l.settings.Hooks {
+		names = append(names, h.Name)
+	}
+	return strings.Join(names, ",")
+}
+
 func (webhookList) Type() string     { return "list" }
 func (webhookList) Set(string) error { return errors.New("webhooks are set only in the settings file") }
 
-func (l webhookList) SetYAML(v yamldoc.Value) error { return v.Decode(l.settings) }
+func (l webhookList) SetYAML(v yamldoc.Value) (err error) {
+	*l.settings, err = webhook.ParseSettings(v)
+	return err
+}
 
 // checkWebhookFiles reads the files that a start would read.
-func checkWebhookFiles(server.Options) error { return nil }
+func checkWebhookFiles(o server.Options) error { return o.Webhooks.CheckFiles() }

@@ -1,0 +1,101 @@
+package webhook
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/webhook/render"
+)
+
+// All chats get their plain kind of message, without the fields that mention people.
+
+var slackEntities = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
+
+func fillSlack(r *request, m render.Message, _ []string, _ time.Time) {
+	r.setJSON(object{"text": slackEntities.Replace(m.Body), "mrkdwn": false, "unfurl_links": false, "unfurl_media": false})
+}
+
+func judgeSlack(body []byte) *Failure {
+	if string(bytes.TrimSpace(body)) != "ok" {
+		return notThatChat("Slack")
+	}
+	return nil
+}
+
+// fillDingTalk signs the time and the secret with the secret, in the query.
+func fillDingTalk(r *request, m render.Message, secrets []string, now time.Time) {
+	if len(secrets) > 0 {
+		query, timestamp := r.url.Query(), strconv.FormatInt(now.UnixMilli(), 10)
+		query.Set("timestamp", timestamp)
+		query.Set("sign", hmacBase64(secrets[0], timestamp+"\n"+secrets[0]))
+		r.url.RawQuery = query.Encode()
+	}
+	r.setJSON(object{"msgtype": "text", "text": object{"content": m.Body}})
+}
+
+// fillFeishu signs nothing with the time and the secret as the key, in the body.
+func fillFeishu(r *request, m render.Message, secrets []string, now time.Time) {
+	body := object{"msg_type": "text", "content": object{"text": m.Body}}
+	if len(secrets) > 0 {
+		timestamp := strconv.FormatInt(now.Unix(), 10)
+		body["timestamp"], body["sign"] = timestamp, hmacBase64(timestamp+"\n"+secrets[0], "")
+	}
+	r.setJSON(body)
+}
+
+func fillWeCom(r *request, m render.Message, _ []string, _ time.Time) {
+	r.setJSON(object{"msgtype": "text", "text": object{"content": m.Body}})
+}
+
+// codes are the errors of a chat that reports them with the status 200, as a number in one field.
+type codes struct {
+	chat, field string
+	known       map[int]Failure
+}
+
+const tooFast = "too many messages"
+
+var (
+	dingTalkCodes = codes{"DingTalk", "errcode", map[int]Failure{
+		130101: {Problem: tooFast, Wait: 10 * time.Minute},
+		410100: {Problem: tooFast, Wait: 10 * time.Minute},
+		310000: {Problem: "the signature, the keyword or the node's address is not accepted"},
+	}}
+	feishuCodes = codes{"Feishu", "code", map[int]Failure{
+		11232: {Problem: tooFast, Wait: time.Minute},
+		19021: {Problem: "the secret or the node's clock is wrong"},
+		19022: {Problem: "the node's address is not allowed"},
+		19024: {Problem: "the keyword is missing: make it rollcall"},
+	}}
+	weComCodes = codes{"WeCom", "errcode", map[int]Failure{
+		45009: {Problem: tooFast, Wait: time.Minute},
+		93000: {Problem: "the URL is not valid"},
+	}}
+)
+
+func (c codes) judge(body []byte) *Failure {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(body, &fields) != nil {
+		return notThatChat(c.chat)
+	}
+	code, err := strconv.Atoi(string(fields[c.field]))
+	if err != nil {
+		return notThatChat(c.chat)
+	}
+	if code == 0 {
+		return nil
+	}
+	problem := fmt.Sprintf("%s responded with error %d", c.chat, code)
+	if f, known := c.known[code]; known {
+		return &Failure{Problem: problem + ": " + f.Problem, Wait: f.Wait}
+	}
+	return &Failure{Problem: problem, MayBeContent: true}
+}
+
+func notThatChat(chat string) *Failure {
+	return &Failure{Problem: "the response is not one of " + chat + ": check the URL and the format"}
+}

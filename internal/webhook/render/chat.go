@@ -1,0 +1,140 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/rollcall-io/rollcall/internal/outbox"
+)
+
+const (
+	// MaxChatBytes bounds a chat's text. WeCom, which takes the least, takes 2,048 bytes.
+	MaxChatBytes = 2000
+	// maxListed is the number of events up to which a chat gets each in full.
+	maxListed = 8
+	// maxName and maxReason bound users' texts, in bytes.
+	maxName   = 120
+	maxReason = 300
+)
+
+// Chat is one text for a whole backlog: each event if they are few, and otherwise a summary.
+func (s Source) Chat(b outbox.Backlog) Message {
+	if len(b.Events) <= maxListed {
+		lines := s.opening(b)
+		for _, e := range b.Events {
+			lines = append(lines, clock(e.Time)+" "+sentence(e))
+			if link := s.link(e); link != "" {
+				lines = append(lines, link)
+			}
+		}
+		if text := strings.Join(lines, "\n"); len(text) <= MaxChatBytes {
+			return Message{Body: text}
+		}
+	}
+	return s.summary(b, summaryNameBytes)
+}
+
+// Counts is a summary without any text of users, for a chat that has refused the content of Chat.
+func (s Source) Counts(b outbox.Backlog) Message { return s.summary(b, 0) }
+
+// ChatTest is the text of a test.
+func (s Source) ChatTest() Message { return Message{Body: s.title() + "\nThis is a test."} }
+
+// title begins every text, so that "rollcall" can be a robot's keyword.
+func (s Source) title() string {
+	if u, err := url.Parse(s.ExternalURL); err == nil && u.Host != "" {
+		return "rollcall at " + plain(u.Host, maxName)
+	}
+	return "rollcall cluster " + s.ClusterID[:min(8, len(s.ClusterID))]
+}
+
+func (s Source) opening(b outbox.Backlog) []string {
+	lines := []string{s.title()}
+	if n := b.Skipped - b.Announced; n > 0 {
+		lines = append(lines, fmt.Sprintf("Earlier events skipped because too many were waiting: %d", n))
+	}
+	return lines
+}
+
+var predicates = [outbox.KindEnd]string{
+	outbox.ConfigChanged:     "Configuration %s was changed",
+	outbox.ConfigDeleted:     "Configuration %s was deleted",
+	outbox.ServiceDown:       "Service %s has no healthy instance",
+	outbox.ServiceUp:         "Service %s has a healthy instance again",
+	outbox.InstanceDrained:   "Instance %s was drained",
+	outbox.InstanceUndrained: "Instance %s is no longer drained",
+	outbox.MemberLost:        "Member %s does not respond",
+	outbox.MemberBack:        "Member %s is back",
+	outbox.BackupRestored:    "%s was restored",
+}
+
+func sentence(e *outbox.Event) string {
+	text := fmt.Sprintf(predicates[e.Kind], subject(e))
+	if who := cmp.Or(e.User, e.Addr); who != "" {
+		text += " by " + plain(who, maxName)
+	}
+	if e.Revision != 0 {
+		text += fmt.Sprintf(", revision %d", e.Revision)
+	}
+	if e.Since != 0 {
+		text += " after " + (time.Duration(e.Time-e.Since) * time.Millisecond).Round(time.Second).String()
+	}
+	if e.Until != 0 {
+		text += " until " + clock(e.Until)
+	}
+	if e.Cause != "" {
+		text += " (" + strings.ReplaceAll(e.Cause, "_", " ") + ")"
+	}
+	if e.Reason != "" {
+		text += `: "` + plain(e.Reason, maxReason) + `"`
+	}
+	return text
+}
+
+// subject names what an event is about.
+func subject(e *outbox.Event) string {
+	switch e.Kind {
+	case outbox.BackupRestored:
+		return "A backup"
+	case outbox.MemberLost, outbox.MemberBack:
+		return plain(e.Name, maxName)
+	}
+	name := e.Namespace + "/" + e.Group + "/" + e.Name
+	switch {
+	case e.Gray != "":
+		name += " (gray " + e.Gray + ")"
+	case e.Instance.IP != "":
+		name = net.JoinHostPort(e.Instance.IP, strconv.Itoa(int(e.Instance.Port))) + " of " + name
+	}
+	return plain(name, 2*maxName)
+}
+
+func clock(ms int64) string { return time.UnixMilli(ms).UTC().Format("Jan 2 15:04:05 UTC") }
+
+// inert replaces what starts a mention, a tag or a named link in any of the chats by a look-alike.
+var inert = strings.NewReplacer("@", "＠", "<", "‹", ">", "›", "](", "] (")
+
+// plain makes a user's text one line of at most limit bytes that no chat interprets.
+func plain(text string, limit int) string {
+	text = inert.Replace(strings.Map(func(r rune) rune {
+		if !unicode.IsGraphic(r) {
+			return ' '
+		}
+		return r
+	}, text))
+	if len(text) <= limit {
+		return text
+	}
+	end := limit - len("…")
+	for !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return text[:end] + "…"
+}

@@ -77,7 +77,7 @@ func Most(c command.Command) (namespace string, bytes int64, known bool) {
 		return "", c.MostWeight(), true
 	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet,
 		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
-		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.TokenCreate:
+		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.PersonSet, command.TokenCreate:
 		return "", 0, false
 	}
 	return "", 0, true

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -68,13 +69,17 @@ func BenchmarkApply(b *testing.B) {
 		return c
 	}
 	for name, nth := range map[string]func(int) command.Command{
-		"new":     func(n int) command.Command { return benchInstance(n) },
-		"changed": changed,
-		"large":   large,
+		"new":                func(n int) command.Command { return benchInstance(n) },
+		"changed":            changed,
+		"large":              large,
+		"new with a webhook": func(n int) command.Command { return benchInstance(n) },
 	} {
 		b.Run(name, func(b *testing.B) {
 			f, s := newFSM(b, Options{}), newScript(b)
 			f.Apply(s.entry(command.FeatureLevel{Level: Level}))
+			if strings.HasSuffix(name, "webhook") {
+				f.Apply(s.entry(subscribeAll))
+			}
 			f.ApplyBatch(packed(s, 0, 10_000, nth))
 			logs := packed(s, 10_000, 10_000+b.N, nth)
 			bytes := 0

@@ -24,6 +24,8 @@ import (
 const (
 	hookKey   = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 	hookToken = "T0KEN"
+	// hookLatency makes delivery slower than publishing, so that a leader dies in the middle of it.
+	hookLatency = 25 * time.Millisecond
 )
 
 // hookSite is a receiver that can go down. It keeps each body with its id.
@@ -79,6 +81,7 @@ func (s *hookSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if verifier, _ := standardwebhooks.NewWebhook(hookKey); s.signed && verifier.Verify(body, r.Header) != nil {
 		s.t.Errorf("bad signature of %s", body)
 	}
+	defer pass(hookLatency)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ids, s.bodies = append(s.ids, r.Header.Get("webhook-id")), append(s.bodies, string(body))

@@ -80,7 +80,7 @@ func TestWebhooks_ReportEachKindAndShowTheirState(t *testing.T) {
 		}
 		s.Until("webhooks -o json", func(r clitest.Result) bool { return strings.Count(r.Stdout, `"state": "ok"`) == len(hooks) })
 		viaFollower := " --addr " + c.Members()[1].HTTP
-		s.Run("webhooks test all" + viaFollower)
+		s.Record("webhooks test all", s.Exec("webhooks test all"+viaFollower))
 		s.Fails("webhooks test broken", cli.ExitFailure, "404 Not Found")
 		s.Fails("webhooks test other", cli.ExitNotFound, "no such webhook")
 

@@ -11,14 +11,26 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// tally is a Digest that counts each record by its text.
-type tally map[string]int
+// tally is a Digest that counts each record by its values.
+type tally map[any]int
 
-func (t tally) Add(r Record) { t[fmt.Sprintf("%T%+v", r, r)]++ }
-func (t tally) Drop(r Record) {
-	text := fmt.Sprintf("%T%+v", r, r)
-	if t[text]--; t[text] == 0 {
-		delete(t, text)
+func (t tally) Add(r Record)  { t.count(r, 1) }
+func (t tally) Drop(r Record) { t.count(r, -1) }
+
+func (t tally) count(r Record, n int) {
+	var values any
+	switch r := r.(type) {
+	case *Head:
+		values = [...]any{r.LastSeq, len(r.Lost)}
+	case *Hook:
+		values = [...]any{r.Name, r.Kinds, len(r.Namespaces), r.Progress, r.Skipped, r.SkippedAt}
+	case *Event:
+		values = *r
+	case *Outage:
+		values = *r
+	}
+	if t[values] += n; t[values] == 0 {
+		delete(t, values)
 	}
 }
 

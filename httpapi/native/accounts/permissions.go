@@ -3,6 +3,8 @@ package accounts
 import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/permcheck"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -13,8 +15,50 @@ type permission struct {
 	Action   string `query:"action" required:"true" enum:"r,w,rw"`
 }
 
-func (a *API) addPermission(c *rest.Call, in *permission) (apiv1.Result, error) {
-	return c.Commit(a.allow(account.Permission(*in)))
+// addPermission refuses what can never match. Apply cannot, because the log and the Nacos routes have such permissions.
+func (a *API) addPermission(c *rest.Call, in *permission) (apiv1.Granted, error) {
+	p := account.Permission(*in)
+	if err := account.ValidatePermission(p); err != nil {
+		return apiv1.Granted{}, err
+	}
+	warning, refusal := permcheck.New(a.namespaces()...).Check(p.Resource)
+	if refusal != nil {
+		return apiv1.Granted{}, refusal.Unwrap()
+	}
+	result, err := c.Commit(a.allow(p))
+	return apiv1.Granted{Result: result, Warning: warning}, err
+}
+
+// usedNamespaces is a state that also knows the namespaces which exist only because they hold something.
+type usedNamespaces interface {
+	NamespaceIDs() []string
+	Configs() *config.View
+}
+
+// namespaces may list one twice.
+func (a *API) namespaces() (all []permcheck.Namespace) {
+	if a.Namespaces == nil {
+		return nil
+	}
+	for _, n := range a.Namespaces.Namespaces() {
+		all = append(all, permcheck.Namespace{ID: n.ID, Name: n.Name})
+	}
+	state, ok := a.Namespaces.(usedNamespaces)
+	if !ok {
+		return all
+	}
+	for _, id := range state.NamespaceIDs() {
+		all = append(all, permcheck.Namespace{ID: id})
+	}
+	if configs := state.Configs(); configs != nil {
+		last := ""
+		for stored := range configs.Stored() {
+			if id := stored.Key.Namespace; id != last && stored.Live() {
+				all, last = append(all, permcheck.Namespace{ID: id}), id
+			}
+		}
+	}
+	return all
 }
 
 func removePermission(c *rest.Call, in *permission) (apiv1.Result, error) {

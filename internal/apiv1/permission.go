@@ -1,0 +1,7 @@
+package apiv1
+
+// Granted is the answer to a new permission.
+type Granted struct {
+	Result
+	Warning string `json:"warning,omitempty" doc:"Why the permission may not do what was meant, such as an unknown namespace."`
+}

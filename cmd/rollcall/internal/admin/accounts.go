@@ -1,9 +1,12 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -17,15 +20,15 @@ func newAccounts() *cobra.Command {
 		Use:     "accounts",
 		GroupID: cli.GroupAccess,
 		Short:   "List and manage users, roles and permissions",
-		Long: "List the users. A user has roles, and a role has permissions. A role exists while a user has it.\n" +
-			"Users with ROLE_ADMIN are administrators. The last one cannot lose that role.",
+		Long: "List the users. A user has roles, and a role has permissions. A role exists while a user has it,\n" +
+			"or a group is mapped to it. Users with ROLE_ADMIN are administrators. The last local one cannot lose that role.",
 		Example: `  rollcall accounts create ann
   rollcall accounts bind ann shop
   rollcall accounts grant shop 'prod:*:naming/*' rw
   rollcall accounts bind bob ROLE_ADMIN`,
 	}
 	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRoles(),
-		newBinding("bind", http.MethodPut, "Give a user a role", "%s has the role %s"),
+		newBind(),
 		newBinding("unbind", http.MethodDelete, "Take a role from a user", "%s no longer has the role %s"),
 		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s"),
 		newPermission("revoke", http.MethodDelete, "Take a permission from a role", "Revoked %s on %s from %s"))
@@ -34,19 +37,30 @@ func newAccounts() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		defer noteMissingPasswords(s, users)
+		defer noteMissingPasswords(ctx, s, users)
+		columns := 3
+		if slices.ContainsFunc(users, func(u apiv1.User) bool { return u.Source != "" }) {
+			columns = 5
+		}
 		return cli.Listing[apiv1.User]{
-			Header: []any{"USER", "ADMIN", "ROLES"},
-			Row:    func(u apiv1.User) []any { return []any{u.Name, u.Admin, u.Roles} },
-			Empty:  "No accounts. Start the nodes with --auth to create the first one.",
+			Header: []any{"USER", "ADMIN", "ROLES", "SOURCE", "GROUP ROLES"}[:columns],
+			Row: func(u apiv1.User) []any {
+				return []any{u.Name, u.Admin, u.Roles, cmp.Or(u.Source, "local"), u.GroupRoles}[:columns]
+			},
+			Empty: "No accounts. Start the nodes with --auth to create the first one.",
 		}.Print(s, users)
 	})
 }
 
-func noteMissingPasswords(s *cli.Session, users []apiv1.User) {
+// noteMissingPasswords leaves out the users who sign in elsewhere, or will: a password would make them local for good.
+func noteMissingPasswords(ctx context.Context, s *cli.Session, users []apiv1.User) {
+	directory := sync.OnceValue(func() bool {
+		signIn, _ := s.API.SignIn(ctx) // the note is only advice
+		return signIn.LDAP
+	})
 	var names []string
 	for _, u := range users {
-		if u.NoPassword {
+		if u.NoPassword && u.Source == "" && !(strings.HasPrefix(u.Name, "LDAP_") && directory()) {
 			names = append(names, u.Name)
 		}
 	}
@@ -138,11 +152,21 @@ func newRoles() *cobra.Command {
 		Short:   "List the roles with their users and permissions",
 		Example: "  rollcall accounts roles",
 	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		roles, err := api.List[apiv1.Role](ctx, s.API, api.Path("roles"), nil)
+		if err != nil {
+			return err
+		}
+		columns := 3
+		if slices.ContainsFunc(roles, func(r apiv1.Role) bool { return len(r.Groups)+len(r.GroupUsers) > 0 }) {
+			columns = 5
+		}
 		return cli.Listing[apiv1.Role]{
-			Header: []any{"ROLE", "USERS", "PERMISSIONS"},
-			Row:    func(r apiv1.Role) []any { return []any{r.Name, r.Users, permissionList(r.Permissions)} },
-			Empty:  "No roles. Create one with rollcall accounts bind USER ROLE.",
-		}.Fetch(ctx, s, "roles", nil)
+			Header: []any{"ROLE", "USERS", "PERMISSIONS", "GROUP USERS", "GROUPS"}[:columns],
+			Row: func(r apiv1.Role) []any { // the name of a group may have commas
+				return []any{r.Name, r.Users, permissionList(r.Permissions), r.GroupUsers, strings.Join(r.Groups, "; ")}[:columns]
+			},
+			Empty: "No roles. Create one with rollcall accounts bind USER ROLE.",
+		}.Print(s, roles)
 	})
 }
 
@@ -153,6 +177,15 @@ func permissionList(permissions []apiv1.Permission) (texts []string) {
 	return texts
 }
 
+func newBind() *cobra.Command {
+	cmd := newBinding("bind", http.MethodPut, "Give a user a role", "%s has the role %s")
+	cmd.Long = "Give a user a role. A person need not have signed in yet: name one from the directory LDAP_NAME,\n" +
+		"and one from OpenID Connect OIDC_NAME with --subject."
+	cmd.Example += "\n  rollcall accounts bind LDAP_bob shop\n  rollcall accounts bind OIDC_eve shop --subject 248289761001"
+	cmd.Flags().String("subject", "", "the `id` of the person at the OpenID Connect provider (the claim sub)")
+	return cmd
+}
+
 func newBinding(verb, method, short, done string) *cobra.Command {
 	return cli.Remote(cli.AddReason(&cobra.Command{
 		Use:               verb + " USER ROLE",
@@ -160,7 +193,9 @@ func newBinding(verb, method, short, done string) *cobra.Command {
 		Example:           "  rollcall accounts " + verb + " ann shop",
 		ValidArgsFunction: cli.Positional(userNames(), roleNames()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		return s.Change(ctx, write(method, "role", nil, "user", args[0], "role", args[1]), done, args[0], args[1])
+		subject, _ := s.Cmd.Flags().GetString("subject") // unbind has none
+		r := write(method, "role", nil, "user", args[0], "role", args[1], "subject", subject)
+		return s.Change(ctx, r, done, args[0], args[1])
 	})
 }
 
@@ -172,7 +207,17 @@ func newPermission(verb, method, short, done string) *cobra.Command {
 		Example:           "  rollcall accounts " + verb + " shop 'prod:*:naming/orders' rw",
 		ValidArgsFunction: cli.Positional(roleNames(), cli.Words(), cli.Words("r", "w", "rw")),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		r := write(method, "permission", nil, "role", args[0], "resource", args[1], "action", args[2])
-		return s.Change(ctx, r, done, args[2], args[1], args[0])
+		var result apiv1.Granted
+		r := write(method, "permission", nil, "role", args[0], "resource", args[1], "action", args[2], "reason", s.Reason())
+		if err := s.API.Do(ctx, r, &result); err != nil {
+			return err
+		}
+		if result.Warning != "" {
+			defer s.Note("Warning: %s", result.Warning)
+		}
+		if !result.Changed {
+			return s.Done(result, done+" (no change)", args[2], args[1], args[0])
+		}
+		return s.Done(result, done, args[2], args[1], args[0])
 	})
 }

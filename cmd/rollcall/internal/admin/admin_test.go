@@ -91,6 +91,7 @@ func TestAccounts(t *testing.T) {
 		typed("first secret", "accounts create ann")
 		typed("second secret", "accounts password ann -o json")
 		s.Show("accounts bind ann shop", "accounts grant shop prod:*:* rw", "accounts", "accounts roles")
+		s.Run("accounts grant shop prod:DEFAULT_GROUP:order.yaml r")
 		typed("second secret", "login shop --user ann -o json")
 		s.Show("whoami")
 		s.Run("accounts")

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/input"
 )
 
@@ -60,6 +61,7 @@ Passwords and ephemeral instances are left out: for a full copy, use rollcall ba
 		if err != nil {
 			return err
 		}
+		l.markUnusable(s.Note)
 		if s.Format == output.Table {
 			s.Format = output.YAML
 		}
@@ -107,13 +109,18 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if err == nil && (want.Quotas != nil || *prune && want.Namespaces != nil) {
 			err = l.readQuotas(ctx, s.API, *scope)
 		}
+		var signIn *apiv1.SignIn
+		if err == nil && want.mayHavePeople() {
+			signIn, err = readSignIn(ctx, s.API)
+		}
 		if err != nil {
 			return err
 		}
 		if len(want.Quotas) > 0 && l.Quotas == nil {
 			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
-		if err := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l)); err != nil {
+		err = errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note))
+		if err != nil {
 			return cli.Usagef("%s: %w", *file, err)
 		}
 		return run(ctx, s, withQuotas(plan(want, l, *prune), want.Quotas, l.Quotas, *prune))
@@ -171,7 +178,8 @@ func newApply() *cobra.Command {
 		Short:   "Make the cluster match a file",
 		Long: `Check the whole file, then create and update what it lists. A second run changes nothing.
 The changes are made one by one: after a failure, run apply again. --prune lists what it
-would delete and asks first; it never touches ephemeral instances or administrators.`,
+would delete and asks first; it never deletes ephemeral instances, administrators, or people
+who sign in through LDAP or OpenID Connect.`,
 		Example: "  rollcall apply -f registry.yaml --dry-run\n  rollcall apply -f prod.yaml -n prod --prune --yes",
 	})
 	cli.AddYes(cmd)
@@ -213,7 +221,9 @@ func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
 		if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {
 			return i, fmt.Errorf("%s %s %s: %w\nRun apply again to continue", c.Action, c.Kind, c.Name, err)
 		}
-		if c.Action == create && c.Kind == "user" {
+		if _, waits := c.request.Body.(apiv1.ImportedUser); waits {
+			s.Note("User %s cannot log in until the nodes sign people in through LDAP: see docs/ldap.md", c.Name)
+		} else if c.Action == create && c.Kind == "user" {
 			s.Note("User %s cannot log in until you run: rollcall accounts password %[1]s", c.Name)
 		}
 		if (i+1)%progressEvery == 0 {

@@ -17,7 +17,12 @@ type live struct {
 	manifest
 	services  []apiv1.Service // also those that registrations created
 	unhealthy map[apiv1.InstanceKey]bool
-	admins    []string
+	admins    []string // the local ones
+	// namespaces has also those that nobody created, and people also those without a bound role.
+	namespaces []apiv1.Namespace
+	people     []user
+	// heldRoles are the roles that can get permissions.
+	heldRoles map[string]bool
 }
 
 // readLive reads one namespace or, if scope is empty, all. It leaves out the accounts.
@@ -29,6 +34,7 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.namespaces = namespaces
 	for _, n := range namespaces {
 		if n.Manual && n.ID != registry.DefaultNamespace && inScope(n.ID, scope) == nil {
 			n.Name = cmp.Or(n.Name, n.ID) // as normalize does; the Nacos routes can store an empty one
@@ -92,7 +98,7 @@ func (l *live) readInstances(ctx context.Context, c *api.Client, scope string) e
 }
 
 // readAccounts adds users and permissions. No manifest has the administrator's role, so that
-// apply never changes who administers the cluster.
+// apply never changes who administers the cluster. Nor has it what groups give, which changes with each login.
 func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
 	users, err := api.List[apiv1.User](ctx, c, api.Path("users"), nil)
 	if err != nil {
@@ -100,16 +106,26 @@ func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
 	}
 	l.Users, l.Permissions = []user{}, []permission{}
 	for _, u := range users {
-		if u.Admin {
+		entry := user{Name: u.Name, Source: u.Source}
+		entry.Roles = slices.DeleteFunc(u.Roles, func(role string) bool { return role == account.RoleAdmin })
+		if u.Source == apiv1.SourceOIDC {
+			entry.Subject = u.Subject
+		}
+		if u.Source != "" {
+			l.people = append(l.people, entry)
+		} else if u.Admin {
 			l.admins = append(l.admins, u.Name)
 		}
-		roles := slices.DeleteFunc(u.Roles, func(role string) bool { return role == account.RoleAdmin })
-		l.Users = append(l.Users, user{u.Name, roles})
+		if u.Source == "" || len(entry.Roles) > 0 {
+			l.Users = append(l.Users, entry)
+		}
 	}
 	roles, err := api.List[apiv1.Role](ctx, c, api.Path("roles"), nil)
+	l.heldRoles = map[string]bool{}
 	for _, r := range roles {
+		l.heldRoles[r.Name] = len(r.Users)+len(r.Groups)+len(r.GroupUsers) > 0
 		for _, p := range r.Permissions {
-			l.Permissions = append(l.Permissions, permission(p))
+			l.Permissions = append(l.Permissions, permission{Permission: p})
 		}
 	}
 	return err

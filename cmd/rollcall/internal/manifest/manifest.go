@@ -54,11 +54,21 @@ type override struct {
 }
 
 type user struct {
-	Name  string   `json:"name"`
-	Roles []string `json:"roles,omitempty"`
+	Name string `json:"name"`
+	// Source is set for a person who signs in elsewhere, and Subject if that is through OpenID Connect.
+	Source  string   `json:"source,omitempty"`
+	Subject string   `json:"subject,omitempty"`
+	Roles   []string `json:"roles,omitempty"`
+
+	// passwordless marks a local user who can still become a person from the directory.
+	passwordless bool
 }
 
-type permission apiv1.Permission
+type permission struct {
+	apiv1.Permission
+	// NeverMatches marks a stored permission that the API refuses. It is kept where it exists, and never created.
+	NeverMatches bool `json:"neverMatches,omitempty"`
+}
 
 // RequiredFields keeps a forgotten port from becoming port 0, which is valid.
 func (instance) RequiredFields() []string { return []string{"port"} }

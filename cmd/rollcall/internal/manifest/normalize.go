@@ -149,12 +149,18 @@ func (u *user) normalize(string) error {
 		return errors.New("the names of a user and of its roles must not be empty")
 	case slices.Contains(u.Roles, account.RoleAdmin):
 		return registry.Invalid("roles", account.RoleAdmin, "cannot be granted by a manifest: use rollcall accounts bind")
+	case u.Source != "" && prefixes[u.Source] == "":
+		return registry.Invalid("source", u.Source, "must be ldap or oidc, or absent for a local user")
+	case !strings.HasPrefix(u.Name, prefixes[u.Source]):
+		return registry.Invalid("name", u.Name, "must begin with "+prefixes[u.Source])
+	case u.Subject != "" && u.Source != apiv1.SourceOIDC:
+		return registry.Invalid("subject", u.Subject, "needs source: oidc")
 	}
 	return nil
 }
 
 func (p *permission) normalize(string) error {
-	return account.ValidatePermission(account.Permission(*p))
+	return account.ValidatePermission(account.Permission(p.Permission))
 }
 
 func metadataOf(m map[string]string) registry.Metadata {

@@ -117,14 +117,23 @@ func (in instance) resource(healthy bool) resource {
 	return r
 }
 
-// resources gives a new user a random password that nobody learns.
+// resources gives a new local user a random password that nobody learns. A person who signs in elsewhere has only
+// bindings: the first one creates the user, and no manifest deletes it.
 func (u user) resources() []resource {
 	r := newResource("user", u.Name, api.Query("user", u.Name), nil)
 	credentials := apiv1.Credentials{User: u.Name, Password: rand.Text()}
 	r.put = api.Request{Method: http.MethodPost, Path: api.Path("users"), Body: credentials}
-	all := []resource{r}
+	if u.passwordless {
+		r.put.Path, r.put.Body = api.Path("users", "import"), apiv1.ImportedUser{User: u.Name}
+	}
+	var all []resource
+	if u.Source == "" {
+		all = append(all, r)
+	}
 	for _, role := range u.Roles {
-		all = append(all, newResource("role", role+" of "+u.Name, api.Query("role", role, "user", u.Name), nil))
+		binding := newResource("role", role+" of "+u.Name, api.Query("role", role, "user", u.Name), nil)
+		binding.put.Query = api.Query("role", role, "user", u.Name, "subject", u.Subject)
+		all = append(all, binding)
 	}
 	return all
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // accounts are the users and roles of both sides.
@@ -37,15 +38,25 @@ func (m *migration) readAccounts(ctx context.Context) (_ *accounts, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s does not list its accounts: %w", m.source.Product(), err)
 	}
-	return m.pairAccounts(ctx, accountsync.NewSource(rows, accountsync.ParseVersion(strings.TrimPrefix(m.source.Product(), "Nacos "))))
+	coming, err := m.source.Namespaces(ctx)
+	if err != nil && !nacos.IsRefusal(err) {
+		return nil, err
+	}
+	return m.pairAccounts(ctx, accountsync.NewSource(rows, accountsync.ParseVersion(strings.TrimPrefix(m.source.Product(), "Nacos "))), coming...)
 }
 
-// pairAccounts works without the record if the cluster serves no configurations.
-func (m *migration) pairAccounts(ctx context.Context, theirs *accountsync.Source) (_ *accounts, err error) {
+// pairAccounts works without the record if the cluster serves no configurations. coming are the namespaces that an
+// import may create before it copies permissions.
+func (m *migration) pairAccounts(ctx context.Context, theirs *accountsync.Source, coming ...apiv1.Namespace) (_ *accounts, err error) {
 	a := &accounts{theirs: theirs}
 	if a.ours, err = accountsync.ReadTarget(ctx, m.API, theirs); err != nil {
 		return nil, fmt.Errorf("cannot read rollcall's accounts: %w", err)
 	}
+	namespaces, err := api.List[apiv1.Namespace](ctx, m.API, api.Path("namespaces"), nil)
+	if err != nil {
+		return nil, err
+	}
+	theirs.LeaveOutUnusable(a.ours, namespaces, coming)
 	a.record, err = m.readRecord(ctx, "accounts")
 	return a, err
 }

@@ -31,8 +31,13 @@ func hashOf(password string) string {
 
 // startGuarded is startPair with accounts on in ours, whose requests and shell are the administrator's.
 func startGuarded(t *testing.T) (theirs, ours side, sh *clitest.Shell) {
+	theirs, ours, _, sh = startGuardedNode(t)
+	return theirs, ours, sh
+}
+
+func startGuardedNode(t *testing.T) (theirs, ours side, second *cluster.Member, sh *clitest.Shell) {
 	theirs, first := startNode(t)
-	ours, second := startNode(t, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
+	ours, second = startNode(t, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
 	t.Cleanup(func() { // before the leak check of the second cluster
 		theirs.client.CloseIdleConnections()
 		first.Stop()
@@ -43,7 +48,7 @@ func startGuarded(t *testing.T) (theirs, ours side, sh *clitest.Shell) {
 	}
 	ours, sh = ours.as("admin", "ours"), ours.shell(t)
 	t.Setenv("ROLLCALL_TOKEN", ours.token)
-	return theirs, ours, sh
+	return theirs, ours, second, sh
 }
 
 // as logs in like an SDK. The token is empty after a refusal.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -25,6 +26,7 @@ const RemedyImport Remedy = "To copy passwords, roles and permissions, run rollc
 
 const (
 	remedyPassword  Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
+	remedyLDAP      Remedy = "Let rollcall sign people in through the same directory, as docs/ldap.md describes. If nobody needs the user, run rollcall import SOURCE --keep 'NAME'."
 	remedySettle    Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."
 	remedyOurAdmin  Remedy = "An import changes none of rollcall's administrators: use rollcall accounts, or accept the difference with rollcall import SOURCE --keep 'NAME'."
 	remedyWithAdmin Remedy = "To give Nacos' password to an administrator of rollcall, run rollcall import SOURCE --accounts --admin USER."
@@ -44,8 +46,9 @@ func Compare(from *Source, to *Target, wasInNacos func(user string) bool) []Find
 	for name := range to.users {
 		switch {
 		case from.users[name] != nil:
-		case wasInNacos(name) && !to.users[name].noPassword:
+		case wasInNacos(name) && (!to.users[name].noPassword || p.signsIn(name) && to.users[name].hasBinding()):
 			all = append(all, Finding{KindUser, name, "deleted in Nacos, but can log in to rollcall", p.settling(name)})
+		case to.users[name].source != "" && !to.users[name].hasBinding(): // they come and go with their groups
 		case name != firstAccount:
 			all = append(all, Finding{KindUser, name, "only in rollcall", ""})
 		}
@@ -81,6 +84,13 @@ func (p pair) login(name string) Finding {
 	case ours == nil:
 		f.Detail, f.Remedy = "cannot log in: not in rollcall", RemedyImport
 	case p.samePassword(name):
+	case ours.source == apiv1.SourceOIDC:
+		f.Detail, f.Remedy = "cannot log in: the name belongs to a person who signs in through OpenID Connect", remedyRename
+	case p.signsIn(name) && p.twin(name) != "":
+		f.Detail, f.Remedy = "may not get its roles: the directory takes it for "+p.twin(name), remedyCase
+	case p.signsIn(name):
+	case inDirectory(name) && ours.noPassword:
+		f.Detail, f.Remedy = "cannot log in: "+theirs.withheld(), remedyLDAP
 	case ours.placeholder && !ours.noPassword:
 		f.Detail, f.Remedy = "cannot log in: an earlier import gave it a random password", p.settling(name)
 	case !ours.noPassword && theirs.Hash == "":
@@ -106,7 +116,7 @@ func (p pair) userRoles(name string) Finding {
 	if ours == nil {
 		return Finding{}
 	}
-	lacking, extra := without(theirs.roles, ours.roles), without(ours.roles, theirs.roles)
+	lacking, extra := without(without(theirs.roles, ours.roles), ours.groupRoles), without(ours.roles, theirs.roles)
 	if ours.admin && !theirs.admin {
 		extra = append(extra, account.RoleAdmin)
 	}
@@ -124,9 +134,9 @@ func (p pair) userRoles(name string) Finding {
 // adminRole needs action if the user may do nothing at all, since many applications log in as Nacos' administrator.
 func (p pair) adminRole(name string) Finding {
 	switch ours := p.to.users[name]; {
-	case !p.from.IsAdmin(name) || ours == nil || ours.admin:
+	case !p.from.IsAdmin(name) || ours == nil || ours.admin || slices.Contains(ours.groupRoles, account.RoleAdmin):
 		return Finding{}
-	case len(ours.roles) == 0:
+	case len(ours.roles)+len(ours.groupRoles) == 0:
 		return Finding{KindUser, name, "an administrator in Nacos, and without any role in rollcall", RemedyAdmin}
 	}
 	return Finding{KindUser, name, "an administrator only in Nacos", ""}
@@ -135,7 +145,7 @@ func (p pair) adminRole(name string) Finding {
 // roleRights is silent about a role that rollcall lacks: its users are named.
 func (p pair) roleRights(role string) Finding {
 	theirs, ours := p.from.roles[role], p.to.rightsOf(role)
-	if len(p.to.roles[role].users)+len(ours) == 0 {
+	if len(p.to.roles[role].holders())+len(ours) == 0 {
 		return Finding{}
 	}
 	f := Finding{KindRole, role, difference("permissions", theirs.without(ours).texts(), ours.without(theirs).texts()), remedySettle}

@@ -22,6 +22,7 @@ func PlanNames(ctx context.Context, c *api.Client, users []account.User) (steps 
 		return nil, nil, err
 	}
 	missing := NewSource(Rows{Users: users}, Version{})
+	missing.spellAs(present)
 	for _, u := range present {
 		delete(missing.users, u.Name)
 	}

@@ -71,18 +71,18 @@ func (p pair) samePassword(name string) bool {
 // roleFits reports whether a role has Nacos' rights, or can get them without any effect on a user who can log in.
 func (p pair) roleFits(role string) bool {
 	theirs, ours := p.from.roles[role], p.to.rightsOf(role)
-	inUse := slices.ContainsFunc(p.to.roles[role].users, func(name string) bool {
+	inUse := slices.ContainsFunc(p.to.roles[role].holders(), func(name string) bool {
 		u, original := p.to.users[name], p.from.users[name]
 		return u == nil || !u.noPassword || original == nil || !slices.Contains(original.roles, role)
 	})
-	abandoned := len(p.to.roles[role].users) == 0 && len(ours) > 0
+	abandoned := len(p.to.roles[role].holders()) == 0 && len(ours) > 0
 	return maps.Equal(ours, theirs) || !inUse && !abandoned && len(ours.without(theirs)) == 0
 }
 
 // unfinished reports whether a user is missing, or has no password and no right beyond those in Nacos.
 func (p pair) unfinished(name string) bool {
 	theirs, ours := p.from.users[name], p.to.users[name]
-	if name == firstAccount && !p.to.Enforced {
+	if name == firstAccount && !p.to.Enforced || ours != nil && ours.source == apiv1.SourceOIDC {
 		return false
 	}
 	widens := func(role string) bool {
@@ -124,7 +124,7 @@ func (p *planner) takeRole(role string) {
 	ours, theirs := p.to.roles[role], p.from.roles[role]
 	present := ours.permissions
 	ours.permissions = slices.DeleteFunc(slices.Clone(present), func(one account.Permission) bool { return len(rightsOf(one).without(theirs)) > 0 })
-	if p.to.roles[role] = ours; len(ours.users) > 0 {
+	if p.to.roles[role] = ours; len(ours.holders()) > 0 {
 		p.fill(role)
 	}
 	for _, one := range present {
@@ -133,7 +133,7 @@ func (p *planner) takeRole(role string) {
 		}
 	}
 	for _, name := range sortedKeys(p.from.users) {
-		if slices.Contains(p.from.users[name].roles, role) && p.samePassword(name) {
+		if slices.Contains(p.from.users[name].roles, role) && (p.samePassword(name) || p.signsIn(name)) {
 			p.bind(role, name)
 		}
 	}
@@ -171,7 +171,7 @@ func (p *planner) deleteUser(name string) {
 
 // bind also fills the role, which takes permissions only while it has a user.
 func (p *planner) bind(role, user string) {
-	if u, r := p.to.users[user], p.to.roles[role]; !slices.Contains(u.roles, role) {
+	if u, r := p.to.users[user], p.to.roles[role]; !slices.Contains(u.roles, role) && !slices.Contains(u.groupRoles, role) {
 		p.add(bindingStep(http.MethodPut, role, user))
 		u.roles, r.users = append(u.roles, role), append(r.users, user)
 		p.to.roles[role] = r
@@ -192,7 +192,7 @@ func (p *planner) fill(role string) {
 }
 
 func (p *planner) setPassword(u *sourceUser) {
-	if ours := p.to.users[u.Name]; !p.samePassword(u.Name) && u.withheld() == "" {
+	if ours := p.to.users[u.Name]; !p.samePassword(u.Name) && u.withheld() == "" && ours.source == "" {
 		p.add(userStep(KindPassword, apiv1.ImportedUser{User: u.Name, Hash: u.Hash, Replaces: ours.fingerprint}))
 		ours.noPassword, ours.fingerprint = false, pwhash.Fingerprint(u.Hash)
 	}

@@ -97,7 +97,7 @@ func (s *Source) IsAdmin(name string) bool { return s.users[name] != nil && s.us
 
 func whyWithheld(u account.User) string {
 	switch err := pwhash.Check(u.Hash); {
-	case strings.HasPrefix(u.Name, "LDAP_"):
+	case inDirectory(u.Name):
 		return "Nacos stores only a placeholder password for a directory user"
 	case u.Hash == "":
 		return "the source does not show its password hash, which a SQL dump would"

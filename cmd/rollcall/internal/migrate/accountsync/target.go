@@ -21,12 +21,17 @@ var ErrOldNode = errors.New("this rollcall node is too old to import or compare 
 type Target struct {
 	// Enforced says that accounts are on.
 	Enforced bool
-	users    map[string]*targetUser
-	roles    map[string]targetRole
+	// directory says that people sign in through LDAP.
+	directory bool
+	users     map[string]*targetUser
+	roles     map[string]targetRole
 }
 
 type targetUser struct {
 	admin, noPassword bool
+	// source is set for a person who signs in elsewhere, and can have no password.
+	source     string
+	groupRoles []string
 	// placeholder marks a user who is stored with a random password.
 	placeholder bool
 	fingerprint string
@@ -34,11 +39,15 @@ type targetUser struct {
 }
 
 type targetRole struct {
-	users       []string
+	users []string
+	// groupUsers have the role through a group.
+	groupUsers  []string
 	permissions []account.Permission
 }
 
-// ReadTarget needs an administrator.
+func (r targetRole) holders() []string { return slices.Concat(r.users, r.groupUsers) }
+
+// ReadTarget needs an administrator. It gives the directory users of from the spelling that they have in rollcall.
 func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, error) {
 	// These come first, so that a password that is set meanwhile fails the step that would replace it.
 	fingerprints, err := api.List[apiv1.UserFingerprint](ctx, c, api.Path("users", "fingerprints"), nil)
@@ -59,6 +68,12 @@ func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, erro
 	if t.Enforced, err = Enforced(ctx, c); err != nil {
 		return nil, err
 	}
+	signIn, err := c.SignIn(ctx)
+	if err != nil && !api.IsNotFound(err) {
+		return nil, err
+	}
+	t.directory = signIn.LDAP
+	from.spellAs(users)
 	return t, t.findPlaceholders(ctx, c, from)
 }
 
@@ -72,7 +87,10 @@ func Enforced(ctx context.Context, c *api.Client) (bool, error) {
 func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles []apiv1.Role) *Target {
 	t := &Target{users: map[string]*targetUser{}, roles: map[string]targetRole{}}
 	for _, u := range users {
-		t.users[u.Name] = &targetUser{admin: u.Admin, noPassword: u.NoPassword, roles: without(u.Roles, []string{account.RoleAdmin})}
+		t.users[u.Name] = &targetUser{
+			noPassword: u.NoPassword, source: u.Source, groupRoles: u.GroupRoles, roles: without(u.Roles, []string{account.RoleAdmin}),
+			admin: u.Admin && (u.Source == "" || slices.Contains(u.Roles, account.RoleAdmin)), // what groups give is no part of an import
+		}
 	}
 	for _, f := range fingerprints {
 		if u := t.users[f.User]; u != nil {
@@ -80,7 +98,7 @@ func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles [
 		}
 	}
 	for _, r := range roles {
-		role := targetRole{users: r.Users}
+		role := targetRole{users: r.Users, groupUsers: r.GroupUsers}
 		for _, p := range r.Permissions {
 			role.permissions = append(role.permissions, account.Permission(p))
 		}

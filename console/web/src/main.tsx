@@ -8,13 +8,16 @@ import { createRoot } from 'react-dom/client';
 import { Router } from 'wouter';
 import { prefix } from './api/paths';
 import { queryClient } from './api/queries';
-import { App } from './app/App';
+import { resumeOidc } from './api/signin';
+import { App, SigningIn } from './app/App';
 import { theme, variables } from './app/theme';
 import { mayLeave } from './app/unsaved';
 
 // The theme and the scroll lock of dialogs create style elements, which the content security policy admits by nonce.
 const nonce = document.querySelector<HTMLElement>('meta[property=csp-nonce]')?.nonce ?? '';
 setNonce(nonce);
+
+const signingIn = resumeOidc();
 
 createRoot(document.getElementById('root')!).render(
   <MantineProvider theme={theme} cssVariablesResolver={variables} defaultColorScheme="auto" getStyleNonce={() => nonce}>
@@ -23,7 +26,7 @@ createRoot(document.getElementById('root')!).render(
         base={`${prefix}/ui`}
         aroundNav={(go, to, options) => (options?.replace || mayLeave()) && go(to, options)}
       >
-        <App />
+        {signingIn ? <SigningIn outcome={signingIn} /> : <App />}
       </Router>
     </QueryClientProvider>
   </MantineProvider>,

@@ -3,7 +3,9 @@ import { t } from '../i18n';
 import { api, bodyOf, consoleHeader, hasStatus, type Schemas } from './client';
 import { prefix } from './paths';
 
-export const CallerContext = createContext<Pick<Schemas['Identity'], 'auth' | 'user' | 'admin' | 'permissions'>>({
+export const CallerContext = createContext<
+  Pick<Schemas['Identity'], 'auth' | 'user' | 'source' | 'admin' | 'permissions'>
+>({
   auth: true,
   admin: false,
   permissions: [],
@@ -49,21 +51,20 @@ async function setCookie(token?: string) {
   if (!response.ok) throw new Error(await response.text());
 }
 
-async function startSession(body: Schemas['Credentials']) {
-  const { token } = await bodyOf(api.POST('/login', { body }));
-  await setCookie(token);
-}
+const tokenFor = (body: Schemas['Credentials']) => bodyOf(api.POST('/login', { body }));
 
 /** The change revokes the caller's tokens, so this logs in again. */
 export async function changePassword(user: string, body: Schemas['PasswordChange']) {
   await api.PUT('/whoami/password', { body });
-  await startSession({ user, password: body.password });
+  await setCookie((await tokenFor({ user, password: body.password })).token);
 }
 
-export async function logIn(body: Schemas['Credentials']) {
-  await startSession(body);
+export async function logInWith({ token }: Schemas['Token']) {
+  await setCookie(token);
   location.reload(); // drops the previous user's data
 }
+
+export const logIn = async (body: Schemas['Credentials']) => logInWith(await tokenFor(body));
 
 /** Revokes the token. The cookie goes even when that fails: nobody must stay logged in on a shared computer. */
 export async function logOut() {

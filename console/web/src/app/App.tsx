@@ -1,8 +1,9 @@
+import { useEffect, useState } from 'react';
 import { hasStatus } from '../api/client';
 import { useApi } from '../api/queries';
 import { CallerContext } from '../api/session';
 import { language } from '../i18n';
-import { Loaded } from '../ui/status';
+import { Loaded, Loading } from '../ui/status';
 import { Login } from './Login';
 import { Shell } from './Shell';
 
@@ -20,4 +21,13 @@ export function App() {
       )}
     </Loaded>
   );
+}
+
+/** Stands in for the console while a sign-in through OpenID Connect is finished, and shows why one failed. */
+export function SigningIn({ outcome }: { outcome: Promise<Error | null> }) {
+  const key = language.use();
+  const [failure, setFailure] = useState<Error | null>(null);
+  useEffect(() => void outcome.then(setFailure), [outcome]);
+  if (failure) return <Login key={key} ended={false} failure={failure} />;
+  return <Loading />;
 }

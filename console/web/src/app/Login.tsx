@@ -1,7 +1,8 @@
-import { Button, Center, Group, Stack, TextInput, Title } from '@mantine/core';
+import { Button, Center, Divider, Group, Stack, TextInput, Title } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import type { FormEvent } from 'react';
 import { logIn } from '../api/session';
+import { startOidc, useSignIn } from '../api/signin';
 import { useFields } from '../change/fields';
 import { t } from '../i18n';
 import { ErrorNotice, Notice } from '../ui/status';
@@ -10,11 +11,14 @@ import { Brand, Preferences } from './controls';
 import { hasDrafts } from './unsaved';
 
 /** Stands in for any page, so that a deep link still leads to its target after the login. */
-export function Login({ ended }: { ended: boolean }) {
+export function Login({ ended, failure = null }: { ended: boolean; failure?: Error | null }) {
   const [credentials, bind] = useFields({ user: '', password: '' });
   const login = useMutation({ mutationFn: logIn });
+  const signIn = useSignIn();
+  const oidc = useMutation({ onMutate: login.reset, mutationFn: startOidc });
   const submit = (event: FormEvent) => {
     event.preventDefault();
+    oidc.reset();
     login.mutate(credentials);
   };
   return (
@@ -29,6 +33,15 @@ export function Login({ ended }: { ended: boolean }) {
           <Notice tone="plain">{t('Your login has ended. Your unpublished text is kept: log in to go on.')}</Notice>
         ) : (
           ended && <Notice tone="plain">{t('Your login has ended. Log in to go on.')}</Notice>
+        )}
+        <ErrorNotice error={oidc.isIdle && login.isIdle ? failure : oidc.error} />
+        {signIn?.oidc && (
+          <>
+            <Button loading={oidc.isPending} onClick={() => oidc.mutate()}>
+              {t('Sign in with {name}', { name: signIn.oidcName || 'OpenID Connect' })}
+            </Button>
+            <Divider label={t('or with a password')} />
+          </>
         )}
         <TextInput
           label={t('User')}
@@ -46,10 +59,14 @@ export function Login({ ended }: { ended: boolean }) {
           {...bind('password')}
         />
         <ErrorNotice error={login.error} />
-        <Button type="submit" loading={login.isPending}>
+        <Button type="submit" variant={signIn?.oidc ? 'default' : 'filled'} loading={login.isPending}>
           {t('Log in')}
         </Button>
-        <Hint>{t('One node printed the password of admin at the first start with --auth.')}</Hint>
+        <Hint>
+          {signIn?.ldap
+            ? t('Use the name and password of your company account, or of a local one.')
+            : t('One node printed the password of admin at the first start with --auth.')}
+        </Hint>
       </Stack>
     </Center>
   );

@@ -1,5 +1,6 @@
 import { TextInput } from '@mantine/core';
 import { changePassword, useCaller } from '../api/session';
+import { usePasswordRule } from '../api/signin';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { useFields } from '../change/fields';
 import { t } from '../i18n';
@@ -8,6 +9,7 @@ import { t } from '../i18n';
 export function PasswordDialog() {
   const { user = '' } = useCaller();
   const [{ repeated, ...change }, bind] = useFields({ oldPassword: '', password: '', repeated: '' });
+  const rule = usePasswordRule();
   const differs = repeated !== change.password;
   const secret = { required: true, type: 'password', autoComplete: 'new-password' };
   return (
@@ -26,7 +28,7 @@ export function PasswordDialog() {
         data-autofocus
         {...bind('oldPassword')}
       />
-      <TextInput label={t('New password')} {...secret} {...bind('password')} />
+      <TextInput label={t('New password')} description={rule} {...secret} {...bind('password')} />
       <TextInput
         label={t('Repeat the new password')}
         error={repeated && differs && t('The passwords differ.')}

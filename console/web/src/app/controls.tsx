@@ -42,7 +42,7 @@ export function Preferences() {
 }
 
 export function AccountControls() {
-  const { auth, user } = useCaller();
+  const { auth, user, source } = useCaller();
   const logout = useMutation({ onMutate: forgetUnsaved, mutationFn: logOut });
   return (
     <Stack gap="xs" p="xs">
@@ -54,9 +54,11 @@ export function AccountControls() {
         <Preferences />
         {auth && (
           <Group gap={6}>
-            <IconButton label={t('Change password')} onClick={() => openDialog(<PasswordDialog />)}>
-              <KeyRound size={16} />
-            </IconButton>
+            {!source && (
+              <IconButton label={t('Change password')} onClick={() => openDialog(<PasswordDialog />)}>
+                <KeyRound size={16} />
+              </IconButton>
+            )}
             <IconButton label={t('Log out')} onClick={() => mayLeave() && logout.mutate()}>
               <LogOut size={16} />
             </IconButton>

@@ -53,6 +53,10 @@ export function Loaded<T>({ query: { data, error }, children }: LoadedProps<T>) 
         <ErrorNotice error={error} />
       </Box>
     );
+  return <Loading />;
+}
+
+export function Loading() {
   return (
     <Empty>
       <Loader size="sm" role="img" aria-label={t('Loading')} />

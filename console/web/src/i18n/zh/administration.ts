@@ -90,6 +90,12 @@ export default {
   Revoke: '收回',
   'Users have roles, and roles have permissions.': '用户拥有角色，角色拥有权限。',
   'Accounts take effect when the nodes run with --auth.': '节点以 --auth 运行时账号才会生效。',
-  'A role exists while a user has it.': '只要有用户绑定，角色就存在。',
-  'namespace:group:naming/service, where * matches any text': '命名空间:分组:naming/服务，* 匹配任意文本',
+  'Choose a role, or type the name of a new one.': '选择一个角色，或输入新角色的名称。',
+  'Assign a role to a user first.': '请先为用户绑定角色。',
+  'In a group or a name, * matches any text.': '分组和名称中的 * 匹配任意文本。',
+  'Services and configurations': '服务和配置',
+  All: '全部',
+  'Type the resource': '手动输入资源',
+  'NAMESPACE:GROUP:naming/SERVICE or NAMESPACE:GROUP:config/DATAID, with the id of the namespace':
+    '命名空间ID:分组:naming/服务名 或 命名空间ID:分组:config/DataID',
 };

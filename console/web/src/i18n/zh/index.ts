@@ -2,7 +2,8 @@ import administration from './administration';
 import common from './common';
 import configs from './configs';
 import registry from './registry';
+import signin from './signin';
 import states from './states';
 
 /** Simplified Chinese, keyed by the English text. */
-export const zh = { ...common, ...registry, ...configs, ...administration, ...states };
+export const zh = { ...common, ...registry, ...configs, ...administration, ...signin, ...states };

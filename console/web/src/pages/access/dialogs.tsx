@@ -1,14 +1,19 @@
-import { NativeSelect, TextInput } from '@mantine/core';
+import { TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../../api/client';
+import { usePasswordRule, useSignIn } from '../../api/signin';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
+import { SuggestInput } from '../../change/SuggestInput';
 import { t } from '../../i18n';
+
+export const adminRole = 'ROLE_ADMIN';
 
 export const actionNames = { r: 'Read', w: 'Write', rw: 'Read and write' } as const;
 
 /** Creates a user, or sets the password of an existing one. */
 export function UserDialog({ existing = '' }: { existing?: string }) {
   const [{ user, password }, bind] = useFields({ user: existing, password: '' });
+  const rule = usePasswordRule();
   const apply = (reason: string): Promise<unknown> =>
     existing
       ? api.PUT('/user', { ...withQuery({ user, reason }), body: { password } })
@@ -23,6 +28,7 @@ export function UserDialog({ existing = '' }: { existing?: string }) {
       {!existing && <TextInput label={t('User')} required data-autofocus autoComplete="off" {...bind('user')} />}
       <TextInput
         label={t('Password')}
+        description={rule}
         required
         data-autofocus
         type="password"
@@ -33,38 +39,39 @@ export function UserDialog({ existing = '' }: { existing?: string }) {
   );
 }
 
-export function RoleDialog() {
-  const [fields, bind] = useFields({ user: '', role: '' });
+/** Binds a role to a user, or to a person who has not signed in yet. */
+export function RoleDialog({ users, roles }: { users: Schemas['User'][]; roles: Schemas['Role'][] }) {
+  const [{ user, role, subject }, bind] = useFields({ user: '', role: '', subject: '' });
+  const signIn = useSignIn();
+  const names = users.map(({ name }) => name);
+  const needsSubject = signIn?.oidc && user.startsWith('OIDC_') && !names.includes(user);
+  const newcomers = [signIn?.ldap && 'LDAP_name', signIn?.oidc && 'OIDC_name'].filter(Boolean).join(', ');
   return (
     <ChangeDialog
       action={t('Assign role')}
-      subject={fields.role}
-      effect={t('A role exists while a user has it.')}
-      apply={(reason) => api.PUT('/role', withQuery({ ...fields, reason }))}
+      subject={role}
+      effect={t('Choose a role, or type the name of a new one.')}
+      apply={(reason) =>
+        api.PUT('/role', withQuery({ user, role, subject: needsSubject ? subject.trim() : '', reason }))
+      }
     >
-      <TextInput label={t('User')} required data-autofocus {...bind('user')} />
-      <TextInput label={t('Role')} required {...bind('role')} />
-    </ChangeDialog>
-  );
-}
-
-export function PermissionDialog() {
-  const [fields, bind] = useFields<Schemas['Permission']>({ role: '', resource: 'public:*:*', action: 'r' });
-  const actions = Object.entries(actionNames).map(([value, name]) => ({ value, label: t(name) }));
-  return (
-    <ChangeDialog
-      action={t('Grant permission')}
-      subject={fields.resource}
-      apply={(reason) => api.PUT('/permission', withQuery({ ...fields, reason }))}
-    >
-      <TextInput label={t('Role')} required data-autofocus {...bind('role')} />
-      <TextInput
-        label={t('Resource')}
+      <SuggestInput
+        label={t('User')}
+        description={newcomers && t('For a person who has not signed in yet: {names}', { names: newcomers })}
         required
-        description={t('namespace:group:naming/service, where * matches any text')}
-        {...bind('resource')}
+        data-autofocus
+        options={names}
+        {...bind('user')}
       />
-      <NativeSelect label={t('Allows')} data={actions} {...bind('action')} />
+      {needsSubject && (
+        <TextInput
+          label={t('Subject')}
+          description={t('The id of the person at the provider: the claim sub.')}
+          required
+          {...bind('subject')}
+        />
+      )}
+      <SuggestInput label={t('Role')} required options={roles.map(({ name }) => name)} {...bind('role')} />
     </ChangeDialog>
   );
 }

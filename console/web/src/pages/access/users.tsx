@@ -1,0 +1,89 @@
+import { Group } from '@mantine/core';
+import { api, withQuery, type Schemas } from '../../api/client';
+import { useCaller } from '../../api/session';
+import { sourceNames, useSignIn } from '../../api/signin';
+import { PasswordDialog } from '../../app/PasswordDialog';
+import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { t } from '../../i18n';
+import type { Column } from '../../ui/DataTable';
+import { Captioned } from '../../ui/text';
+import { adminRole, UserDialog } from './dialogs';
+
+type User = Schemas['User'];
+
+/** Whether an imported user becomes a person from the directory at the first login. A password would prevent that. */
+function useAwaitsLogin({ name, noPassword, source }: User) {
+  return useSignIn()?.ldap && noPassword && !source && name.startsWith('LDAP_');
+}
+
+function Name({ user }: { user: User }) {
+  const { name, source, subject, noPassword } = user;
+  if (useAwaitsLogin(user)) return <Captioned text={name} caption={t('LDAP, not signed in yet')} />;
+  if (source === 'oidc') return <Captioned text={name} caption={`${sourceNames.oidc}: ${subject}`} />;
+  return (
+    <Captioned text={name} caption={source ? sourceNames[source] : noPassword ? t('No password yet') : undefined} />
+  );
+}
+
+/** The server wants the current password of those who change their own. */
+function PasswordButton({ user }: { user: User }) {
+  const own = useCaller().user === user.name;
+  if (useAwaitsLogin(user) || user.source) return null;
+  return (
+    <ChangeButton label={t('Set password')}>
+      {own ? <PasswordDialog /> : <UserDialog existing={user.name} />}
+    </ChangeButton>
+  );
+}
+
+/** What a group gives cannot be withdrawn here. */
+function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
+  const [bound, grouped] = [roles.includes(adminRole), groupRoles?.includes(adminRole)];
+  const query = (reason: string) => withQuery({ role: adminRole, user: name, reason });
+  const withdrawal = grouped
+    ? t('A group also gives this role, so the user keeps it.')
+    : t('The user keeps all other roles. The last administrator cannot be withdrawn.');
+  if (grouped && !bound) return null;
+  return (
+    <ConfirmButton
+      action={bound ? t('Withdraw admin') : t('Make admin')}
+      subject={name}
+      effect={bound ? withdrawal : t('An administrator may read and change everything, including accounts.')}
+      danger={bound}
+      apply={(reason) => (bound ? api.DELETE('/role', query(reason)) : api.PUT('/role', query(reason)))}
+    />
+  );
+}
+
+export const userColumns: Column<User>[] = [
+  { title: 'User', cell: (user) => <Name user={user} /> },
+  {
+    title: 'Roles',
+    cell: ({ roles, groupRoles }) => (
+      <Captioned
+        text={roles.join(', ')}
+        caption={groupRoles && t('From groups: {roles}', { roles: groupRoles.join(', ') })}
+      />
+    ),
+  },
+  {
+    title: 'Actions',
+    width: 360,
+    cell: (user) => (
+      <Group gap={6}>
+        <PasswordButton user={user} />
+        <AdminButton user={user} />
+        <ConfirmButton
+          action={t('Delete')}
+          subject={user.name}
+          effect={
+            user.source &&
+            t('Their logins end and their bound roles go. They can sign in again while a group gives them a role.')
+          }
+          danger
+          apply={(reason) => api.DELETE('/user', withQuery({ user: user.name, reason }))}
+        />
+      </Group>
+    ),
+  },
+];

@@ -7,6 +7,9 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+/** The ports that were handed out. Their owners may not listen yet. */
+const given = new Set();
+
 /**
  * Ports below those of test/freeport and of outgoing connections, so that a killed node finds its own again.
  * Each of the count ports comes with those at the given offsets from it.
@@ -16,12 +19,14 @@ export async function freeAddresses(count, offsets = [0]) {
   const close = (some) => Promise.all(some.map((server) => once(server.close(), 'close')));
   while (servers.length < count * offsets.length) {
     const port = randomInt(10_100, 12_000 - Math.max(...offsets));
+    if (offsets.some((offset) => given.has(port + offset))) continue;
     const group = offsets.map((offset) => createServer().listen(port + offset, '127.0.0.1'));
     const taken = (error) => expect(error.code).toBe('EADDRINUSE');
     await Promise.all(group.map((server) => once(server, 'listening').catch(taken)));
     if (group.every((server) => server.listening)) servers.push(...group);
     else await close(group);
   }
+  for (const server of servers) given.add(server.address().port);
   const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
   await close(servers);
   return addresses;

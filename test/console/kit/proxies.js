@@ -31,13 +31,17 @@ export class Proxy {
   output = '';
   dir = mkdtempSync(join(tmpdir(), 'rollcall-proxy-'));
 
-  constructor(name) {
-    this.name = name;
+  /** From the port for HTTP to those for gRPC and for the console under a prefix. */
+  static offsets = [0, 1000, 1];
+
+  /** addresses, at these offsets, are for a caller who must know them before the start. */
+  constructor(name, addresses = undefined) {
+    Object.assign(this, { name, addresses });
   }
 
   /** edit changes the section before it is run. */
   async start({ nodes }, edit = (section) => section) {
-    const [http, grpc, tools] = await freeAddresses(1, [0, 1000, 1]);
+    const [http, grpc, tools] = this.addresses ?? (await freeAddresses(1, Proxy.offsets));
     Object.assign(this, { address: http, url: `http://${http}`, toolsUrl: `http://${tools}` });
     this.flags = { 'http-addr': http, 'grpc-addr': grpc }; // as a node's
     const section = edit(page.match(new RegExp('```' + this.name + '\\n(.*?)```', 's'))[1])

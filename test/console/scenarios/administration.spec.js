@@ -31,7 +31,9 @@ test('a read-only role sees no change buttons', async ({ ui, page, cluster }) =>
   await ui.open('/access');
   await ui.change('New user', page, { User: reader.user, Password: reader.password });
   await ui.change('Assign role', page, { User: reader.user, Role: 'readers' });
-  await ui.change('Grant permission', page, { Role: 'readers' });
+  await ui.button('Grant permission').click();
+  await ui.field('Role', ui.dialog).selectOption('readers');
+  await ui.confirm();
 
   await page.context().clearCookies();
   await page.goto(`${cluster.nodes[0].url}/ui/`);
@@ -45,6 +47,31 @@ test('a read-only role sees no change buttons', async ({ ui, page, cluster }) =>
   }
   await cluster.call('PUT /permission', { role: 'readers', resource: 'public:*:naming/guarded', action: 'w' });
   await expect(ui.button('Drain')).toBeVisible();
+});
+
+test('a permission is built from lists, and a typed one is checked', async ({ ui, cluster }) => {
+  await cluster.call('PUT /namespace', { namespace: 'n7' }, { name: 'Testing' });
+  await cluster.publish({ namespace: 'n7', group: 'ORDERS', dataId: 'order.yaml', content: 'a: 1' });
+  await cluster.createUser('lister', 'n7:*:naming/*', 'r');
+  const field = (label) => ui.field(label, ui.dialog);
+  const offers = (label) => field(label).evaluate(({ list }) => [...list.options].map(({ value }) => value));
+  await ui.open('/access');
+  await ui.button('Grant permission').click();
+  for (const [name, label] of Object.entries({ Role: 'lister', Namespace: 'Testing (n7)', Kind: 'Configurations' }))
+    await field(name).selectOption({ label });
+  await expect.poll(() => offers('Group')).toEqual(['ORDERS']);
+  await expect.poll(() => offers('Data ID')).toEqual(['order.yaml']);
+  await ui.shoot('grant');
+  await ui.confirm({ Group: 'ORDERS', 'Data ID': 'order.yaml ' });
+  await expect(ui.row('n7:ORDERS:config/order.yaml')).toContainText('lister');
+
+  await ui.button('Grant permission').click();
+  await field('Type the resource').check();
+  await ui.submit({ Role: 'lister', Resource: 'Testing:*:*' });
+  await expect(ui.dialog.getByRole('alert')).toContainText('Did you mean "n7:*:*"?');
+  await ui.shoot('grant-refused');
+  await ui.confirm({ Resource: 'later:*:*' });
+  await expect(ui.result).toContainText('No namespace has the id "later"');
 });
 
 test('the role of administrators is granted and withdrawn, but not from the last one', async ({

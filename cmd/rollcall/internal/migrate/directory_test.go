@@ -1,0 +1,54 @@
+package migrate
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func TestSwitchOff_DirectoryUsersBlockOnlyWithoutLDAP(t *testing.T) {
+	theirs, ours, sh := startGuarded(t)
+	var nacos listedAccounts
+	nacos.set(append(shopRows(), "users LDAP_Eve "+hashOf("x"), "roles LDAP_Eve sellers")...)
+	source := nacos.before(theirs)
+	older := " --addr " + ours.front(responding("/sign-in", http.StatusNotFound, `{"error":{"code":"not_found","message":"no such route"}}`))
+	for _, target := range []string{older, ""} {
+		if r := sh.Exec("import --configs --accounts " + source + target); r.Code != 1 || !strings.Contains(r.Stdout, "docs/ldap.md") {
+			t.Errorf("%+v", r)
+		}
+	}
+	source += " --addr " + ours.front(responding("/sign-in", http.StatusOK, `{"ldap":true}`))
+	sh.Must("import --accounts " + source)
+	if v := verdictOf(sh, source); !v.Safe || len(v.Findings) != 0 {
+		t.Errorf("%+v", v)
+	}
+	nacos.set(shopRows()...)
+	if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || !strings.Contains(f[0].Detail, "deleted in Nacos") {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestImport_CompletesPeopleWhoSignedInBefore(t *testing.T) {
+	theirs, ours, node, sh := startGuardedNode(t)
+	for name, roles := range map[string][]string{"eve": {account.RoleAdmin, "sellers"}, "joe": {"others"}} {
+		person := account.Person{User: "LDAP_" + name, Issuer: account.IssuerLDAP, Subject: name, Stamp: "stamp", Roles: roles}
+		if _, err := node.Node.Raft().Propose(t.Context(), command.PersonSet{Person: person}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var nacos listedAccounts
+	nacos.set("users LDAP_Eve "+hashOf("x"), "roles LDAP_Eve sellers", "roles LDAP_Eve buyers", "permissions sellers prod:*:* r")
+	source := nacos.before(theirs) + " --addr " + ours.front(responding("/sign-in", http.StatusOK, `{"ldap":true}`))
+	sh.Must("import " + source)
+	sh.Must("import --accounts " + source)
+	a := node.Node.State().Accounts()
+	if len(a.Users) != 3 || !a.Has("LDAP_eve", "buyers") || a.Has("LDAP_eve", "sellers") || len(a.PermissionsOf("sellers")) != 1 {
+		t.Errorf("eve must get only the role that no group gives: %+v, %+v", a.Bindings, a.Permissions)
+	}
+	if v := verdictOf(sh, source); !v.Safe || len(v.Findings) != 0 {
+		t.Errorf("%+v", v)
+	}
+}

@@ -28,8 +28,7 @@ func newAccounts() *cobra.Command {
   rollcall accounts bind bob ROLE_ADMIN`,
 	}
 	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRoles(),
-		newBind(),
-		newBinding("unbind", http.MethodDelete, "Take a role from a user", "%s no longer has the role %s"),
+		newBind(), newUnbind(),
 		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s"),
 		newPermission("revoke", http.MethodDelete, "Take a permission from a role", "Revoked %s on %s from %s"))
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
@@ -175,28 +174,6 @@ func permissionList(permissions []apiv1.Permission) (texts []string) {
 		texts = append(texts, p.Resource+"="+p.Action)
 	}
 	return texts
-}
-
-func newBind() *cobra.Command {
-	cmd := newBinding("bind", http.MethodPut, "Give a user a role", "%s has the role %s")
-	cmd.Long = "Give a user a role. A person need not have signed in yet: name one from the directory LDAP_NAME,\n" +
-		"and one from OpenID Connect OIDC_NAME with --subject."
-	cmd.Example += "\n  rollcall accounts bind LDAP_bob shop\n  rollcall accounts bind OIDC_eve shop --subject 248289761001"
-	cmd.Flags().String("subject", "", "the `id` of the person at the OpenID Connect provider (the claim sub)")
-	return cmd
-}
-
-func newBinding(verb, method, short, done string) *cobra.Command {
-	return cli.Remote(cli.AddReason(&cobra.Command{
-		Use:               verb + " USER ROLE",
-		Short:             short,
-		Example:           "  rollcall accounts " + verb + " ann shop",
-		ValidArgsFunction: cli.Positional(userNames(), roleNames()),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		subject, _ := s.Cmd.Flags().GetString("subject") // unbind has none
-		r := write(method, "role", nil, "user", args[0], "role", args[1], "subject", subject)
-		return s.Change(ctx, r, done, args[0], args[1])
-	})
 }
 
 func newPermission(verb, method, short, done string) *cobra.Command {

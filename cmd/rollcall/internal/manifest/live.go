@@ -106,7 +106,7 @@ func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
 	}
 	l.Users, l.Permissions = []user{}, []permission{}
 	for _, u := range users {
-		entry := user{Name: u.Name, Source: u.Source}
+		entry := user{Name: u.Name, Source: u.Source, passwordless: u.NoPassword && u.Source == ""}
 		entry.Roles = slices.DeleteFunc(u.Roles, func(role string) bool { return role == account.RoleAdmin })
 		if u.Source == apiv1.SourceOIDC {
 			entry.Subject = u.Subject

@@ -16,6 +16,11 @@ var prefixes = map[string]string{apiv1.SourceLDAP: "LDAP_", apiv1.SourceOIDC: "O
 // named reports whether a user has the name of a person from a source.
 func (u user) named(source string) bool { return strings.HasPrefix(u.Name, prefixes[source]) }
 
+// inDirectory reports whether a user of the cluster is a person from the directory, or becomes one at the first login.
+func (u user) inDirectory() bool {
+	return u.Source == apiv1.SourceLDAP || u.passwordless && u.named(apiv1.SourceLDAP)
+}
+
 func (m *manifest) mayHavePeople() bool {
 	return slices.ContainsFunc(m.Users, func(u user) bool { return u.named(apiv1.SourceLDAP) || u.named(apiv1.SourceOIDC) })
 }
@@ -87,7 +92,7 @@ func (l *live) find(u user) (found user, ok bool) {
 		case u.Subject != "" && known.Subject != u.Subject:
 		case known.Name == u.Name:
 			return known, true
-		case u.Subject != "", known.Source == apiv1.SourceLDAP && strings.EqualFold(known.Name, u.Name):
+		case u.Subject != "", known.inDirectory() && strings.EqualFold(known.Name, u.Name):
 			found, ok = known, true
 		}
 	}

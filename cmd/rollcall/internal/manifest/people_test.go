@@ -13,7 +13,8 @@ func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
 	ann := user{Name: "LDAP_ann", Source: "ldap", Roles: []string{"shop"}}
 	eve := user{Name: "OIDC_eve", Source: "oidc", Subject: "7", Roles: []string{"shop"}}
 	l := &live{manifest: manifest{Users: []user{ann, eve}}, people: []user{ann, eve, {Name: "LDAP_joe", Source: "ldap"}}}
-	const present = "{name: LDAP_ann, roles: [shop]}, {name: OIDC_eve, roles: [shop]}, "
+	l.Users = append(l.Users, user{Name: "LDAP_Imported", passwordless: true})
+	const present = "{name: LDAP_imported}, {name: LDAP_ann, roles: [shop]}, {name: OIDC_eve, roles: [shop]}, "
 	for _, tc := range []struct {
 		users  string
 		signIn *apiv1.SignIn
@@ -21,8 +22,8 @@ func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
 	}{
 		{present, both, ""},
 		{present, neither, ""},
-		{"{name: LDAP_Ann, roles: [shop]}, {name: OIDC_other, source: oidc, subject: '7', roles: [shop]}", both, ""},
-		{"", both, "DELETE role?role=shop&user=OIDC_eve; DELETE role?role=shop&user=LDAP_ann; "},
+		{"{name: LDAP_Imported}, {name: LDAP_Ann, roles: [shop]}, {name: OIDC_other, source: oidc, subject: '7', roles: [shop]}", both, ""},
+		{"{name: LDAP_Imported}", both, "DELETE role?role=shop&user=OIDC_eve; DELETE role?role=shop&user=LDAP_ann; "},
 		{present + "{name: LDAP_joe, roles: [a]}", both, "PUT role?role=a&user=LDAP_joe; "},
 		{present + "{name: LDAP_bob, roles: [a]}", both, "PUT role?role=a&user=LDAP_bob; "},
 		{present + "{name: LDAP_bob, source: ldap, roles: [a]}", neither, "POST users/import?; PUT role?role=a&user=LDAP_bob; "},

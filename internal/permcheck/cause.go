@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/input"
 	"github.com/rollcall-io/rollcall/internal/wildcard"
 	"github.com/rollcall-io/rollcall/registry"
@@ -105,11 +104,11 @@ func (p parts) invalidPart() string {
 }
 
 // doubt is the warning about a permission that has an example, but looks like a slip.
-func (c Checker) doubt(resource string, example auth.Resource) string {
+func (c Checker) doubt(resource string, found example) string {
 	p := split(resource)
 	others := c.idsWhere(func(n Namespace) bool { return n.Name == p.namespace && n.ID != p.namespace })
 	switch _, groupIsName := kindOf(p.group); {
-	case groupIsName && strings.HasPrefix(example.Group, p.group[:len(services.prefix)]) && !c.spansGroup(resource):
+	case groupIsName && strings.HasPrefix(found.group, p.group[:len(services.prefix)]) && !c.spansGroup(resource):
 		return fmt.Sprintf("The permission takes %q for the group, so it matches only services in such a group.%s",
 			p.group, didYouMean(c.suggest(resource)))
 	case strings.HasPrefix(p.name, services.prefix) && strings.Contains(p.name, "@@"):
@@ -127,7 +126,7 @@ func (c Checker) spansGroup(resource string) bool {
 	k, _ := kindOf(p.group)
 	name, _ := k.name(p.group)
 	for _, id := range c.existing(p.namespace, k) {
-		if auth.Covers(resource, auth.Resource{Namespace: id, Group: registry.DefaultGroup, Service: name, Kind: k.id}) {
+		if (example{id, registry.DefaultGroup, k.prefix, name}).coveredBy(resource) {
 			return true
 		}
 	}

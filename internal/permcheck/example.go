@@ -4,7 +4,6 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/input"
 	"github.com/rollcall-io/rollcall/internal/wildcard"
@@ -13,15 +12,14 @@ import (
 
 // kind is what differs between services and configurations.
 type kind struct {
-	id auth.Kind
 	// prefix stands before the name in a permission. The nouns are for messages.
 	prefix, noun, nameNoun string
 	validate               func(namespace, group, name string) error
 }
 
 var (
-	services = kind{auth.KindNaming, "naming/", "service", "service name", validateService}
-	configs  = kind{auth.KindConfig, "config/", "configuration", "dataId", validateConfig}
+	services = kind{"naming/", "service", "service name", validateService}
+	configs  = kind{"config/", "configuration", "dataId", validateConfig}
 	kinds    = []kind{services, configs}
 )
 
@@ -44,8 +42,8 @@ const anyName = "x"
 type namespaceSource func(pattern string, k kind) []string
 
 // findExample looks for a valid service or configuration that a permission covers. It tries every way to cut the
-// permission into namespace, group and name, and auth.Covers judges each, so that the two cannot disagree on a find.
-func findExample(resource string, namespaces namespaceSource) (auth.Resource, bool) {
+// permission into namespace, group and name, and fills in the stars.
+func findExample(resource string, namespaces namespaceSource) (example, bool) {
 	pattern := resource
 	for strings.Contains(pattern, "**") {
 		pattern = strings.ReplaceAll(pattern, "**", "*")
@@ -59,14 +57,14 @@ func findExample(resource string, namespaces namespaceSource) (auth.Resource, bo
 			}
 			for group, name := range k.groupsAndNames(rest, names) {
 				for _, id := range ids {
-					if r := (auth.Resource{Namespace: id, Group: group, Service: name, Kind: k.id}); auth.Covers(resource, r) {
-						return r, true
+					if e := (example{id, group, k.prefix, name}); e.coveredBy(resource) {
+						return e, true
 					}
 				}
 			}
 		}
 	}
-	return auth.Resource{}, false
+	return example{}, false
 }
 
 // cuts yields the patterns before and after each place that can match a colon: a colon, or a star, which both then
@@ -137,16 +135,10 @@ func firstFilling(pattern string, fits func(string) bool) (string, bool) {
 
 // existing is a namespaceSource. Two ids are enough, because only a colon in one changes how the rest is matched.
 func (c Checker) existing(pattern string, k kind) (ids []string) {
-	if pattern == registry.DefaultNamespace {
-		pattern = ""
-	}
 	seen := map[bool]bool{}
 	for _, n := range c.namespaces {
-		spelled, colon := n.ID, strings.Contains(n.ID, ":")
-		if n.ID == registry.DefaultNamespace {
-			spelled = ""
-		}
-		if !seen[colon] && wildcard.Match(pattern, spelled) && k.validate(n.ID, anyName, anyName) == nil {
+		colon := strings.Contains(n.ID, ":")
+		if !seen[colon] && wildcard.Match(spelled(pattern), spelled(n.ID)) && k.validate(n.ID, anyName, anyName) == nil {
 			ids, seen[colon] = append(ids, n.ID), true
 		}
 	}

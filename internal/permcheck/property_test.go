@@ -9,6 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/longform"
 )
 
+var kindIDs = map[string]auth.Kind{services.prefix: auth.KindNaming, configs.prefix: auth.KindConfig}
+
 type generator struct{ *rand.Rand }
 
 func (g generator) pick(words ...string) string { return words[g.IntN(len(words))] }
@@ -26,7 +28,7 @@ func (g generator) resource() (auth.Resource, kind) {
 	for {
 		k := kinds[g.IntN(len(kinds))]
 		r := auth.Resource{Namespace: g.pick("public", "public", "dev", "pub", "a b", "测试", "a:b", " x", "a：b", "naming/"),
-			Group: g.text(3, words...), Service: g.text(4, words...), Kind: k.id}
+			Group: g.text(3, words...), Service: g.text(4, words...), Kind: kindIDs[k.prefix]}
 		if k.validate(r.Namespace, r.Group, r.Service) == nil {
 			return r, k
 		}
@@ -53,6 +55,12 @@ func TestCheck_AcceptsAllThatCoversSomething(t *testing.T) {
 			spelled = g.pick("public", "")
 		}
 		resource := g.blur(spelled + ":" + r.Group + ":" + k.prefix + r.Service)
+		other, otherKind := g.resource()
+		for r, prefix := range map[auth.Resource]string{r: k.prefix, other: otherKind.prefix} {
+			if got := (example{r.Namespace, r.Group, prefix, r.Service}).coveredBy(resource); got != auth.Covers(resource, r) {
+				t.Fatalf("%q covers %+v: %t, unlike in auth", resource, r, got)
+			}
+		}
 		if !auth.Covers(resource, r) {
 			continue
 		}
@@ -83,10 +91,11 @@ func TestCheck_AcceptsOnlyWithAnExampleAndSuggestsOnlyWhatItAccepts(t *testing.T
 			}
 			continue
 		}
-		r, found := findExample(resource, cluster.existing)
+		e, found := findExample(resource, cluster.existing)
 		if !found {
-			r, _ = findExample(resource, invented)
+			e, _ = findExample(resource, invented)
 		}
+		r := auth.Resource{Namespace: e.namespace, Group: e.group, Service: e.name, Kind: kindIDs[e.prefix]}
 		if err := kinds[r.Kind].validate(r.Namespace, r.Group, r.Service); err != nil || !auth.Covers(resource, r) {
 			t.Fatalf("%q is accepted for %+v: %v", resource, r, err)
 		}

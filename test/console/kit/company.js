@@ -28,8 +28,10 @@ async function running(service, argument, use) {
 
 /** Scenarios with three nodes behind nginx and its prefix, a directory and a provider. */
 export const test = base.extend({
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads the needed fixtures from the pattern
   proxyAddresses: [async ({}, use) => use(await freeAddresses(1, Proxy.offsets)), { scope: 'worker' }],
   site: [({ proxyAddresses }, use) => use(`http://${proxyAddresses[2]}${prefix}`), { scope: 'worker' }],
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads the needed fixtures from the pattern
   directory: [({}, use) => running(new Directory(), teams, use), { scope: 'worker' }],
   provider: [({ site }, use) => running(new Provider(), site, use), { scope: 'worker' }],
   cluster: [

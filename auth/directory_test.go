@@ -143,7 +143,7 @@ func TestDirectory_ALoginOutlivesTheOneThatItShared(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), checkEvery/2)
 		defer cancel()
-		go w.Authenticate(ctx, annLogsIn)
+		go func() { _, _ = w.Authenticate(ctx, annLogsIn) }()
 		synctest.Wait()
 		if _, err := w.Authenticate(t.Context(), annLogsIn); err != nil {
 			t.Error(err)
@@ -172,6 +172,33 @@ func TestGrant_OfAPersonEndsWithTheirLastToken(t *testing.T) {
 		}
 		if time.Sleep(2 * time.Second); g.Holds() {
 			t.Error("it outlasts her last token")
+		}
+	})
+}
+
+func TestDirectory_AFleetWithAnOldPasswordSharesChecksToo(t *testing.T) {
+	withDirectory(t, func(t *testing.T, w *world, d *slowDirectory) {
+		var fleet sync.WaitGroup
+		for i := range 200 { // within two seconds
+			fleet.Go(func() {
+				time.Sleep(time.Duration(i) * 10 * time.Millisecond)
+				if _, err := w.Authenticate(t.Context(), Credentials{User: "ann", Password: "old", Address: fmt.Sprint("127.0.1.", i)}); err == nil {
+					t.Error("it passed")
+				}
+			})
+		}
+		if fleet.Wait(); d.asked > 10 {
+			t.Errorf("the directory was asked %d times", d.asked)
+		}
+	})
+}
+
+func TestDirectory_ACheckOutlastsAnImpatientCaller(t *testing.T) {
+	withDirectory(t, func(t *testing.T, w *world, _ *slowDirectory) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+		defer cancel()
+		if _, _ = w.Authenticate(ctx, annLogsIn); !w.directory.remembers(annLogsIn) {
+			t.Error("the check ended with the request")
 		}
 	})
 }

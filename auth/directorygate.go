@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -17,7 +18,7 @@ import (
 const (
 	// checksAtOnce bounds a node's connections to the directory.
 	checksAtOnce = 8
-	// checkEvery is the least time between two checks of one right password. Logins in between share the next check.
+	// checkEvery is the least time between two checks of one name and password. Logins in between share the next check.
 	checkEvery = 250 * time.Millisecond
 	// reuseFor is how long a check also counts for requests that carry the password instead of a token.
 	reuseFor = time.Minute
@@ -33,7 +34,8 @@ type directoryGate struct {
 
 	mu               sync.Mutex
 	waiting, running map[secretID]*sharedCheck
-	right            map[secretID]rightPassword
+	// right and other are the last checks. They are apart, so that wrong passwords displace no right one.
+	right, other map[secretID]lastCheck
 }
 
 // secretID is a keyed digest of a name with a password.
@@ -44,18 +46,19 @@ type sharedCheck struct {
 	done      chan struct{}
 	id        Identity
 	err       error
-	abandoned bool // the request of the login that ran it has ended
+	abandoned bool // the login that was to run it ended before its turn
 }
 
-// rightPassword is the last check that the directory accepted. id is zero if the person was refused after that.
-type rightPassword struct {
+// lastCheck has a zero id unless the person was accepted.
+type lastCheck struct {
 	id    Identity
 	began time.Time
 }
 
 func newDirectoryGate(a *Authority, d Directory) *directoryGate {
 	g := &directoryGate{authority: a, directory: d,
-		waiting: map[secretID]*sharedCheck{}, running: map[secretID]*sharedCheck{}, right: map[secretID]rightPassword{}}
+		waiting: map[secretID]*sharedCheck{}, running: map[secretID]*sharedCheck{},
+		right: map[secretID]lastCheck{}, other: map[secretID]lastCheck{}}
 	g.turns.init(a.now)
 	g.turns.atOnce = checksAtOnce
 	return g
@@ -65,14 +68,14 @@ func (g *directoryGate) secretID(c Credentials) secretID {
 	return g.authority.proven.digest(c.User + "\x00" + c.Password)
 }
 
-// recent is the check of the last reuseFor that accepted the password, or zero.
-func (g *directoryGate) recent(secret secretID) rightPassword {
+// recent is the last check of a secret, or zero if that is older than reuseFor.
+func (g *directoryGate) recent(secret secretID) lastCheck {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if last := g.right[secret]; g.authority.now().Sub(last.began) < reuseFor {
+	if last := cmp.Or(g.right[secret], g.other[secret]); g.authority.now().Sub(last.began) < reuseFor {
 		return last
 	}
-	return rightPassword{}
+	return lastCheck{}
 }
 
 func (g *directoryGate) remembers(c Credentials) bool {
@@ -88,7 +91,7 @@ func (g *directoryGate) prove(ctx context.Context, name string, c Credentials) (
 		check, previous, mine := g.join(secret)
 		if mine {
 			check.id, check.err = g.run(ctx, secret, previous, name, c)
-			check.abandoned = check.err != nil && ctx.Err() != nil
+			check.abandoned = ctx.Err() != nil && errors.Is(check.err, ctx.Err())
 			g.finish(secret, check)
 		}
 		select {
@@ -124,19 +127,18 @@ func (g *directoryGate) run(ctx context.Context, secret secretID, previous *shar
 	delete(g.waiting, secret)
 	g.mu.Unlock()
 	began := g.authority.now()
-	user, err := g.directory.SignIn(ctx, name, c.Password)
+	// The check goes on if the caller hangs up. Otherwise that would make a guess free, and impatient clients would never get
+	// past a server that hangs.
+	user, err := g.directory.SignIn(context.WithoutCancel(ctx), name, c.Password)
 	if err == nil {
 		id, err = g.authority.SignedIn(user)
 	}
+	g.remember(secret, lastCheck{id, began})
 	switch {
 	case errors.Is(err, ErrUnknownUser):
-		g.forget(secret)
 		g.turns.wrong(who)
 	case err == nil || Refused(err):
-		g.remember(secret, rightPassword{id, began})
 		g.turns.right(who)
-	case ctx.Err() != nil: // hanging up must not make a guess free
-		g.turns.wrong(who)
 	default:
 		g.turns.done()
 	}
@@ -183,20 +185,20 @@ func (g *directoryGate) finish(secret secretID, check *sharedCheck) {
 	close(check.done)
 }
 
-func (g *directoryGate) remember(secret secretID, last rightPassword) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for other := range g.right {
-		if len(g.right) < account.MaxUsers {
-			break
-		}
-		delete(g.right, other)
-	}
-	g.right[secret] = last
-}
-
-func (g *directoryGate) forget(secret secretID) {
+func (g *directoryGate) remember(secret secretID, last lastCheck) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	delete(g.right, secret)
+	delete(g.other, secret)
+	checks := g.right
+	if last.id.Name == "" {
+		checks = g.other
+	}
+	for some := range checks {
+		if len(checks) < account.MaxUsers {
+			break
+		}
+		delete(checks, some)
+	}
+	checks[secret] = last
 }

@@ -71,6 +71,10 @@ func TestPeople_GroupsAndBindingsAddUp(t *testing.T) {
 		t.Errorf("%+v with %+v", a.People[0], a.Bindings)
 	}
 	n.ok(command.PermissionAdd{Permission: account.Permission{Role: "dev", Resource: "dev:*:*", Action: "r"}})
+	set("OIDC_ann", "", "dev", "old")
+	if n.ok(command.RoleRemove{Binding: account.RoleBinding{Role: "old"}}); !slices.Equal(n.Accounts().RolesOf("OIDC_ann"), []string{"dev", "ops"}) {
+		t.Errorf("after the deletion of a role: %v", n.Accounts().RolesOf("OIDC_ann"))
+	}
 	if set("OIDC_ann", ""); !slices.Equal(n.Accounts().RolesOf("OIDC_ann"), []string{"ops"}) {
 		t.Errorf("without groups: %v", n.Accounts().RolesOf("OIDC_ann"))
 	}

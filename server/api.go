@@ -21,8 +21,8 @@ import (
 
 // newAPI builds the HTTP face.
 func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err error) {
-	apiOpts := httpapi.DefaultOptions()
-	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, n.httpWriter(), n.monitor, cluster{n.raft}
+	apiOpts, writer := httpapi.DefaultOptions(), signin.Writer{Service: n.signIn, Next: n.httpWriter()}
+	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, writer, n.monitor, cluster{n.raft}
 	apiOpts.Pusher, apiOpts.Watcher = n.clientRoster(), watcher{n.watches}
 	apiOpts.Connections, apiOpts.Balancer = n.clientRoster().Connections, n.balancer
 	apiOpts.LastBeats, apiOpts.ProbeTimes = n.lastBeats().Of, n.probes().Times
@@ -37,9 +37,6 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	}
 	if n.recorder != nil {
 		apiOpts.Audit = n.recorder.Record
-	}
-	if n.opts.LDAP.On() || n.opts.OIDC.On() {
-		apiOpts.Writer = signin.Writer{Service: n.signIn, Next: apiOpts.Writer}
 	}
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	// Long polls leave half of the connections to the registry's clients.

@@ -83,6 +83,17 @@ type peopleStore struct{ n *Node }
 
 func (s peopleStore) Accounts() *account.Accounts { return s.n.state.Accounts() }
 
+// loginCatchUp is how long a login waits for the leader before it goes by this node's state.
+const loginCatchUp = 500 * time.Millisecond
+
+func (s peopleStore) CatchUp(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, loginCatchUp)
+	defer cancel()
+	if index, err := s.n.raft.ReadIndex(ctx); err == nil {
+		_ = s.n.state.WaitApplied(ctx, index) // logins go on without a majority
+	}
+}
+
 func (s peopleStore) Enroll(ctx context.Context, c command.PersonSet) error {
 	const login = "login" // it has several routes, and any request may carry a password
 	ctx = audit.WithRequest(ctx, audit.Request{Origin: registry.Origin{User: c.Person.User}, Method: login, Path: login})

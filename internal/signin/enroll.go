@@ -24,6 +24,7 @@ var errBelowLevel = registry.ErrUnsupported.Because(
 
 // enroll brings the account of a proven person up to date, and returns its name. It writes only a change.
 func (s *Service) enroll(ctx context.Context, p outside.Profile) (user string, err error) {
+	s.store.CatchUp(ctx) // or a node that is behind could miss that a role must go
 	accounts := s.store.Accounts()
 	want := s.personOf(accounts, p)
 	known := accounts.PersonOf(p.Issuer, p.Subject)

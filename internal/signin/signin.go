@@ -32,6 +32,8 @@ type Settings struct {
 // Store is the replicated accounts.
 type Store interface {
 	Accounts() *account.Accounts
+	// CatchUp waits briefly until Accounts has what was acknowledged anywhere. Without a leader it gives up.
+	CatchUp(ctx context.Context)
 	// Enroll commits what a login has changed, in the person's own name, and waits until this node has applied it.
 	Enroll(ctx context.Context, c command.PersonSet) error
 }

@@ -35,12 +35,16 @@ func (w Writer) Propose(ctx context.Context, c command.Command) (command.Result,
 		if c.Binding.Role != account.RoleAdmin { // which this command must not grant
 			return w.bind(ctx, c, c.Binding)
 		}
+	case command.UserDelete:
+		return w.Next.Propose(ctx, command.UserDelete{Name: w.storedName(c.Name)})
 	case command.RoleRemove:
+		c.Binding.User = w.storedName(c.Binding.User)
 		return w.unbind(ctx, c, c.Binding)
 	case command.AdminSet:
 		if c.Admin {
 			return w.bind(ctx, c, account.RoleBinding{Role: account.RoleAdmin, User: c.User})
 		}
+		c.User = w.storedName(c.User)
 		return w.unbind(ctx, c, account.RoleBinding{Role: account.RoleAdmin, User: c.User})
 	case command.PermissionAdd:
 		if role := c.Permission.Role; !w.Service.store.Accounts().RoleExists(role) && w.Service.GroupsByRole()[role] != nil {
@@ -50,6 +54,18 @@ func (w Writer) Propose(ctx context.Context, c command.Command) (command.Result,
 		return w.atLevel(ctx, c)
 	}
 	return w.Next.Propose(ctx, c)
+}
+
+// storedName finds a person from the directory in any spelling, as bind does.
+func (w Writer) storedName(user string) string {
+	accounts := w.Service.store.Accounts()
+	name, fromDirectory := strings.CutPrefix(user, outside.PrefixLDAP)
+	if _, found := accounts.User(user); !found && fromDirectory {
+		if p := accounts.PersonOf(account.IssuerLDAP, outside.SubjectOf(name)); p != nil {
+			return p.User
+		}
+	}
+	return user
 }
 
 func (w Writer) atLevel(ctx context.Context, c command.Command) (command.Result, error) {

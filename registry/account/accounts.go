@@ -206,8 +206,9 @@ func (a *Accounts) Revoke(b RoleBinding) (*Accounts, error) {
 	} else {
 		next.Bindings = slices.DeleteFunc(slices.Clone(a.Bindings), func(o RoleBinding) bool { return o.Role == b.Role })
 		next.Permissions = slices.DeleteFunc(slices.Clone(a.Permissions), func(p Permission) bool { return p.Role == b.Role })
+		next.People = withoutRole(a.People, b.Role)
 	}
-	if len(next.Bindings) == len(a.Bindings) && len(next.Permissions) == len(a.Permissions) {
+	if len(next.Bindings) == len(a.Bindings) && len(next.Permissions) == len(a.Permissions) && slices.Equal(next.People, a.People) {
 		return a, nil
 	}
 	return &next, nil

@@ -149,3 +149,16 @@ func (a *Accounts) withPerson(p *Person, setRoles bool) (_ *Accounts, user strin
 	next.People = with(without(a.People, p), p)
 	return &next, p.User, nil
 }
+
+// withoutRole shares the people who do not have the role.
+func withoutRole(people []*Person, role string) []*Person {
+	people = slices.Clone(people)
+	for i, p := range people {
+		if at := slices.Index(p.Roles, role); at >= 0 {
+			changed := *p
+			changed.Roles = slices.Concat(p.Roles[:at], p.Roles[at+1:])
+			people[i] = &changed
+		}
+	}
+	return people
+}

@@ -21,12 +21,13 @@ var unchecked = map[string][]string{
 
 // mayGoUnchecked are the files of the protocols that may use them, and why.
 var mayGoUnchecked = map[string]string{
-	"httpapi/configs.go":                  "binds the service to the caller",
-	"grpcapi/internal/configgate/gate.go": "binds the service to the caller",
-	"grpcapi/options.go":                  "passes the service to the gate",
-	"grpcapi/fuzzy/configs.go":            "follows all keys, and filters them for each watch",
-	"httpapi/audit/configs.go":            "describes a write for the audit log",
-	"httpapi/native/namespaces.go":        "counts the keys that the caller may read",
+	"httpapi/configs.go":                     "binds the service to the caller",
+	"grpcapi/internal/configgate/gate.go":    "binds the service to the caller",
+	"grpcapi/options.go":                     "passes the service to the gate",
+	"grpcapi/fuzzy/configs.go":               "follows all keys, and filters them for each watch",
+	"httpapi/audit/configs.go":               "describes a write for the audit log",
+	"httpapi/native/namespaces.go":           "counts the keys that the caller may read",
+	"httpapi/native/accounts/permissions.go": "reads only the ids of namespaces, for an administrator",
 }
 
 // uncheckedIn returns the unchecked names that a source file uses.

@@ -134,8 +134,3 @@ func revokeRole(c *rest.Call, in *revocation) (apiv1.Result, error) {
 	}
 	return c.Commit(command.RoleRemove{Binding: account.RoleBinding(*in)})
 }
-
-// allow is the command that adds a permission.
-func (a *API) allow(p account.Permission) command.Command {
-	return command.PermissionAdd{Permission: p}
-}

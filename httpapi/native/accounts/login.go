@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/signin"
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -23,7 +22,7 @@ type API struct {
 	// Now is the clock that Auth uses.
 	Now func() time.Time
 	// Namespaces lets a new permission be checked against the namespaces; it may be nil.
-	Namespaces interface{ Namespaces() []registry.Namespace }
+	Namespaces namespaceState
 	// SignIn adds the endpoints of company sign-in; it may be nil.
 	SignIn *signin.Service
 }

@@ -5,6 +5,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/permcheck"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -25,12 +26,13 @@ func (a *API) addPermission(c *rest.Call, in *permission) (apiv1.Granted, error)
 	if refusal != nil {
 		return apiv1.Granted{}, refusal.Unwrap()
 	}
-	result, err := c.Commit(a.allow(p))
+	result, err := c.Commit(command.PermissionAdd{Permission: p})
 	return apiv1.Granted{Result: result, Warning: warning}, err
 }
 
-// usedNamespaces is a state that also knows the namespaces which exist only because they hold something.
-type usedNamespaces interface {
+// namespaceState also knows the namespaces which exist only because they hold something.
+type namespaceState interface {
+	Namespaces() []registry.Namespace
 	NamespaceIDs() []string
 	Configs() *config.View
 }
@@ -43,14 +45,10 @@ func (a *API) namespaces() (all []permcheck.Namespace) {
 	for _, n := range a.Namespaces.Namespaces() {
 		all = append(all, permcheck.Namespace{ID: n.ID, Name: n.Name})
 	}
-	state, ok := a.Namespaces.(usedNamespaces)
-	if !ok {
-		return all
-	}
-	for _, id := range state.NamespaceIDs() {
+	for _, id := range a.Namespaces.NamespaceIDs() {
 		all = append(all, permcheck.Namespace{ID: id})
 	}
-	if configs := state.Configs(); configs != nil {
+	if configs := a.Namespaces.Configs(); configs != nil {
 		last := ""
 		for stored := range configs.Stored() {
 			if id := stored.Key.Namespace; id != last && stored.Live() {

@@ -21,7 +21,7 @@ func (a *API) signInEndpoints() []rest.Endpoint {
 		return nil
 	}
 	callback := rest.Get(signin.CallbackPath, "oidcCallback", "Send a browser from the provider on to the console or command that began the sign-in", request.Login)
-	callback.Redirects = true
+	callback.Redirects, callback.OtherParams = true, true // providers add iss, session_state, scope and more
 	return []rest.Endpoint{
 		rest.JSON(rest.Get("/sign-in", "getSignIn", "List the ways to sign in", request.Probe), a.sources),
 		rest.JSON(rest.Get("/sign-in/roles", "explainRoles", "Show which roles a person would get, and why", request.AdminReads), a.explain),

@@ -32,11 +32,12 @@ type decoder struct {
 	run          func(huma.Context)
 	params       []string
 	conditional  bool
+	otherParams  bool
 	maxBody      int64
 }
 
 func newDecoder(e Endpoint) *decoder {
-	d := &decoder{maxBody: e.MaxBody}
+	d := &decoder{maxBody: e.MaxBody, otherParams: e.OtherParams}
 	api := huma.NewAPI(huma.Config{
 		OpenAPI:      &huma.OpenAPI{},
 		Formats:      huma.DefaultFormats,
@@ -89,7 +90,7 @@ func (d *decoder) checkQuery(raw string) error {
 		return Errorf(apiv1.CodeInvalid, "malformed query: %v", err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
-		if !slices.Contains(d.params, name) {
+		if !d.otherParams && !slices.Contains(d.params, name) {
 			name = request.Shorten(name)
 			return &apiv1.Error{Code: apiv1.CodeInvalid, Field: name,
 				Message: "unknown parameter " + name + "; this route takes " + strings.Join(d.params, ", ")}

@@ -31,6 +31,8 @@ type Op struct {
 	Produces string
 	// Redirects says that a success is 303, without a body.
 	Redirects bool
+	// OtherParams says that unknown query parameters are ignored, for a URL that another system builds.
+	OtherParams bool
 	// Consumes is the media type of a body that the handler reads, and bounds, itself.
 	Consumes string
 	// MaxBody, unless 0, replaces the server's limit of a JSON body, for one that holds documents.

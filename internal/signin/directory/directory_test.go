@@ -136,3 +136,9 @@ func TestSettings_NameTheirFault(t *testing.T) {
 		}
 	}
 }
+
+func TestNames_ThatOnlyLookAlikeStayApart(t *testing.T) {
+	if outside.SubjectOf("ALİCE") == "alice" || directory.GroupKey("cn=admİns,dc=a") == "cn=admins,dc=a" {
+		t.Error("İ passes for i")
+	}
+}

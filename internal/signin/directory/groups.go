@@ -12,10 +12,10 @@ func isDN(group string) bool { return strings.Contains(group, "=") }
 
 // GroupKey is the one spelling of a group's DN or name, whatever its case and spaces.
 func GroupKey(group string) string {
-	if dn, err := ldap.ParseDN(strings.ToLower(group)); err == nil && isDN(group) {
+	if dn, err := ldap.ParseDN(group); err == nil && isDN(group) {
 		group = dn.String()
 	}
-	return strings.ToLower(group)
+	return outside.Lower(group)
 }
 
 // group can be found by its DN, and by its name if it is below base. A name that looks like a DN is no key, or it could

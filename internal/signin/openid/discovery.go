@@ -1,6 +1,7 @@
 package openid
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -81,13 +82,10 @@ func (p *Provider) discover(ctx context.Context) (*client, error) {
 		return nil, fmt.Errorf("discovery: %w", err)
 	}
 	endpoint := provider.Endpoint()
-	for _, text := range []string{endpoint.AuthURL, endpoint.TokenURL, metadata.Keys} {
+	for _, text := range []string{endpoint.AuthURL, endpoint.TokenURL, metadata.Keys, cmp.Or(provider.UserInfoEndpoint(), p.settings.Issuer)} {
 		if u, err := url.Parse(text); err != nil || !protected(u) {
 			return nil, fmt.Errorf("discovery: the endpoint %.200q is no https URL", text)
 		}
-	}
-	if secret == "" {
-		endpoint.AuthStyle = oauth2.AuthStyleInParams
 	}
 	scopes := []string{oidc.ScopeOpenID}
 	for _, scope := range p.settings.Scopes {
@@ -108,8 +106,8 @@ func (p *Provider) Check(ctx context.Context) error {
 	if err := c.checkKeys(ctx); err != nil {
 		return fmt.Errorf("keys: %w", err)
 	}
-	// A provider checks the client before the code, so a made-up code tests the secret.
-	_, err = c.oauth.Exchange(oidc.ClientContext(ctx, c.http), "rollcall-doctor", oauth2.VerifierOption(oauth2.GenerateVerifier()))
+	// Most providers check the client before the code, so a made-up code tests the secret.
+	_, err = c.redeem(oidc.ClientContext(ctx, c.http), "rollcall-doctor", oauth2.GenerateVerifier())
 	if err == nil || codeRefused(err) {
 		return nil
 	}
@@ -131,6 +129,21 @@ func (c *client) checkKeys(ctx context.Context) error {
 		return fmt.Errorf("%s responds %s, without keys", c.keys, res.Status)
 	}
 	return nil
+}
+
+// redeem sends the secret as a header, and in the form if the provider does not take that. oauth2 would also repeat a refused
+// code in the other way, and report a wrong secret.
+func (c *client) redeem(ctx context.Context, code, verifier string) (*oauth2.Token, error) {
+	config := oauth2.Config{ClientID: c.oauth.ClientID, ClientSecret: c.oauth.ClientSecret, Endpoint: c.oauth.Endpoint, RedirectURL: c.oauth.RedirectURL}
+	if config.ClientSecret != "" {
+		config.Endpoint.AuthStyle = oauth2.AuthStyleInHeader
+		tokens, err := config.Exchange(ctx, code, oauth2.VerifierOption(verifier))
+		if codeRefused(err) || !errors.As(err, new(*oauth2.RetrieveError)) {
+			return tokens, err
+		}
+	}
+	config.Endpoint.AuthStyle = oauth2.AuthStyleInParams
+	return config.Exchange(ctx, code, oauth2.VerifierOption(verifier))
 }
 
 // codeRefused reports whether the provider accepted the client but not the code.

@@ -5,6 +5,7 @@ package openid
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -79,7 +80,7 @@ func (p *Provider) Finish(ctx context.Context, key, secret, state, code string) 
 }
 
 func (p *Provider) exchange(ctx context.Context, c *client, f flow, code string) (none outside.Profile, err error) {
-	tokens, err := c.oauth.Exchange(ctx, code, oauth2.VerifierOption(f.verifier()))
+	tokens, err := c.redeem(ctx, code, f.verifier())
 	if codeRefused(err) {
 		return none, refuse("the provider refuses the code, which may be used or expired")
 	} else if err != nil {
@@ -87,7 +88,9 @@ func (p *Provider) exchange(ctx context.Context, c *client, f flow, code string)
 	}
 	raw, _ := tokens.Extra("id_token").(string)
 	id, err := c.Verifier(&oidc.Config{ClientID: p.settings.ClientID}).Verify(ctx, raw)
-	if err != nil {
+	if err != nil && strings.Contains(err.Error(), "fetching keys") { // go-oidc has no type for it
+		return none, unavailable(err)
+	} else if err != nil {
 		return none, refuse("the provider's ID token is not valid (%.200v)", err)
 	}
 	var all claims

@@ -43,8 +43,18 @@ func Source(issuer string) string {
 	return apiv1.SourceOIDC
 }
 
-// SubjectOf is the subject of a name in the directory. Directories ignore the case of names.
-func SubjectOf(name string) string { return strings.ToLower(name) }
+// SubjectOf is the subject of a name in the directory.
+func SubjectOf(name string) string { return Lower(name) }
+
+// Lower changes only ASCII letters. Unicode would make İ an i, and so join names that a directory may keep apart.
+func Lower(text string) string {
+	return strings.Map(func(r rune) rune {
+		if 'A' <= r && r <= 'Z' {
+			return r + 'a' - 'A'
+		}
+		return r
+	}, text)
+}
 
 // DirectoryUser is the account of a name in the directory, or "" if there is none: the person's, or else a user without a
 // password who waits for them, as one imported from Nacos does.

@@ -33,6 +33,7 @@ type Provider struct {
 	mu          sync.Mutex
 	key, signer jose.JSONWebKey
 	next, info  Claims
+	keysDown    bool
 	codes       map[string]grant
 }
 
@@ -77,6 +78,13 @@ func (p *Provider) RotateKey(publish bool) {
 	}
 }
 
+// FailKeys makes requests for the keys fail from now on.
+func (p *Provider) FailKeys() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.keysDown = true
+}
+
 func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -87,6 +95,9 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 			"jwks_uri": p.URL + "/keys", "userinfo_endpoint": p.URL + "/me", "id_token_signing_alg_values_supported": []string{"ES256"}}
 	case "/keys":
 		body = jose.JSONWebKeySet{Keys: []jose.JSONWebKey{p.key}}
+		if p.keysDown {
+			status = http.StatusBadGateway
+		}
 	case "/me":
 		body = p.info
 	case "/token":
@@ -97,7 +108,7 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 		maps.Copy(claims, p.next)
 		p.codes[code] = grant{r.FormValue("code_challenge"), claims}
 		status = http.StatusSeeOther
-		w.Header().Set("Location", r.FormValue("redirect_uri")+"?"+url.Values{"code": {code}, "state": {r.FormValue("state")}}.Encode())
+		w.Header().Set("Location", r.FormValue("redirect_uri")+"?"+url.Values{"code": {code}, "state": {r.FormValue("state")}, "iss": {p.URL}, "session_state": {"a"}}.Encode())
 	default:
 		status = http.StatusNotFound
 	}
@@ -108,9 +119,7 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 
 func (p *Provider) token(r *http.Request) (status int, body Claims) {
 	if id, secret, _ := r.BasicAuth(); id != clientID || secret != clientSecret {
-		if r.FormValue("client_id") != clientID || r.FormValue("client_secret") != clientSecret {
-			return http.StatusUnauthorized, Claims{"error": "invalid_client"}
-		}
+		return http.StatusUnauthorized, Claims{"error": "invalid_client"}
 	}
 	g, found := p.codes[r.FormValue("code")]
 	delete(p.codes, r.FormValue("code"))

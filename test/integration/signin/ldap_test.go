@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/signin/signintest"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -47,7 +48,7 @@ func TestLDAP_GroupsDecideAtEachLogin(t *testing.T) {
 	if c.mayEdit(0, second, "staging") || !c.mayEdit(0, first, "staging") {
 		t.Error("a log-out must end its token, and only that")
 	}
-	c.expect(c.call(0, c.admin, "DELETE /user?user=LDAP_ann", nil), 200, "")
+	c.expect(c.call(0, c.admin, "DELETE /user?user=LDAP_Ann", nil), 200, "")
 	third := c.token(c.login(1, "LDAP_ann", "ann-secret"), "LDAP_ann")
 	if c.mayEdit(0, first, "staging") || c.mayEdit(0, second, "staging") {
 		t.Error("a new login revived revoked tokens")
@@ -98,7 +99,7 @@ func TestLDAP_LocalAccountsStayApart(t *testing.T) {
 	basic := must(http.NewRequest("GET", c.Members()[0].HTTP+"/nacos/v1/ns/instance/list?serviceName=orders&namespaceId=staging", nil))
 	basic.SetBasicAuth("eve", "eve-secret")
 	c.expect(c.send(basic), 200, "hosts")
-	c.expect(c.call(0, c.admin, "DELETE /role?role=dev&user=LDAP_eve", nil), 200, "")
+	c.expect(c.call(0, c.admin, "DELETE /role?role=dev&user=LDAP_Eve", nil), 200, "")
 	c.expect(c.send(basic), 403, "")
 	if c.expect(c.login(0, "eve", "eve-secret"), 403, "no role"); slices.Contains(c.users(), "LDAP_eve") {
 		t.Error("a person without a role stays stored")
@@ -142,4 +143,14 @@ func TestLDAP_BelowItsLevelSaysWhy(t *testing.T) {
 	directory := signintest.StartSlapd(t)
 	c := start(t, 1, func(o *server.Options) { o.LDAP, o.MaxFeatureLevel = directory.Settings(), command.LevelSignIn-1 })
 	c.expect(c.login(0, "ann", "ann-secret"), 503, "needs feature level 12")
+}
+
+func TestLDAP_AnUnchangedLoginNeedsNoMajority(t *testing.T) {
+	t.Parallel()
+	directory := signintest.StartSlapd(t)
+	c := start(t, 2, func(o *server.Options) { o.LDAP = directory.Settings() })
+	c.token(c.login(0, "ann", "ann-secret"), "LDAP_ann")
+	left := c.Followers()[0]
+	c.Isolate(left, cluster.Fault{Drop: true})
+	c.expect(must(left.Call("POST", "/nacos/v1/auth/login", "username=ann&password=ann-secret")), 200, "LDAP_ann")
 }

@@ -120,6 +120,9 @@ func TestOIDC_RefusesWhatIsNotThisSignIn(t *testing.T) {
 	if got := c.consoleGets("error=access_denied&state=" + mine.State); !strings.Contains(got.Get("error"), "access_denied") {
 		t.Errorf("the provider's refusal arrives as %v", got)
 	}
+	provider.RotateKey(true)
+	provider.FailKeys()
+	c.expect(c.finish(c.visit()), 503, "unavailable")
 	late := c.visit()
 	provider.Close()
 	c.expect(c.finish(late), 503, "unavailable")

@@ -2,16 +2,11 @@ package admin
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 func newBind() *cobra.Command {
@@ -39,27 +34,7 @@ func newUnbind() *cobra.Command {
 		Example:           "  rollcall accounts unbind ann shop",
 		ValidArgsFunction: cli.Positional(userNames(), roleNames()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		user, role := args[0], args[1]
-		grouped, err := hasThroughGroup(ctx, s.API, user, role)
-		if err != nil {
-			return err
-		}
-		r := write(http.MethodDelete, "role", nil, "user", user, "role", role)
-		if !grouped {
-			return s.Change(ctx, r, "%s no longer has the role %s", user, role)
-		}
-		if _, err := s.Write(ctx, r); err != nil {
-			return err
-		}
-		return fmt.Errorf("%s has no binding now, but still has the role %s through a group: take the person out of the group, "+
-			"and end their logins with rollcall accounts delete", user, role)
+		r := write(http.MethodDelete, "role", nil, "user", args[0], "role", args[1])
+		return s.Change(ctx, r, "%s no longer has the role %s", args[0], args[1])
 	})
-}
-
-func hasThroughGroup(ctx context.Context, c *api.Client, user, role string) (bool, error) {
-	if !strings.HasPrefix(user, "LDAP_") && !strings.HasPrefix(user, "OIDC_") {
-		return false, nil
-	}
-	users, err := api.List[apiv1.User](ctx, c, api.Path("users"), nil)
-	return slices.ContainsFunc(users, func(u apiv1.User) bool { return u.Name == user && slices.Contains(u.GroupRoles, role) }), err
 }

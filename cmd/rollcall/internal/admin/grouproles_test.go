@@ -27,6 +27,6 @@ func TestAccounts_RolesFromGroups(t *testing.T) {
 			}
 		}
 		s.Must("accounts unbind LDAP_ann ops")
-		s.Fails("accounts unbind LDAP_ann shop", cli.ExitFailure, "still has the role shop through a group")
+		s.Fails("accounts unbind LDAP_ann shop", cli.ExitUsage, "keeps that role through a group")
 	})
 }

@@ -68,9 +68,13 @@ func TestSignIn_ExplainAndDoctorNameTheCauses(t *testing.T) {
 	says(t, s.Must("accounts explain bob --group developers --group other"), "OIDC_bob would be in 2 groups", "dev group developers")
 	s.Fails("accounts explain nobody", cli.ExitNotFound, "(uid=nobody)")
 
+	unchecked, err := http.Post("http://"+os.Getenv(cli.EnvName("addr"))+"/nacos/v1/auth/permissions?role=dev&resource=dev:*:configs/*&action=r&accessToken="+token, "", nil)
+	if err != nil || unchecked.Body.Close() != nil || unchecked.StatusCode != http.StatusOK {
+		t.Fatal(unchecked, err)
+	}
 	report := s.Exec("doctor")
 	says(t, report.Stdout, "ldap n1 ok", "oidc n1 ok", "/api/v1/oidc/callback", "ldap n2 FAIL", "ou=typo", "oidc n2 FAIL", "invalid_client",
-		"settings differ from those of n1", "the role ops, which")
+		"settings differ from those of n1", "the role ops, which", `"dev:*:configs/*" of the role dev`)
 	if report.Code != cli.ExitFailure || strings.Contains(report.Stdout, "search-secret") {
 		t.Errorf("exit %d:\n%s", report.Code, report.Stdout)
 	}

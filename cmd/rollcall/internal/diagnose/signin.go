@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -26,15 +24,10 @@ func checkSignIn(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnosti
 	var results []apiv1.SignInChecks
 	checks := survey("sign-in")
 	checks.Path += "/checks"
-	err := c.Do(ctx, checks, &results)
-	var roles []apiv1.Role
-	if err == nil {
-		roles, err = api.List[apiv1.Role](ctx, c, api.Path("roles"), nil)
-	}
-	if err != nil {
+	if err := c.Do(ctx, checks, &results); err != nil {
 		findings = append(findings, finding{signInCheck, "", failed, "not checked: " + err.Error(), "run doctor again"})
 	}
-	return slices.Concat(findings, compareSignIn(nodes), judgeSources(nodes, results), checkMappedRoles(roles))
+	return slices.Concat(findings, compareSignIn(nodes), judgeSources(nodes, results))
 }
 
 func compareSignIn(nodes []apiv1.NodeDiagnostics) (findings []finding) {
@@ -72,17 +65,5 @@ func judgeSource(node string, c apiv1.SourceCheck) finding {
 	case c.Source == apiv1.SourceLDAP:
 		return finding{c.Source, node, passed, c.URL + " lets rollcall find people", ""}
 	}
-	return finding{c.Source, node, passed, c.URL + " accepts the client; its redirect URI must be " + c.Callback, ""}
-}
-
-// checkMappedRoles finds a misspelt role in the settings.
-func checkMappedRoles(roles []apiv1.Role) (findings []finding) {
-	for _, r := range roles {
-		if len(r.Groups) > 0 && len(r.Permissions) == 0 && r.Name != account.RoleAdmin {
-			findings = append(findings, finding{signInCheck, "", warned,
-				fmt.Sprintf("the role %s, which %s gives, has no permission", r.Name, strings.Join(r.Groups, " and ")),
-				"correct the role's name in the settings, or use rollcall accounts grant"})
-		}
-	}
-	return findings
+	return finding{c.Source, node, passed, c.URL + " does not refuse the client; its redirect URI must be " + c.Callback, ""}
 }

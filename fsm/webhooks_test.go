@@ -217,3 +217,15 @@ func TestOutbox_ARestoreKeepsItAndIsAnnounced(t *testing.T) {
 		t.Errorf("after the restore: %s", asJSON(t, n.state.Outbox.Records()))
 	}
 }
+
+func TestWebhooks_ANamespaceDeletionWithinAnEntryMakesNoOutage(t *testing.T) {
+	n := newNode(t)
+	n.ok(command.FeatureLevel{Level: command.LevelWebhooks})
+	n.ok(command.NamespaceCreate{Namespace: registry.Namespace{ID: "empty", Name: "empty"}})
+	n.ok(subscribeAll)
+	n.ok(register("orders", "10.0.0.1", 1))
+	n.Apply(n.entry(command.Deregister{Key: spec("10.0.0.1", 1).In(key("orders"))}, command.NamespaceDelete{ID: "empty"}, register("orders", "10.0.0.2", 1)))
+	if events := backlog(n.FSM, "all").Events; len(events) > 0 {
+		t.Errorf("%+v", events[0])
+	}
+}

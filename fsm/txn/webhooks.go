@@ -53,15 +53,15 @@ func (w Webhooks) causeOfLoss(after *registry.Instance) string {
 }
 
 // endEntry judges a service by the entry as a whole: consumers never see what lies between its commands.
-// Only a loss looks at the instances, and stops at the first usable one.
+// One entry can have two edits of a service, so the present instances decide. Only a loss or an outage looks at them.
 func (w Webhooks) endEntry(e *Edit) {
 	s, change := w.tx.State, e.usable
 	e.usable = usableChange{}
 	switch {
 	case !s.Outbox.Active():
-	case change.gained > 0:
+	case change.gained > 0 && s.Outbox.IsDown(e.Key) && outbox.Serves(w.tx.Services.Get(e.Key)):
 		s.Outbox.Up(s.OutboxDigest(), e.Key, w.Stamp(), "")
-	case change.gained < 0 && (e.Draft == nil || !outbox.Serves(e.Draft.Service())):
+	case change.gained < 0 && !outbox.Serves(w.tx.Services.Get(e.Key)):
 		s.Outbox.Down(s.OutboxDigest(), e.Key, w.Stamp(), change.cause)
 	}
 }

@@ -45,6 +45,9 @@ func (o *Outbox) Down(d Digest, k registry.ServiceKey, at Stamp, cause string) {
 	o.Append(d, Event{Stamp: at, Kind: ServiceDown, Namespace: k.Namespace, Group: k.Group(), Name: k.FullName(), Cause: cause})
 }
 
+// IsDown reports whether a service has an outage.
+func (o *Outbox) IsDown(k registry.ServiceKey) bool { return o.outages.byService[k] != nil }
+
 // Up records that a service has a usable instance. That is an event only if it ends an outage.
 func (o *Outbox) Up(d Digest, k registry.ServiceKey, at Stamp, cause string) {
 	if place := o.outages.byService[k]; place != nil {

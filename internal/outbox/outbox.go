@@ -117,11 +117,26 @@ func (o *Outbox) Subscribe(d Digest, c Subscribe) (changed bool, err error) {
 	if c.Kinds == 0 {
 		o.hooks = slices.Delete(o.hooks, i, i+1)
 	} else {
-		o.hooks[i].Filter = Filter{Kinds: c.Kinds, Namespaces: cloneTexts(c.Namespaces)}
+		o.refilter(&o.hooks[i], Filter{Kinds: c.Kinds, Namespaces: cloneTexts(c.Namespaces)})
 		d.Add(&o.hooks[i])
 	}
 	o.release(d, 0, len(o.events))
 	return true, nil
+}
+
+// refilter counts what a webhook awaited and no longer takes as skipped, since the filter may be that of a leader with
+// older settings. The position moves up to the backlog, or a wider filter would bring what only other webhooks have kept.
+func (o *Outbox) refilter(h *Hook, f Filter) {
+	position := o.head.LastSeq
+	for _, e := range o.events {
+		if !h.Awaits(e) {
+			continue
+		}
+		if position = min(position, e.Seq-1); !f.Wants(e.Kind, e.Namespace) {
+			h.Skipped, h.SkippedAt = h.Skipped+1, max(h.SkippedAt, e.Time)
+		}
+	}
+	h.Filter, h.Position = f, position
 }
 
 // Advance carries out the command. The error is an ErrGuardFailed.

@@ -173,3 +173,18 @@ func TestLoader_RefusesContradictions(t *testing.T) {
 		}
 	}
 }
+
+func TestSubscribe_AnotherFilterCountsWhatItDropsAndReplaysNothing(t *testing.T) {
+	f := newFixture(t, "dead", "quiet")
+	for range 3 {
+		f.Append(f.d, Event{Stamp: Stamp{Index: 1, Time: 5}, Kind: ConfigChanged, Namespace: "dead"})
+	}
+	f.must(f.Subscribe(f.d, Subscribe{"quiet", Filter{Kinds: AllKinds}}))
+	if quiet := &f.hooks[1]; slices.ContainsFunc(f.events, quiet.Awaits) {
+		t.Errorf("a wider filter brings another webhook's backlog: %+v", quiet)
+	}
+	f.must(f.Subscribe(f.d, Subscribe{"dead", Filter{AllKinds, []string{"other"}}}))
+	if dead := f.hooks[0]; dead.Skipped != 3 || len(f.events) > 0 {
+		t.Errorf("after a narrower filter: %+v with %d events", dead, len(f.events))
+	}
+}

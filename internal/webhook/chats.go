@@ -96,6 +96,7 @@ func (c codes) judge(body []byte) *Failure {
 	return &Failure{Problem: problem, MayBeContent: true}
 }
 
+// notThatChat pauses for long, since the receiver may have shown the message, and would show each repeat.
 func notThatChat(chat string) *Failure {
-	return &Failure{Problem: "the response is not one of " + chat + ": check the URL and the format"}
+	return &Failure{Problem: "the response is not one of " + chat + ": check the URL and the format", Wait: 10 * time.Minute}
 }

@@ -95,17 +95,17 @@ func TestSend_JudgesTheResponse(t *testing.T) {
 		{Standard, "", 307, "redirects are not followed", 0},
 		{Standard, "", 410, "410", time.Hour},
 		{"slack", "ok", 200, "", 0},
-		{"slack", "<html>T0KEN", 200, "not one of Slack", 0},
+		{"slack", "<html>T0KEN", 200, "not one of Slack", 10 * time.Minute},
 		{"slack", "", 429, "429", 30 * time.Second},
 		{"dingtalk", `{"errcode":0,"errmsg":"ok"}`, 200, "", 0},
 		{"dingtalk", `{"errcode":410100}`, 200, "too many", 10 * time.Minute},
 		{"dingtalk", `{"errcode":400101,"errmsg":"T0KEN"}`, 200, "error 400101", 0},
 		{"feishu", `{"code":0}`, 200, "", 0},
 		{"feishu", `{"code":19021}`, 200, "secret", 0},
-		{"feishu", `{"errcode":0}`, 200, "not one of Feishu", 0},
+		{"feishu", `{"errcode":0}`, 200, "not one of Feishu", 10 * time.Minute},
 		{"wecom", `{"errcode":0}`, 200, "", 0},
 		{"wecom", `{"errcode":45009}`, 200, "too many", time.Minute},
-		{"wecom", "", 200, "not one of WeCom", 0},
+		{"wecom", "", 200, "not one of WeCom", 10 * time.Minute},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path != "/T0KEN" {

@@ -240,3 +240,41 @@ func TestStatus_SaysWhyNothingIsDelivered(t *testing.T) {
 		w.wantState(apiv1.WebhookWaiting, "no leader", 0)
 	})
 }
+
+func TestChat_GetsTheTextsAfterAFaultThatWasNotTheirs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, "dingtalk")
+		w.responds(http.StatusOK, `{"errcode":-1}`)
+		w.happen(1, "the reason")
+		time.Sleep(time.Hour)
+		w.take()
+		w.responds(http.StatusOK, `{"errcode":0}`)
+		time.Sleep(time.Minute)
+		if got := w.take(); len(got) != 1 || !strings.Contains(got[0].body, "the reason") {
+			t.Errorf("%+v", got)
+		}
+	})
+}
+
+// Such a receiver may well have shown the message.
+func TestChat_IsNotFloodedAfterAnUnknownResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, "slack")
+		w.responds(http.StatusOK, `{"success":true}`)
+		w.happen(1, "")
+		time.Sleep(9 * time.Minute)
+		if got := w.take(); len(got) != 1 {
+			t.Errorf("%d messages", len(got))
+		}
+	})
+}
+
+func TestTest_FailsWhileNoEventIsRecorded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, "standard")
+		w.locked(func() { w.level = 11 })
+		if r, err := w.node("n2").Test(t.Context(), "ops"); err != nil || r.Accepted || !strings.Contains(r.Problem, "feature level 12") {
+			t.Errorf("%+v, %v", r, err)
+		}
+	})
+}

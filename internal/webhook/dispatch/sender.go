@@ -97,11 +97,14 @@ func (s *sender) sendChat(ctx context.Context, to *webhook.Receiver, p outbox.Pr
 		return p, nil
 	}
 	b, _ := s.backlog(s.target.Name, outbox.MaxEvents)
-	compose := s.source().Chat
-	if s.refusals >= plainAfter {
-		compose = s.source().Counts
+	failure := s.send(ctx, to, s.source().Chat(b))
+	if failure != nil && failure.MayBeContent {
+		// The counts follow a refusal at once, so a chat whose fault was another one gets the texts when it is back.
+		if s.refusals++; s.refusals >= plainAfter && sleep(ctx, chatGather) {
+			failure = s.send(ctx, to, s.source().Counts(b))
+		}
 	}
-	if failure := s.send(ctx, to, compose(b)); failure != nil {
+	if failure != nil {
 		return p, failure
 	}
 	if n := len(b.Events); n > 0 {
@@ -126,9 +129,7 @@ func (s *sender) send(ctx context.Context, to *webhook.Receiver, m render.Messag
 // pause records a failure and waits for the next attempt. It logs only a new problem.
 func (s *sender) pause(ctx context.Context, f *webhook.Failure) {
 	s.target.failed.Add(1)
-	if s.failures++; f.MayBeContent {
-		s.refusals++
-	}
+	s.failures++
 	wait := max(backoff(s.failures), f.Wait)
 	if s.target.Chat() {
 		wait = max(wait, chatRetry)

@@ -35,9 +35,8 @@ func (d *Dispatcher) AnswerStatus(ctx context.Context, _ []byte) ([]byte, error)
 
 func (d *Dispatcher) view(ctx context.Context, leads bool) apiv1.Webhooks {
 	view := apiv1.Webhooks{Node: d.opts.Cluster.ID(), Items: []apiv1.Webhook{}}
-	if level := d.opts.State.FeatureLevel(); level < command.LevelWebhooks {
-		view.Problem = fmt.Sprintf("webhooks need feature level %d, and the cluster's is %d: upgrade all members and remove --max-feature-level",
-			command.LevelWebhooks, level)
+	if problem := d.levelProblem(); problem != "" {
+		view.Problem = problem
 	} else if !leads {
 		view.Problem = "no leader responds, and only a leader delivers"
 	}
@@ -93,4 +92,14 @@ func (d *Dispatcher) describe(name string, holders []string, delivers bool) apiv
 		}
 	}
 	return w
+}
+
+// levelProblem is "" once events are recorded.
+func (d *Dispatcher) levelProblem() string {
+	level := d.opts.State.FeatureLevel()
+	if level >= command.LevelWebhooks {
+		return ""
+	}
+	return fmt.Sprintf("webhooks need feature level %d, and the cluster's is %d: upgrade all members and remove --max-feature-level",
+		command.LevelWebhooks, level)
 }

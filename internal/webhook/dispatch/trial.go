@@ -47,6 +47,9 @@ func (d *Dispatcher) AnswerTest(ctx context.Context, name []byte) ([]byte, error
 }
 
 func (d *Dispatcher) try(ctx context.Context, t *target) (problem string) {
+	if problem := d.levelProblem(); problem != "" {
+		return "nothing was sent: " + problem
+	}
 	to, err := t.Load()
 	if err != nil {
 		return err.Error()

@@ -118,8 +118,8 @@ func subject(e *outbox.Event) string {
 
 func clock(ms int64) string { return time.UnixMilli(ms).UTC().Format("Jan 2 15:04:05 UTC") }
 
-// inert replaces what starts a mention, a tag or a named link in any of the chats by a look-alike.
-var inert = strings.NewReplacer("@", "＠", "<", "‹", ">", "›", "](", "] (")
+// inert replaces what starts a mention, a tag or a link in any of the chats by a look-alike.
+var inert = strings.NewReplacer("@", "＠", "<", "‹", ">", "›", "](", "] (", "://", "：//")
 
 // plain makes a user's text one line of at most limit bytes that no chat interprets.
 func plain(text string, limit int) string {

@@ -42,6 +42,9 @@ type Refusal struct {
 	Resource, Cause string
 	// Suggestions are corrected resources that can match, if any is obvious.
 	Suggestions []string
+	// MissingID is set if the only fault is a display name in place of an id. The permission matches once a namespace
+	// has this id, and it does in Nacos, where clients can use any id without creating it.
+	MissingID string
 }
 
 func (r *Refusal) Error() string { return r.Unwrap().Error() }
@@ -60,10 +63,10 @@ func (c Checker) Check(resource string) (warning string, refusal *Refusal) {
 	if ids := c.namedBy(resource); len(ids) > 0 {
 		cause := fmt.Sprintf("%q is the name of the namespace with the id %s, and a permission takes the id",
 			c.namespacePart(resource), strings.Join(ids, " or "))
-		return "", &Refusal{resource, cause, c.suggest(resource)}
+		return "", &Refusal{resource, cause, c.suggest(resource), c.missingID(resource)}
 	}
 	if _, ok := findExample(resource, invented); !ok {
-		return "", &Refusal{resource, cause(resource), c.suggest(resource)}
+		return "", &Refusal{resource, cause(resource), c.suggest(resource), ""}
 	}
 	what := fmt.Sprintf("No namespace has the id %q", c.namespacePart(resource))
 	if strings.Contains(c.namespacePart(resource), "*") {
@@ -109,6 +112,15 @@ func (c Checker) namedBy(resource string) (ids []string) {
 		return nil
 	}
 	return c.idsWhere(func(n Namespace) bool { return n.Name == part })
+}
+
+// missingID is the namespace part of a permission if a namespace with that id would make it match.
+func (c Checker) missingID(resource string) string {
+	id := c.namespacePart(resource)
+	if _, ok := findExample(resource, New(Namespace{ID: id}).existing); !ok {
+		return ""
+	}
+	return id
 }
 
 func (c Checker) has(id string) bool {

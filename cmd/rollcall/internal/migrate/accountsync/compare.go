@@ -34,6 +34,7 @@ const (
 	remedyCase      Remedy = "Names that differ only in case may be one in Nacos' database: spell them alike there, or run rollcall import SOURCE --keep 'NAME'."
 	remedyFirst     Remedy = "Start the nodes with --auth, which creates the user admin."
 	remedyGrant     Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
+	remedyNamespace Remedy = "If applications use that display name as their namespace id, create the namespace with this id in rollcall, then run rollcall import SOURCE --take 'NAME'. If none does, use --keep 'NAME'."
 	remedyRename    Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
 )
 

@@ -24,8 +24,11 @@ func (s *Source) LeaveOutUnusable(to *Target, ours, coming []apiv1.Namespace) {
 			}
 			s.roles[role] = s.roles[role].without(rightsOf(p))
 			f := Finding{KindRole, role, permissionText(p) + " is not copied: it can never match, because " + refusal.Cause, ""}
-			if refusedLater == nil || starSpansColons(p.Resource) { // it did match in Nacos
+			switch { // these did match in Nacos
+			case refusedLater == nil || starSpansColons(p.Resource):
 				f.Remedy = remedyGrant
+			case refusal.MissingID != "":
+				f.Remedy = remedyNamespace
 			}
 			s.remarks = append(s.remarks, f)
 		}

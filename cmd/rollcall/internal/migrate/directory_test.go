@@ -9,6 +9,41 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
+// withDirectory makes a node look as if it had a directory that knows every name.
+func withDirectory(w http.ResponseWriter, r *http.Request) bool {
+	return responding("/sign-in", http.StatusOK, `{"ldap":true}`)(w, r) || responding("/sign-in/roles", http.StatusOK, `{"source":"ldap"}`)(w, r)
+}
+
+func TestSwitchOff_DirectoryUsersBlockUntilTheyAreFound(t *testing.T) {
+	theirs, ours, sh := startGuarded(t)
+	var nacos listedAccounts
+	nacos.set(append(shopRows(), "users LDAP_eve "+hashOf("x"), "roles LDAP_eve sellers")...)
+	source := nacos.before(theirs)
+	through := func(first interceptor) string {
+		return source + " --timeout 2s --addr " + ours.front(func(w http.ResponseWriter, r *http.Request) bool { return first(w, r) || withDirectory(w, r) })
+	}
+	sh.Must("import --configs --accounts " + through(withDirectory))
+	left := through(responding("/sign-in/roles", http.StatusNotFound, `{"error":{"code":"not_found","message":"no entry"}}`))
+	down := through(responding("/sign-in/roles", http.StatusServiceUnavailable, `{"error":{"code":"unavailable","message":"down"}}`))
+	held := through(responding("/status", http.StatusOK, `{"ready":true,"featureLevel":11}`))
+	for want, target := range map[string]string{"does not have": left, "not checked": down, "feature level 12": held} {
+		if f := detailsOf(verdictOf(sh, target).Findings.blocking()); !strings.Contains(f, want) {
+			t.Errorf("no %q in %q", want, f)
+		}
+	}
+	sh.Must("import --keep user/LDAP_eve " + left)
+	if v := verdictOf(sh, left); !v.Safe {
+		t.Errorf("%+v", v)
+	}
+}
+
+func detailsOf(all findings) (text string) {
+	for _, f := range all {
+		text += f.Name + ": " + f.Detail + "\n"
+	}
+	return text
+}
+
 func TestSwitchOff_DirectoryUsersBlockOnlyWithoutLDAP(t *testing.T) {
 	theirs, ours, sh := startGuarded(t)
 	var nacos listedAccounts
@@ -20,7 +55,7 @@ func TestSwitchOff_DirectoryUsersBlockOnlyWithoutLDAP(t *testing.T) {
 			t.Errorf("%+v", r)
 		}
 	}
-	source += " --addr " + ours.front(responding("/sign-in", http.StatusOK, `{"ldap":true}`))
+	source += " --addr " + ours.front(withDirectory)
 	sh.Must("import --accounts " + source)
 	if v := verdictOf(sh, source); !v.Safe || len(v.Findings) != 0 {
 		t.Errorf("%+v", v)
@@ -41,7 +76,7 @@ func TestImport_CompletesPeopleWhoSignedInBefore(t *testing.T) {
 	}
 	var nacos listedAccounts
 	nacos.set("users LDAP_Eve "+hashOf("x"), "roles LDAP_Eve sellers", "roles LDAP_Eve buyers", "permissions sellers prod:*:* r")
-	source := nacos.before(theirs) + " --addr " + ours.front(responding("/sign-in", http.StatusOK, `{"ldap":true}`))
+	source := nacos.before(theirs) + " --addr " + ours.front(withDirectory)
 	sh.Must("import " + source)
 	sh.Must("import --accounts " + source)
 	a := node.Node.State().Accounts()

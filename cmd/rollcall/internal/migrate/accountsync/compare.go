@@ -25,17 +25,20 @@ const RemedyAdmin Remedy = "Before clients log in as Nacos' administrator, impor
 const RemedyImport Remedy = "To copy passwords, roles and permissions, run rollcall import SOURCE --accounts."
 
 const (
-	remedyPassword  Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
-	remedyLDAP      Remedy = "Let rollcall sign people in through the same directory, as docs/ldap.md describes. If nobody needs the user, run rollcall import SOURCE --keep 'NAME'."
-	remedySettle    Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."
-	remedyOurAdmin  Remedy = "An import changes none of rollcall's administrators: use rollcall accounts, or accept the difference with rollcall import SOURCE --keep 'NAME'."
-	remedyWithAdmin Remedy = "To give Nacos' password to an administrator of rollcall, run rollcall import SOURCE --accounts --admin USER."
-	remedyBind      Remedy = "A role with other permissions than in Nacos is given to no user: take the role with rollcall import SOURCE --take 'role/NAME', or run rollcall accounts bind USER ROLE."
-	remedyCase      Remedy = "Names that differ only in case may be one in Nacos' database: spell them alike there, or run rollcall import SOURCE --keep 'NAME'."
-	remedyFirst     Remedy = "Start the nodes with --auth, which creates the user admin."
-	remedyGrant     Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
-	remedyNamespace Remedy = "If applications use that display name as their namespace id, create the namespace with this id in rollcall, then run rollcall import SOURCE --take 'NAME'. If none does, use --keep 'NAME'."
-	remedyRename    Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
+	remedyPassword   Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
+	remedyLDAP       Remedy = "Let rollcall sign people in through the same directory, as docs/ldap.md describes. If nobody needs the user, run rollcall import SOURCE --keep 'NAME'."
+	remedyLevel      Remedy = "To raise the feature level, upgrade all members and remove --max-feature-level."
+	remedyNotFound   Remedy = "Check ldap-user-base, ldap-user-attribute and ldap-user-filter. If the person has left, run rollcall import SOURCE --keep 'NAME'."
+	remedyNotChecked Remedy = "To see why the lookup in the directory fails, run rollcall accounts explain USER and rollcall doctor."
+	remedySettle     Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."
+	remedyOurAdmin   Remedy = "An import changes none of rollcall's administrators: use rollcall accounts, or accept the difference with rollcall import SOURCE --keep 'NAME'."
+	remedyWithAdmin  Remedy = "To give Nacos' password to an administrator of rollcall, run rollcall import SOURCE --accounts --admin USER."
+	remedyBind       Remedy = "A role with other permissions than in Nacos is given to no user: take the role with rollcall import SOURCE --take 'role/NAME', or run rollcall accounts bind USER ROLE."
+	remedyCase       Remedy = "Names that differ only in case may be one in Nacos' database: spell them alike there, or run rollcall import SOURCE --keep 'NAME'."
+	remedyFirst      Remedy = "Start the nodes with --auth, which creates the user admin."
+	remedyGrant      Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
+	remedyNamespace  Remedy = "If applications use that display name as their namespace id, create the namespace with this id in rollcall, then run rollcall import SOURCE --take 'NAME'. If none does, use --keep 'NAME'."
+	remedyRename     Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
 )
 
 // Compare lists the differences, by kind and name. wasInNacos tells a user who was deleted there from one of rollcall's own.
@@ -87,6 +90,8 @@ func (p pair) login(name string) Finding {
 	case p.samePassword(name):
 	case ours.source == apiv1.SourceOIDC:
 		f.Detail, f.Remedy = "cannot log in: the name belongs to a person who signs in through OpenID Connect", remedyRename
+	case p.signsIn(name) && p.to.doubts[name] != doubt{}:
+		f.Detail, f.Remedy = p.to.doubts[name].detail, p.to.doubts[name].remedy
 	case p.signsIn(name) && p.twin(name) != "":
 		f.Detail, f.Remedy = "may not get its roles: the directory takes it for "+p.twin(name), remedyCase
 	case p.signsIn(name):

@@ -1,10 +1,56 @@
 package accountsync
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
+
+// doubt says why a directory user may be unable to log in. Its detail never varies, because --keep records it.
+type doubt struct {
+	detail string
+	remedy Remedy
+}
+
+var (
+	belowLevel = doubt{fmt.Sprintf("cannot log in: sign-in through LDAP needs feature level %d", command.LevelSignIn), remedyLevel}
+	notFound   = doubt{"cannot log in: the directory does not have this name", remedyNotFound}
+	notChecked = doubt{"not checked: the lookup in the directory failed", remedyNotChecked}
+)
+
+// lookUpPeople asks the directory for each of Nacos' directory users, also for those that are not copied yet.
+func (t *Target) lookUpPeople(ctx context.Context, c *api.Client, from *Source) error {
+	people := slices.DeleteFunc(from.Users(), func(name string) bool {
+		return !inDirectory(name) || t.users[name] != nil && !t.users[name].noPassword
+	})
+	if !t.directory || len(people) == 0 {
+		return nil
+	}
+	var status apiv1.Status
+	if err := c.Get(ctx, api.Path("status"), nil, &status); err != nil {
+		return err
+	}
+	t.doubts = map[string]doubt{}
+	down := false // so that an outage costs one timeout, and not one for each user
+	for _, name := range people {
+		if status.FeatureLevel < command.LevelSignIn {
+			t.doubts[name] = belowLevel
+		} else if down {
+			t.doubts[name] = notChecked
+		} else if err := c.FindInDirectory(ctx, name); api.IsNotFound(err) {
+			t.doubts[name] = notFound
+		} else if err != nil {
+			t.doubts[name], down = notChecked, errors.Is(err, api.ErrUnavailable)
+		}
+	}
+	return ctx.Err()
+}
 
 // inDirectory reports whether a name is that of a person from the LDAP directory, on either side.
 func inDirectory(name string) bool { return strings.HasPrefix(name, "LDAP_") }

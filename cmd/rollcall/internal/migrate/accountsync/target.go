@@ -23,8 +23,10 @@ type Target struct {
 	Enforced bool
 	// directory says that people sign in through LDAP.
 	directory bool
-	users     map[string]*targetUser
-	roles     map[string]targetRole
+	// doubts has the directory users of Nacos who are not known to be able to log in.
+	doubts map[string]doubt
+	users  map[string]*targetUser
+	roles  map[string]targetRole
 }
 
 type targetUser struct {
@@ -74,6 +76,9 @@ func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, erro
 	}
 	t.directory = signIn.LDAP
 	from.spellAs(users)
+	if err := t.lookUpPeople(ctx, c, from); err != nil {
+		return nil, err
+	}
 	return t, t.findPlaceholders(ctx, c, from)
 }
 

@@ -78,7 +78,8 @@ func TestImport_CompletesPeopleWhoSignedInBefore(t *testing.T) {
 	nacos.set("users LDAP_Eve "+hashOf("x"), "roles LDAP_Eve sellers", "roles LDAP_Eve buyers", "permissions sellers prod:*:* r")
 	source := nacos.before(theirs) + " --addr " + ours.front(withDirectory)
 	sh.Must("import " + source)
-	sh.Must("import --accounts " + source)
+	sh.Fails("import --accounts "+source, 1, "role/sellers") // which a group gives
+	sh.Must("import --take role/sellers " + source)
 	a := node.Node.State().Accounts()
 	if len(a.Users) != 3 || !a.Has("LDAP_eve", "buyers") || a.Has("LDAP_eve", "sellers") || len(a.PermissionsOf("sellers")) != 1 {
 		t.Errorf("eve must get only the role that no group gives: %+v, %+v", a.Bindings, a.Permissions)

@@ -151,7 +151,7 @@ func (p pair) adminRole(name string) Finding {
 // roleRights is silent about a role that rollcall lacks: its users are named.
 func (p pair) roleRights(role string) Finding {
 	theirs, ours := p.from.roles[role], p.to.rightsOf(role)
-	if len(p.to.roles[role].holders())+len(ours) == 0 {
+	if !p.to.roles[role].held() && len(ours) == 0 {
 		return Finding{}
 	}
 	f := Finding{KindRole, role, difference("permissions", theirs.without(ours).texts(), ours.without(theirs).texts()), remedySettle}

@@ -71,11 +71,11 @@ func (p pair) samePassword(name string) bool {
 // roleFits reports whether a role has Nacos' rights, or can get them without any effect on a user who can log in.
 func (p pair) roleFits(role string) bool {
 	theirs, ours := p.from.roles[role], p.to.rightsOf(role)
-	inUse := slices.ContainsFunc(p.to.roles[role].holders(), func(name string) bool {
+	inUse := p.to.roles[role].grouped || slices.ContainsFunc(p.to.roles[role].users, func(name string) bool {
 		u, original := p.to.users[name], p.from.users[name]
 		return u == nil || !u.noPassword || original == nil || !slices.Contains(original.roles, role)
 	})
-	abandoned := len(p.to.roles[role].holders()) == 0 && len(ours) > 0
+	abandoned := !p.to.roles[role].held() && len(ours) > 0
 	return maps.Equal(ours, theirs) || !inUse && !abandoned && len(ours.without(theirs)) == 0
 }
 
@@ -124,7 +124,7 @@ func (p *planner) takeRole(role string) {
 	ours, theirs := p.to.roles[role], p.from.roles[role]
 	present := ours.permissions
 	ours.permissions = slices.DeleteFunc(slices.Clone(present), func(one account.Permission) bool { return len(rightsOf(one).without(theirs)) > 0 })
-	if p.to.roles[role] = ours; len(ours.holders()) > 0 {
+	if p.to.roles[role] = ours; ours.held() {
 		p.fill(role)
 	}
 	for _, one := range present {

@@ -42,12 +42,12 @@ type targetUser struct {
 
 type targetRole struct {
 	users []string
-	// groupUsers have the role through a group.
-	groupUsers  []string
+	// grouped says that a group is mapped to the role, or has given it to somebody.
+	grouped     bool
 	permissions []account.Permission
 }
 
-func (r targetRole) holders() []string { return slices.Concat(r.users, r.groupUsers) }
+func (r targetRole) held() bool { return len(r.users) > 0 || r.grouped }
 
 // ReadTarget needs an administrator. It gives the directory users of from the spelling that they have in rollcall.
 func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, error) {
@@ -103,7 +103,7 @@ func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles [
 		}
 	}
 	for _, r := range roles {
-		role := targetRole{users: r.Users, groupUsers: r.GroupUsers}
+		role := targetRole{users: r.Users, grouped: len(r.Groups)+len(r.GroupUsers) > 0}
 		for _, p := range r.Permissions {
 			role.permissions = append(role.permissions, account.Permission(p))
 		}

@@ -61,6 +61,13 @@ func (m *manifest) identifyPeople(l *live, signIn *apiv1.SignIn) error {
 
 func (u *user) identify(l *live, signIn *apiv1.SignIn) error {
 	if known, found := l.find(*u); found {
+		if u.Source != "" && u.Source != known.Source && (u.Source != apiv1.SourceLDAP || !known.inDirectory()) {
+			what := "is a local account"
+			if known.Source != "" {
+				what = "signs in through " + known.Source
+			}
+			return registry.Invalid("source", u.Source, "does not fit the cluster's user "+known.Name+", who "+what+": delete that user, or correct the entry")
+		}
 		u.Name, u.Source, u.Subject = known.Name, known.Source, known.Subject
 		return nil
 	}

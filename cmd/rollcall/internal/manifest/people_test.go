@@ -14,6 +14,8 @@ func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
 	eve := user{Name: "OIDC_eve", Source: "oidc", Subject: "7", Roles: []string{"shop"}}
 	l := &live{manifest: manifest{Users: []user{ann, eve}}, people: []user{ann, eve, {Name: "LDAP_joe", Source: "ldap"}}}
 	l.Users = append(l.Users, user{Name: "LDAP_Imported", passwordless: true})
+	l.admins = []string{"LDAP_local", "OIDC_local"} // so that pruning leaves them
+	l.Users = append(l.Users, user{Name: "LDAP_local"}, user{Name: "OIDC_local"})
 	const present = "{name: LDAP_imported}, {name: LDAP_ann, roles: [shop]}, {name: OIDC_eve, roles: [shop]}, "
 	for _, tc := range []struct {
 		users  string
@@ -29,6 +31,9 @@ func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
 		{present + "{name: LDAP_bob, source: ldap, roles: [a]}", neither, "POST users/import?; PUT role?role=a&user=LDAP_bob; "},
 		{present + "{name: LDAP_bob}", nil, "POST users?; "},
 		{present + "{name: OIDC_bob, source: oidc, subject: '8', roles: [a]}", both, "PUT role?role=a&subject=8&user=OIDC_bob; "},
+		{"{name: LDAP_local, source: ldap, roles: [a]}", both, "error: is a local account"},
+		{"{name: OIDC_local, source: oidc, roles: [a]}", both, "error: is a local account"},
+		{"{name: LDAP_Imported, source: ldap}, {name: LDAP_ann, roles: [shop]}, {name: OIDC_eve, roles: [shop]}", both, ""},
 		{"{name: LDAP_bob, source: ldap}", nil, "error: needs a newer version"},
 		{"{name: OIDC_bob, source: oidc, subject: '8'}", neither, "error: docs/oidc.md"},
 		{"{name: OIDC_bob}", both, "error: needs source: oidc and its subject"},

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
@@ -22,4 +23,23 @@ func (c *Client) FindInDirectory(ctx context.Context, user string) error {
 		return errors.New("the node did not ask the directory")
 	}
 	return err
+}
+
+// Issuer is the URL of the provider of OpenID Connect. It is empty if the members have none, or different ones. It
+// needs an administrator, and blocks while each member tries its sources.
+func (c *Client) Issuer(ctx context.Context) (issuer string, err error) {
+	var members []apiv1.SignInChecks
+	err = c.Do(ctx, Request{Path: Path("sign-in", "checks"), Hold: 10 * time.Second}, &members)
+	for _, member := range members {
+		for _, check := range member.Checks {
+			if check.Source != apiv1.SourceOIDC {
+				continue
+			}
+			if issuer != "" && issuer != check.URL {
+				return "", nil
+			}
+			issuer = check.URL
+		}
+	}
+	return issuer, err
 }

@@ -119,9 +119,14 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if len(want.Quotas) > 0 && l.Quotas == nil {
 			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
-		err = errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note))
-		if err != nil {
-			return cli.Usagef("%s: %w", *file, err)
+		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note))
+		if refusal == nil {
+			refusal, err = want.checkNewPeople(ctx, s.API)
+		}
+		if refusal != nil {
+			return cli.Usagef("%s: %w", *file, refusal)
+		} else if err != nil {
+			return err
 		}
 		return run(ctx, s, withQuotas(plan(want, l, *prune), want.Quotas, l.Quotas, *prune))
 	})

@@ -109,7 +109,7 @@ func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
 		entry := user{Name: u.Name, Source: u.Source, passwordless: u.NoPassword && u.Source == ""}
 		entry.Roles = slices.DeleteFunc(u.Roles, func(role string) bool { return role == account.RoleAdmin })
 		if u.Source == apiv1.SourceOIDC {
-			entry.Subject = u.Subject
+			entry.Issuer, entry.Subject = u.Issuer, u.Subject
 		}
 		if u.Source != "" {
 			l.people = append(l.people, entry)

@@ -55,13 +55,16 @@ type override struct {
 
 type user struct {
 	Name string `json:"name"`
-	// Source is set for a person who signs in elsewhere, and Subject if that is through OpenID Connect.
+	// Source is set for a person who signs in elsewhere, and Issuer and Subject if that is through OpenID Connect.
 	Source  string   `json:"source,omitempty"`
+	Issuer  string   `json:"issuer,omitempty"`
 	Subject string   `json:"subject,omitempty"`
 	Roles   []string `json:"roles,omitempty"`
 
 	// passwordless marks a local user who can still become a person from the directory.
 	passwordless bool
+	// absent marks a person of the file whom the cluster does not have.
+	absent bool
 }
 
 type permission struct {

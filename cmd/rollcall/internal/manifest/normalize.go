@@ -155,6 +155,8 @@ func (u *user) normalize(string) error {
 		return registry.Invalid("name", u.Name, "must begin with "+prefixes[u.Source])
 	case u.Subject != "" && u.Source != apiv1.SourceOIDC:
 		return registry.Invalid("subject", u.Subject, "needs source: oidc")
+	case u.Issuer != "" && u.Subject == "":
+		return registry.Invalid("issuer", u.Issuer, "needs source: oidc and a subject")
 	}
 	return nil
 }

@@ -71,6 +71,7 @@ func (u *user) identify(l *live, signIn *apiv1.SignIn) error {
 		u.Name, u.Source, u.Subject = known.Name, known.Source, known.Subject
 		return nil
 	}
+	u.absent = true
 	sameName := func(other user) bool { return other.Name == u.Name }
 	switch directory := u.named(apiv1.SourceLDAP); {
 	case signIn == nil && u.Source != "":
@@ -86,17 +87,17 @@ func (u *user) identify(l *live, signIn *apiv1.SignIn) error {
 	case u.Subject == "":
 		return registry.Invalid("name", u.Name, "has not signed in yet, so it needs source: oidc and its subject")
 	case slices.ContainsFunc(l.people, sameName) || slices.ContainsFunc(l.Users, sameName):
-		return registry.Invalid("name", u.Name, "belongs to somebody with another subject: choose another name")
+		return registry.Invalid("name", u.Name, "belongs to somebody with another subject or issuer: choose another name")
 	}
 	return nil
 }
 
-// find returns the user of the cluster whom an entry means: by subject if it has one, or else by name, in any case
-// for the directory.
+// find returns the user of the cluster whom an entry means: by subject and issuer if it has them, or else by name, in
+// any case for the directory.
 func (l *live) find(u user) (found user, ok bool) {
 	for _, known := range slices.Concat(l.people, l.Users) {
 		switch {
-		case u.Subject != "" && known.Subject != u.Subject:
+		case u.Subject != "" && known.Subject != u.Subject, u.Issuer != "" && known.Issuer != u.Issuer:
 		case known.Name == u.Name:
 			return known, true
 		case u.Subject != "", known.inDirectory() && strings.EqualFold(known.Name, u.Name):

@@ -61,6 +61,7 @@ Passwords and ephemeral instances are left out: for a full copy, use rollcall ba
 		if err != nil {
 			return err
 		}
+		l.exportImplicit(s.Note)
 		l.markUnusable(s.Note)
 		if s.Format == output.Table {
 			s.Format = output.YAML
@@ -119,6 +120,7 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if len(want.Quotas) > 0 && l.Quotas == nil {
 			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
+		want.resolveImplicit(l)
 		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note))
 		if refusal == nil {
 			refusal, err = want.checkNewPeople(ctx, s.API)

@@ -38,7 +38,7 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	for _, n := range namespaces {
 		if n.Manual && n.ID != registry.DefaultNamespace && inScope(n.ID, scope) == nil {
 			n.Name = cmp.Or(n.Name, n.ID) // as normalize does; the Nacos routes can store an empty one
-			l.Namespaces = append(l.Namespaces, namespace{n.ID, n.NamespaceSpec})
+			l.Namespaces = append(l.Namespaces, namespace{ID: n.ID, NamespaceSpec: n.NamespaceSpec})
 		}
 	}
 	if err := l.readServices(ctx, c, scope); err != nil {

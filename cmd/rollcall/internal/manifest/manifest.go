@@ -31,6 +31,8 @@ type manifest struct {
 type namespace struct {
 	ID string `json:"id"`
 	apiv1.NamespaceSpec
+	// Implicit marks a namespace that nobody created. It is listed for a permission, and created only if that needs it.
+	Implicit bool `json:"implicit,omitempty"`
 }
 
 type service struct {

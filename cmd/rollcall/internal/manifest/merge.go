@@ -90,7 +90,7 @@ type merger struct {
 
 func (m *merger) add(from Inventory) {
 	for _, n := range from.Namespaces {
-		if entry := (namespace{n.ID, n.NamespaceSpec}); n.Manual && m.valid("namespace", n.ID, entry.normalize("")) {
+		if entry := (namespace{ID: n.ID, NamespaceSpec: n.NamespaceSpec}); n.Manual && m.valid("namespace", n.ID, entry.normalize("")) {
 			m.want.Namespaces = append(m.want.Namespaces, entry)
 		}
 	}

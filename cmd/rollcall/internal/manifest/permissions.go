@@ -13,7 +13,7 @@ type notes func(format string, args ...any)
 
 // markUnusable marks the permissions that would keep an export from being applied to another cluster.
 func (l *live) markUnusable(note notes) {
-	checker := permcheck.For(l.namespaces)
+	checker := l.checker(l)
 	for i, p := range l.Permissions {
 		if _, refusal := checker.Check(p.Resource); refusal != nil {
 			l.Permissions[i].NeverMatches = true

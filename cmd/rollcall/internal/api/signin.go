@@ -3,6 +3,8 @@ package api
 import (
 	"context"
 	"errors"
+	"net/http"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
@@ -42,4 +44,9 @@ func (c *Client) Issuer(ctx context.Context) (issuer string, err error) {
 		}
 	}
 	return issuer, err
+}
+
+// KeepsRole reports whether err is the response to a binding that was removed, while a group still gives its role.
+func KeepsRole(err error) bool {
+	return Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "keeps that role through a group")
 }

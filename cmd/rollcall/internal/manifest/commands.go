@@ -225,7 +225,9 @@ func confirmDeletions(s *cli.Session, changes []change) error {
 func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
 	for i, c := range changes {
 		_, err := s.Write(ctx, c.request)
-		if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {
+		if q := c.request.Query; c.Action == remove && api.KeepsRole(err) {
+			s.Note("The binding is removed, but %s keeps the role %s through a group.", q.Get("user"), q.Get("role"))
+		} else if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {
 			return i, fmt.Errorf("%s %s %s: %w\nRun apply again to continue", c.Action, c.Kind, c.Name, err)
 		}
 		if _, waits := c.request.Body.(apiv1.ImportedUser); waits {

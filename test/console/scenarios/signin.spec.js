@@ -194,3 +194,12 @@ longTest(
     expect(await asAdmin('export')).toBe(exported);
   },
 );
+
+test('an error with the state of another sign-in is not shown', async ({ ui, page, site }) => {
+  await page.goto(`${site}/ui/nodes`);
+  await ui.button('Sign in with Example SSO').click();
+  await expect(ui.field('Employee')).toBeVisible();
+  await page.goto(`${site}/ui/#/oidc?error=made+up&state=other`);
+  await expect(page.getByRole('alert')).toBeVisible();
+  expect(await page.getByRole('alert').textContent()).toContain('was not started in this tab');
+});

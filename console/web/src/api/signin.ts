@@ -1,4 +1,4 @@
-// Company sign-in. OpenID Connect leaves the page and comes back to ui/#/oidc?code=…&state=…, or to ui/#/oidc?error=….
+// Company sign-in. OpenID Connect leaves the page and comes back to ui/#/oidc?code=…&state=…, or to ui/#/oidc?error=…&state=….
 import { t } from '../i18n';
 import { api, bodyOf } from './client';
 import { prefix } from './paths';
@@ -17,12 +17,14 @@ export function usePasswordRule() {
 export const sourceNames = { ldap: 'LDAP', oidc: 'OpenID Connect' };
 
 const flowKey = 'rollcall-oidc-flow';
+const stateKey = 'rollcall-oidc-state';
 const pageKey = 'rollcall-oidc-page';
 
 /** Sends the browser to the provider. Only this tab can finish the sign-in, because only it has the flow. */
 export async function startOidc() {
   const { url, flow } = await bodyOf(api.POST('/oidc/start', { body: {} }));
   sessionStorage.setItem(flowKey, flow);
+  sessionStorage.setItem(stateKey, new URL(url).searchParams.get('state') ?? '');
   sessionStorage.setItem(pageKey, location.pathname + location.search);
   location.assign(url);
 }
@@ -34,10 +36,11 @@ function withinConsole(page: string | null) {
   return url.href.startsWith(home.href) ? url : home;
 }
 
-async function finishOidc(answer: URLSearchParams, flow: string | null) {
-  // Without a flow the address may be anybody's, so its error is not shown either.
-  if (!flow) throw new Error(t('This sign-in was not started in this tab, or is over. Please start again.'));
+async function finishOidc(answer: URLSearchParams, flow: string | null, state: string | null) {
   const refusal = answer.get('error');
+  // Anybody can write an error into the address, so it needs this tab's state. The node checks the state of a code.
+  const foreign = refusal !== null && (!state || answer.get('state') !== state);
+  if (!flow || foreign) throw new Error(t('This sign-in was not started in this tab, or is over. Please start again.'));
   if (refusal !== null) throw new Error(refusal);
   const body = { flow, code: answer.get('code') ?? '', state: answer.get('state') ?? '' };
   await logInWith(await bodyOf(api.POST('/oidc/finish', { body })));
@@ -52,10 +55,12 @@ export function resumeOidc(): Promise<Error | null> | undefined {
   const query = /^#\/oidc\?(.*)$/.exec(location.hash)?.[1];
   if (query === undefined) return undefined;
   const flow = sessionStorage.getItem(flowKey);
+  const state = sessionStorage.getItem(stateKey);
   history.replaceState(null, '', withinConsole(sessionStorage.getItem(pageKey)));
   sessionStorage.removeItem(flowKey);
+  sessionStorage.removeItem(stateKey);
   sessionStorage.removeItem(pageKey);
-  return finishOidc(new URLSearchParams(query), flow).then(
+  return finishOidc(new URLSearchParams(query), flow, state).then(
     () => null,
     (error: Error) => error,
   );

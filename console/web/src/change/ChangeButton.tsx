@@ -12,7 +12,7 @@ export function ChangeButton({ label, children }: { label: string; children: Rea
 }
 
 /** A button for a change that needs no input but its reason. */
-export function ConfirmButton(props: ComponentProps<typeof ChangeDialog>) {
+export function ConfirmButton<Result>(props: ComponentProps<typeof ChangeDialog<Result>>) {
   return (
     <ChangeButton label={props.action}>
       <ChangeDialog {...props} />

@@ -42,7 +42,7 @@ interface Props<Result> {
   apply: (reason: string) => Promise<Result>;
   undo?: (result: Result) => ReturnType<Undo>;
   /** What the result has to say beyond "done". */
-  report?: (result: Result) => Report;
+  report?: (result: Result) => Report | undefined;
   /** The dialog that shows the result, in place of a notification. */
   next?: (result: Result) => ReactNode;
   /** For a change that concerns only the caller. */

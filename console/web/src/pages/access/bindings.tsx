@@ -1,8 +1,9 @@
-import { api, withQuery, type Schemas } from '../../api/client';
+import type { Schemas } from '../../api/client';
 import { ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
+import { reportKept, revoke } from './revoke';
 
 /** One way in which a role is held. Only a bound one can be revoked here. */
 interface Binding {
@@ -37,7 +38,8 @@ export const bindingColumns: Column<Binding>[] = [
           subject={`${user}: ${role}`}
           effect={alsoGrouped ? t('A group also gives this role, so the user keeps it.') : undefined}
           danger
-          apply={(reason) => api.DELETE('/role', withQuery({ role, user, reason }))}
+          apply={(reason) => revoke(role, user, reason)}
+          report={reportKept}
         />
       ),
   },

@@ -8,6 +8,7 @@ import { t } from '../../i18n';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
 import { adminRole, UserDialog } from './dialogs';
+import { reportKept, revoke } from './revoke';
 
 type User = Schemas['User'];
 
@@ -39,7 +40,8 @@ function PasswordButton({ user }: { user: User }) {
 /** What a group gives cannot be withdrawn here. */
 function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
   const [bound, grouped] = [roles.includes(adminRole), groupRoles?.includes(adminRole)];
-  const query = (reason: string) => withQuery({ role: adminRole, user: name, reason });
+  const grant = (reason: string) =>
+    api.PUT('/role', withQuery({ role: adminRole, user: name, reason })).then(() => false);
   const withdrawal = grouped
     ? t('A group also gives this role, so the user keeps it.')
     : t('The user keeps all other roles. The last administrator cannot be withdrawn.');
@@ -50,7 +52,8 @@ function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
       subject={name}
       effect={bound ? withdrawal : t('An administrator may read and change everything, including accounts.')}
       danger={bound}
-      apply={(reason) => (bound ? api.DELETE('/role', query(reason)) : api.PUT('/role', query(reason)))}
+      apply={(reason) => (bound ? revoke(adminRole, name, reason) : grant(reason))}
+      report={reportKept}
     />
   );
 }

@@ -99,13 +99,13 @@ func CheckPassword(field, password string) error {
 }
 
 // Hash is the hash under which a password is kept. The error is that of CheckPassword with
-// the field `password`, the same for one below MinPassword, or that of a turn that did not come: see Password.
+// the field `password`, an ErrInvalid for one below MinPassword, or that of a turn that did not come: see Password.
 func (a *Authority) Hash(ctx context.Context, password string) (string, error) {
 	if err := CheckPassword("password", password); err != nil {
 		return "", err
 	}
 	if utf8.RuneCountInString(password) < a.minPassword {
-		return "", registry.Invalid("password", "", fmt.Sprintf("must have at least %d characters", a.minPassword))
+		return "", registry.ErrInvalid.Because(fmt.Sprintf("the password must have at least %d characters", a.minPassword))
 	}
 	if err := a.turns.take(ctx, caller{}); err != nil {
 		return "", err

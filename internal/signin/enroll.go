@@ -107,6 +107,9 @@ func noRole(user string, p outside.Profile) error {
 	if p.Issuer != account.IssuerLDAP {
 		groups := groupNames(p)
 		reason += fmt.Sprintf(" (subject %q, groups %.100q)", p.Subject, groups[:min(len(groups), shownGroups)])
+		if len(groups) == 0 {
+			reason += "; if the provider should name groups, oidc-scopes or oidc-groups-claim may be wrong"
+		}
 	}
 	return &outside.Refusal{User: user, Reason: reason}
 }

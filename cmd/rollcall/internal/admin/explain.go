@@ -54,6 +54,8 @@ func renderRoles(t *output.Text, e apiv1.RoleExplanation) {
 		t.Row("ROLE", "BECAUSE", "PERMISSIONS")
 	case e.Source == "":
 		t.Line("No role. Give one with rollcall accounts bind.")
+	case e.Entry != "" && len(e.Groups) == 0:
+		t.Line("No role, so a login is refused. If the person has groups, check ldap-group-filter: a directory without memberOf needs it.")
 	default:
 		t.Line("No role, so a login is refused. Map a group in %s-roles, or use rollcall accounts bind.", e.Source)
 	}

@@ -64,6 +64,8 @@ func TestSignIn_ExplainAndDoctorNameTheCauses(t *testing.T) {
 	says(t, s.Must("accounts explain ANN"), "LDAP_ann is uid=ann,ou=people,dc=example,dc=com, in 1 group",
 		"audit bound to the user", "dev group cn=developers,ou=groups,dc=example,dc=com", "staging:*:*")
 	says(t, s.Must("accounts explain eve"), "cn=developers,ou=people", "No role, so a login is refused")
+	directory.SetMember("developers", "admin", false)
+	says(t, s.Must("accounts explain LDAP_admin"), "in 0 groups", "ldap-group-filter")
 	says(t, s.Must("accounts explain admin"), "admin is a local account", "ROLE_ADMIN bound to the user everything")
 	says(t, s.Must("accounts explain bob --group developers --group other"), "OIDC_bob would be in 2 groups", "dev group developers")
 	s.Fails("accounts explain nobody", cli.ExitNotFound, "(uid=nobody)")
@@ -105,7 +107,7 @@ func TestLogin_ThroughTheBrowser(t *testing.T) {
 	}
 	says(t, s.Must("whoami"), "OIDC_ann no dev")
 	provider.Next(signintest.Claims{"sub": "1"}, nil)
-	if r := browse("login"); r.Code != cli.ExitDenied || !strings.Contains(r.Stderr, "OIDC_ann has no role") {
+	if r := browse("login"); r.Code != cli.ExitDenied || !strings.Contains(r.Stderr, "OIDC_ann has no role") || !strings.Contains(r.Stderr, "oidc-scopes") {
 		t.Errorf("after her group is gone: %+v", r)
 	}
 	s.Fails("whoami", cli.ExitDenied, "log in again")

@@ -30,8 +30,16 @@ func TestFollowerCutOff_ClientsThatMoveStayAndTheOthersDie(t *testing.T) {
 
 	rest := s.Others(cut)
 	steady := s.WriteTo("steady", 4, 20*time.Millisecond, func() []*nodes.Node { return rest })
+	// Making the cut takes time, and beats come late on a busy machine. Only a beat that is
+	// known to be acknowledged tells how early an instance may go.
+	proven := time.Now()
+	for _, in := range bound {
+		if !cut.Sustain(t.Context(), in) {
+			t.Fatalf("%s did not take the beat of %s", cut.ID, in.Key())
+		}
+	}
 	s.net.Isolate(s.number(cut))
-	s.die(bound, rest, time.Now())
+	s.die(bound, rest, proven, time.Now())
 	if during := s.highestTerm(); during != term {
 		t.Errorf("term %v while a follower is cut off, it was %v", during, term)
 	}
@@ -53,8 +61,9 @@ func TestFollowerCutOff_ClientsThatMoveStayAndTheOthersDie(t *testing.T) {
 }
 
 // die wants instances of service both that nobody beats from a time on to be unhealthy and
-// then gone when their timeouts say so, as some nodes show them.
-func (s *split) die(silent []nodes.Instance, shown []*nodes.Node, since time.Time) {
+// then gone when their timeouts say so, as some nodes show them. Each had a beat
+// acknowledged that was sent after proven.
+func (s *split) die(silent []nodes.Instance, shown []*nodes.Node, proven, since time.Time) {
 	s.t.Helper()
 	const late = 3 * time.Second // a scan, a commit, and what a busy machine takes
 	for _, n := range shown {
@@ -73,8 +82,8 @@ func (s *split) die(silent []nodes.Instance, shown []*nodes.Node, since time.Tim
 		})
 		s.t.Logf("gone on %s %s after the cut", n.ID, time.Since(since))
 	}
-	if gone := time.Since(since); gone < moving.Delete-moving.Interval {
-		s.t.Errorf("gone %s after the cut, want %s at least", gone, moving.Delete-moving.Interval)
+	if gone := time.Since(proven); gone < moving.Delete {
+		s.t.Errorf("gone %s after an acknowledged beat, want %s at least", gone, moving.Delete)
 	}
 }
 

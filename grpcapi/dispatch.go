@@ -57,6 +57,9 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 			answer = message.Error(message.ErrorServer, "internal error")
 		}
 	}()
+	if goesFirst(p.Type) {
+		s.load.Called()
+	}
 	if s.configs != nil && configmsg.IsRequest(p.Type) {
 		return s.configRequest(ctx, in)
 	}
@@ -89,6 +92,10 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 	s.metrics.count(p.Type, outcomeOK)
 	return answer
 }
+
+// goesFirst reports whether a busy node postpones pushes for a type of call. Health checks do not count,
+// since an idle fleet makes thousands a second. Nor do writes, whose purpose is the push.
+func goesFirst(kind string) bool { return kind != message.TypeHealthCheck && !largeTypes[kind].writes }
 
 // serve runs a handler if the call is admitted. A health check is never refused for memory: it needs
 // no body, and its failure would make the client give up its connection.

@@ -1,0 +1,85 @@
+package transport
+
+import (
+	"net"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// acceptBurst is how many connections come in at once before the pace counts.
+	acceptBurst = 128
+	// perDelay is how many connections come in during the time that a goroutine waits for a core. The more
+	// come in, the longer that wait gets, so the pace settles at what the node can serve.
+	perDelay = 4
+	// longestGap keeps an overloaded node admitting 200 connections a second.
+	longestGap = 5 * time.Millisecond
+	// maxWait is how long a connection waits for its turn. The SDKs give up after 3 s, and setting up a
+	// connection that its client is about to abandon would take the turn of another.
+	maxWait = 2 * time.Second
+	// A connection that waited for heldWait was held back. Its client may need heldFor more to register
+	// again: the Java SDK does so from a loop that runs every 3 s.
+	heldWait, heldFor = 500 * time.Millisecond, 5 * time.Second
+)
+
+// Load tells how long work waits for a core. It does not block.
+type Load interface{ Delay() time.Duration }
+
+// admission decides when the connections that have arrived are served.
+type admission struct {
+	load   Load          // may be nil
+	gap    time.Duration // between two connections on a node with time to spare
+	free   time.Time     // when the pace is used up to; Accept's alone
+	stopCh chan struct{}
+
+	turnedAway atomic.Uint64
+	held       atomic.Pointer[time.Time] // when a connection was last held back
+}
+
+// admit waits for the turn of a connection. It reports false if that comes too late, and an error if the
+// listener is closed meanwhile.
+func (a *admission) admit(arrived time.Time) (bool, error) {
+	now := time.Now()
+	if burst := now.Add(-acceptBurst * a.gap); a.free.Before(burst) {
+		a.free = burst
+	}
+	turn, latest := a.free.Add(a.presentGap()), arrived.Add(maxWait)
+	inTime := now.Before(latest) && turn.Before(latest)
+	if wait := min(turn.Sub(now), latest.Sub(now)); wait > 0 {
+		timer := time.NewTimer(wait)
+		defer timer.Stop()
+		select {
+		case now = <-timer.C:
+		case <-a.stopCh:
+			return false, net.ErrClosed
+		}
+	}
+	if now.Sub(arrived) >= heldWait {
+		a.held.Store(new(now))
+	}
+	if inTime {
+		a.free = turn
+	} else {
+		a.turnedAway.Add(1)
+	}
+	return inTime, nil
+}
+
+func (a *admission) presentGap() time.Duration {
+	if a.load == nil {
+		return a.gap
+	}
+	return max(a.gap, min(a.load.Delay()/perDelay, longestGap))
+}
+
+// HoldsBack reports whether clients have lately had to wait so long that they may not have registered yet.
+func (l *Listener) HoldsBack() bool {
+	last := l.admission.held.Load()
+	return last != nil && time.Since(*last) < heldFor
+}
+
+// Waiting is how many connections wait for their turn.
+func (l *Listener) Waiting() int64 { return int64(len(l.arrived)) }
+
+// TurnedAway is how many connections were closed because their turn did not come in time.
+func (l *Listener) TurnedAway() uint64 { return l.admission.turnedAway.Load() }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"time"
 )
@@ -33,10 +32,10 @@ type Comparison struct {
 	Ratio    float64 `json:"ratio"`
 }
 
-// portableLoads use nothing but the Nacos protocols. Each returns the time that it measured.
+// portableLoads use nothing but the Nacos protocols. Each returns the part that it measured.
 var portableLoads = []struct {
 	name string
-	make func(*run, context.Context) (time.Duration, error)
+	make func(*run, context.Context) (tally, error)
 }{
 	{"HTTP register", (*run).httpRegistrations},
 	{"HTTP list", (*run).httpLists},
@@ -96,35 +95,26 @@ func Compare(ctx context.Context, o Options, progress io.Writer) ([]Comparison, 
 	return rows, nil
 }
 
-func median(rates []float64) float64 { return slices.Sorted(slices.Values(rates))[len(rates)/2] }
+func median(rates []float64) float64 { return quantile(0.5)(rates) }
 
 // rateOf makes one load on one server and removes what it registered.
-func rateOf(ctx context.Context, o Options, load func(*run, context.Context) (time.Duration, error), progress io.Writer) (float64, error) {
+func rateOf(ctx context.Context, o Options, load func(*run, context.Context) (tally, error), progress io.Writer) (float64, error) {
 	r := &run{opts: o, fleet: newFleet(o), progress: progress}
 	defer r.fleet.close()
 	if err := r.fleet.login(ctx); err != nil {
 		return 0, err
 	}
-	took, err := load(r, ctx)
-	done := r.done.Load()
+	t, err := load(r, ctx)
 	switch {
 	case ctx.Err() != nil:
 		err = fmt.Errorf("the run was cut off: %w", context.Cause(ctx))
 	case err != nil:
-	case r.first != nil:
-		err = fmt.Errorf("%d of %d requests failed: %w", r.failed, done, r.first)
-	case done == 0:
+	case t.first != nil:
+		err = t.err()
+	case t.done == 0:
 		err = fmt.Errorf("no request completed in %s", o.Duration)
 	}
-	return float64(done) / took.Seconds(), errors.Join(err, r.cleanUp())
-}
-
-// clock runs the measured part of a load and returns its time. Requests before it do not count.
-func (r *run) clock(work func()) time.Duration {
-	r.done.Store(0)
-	began := time.Now()
-	work()
-	return time.Since(began)
+	return t.perSecond(), errors.Join(err, r.cleanUp())
 }
 
 // settle repeats a check until it passes: other servers spread a write some time after their response.
@@ -137,22 +127,22 @@ func settle(ctx context.Context, check func() error) error {
 	}
 }
 
-func (r *run) httpRegistrations(ctx context.Context) (time.Duration, error) {
+func (r *run) httpRegistrations(ctx context.Context) (tally, error) {
 	r.opts.Op = "register"
-	return r.clock(func() { r.full(ctx) }), nil
+	return r.full(ctx), nil
 }
 
-func (r *run) httpLists(ctx context.Context) (time.Duration, error) {
+func (r *run) httpLists(ctx context.Context) (tally, error) {
 	r.opts.Op, r.opts.Instances = "list", min(r.opts.Instances, population)
 	r.opts.Duration = min(r.opts.Duration, 10*time.Second) // nothing sends heartbeats, whose timeout is 15 s
 	r.fleet.opts = r.opts
 	if err := r.prepare(ctx); err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	if err := r.awaitPopulation(ctx); err != nil {
-		return 0, err
+		return tally{}, err
 	}
-	return r.clock(func() { r.full(ctx) }), nil
+	return r.full(ctx), nil
 }
 
 // awaitPopulation returns when every node lists all instances of the fleet.

@@ -39,7 +39,7 @@ type statistic struct {
 
 func quantile(q float64) func([]float64) float64 {
 	return func(samples []float64) float64 {
-		return slices.Sorted(slices.Values(samples))[min(int(q*float64(len(samples))), len(samples)-1)]
+		return rank(slices.Sorted(slices.Values(samples)), q)
 	}
 }
 

@@ -137,7 +137,7 @@ var allowed = map[string][]string{
 	"test/integration/restart":      {},
 	"test/faults":                   {"test/faults/figures", "test/internal/need"},
 	"test/faults/figures":           {},
-	"cmd/rollcall/internal/loadgen": {"registry", "grpcapi/simclient"},
+	"cmd/rollcall/internal/loadgen": {"registry", "grpcapi/simclient", "server/connlimit"},
 	"cmd/rollcall":                  {"internal/webhook", "internal/signin", "internal/signin/outside", "internal/agefile", "console", "internal/input", "internal/input/yamldoc", "internal/memlimit", "internal/tlsconf", "raftnode/identity", "server", "server/peerauth", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd": {},
 

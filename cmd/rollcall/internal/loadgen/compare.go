@@ -1,10 +1,12 @@
 package loadgen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -30,6 +32,9 @@ type Comparison struct {
 	Rollcall float64 `json:"rollcall"`
 	Peer     float64 `json:"peer"`
 	Ratio    float64 `json:"ratio"`
+	// RollcallFleet and PeerFleet are set for the fleet start: the turns with the median rates.
+	RollcallFleet *FleetReport `json:"rollcallFleet,omitempty"`
+	PeerFleet     *FleetReport `json:"peerFleet,omitempty"`
 }
 
 // portableLoads use nothing but the Nacos protocols. Each returns the part that it measured.
@@ -77,25 +82,62 @@ func Compare(ctx context.Context, o Options, progress io.Writer) ([]Comparison, 
 	}
 	var rows []Comparison
 	for i, load := range portableLoads {
-		var rates [2][]float64
-		for turn := range o.Turns {
-			for side, opts := range o.sides() {
-				opts.Prefix += "-" + strconv.Itoa((i*o.Turns+turn)*2+side)
-				rate, err := rateOf(ctx, opts, load.make, progress)
-				if err != nil {
-					return nil, fmt.Errorf("%s at %s: %w", load.name, opts.Addrs[0], err)
-				}
-				fmt.Fprintf(progress, "%s at %s: %.0f a second\n", load.name, opts.Addrs[0], rate)
-				rates[side] = append(rates[side], rate)
-			}
+		rates, err := medianTurns(o, i, load.name, progress, func(o Options) (float64, error) {
+			return rateOf(ctx, o, load.make, progress)
+		}, func(rate float64) float64 { return rate })
+		if err != nil {
+			return nil, err
 		}
-		ours, theirs := median(rates[0]), median(rates[1])
-		rows = append(rows, Comparison{Load: load.name, Rollcall: ours, Peer: theirs, Ratio: ours / theirs})
+		rows = append(rows, comparison(load.name, rates[0], rates[1]))
 	}
-	return rows, nil
+	if o.Apps == 0 {
+		return rows, nil
+	}
+	row, err := compareFleets(ctx, o, progress)
+	if err != nil {
+		return nil, err
+	}
+	return append(rows, row), nil
 }
 
-func median(rates []float64) float64 { return quantile(0.5)(rates) }
+func comparison(load string, ours, theirs float64) Comparison {
+	return Comparison{Load: load, Rollcall: ours, Peer: theirs, Ratio: ours / theirs}
+}
+
+func compareFleets(ctx context.Context, o Options, progress io.Writer) (Comparison, error) {
+	const name = "fleet start"
+	fleets, err := medianTurns(o, len(portableLoads), name, progress, func(o Options) (FleetReport, error) {
+		return startFleet(ctx, o, progress)
+	}, func(r FleetReport) float64 { return r.PerSecond })
+	if err != nil {
+		return Comparison{}, err
+	}
+	row := comparison(name, fleets[0].PerSecond, fleets[1].PerSecond)
+	row.RollcallFleet, row.PeerFleet = &fleets[0], &fleets[1]
+	return row, nil
+}
+
+// medianTurns makes a load on both sides in turns, and returns each side's result with the median rate.
+// The load's number keeps its services apart from those of other loads.
+func medianTurns[R any](o Options, number int, name string, progress io.Writer, load func(Options) (R, error), rate func(R) float64) (medians [2]R, err error) {
+	var results [2][]R
+	for turn := range o.Turns {
+		for side, opts := range o.sides() {
+			opts.Prefix += "-" + strconv.Itoa((number*o.Turns+turn)*2+side)
+			result, err := load(opts)
+			if err != nil {
+				return medians, fmt.Errorf("%s at %s: %w", name, opts.Addrs[0], err)
+			}
+			fmt.Fprintf(progress, "%s at %s: %.0f a second\n", name, opts.Addrs[0], rate(result))
+			results[side] = append(results[side], result)
+		}
+	}
+	for side, turns := range results {
+		slices.SortFunc(turns, func(a, b R) int { return cmp.Compare(rate(a), rate(b)) })
+		medians[side] = rank(turns, 0.5)
+	}
+	return medians, nil
+}
 
 // rateOf makes one load on one server and removes what it registered.
 func rateOf(ctx context.Context, o Options, load func(*run, context.Context) (tally, error), progress io.Writer) (float64, error) {

@@ -26,19 +26,32 @@ func (c connections) close() {
 	closing.Wait()
 }
 
+// connect opens a connection with the fleet's account, and returns when the server takes its calls.
+func (f *fleet) connect(ctx context.Context, o simclient.Options) (*simclient.Client, error) {
+	o.Token, o.Timeout = f.token, answerTimeout
+	c, err := simclient.Dial(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	if err = settle(ctx, func() error { return c.HealthCheck(ctx) }); err != nil { // the set-up has no response
+		c.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
 // dial opens n connections. pushed, unless nil, gets the lists of each.
 func (r *run) dial(ctx context.Context, n int, pushed func(client int, hosts []simclient.Instance)) (connections, error) {
 	addrs, err := r.opts.grpcAddrs()
 	var all connections
 	for i := 0; i < n && err == nil; i++ {
-		o := simclient.Options{Addr: addrs[i%len(addrs)], Token: r.fleet.token, Timeout: answerTimeout}
+		o := simclient.Options{Addr: addrs[i%len(addrs)]}
 		if pushed != nil {
 			o.Pushed = func(hosts []simclient.Instance) { pushed(i, hosts) }
 		}
 		var c *simclient.Client
-		if c, err = simclient.Dial(ctx, o); err == nil {
+		if c, err = r.fleet.connect(ctx, o); err == nil {
 			all = append(all, c)
-			err = settle(ctx, func() error { return c.HealthCheck(ctx) }) // the set-up has no response
 		}
 	}
 	if err != nil {

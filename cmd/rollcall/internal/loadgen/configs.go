@@ -43,6 +43,8 @@ func quantile(q float64) func([]float64) float64 {
 	}
 }
 
+func median(samples []float64) float64 { return quantile(0.5)(samples) }
+
 func total(samples []float64) (sum float64) {
 	for _, s := range samples {
 		sum += s

@@ -136,17 +136,37 @@ func (f *fleet) login(ctx context.Context) error {
 	return nil
 }
 
+// ask lists a service at a node. It fails if the node does not respond or refuses the account.
+func (f *fleet) ask(ctx context.Context, node int) (int, string, http.Header, error) {
+	status, body, header, err := f.call(ctx, http.MethodGet, node, "/instance/list?serviceName="+f.service(0))
+	switch {
+	case err != nil:
+		err = fmt.Errorf("ask %s: %w (is a node running there?)", f.opts.Addrs[node], err)
+	case status == http.StatusForbidden:
+		err = fmt.Errorf("%s wants an account with the permission for this: name one with --user and put its password into ROLLCALL_PASSWORD", f.opts.Addrs[node])
+	}
+	return status, body, header, err
+}
+
+// reach asks every node. Unlike index, it works with any server that speaks Nacos.
+func (f *fleet) reach(ctx context.Context) error {
+	for node := range f.opts.Addrs {
+		if _, _, _, err := f.ask(ctx, node); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // index is the highest applied index that any node tells.
 func (f *fleet) index(ctx context.Context) (uint64, error) {
 	var highest uint64
 	for node := range f.opts.Addrs {
-		status, body, header, err := f.call(ctx, http.MethodGet, node, "/instance/list?serviceName="+f.service(0))
-		switch {
-		case err != nil:
-			return 0, fmt.Errorf("ask %s: %w (is a node running there?)", f.opts.Addrs[node], err)
-		case status == http.StatusForbidden:
-			return 0, fmt.Errorf("%s wants an account with the permission for this: name one with --user and put its password into ROLLCALL_PASSWORD", f.opts.Addrs[node])
-		case status != http.StatusOK:
+		status, body, header, err := f.ask(ctx, node)
+		if err != nil {
+			return 0, err
+		}
+		if status != http.StatusOK {
 			return 0, fmt.Errorf("%s answered %d %.120s", f.opts.Addrs[node], status, body)
 		}
 		at, err := strconv.ParseUint(header.Get("X-Rollcall-Index"), 10, 64)

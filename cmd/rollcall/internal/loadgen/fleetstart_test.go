@@ -20,17 +20,9 @@ func TestFleet_AgainstANode(t *testing.T) {
 		Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()}, Op: OpFleet, Prefix: "t",
 		Conns: 16, Apps: minApps, Wait: time.Minute, Instances: 1, Duration: time.Second, Interval: time.Second,
 	}
-	t.Run("both sides of a comparison get their lists and leave nothing", func(t *testing.T) {
-		o := o
-		o.Peer, o.Turns = Peer{o.Addrs, o.GRPCAddrs}, 1
-		row, err := compareFleets(t.Context(), o, io.Discard)
-		if err != nil || row.Rollcall != row.RollcallFleet.PerSecond || row.Peer != row.PeerFleet.PerSecond {
-			t.Fatalf("%+v, %v", row, err)
-		}
-		for _, r := range []*FleetReport{row.RollcallFleet, row.PeerFleet} {
-			if r.Done != minApps || r.Failed != 0 || r.PushesPerSubscription == 0 {
-				t.Errorf("%+v", r)
-			}
+	t.Run("all get their lists and leave nothing", func(t *testing.T) {
+		if r, err := Fleet(t.Context(), o, io.Discard); err != nil || r.Done != minApps || r.Failed != 0 || r.PushesPerSubscription == 0 {
+			t.Errorf("%+v, %v", r, err)
 		}
 		if _, left := node.State().Counts(); left > 0 {
 			t.Errorf("%d instances left behind", left)

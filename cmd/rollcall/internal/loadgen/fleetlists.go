@@ -15,6 +15,7 @@ const subscriptionsPerApp = 10
 // heldLists follows which applications of a fleet start have got the full lists of their services.
 // It is safe for concurrent use.
 type heldLists struct {
+	each     int             // subscriptions of an application
 	appAt    map[string]int  // by IP
 	full     []atomic.Uint32 // by application, a bit for each of its services
 	done     atomic.Int64    // applications with all bits
@@ -22,8 +23,11 @@ type heldLists struct {
 	complete chan struct{} // closed when all applications are done
 }
 
+// newHeldLists takes at least two services' worth of applications. With fewer than minApps, each
+// subscribes to all other services.
 func newHeldLists(apps int) *heldLists {
 	h := &heldLists{appAt: make(map[string]int, apps), full: make([]atomic.Uint32, apps), complete: make(chan struct{})}
+	h.each = min(subscriptionsPerApp, apps/instancesPerService-1)
 	for app := range apps {
 		h.appAt[ipOf(app)] = app
 	}
@@ -32,10 +36,11 @@ func newHeldLists(apps int) *heldLists {
 
 // servicesOf returns what an application subscribes to: never its own service, and such that all
 // services have the same number of subscribers.
-func (h *heldLists) servicesOf(app int) (services [subscriptionsPerApp]int) {
+func (h *heldLists) servicesOf(app int) []int {
+	services := make([]int, h.each)
 	all, own, place := len(h.full)/instancesPerService, app/instancesPerService, app%instancesPerService
 	for i := range services {
-		services[i] = (own + 1 + (place*subscriptionsPerApp+i)%(all-1)) % all
+		services[i] = (own + 1 + (place*h.each+i)%(all-1)) % all
 	}
 	return services
 }
@@ -52,12 +57,11 @@ func (h *heldLists) received(app int, hosts []simclient.Instance) {
 	if !ok {
 		return
 	}
-	services := h.servicesOf(app)
-	i := slices.Index(services[:], service)
+	i := slices.Index(h.servicesOf(app), service)
 	if i < 0 {
 		return
 	}
-	const all = 1<<subscriptionsPerApp - 1
+	all := uint32(1)<<h.each - 1
 	if was := h.full[app].Or(1 << i); was != all && was|1<<i == all && int(h.done.Add(1)) == len(h.full) {
 		close(h.complete)
 	}

@@ -124,7 +124,7 @@ func (f *fleetStart) startAll(ctx context.Context) (FleetReport, error) {
 	r := FleetReport{
 		Op: OpFleet, Nodes: len(f.addrs), Conns: f.opts.Conns, Apps: f.opts.Apps,
 		Seconds: t.took.Seconds(), Done: done, Failed: f.opts.Apps - done, PerSecond: float64(done) / t.took.Seconds(),
-		PushesPerSubscription: float64(pushes) / float64(max(t.done, 1)*subscriptionsPerApp),
+		PushesPerSubscription: float64(pushes) / float64(max(t.done, 1)*f.lists.each),
 	}
 	r.P50Ms, r.P99Ms, r.MaxMs = percentiles(t.latencies)
 	var err error

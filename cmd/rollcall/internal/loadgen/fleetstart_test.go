@@ -14,15 +14,24 @@ import (
 )
 
 func TestFleet_AgainstANode(t *testing.T) {
+	const apps = 30 // the flag's minimum takes many seconds under the race detector
 	c := cluster.StartCalm(t, 1, nil)
 	node := c.Leader().Node
 	o := Options{
-		Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()}, Op: OpFleet, Prefix: "t",
-		Conns: 16, Apps: minApps, Wait: time.Minute, Instances: 1, Duration: time.Second, Interval: time.Second,
+		Addrs: []string{node.HTTPAddr()}, GRPCAddrs: []string{node.GRPC().Addr().String()}, Prefix: "t",
+		Conns: 8, Apps: apps, Wait: time.Minute,
 	}
-	t.Run("all get their lists and leave nothing", func(t *testing.T) {
-		if r, err := Fleet(t.Context(), o, io.Discard); err != nil || r.Done != minApps || r.Failed != 0 || r.PushesPerSubscription == 0 {
-			t.Errorf("%+v, %v", r, err)
+	t.Run("both sides of a comparison get their lists and leave nothing", func(t *testing.T) {
+		o := o
+		o.Peer, o.Turns = Peer{o.Addrs, o.GRPCAddrs}, 1
+		row, err := compareFleets(t.Context(), o, io.Discard)
+		if err != nil || row.Rollcall != row.RollcallFleet.PerSecond || row.Peer != row.PeerFleet.PerSecond {
+			t.Fatalf("%+v, %v", row, err)
+		}
+		for _, r := range []*FleetReport{row.RollcallFleet, row.PeerFleet} {
+			if r.Done != apps || r.Failed != 0 || r.PushesPerSubscription == 0 {
+				t.Errorf("%+v", r)
+			}
 		}
 		if _, left := node.State().Counts(); left > 0 {
 			t.Errorf("%d instances left behind", left)
@@ -39,8 +48,8 @@ func TestFleet_AgainstANode(t *testing.T) {
 		}
 		o := o
 		o.Wait = 100 * time.Millisecond
-		r, err := Fleet(t.Context(), o, io.Discard)
-		if err == nil || !strings.Contains(err.Error(), "of 110 applications lack a full list") || r.Failed < 100 || r.Done+r.Failed != minApps {
+		r, err := startFleet(t.Context(), o, io.Discard)
+		if err == nil || !strings.Contains(err.Error(), "of 30 applications lack a full list") || r.Failed < 20 || r.Done+r.Failed != apps {
 			t.Errorf("%+v, %v", r, err)
 		}
 	})

@@ -74,6 +74,12 @@ CLIENTS ?= 20000
 bench-clients:
 	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)
 
+# A node is killed and its share of CLIENTS gRPC clients reconnect at once; FLAGS='-victim follower -profiles DIR'.
+.PHONY: bench-storm
+bench-storm: CLIENTS = 15000
+bench-storm:
+	go test ./test/perf -run '^$$' -bench 'Storm$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -1,0 +1,92 @@
+package perf
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+)
+
+var (
+	stormVictim = flag.String("victim", "leader", "the node that BenchmarkStorm kills: leader or follower")
+	stormWatch  = flag.Duration("watch", 40*time.Second, "how long after the kill BenchmarkStorm watches the lists at least; it should exceed the session TTL")
+)
+
+const (
+	// calm is how long queries are measured before the kill.
+	calm = 5 * time.Second
+	// lastPushes is the time for pushes that are under way when the last client is back.
+	lastPushes = 2 * time.Second
+)
+
+// BenchmarkStorm kills one of three nodes, whose clients all reconnect at once. It fails if an instance
+// leaves a list that any client holds, also when the dead node's sessions expire, or if a client does not
+// come back. The other clients keep their connections, since closing one withdraws its instances.
+func BenchmarkStorm(b *testing.B) {
+	if *stormVictim != "leader" && *stormVictim != "follower" {
+		b.Fatalf("-victim %s: must be leader or follower", *stormVictim)
+	}
+	f := startThree(b)
+	apps := newApplications(b, *fleetSize, grpcAddrs(f.Nodes()))
+	defer apps.stop()
+	cpu := f.meterCPU(f.Nodes())
+	apps.start()
+	holdsWithin(patience, func() bool { return apps.complete(away) })
+	fmt.Printf("\nstart of %d clients\n", *fleetSize)
+	figure("CPU", "%s", cpu())
+	if apps.report(); b.Failed() {
+		return
+	}
+	victim := f.Leader()
+	if *stormVictim == "follower" {
+		victim = f.Others(victim)[0]
+	}
+	measureStorm(f, apps, victim)
+}
+
+func measureStorm(f *clientFleet, apps *applications, victim *nodes.Node) {
+	survivors, gone := f.Others(victim), slices.Index(f.Nodes(), victim)
+	drainQueries, cpu := startBystanders(f.b, grpcAddrs(survivors)), f.meterCPU(f.Nodes())
+	time.Sleep(calm)
+	displaced, term := apps.on(gone), f.term(survivors)
+	fmt.Printf("\nkill of %s, the %s, with %d clients\n", victim.ID, *stormVictim, len(displaced))
+	figure("CPU before", "%s", cpu())
+	reportQueries("queries before", drainQueries())
+
+	defer f.profile("storm", survivors)()
+	cpu, pushes, killed := f.meterCPU(survivors), apps.pushes.Load(), time.Now()
+	victim.Kill()
+	if holdsWithin(patience, func() bool { return apps.complete(gone) }) {
+		figure("all back with full lists after", "%.2f s", time.Since(killed).Seconds())
+	} else {
+		f.b.Errorf("not all clients are back with full lists after %s", patience)
+	}
+	figure("CPU meanwhile", "%s", cpu())
+	reportQueries("queries meanwhile", drainQueries())
+	figure("one client back after", "%s", spread(arrivals(displaced, killed)))
+
+	time.Sleep(max(lastPushes, time.Until(killed.Add(*stormWatch))))
+	reportQueries("queries afterwards", drainQueries())
+	figure("watched after the kill", "%.0f s, with %d pushes and %d new terms",
+		time.Since(killed).Seconds(), apps.pushes.Load()-pushes, f.term(survivors)-term)
+	apps.report()
+}
+
+// arrivals are the times that applications took to settle again, without those that have not.
+func arrivals(of []*application, since time.Time) (took []time.Duration) {
+	for _, a := range of {
+		if d := a.fleet.epoch.Add(time.Duration(a.arrived.Load())).Sub(since); d > 0 {
+			took = append(took, d)
+		}
+	}
+	return took
+}
+
+func reportQueries(name string, seen queries) {
+	if figure(name, "%s", spread(seen.Took)); len(seen.Errors) > 0 {
+		figure("  failed", "%d, first: %s", len(seen.Errors), seen.Errors[0])
+	}
+}

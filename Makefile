@@ -80,6 +80,12 @@ bench-storm: CLIENTS = 15000
 bench-storm:
 	go test ./test/perf -run '^$$' -bench 'Storm$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
 
+# CLIENTS gRPC clients start from nothing while another service's pushes are timed; FLAGS='-shuffle-starts -profiles DIR'.
+.PHONY: bench-fleet
+bench-fleet: CLIENTS = 10000
+bench-fleet:
+	go test ./test/perf -run '^$$' -bench 'Fleet$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -86,6 +86,12 @@ bench-fleet: CLIENTS = 10000
 bench-fleet:
 	go test ./test/perf -run '^$$' -bench 'Fleet$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
 
+# Light churn under ever new names, and how fast each node grows; FLAGS='-pace 2 -sample-every 10s'.
+.PHONY: bench-soak
+bench-soak: DURATION = 1h
+bench-soak:
+	go test ./test/perf -run '^$$' -bench 'Soak$$' -benchtime 1x -timeout 0 -soak $(DURATION) $(FLAGS)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

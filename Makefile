@@ -92,6 +92,11 @@ bench-soak: DURATION = 1h
 bench-soak:
 	go test ./test/perf -run '^$$' -bench 'Soak$$' -benchtime 1x -timeout 0 -soak $(DURATION) $(FLAGS)
 
+# Writes with 0, 2 and 10 ms added to every disk sync; FLAGS='-sync-delays 5ms -writers 16'. Needs strace.
+.PHONY: bench-slow-disk
+bench-slow-disk:
+	go test ./test/perf -run '^$$' -bench 'SlowDisk$$' -benchtime 1x -timeout 30m $(FLAGS)
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -30,7 +30,10 @@ const (
 )
 
 // failures counts errors by kind.
-type failures struct{ timedOut, refused, broken atomic.Int64 }
+type failures struct {
+	timedOut, refused, broken atomic.Int64
+	lastRefusal               atomic.Pointer[string]
+}
 
 func (f *failures) count(err error) {
 	switch {
@@ -38,6 +41,7 @@ func (f *failures) count(err error) {
 		f.timedOut.Add(1)
 	case errors.Is(err, grpcclient.ErrRefused):
 		f.refused.Add(1)
+		f.lastRefusal.Store(new(err.Error()))
 	default:
 		f.broken.Add(1)
 	}
@@ -45,7 +49,11 @@ func (f *failures) count(err error) {
 
 // drain describes the counts and sets them to 0.
 func (f *failures) drain() string {
-	return fmt.Sprintf("%d timed out, %d got an error response, %d lost or found no connection", f.timedOut.Swap(0), f.refused.Swap(0), f.broken.Swap(0))
+	text := fmt.Sprintf("%d timed out, %d got an error response, %d lost or found no connection", f.timedOut.Swap(0), f.refused.Swap(0), f.broken.Swap(0))
+	if last := f.lastRefusal.Swap(nil); last != nil {
+		text += "\n  last error response: " + *last
+	}
+	return text
 }
 
 // applications is a fleet in this process, and what its members have seen.

@@ -17,9 +17,9 @@ const (
 	period, stale = 20 * time.Millisecond, 500 * time.Millisecond
 	// A node is busy from this mean wait for a core, if it also has this many calls a second.
 	// With fewer calls there is nothing to make way for.
-	busyDelay, busyCalls = 200 * time.Microsecond, 100
+	busyDelay, busyCalls = 100 * time.Microsecond, 100
 	// linger bridges the gaps in which all callers wait for one commit.
-	linger = 60 * time.Millisecond
+	linger = 100 * time.Millisecond
 )
 
 // Scheduler reports totals that only grow.

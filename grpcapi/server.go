@@ -78,7 +78,7 @@ func New(o Options) (*Server, error) {
 	s.assemble()
 	s.backlog = backlog.New(s.conns)
 	s.grpc = transport.NewServerWith(transport.ServerOptions{
-		Certs: certs, Strict: o.Strict, Watch: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
+		Certs: certs, Strict: o.Strict, Conns: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
 		Logger: o.Logger, Arrivals: s.backlog,
 	})
 	wire.Register(s.grpc, port{s}, wire.Limits{Message: s.maxMessage(), Unzipped: transport.MaxUnzipped})

@@ -20,7 +20,7 @@ import (
 )
 
 // Table is all connections of this node. Make one with New, give it to the gRPC server as
-// its stats.Handler and run it with Run. All methods are safe for concurrent use.
+// its transport.ConnWatcher and run it with Run. All methods are safe for concurrent use.
 type Table struct {
 	opts          Options
 	metrics       *metrics

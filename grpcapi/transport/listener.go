@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"net"
 	"net/netip"
 	"sync"
@@ -129,6 +130,7 @@ type Socket struct {
 	// secure is set by the handshake when the client chose TLS.
 	secure  atomic.Bool
 	dropped *atomic.Uint64
+	tagged  context.Context // see watched
 }
 
 // Close closes the connection and frees its place; it does so once and may be called by

@@ -93,10 +93,6 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 	return answer
 }
 
-// goesFirst reports whether a busy node postpones pushes for a type of call. Health checks do not count,
-// since an idle fleet makes thousands a second. Nor do writes, whose purpose is the push.
-func goesFirst(kind string) bool { return kind != message.TypeHealthCheck && !largeTypes[kind].writes }
-
 // serve runs a handler if the call is admitted. A health check is never refused for memory: it needs
 // no body, and its failure would make the client give up its connection.
 func (c *call) serve(handler func(*call) (*payload.Payload, error)) (*payload.Payload, error) {

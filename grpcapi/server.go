@@ -91,7 +91,7 @@ func (s *Server) Listen() error {
 	if err != nil {
 		return fmt.Errorf("listen for gRPC clients: %w (--grpc-addr chooses another address, off none)", err)
 	}
-	s.listener.Store(transport.ListenUnderLoad(l, s.opts.MaxConnections, s.opts.AcceptRate, s.load))
+	s.listener.Store(transport.ListenUnderLoad(l, s.opts.MaxConnections, s.opts.AcceptRate, &callDelay{sessions: s.sessions}))
 	return nil
 }
 

@@ -9,11 +9,11 @@ import (
 const (
 	// acceptBurst is how many connections come in at once before the pace counts.
 	acceptBurst = 128
-	// perDelay is how many connections come in during the time that a goroutine waits for a core. The more
+	// perDelay is how many connections come in during the time that a call waits. The more
 	// come in, the longer that wait gets, so the pace settles at what the node can serve.
-	perDelay = 4
-	// longestGap keeps an overloaded node admitting 200 connections a second.
-	longestGap = 5 * time.Millisecond
+	perDelay = 2
+	// longestGap keeps an overloaded node admitting 50 connections a second.
+	longestGap = 20 * time.Millisecond
 	// maxWait is how long a connection waits for its turn. The SDKs give up after 3 s, and setting up a
 	// connection that its client is about to abandon would take the turn of another.
 	maxWait = 2 * time.Second
@@ -22,7 +22,7 @@ const (
 	heldWait, heldFor = 500 * time.Millisecond, 5 * time.Second
 )
 
-// Load tells how long work waits for a core. It does not block.
+// Load tells how long a call that arrives now would wait. It is called by Accept, and may take that long.
 type Load interface{ Delay() time.Duration }
 
 // admission decides when the connections that have arrived are served.
@@ -39,11 +39,11 @@ type admission struct {
 // admit waits for the turn of a connection. It reports false if that comes too late, and an error if the
 // listener is closed meanwhile.
 func (a *admission) admit(arrived time.Time) (bool, error) {
-	now := time.Now()
+	gap, now := a.presentGap(), time.Now()
 	if burst := now.Add(-acceptBurst * a.gap); a.free.Before(burst) {
 		a.free = burst
 	}
-	turn, latest := a.free.Add(a.presentGap()), arrived.Add(maxWait)
+	turn, latest := a.free.Add(gap), arrived.Add(maxWait)
 	inTime := now.Before(latest) && turn.Before(latest)
 	if wait := min(turn.Sub(now), latest.Sub(now)); wait > 0 {
 		timer := time.NewTimer(wait)

@@ -64,8 +64,8 @@ func TestAdmission_PaceFollowsTheLoad(t *testing.T) {
 	}{
 		"no gauge":   {nil, 1000},
 		"idle":       {fixedDelay(50 * time.Microsecond), 1000},
-		"busy":       {fixedDelay(10 * time.Millisecond), 400},
-		"overloaded": {fixedDelay(time.Second), 200},
+		"busy":       {fixedDelay(4 * time.Millisecond), 500},
+		"overloaded": {fixedDelay(time.Second), 50},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -1,5 +1,5 @@
-// Package busy tells whether this process has more work than CPU, by how long its goroutines wait
-// to run. Unlike CPU usage, that needs no knowledge of quotas or of what else runs on the machine.
+// Package busy tells whether this process has more work than CPU, by how long its work waits.
+// Unlike CPU usage, that needs no knowledge of quotas or of what else runs on the machine.
 //
 // It starts no goroutine: a reading is taken when somebody asks.
 package busy
@@ -46,14 +46,6 @@ func New(s Scheduler) *Gauge { return &Gauge{scheduler: s} }
 
 // Called counts a call of a client.
 func (g *Gauge) Called() { g.calls.Add(1) }
-
-// Delay is how long goroutines have lately waited for a core, on average.
-func (g *Gauge) Delay() time.Duration {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.refresh(time.Now())
-	return g.delay
-}
 
 // Busy reports whether many calls are competing for too few cores.
 func (g *Gauge) Busy() bool {

@@ -43,8 +43,8 @@ func TestGauge_BusyNeedsBothCallsAndAShortageOfCPU(t *testing.T) {
 			s := new(scheduler)
 			g := New(s)
 			work(g, s, 2*time.Second, c.delay, c.calls)
-			if g.Busy() != c.busy || (g.Delay()-c.delay).Abs() > c.delay/100 {
-				t.Errorf("%s: busy %v with a delay of %s", name, g.Busy(), g.Delay())
+			if g.Busy() != c.busy {
+				t.Errorf("%s: busy %v", name, !c.busy)
 			}
 			if work(g, s, 100*time.Millisecond, c.delay, 0); g.Busy() {
 				t.Errorf("%s: busy although the calls have ended", name)
@@ -63,8 +63,8 @@ func TestGauge_ForgetsALoadThatNobodyAskedAbout(t *testing.T) {
 			g.Called()
 		}
 		time.Sleep(time.Second)
-		if g.Busy() || g.Delay() != 0 {
-			t.Errorf("busy %v with a delay of %s", g.Busy(), g.Delay())
+		if g.Busy() {
+			t.Error("still busy")
 		}
 	})
 }
@@ -77,5 +77,11 @@ func TestRuntime_CountsWaits(t *testing.T) {
 	}
 	if laterCount, laterTotal := r.Waits(); laterCount <= count || laterTotal < total {
 		t.Errorf("%d waits of %s, then %d of %s", count, total, laterCount, laterTotal)
+	}
+}
+
+func TestSocketDelay_GoesThroughThePoller(t *testing.T) {
+	if d := SocketDelay(); d <= 0 && runtime.GOOS == "linux" {
+		t.Errorf("no delay was measured: %s", d)
 	}
 }

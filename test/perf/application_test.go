@@ -16,13 +16,15 @@ const (
 	fullList = 1<<replicas - 1
 	// backOff times the failed attempts, at most maxBackOff, is the pause before the next one.
 	backOff, maxBackOff = 100 * time.Millisecond, 5 * time.Second
+	// redoEvery is the pause before failed registrations and subscriptions are repeated.
+	redoEvery = 3 * time.Second
 	// healthTries is how many health checks in a row must fail before an application moves.
 	healthTries = 3
 	away        = -1
 )
 
 // application is one client that behaves like the Java SDK 2.x: it registers an instance, subscribes
-// to the ten services after its own, and does both again on the next node when something fails.
+// to the ten services after its own, and does both again on the next node when its connection fails.
 type application struct {
 	fleet  *applications
 	number int
@@ -71,12 +73,17 @@ func (a *application) connect(addr string) (*grpcclient.Light, error) {
 		a.fleet.attempts.count(err)
 		return nil, err
 	}
-	if err := a.redo(c); err != nil {
-		a.fleet.calls.count(err)
-		c.Close()
-		return nil, err
+	for {
+		err := a.redo(c)
+		if err == nil {
+			return c, nil
+		}
+		// After a failed call the SDK keeps a connection that passes a health check.
+		if a.fleet.calls.count(err); !a.healthy(c) || !sleep(a.fleet.stopped, redoEvery) {
+			c.Close()
+			return nil, err
+		}
 	}
-	return c, nil
 }
 
 func (a *application) redo(c *grpcclient.Light) error {

@@ -9,11 +9,6 @@ import (
 const (
 	// acceptBurst is how many connections come in at once before the pace counts.
 	acceptBurst = 128
-	// perDelay is how many connections come in during the time that a call waits. The more
-	// come in, the longer that wait gets, so the pace settles at what the node can serve.
-	perDelay = 2
-	// longestGap keeps an overloaded node admitting 50 connections a second.
-	longestGap = 20 * time.Millisecond
 	// maxWait is how long a connection waits for its turn. The SDKs give up after 3 s, and setting up a
 	// connection that its client is about to abandon would take the turn of another.
 	maxWait = 2 * time.Second
@@ -27,20 +22,25 @@ type Load interface{ Delay() time.Duration }
 
 // admission decides when the connections that have arrived are served.
 type admission struct {
-	load   Load          // may be nil
-	gap    time.Duration // between two connections on a node with time to spare
-	free   time.Time     // when the pace is used up to; Accept's alone
+	load   Load // may be nil
+	pace   pace
+	free   time.Time // when the pace is used up to; Accept's alone
 	stopCh chan struct{}
 
 	turnedAway atomic.Uint64
 	held       atomic.Pointer[time.Time] // when a connection was last held back
 }
 
-// admit waits for the turn of a connection. It reports false if that comes too late, and an error if the
+// admit waits for the turn of a connection, behind which others wait. It reports false if that comes too late, and an error if the
 // listener is closed meanwhile.
-func (a *admission) admit(arrived time.Time) (bool, error) {
-	gap, now := a.presentGap(), time.Now()
-	if burst := now.Add(-acceptBurst * a.gap); a.free.Before(burst) {
+func (a *admission) admit(arrived time.Time, others int) (bool, error) {
+	var delay time.Duration
+	if a.load != nil {
+		delay = a.load.Delay()
+	}
+	now := time.Now()
+	gap := a.pace.gap(now, others, delay)
+	if burst := now.Add(-acceptBurst * a.pace.shortest); a.free.Before(burst) {
 		a.free = burst
 	}
 	turn, latest := a.free.Add(gap), arrived.Add(maxWait)
@@ -63,13 +63,6 @@ func (a *admission) admit(arrived time.Time) (bool, error) {
 		a.turnedAway.Add(1)
 	}
 	return inTime, nil
-}
-
-func (a *admission) presentGap() time.Duration {
-	if a.load == nil {
-		return a.gap
-	}
-	return max(a.gap, min(a.load.Delay()/perDelay, longestGap))
 }
 
 // HoldsBack reports whether clients have lately had to wait so long that they may not have registered yet.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,7 +42,7 @@ func Listen(l net.Listener, max int, perSecond float64) *Listener {
 func ListenUnderLoad(l net.Listener, most int, perSecond float64, load Load) *Listener {
 	return &Listener{
 		Listener: l, max: int64(most), arrived: make(chan *Socket, min(max(most, 0), maxWaiting)), failed: make(chan error),
-		admission: admission{load: load, gap: time.Duration(float64(time.Second) / perSecond), stopCh: make(chan struct{})},
+		admission: admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond), cores: runtime.GOMAXPROCS(0)}, stopCh: make(chan struct{})},
 	}
 }
 
@@ -51,7 +52,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 	for {
 		select {
 		case s := <-l.arrived:
-			admitted, err := l.admission.admit(s.arrived)
+			admitted, err := l.admission.admit(s.arrived, len(l.arrived))
 			if admitted {
 				return s, nil
 			}

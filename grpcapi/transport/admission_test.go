@@ -59,25 +59,22 @@ func (s *storm) after(d time.Duration) {
 
 func TestAdmission_PaceFollowsTheLoad(t *testing.T) {
 	for name, c := range map[string]struct {
-		load      Load
-		perSecond int64
+		load        Load
+		burst, more int64
 	}{
-		"no gauge":   {nil, 1000},
-		"idle":       {fixedDelay(50 * time.Microsecond), 1000},
-		"busy":       {fixedDelay(4 * time.Millisecond), 500},
-		"overloaded": {fixedDelay(time.Second), 50},
+		"no gauge":   {nil, 100, 0},
+		"idle":       {fixedDelay(50 * time.Microsecond), 100, 0},
+		"busy":       {fixedDelay(8 * time.Millisecond), 32, 25},
+		"overloaded": {fixedDelay(time.Second), 6, 5},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := newStorm(t, 1500, 1000, c.load)
+				s := newStorm(t, 100, 1000, c.load)
 				s.after(0)
 				burst := s.admitted.Load()
-				if want := acceptBurst * c.perSecond / 1000; burst != want {
-					t.Errorf("%d came in at once, want %d", burst, want)
-				}
-				s.after(time.Second)
-				if got := s.admitted.Load() - burst; got != c.perSecond {
-					t.Errorf("%d came in during a second, want %d", got, c.perSecond)
+				s.after(100 * time.Millisecond)
+				if more := s.admitted.Load() - burst; burst != c.burst || more != c.more {
+					t.Errorf("%d came in at once and %d in 100 ms, want %d and %d", burst, more, c.burst, c.more)
 				}
 			})
 		})

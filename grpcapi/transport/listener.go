@@ -8,8 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/rollcall-io/rollcall/internal/quickio"
 )
 
 // Listener hands out at most max connections at a time and closes the rest at once. When a node dies, its
@@ -86,7 +84,7 @@ func (l *Listener) receive() {
 			_ = c.Close() // nothing was written to it
 			continue
 		}
-		s := &Socket{Conn: quickio.Wrap(c), arrived: time.Now(), open: &l.open, dropped: &l.dropped}
+		s := &Socket{Conn: c, arrived: time.Now(), open: &l.open, dropped: &l.dropped}
 		select {
 		case l.arrived <- s:
 		case <-l.admission.stopCh:

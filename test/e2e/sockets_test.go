@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -12,7 +11,7 @@ import (
 func TestSockets_RawAndPlainServeTheSameLists(t *testing.T) {
 	t.Parallel()
 	for _, flag := range []string{"--plain-sockets=false", "--plain-sockets=true"} {
-		node := nodes.Start(t, binary, 1, flag).Nodes()[0]
+		node := startWithGRPC(t, 1, flag).Nodes()[0]
 		ips := make([]string, 500)
 		for i := range ips {
 			ips[i] = fmt.Sprintf("127.1.%d.%d", i/250, 1+i%250)

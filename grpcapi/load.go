@@ -14,6 +14,8 @@ const (
 	// heldWrite is the delay that a write stands for while it waits for its commit. During an election the node
 	// is idle, but all clients that it lets in go on to subscribe at the same moment.
 	heldWrite = 200 * time.Microsecond
+	// maxHeldWrites keeps a node without a majority, or with a slow disk, open to clients that come to read.
+	maxHeldWrites = 50
 )
 
 // goesFirst reports whether a busy node postpones pushes for a type of call. Health checks do not count,
@@ -32,5 +34,5 @@ func (d *callDelay) Delay() time.Duration {
 	if time.Since(d.measured) >= measureEvery {
 		d.sockets, d.measured = busy.SocketDelay(), time.Now()
 	}
-	return max(d.sockets, time.Duration(d.sessions.Held())*heldWrite)
+	return max(d.sockets, time.Duration(min(d.sessions.Held(), maxHeldWrites))*heldWrite)
 }

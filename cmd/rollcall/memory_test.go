@@ -97,9 +97,14 @@ func TestPaceCollector(t *testing.T) {
 		held := make([]byte, 2*maxAllowance)
 		runtime.GC()
 		debug.SetGCPercent(100)
-		if !pace(func() bool { runtime.Gosched(); return gcPercent() == 100 }) {
-			t.Error("a large heap strays from Go's own rule")
-		}
+		until := time.Now().Add(3 * paceEvery)
+		pace(func() bool {
+			garbage = make([]byte, 8<<20)
+			if p := gcPercent(); p != 100 {
+				t.Errorf("a large heap under load has %d %%, not Go's own rule", p)
+			}
+			return t.Failed() || time.Now().After(until)
+		})
 		runtime.KeepAlive(held)
 	})
 	t.Run("set by the operator", func(t *testing.T) {

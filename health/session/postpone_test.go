@@ -57,3 +57,36 @@ func TestPostpone_EndsAfterAMinute(t *testing.T) {
 		within(t, "sessions of the dead, less a minute,", w.goneAfter(n2, time.Hour)-time.Minute, time.Second)
 	})
 }
+
+func TestPostpone_OutlastsRenewalsThatFail(t *testing.T) {
+	for _, leader := range []string{"", "n3"} {
+		inWorld(t, func(w *world, _, n2, _ *node) {
+			w.publish(n2, 1)
+			w.crowded()
+			time.Sleep(5 * time.Second)
+			w.die(n2)
+			for _, next := range []string{"n3", "n1", "n3", "n1"} { // which uses up the grace of new leaders
+				time.Sleep(10 * time.Second)
+				w.elect(next)
+			}
+			time.Sleep(5 * time.Second)
+			w.with(func() { w.nodes["n4"].cut = true })
+			if leader != "" {
+				w.elect(leader)
+			}
+			if time.Sleep(6 * time.Second); w.left(n2) != 1 {
+				t.Errorf("new leader %q: the session was closed while the busy node's renewals failed", leader)
+			}
+		})
+	}
+}
+
+func TestPostpone_DoesNotAddToTheGraceOfASlowSDK(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		id, d := w.publish(n2, 1)[0], w.crowded()
+		w.with(func() { w.sessions[id].Agent, n2.exceptions = "Nacos-Python-Client:v2", []string{id} })
+		time.Sleep(50 * time.Second)
+		d.Store(false)
+		within(t, "the session, less its extra grace,", 50*time.Second+w.goneAfter(n2, time.Hour)-SlowReconnectGrace, 2*time.Second)
+	})
+}

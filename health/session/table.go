@@ -223,8 +223,8 @@ func (t *table) pastTTL(key start, at time.Duration) time.Duration {
 	return 0
 }
 
-// overdue is which of ids are still excepted and due at lease time at.
-func (t *table) overdue(key start, ids []string, at time.Duration) []string {
+// overdue is which of ids are still excepted and due at lease time at, with extra time beyond the TTL.
+func (t *table) overdue(key start, ids []string, at, extra time.Duration) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e := t.entries[key]
@@ -233,7 +233,7 @@ func (t *table) overdue(key start, ids []string, at time.Duration) []string {
 	}
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
 		since, listed := e.excepted[id]
-		return !listed || at-since <= t.lifetime(at)
+		return !listed || at-since <= max(t.lifetime(at), t.ttl+extra)
 	})
 }
 

@@ -242,7 +242,7 @@ func (s *Schedule) delivered(t *Topic, was *registry.Service, started time.Time,
 	case t.dirty:
 		s.enqueue(t, t.pace.Due(now))
 	case moved:
-		s.mark(t, now, false) // the task that is on its way says whether it is urgent
+		s.mark(t, now, true)
 	default:
 		s.forget(t)
 	}

@@ -8,7 +8,6 @@ import (
 	"math"
 	"os"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,12 +16,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/loadgen"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 )
-
-// grpcFleet is the default size of a gRPC load, where each instance takes a socket.
-const grpcFleet = 1000
-
-// comparedFleet is the default limit of registrations in one turn of a comparison.
-const comparedFleet = 60_000
 
 const benchHelp = `Put load on a running cluster and report rates and latencies.
 
@@ -44,8 +37,8 @@ fleet        starts --apps applications at any server that speaks Nacos 2, --con
              subscribes to ten other services; ends when all hold the full lists of those, and
              fails if some do not within --wait after the last start
 compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
-             any server that speaks Nacos, in --turns of --duration, and then starts the fleet
-             on each as often; reports medians and ratios
+             any server that speaks Nacos, in --turns of --duration; reports medians and ratios;
+             with --apps it then starts the fleet on each as often
 configs      measures the configuration service of any server that speaks Nacos, over HTTP and
              gRPC with contents of 1 KiB: publishes and reads a second; stale reads on another
              node after --samples publishes; the time from a publish to a listener on another
@@ -77,7 +70,7 @@ func newBench() *cobra.Command {
 	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; unless it is set gRPC loads take 1000, compare 60000")
 	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between beats (live) or health checks (grpc-idle)")
 	f.IntVar(&o.Rate, "rate", 100, "changes a second (grpc)")
-	f.IntVar(&o.Apps, "apps", 2000, "applications, a multiple of 10 from 110 (fleet, compare); 0 leaves the fleet out of compare")
+	f.IntVar(&o.Apps, "apps", 2000, "applications, a multiple of 10 from 110 (fleet); compare starts a fleet only if this is set")
 	f.DurationVar(&o.Wait, "wait", 30*time.Second, "how long applications may lack their lists after the last start (fleet, compare)")
 	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare, configs)")
 	f.StringSliceVar(&o.Peer.GRPCAddrs, "peer-grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
@@ -88,12 +81,7 @@ func newBench() *cobra.Command {
 		"account `name`, its password in ROLLCALL_PASSWORD (ROLLCALL_USER)")
 	return cli.Local(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		o.Op, o.Prefix, o.Password = args[0], "bench-"+strconv.Itoa(os.Getpid()), os.Getenv("ROLLCALL_PASSWORD")
-		if strings.HasPrefix(o.Op, loadgen.OpGRPC) && !f.Changed("instances") {
-			o.Instances = grpcFleet
-		}
-		if o.Op == loadgen.OpCompare && !f.Changed("instances") {
-			o.Instances = comparedFleet
-		}
+		o.SetDefaults(f.Changed)
 		if err := o.Validate(); err != nil {
 			return cli.Usagef("%w", err)
 		}

@@ -161,7 +161,11 @@ func rateOf(ctx context.Context, o Options, load func(*run, context.Context) (ta
 
 // settle repeats a check until it passes: other servers spread a write some time after their response.
 func settle(ctx context.Context, check func() error) error {
-	for end := time.Now().Add(settleTimeout); ; {
+	return settleWithin(ctx, settleTimeout, check)
+}
+
+func settleWithin(ctx context.Context, limit time.Duration, check func() error) error {
+	for end := time.Now().Add(limit); ; {
 		err := check()
 		if err == nil || time.Now().After(end) || !sleepUntil(ctx, time.Now().Add(20*time.Millisecond)) {
 			return err

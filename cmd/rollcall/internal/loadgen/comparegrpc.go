@@ -28,16 +28,7 @@ func (c connections) close() {
 
 // connect opens a connection with the fleet's account, and returns when the server takes its calls.
 func (f *fleet) connect(ctx context.Context, o simclient.Options) (*simclient.Client, error) {
-	o.Token, o.Timeout = f.token, answerTimeout
-	c, err := simclient.Dial(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	if err = settle(ctx, func() error { return c.HealthCheck(ctx) }); err != nil { // the set-up has no response
-		c.Close()
-		return nil, err
-	}
-	return c, nil
+	return f.dial(ctx, ctx, o, awaitSetUp)
 }
 
 // dial opens n connections. pushed, unless nil, gets the lists of each.

@@ -21,6 +21,8 @@ type fleet struct {
 	opts   Options
 	client *http.Client
 	token  string // of the login, if there was one
+
+	redials redials
 }
 
 func newFleet(o Options) *fleet {
@@ -182,23 +184,44 @@ func (f *fleet) index(ctx context.Context) (uint64, error) {
 func (f *fleet) missing(ctx context.Context, node int) (int, error) {
 	missing := 0
 	for first := 0; first < f.opts.Instances; first += instancesPerService {
-		_, body, _, err := f.call(ctx, http.MethodGet, node, "/instance/list?healthyOnly=true&serviceName="+f.service(first))
+		healthy, err := f.healthy(ctx, node, f.service(first))
 		if err != nil {
 			return 0, err
-		}
-		var list struct{ Hosts []struct{ Healthy bool } }
-		if err := json.Unmarshal([]byte(body), &list); err != nil {
-			return 0, fmt.Errorf("list of %s: %w", f.service(first), err)
-		}
-		healthy := 0
-		for _, h := range list.Hosts {
-			if h.Healthy {
-				healthy++
-			}
 		}
 		missing += min(instancesPerService, f.opts.Instances-first) - healthy
 	}
 	return missing, nil
+}
+
+// healthy is how many healthy instances a node lists in a service.
+func (f *fleet) healthy(ctx context.Context, node int, service string) (n int, err error) {
+	status, body, _, err := f.call(ctx, http.MethodGet, node, "/instance/list?healthyOnly=true&serviceName="+service)
+	if err != nil {
+		return 0, err
+	}
+	if status != http.StatusOK {
+		if saysUnknown(body, service) {
+			return 0, nil
+		}
+		return 0, fmt.Errorf("list of %s: %s answered %d %.120s", service, f.opts.Addrs[node], status, body)
+	}
+	var list struct{ Hosts []struct{ Healthy bool } }
+	if err := json.Unmarshal([]byte(body), &list); err != nil {
+		return 0, fmt.Errorf("list of %s: %w", service, err)
+	}
+	for _, h := range list.Hosts {
+		if h.Healthy {
+			n++
+		}
+	}
+	return n, nil
+}
+
+// saysUnknown recognizes the error that a server may send in place of an empty list. The status
+// does not tell, since a wrong path gets 404 too.
+func saysUnknown(body, service string) bool {
+	text := strings.ToLower(body)
+	return strings.Contains(body, service) && (strings.Contains(text, "not found") || strings.Contains(text, "not exist"))
 }
 
 // worstMissing is the highest count of missing over all nodes.

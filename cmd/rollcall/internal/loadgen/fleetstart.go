@@ -20,6 +20,8 @@ const (
 	minApps = (1 + subscriptionsPerApp) * instancesPerService
 	// spareFiles are what the process may have open besides the applications' sockets.
 	spareFiles = 64
+	// removalTimeout exceeds the 30 s after which a session expires if its close was lost.
+	removalTimeout = 45 * time.Second
 )
 
 // FleetReport is what a fleet start saw.
@@ -97,7 +99,7 @@ func startFleet(ctx context.Context, o Options, progress io.Writer) (FleetReport
 	report, err := f.startAll(ctx)
 	f.clients.close()
 	if err == nil {
-		err = f.awaitRemoval(ctx)
+		err = f.awaitRemoval(ctx, &report)
 	}
 	if ctx.Err() != nil {
 		return FleetReport{}, fmt.Errorf("the run was cut off: %w", context.Cause(ctx))
@@ -164,18 +166,22 @@ func (f *fleetStart) start(ctx context.Context, app int) error {
 }
 
 // awaitRemoval returns when no node lists an instance of the fleet, so that the next run has the
-// server to itself.
-func (f *fleetStart) awaitRemoval(ctx context.Context) error {
-	return settle(ctx, func() error {
+// server to itself. A failure also goes into the report.
+func (f *fleetStart) awaitRemoval(ctx context.Context, report *FleetReport) error {
+	err := settleWithin(ctx, removalTimeout, func() error {
 		for node, addr := range f.opts.Addrs {
 			missing, err := f.fleet.missing(ctx, node)
 			if err != nil {
 				return fmt.Errorf("check that the instances are gone: %w", err)
 			}
 			if left := f.opts.Apps - missing; left > 0 {
-				return fmt.Errorf("%s still lists %d instances %s after their connections closed", addr, left, settleTimeout)
+				return fmt.Errorf("%s still lists %d instances %s after their connections closed", addr, left, removalTimeout)
 			}
 		}
 		return nil
 	})
+	if err != nil {
+		report.FirstFailure = err.Error()
+	}
+	return err
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
@@ -65,6 +66,26 @@ func TestFleet_SaysWhyItCannotStart(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) || r.Done != 0 {
 			t.Errorf("%+v, %v; want %q", r, err, want)
 		}
+	}
+}
+
+// The clock is synctest's, so the times are exact.
+func TestFleet_WaitsForSessionsToExpireAndReportsWhatStays(t *testing.T) {
+	for stays, fails := range map[time.Duration]bool{40 * time.Second: false, 50 * time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			fleet := cannedFleet(func() (int, string) {
+				if time.Since(began) < stays {
+					return http.StatusOK, `{"hosts":[{"healthy":true}]}`
+				}
+				return http.StatusOK, `{"hosts":[]}`
+			})
+			var r FleetReport
+			err := (&fleetStart{run: &run{opts: fleet.opts, fleet: fleet}}).awaitRemoval(t.Context(), &r)
+			if (err != nil) != fails || strings.Contains(r.FirstFailure, "still lists 1 instances") != fails {
+				t.Errorf("an instance stays for %s: %v, first failure %q", stays, err, r.FirstFailure)
+			}
+		})
 	}
 }
 

@@ -85,14 +85,14 @@ func (g *grpcRun) register(ctx context.Context) (Report, error) {
 }
 
 func (g *grpcRun) connect(ctx context.Context, i, _ int) (err error) {
-	g.clients[i], err = simclient.Dial(ctx, simclient.Options{
-		Addr: g.addrs[i%len(g.addrs)], Token: g.fleet.token, Timeout: answerTimeout,
+	g.clients[i], err = g.fleet.dial(ctx, ctx, simclient.Options{
+		Addr:   g.addrs[i%len(g.addrs)],
 		Pushed: func(hosts []simclient.Instance) { g.pushes.received(i, hosts) },
+	}, func(ctx context.Context, c *simclient.Client) error {
+		g.clients[i] = c
+		return g.publish(ctx, i, nil)
 	})
-	if err != nil {
-		return err
-	}
-	return g.publish(ctx, i, nil)
+	return err
 }
 
 func (g *grpcRun) publish(ctx context.Context, i int, metadata map[string]string) error {

@@ -120,12 +120,13 @@ func (t tally) err() error {
 }
 
 // percentiles sorts latencies and returns median, 99th percentile and maximum in milliseconds.
+// Unlike rank, it takes the lower of two neighbours; figures of different releases must be comparable.
 func percentiles(latencies []time.Duration) (p50, p99, most float64) {
 	if len(latencies) == 0 {
 		return 0, 0, 0
 	}
 	slices.Sort(latencies)
-	at := func(q float64) float64 { return rank(latencies, q).Seconds() * 1000 }
+	at := func(q float64) float64 { return latencies[int(q*float64(len(latencies)-1))].Seconds() * 1000 }
 	return at(0.50), at(0.99), at(1)
 }
 

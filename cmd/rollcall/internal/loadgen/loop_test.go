@@ -67,10 +67,10 @@ func TestLoop_EndsAndTimesAsDescribed(t *testing.T) {
 
 func TestPercentiles_RankUnsortedLatencies(t *testing.T) {
 	var latencies []time.Duration
-	for i := 200; i >= 0; i-- {
+	for i := 100; i > 0; i-- {
 		latencies = append(latencies, time.Duration(i)*time.Second)
 	}
-	if p50, p99, most := percentiles(latencies); p50 != 100_000 || p99 != 198_000 || most != 200_000 {
+	if p50, p99, most := percentiles(latencies); p50 != 50_000 || p99 != 99_000 || most != 100_000 {
 		t.Errorf("p50 %v, p99 %v, max %v", p50, p99, most)
 	}
 }

@@ -47,6 +47,8 @@ func (f *failures) count(err error) {
 	}
 }
 
+func (f *failures) total() int { return int(f.timedOut.Load() + f.refused.Load() + f.broken.Load()) }
+
 // drain describes the counts and sets them to 0.
 func (f *failures) drain() string {
 	text := fmt.Sprintf("%d timed out, %d got an error response, %d lost or found no connection", f.timedOut.Swap(0), f.refused.Swap(0), f.broken.Swap(0))

@@ -237,9 +237,9 @@ func (f *clientFleet) memory() (live, resident float64) {
 
 // cpuRate returns the cores that all nodes use while work runs.
 func (f *clientFleet) cpuRate(work func()) float64 {
-	before, began := f.sum(cpuTime), time.Now()
+	before, began := f.cpuSeconds(f.Nodes()), time.Now()
 	work()
-	return (f.sum(cpuTime) - before) / time.Since(began).Seconds()
+	return (f.cpuSeconds(f.Nodes()) - before) / time.Since(began).Seconds()
 }
 
 // collect has the node with that debug address collect its garbage.

@@ -46,21 +46,26 @@ func (f *clientFleet) term(of []*nodes.Node) (highest int) {
 	return highest
 }
 
+// cpuSeconds is the CPU time that nodes have used.
+func (f *clientFleet) cpuSeconds(of []*nodes.Node) (sum float64) {
+	for _, n := range of {
+		used, err := n.CPU()
+		if err != nil {
+			f.b.Fatalf("CPU time of %s: %v", n.ID, err)
+		}
+		sum += used.Seconds()
+	}
+	return sum
+}
+
 // meterCPU returns a function that describes the CPU time that nodes and this process have used since.
 func (f *clientFleet) meterCPU(of []*nodes.Node) func() string {
 	read := func() (servers, own float64) {
-		for _, n := range of {
-			used, err := n.CPU()
-			if err != nil {
-				f.b.Fatalf("CPU time of %s: %v", n.ID, err)
-			}
-			servers += used.Seconds()
-		}
 		var usage syscall.Rusage
 		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
 			f.b.Fatal(err)
 		}
-		return servers, time.Duration(usage.Utime.Nano() + usage.Stime.Nano()).Seconds()
+		return f.cpuSeconds(of), time.Duration(usage.Utime.Nano() + usage.Stime.Nano()).Seconds()
 	}
 	began := time.Now()
 	serversBefore, ownBefore := read()
@@ -116,9 +121,13 @@ func spread(all []time.Duration) string {
 	if len(all) == 0 {
 		return "no samples"
 	}
-	all = slices.Sorted(slices.Values(all))
-	ms := func(share float64) float64 { return 1000 * all[int(math.Ceil(share*float64(len(all))))-1].Seconds() }
+	ms := func(share float64) float64 { return 1000 * nearestRank(all, share).Seconds() }
 	return fmt.Sprintf("p50 %7.1f ms  p99 %7.1f ms  max %7.1f ms  (%d samples)", ms(0.5), ms(0.99), ms(1), len(all))
+}
+
+// nearestRank is the duration that a share of all do not exceed. There is at least one.
+func nearestRank(all []time.Duration, share float64) time.Duration {
+	return slices.Sorted(slices.Values(all))[int(math.Ceil(share*float64(len(all))))-1]
 }
 
 // figure prints one line of a result.

@@ -24,7 +24,7 @@ var (
 type writer func(b *testing.B, to *nodes.Node) (write func(i int) error, closeIt func())
 
 // BenchmarkSlowDisk measures writes while every disk sync of all three nodes takes longer. It fails on an
-// election, on a failed write, and if the delay does not take effect. It needs strace.
+// election, on a failed call, and if the delay does not take effect. It needs strace.
 func BenchmarkSlowDisk(b *testing.B) {
 	if *writerCount < 1 || *writeFor <= 0 {
 		b.Fatal("-writers and -write-for must be positive")
@@ -100,7 +100,10 @@ func (f *clientFleet) measureFleetStart() {
 	began := time.Now()
 	took := apps.start()
 	figure("starts of applications", "%6.0f/s  %s", float64(len(took))/time.Since(began).Seconds(), spread(took))
-	if !holdsWithin(patience, func() bool { return apps.complete(away) }) || apps.shrunk.Load() > 0 || apps.lastError.Load() != nil {
+	complete := holdsWithin(patience, func() bool { return apps.complete(away) })
+	failed := apps.calls.total()
+	mustBeZero(f.b, "calls of applications that failed", failed)
+	if !complete || failed > 0 || apps.shrunk.Load() > 0 || apps.lastError.Load() != nil {
 		apps.report()
 	}
 	stop()

@@ -12,19 +12,20 @@ import (
 
 var (
 	stormVictim = flag.String("victim", "leader", "the node that BenchmarkStorm kills: leader or follower")
-	stormWatch  = flag.Duration("watch", 40*time.Second, "how long after the kill BenchmarkStorm watches the lists at least; it should exceed the session TTL")
+	stormWatch  = flag.Duration("watch", 100*time.Second, "how long after the kill BenchmarkStorm waits at most for the dead node's sessions to expire")
 )
 
 const (
 	// calm is how long queries are measured before the kill.
 	calm = 5 * time.Second
-	// lastPushes is the time for pushes that are under way when the last client is back.
+	// lastPushes is the time for pushes that are under way when the last change is made.
 	lastPushes = 2 * time.Second
 )
 
 // BenchmarkStorm kills one of three nodes, whose clients all reconnect at once. It fails if an instance
-// leaves a list that any client holds, also when the dead node's sessions expire, or if a client does not
-// come back. The other clients keep their connections, since closing one withdraws its instances.
+// leaves a list that any client holds, also when the dead node's sessions expire, if a client does not
+// come back, or if a registration or subscription times out. The other clients keep their connections,
+// since closing one withdraws its instances.
 func BenchmarkStorm(b *testing.B) {
 	if *stormVictim != "leader" && *stormVictim != "follower" {
 		b.Fatalf("-victim %s: must be leader or follower", *stormVictim)
@@ -37,9 +38,11 @@ func BenchmarkStorm(b *testing.B) {
 	holdsWithin(patience, func() bool { return apps.complete(away) })
 	fmt.Printf("\nstart of %d clients\n", *fleetSize)
 	figure("CPU", "%s", cpu())
+	timedOut := int(apps.calls.timedOut.Load())
 	if apps.report(); b.Failed() {
 		return
 	}
+	mustBeZero(b, "calls that timed out", timedOut)
 	victim := f.Leader()
 	if *stormVictim == "follower" {
 		victim = f.Others(victim)[0]
@@ -68,11 +71,31 @@ func measureStorm(f *clientFleet, apps *applications, victim *nodes.Node) {
 	reportQueries("queries meanwhile", drainQueries())
 	figure("one client back after", "%s", spread(arrivals(displaced, killed)))
 
-	time.Sleep(max(lastPushes, time.Until(killed.Add(*stormWatch))))
+	if left := f.awaitExpiry(survivors, len(apps.all), killed.Add(*stormWatch)); left > 0 {
+		figure("sessions of the dead node", "%d have not expired; the watch does not cover their end", left)
+	} else {
+		figure("sessions of the dead node gone after", "%.0f s", time.Since(killed).Seconds())
+	}
+	time.Sleep(lastPushes)
 	reportQueries("queries afterwards", drainQueries())
 	figure("watched after the kill", "%.0f s, with %d pushes and %d new terms",
 		time.Since(killed).Seconds(), apps.pushes.Load()-pushes, f.term(survivors)-term)
+	mustBeZero(f.b, "calls that timed out", int(apps.calls.timedOut.Load()))
 	apps.report()
+}
+
+// awaitExpiry waits until nodes hold only the sessions of the live clients, and returns how many more
+// they have at the end. It polls slowly, since a scrape costs CPU.
+func (f *clientFleet) awaitExpiry(of []*nodes.Node, live int, end time.Time) int {
+	for ; ; time.Sleep(time.Second) {
+		left := 0
+		for _, n := range of {
+			left = max(left, int(total(f.b, "rollcall_fsm_sessions", n))-live)
+		}
+		if left == 0 || time.Now().After(end) {
+			return left
+		}
+	}
 }
 
 // arrivals are the times that applications took to settle again, without those that have not.

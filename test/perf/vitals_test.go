@@ -16,8 +16,8 @@ import (
 // dirSize stands for the size of the data directory among the names of metrics.
 const dirSize = "data directory"
 
-// vitals are the columns of a soak. The first five must level off; the others show the population and
-// whether the bounded structures are full.
+// vitals are the columns of a soak. It reports their slopes and does not judge them. A leak shows in
+// the first five; the others show the population and whether the bounded structures are full.
 var vitals = []struct {
 	name, metric string
 	unit         float64

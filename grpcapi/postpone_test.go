@@ -59,7 +59,7 @@ func TestPostpone_NotOnANodeWithTimeToSpare(t *testing.T) {
 	})
 }
 
-func TestPostpone_AdditionsMergeForFiveSecondsAtMost(t *testing.T) {
+func TestPostpone_AdditionsMergeForFiveSeconds(t *testing.T) {
 	onBusyNode(t, func(t *testing.T, w *world, c *grpcclient.Client, _ *load) {
 		want := []string{"10.0.0.1"}
 		for round := range 2 {

@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	// maxPostpone is the longest that a busy node keeps new instances from a subscriber.
-	maxPostpone = 5 * time.Second
+	// A busy node keeps new instances from a subscriber for postponeEach times the connections that wait,
+	// within these bounds. Otherwise the pushes of a very large fleet would again take most of its CPU.
+	postponeEach, minPostpone, maxPostpone = 5 * time.Millisecond, 5 * time.Second, 10 * time.Second
 	// calmPoll is how soon postponed pushes leave once the node has time for them.
 	calmPoll = 10 * time.Millisecond
 )
@@ -19,8 +20,8 @@ const (
 // Load tells whether this node should serve calls before pushes that can wait. It does not block.
 type Load interface{ Busy() bool }
 
-// postponed are the connections that have pushes to make when the node has time, with the latest time
-// for each. All of a connection's leave together, so that they share a write.
+// postponed are the connections that have pushes to make when the node has time, with since when
+// each waits. All of a connection's leave together, so that they share a write.
 type postponed struct {
 	load   Load
 	wakeCh chan struct{} // holds one
@@ -63,8 +64,8 @@ func (c *Conn) resume() {
 func (p *postponed) add(c *Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	latest, _ := p.conns.Put(c)
-	*latest = time.Now().Add(maxPostpone)
+	since, _ := p.conns.Put(c)
+	*since = time.Now()
 	if p.conns.Len() == 1 {
 		select {
 		case p.wakeCh <- struct{}{}:
@@ -104,11 +105,12 @@ func (p *postponed) run(ctx context.Context) {
 func (p *postponed) next(busy bool) (*Conn, time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c, latest, found := p.conns.Peek()
+	c, since, found := p.conns.Peek()
 	if !found {
 		return nil, time.Hour
 	}
-	if wait := time.Until(latest); busy && wait > 0 {
+	longest := min(max(time.Duration(p.conns.Len())*postponeEach, minPostpone), maxPostpone)
+	if wait := longest - time.Since(since); busy && wait > 0 {
 		return nil, min(wait, calmPoll)
 	}
 	p.conns.Pop()

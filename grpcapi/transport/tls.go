@@ -19,7 +19,6 @@ type sniffing struct {
 	certs  *tlsconf.Certificates // nil: plain text only
 	strict bool
 	hints  *proxyhint.Log
-	conns  ConnWatcher // may be nil
 }
 
 var errPlain = errors.New("plain text on a port that takes TLS only")
@@ -30,9 +29,6 @@ func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo,
 	conn, info, err := s.handshake(raw)
 	if socket, ok := raw.(*Socket); ok && err == nil {
 		conn = newMetered(conn, socket, s.hints.GRPCOpening())
-		if s.conns != nil {
-			conn = &watched{Conn: conn, socket: socket, watcher: s.conns}
-		}
 	}
 	return conn, info, err
 }

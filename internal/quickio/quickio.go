@@ -6,23 +6,11 @@ package quickio
 
 import "net"
 
-// Listen is net.Listen, whose TCP connections have cheaper reads and writes on Linux.
+// Wrap returns a TCP connection with cheaper reads and writes on Linux, and any other connection as it is.
 // Under the race detector it changes nothing: only package syscall tells it that a write precedes its read.
-func Listen(network, address string) (net.Listener, error) {
-	l, err := net.Listen(network, address)
-	if err != nil || raceDetector {
-		return l, err
+func Wrap(c net.Conn) net.Conn {
+	if raceDetector {
+		return c
 	}
-	return listener{l}, nil
-}
-
-type listener struct{ net.Listener }
-
-// Accept is net.Listener.Accept.
-func (l listener) Accept() (net.Conn, error) {
-	c, err := l.Listener.Accept()
-	if err != nil {
-		return nil, err
-	}
-	return wrap(c), nil
+	return wrap(c)
 }

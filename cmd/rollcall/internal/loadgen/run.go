@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -17,8 +19,56 @@ type run struct {
 	fleet    *fleet
 	progress io.Writer
 
-	done       atomic.Int64 // requests of the present loop that have ended
+	next       atomic.Int64 // number of the next request
+	done       atomic.Int64
 	registered atomic.Int64 // instances that may be there
+
+	mu        sync.Mutex
+	latencies []time.Duration
+	failed    int
+	first     error
+}
+
+// each sends n requests, or as many as fit until ctx ends when n is 0, over all
+// connections at once. A failed one is counted and the worker goes on.
+func (r *run) each(ctx context.Context, n int, send func(ctx context.Context, i, node int) error) {
+	r.next.Store(0)
+	var workers sync.WaitGroup
+	for w := range r.opts.Conns {
+		workers.Go(func() {
+			var mine []time.Duration
+			for ctx.Err() == nil {
+				i := int(r.next.Add(1)) - 1
+				if n > 0 && i >= n {
+					break
+				}
+				began := time.Now()
+				err := send(ctx, i, w)
+				if ctx.Err() != nil {
+					break // cut off by the end, not by the server
+				}
+				r.note(err)
+				mine = append(mine, time.Since(began))
+			}
+			r.mu.Lock()
+			r.latencies = append(r.latencies, mine...)
+			r.mu.Unlock()
+		})
+	}
+	workers.Wait()
+}
+
+func (r *run) note(err error) {
+	r.done.Add(1)
+	if err == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.failed++
+	if r.first == nil {
+		r.first = err
+	}
 }
 
 // prepare registers the instances that the measurement works on.
@@ -26,18 +76,19 @@ func (r *run) prepare(ctx context.Context) error {
 	stop := r.report("registering")
 	defer stop()
 	r.registered.Store(int64(r.opts.Instances))
-	t := r.each(ctx, r.opts.Instances, func(ctx context.Context, i, node int) error { return r.fleet.do(ctx, "register", i, node) })
-	if t.first != nil {
-		return fmt.Errorf("register the instances (%d of %d failed): %w", t.failed, r.opts.Instances, t.first)
+	r.each(ctx, r.opts.Instances, func(ctx context.Context, i, node int) error { return r.fleet.do(ctx, "register", i, node) })
+	if r.first != nil {
+		return fmt.Errorf("register the instances (%d of %d failed): %w", r.failed, r.opts.Instances, r.first)
 	}
+	r.latencies = nil
 	return ctx.Err()
 }
 
 func (r *run) measure(ctx context.Context) (Report, error) {
 	if r.opts.Op != "live" {
-		return r.timed(ctx, r.opts.Op, func() tally { return r.full(ctx) })
+		return r.timed(ctx, r.opts.Op, func() { r.full(ctx) })
 	}
-	report, err := r.timed(ctx, r.opts.Op, func() tally { return r.live(ctx) })
+	report, err := r.timed(ctx, r.opts.Op, func() { r.live(ctx) })
 	if err == nil {
 		report.Unhealthy, err = r.fleet.worstMissing(ctx)
 	}
@@ -45,20 +96,23 @@ func (r *run) measure(ctx context.Context) (Report, error) {
 }
 
 // timed runs work, shows its progress under name, and sums up its requests.
-func (r *run) timed(ctx context.Context, name string, work func() tally) (Report, error) {
+func (r *run) timed(ctx context.Context, name string, work func()) (Report, error) {
 	before, err := r.fleet.index(ctx)
 	if err != nil {
 		return Report{}, err
 	}
 	metrics := r.fleet.scrape(ctx)
+	r.done.Store(0)
 	stop := r.report(name)
-	t := work()
+	began := time.Now()
+	work()
+	took := time.Since(began)
 	stop()
 	after, err := r.fleet.index(ctx)
 	if err != nil {
 		return Report{}, err
 	}
-	report := r.summary(t)
+	report := r.summary(took)
 	report.IndexGrowth = after - before
 	if r.opts.Op == "register" {
 		report.Writes = breakdown(metrics, r.fleet.scrape(ctx), len(r.opts.Addrs))
@@ -67,14 +121,14 @@ func (r *run) timed(ctx context.Context, name string, work func() tally) (Report
 }
 
 // full sends as fast as the connections allow.
-func (r *run) full(ctx context.Context) tally {
+func (r *run) full(ctx context.Context) {
 	bounded, cancel := context.WithTimeout(ctx, r.opts.Duration)
 	defer cancel()
 	n, modulo := 0, r.opts.Instances
 	if r.opts.Op == "register" {
 		n, modulo = r.opts.Instances, r.opts.Instances
 	}
-	return r.each(bounded, n, func(ctx context.Context, i, node int) error {
+	r.each(bounded, n, func(ctx context.Context, i, node int) error {
 		if r.opts.Op == "register" {
 			r.registered.Add(1) // each sends every number that it draws
 		}
@@ -83,31 +137,52 @@ func (r *run) full(ctx context.Context) tally {
 }
 
 // live lets every instance beat once an interval, evenly spread.
-func (r *run) live(ctx context.Context) tally {
+func (r *run) live(ctx context.Context) {
 	rounds := int(r.opts.Duration / r.opts.Interval)
-	t := r.drive(ctx, loop{
-		workers: r.opts.Conns, n: max(1, rounds) * r.opts.Instances,
-		due: func(i int) time.Duration {
-			return time.Duration(float64(r.opts.Interval) * float64(i) / float64(r.opts.Instances))
-		},
-		send: func(ctx context.Context, i, node int) error {
-			return r.fleet.do(ctx, "live", i%r.opts.Instances, node+i)
-		},
+	began := time.Now()
+	r.each(ctx, max(1, rounds)*r.opts.Instances, func(ctx context.Context, i, node int) error {
+		due := began.Add(time.Duration(float64(r.opts.Interval) * float64(i) / float64(r.opts.Instances)))
+		if !sleepUntil(ctx, due) {
+			return nil
+		}
+		return r.fleet.do(ctx, "live", i%r.opts.Instances, node+i)
 	})
-	t.latencies = nil // this load reports none
-	return t
 }
 
-func (r *run) summary(t tally) Report {
+func (r *run) summary(took time.Duration) Report {
 	report := Report{
 		Op: r.opts.Op, Nodes: len(r.opts.Addrs), Conns: r.opts.Conns, Instances: r.opts.Instances,
-		Seconds: t.took.Seconds(), Done: t.done, Failed: t.failed, PerSecond: t.perSecond(),
+		Seconds: took.Seconds(), Done: len(r.latencies) - r.failed, Failed: r.failed,
 	}
-	if t.first != nil {
-		report.FirstFailure = t.first.Error()
+	report.PerSecond = float64(report.Done) / took.Seconds()
+	if r.first != nil {
+		report.FirstFailure = r.first.Error()
 	}
-	report.P50Ms, report.P99Ms, report.MaxMs = percentiles(t.latencies)
+	if r.opts.Op == "live" {
+		return report // its requests wait for their turn: their times say nothing
+	}
+	report.P50Ms, report.P99Ms, report.MaxMs = percentiles(r.latencies)
 	return report
+}
+
+// percentiles sorts latencies and returns median, 99th percentile and maximum in milliseconds.
+func percentiles(latencies []time.Duration) (p50, p99, most float64) {
+	if len(latencies) == 0 {
+		return 0, 0, 0
+	}
+	slices.Sort(latencies)
+	at := func(q float64) float64 { return latencies[int(q*float64(len(latencies)-1))].Seconds() * 1000 }
+	return at(0.50), at(0.99), at(1)
+}
+
+// sleepUntil is false when ctx ends before that time.
+func sleepUntil(ctx context.Context, due time.Time) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(time.Until(due)):
+		return true
+	}
 }
 
 // cleanUp removes what the run registered, also when the run was cut off.
@@ -119,9 +194,10 @@ func (r *run) cleanUp() error {
 	defer cancel()
 	stop := r.report("removing")
 	defer stop()
-	t := r.each(ctx, int(r.registered.Load()), func(ctx context.Context, i, node int) error { return r.fleet.do(ctx, "deregister", i, node) })
-	if t.first != nil {
-		return fmt.Errorf("remove the instances (%d left): %w", t.failed, t.first)
+	r.failed, r.first = 0, nil
+	r.each(ctx, int(r.registered.Load()), func(ctx context.Context, i, node int) error { return r.fleet.do(ctx, "deregister", i, node) })
+	if r.first != nil {
+		return fmt.Errorf("remove the instances (%d left): %w", r.failed, r.first)
 	}
 	return nil
 }

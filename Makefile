@@ -70,9 +70,32 @@ bench-flood:
 
 # Memory, idle CPU and the time to reconnect for CLIENTS gRPC clients and a tenth of them.
 .PHONY: bench-clients
-CLIENTS ?= 20000
+bench-clients: CLIENTS ?= 20000
 bench-clients:
 	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)
+
+# A node is killed and its share of CLIENTS gRPC clients reconnect at once; FLAGS='-victim follower -profiles DIR'.
+.PHONY: bench-storm
+bench-storm: CLIENTS ?= 15000
+bench-storm:
+	go test ./test/perf -run '^$$' -bench 'Storm$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
+
+# CLIENTS gRPC clients start from nothing while another service's pushes are timed; FLAGS='-shuffle-starts -profiles DIR'.
+.PHONY: bench-fleet
+bench-fleet: CLIENTS ?= 10000
+bench-fleet:
+	go test ./test/perf -run '^$$' -bench 'Fleet$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
+
+# Light churn under ever new names, and how fast each node grows; FLAGS='-pace 2 -sample-every 10s'.
+.PHONY: bench-soak
+bench-soak: DURATION ?= 1h
+bench-soak:
+	go test ./test/perf -run '^$$' -bench 'Soak$$' -benchtime 1x -timeout 0 -soak $(DURATION) $(FLAGS)
+
+# Writes with 0, 2 and 10 ms added to every disk sync; FLAGS='-sync-delays 5ms -writers 16'. Needs strace.
+.PHONY: bench-slow-disk
+bench-slow-disk:
+	go test ./test/perf -run '^$$' -bench 'SlowDisk$$' -benchtime 1x -timeout 30m $(FLAGS)
 
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
@@ -174,7 +197,7 @@ faults-planted:
 
 # Faults during operations, by seed: as many schedules as fit in DURATION, or the seeds of CI. Needs root.
 .PHONY: robustness robustness-ci
-DURATION ?= 45m
+robustness: DURATION ?= 45m
 robustness:
 	test/robustness/run -for $(DURATION)
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm/measure"
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/notify"
@@ -104,6 +105,10 @@ func (f told) SessionLost(id string, key registry.InstanceKey) {
 }
 
 func (f told) ServiceChanged(key registry.ServiceKey, index uint64) { f.feed.Changed(key, index) }
+
+var _ txn.AdditionObserver = told{}
+
+func (f told) ServiceGrew(key registry.ServiceKey, index uint64) { f.feed.Grew(key, index) }
 
 func (f told) DigestChecked(c command.DigestCheck) { f.check(c) }
 

@@ -86,6 +86,13 @@ func (s *Server) Exceptions() []string { return s.sessions.Exceptions() }
 // Connected is how many connections are set up.
 func (s *Server) Connected() int { return s.conns.Len() }
 
+// HoldsBack reports whether clients have lately had to wait to be admitted, so that they may not have
+// registered again yet.
+func (s *Server) HoldsBack() bool {
+	l := s.listener.Load()
+	return l != nil && l.HoldsBack()
+}
+
 // Kick closes a connection, false when there is none of that id. Every client then makes
 // a new one, to the next server of its list; what it publishes stays meanwhile.
 func (s *Server) Kick(id string) bool {

@@ -57,6 +57,9 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 			answer = message.Error(message.ErrorServer, "internal error")
 		}
 	}()
+	if goesFirst(p.Type) {
+		s.load.Called()
+	}
 	if s.configs != nil && configmsg.IsRequest(p.Type) {
 		return s.configRequest(ctx, in)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/busy"
 	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/internal/readyonce"
 	"github.com/rollcall-io/rollcall/internal/tlsconf"
@@ -31,6 +32,7 @@ import (
 type Server struct {
 	opts     Options
 	metrics  *metrics
+	load     *busy.Gauge
 	conns    *conn.Table
 	sessions *publish.Manager
 	backlog  *backlog.Backlog
@@ -72,11 +74,11 @@ func New(o Options) (*Server, error) {
 		Bytes: o.ListCacheBytes, MaxMessage: int(maxList),
 		State: o.State, Logger: o.Logger, Metrics: o.Metrics,
 	})
-	s := &Server{opts: o, lists: lists, configs: newConfigs(o), fenceCh: make(chan struct{}, 1)}
+	s := &Server{opts: o, load: busy.New(new(busy.Runtime)), lists: lists, configs: newConfigs(o), fenceCh: make(chan struct{}, 1)}
 	s.assemble()
 	s.backlog = backlog.New(s.conns)
 	s.grpc = transport.NewServerWith(transport.ServerOptions{
-		Certs: certs, Strict: o.Strict, Watch: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
+		Certs: certs, Strict: o.Strict, Conns: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
 		Logger: o.Logger, Arrivals: s.backlog,
 	})
 	wire.Register(s.grpc, port{s}, wire.Limits{Message: s.maxMessage(), Unzipped: transport.MaxUnzipped})
@@ -89,7 +91,7 @@ func (s *Server) Listen() error {
 	if err != nil {
 		return fmt.Errorf("listen for gRPC clients: %w (--grpc-addr chooses another address, off none)", err)
 	}
-	s.listener.Store(transport.Listen(l, s.opts.MaxConnections, s.opts.AcceptRate))
+	s.listener.Store(transport.ListenUnderLoad(l, s.opts.MaxConnections, s.opts.AcceptRate, &callDelay{sessions: s.sessions}))
 	return nil
 }
 
@@ -111,6 +113,9 @@ func (s *Server) assemble() {
 	c := o.Conn
 	c.State, c.Pushes, c.Lists, c.Node, c.Epoch = o.State, o.Pushes, s.lists, o.Node, o.Epoch
 	c.Logger, c.Metrics, c.Memory = o.Logger, o.Metrics, o.Memory
+	if c.Load == nil {
+		c.Load = s.load
+	}
 	c.Publishes = func(c *conn.Conn) bool { return s.sessions.Publishes(c.ID()) }
 	c.Opened = func(c *conn.Conn) {
 		info, _ := c.Info()

@@ -45,10 +45,12 @@ type Streams struct {
 	topics map[registry.ServiceKey]*streamTopic
 }
 
+type dueFunc = func(since time.Time, onlyAdded bool)
+
 // streamTopic is a service with those who want to be told.
 type streamTopic struct {
 	*schedule.Topic
-	dues map[*func(since time.Time)]struct{}
+	dues map[*dueFunc]struct{}
 }
 
 // NewStreams makes Streams without subscribers.
@@ -79,18 +81,23 @@ func (s *Streams) ServiceChanged(task notify.ChangeTask) { s.schedule.Changed(ta
 // of changes. It is called without a lock held, by one goroutine at a time, and may be
 // called once more while cancel runs.
 func (s *Streams) Subscribe(key registry.ServiceKey, due func(since time.Time)) (cancel func()) {
+	return s.Follow(key, func(since time.Time, _ bool) { due(since) })
+}
+
+// Follow is Subscribe that also passes on notify.ChangeTask's OnlyAdded, for all changes since the call before.
+func (s *Streams) Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t := s.topics[key]
 	if t == nil {
-		t = &streamTopic{s.schedule.Join(key), make(map[*func(time.Time)]struct{})}
+		t = &streamTopic{s.schedule.Join(key), make(map[*dueFunc]struct{})}
 		s.topics[key] = t
 	}
 	t.dues[&due] = struct{}{}
 	return func() { s.cancel(t, &due) }
 }
 
-func (s *Streams) cancel(t *streamTopic, due *func(time.Time)) {
+func (s *Streams) cancel(t *streamTopic, due *dueFunc) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, there := t.dues[due]; !there {
@@ -119,17 +126,17 @@ func (s *Streams) window(t *schedule.Topic, service *registry.Service) time.Dura
 
 // deliver calls the subscribers of a service.
 func (s *Streams) deliver(t *schedule.Topic, _ *registry.Service, since time.Time) (told bool) {
-	var dues []*func(time.Time)
+	var dues []*dueFunc
 	s.mu.Lock()
 	if st := s.topics[t.Key()]; st != nil {
-		dues = make([]*func(time.Time), 0, len(st.dues))
+		dues = make([]*dueFunc, 0, len(st.dues))
 		for due := range st.dues {
 			dues = append(dues, due)
 		}
 	}
 	s.mu.Unlock()
 	for _, due := range dues {
-		(*due)(since)
+		(*due)(since, t.OnlyAdded())
 	}
 	return len(dues) > 0
 }

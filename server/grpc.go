@@ -63,7 +63,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()
-	o.MaxConnections = n.share.Clients
+	o.Listen, o.MaxConnections = n.listenForClients, n.share.Clients
 	o.ListCacheBytes = max(cacheBytes(o.ListCacheBytes, listCacheParts), minListCacheBytes)
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
 	o.Conn.PushBudget, o.MaxListBytes = n.opts.pushBudget(), n.opts.GRPCMaxListMiB<<20

@@ -9,15 +9,24 @@ import (
 	"github.com/rollcall-io/rollcall/console"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/quickio"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 )
 
 // probePaths are answered also when all connections are taken, and without TLS.
 var probePaths = []string{"/livez", "/readyz"}
 
+// listenForClients opens the HTTP or the gRPC port.
+func (n *Node) listenForClients(network, address string) (net.Listener, error) {
+	if n.opts.PlainSockets {
+		return net.Listen(network, address)
+	}
+	return quickio.Listen(network, address)
+}
+
 // listenHTTP opens the HTTP port and builds its server.
 func (n *Node) listenHTTP() error {
-	listener, err := net.Listen("tcp", n.opts.HTTPAddr)
+	listener, err := n.listenForClients("tcp", n.opts.HTTPAddr)
 	if err != nil {
 		return fmt.Errorf("listen for clients: %w (--http-addr chooses another address)", err)
 	}

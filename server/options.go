@@ -39,6 +39,9 @@ type Options struct {
 	HTTPS https.Settings
 	// HTTPFastPath serves registrations, beats and lists without net/http; see package fastpath.
 	HTTPFastPath bool
+	// PlainSockets leaves the reads and writes of the HTTP and gRPC ports to package net. Otherwise they are
+	// raw system calls on Linux, which take less CPU.
+	PlainSockets bool
 	// ContextPath is the URL path of Nacos' routes. Empty means "/nacos", and "/" none.
 	ContextPath string
 	// V1Compat is the Nacos release whose v1 API the node follows where releases differ: "1.4"

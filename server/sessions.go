@@ -15,7 +15,7 @@ func (n *Node) newSessions(metrics prometheus.Registerer) (*session.Manager, err
 	o.Node, o.Epoch = n.raft.ID(), n.epoch
 	o.State, o.Cluster = n.state, sessionCluster{n.raft, peers.Sessions{Raft: n.raft}}
 	if n.grpc != nil {
-		o.Connections = n.grpc
+		o.Connections, o.Admission = n.grpc, n.grpc
 	}
 	o.Ready = func() bool { return n.raft.Ready() == nil }
 	o.Logger, o.Registerer = n.log, metrics

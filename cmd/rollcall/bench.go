@@ -3,11 +3,11 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"os"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,12 +16,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/loadgen"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 )
-
-// grpcFleet is the default size of a gRPC load, where each instance takes a socket.
-const grpcFleet = 1000
-
-// comparedFleet is the default limit of registrations in one turn of a comparison.
-const comparedFleet = 60_000
 
 const benchHelp = `Put load on a running cluster and report rates and latencies.
 
@@ -38,8 +32,13 @@ grpc         connects --instances gRPC clients, each of which registers one inst
 grpc-idle    connects such clients and lets them rest for --duration, with a health check every
              --interval; reports log entries, memory and CPU of the nodes (run 3m or longer for
              exact memory); then drops all connections and makes them again at once
+fleet        starts --apps applications at any server that speaks Nacos 2, --conns at a time in
+             a fixed shuffled order; each opens a gRPC connection, registers one instance and
+             subscribes to ten other services; ends when all hold the full lists of those, and
+             fails if some do not within --wait after the last start
 compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
-             any server that speaks Nacos, in --turns of --duration; reports medians and ratios
+             any server that speaks Nacos, in --turns of --duration; reports medians and ratios;
+             with --apps it then starts the fleet on each as often
 configs      measures the configuration service of any server that speaks Nacos, over HTTP and
              gRPC with contents of 1 KiB: publishes and reads a second; stale reads on another
              node after --samples publishes; the time from a publish to a listener on another
@@ -53,6 +52,7 @@ const benchExamples = `  rollcall bench register --addr n1:8848,n2:8848,n3:8848
   rollcall bench live --instances 10000 --duration 5m
   rollcall bench grpc --addr n1:8848,n2:8848,n3:8848 -o json
   rollcall bench grpc-idle --instances 5000 --duration 5m
+  rollcall bench fleet --apps 5000 --conns 200
   rollcall bench compare --addr n1:8848 --peer nacos1:8848
   rollcall bench configs --addr n1:8848,n2:8848,n3:8848 --duration 2s`
 
@@ -65,11 +65,13 @@ func newBench() *cobra.Command {
 	f := cmd.Flags()
 	f.StringSliceVar(&o.Addrs, "addr", []string{"127.0.0.1:8848"}, "HTTP `addresses` of the nodes, comma separated")
 	f.StringSliceVar(&o.GRPCAddrs, "grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
-	f.IntVar(&o.Conns, "conns", 64, "requests in flight, spread over the nodes")
+	f.IntVar(&o.Conns, "conns", 64, "requests in flight or applications starting, spread over the nodes")
 	f.DurationVar(&o.Duration, "duration", 10*time.Second, "how long to measure")
 	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; unless it is set gRPC loads take 1000, compare 60000")
 	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between beats (live) or health checks (grpc-idle)")
 	f.IntVar(&o.Rate, "rate", 100, "changes a second (grpc)")
+	f.IntVar(&o.Apps, "apps", 2000, "applications, a multiple of 10 from 110 (fleet); compare starts a fleet only if this is set")
+	f.DurationVar(&o.Wait, "wait", 30*time.Second, "how long applications may lack their lists after the last start (fleet, compare)")
 	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare, configs)")
 	f.StringSliceVar(&o.Peer.GRPCAddrs, "peer-grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
 	f.IntVar(&o.Turns, "turns", 3, "runs of each load on each server (compare, configs)")
@@ -79,12 +81,7 @@ func newBench() *cobra.Command {
 		"account `name`, its password in ROLLCALL_PASSWORD (ROLLCALL_USER)")
 	return cli.Local(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		o.Op, o.Prefix, o.Password = args[0], "bench-"+strconv.Itoa(os.Getpid()), os.Getenv("ROLLCALL_PASSWORD")
-		if strings.HasPrefix(o.Op, loadgen.OpGRPC) && !f.Changed("instances") {
-			o.Instances = grpcFleet
-		}
-		if o.Op == loadgen.OpCompare && !f.Changed("instances") {
-			o.Instances = comparedFleet
-		}
+		o.SetDefaults(f.Changed)
 		if err := o.Validate(); err != nil {
 			return cli.Usagef("%w", err)
 		}
@@ -94,6 +91,13 @@ func newBench() *cobra.Command {
 				return err
 			}
 			return s.Print(rows, func(t *output.Text) { showComparison(t, rows) })
+		}
+		if o.Op == loadgen.OpFleet {
+			report, err := loadgen.Fleet(ctx, o, cmd.ErrOrStderr())
+			if report.Apps == 0 { // nothing was measured
+				return err
+			}
+			return errors.Join(err, s.Print(report, func(t *output.Text) { showFleets(t, []string{report.Op}, report) }))
 		}
 		if o.Op == loadgen.OpConfigs {
 			figures, err := loadgen.Configs(ctx, o, cmd.ErrOrStderr())
@@ -114,6 +118,20 @@ func showComparison(t *output.Text, rows []loadgen.Comparison) {
 	t.Row("LOAD", "ROLLCALL/S", "PEER/S", "RATIO")
 	for _, r := range rows {
 		t.Row(r.Load, fmt.Sprintf("%.0f", r.Rollcall), fmt.Sprintf("%.0f", r.Peer), fmt.Sprintf("%.2f", r.Ratio))
+	}
+	for _, r := range rows {
+		if r.RollcallFleet != nil {
+			t.Line("")
+			showFleets(t, []string{"fleet, rollcall", "fleet, peer"}, *r.RollcallFleet, *r.PeerFleet)
+		}
+	}
+}
+
+func showFleets(t *output.Text, names []string, reports ...loadgen.FleetReport) {
+	t.Row("LOAD", "NODES", "CONNS", "SECONDS", "DONE", "FAILED", "APPS/S", "P50 MS", "P99 MS", "MAX MS", "PUSHES/SUBSCRIPTION")
+	for i, r := range reports {
+		t.Row(names[i], r.Nodes, r.Conns, fmt.Sprintf("%.1f", r.Seconds), r.Done, r.Failed, fmt.Sprintf("%.0f", r.PerSecond),
+			latency(r.P50Ms), latency(r.P99Ms), latency(r.MaxMs), fmt.Sprintf("%.2f", r.PushesPerSubscription))
 	}
 }
 

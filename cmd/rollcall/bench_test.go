@@ -16,3 +16,15 @@ func TestShowBench_BreakdownIsATable(t *testing.T) {
 		t.Errorf("printed\n%s", got)
 	}
 }
+
+func TestShowComparison_AddsATableForTheFleets(t *testing.T) {
+	got := output.Render(func(text *output.Text) {
+		showComparison(text, []loadgen.Comparison{{Load: "HTTP list"}, {
+			Load:          "fleet start",
+			RollcallFleet: &loadgen.FleetReport{PushesPerSubscription: 1.5}, PeerFleet: &loadgen.FleetReport{PushesPerSubscription: 2.25},
+		}})
+	})
+	if strings.Count(got, "PUSHES/SUBSCRIPTION") != 1 || !strings.Contains(got, " 1.50\nfleet, peer ") || !strings.HasSuffix(got, " 2.25\n") {
+		t.Errorf("printed\n%s", got)
+	}
+}

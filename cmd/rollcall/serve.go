@@ -70,6 +70,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.GRPCTLSKeyFile, "grpc-tls-key-file", o.GRPCTLSKeyFile, "PEM `file` with its key")
 	f.StringVar(&o.GRPCTLSClientCAFile, "grpc-tls-client-ca-file", o.GRPCTLSClientCAFile, "PEM `file` with the CA that signed gRPC clients' certificates; they must show one then, and plain text is refused")
 	f.BoolVar(&o.HTTPFastPath, "http-fast-path", o.HTTPFastPath, "serve registrations, heartbeats and lists with less CPU; false leaves them to Go's HTTP server")
+	f.BoolVar(&o.PlainSockets, "plain-sockets", o.PlainSockets, "read and write client connections through Go's standard library instead of raw system calls; takes more CPU")
 	f.StringVar(&o.ContextPath, "context-path", o.ContextPath, "URL `path` of the Nacos routes, as the clients' contextPath; / for none; the same on all nodes")
 	f.StringVar(&o.ExternalURL, "external-url", o.ExternalURL,
 		"`URL` under which people reach the cluster, without /ui/; for OpenID Connect and the links in webhooks")

@@ -136,6 +136,7 @@ func TestRun_ExitCodes(t *testing.T) {
 		{"election timeout too short", []string{"serve", "--election-timeout", "1ms"}, 2, "--election-timeout 1ms"},
 		{"unknown output of bench", []string{"bench", "list", "--addr", "127.0.0.1:1", "-o", "xml"}, 2, `"xml"`},
 		{"bench without node", []string{"bench", "list", "--addr", "127.0.0.1:1"}, 1, "is a node running there?"},
+		{"fleet of a nonsensical size", []string{"bench", "fleet", "--addr", "127.0.0.1:1", "--apps", "7"}, 2, "--apps 7"},
 		{"stray word", []string{"serve", "now"}, 2, `"now"`},
 		{"cluster without secret", []string{"serve", "--bootstrap-expect", "3", "--join", "a:1,b:1"}, 2, "--cluster-secret-file"},
 		{"expect without join", []string{"serve", "--bootstrap-expect", "3"}, 2, "--join"},

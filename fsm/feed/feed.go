@@ -69,6 +69,7 @@ type Feed struct {
 type feedTask struct {
 	revision uint64
 	since    time.Time
+	urgent   bool
 }
 
 // New is an empty feed with its notifier running; end it with Close.
@@ -96,11 +97,16 @@ func (f *Feed) Listen(l Listener) {
 }
 
 // Changed puts a service in. A full queue is emptied in favour of one resync.
-func (f *Feed) Changed(key registry.ServiceKey, revision uint64) {
+func (f *Feed) Changed(key registry.ServiceKey, revision uint64) { f.put(key, revision, true) }
+
+// Grew is Changed for changes of the kind that notify.ChangeTask's OnlyAdded describes.
+func (f *Feed) Grew(key registry.ServiceKey, revision uint64) { f.put(key, revision, false) }
+
+func (f *Feed) put(key registry.ServiceKey, revision uint64, urgent bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	t, added := f.queue.Put(key)
-	if t.revision = revision; added {
+	if t.revision, t.urgent = revision, t.urgent || urgent; added {
 		t.since = time.Now()
 	}
 	if f.queue.Len() > f.opts.Capacity {
@@ -183,7 +189,7 @@ func (f *Feed) next() (task notify.ChangeTask, listeners []Listener, found bool)
 	if !found {
 		return task, nil, false
 	}
-	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: key, Revision: t.revision, Since: t.since}
+	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: key, Revision: t.revision, Since: t.since, OnlyAdded: !t.urgent}
 	return task, f.listeners, true
 }
 

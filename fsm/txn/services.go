@@ -36,6 +36,7 @@ type Edit struct {
 	dirty   bool
 	visible bool   // a client can see a change
 	changed uint64 // index of the last one
+	urgent  bool   // one of them does more than add capacity
 
 	// changes and edited are what the current entry did, for its event.
 	changes []notify.InstanceEvent
@@ -79,7 +80,7 @@ func (s *Services) Edit(k registry.ServiceKey) *Edit {
 
 // SettingsChanged records a visible change of the settings of a service or of its clusters.
 func (s *Services) SettingsChanged(e *Edit) {
-	e.edited = true
+	e.edited, e.urgent = true, true
 	s.show(e)
 }
 
@@ -89,7 +90,7 @@ func (s *Services) Delete(k registry.ServiceKey) {
 	// A service made anew under the name goes on above this stamp.
 	globals.DeletedStamp = max(globals.DeletedStamp, e.Draft.Service().Stamp)
 	e.Draft = nil
-	e.edited, e.visible, e.changed = true, true, s.tx.Index
+	e.edited, e.visible, e.urgent, e.changed = true, true, true, s.tx.Index
 	s.deletedIn = append(s.deletedIn, e.Key.Namespace)
 }
 
@@ -102,7 +103,7 @@ func (s *Services) Publish() {
 			s.tx.State.Remove(e.Key)
 		}
 		if e.visible {
-			s.tx.Observer.ServiceChanged(e.Key, e.changed)
+			s.announce(e)
 		}
 	}
 	clear(s.edits)
@@ -161,6 +162,7 @@ func (s *Services) instanceChanged(e *Edit, before, after *registry.Instance) {
 		e.changes = append(e.changes, notify.InstanceEvent{Reason: reason, Before: before, After: after})
 	}
 	s.tx.Webhooks.instanceChanged(e, before, after)
+	e.urgent = e.urgent || before != nil || !addsCapacity(e.Draft.Service(), after)
 	s.show(e)
 }
 

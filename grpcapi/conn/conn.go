@@ -37,24 +37,25 @@ type Conn struct {
 	pushing inflight.Loan
 
 	// mu guards all below. The table's locks may be taken under it.
-	mu      sync.Mutex
-	stream  payload.Stream // nil before the setup
-	gzip    bool           // the stream is compressed; set with it
-	ended   bool
-	writing bool
-	since   time.Time // when the message that is being sent was begun
-	lastID  uint64
-	asked   time.Time // when a detection was sent that is not answered
-	doomed  Reason    // why it is to end, and when, once its answers are out
-	doom    time.Time
-	control []control
-	ready   coalesce.Queue[*delivery, struct{}] // for the writer
-	subs    subscriptions
-	views   int
-	kept    inflight.Hold // subscriptions and fuzzy watches
-	notices map[Notice]*notice
-	acks    map[string]*awaited
-	later   map[*delivery]time.Time // those that are to be sent again
+	mu        sync.Mutex
+	stream    payload.Stream // nil before the setup
+	gzip      bool           // the stream is compressed; set with it
+	ended     bool
+	writing   bool
+	since     time.Time // when the message that is being sent was begun
+	lastID    uint64
+	asked     time.Time // when a detection was sent that is not answered
+	doomed    Reason    // why it is to end, and when, once its answers are out
+	doom      time.Time
+	control   []control
+	ready     coalesce.Queue[*delivery, struct{}] // for the writer
+	subs      subscriptions
+	views     int
+	postponed bool          // it waits for resume
+	kept      inflight.Hold // subscriptions and fuzzy watches
+	notices   map[Notice]*notice
+	acks      map[string]*awaited
+	later     map[*delivery]time.Time // those that are to be sent again
 }
 
 // Proven notes that the client has shown an account. The connection ends when the grant is revoked.

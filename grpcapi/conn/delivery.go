@@ -53,13 +53,14 @@ type delivery struct {
 	id      string    // of the message whose acknowledgement is awaited
 	misses  int       // messages in a row that were not acknowledged
 
-	wanted  bool // the source is to be looked at
-	again   bool // and to be sent whatever was told
-	late    bool // it had to wait since it became wanted
-	held    bool // see Conn.hold
-	waiting bool // for the budget
-	granted bool // by the budget, for one message
-	gone    bool
+	wanted    bool // the source is to be looked at
+	again     bool // and to be sent whatever was told
+	late      bool // it had to wait since it became wanted
+	held      bool // see Conn.hold
+	postponed bool // see Conn.postpone
+	waiting   bool // for the budget
+	granted   bool // by the budget, for one message
+	gone      bool
 }
 
 // begin sets a delivery up. Those of one topic draw on one share of the budget. It needs mu.
@@ -79,11 +80,16 @@ func (c *Conn) end(d *delivery) {
 
 // changed notes that the source has changed, first at since. It needs mu.
 func (c *Conn) changed(d *delivery, since time.Time) {
+	d.noteChange(since)
+	d.wanted = true
+	c.queue(d)
+}
+
+// noteChange needs mu.
+func (d *delivery) noteChange(since time.Time) {
 	if d.since.IsZero() || since.Before(d.since) {
 		d.since = since
 	}
-	d.wanted = true
-	c.queue(d)
 }
 
 // repeat has the present state sent at a time, unless a message is sent before. It needs mu.
@@ -136,7 +142,7 @@ func (c *Conn) prepare(d *delivery) (*payload.Payload, *awaited, time.Time) {
 	if d.again {
 		newerThan = math.MinInt64
 	}
-	d.wanted, d.late, d.since = false, false, time.Time{} // a change from here on sets them again
+	d.wanted, d.postponed, d.late, d.since = false, false, false, time.Time{} // a change from here on sets them again
 	c.mu.Unlock()
 
 	m, ok := d.source.render(newerThan)

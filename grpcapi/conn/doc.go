@@ -9,5 +9,6 @@
 // unacknowledged message at most, so a slow client skips states instead of queueing them.
 //
 // Goroutines: the writers, which the stream's handler waits for, and Table.Run, which looks after
-// acknowledgements and silent clients, and waits for the two that end holds and grant the budget.
+// acknowledgements and silent clients, and waits for those that end holds, resume postponed pushes and
+// grant the budget.
 package conn

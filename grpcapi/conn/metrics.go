@@ -69,6 +69,9 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rollcall_grpc_pushes_waiting", Help: "Lists that wait for their turn in the push budget.",
 	}, func() float64 { return float64(t.budget.Waiting()) })
+	f.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "rollcall_grpc_connections_postponed", Help: "Connections whose pushes of new instances wait because this node is busy.",
+	}, func() float64 { return float64(t.postponed.len()) })
 	bytes := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_grpc_pushed_bytes_total", Help: "Bytes of the lists pushed over gRPC, as sent, by encoding: identity or gzip.",
 	}, []string{"encoding"})

@@ -8,5 +8,6 @@ import (
 // These are found by type assertion, which falls back silently when a signature changes.
 var (
 	_ boundedLists                = (*render.Cache)(nil)
+	_ changes                     = (*push.Streams)(nil)
 	_ interface{ Current() bool } = (*push.Streams)(nil)
 )

@@ -49,6 +49,8 @@ type Options struct {
 	Ended  func(c *Conn, why Reason)
 	// Publishes, unless nil, tells whether a connection holds instances. It must not block.
 	Publishes func(c *Conn) bool
+	// Load, unless nil, lets pushes that only add instances wait while the node is busy, for 10 s at most.
+	Load Load
 	// Memory bounds messages and subscriptions; the zero value does not.
 	Memory inflight.Allowance
 

@@ -87,7 +87,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 	// A change between the caller's look at the service and the moment at which it was
 	// listened for was told to nobody.
 	if c.table.opts.State.Service(key) != told {
-		c.due(sub, time.Now())
+		c.due(sub, time.Now(), false)
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string) 
 
 // listen has the subscription hear of changes. Two calls may do it at a time: one is undone.
 func (c *Conn) listen(sub *subscription) {
-	cancel := c.table.opts.Pushes.Subscribe(sub.key, func(since time.Time) { c.due(sub, since) })
+	cancel := c.table.changes.Follow(sub.key, func(since time.Time, onlyAdded bool) { c.due(sub, since, onlyAdded) })
 	c.mu.Lock()
 	keep := !c.ended && sub.cancel == nil && len(sub.views) > 0
 	if keep {
@@ -173,11 +173,35 @@ func (c *Conn) Unsubscribe(key registry.ServiceKey, clusters string) {
 	}
 }
 
-// due queues all lists of a subscription.
-func (c *Conn) due(sub *subscription, since time.Time) {
+// due queues all lists of a subscription. On a busy node new instances wait.
+func (c *Conn) due(sub *subscription, since time.Time, onlyAdded bool) {
+	waits := onlyAdded && c.table.postponed.busy()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, v := range sub.views {
-		c.changed(&v.delivery, since)
+		if waits {
+			c.postpone(&v.delivery, since)
+		} else {
+			c.changed(&v.delivery, since)
+		}
 	}
+}
+
+// changes are Pushes that tell additions from other changes; push.Streams documents the method.
+type changes interface {
+	Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func())
+}
+
+// plainChanges are Pushes that do not.
+type plainChanges struct{ Pushes }
+
+func (p plainChanges) Follow(key registry.ServiceKey, due func(time.Time, bool)) (cancel func()) {
+	return p.Subscribe(key, func(since time.Time) { due(since, false) })
+}
+
+func changesOf(p Pushes) changes {
+	if c, is := p.(changes); is {
+		return c
+	}
+	return plainChanges{p}
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // Table is all connections of this node. Make one with New, give it to the gRPC server as
-// its stats.Handler and run it with Run. All methods are safe for concurrent use.
+// its transport.ConnWatcher and run it with Run. All methods are safe for concurrent use.
 type Table struct {
 	opts          Options
 	metrics       *metrics
@@ -29,6 +29,8 @@ type Table struct {
 	lists         boundedLists
 	budget        *fairshare.Budget
 	holds         *holds
+	changes       changes
+	postponed     *postponed
 	memory        *inflight.Port
 
 	// mu guards the connections. No other lock is taken under it.
@@ -50,6 +52,7 @@ func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), watched: make(map[*Conn]struct{})}
 	t.pauses.Shortest = longPause
 	t.lists, t.holds, t.memory = bounded(o.Lists), newHolds(), inflight.NewPort(o.Memory.Requests)
+	t.changes, t.postponed = changesOf(o.Pushes), newPostponed(o.Load)
 	t.budget = fairshare.New(cmp.Or(o.PushBudget, DefaultPushBudget()))
 	t.metrics = newMetrics(o.Metrics, t)
 	return t

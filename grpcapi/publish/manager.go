@@ -202,6 +202,9 @@ func (m *Manager) Persist(ctx context.Context, c command.Command) error {
 	return err
 }
 
+// Held is how many calls wait for their commit.
+func (m *Manager) Held() int64 { return m.held.Load() }
+
 // Permanent tells whether an error of Publish or Persist is final.
 func Permanent(err error) bool { return permanent(err) }
 

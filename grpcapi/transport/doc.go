@@ -6,5 +6,5 @@
 // noticed by every client. So the address that a Socket shows gRPC is the Socket itself:
 // whoever sees a connection's remote address can close it.
 //
-// The package starts no goroutine.
+// Goroutines: a Listener has one from its first Accept, which Close ends and waits for.
 package transport

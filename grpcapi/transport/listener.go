@@ -1,85 +1,113 @@
 package transport
 
 import (
+	"context"
 	"net"
 	"net/netip"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/rollcall-io/rollcall/internal/quickio"
 )
 
-// Listener hands out at most max connections at a time and closes the rest at once, and
-// no more than a certain number a second: when a node dies, its clients come to the others
-// all at once, and they had better wait in the kernel's queue than be refused. Accept is
-// called by one goroutine.
+// Listener hands out at most max connections at a time and closes the rest at once. When a node dies, its
+// clients come to the others all at once, so they are handed out at a pace, and one that has waited for
+// 2 s is closed. Accept is called by one goroutine.
 type Listener struct {
 	net.Listener
-	max     int64
-	open    atomic.Int64
-	refused atomic.Uint64
-	gap     time.Duration // between two connections, on average
-	free    time.Time     // when the pace is used up to; Accept's alone
-	stopCh  chan struct{}
-	stop    sync.Once
-	dropped atomic.Uint64
+	max       int64
+	open      atomic.Int64
+	refused   atomic.Uint64
+	dropped   atomic.Uint64
+	admission admission
+
+	// The kernel's queue does not tell how long a connection has waited, so a receiver empties it.
+	arrived     chan *Socket
+	failed      chan error
+	receiver    sync.WaitGroup
+	start, stop sync.Once
 }
 
-// acceptBurst is how many connections come in at once before the pace counts.
-const acceptBurst = 512
+// maxWaiting bounds Listener.arrived; more connections wait in the kernel's queue.
+const maxWaiting = 1 << 15
 
 // Listen wraps a listener. perSecond is how many connections are let in a second.
 func Listen(l net.Listener, max int, perSecond float64) *Listener {
+	return ListenUnderLoad(l, max, perSecond, nil)
+}
+
+// ListenUnderLoad is Listen with a pace that slows as the load rises. load may be nil.
+func ListenUnderLoad(l net.Listener, most int, perSecond float64, load Load) *Listener {
 	return &Listener{
-		Listener: l, max: int64(max), gap: time.Duration(float64(time.Second) / perSecond), stopCh: make(chan struct{}),
+		Listener: l, max: int64(most), arrived: make(chan *Socket, min(max(most, 0), maxWaiting)), failed: make(chan error),
+		admission: admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond), cores: runtime.GOMAXPROCS(0)}, stopCh: make(chan struct{})},
 	}
 }
 
-// Accept waits for a connection that still fits.
+// Accept waits for a connection that fits and whose turn has come.
 func (l *Listener) Accept() (net.Conn, error) {
+	l.start.Do(func() { l.receiver.Go(l.receive) })
 	for {
-		if !l.wait() {
+		select {
+		case s := <-l.arrived:
+			admitted, err := l.admission.admit(s.arrived, len(l.arrived))
+			if admitted {
+				return s, nil
+			}
+			_ = s.Close() // nothing was written to it
+			if err != nil {
+				return nil, err
+			}
+		case err := <-l.failed:
+			return nil, err
+		case <-l.admission.stopCh:
 			return nil, net.ErrClosed
 		}
+	}
+}
+
+// receive takes connections from the kernel until Close. After an error it waits for Accept to report that.
+func (l *Listener) receive() {
+	for {
 		c, err := l.Listener.Accept()
 		if err != nil {
-			return nil, err
+			select {
+			case l.failed <- err:
+				continue
+			case <-l.admission.stopCh:
+				return
+			}
 		}
-		if l.open.Add(1) <= l.max {
-			return &Socket{Conn: quickio.Wrap(c), open: &l.open, dropped: &l.dropped}, nil
+		if l.open.Add(1) > l.max {
+			l.open.Add(-1)
+			l.refused.Add(1)
+			_ = c.Close() // nothing was written to it
+			continue
 		}
-		l.open.Add(-1)
-		l.refused.Add(1)
-		_ = c.Close() // nothing was written to it
+		s := &Socket{Conn: c, arrived: time.Now(), open: &l.open, dropped: &l.dropped}
+		select {
+		case l.arrived <- s:
+		case <-l.admission.stopCh:
+			_ = s.Close()
+			return
+		}
 	}
 }
 
-// wait holds the next connection back until the pace allows it, false when the listener
-// is closed meanwhile.
-func (l *Listener) wait() bool {
-	now := time.Now()
-	if burst := now.Add(-acceptBurst * l.gap); l.free.Before(burst) {
-		l.free = burst
-	}
-	l.free = l.free.Add(l.gap)
-	if !l.free.After(now) {
-		return true
-	}
-	timer := time.NewTimer(l.free.Sub(now))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-l.stopCh:
-		return false
-	}
-}
-
-// Close ends Accept and closes the listener; the connections stay.
+// Close ends Accept, and closes the listener and the connections that wait; those that were handed out stay.
 func (l *Listener) Close() error {
-	l.stop.Do(func() { close(l.stopCh) })
-	return l.Listener.Close()
+	l.stop.Do(func() { close(l.admission.stopCh) })
+	l.start.Do(func() {})
+	err := l.Listener.Close()
+	l.receiver.Wait()
+	for {
+		select {
+		case s := <-l.arrived:
+			_ = s.Close()
+		default:
+			return err
+		}
+	}
 }
 
 // Open is how many connections are open, Refused how many were closed for want of room.
@@ -94,12 +122,14 @@ func (l *Listener) Dropped() uint64 { return l.dropped.Load() }
 // Socket is an accepted connection. Its RemoteAddr is a *Peer that leads back to it.
 type Socket struct {
 	net.Conn
-	open *atomic.Int64
-	once sync.Once
-	err  error
+	arrived time.Time
+	open    *atomic.Int64
+	once    sync.Once
+	err     error
 	// secure is set by the handshake when the client chose TLS.
 	secure  atomic.Bool
 	dropped *atomic.Uint64
+	tagged  context.Context // see watched
 }
 
 // Close closes the connection and frees its place; it does so once and may be called by

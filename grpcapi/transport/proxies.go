@@ -15,9 +15,9 @@ import (
 var forwardingHeaders = []string{"x-forwarded-for", "x-forwarded-proto", "x-real-ip", "forwarded", "via"}
 
 // hintAtCallProxy logs a hint if the stream of ctx came through a proxy that reads its headers.
-func hintAtCallProxy(ctx context.Context, hints *proxyhint.Log) {
+func hintAtCallProxy(ctx context.Context, headers metadata.MD, hints *proxyhint.Log) {
 	for _, name := range forwardingHeaders {
-		if len(metadata.ValueFromIncomingContext(ctx, name)) > 0 {
+		if len(headers[name]) > 0 {
 			if from, known := peer.FromContext(ctx); known {
 				hints.Warn(proxyhint.CallProxy, from.Addr)
 			}

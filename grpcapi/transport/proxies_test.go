@@ -43,8 +43,8 @@ func (*replayed) RemoteAddr() net.Addr         { return &net.TCPAddr{} }
 func TestStream_HintsAtAProxyThatAddsHeaders(t *testing.T) {
 	for header, want := range map[string]bool{"x-forwarded-for": true, "user-agent": false} {
 		var log bytes.Buffer
-		ctx := peer.NewContext(metadata.NewIncomingContext(t.Context(), metadata.Pairs(header, "x")), &peer.Peer{Addr: &net.TCPAddr{}})
-		hintAtCallProxy(ctx, proxyhint.New(hclog.New(&hclog.LoggerOptions{Output: &log})))
+		ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{}})
+		hintAtCallProxy(ctx, metadata.Pairs(header, "x"), proxyhint.New(hclog.New(&hclog.LoggerOptions{Output: &log})))
 		if strings.Contains(log.String(), "mode tcp") != want {
 			t.Errorf("%s: log %q", header, &log)
 		}

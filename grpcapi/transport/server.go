@@ -53,9 +53,11 @@ func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch st
 
 // ServerOptions are the arguments of NewServerWithPingTimeout, and more.
 type ServerOptions struct {
-	Certs       *tlsconf.Certificates
-	Strict      bool
-	Watch       stats.Handler
+	Certs  *tlsconf.Certificates
+	Strict bool
+	Watch  stats.Handler // may be nil
+	// Conns is cheaper than Watch, and hears only of the connections of a Listener. It may be nil.
+	Conns       ConnWatcher
 	PingTimeout time.Duration
 	// MaxMessage replaces the constant of that name unless it is 0.
 	MaxMessage int
@@ -69,22 +71,31 @@ type ServerOptions struct {
 }
 
 // tap sees each call before its handler starts.
-func (o ServerOptions) tap(ctx context.Context, info *tap.Info) (context.Context, error) {
-	if ctx = withHeaderBytes(ctx, info.Header); o.Arrivals != nil {
-		ctx = o.Arrivals.Arrive(ctx)
+func (o ServerOptions) tap(hints *proxyhint.Log) tap.ServerInHandle {
+	return func(ctx context.Context, info *tap.Info) (context.Context, error) {
+		if info.FullMethodName != payload.MethodRequest { // a client opens one stream
+			hintAtCallProxy(ctx, info.Header, hints)
+		}
+		if ctx = withHeaderBytes(withConnValues(ctx), info.Header); o.Arrivals != nil {
+			ctx = o.Arrivals.Arrive(ctx)
+		}
+		return ctx, nil
 	}
-	return ctx, nil
 }
 
 // NewServerWith is NewServer with options.
 func NewServerWith(o ServerOptions) *grpc.Server {
 	hints := proxyhint.New(o.Logger)
+	var watch grpc.ServerOption = grpc.EmptyServerOption{}
+	if o.Watch != nil {
+		watch = grpc.StatsHandler(o.Watch)
+	}
 	return grpc.NewServer(
-		grpc.Creds(sniffing{o.Certs, o.Strict, hints}),
+		grpc.Creds(sniffing{o.Certs, o.Strict, hints, o.Conns}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
-		grpc.StatsHandler(roomyCalls{o.Watch, hints}),
+		watch,
 		boundUnzipped(),
-		grpc.InTapHandle(o.tap),
+		grpc.InTapHandle(o.tap(hints)),
 		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),

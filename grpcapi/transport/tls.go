@@ -19,6 +19,7 @@ type sniffing struct {
 	certs  *tlsconf.Certificates // nil: plain text only
 	strict bool
 	hints  *proxyhint.Log
+	conns  ConnWatcher // may be nil
 }
 
 var errPlain = errors.New("plain text on a port that takes TLS only")
@@ -29,6 +30,9 @@ func (s sniffing) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo,
 	conn, info, err := s.handshake(raw)
 	if socket, ok := raw.(*Socket); ok && err == nil {
 		conn = newMetered(conn, socket, s.hints.GRPCOpening())
+		if s.conns != nil {
+			conn = &watched{Conn: conn, socket: socket, watcher: s.conns}
+		}
 	}
 	return conn, info, err
 }

@@ -29,8 +29,17 @@ func (m *Manager) closeOtherEpochs(ctx context.Context) {
 			return
 		}
 	}
-	if !clock.Sleep(ctx, m.opts.TTL) || !clock.Sleep(ctx, m.graceOfOtherEpochs()) {
+	if !clock.Sleep(ctx, m.opts.TTL) {
 		return
+	}
+	latest := m.opts.Now() + maxPostponement
+	if !clock.Sleep(ctx, m.graceOfOtherEpochs()) {
+		return
+	}
+	for m.postponed.Load() && m.opts.Now() < latest {
+		if !clock.Sleep(ctx, epochRetry) {
+			return
+		}
 	}
 	failing := false
 	for m.hasOtherEpochs() {

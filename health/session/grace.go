@@ -10,6 +10,14 @@ import (
 // when its next node restarts too.
 const SlowReconnectGrace = time.Minute
 
+const (
+	// maxPostponement is added to the TTL while a node holds clients back: those of a lost node may be
+	// among them. The bound keeps a lasting overload from keeping dead instances listed.
+	maxPostponement = time.Minute
+	// postponeFor is how long one renewal of such a node counts: it is busy, and the next few may fail.
+	postponeFor = 10 * time.Second
+)
+
 // extraGrace is how much longer than the TTL a session outlives the loss of its node.
 func extraGrace(state State, id string) time.Duration {
 	const python = "Nacos-Python-Client"

@@ -39,6 +39,9 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 		proposer: propose.New(m.opts.Cluster, number, m.log, m.metrics.unknown.Inc),
 	}
 	t.judge = &judge{state: m.opts.State, table: t.table}
+	if m.postponed.Load() {
+		t.table.held = clock.Now() + postponeFor
+	}
 	t.table.scan(m.opts.State.SessionNodes())
 	m.term.Store(t)
 	var group errgroup.Group
@@ -144,7 +147,7 @@ func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error
 func (t *term) closeExcepted(ctx context.Context, key start, ids []string, at time.Duration) error {
 	items := make([]registry.SessionRef, 0, len(ids))
 	for _, id := range ids {
-		if extra := extraGrace(t.opts.State, id); extra > 0 && len(t.table.overdue(key, []string{id}, at-extra)) == 0 {
+		if extra := extraGrace(t.opts.State, id); extra > 0 && len(t.table.overdue(key, []string{id}, at, extra)) == 0 {
 			continue
 		}
 		if s, found := t.opts.State.Session(id); found && s.Node == key.node && s.Epoch == key.epoch {
@@ -157,7 +160,7 @@ func (t *term) closeExcepted(ctx context.Context, key start, ids []string, at ti
 	if err := t.proposer.Verify(ctx); err != nil {
 		return err
 	}
-	still := t.table.overdue(key, ids, at)
+	still := t.table.overdue(key, ids, at, 0)
 	items = slices.DeleteFunc(items, func(r registry.SessionRef) bool { return !slices.Contains(still, r.ID) })
 	if len(items) == 0 {
 		return nil

@@ -22,6 +22,8 @@ type Manager struct {
 	// term is the present term's work while this node leads.
 	term   atomic.Pointer[term]
 	fenced atomic.Bool
+	// postponed is what the leader said last.
+	postponed atomic.Bool
 }
 
 // New makes a Manager. Options that cannot work are returned as one joined error.
@@ -61,7 +63,7 @@ func (m *Manager) HandleRenewal(r liveness.SessionRenewal) (liveness.SessionRene
 	if m.term.Load() != t {
 		return liveness.SessionRenewalAnswer{}, registry.ErrNotLeader
 	}
-	return liveness.SessionRenewalAnswer{Term: t.number, Silent: list}, nil
+	return liveness.SessionRenewalAnswer{Term: t.number, Silent: list, Postpones: t.table.postpones()}, nil
 }
 
 // Status is what an operator wants to know of the sessions.

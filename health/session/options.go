@@ -54,6 +54,12 @@ type Connections interface {
 	Connected() int
 }
 
+// Admission is the door through which clients come to this node.
+type Admission interface {
+	// HoldsBack reports whether clients have lately had to wait there. It does not block.
+	HoldsBack() bool
+}
+
 // Options make a Manager.
 type Options struct {
 	// Node is this node's id, Epoch that of its start.
@@ -63,6 +69,8 @@ type Options struct {
 	Cluster Cluster
 	// Connections is nil on a node that takes none.
 	Connections Connections
+	// Admission may be nil. While any node holds clients back, sessions last up to a minute beyond the TTL.
+	Admission Admission
 	// Ready tells whether this node is ready for clients. It does not block.
 	Ready  func() bool
 	Logger hclog.Logger

@@ -48,6 +48,7 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	m.metrics.renewing.Add(max(m.opts.Now()-began, 0).Seconds())
 	if err == nil {
 		m.notes.set(answer.Term, answer.Silent, m.opts.Now())
+		m.postponed.Store(answer.Postpones)
 		m.renewed(f)
 		return true
 	}
@@ -82,6 +83,7 @@ func (m *Manager) renewAtLeader(ctx context.Context) (liveness.SessionRenewalAns
 		r.Exceptions = m.opts.Connections.Exceptions()
 		r.Exceptions = r.Exceptions[:min(len(r.Exceptions), liveness.MaxSessionExceptions)]
 	}
+	r.HoldsBack = m.opts.Admission != nil && m.opts.Admission.HoldsBack()
 	if m.term.Load() != nil {
 		return m.HandleRenewal(r)
 	}

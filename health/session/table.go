@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"sync"
@@ -48,13 +49,14 @@ type table struct {
 	mu      sync.Mutex
 	entries map[start]*entry
 	scanned time.Duration // lease time of the last scan
+	held    time.Duration // lease time until which some node counts as holding clients back
 }
 
 func newTable(o Options, clock *lease.Clock, known map[start]silence) *table {
 	now := clock.Now()
 	return &table{
 		clock: clock, ttl: o.TTL, grace: o.grace(), began: now, known: known, pacing: o.ScanInterval,
-		entries: make(map[start]*entry), scanned: now,
+		entries: make(map[start]*entry), scanned: now, held: math.MinInt64,
 	}
 }
 
@@ -76,6 +78,9 @@ func (t *table) renew(r liveness.SessionRenewal) error {
 	}
 	e.seen, e.renewed = now, true
 	e.renewals++
+	if r.HoldsBack {
+		t.held = now + postponeFor
+	}
 	excepted := make(map[string]time.Duration, len(r.Exceptions))
 	for _, id := range r.Exceptions {
 		since, listed := e.excepted[id]
@@ -86,6 +91,21 @@ func (t *table) renew(r liveness.SessionRenewal) error {
 	}
 	e.excepted = excepted
 	return nil
+}
+
+// postpones tells whether some node holds clients back.
+func (t *table) postpones() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.clock.Now() < t.held
+}
+
+// lifetime is how long a session lasts without a renewal, as of lease time now. It needs mu.
+func (t *table) lifetime(now time.Duration) time.Duration {
+	if now < t.held {
+		return t.ttl + maxPostponement
+	}
+	return t.ttl
 }
 
 // due is what one scan found to be closed, as of at in lease time.
@@ -155,7 +175,7 @@ func (t *table) sight(key start, now time.Duration) *entry {
 // and, when it was not renewed in this term, has had its grace: so its timer starts at the
 // smaller of its age and the TTL less what is owed of the grace.
 func (t *table) lostLocked(e *entry, now time.Duration) bool {
-	if now-e.seen <= t.ttl {
+	if now-e.seen <= t.lifetime(now) {
 		return false
 	}
 	return e.renewed || now-t.began > max(t.grace-e.graceUsed, leastGrace)
@@ -163,7 +183,7 @@ func (t *table) lostLocked(e *entry, now time.Duration) bool {
 
 func (t *table) overdueLocked(e *entry, now time.Duration) (ids []string) {
 	for id, since := range e.excepted {
-		if now-since > t.ttl {
+		if now-since > t.lifetime(now) {
 			ids = append(ids, id)
 		}
 	}
@@ -203,8 +223,8 @@ func (t *table) pastTTL(key start, at time.Duration) time.Duration {
 	return 0
 }
 
-// overdue is which of ids are still excepted and due at lease time at.
-func (t *table) overdue(key start, ids []string, at time.Duration) []string {
+// overdue is which of ids are still excepted and due at lease time at, with extra time beyond the TTL.
+func (t *table) overdue(key start, ids []string, at, extra time.Duration) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e := t.entries[key]
@@ -213,7 +233,7 @@ func (t *table) overdue(key start, ids []string, at time.Duration) []string {
 	}
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
 		since, listed := e.excepted[id]
-		return !listed || at-since <= t.ttl
+		return !listed || at-since <= max(t.lifetime(at), t.ttl+extra)
 	})
 }
 

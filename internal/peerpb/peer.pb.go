@@ -1828,6 +1828,7 @@ type SessionRenewal struct {
 	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	Epoch         uint64                 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Exceptions    []string               `protobuf:"bytes,3,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	HoldsBack     bool                   `protobuf:"varint,4,opt,name=holds_back,json=holdsBack,proto3" json:"holds_back,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1883,6 +1884,13 @@ func (x *SessionRenewal) GetExceptions() []string {
 	return nil
 }
 
+func (x *SessionRenewal) GetHoldsBack() bool {
+	if x != nil {
+		return x.HoldsBack
+	}
+	return false
+}
+
 // SessionRenewalAnswer is its answer. The nodes that do not renew travel as columns.
 type SessionRenewalAnswer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1891,6 +1899,7 @@ type SessionRenewalAnswer struct {
 	Epoch         []uint64               `protobuf:"varint,3,rep,packed,name=epoch,proto3" json:"epoch,omitempty"`
 	AgeMs         []uint32               `protobuf:"varint,4,rep,packed,name=age_ms,json=ageMs,proto3" json:"age_ms,omitempty"`
 	GraceUsedMs   []uint32               `protobuf:"varint,5,rep,packed,name=grace_used_ms,json=graceUsedMs,proto3" json:"grace_used_ms,omitempty"`
+	Postpones     bool                   `protobuf:"varint,6,opt,name=postpones,proto3" json:"postpones,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1958,6 +1967,13 @@ func (x *SessionRenewalAnswer) GetGraceUsedMs() []uint32 {
 		return x.GraceUsedMs
 	}
 	return nil
+}
+
+func (x *SessionRenewalAnswer) GetPostpones() bool {
+	if x != nil {
+		return x.Postpones
+	}
+	return false
 }
 
 var File_peer_proto protoreflect.FileDescriptor
@@ -2109,19 +2125,22 @@ const file_peer_proto_rawDesc = "" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\bquestion\x18\x02 \x01(\fR\bquestion\"%\n" +
 	"\vAskResponse\x12\x16\n" +
-	"\x06answer\x18\x01 \x01(\fR\x06answer\"Z\n" +
+	"\x06answer\x18\x01 \x01(\fR\x06answer\"y\n" +
 	"\x0eSessionRenewal\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x1e\n" +
 	"\n" +
 	"exceptions\x18\x03 \x03(\tR\n" +
-	"exceptions\"\x8f\x01\n" +
+	"exceptions\x12\x1d\n" +
+	"\n" +
+	"holds_back\x18\x04 \x01(\bR\tholdsBack\"\xad\x01\n" +
 	"\x14SessionRenewalAnswer\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04node\x18\x02 \x03(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x03 \x03(\x04R\x05epoch\x12\x15\n" +
 	"\x06age_ms\x18\x04 \x03(\rR\x05ageMs\x12\"\n" +
-	"\rgrace_used_ms\x18\x05 \x03(\rR\vgraceUsedMs2\xdf\x06\n" +
+	"\rgrace_used_ms\x18\x05 \x03(\rR\vgraceUsedMs\x12\x1c\n" +
+	"\tpostpones\x18\x06 \x01(\bR\tpostpones2\xdf\x06\n" +
 	"\x04Peer\x12N\n" +
 	"\aPropose\x12 .rollcall.peer.v1.ProposeRequest\x1a!.rollcall.peer.v1.ProposeResponse\x12T\n" +
 	"\tReadIndex\x12\".rollcall.peer.v1.ReadIndexRequest\x1a#.rollcall.peer.v1.ReadIndexResponse\x12H\n" +

@@ -6,11 +6,23 @@ package quickio
 
 import "net"
 
-// Wrap returns a TCP connection with cheaper reads and writes on Linux, and any other connection as it is.
+// Listen is net.Listen, whose TCP connections have cheaper reads and writes on Linux.
 // Under the race detector it changes nothing: only package syscall tells it that a write precedes its read.
-func Wrap(c net.Conn) net.Conn {
-	if raceDetector {
-		return c
+func Listen(network, address string) (net.Listener, error) {
+	l, err := net.Listen(network, address)
+	if err != nil || raceDetector {
+		return l, err
 	}
-	return wrap(c)
+	return listener{l}, nil
+}
+
+type listener struct{ net.Listener }
+
+// Accept is net.Listener.Accept.
+func (l listener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return wrap(c), nil
 }

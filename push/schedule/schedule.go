@@ -56,6 +56,8 @@ type Topic struct {
 	dirty   bool      // changed since it was last read for delivering
 	changes int       // so many times since something was delivered
 	since   time.Time // when the oldest change that was not delivered was applied
+	urgent  bool      // one of these changes did more than add instances
+	relaxed bool      // none of those that are being delivered did; the sender's alone
 	sending bool
 	due     time.Time
 	at      int // place in the queue
@@ -63,6 +65,9 @@ type Topic struct {
 
 // Key is the service.
 func (t *Topic) Key() registry.ServiceKey { return t.key }
+
+// OnlyAdded is notify.ChangeTask's for all changes that are being delivered. Only Deliver may call it.
+func (t *Topic) OnlyAdded() bool { return t.relaxed }
 
 // Schedule keeps the topics of this node. Make one with New and run it with Run; all other
 // methods are safe for concurrent use and never wait.
@@ -119,11 +124,11 @@ func (s *Schedule) Changed(task notify.ChangeTask) {
 		since = time.Now()
 	}
 	if task.Kind != notify.TaskResync {
-		s.mark(s.topics[task.Key], since)
+		s.mark(s.topics[task.Key], since, !task.OnlyAdded)
 		return
 	}
 	for _, t := range s.topics {
-		s.mark(t, since)
+		s.mark(t, since, true)
 	}
 }
 
@@ -131,15 +136,16 @@ func (s *Schedule) Changed(task notify.ChangeTask) {
 func (s *Schedule) Mark(t *Topic, since time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.mark(t, since)
+	s.mark(t, since, true)
 }
 
 // mark notes that a service changed. It needs mu; t may be nil.
-func (s *Schedule) mark(t *Topic, since time.Time) {
+func (s *Schedule) mark(t *Topic, since time.Time, urgent bool) {
 	if t == nil {
 		return
 	}
 	t.changes++
+	t.urgent = t.urgent || urgent
 	if !t.dirty {
 		t.dirty, t.since = true, since
 	}
@@ -207,7 +213,7 @@ func (s *Schedule) deliver(t *Topic) {
 	started := time.Now()
 	s.mu.Lock()
 	since, changes := t.since, t.changes
-	t.dirty, t.changes = false, 0
+	t.dirty, t.changes, t.relaxed, t.urgent = false, 0, !t.urgent, false
 	s.mu.Unlock()
 	service := s.opts.Service(t.key)
 	if !s.opts.Deliver(t, service, since) {
@@ -236,7 +242,7 @@ func (s *Schedule) delivered(t *Topic, was *registry.Service, started time.Time,
 	case t.dirty:
 		s.enqueue(t, t.pace.Due(now))
 	case moved:
-		s.mark(t, now)
+		s.mark(t, now, true)
 	default:
 		s.forget(t)
 	}

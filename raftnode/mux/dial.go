@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"net"
 	"time"
-
-	"github.com/rollcall-io/rollcall/internal/quickio"
 )
 
 // Dial connects to a peer and runs the handshake, in the time of ctx, or within two
@@ -70,7 +68,7 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind
 	if !stop() {
 		return nil, ctx.Err()
 	}
-	conn := &Conn{Conn: quickio.Wrap(c), Peer: theirs.self, mux: m, raw: raw}
+	conn := &Conn{Conn: c, Peer: theirs.self, mux: m, raw: raw}
 	if !m.keep(conn, false) {
 		return nil, net.ErrClosed
 	}

@@ -13,8 +13,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-
-	"github.com/rollcall-io/rollcall/internal/quickio"
 )
 
 // Mux owns the peer port. Its methods are safe for concurrent use.
@@ -162,7 +160,7 @@ func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 		raw.Close()
 		return
 	}
-	conn := &Conn{Conn: quickio.Wrap(c), Peer: peer.self, mux: m, raw: raw}
+	conn := &Conn{Conn: c, Peer: peer.self, mux: m, raw: raw}
 	if !m.keep(conn, true) {
 		m.refuse("too_many", raw, errors.New("too many connections"))
 		raw.Close()

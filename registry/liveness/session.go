@@ -10,6 +10,9 @@ type SessionRenewal struct {
 	// Exceptions are the ids of sessions that the node holds no more while their close is
 	// still on its way, at most MaxSessionExceptions.
 	Exceptions []string
+	// HoldsBack says that clients wait to be admitted to the node. They may be those of sessions that are
+	// about to expire.
+	HoldsBack bool
 }
 
 // SessionRenewalAnswer is the leader's answer to a renewal.
@@ -18,6 +21,8 @@ type SessionRenewalAnswer struct {
 	// Silent are the nodes that do not renew their sessions, so that a new leader need not
 	// start them fresh; at most MaxSilentNodes.
 	Silent []SilentNode
+	// Postpones says that the leader postpones expiry, because some node holds clients back.
+	Postpones bool
 }
 
 // SilentNode is one start of a node that holds sessions and does not renew them.

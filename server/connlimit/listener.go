@@ -12,8 +12,6 @@ import (
 	"syscall"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/rollcall-io/rollcall/internal/quickio"
 )
 
 // refusal is what a client gets that comes when all connections are taken: a clear answer
@@ -67,7 +65,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		if l.open.Add(1) <= int64(l.opts.Max) {
-			return &counted{Conn: quickio.Wrap(c), open: &l.open}, nil
+			return &counted{Conn: c, open: &l.open}, nil
 		}
 		l.open.Add(-1)
 		l.refuse(c)

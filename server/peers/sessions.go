@@ -85,7 +85,7 @@ func AnswerRenewal(
 }
 
 func encodeRenewal(r liveness.SessionRenewal) ([]byte, error) {
-	b, err := proto.Marshal(&peerpb.SessionRenewal{Node: r.Node, Epoch: r.Epoch, Exceptions: r.Exceptions})
+	b, err := proto.Marshal(&peerpb.SessionRenewal{Node: r.Node, Epoch: r.Epoch, Exceptions: r.Exceptions, HoldsBack: r.HoldsBack})
 	if err != nil {
 		return nil, fmt.Errorf("encode renewal of sessions: %w", err)
 	}
@@ -100,11 +100,11 @@ func decodeRenewal(b []byte) (liveness.SessionRenewal, error) {
 	if n := len(m.Exceptions); n > liveness.MaxSessionExceptions {
 		return liveness.SessionRenewal{}, fmt.Errorf("renewal of sessions excepts %d, at most %d may be", n, liveness.MaxSessionExceptions)
 	}
-	return liveness.SessionRenewal{Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions}, nil
+	return liveness.SessionRenewal{Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions, HoldsBack: m.HoldsBack}, nil
 }
 
 func encodeAnswer(a liveness.SessionRenewalAnswer) ([]byte, error) {
-	m := &peerpb.SessionRenewalAnswer{Term: a.Term}
+	m := &peerpb.SessionRenewalAnswer{Term: a.Term, Postpones: a.Postpones}
 	for _, s := range a.Silent {
 		m.Node, m.Epoch = append(m.Node, s.Node), append(m.Epoch, s.Epoch)
 		m.AgeMs, m.GraceUsedMs = append(m.AgeMs, millis(s.Age)), append(m.GraceUsedMs, millis(s.GraceUsed))
@@ -127,7 +127,7 @@ func decodeAnswer(b []byte) (liveness.SessionRenewalAnswer, error) {
 		return liveness.SessionRenewalAnswer{}, fmt.Errorf("answer to a renewal of sessions: columns of %d, %d, %d and %d, at most %d",
 			n, len(m.Epoch), len(m.AgeMs), len(m.GraceUsedMs), liveness.MaxSilentNodes)
 	}
-	a := liveness.SessionRenewalAnswer{Term: m.Term}
+	a := liveness.SessionRenewalAnswer{Term: m.Term, Postpones: m.Postpones}
 	for i, node := range m.Node {
 		a.Silent = append(a.Silent, liveness.SilentNode{
 			Node: node, Epoch: m.Epoch[i],

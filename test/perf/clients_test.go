@@ -19,7 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
-var fleetSize = flag.Int("clients", 20_000, "the larger fleet in BenchmarkClients, a multiple of 2000")
+var fleetSize = flag.Int("clients", 20_000, "the larger fleet in BenchmarkClients, a multiple of 2000; the fleet in BenchmarkStorm and BenchmarkFleet")
 
 const (
 	perWorker = 5000
@@ -71,15 +71,27 @@ type clientFleet struct {
 	outputs  []*bufio.Scanner
 }
 
-func measureFleet(b *testing.B, binary string, size int, secure bool) (cost clientCost) {
-	// The clients share the cores with the nodes, and may need longer than the default TTL to reconnect.
-	f := &clientFleet{Cluster: nodes.New(b, binary, 3, "--session-ttl=5m"), b: b, profiler: map[*nodes.Node]string{}}
-	plan, kind := clientWorker{Total: size}, "plain"
+// newClientFleet gives each node, which does not run yet, a gRPC address and a debug address.
+func newClientFleet(b *testing.B, binary string, c *nodes.Cluster) *clientFleet {
+	f := &clientFleet{Cluster: c, b: b, profiler: map[*nodes.Node]string{}}
 	for _, n := range f.Nodes() {
 		n.GRPC, f.profiler[n] = f.FreeAddress(), f.FreeAddress()
 		n.Command = []string{binary, "--grpc-addr", n.GRPC, "--debug-addr", f.profiler[n]}
-		plan.Addrs = append(plan.Addrs, n.GRPC)
 	}
+	return f
+}
+
+func grpcAddrs(of []*nodes.Node) (addrs []string) {
+	for _, n := range of {
+		addrs = append(addrs, n.GRPC)
+	}
+	return addrs
+}
+
+func measureFleet(b *testing.B, binary string, size int, secure bool) (cost clientCost) {
+	// The clients share the cores with the nodes, and may need longer than the default TTL to reconnect.
+	f := newClientFleet(b, binary, nodes.New(b, binary, 3, "--session-ttl=5m"))
+	plan, kind := clientWorker{Total: size, Addrs: grpcAddrs(f.Nodes())}, "plain"
 	if secure {
 		plan.CAFile, kind = f.secure(), "auth, TLS"
 	}
@@ -225,9 +237,9 @@ func (f *clientFleet) memory() (live, resident float64) {
 
 // cpuRate returns the cores that all nodes use while work runs.
 func (f *clientFleet) cpuRate(work func()) float64 {
-	before, began := f.sum(cpuTime), time.Now()
+	before, began := f.cpuSeconds(f.Nodes()), time.Now()
 	work()
-	return (f.sum(cpuTime) - before) / time.Since(began).Seconds()
+	return (f.cpuSeconds(f.Nodes()) - before) / time.Since(began).Seconds()
 }
 
 // collect has the node with that debug address collect its garbage.

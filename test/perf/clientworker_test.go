@@ -36,6 +36,10 @@ const (
 )
 
 func TestMain(m *testing.M) {
+	if addrs := os.Getenv(bystanderEnv); addrs != "" {
+		runBystanders(addrs)
+		return
+	}
 	text := os.Getenv(workerEnv)
 	if text == "" {
 		os.Exit(m.Run())

@@ -69,6 +69,7 @@ type exchange struct {
 }
 
 func (s *service) unary(_ any, stream grpc.ServerStream) error {
+	growStack(false)
 	ctx, x := stream.Context(), new(exchange)
 	defer x.release()
 	if err := x.open(ctx, s); err != nil {

@@ -11,10 +11,12 @@ import (
 	"io"
 	"slices"
 	"time"
+
+	"github.com/rollcall-io/rollcall/server/connlimit"
 )
 
 // Ops are the kinds of load, in the order in which help lists them.
-var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle, OpCompare, OpConfigs}
+var Ops = []string{"register", "reregister", "beat", "list", "live", OpGRPC, OpGRPCIdle, OpFleet, OpCompare, OpConfigs}
 
 // The loads of gRPC clients, each with a connection and an instance of its own.
 const (
@@ -50,6 +52,10 @@ type Options struct {
 	// Samples is the number of reads after a publish in OpConfigs, which times a tenth as many
 	// notifications. Listeners is the number of connections that listen to one key.
 	Samples, Listeners int
+	// Apps is the number of applications of a fleet start; with 0, OpCompare makes none. Wait is how
+	// long they may lack their lists after the last one has started.
+	Apps int
+	Wait time.Duration
 }
 
 // instancesPerService is the size of the services that a run makes.
@@ -105,7 +111,7 @@ func (o Options) Validate() error {
 	if o.Interval < 100*time.Millisecond {
 		add("--interval %s: must be at least 100ms", o.Interval)
 	}
-	if o.grpc() {
+	if o.grpc() || o.Op == OpFleet {
 		_, err := o.grpcAddrs()
 		bad = append(bad, err)
 	}
@@ -114,6 +120,9 @@ func (o Options) Validate() error {
 	}
 	if o.Op == OpGRPC && (o.Rate < 1 || o.Rate > 5000) {
 		add("--rate %d: must be from 1 to 5000", o.Rate)
+	}
+	if o.Op == OpFleet || o.Op == OpCompare && o.Apps != 0 {
+		bad = append(bad, o.validateFleet(connlimit.Descriptors()))
 	}
 	if o.Op == OpCompare {
 		bad = append(bad, o.validateComparison())

@@ -1,6 +1,7 @@
 package loadgen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,12 +32,15 @@ type Comparison struct {
 	Rollcall float64 `json:"rollcall"`
 	Peer     float64 `json:"peer"`
 	Ratio    float64 `json:"ratio"`
+	// RollcallFleet and PeerFleet are set for the fleet start: the turns with the median rates.
+	RollcallFleet *FleetReport `json:"rollcallFleet,omitempty"`
+	PeerFleet     *FleetReport `json:"peerFleet,omitempty"`
 }
 
-// portableLoads use nothing but the Nacos protocols. Each returns the time that it measured.
+// portableLoads use nothing but the Nacos protocols. Each returns the part that it measured.
 var portableLoads = []struct {
 	name string
-	make func(*run, context.Context) (time.Duration, error)
+	make func(*run, context.Context) (tally, error)
 }{
 	{"HTTP register", (*run).httpRegistrations},
 	{"HTTP list", (*run).httpLists},
@@ -78,58 +82,90 @@ func Compare(ctx context.Context, o Options, progress io.Writer) ([]Comparison, 
 	}
 	var rows []Comparison
 	for i, load := range portableLoads {
-		var rates [2][]float64
-		for turn := range o.Turns {
-			for side, opts := range o.sides() {
-				opts.Prefix += "-" + strconv.Itoa((i*o.Turns+turn)*2+side)
-				rate, err := rateOf(ctx, opts, load.make, progress)
-				if err != nil {
-					return nil, fmt.Errorf("%s at %s: %w", load.name, opts.Addrs[0], err)
-				}
-				fmt.Fprintf(progress, "%s at %s: %.0f a second\n", load.name, opts.Addrs[0], rate)
-				rates[side] = append(rates[side], rate)
-			}
+		rates, err := medianTurns(o, i, load.name, progress, func(o Options) (float64, error) {
+			return rateOf(ctx, o, load.make, progress)
+		}, func(rate float64) float64 { return rate })
+		if err != nil {
+			return nil, err
 		}
-		ours, theirs := median(rates[0]), median(rates[1])
-		rows = append(rows, Comparison{Load: load.name, Rollcall: ours, Peer: theirs, Ratio: ours / theirs})
+		rows = append(rows, comparison(load.name, rates[0], rates[1]))
 	}
-	return rows, nil
+	if o.Apps == 0 {
+		return rows, nil
+	}
+	row, err := compareFleets(ctx, o, progress)
+	if err != nil {
+		return nil, err
+	}
+	return append(rows, row), nil
 }
 
-func median(rates []float64) float64 { return slices.Sorted(slices.Values(rates))[len(rates)/2] }
+func comparison(load string, ours, theirs float64) Comparison {
+	return Comparison{Load: load, Rollcall: ours, Peer: theirs, Ratio: ours / theirs}
+}
+
+func compareFleets(ctx context.Context, o Options, progress io.Writer) (Comparison, error) {
+	const name = "fleet start"
+	fleets, err := medianTurns(o, len(portableLoads), name, progress, func(o Options) (FleetReport, error) {
+		return startFleet(ctx, o, progress)
+	}, func(r FleetReport) float64 { return r.PerSecond })
+	if err != nil {
+		return Comparison{}, err
+	}
+	row := comparison(name, fleets[0].PerSecond, fleets[1].PerSecond)
+	row.RollcallFleet, row.PeerFleet = &fleets[0], &fleets[1]
+	return row, nil
+}
+
+// medianTurns makes a load on both sides in turns, and returns each side's result with the median rate.
+// The load's number keeps its services apart from those of other loads.
+func medianTurns[R any](o Options, number int, name string, progress io.Writer, load func(Options) (R, error), rate func(R) float64) (medians [2]R, err error) {
+	var results [2][]R
+	for turn := range o.Turns {
+		for side, opts := range o.sides() {
+			opts.Prefix += "-" + strconv.Itoa((number*o.Turns+turn)*2+side)
+			result, err := load(opts)
+			if err != nil {
+				return medians, fmt.Errorf("%s at %s: %w", name, opts.Addrs[0], err)
+			}
+			fmt.Fprintf(progress, "%s at %s: %.0f a second\n", name, opts.Addrs[0], rate(result))
+			results[side] = append(results[side], result)
+		}
+	}
+	for side, turns := range results {
+		slices.SortFunc(turns, func(a, b R) int { return cmp.Compare(rate(a), rate(b)) })
+		medians[side] = rank(turns, 0.5)
+	}
+	return medians, nil
+}
 
 // rateOf makes one load on one server and removes what it registered.
-func rateOf(ctx context.Context, o Options, load func(*run, context.Context) (time.Duration, error), progress io.Writer) (float64, error) {
+func rateOf(ctx context.Context, o Options, load func(*run, context.Context) (tally, error), progress io.Writer) (float64, error) {
 	r := &run{opts: o, fleet: newFleet(o), progress: progress}
 	defer r.fleet.close()
 	if err := r.fleet.login(ctx); err != nil {
 		return 0, err
 	}
-	took, err := load(r, ctx)
-	done := r.done.Load()
+	t, err := load(r, ctx)
 	switch {
 	case ctx.Err() != nil:
 		err = fmt.Errorf("the run was cut off: %w", context.Cause(ctx))
 	case err != nil:
-	case r.first != nil:
-		err = fmt.Errorf("%d of %d requests failed: %w", r.failed, done, r.first)
-	case done == 0:
+	case t.first != nil:
+		err = t.err()
+	case t.done == 0:
 		err = fmt.Errorf("no request completed in %s", o.Duration)
 	}
-	return float64(done) / took.Seconds(), errors.Join(err, r.cleanUp())
-}
-
-// clock runs the measured part of a load and returns its time. Requests before it do not count.
-func (r *run) clock(work func()) time.Duration {
-	r.done.Store(0)
-	began := time.Now()
-	work()
-	return time.Since(began)
+	return t.perSecond(), errors.Join(err, r.cleanUp())
 }
 
 // settle repeats a check until it passes: other servers spread a write some time after their response.
 func settle(ctx context.Context, check func() error) error {
-	for end := time.Now().Add(settleTimeout); ; {
+	return settleWithin(ctx, settleTimeout, check)
+}
+
+func settleWithin(ctx context.Context, limit time.Duration, check func() error) error {
+	for end := time.Now().Add(limit); ; {
 		err := check()
 		if err == nil || time.Now().After(end) || !sleepUntil(ctx, time.Now().Add(20*time.Millisecond)) {
 			return err
@@ -137,22 +173,22 @@ func settle(ctx context.Context, check func() error) error {
 	}
 }
 
-func (r *run) httpRegistrations(ctx context.Context) (time.Duration, error) {
+func (r *run) httpRegistrations(ctx context.Context) (tally, error) {
 	r.opts.Op = "register"
-	return r.clock(func() { r.full(ctx) }), nil
+	return r.full(ctx), nil
 }
 
-func (r *run) httpLists(ctx context.Context) (time.Duration, error) {
+func (r *run) httpLists(ctx context.Context) (tally, error) {
 	r.opts.Op, r.opts.Instances = "list", min(r.opts.Instances, population)
 	r.opts.Duration = min(r.opts.Duration, 10*time.Second) // nothing sends heartbeats, whose timeout is 15 s
 	r.fleet.opts = r.opts
 	if err := r.prepare(ctx); err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	if err := r.awaitPopulation(ctx); err != nil {
-		return 0, err
+		return tally{}, err
 	}
-	return r.clock(func() { r.full(ctx) }), nil
+	return r.full(ctx), nil
 }
 
 // awaitPopulation returns when every node lists all instances of the fleet.

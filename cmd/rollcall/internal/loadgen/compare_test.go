@@ -2,6 +2,7 @@ package loadgen
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,5 +33,19 @@ func TestCompare_NamesWhatIsWrongWithItsOptions(t *testing.T) {
 		if _, err := Compare(t.Context(), o, io.Discard); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--turns 0") {
 			t.Errorf("%v, want %s and --turns", err, want)
 		}
+	}
+}
+
+func TestMedianTurns_AlternatesAndPicksEachSidesMedian(t *testing.T) {
+	o := Options{Addrs: []string{"ours"}, Peer: Peer{Addrs: []string{"theirs"}}, Turns: 3, Prefix: "t"}
+	rates := []float64{3, 20, 1, 30, 2, 10}
+	var turns []string
+	got, err := medianTurns(o, 1, "load", io.Discard, func(o Options) (float64, error) {
+		turns = append(turns, o.Addrs[0]+" "+o.Prefix)
+		return rates[len(turns)-1], nil
+	}, func(rate float64) float64 { return rate })
+	want := []string{"ours t-6", "theirs t-7", "ours t-8", "theirs t-9", "ours t-10", "theirs t-11"}
+	if err != nil || got != [2]float64{2, 20} || !slices.Equal(turns, want) {
+		t.Errorf("%v from %v, %v", got, turns, err)
 	}
 }

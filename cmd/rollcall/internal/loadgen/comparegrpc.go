@@ -15,10 +15,20 @@ import (
 // connections are gRPC clients, spread over the nodes. Closing them removes their instances.
 type connections []*simclient.Client
 
+// close skips clients that never connected.
 func (c connections) close() {
+	var closing sync.WaitGroup
 	for _, client := range c {
-		client.Close()
+		if client != nil {
+			closing.Go(client.Close)
+		}
 	}
+	closing.Wait()
+}
+
+// connect opens a connection with the fleet's account, and returns when the server takes its calls.
+func (f *fleet) connect(ctx context.Context, o simclient.Options) (*simclient.Client, error) {
+	return f.dial(ctx, ctx, o, awaitSetUp)
 }
 
 // dial opens n connections. pushed, unless nil, gets the lists of each.
@@ -26,14 +36,13 @@ func (r *run) dial(ctx context.Context, n int, pushed func(client int, hosts []s
 	addrs, err := r.opts.grpcAddrs()
 	var all connections
 	for i := 0; i < n && err == nil; i++ {
-		o := simclient.Options{Addr: addrs[i%len(addrs)], Token: r.fleet.token, Timeout: answerTimeout}
+		o := simclient.Options{Addr: addrs[i%len(addrs)]}
 		if pushed != nil {
 			o.Pushed = func(hosts []simclient.Instance) { pushed(i, hosts) }
 		}
 		var c *simclient.Client
-		if c, err = simclient.Dial(ctx, o); err == nil {
+		if c, err = r.fleet.connect(ctx, o); err == nil {
 			all = append(all, c)
-			err = settle(ctx, func() error { return c.HealthCheck(ctx) }) // the set-up has no response
 		}
 	}
 	if err != nil {
@@ -43,22 +52,20 @@ func (r *run) dial(ctx context.Context, n int, pushed func(client int, hosts []s
 	return all, nil
 }
 
-// during sends requests for the run's duration, at most n unless that is 0, and returns their time.
-func (r *run) during(ctx context.Context, n int, send func(ctx context.Context, i, worker int) error) time.Duration {
+// during sends requests for the run's duration, at most n unless that is 0.
+func (r *run) during(ctx context.Context, n int, send func(ctx context.Context, i, worker int) error) tally {
 	bounded, cancel := context.WithTimeout(ctx, r.opts.Duration)
 	defer cancel()
 	// Requests get ctx: a server that sees the deadline fails a call before this side's timer ends it.
-	return r.clock(func() {
-		r.each(bounded, n, func(_ context.Context, i, worker int) error { return send(ctx, i, worker) })
-	})
+	return r.each(bounded, n, func(_ context.Context, i, worker int) error { return send(ctx, i, worker) })
 }
 
 // grpcRegistrations adds an instance with each call. A connection has one in a service, and ten share
 // each service. The load ends early when a connection has reached its limit of services.
-func (r *run) grpcRegistrations(ctx context.Context) (time.Duration, error) {
+func (r *run) grpcRegistrations(ctx context.Context) (tally, error) {
 	clients, err := r.dial(ctx, r.opts.Conns, nil)
 	if err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	defer clients.close()
 	teams := (len(clients) + instancesPerService - 1) / instancesPerService
@@ -79,11 +86,11 @@ func (r *run) populate(ctx context.Context) (connections, int, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	r.each(ctx, r.fleet.opts.Instances, func(ctx context.Context, i, _ int) error {
+	t := r.each(ctx, r.fleet.opts.Instances, func(ctx context.Context, i, _ int) error {
 		metadata := map[string]string{"service": strconv.Itoa(i / instancesPerService)}
 		return owners[i%instancesPerService].Register(ctx, r.fleet.service(i), simclient.Instance{IP: ipOf(i), Port: 8080, Metadata: metadata})
 	})
-	if err = r.first; err == nil {
+	if err = t.first; err == nil {
 		err = r.awaitPopulation(ctx)
 	}
 	if err != nil {
@@ -92,15 +99,15 @@ func (r *run) populate(ctx context.Context) (connections, int, error) {
 	return owners, services, err
 }
 
-func (r *run) grpcQueries(ctx context.Context) (time.Duration, error) {
+func (r *run) grpcQueries(ctx context.Context) (tally, error) {
 	owners, services, err := r.populate(ctx)
 	if err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	defer owners.close()
 	clients, err := r.dial(ctx, r.opts.Conns, nil)
 	if err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	defer clients.close()
 	return r.during(ctx, 0, func(ctx context.Context, i, worker int) error {
@@ -129,10 +136,10 @@ func (d *rollout) received(client, hosts int) {
 
 // grpcDeliveries subscribes every connection to every service and counts the lists that arrive. Each
 // service changes again as soon as all have its last change.
-func (r *run) grpcDeliveries(ctx context.Context) (time.Duration, error) {
+func (r *run) grpcDeliveries(ctx context.Context) (tally, error) {
 	owners, services, err := r.populate(ctx)
 	if err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	defer owners.close()
 	rollouts := make([]rollout, services)
@@ -148,46 +155,44 @@ func (r *run) grpcDeliveries(ctx context.Context) (time.Duration, error) {
 		}
 	})
 	if err != nil {
-		return 0, err
+		return tally{}, err
 	}
 	defer clients.close()
-	r.each(ctx, len(clients)*services, func(ctx context.Context, i, _ int) error {
+	t := r.each(ctx, len(clients)*services, func(ctx context.Context, i, _ int) error {
 		_, err := clients[i%len(clients)].Subscribe(ctx, r.fleet.service(i/len(clients)*instancesPerService))
 		return err
 	})
-	if r.first != nil {
-		return 0, r.first
+	if t.first != nil {
+		return tally{}, t.first
 	}
-	return r.clock(func() {
-		var changing sync.WaitGroup
-		for s := range rollouts {
-			changing.Go(func() { r.keepChanging(ctx, owners[instancesPerService], s, &rollouts[s]) })
-		}
-		changing.Wait()
-	}), nil
+	t = r.drive(ctx, loop{workers: services, window: r.opts.Duration, stopOnFailure: true, send: func(ctx context.Context, _, service int) error {
+		return r.rollOut(ctx, owners[instancesPerService], service, &rollouts[service])
+	}})
+	if t.first != nil {
+		return tally{}, t.err()
+	}
+	t.done *= len(clients) // each change reached all of them
+	return t, nil
 }
 
-func (r *run) keepChanging(ctx context.Context, owner *simclient.Client, service int, d *rollout) {
-	for end := time.Now().Add(r.opts.Duration); time.Now().Before(end); {
-		change := owner.Deregister
-		if d.revision.Add(1)%2 == 1 {
-			change = owner.Register
-		}
-		if err := change(ctx, r.fleet.service(service*instancesPerService), simclient.Instance{IP: ipOf(population), Port: 8080}); err != nil {
-			r.note(err)
-			return
-		}
-		late := time.After(answerTimeout)
-		for range d.seen {
-			select {
-			case <-d.arrived:
-				r.done.Add(1)
-			case <-late:
-				r.note(fmt.Errorf("a change was not pushed within %s", answerTimeout))
-				return
-			case <-ctx.Done():
-				return
-			}
+// rollOut changes a service and returns when all subscribers have the change.
+func (r *run) rollOut(ctx context.Context, owner *simclient.Client, service int, d *rollout) error {
+	change := owner.Deregister
+	if d.revision.Add(1)%2 == 1 {
+		change = owner.Register
+	}
+	if err := change(ctx, r.fleet.service(service*instancesPerService), simclient.Instance{IP: ipOf(population), Port: 8080}); err != nil {
+		return err
+	}
+	late := time.After(answerTimeout)
+	for range d.seen {
+		select {
+		case <-d.arrived:
+		case <-late:
+			return fmt.Errorf("a change was not pushed within %s", answerTimeout)
+		case <-ctx.Done():
+			return ctx.Err()
 		}
 	}
+	return nil
 }

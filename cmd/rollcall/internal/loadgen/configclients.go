@@ -126,14 +126,8 @@ func connectGRPC(ctx context.Context, f *fleet, node int) (configClient, error) 
 	}
 	c := &grpcConfigs{heard: make(chan notification, 1)}
 	// The stream outlasts an interrupted run, whose configurations are still to be removed.
-	c.client, err = simclient.Dial(context.WithoutCancel(ctx), simclient.Options{
-		Addr: addrs[node%len(addrs)], Token: f.token, Timeout: answerTimeout, ConfigChanged: c.changed,
-	})
+	c.client, err = f.dial(ctx, context.WithoutCancel(ctx), simclient.Options{Addr: addrs[node%len(addrs)], ConfigChanged: c.changed}, awaitSetUp)
 	if err != nil {
-		return nil, err
-	}
-	if err = settle(ctx, func() error { return c.client.HealthCheck(ctx) }); err != nil { // the set-up has no response
-		c.close()
 		return nil, err
 	}
 	return c, nil

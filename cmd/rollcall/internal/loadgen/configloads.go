@@ -116,11 +116,18 @@ func (r *configRun) rate(ctx context.Context, send func(ctx context.Context, i, 
 	if err := r.prepare(ctx, r.opts.Conns, min(r.opts.Instances, population)); err != nil {
 		return nil, err
 	}
-	took := r.during(ctx, 0, send)
-	if r.first != nil {
-		return nil, fmt.Errorf("%d of %d requests failed: %w", r.failed, r.done.Load(), r.first)
-	}
-	return []float64{float64(r.done.Load()) / took.Seconds()}, nil
+	t := r.during(ctx, 0, send)
+	return []float64{t.perSecond()}, t.err()
+}
+
+// sample takes n samples, one after the other, and ends at the first failure.
+func (r *configRun) sample(ctx context.Context, n int, take func(i int) (float64, error)) ([]float64, error) {
+	samples := make([]float64, n)
+	t := r.drive(ctx, loop{workers: 1, n: n, stopOnFailure: true, send: func(_ context.Context, i, _ int) (err error) {
+		samples[i], err = take(i)
+		return err
+	}})
+	return samples, t.first
 }
 
 func (r *configRun) publishes(ctx context.Context, _ int) ([]float64, error) {
@@ -139,53 +146,44 @@ func (r *configRun) route(i int) (writer, reader int) {
 }
 
 // staleReads reads on another node as soon as a publish has returned. A sample is 1 for a stale read.
-func (r *configRun) staleReads(ctx context.Context, n int) (samples []float64, err error) {
+func (r *configRun) staleReads(ctx context.Context, n int) ([]float64, error) {
 	if err := r.prepare(ctx, 0, 1); err != nil {
 		return nil, err
 	}
-	samples = make([]float64, n)
-	for i := range samples {
+	return r.sample(ctx, n, func(i int) (float64, error) {
 		writer, reader := r.route(i)
-		if err = r.publish(ctx, writer, 0, i+1); err == nil {
+		err := r.publish(ctx, writer, 0, i+1)
+		if err == nil {
 			err = r.expect(ctx, reader, 0, contentOf(i+1))
 		}
 		if errors.Is(err, errStale) {
-			samples[i] = 1
-		} else if err != nil {
-			return nil, err
+			return 1, nil
 		}
-	}
-	return samples, nil
+		return 0, err
+	})
 }
 
 // notifications has a listener on another node than the writer. Each node's listener has its own key.
-func (r *configRun) notifications(ctx context.Context, n int) (samples []float64, err error) {
+func (r *configRun) notifications(ctx context.Context, n int) ([]float64, error) {
 	if err := r.prepare(ctx, 0, len(r.opts.Addrs)); err != nil {
 		return nil, err
 	}
-	samples, held := make([]float64, n), make([]int, r.keys)
-	for i := range samples {
+	held := make([]int, r.keys)
+	return r.sample(ctx, n, func(i int) (float64, error) {
 		writer, reader := r.route(i)
-		if samples[i], err = r.notify(ctx, writer, r.clients[reader:reader+1], reader, held[reader]); err != nil {
-			return nil, err
-		}
 		held[reader]++
-	}
-	return samples, nil
+		return r.notify(ctx, writer, r.clients[reader:reader+1], reader, held[reader]-1)
+	})
 }
 
 // fanOut has Options.Listeners connections listen to one key.
-func (r *configRun) fanOut(ctx context.Context, _ int) (samples []float64, err error) {
+func (r *configRun) fanOut(ctx context.Context, _ int) ([]float64, error) {
 	if err := r.prepare(ctx, r.opts.Listeners, 1); err != nil {
 		return nil, err
 	}
-	samples = make([]float64, fanOutRounds)
-	for i := range samples {
-		if samples[i], err = r.notify(ctx, i, r.clients[:r.opts.Listeners], 0, i); err != nil {
-			return nil, err
-		}
-	}
-	return samples, nil
+	return r.sample(ctx, fanOutRounds, func(i int) (float64, error) {
+		return r.notify(ctx, i, r.clients[:r.opts.Listeners], 0, i)
+	})
 }
 
 // notify publishes the content after the one that listeners hold, and returns the milliseconds from the

@@ -39,9 +39,11 @@ type statistic struct {
 
 func quantile(q float64) func([]float64) float64 {
 	return func(samples []float64) float64 {
-		return slices.Sorted(slices.Values(samples))[min(int(q*float64(len(samples))), len(samples)-1)]
+		return rank(slices.Sorted(slices.Values(samples)), q)
 	}
 }
+
+func median(samples []float64) float64 { return quantile(0.5)(samples) }
 
 func total(samples []float64) (sum float64) {
 	for _, s := range samples {

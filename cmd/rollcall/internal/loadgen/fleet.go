@@ -21,6 +21,8 @@ type fleet struct {
 	opts   Options
 	client *http.Client
 	token  string // of the login, if there was one
+
+	redials redials
 }
 
 func newFleet(o Options) *fleet {
@@ -136,17 +138,37 @@ func (f *fleet) login(ctx context.Context) error {
 	return nil
 }
 
+// ask lists a service at a node. It fails if the node does not respond or refuses the account.
+func (f *fleet) ask(ctx context.Context, node int) (int, string, http.Header, error) {
+	status, body, header, err := f.call(ctx, http.MethodGet, node, "/instance/list?serviceName="+f.service(0))
+	switch {
+	case err != nil:
+		err = fmt.Errorf("ask %s: %w (is a node running there?)", f.opts.Addrs[node], err)
+	case status == http.StatusForbidden:
+		err = fmt.Errorf("%s wants an account with the permission for this: name one with --user and put its password into ROLLCALL_PASSWORD", f.opts.Addrs[node])
+	}
+	return status, body, header, err
+}
+
+// reach asks every node. Unlike index, it works with any server that speaks Nacos.
+func (f *fleet) reach(ctx context.Context) error {
+	for node := range f.opts.Addrs {
+		if _, _, _, err := f.ask(ctx, node); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // index is the highest applied index that any node tells.
 func (f *fleet) index(ctx context.Context) (uint64, error) {
 	var highest uint64
 	for node := range f.opts.Addrs {
-		status, body, header, err := f.call(ctx, http.MethodGet, node, "/instance/list?serviceName="+f.service(0))
-		switch {
-		case err != nil:
-			return 0, fmt.Errorf("ask %s: %w (is a node running there?)", f.opts.Addrs[node], err)
-		case status == http.StatusForbidden:
-			return 0, fmt.Errorf("%s wants an account with the permission for this: name one with --user and put its password into ROLLCALL_PASSWORD", f.opts.Addrs[node])
-		case status != http.StatusOK:
+		status, body, header, err := f.ask(ctx, node)
+		if err != nil {
+			return 0, err
+		}
+		if status != http.StatusOK {
 			return 0, fmt.Errorf("%s answered %d %.120s", f.opts.Addrs[node], status, body)
 		}
 		at, err := strconv.ParseUint(header.Get("X-Rollcall-Index"), 10, 64)
@@ -162,23 +184,44 @@ func (f *fleet) index(ctx context.Context) (uint64, error) {
 func (f *fleet) missing(ctx context.Context, node int) (int, error) {
 	missing := 0
 	for first := 0; first < f.opts.Instances; first += instancesPerService {
-		_, body, _, err := f.call(ctx, http.MethodGet, node, "/instance/list?healthyOnly=true&serviceName="+f.service(first))
+		healthy, err := f.healthy(ctx, node, f.service(first))
 		if err != nil {
 			return 0, err
-		}
-		var list struct{ Hosts []struct{ Healthy bool } }
-		if err := json.Unmarshal([]byte(body), &list); err != nil {
-			return 0, fmt.Errorf("list of %s: %w", f.service(first), err)
-		}
-		healthy := 0
-		for _, h := range list.Hosts {
-			if h.Healthy {
-				healthy++
-			}
 		}
 		missing += min(instancesPerService, f.opts.Instances-first) - healthy
 	}
 	return missing, nil
+}
+
+// healthy is how many healthy instances a node lists in a service.
+func (f *fleet) healthy(ctx context.Context, node int, service string) (n int, err error) {
+	status, body, _, err := f.call(ctx, http.MethodGet, node, "/instance/list?healthyOnly=true&serviceName="+service)
+	if err != nil {
+		return 0, err
+	}
+	if status != http.StatusOK {
+		if saysUnknown(body, service) {
+			return 0, nil
+		}
+		return 0, fmt.Errorf("list of %s: %s answered %d %.120s", service, f.opts.Addrs[node], status, body)
+	}
+	var list struct{ Hosts []struct{ Healthy bool } }
+	if err := json.Unmarshal([]byte(body), &list); err != nil {
+		return 0, fmt.Errorf("list of %s: %w", service, err)
+	}
+	for _, h := range list.Hosts {
+		if h.Healthy {
+			n++
+		}
+	}
+	return n, nil
+}
+
+// saysUnknown recognizes the error that a server may send in place of an empty list. The status
+// does not tell, since a wrong path gets 404 too.
+func saysUnknown(body, service string) bool {
+	text := strings.ToLower(body)
+	return strings.Contains(body, service) && (strings.Contains(text, "not found") || strings.Contains(text, "not exist"))
 }
 
 // worstMissing is the highest count of missing over all nodes.

@@ -5,10 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 )
@@ -25,7 +22,7 @@ const (
 type grpcRun struct {
 	*run
 	addrs   []string
-	clients []*simclient.Client
+	clients connections
 	pushes  *pushes
 }
 
@@ -54,8 +51,8 @@ func (r *run) loadGRPC(ctx context.Context) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	g := &grpcRun{run: r, addrs: addrs, clients: make([]*simclient.Client, r.opts.Instances), pushes: newPushes(r.opts)}
-	defer g.disconnect()
+	g := &grpcRun{run: r, addrs: addrs, clients: make(connections, r.opts.Instances), pushes: newPushes(r.opts)}
+	defer g.clients.close()
 	if r.opts.Op == OpGRPCIdle {
 		return g.idle(ctx)
 	}
@@ -63,8 +60,7 @@ func (r *run) loadGRPC(ctx context.Context) (Report, error) {
 }
 
 // phase measures work, and counts the instances that a node lacks afterwards.
-func (g *grpcRun) phase(ctx context.Context, name string, work func()) (Report, error) {
-	g.latencies, g.failed, g.first = nil, 0, nil
+func (g *grpcRun) phase(ctx context.Context, name string, work func() tally) (Report, error) {
 	report, err := g.timed(ctx, name, work)
 	if err != nil {
 		return report, err
@@ -76,63 +72,37 @@ func (g *grpcRun) phase(ctx context.Context, name string, work func()) (Report, 
 
 // register connects the fleet. Later phases need every client, so a failure ends the run.
 func (g *grpcRun) register(ctx context.Context) (Report, error) {
-	report, err := g.phase(ctx, "register", func() { g.each(ctx, len(g.clients), g.connect) })
-	if err == nil && g.first != nil {
+	var t tally
+	report, err := g.phase(ctx, "register", func() tally {
+		t = g.each(ctx, len(g.clients), g.connect)
+		return t
+	})
+	if err == nil && t.first != nil {
 		err = fmt.Errorf("connect the clients (%d of %d failed; check --grpc-addr and ulimit -n): %w",
-			g.failed, len(g.clients), g.first)
+			t.failed, len(g.clients), t.first)
 	}
 	return report, err
 }
 
 func (g *grpcRun) connect(ctx context.Context, i, _ int) (err error) {
-	g.clients[i], err = simclient.Dial(ctx, simclient.Options{
-		Addr: g.addrs[i%len(g.addrs)], Token: g.fleet.token, Timeout: answerTimeout,
+	g.clients[i], err = g.fleet.dial(ctx, ctx, simclient.Options{
+		Addr:   g.addrs[i%len(g.addrs)],
 		Pushed: func(hosts []simclient.Instance) { g.pushes.received(i, hosts) },
+	}, func(ctx context.Context, c *simclient.Client) error {
+		g.clients[i] = c
+		return g.publish(ctx, i, nil)
 	})
-	if err != nil {
-		return err
-	}
-	return g.publish(ctx, i, nil)
+	return err
 }
 
 func (g *grpcRun) publish(ctx context.Context, i int, metadata map[string]string) error {
 	return g.clients[i].Publish(ctx, g.fleet.service(i), simclient.Instance{IP: ipOf(i), Port: 8080, Metadata: metadata})
 }
 
-func (g *grpcRun) disconnect() {
-	var closing sync.WaitGroup
-	for _, c := range g.clients {
-		if c != nil {
-			closing.Go(c.Close)
-		}
+// paced is a loop that starts one request every gap for the run's duration.
+func (g *grpcRun) paced(gap time.Duration, send func(ctx context.Context, n, worker int) error) loop {
+	return loop{
+		workers: g.opts.Conns, n: int((g.opts.Duration + gap - 1) / gap), window: g.opts.Duration,
+		due: func(n int) time.Duration { return time.Duration(n) * gap }, send: send,
 	}
-	closing.Wait()
-}
-
-// paced starts one request every gap for the run's duration, on Conns workers, and records how
-// long each took.
-func (g *grpcRun) paced(ctx context.Context, gap time.Duration, send func(n int) error) {
-	var workers errgroup.Group
-	workers.SetLimit(g.opts.Conns)
-	began := time.Now()
-	for n := 0; time.Duration(n)*gap < g.opts.Duration && time.Since(began) < g.opts.Duration; n++ {
-		if !sleepUntil(ctx, began.Add(time.Duration(n)*gap)) {
-			break
-		}
-		workers.Go(func() error {
-			g.record(func() error { return send(n) })
-			return nil
-		})
-	}
-	_ = workers.Wait() // failures are recorded, not returned
-}
-
-// record runs one request and notes its outcome and latency. It is safe for concurrent use.
-func (g *grpcRun) record(send func() error) {
-	began := time.Now()
-	g.note(send())
-	took := time.Since(began)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.latencies = append(g.latencies, took)
 }

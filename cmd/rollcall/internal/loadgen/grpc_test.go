@@ -1,6 +1,8 @@
 package loadgen
 
 import (
+	"context"
+	"errors"
 	"io"
 	"slices"
 	"testing"
@@ -30,6 +32,18 @@ func TestGRPC_LoadsRunAgainstANodeAndLeaveNothing(t *testing.T) {
 		}
 		c.Until("no session", func() bool { return node.State().SessionCount() == 0 })
 	}
+	t.Run("only a first call that overtook the set-up gets a new connection", func(t *testing.T) {
+		results := []error{errors.New("call to node: error 301: Connection is unregistered."), errRefused, nil}
+		var used []*simclient.Client
+		o := simclient.Options{Addr: node.GRPC().Addr().String()}
+		_, err := new(fleet).dial(t.Context(), t.Context(), o, func(_ context.Context, c *simclient.Client) error {
+			used = append(used, c)
+			return results[len(used)-1]
+		})
+		if !errors.Is(err, errRefused) || len(used) != 2 || used[0] == used[1] || !ended(used[0]) || !ended(used[1]) {
+			t.Errorf("%d connections, %v", len(used), err)
+		}
+	})
 }
 
 func TestPushes_AMergedPushDeliversEarlierChangesOnce(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -54,12 +53,12 @@ func (g *grpcRun) baseline(ctx context.Context) (samples, error) {
 		return now, nil
 	}
 	want, end := now[collections]+float64(len(g.addrs)), time.Now().Add(exactAfter)
-	_, err := g.timed(ctx, "waiting for the nodes to collect garbage", func() {
-		for now[collections] < want && time.Now().Before(end) && sleepUntil(ctx, time.Now().Add(time.Second)) {
-			now = g.fleet.scrape(ctx)
-		}
-	})
-	return now, err
+	stop := g.report("waiting for the nodes to collect garbage")
+	defer stop()
+	for now[collections] < want && time.Now().Before(end) && sleepUntil(ctx, time.Now().Add(time.Second)) {
+		now = g.fleet.scrape(ctx)
+	}
+	return now, ctx.Err()
 }
 
 // idle lets the fleet rest, with a health check from each client every interval, and then
@@ -74,20 +73,21 @@ func (g *grpcRun) idle(ctx context.Context) (Report, error) {
 		return Report{}, err
 	}
 	var before, after samples
-	idle, err := g.phase(ctx, "idle", func() {
-		before = g.fleet.scrape(ctx)
-		g.paced(ctx, g.opts.Interval/time.Duration(len(g.clients)), func(n int) error {
-			return g.clients[n%len(g.clients)].HealthCheck(ctx)
-		})
-		after = g.fleet.scrape(ctx)
+	rest := g.paced(g.opts.Interval/time.Duration(len(g.clients)), func(ctx context.Context, n, _ int) error {
+		return g.clients[n%len(g.clients)].HealthCheck(ctx)
 	})
+	rest.before = func() { before = g.fleet.scrape(ctx) }
+	rest.after = func(bool) { after = g.fleet.scrape(ctx) }
+	idle, err := g.phase(ctx, "idle", func() tally { return g.drive(ctx, rest) })
 	if err != nil {
 		return Report{}, err
 	}
 	if empty == nil || before == nil || after == nil {
 		return Report{}, errors.New("a node did not answer GET /metrics, which the costs are read from")
 	}
-	restart, err := g.phase(ctx, "restart", func() { g.restart(ctx) })
+	restart, err := g.phase(ctx, "restart", func() tally {
+		return g.drive(ctx, loop{workers: len(g.clients), n: len(g.clients), before: g.clients.close, send: g.connect})
+	})
 	kib := func(name string) float64 { return (after[name] - empty[name]) / 1024 / float64(len(g.clients)) }
 	percent := func(name string) float64 { return 100 * (after[name] - before[name]) / idle.Seconds }
 	whole := idle
@@ -100,13 +100,4 @@ func (g *grpcRun) idle(ctx context.Context) (Report, error) {
 	}
 	whole.Cost.DigestChecks, whole.Cost.OtherEntries = logEntries(before, after, len(g.addrs))
 	return whole, err
-}
-
-func (g *grpcRun) restart(ctx context.Context) {
-	g.disconnect()
-	var clients sync.WaitGroup
-	for i := range g.clients {
-		clients.Go(func() { g.record(func() error { return g.connect(ctx, i, 0) }) })
-	}
-	clients.Wait()
 }

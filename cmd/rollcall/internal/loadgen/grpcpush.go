@@ -18,8 +18,8 @@ func (g *grpcRun) push(ctx context.Context) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	subscribe, err := g.phase(ctx, "subscribe", func() {
-		g.each(ctx, len(g.clients), func(ctx context.Context, i, _ int) error {
+	subscribe, err := g.phase(ctx, "subscribe", func() tally {
+		return g.each(ctx, len(g.clients), func(ctx context.Context, i, _ int) error {
 			_, err := g.clients[i].Subscribe(ctx, g.fleet.service(i))
 			return err
 		})
@@ -27,8 +27,8 @@ func (g *grpcRun) push(ctx context.Context) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	change, err := g.phase(ctx, "change", func() {
-		g.paced(ctx, time.Second/time.Duration(g.opts.Rate), func(n int) error { return g.change(ctx, n) })
+	change, err := g.phase(ctx, "change", func() tally {
+		return g.drive(ctx, g.paced(time.Second/time.Duration(g.opts.Rate), g.change))
 	})
 	if err != nil {
 		return Report{}, err
@@ -40,7 +40,7 @@ func (g *grpcRun) push(ctx context.Context) (Report, error) {
 }
 
 // change makes change number n. Changes go round the services, then round their instances.
-func (g *grpcRun) change(ctx context.Context, n int) error {
+func (g *grpcRun) change(ctx context.Context, n, _ int) error {
 	services := (len(g.clients) + instancesPerService - 1) / instancesPerService
 	i := min(n%services*instancesPerService+n/services%instancesPerService, len(g.clients)-1)
 	g.pushes.turns[i].Lock()

@@ -1,0 +1,78 @@
+package fsm
+
+import (
+	"testing"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func TestFeed_TellsAdditionsThatCanWait(t *testing.T) {
+	with := func(ip string, change func(*registry.Spec)) command.Command {
+		c := register("orders", ip, 80)
+		change(&c.Spec)
+		return c
+	}
+	var (
+		first, second = register("orders", "10.0.0.1", 80), register("orders", "10.0.0.2", 80)
+		third         = register("orders", "10.0.0.0", 80)
+		unhealthy     = with("10.0.0.1", func(s *registry.Spec) { s.Healthy = false })
+		disabled      = with("10.0.0.1", func(s *registry.Spec) { s.Enabled = false })
+		weightless    = with("10.0.0.1", func(s *registry.Spec) { s.Weight = 0 })
+		removal       = command.Deregister{Key: first.Spec.In(key("orders"))}
+		protected     = command.ServiceCreate{Key: key("orders"), Spec: registry.ServiceSpec{
+			ProtectThreshold: 0.5, Selector: registry.Selector{Type: registry.SelectorNone},
+		}}
+	)
+	inCluster := func(name string) command.Command {
+		return with("10.0.0.2", func(s *registry.Spec) { s.Cluster = name })
+	}
+	type commands = []command.Command
+	for name, c := range map[string]struct {
+		before, then commands
+		canWait      bool
+	}{
+		"a second instance":               {commands{first}, commands{second}, true},
+		"two more":                        {commands{first}, commands{second, third}, true},
+		"beside a healthy and a sick one": {commands{unhealthy, second}, commands{third}, true},
+		"under a threshold, all healthy":  {commands{protected, first}, commands{second}, true},
+
+		"the first instance":               {nil, commands{first}, false},
+		"the first two":                    {nil, commands{first, second}, false},
+		"the first healthy one":            {commands{unhealthy}, commands{second}, false},
+		"the first enabled one":            {commands{disabled}, commands{second}, false},
+		"the first with a weight":          {commands{weightless}, commands{second}, false},
+		"the first of an earlier cluster":  {commands{first}, commands{inCluster("A")}, false},
+		"the first of a later cluster":     {commands{first}, commands{inCluster("Z")}, false},
+		"one that may end the protection":  {commands{protected, unhealthy, second}, commands{third}, false},
+		"a removal":                        {commands{first, second}, commands{removal}, false},
+		"a removal between additions":      {commands{second}, commands{first, removal, third}, false},
+		"a change to unhealthy":            {commands{first, second}, commands{unhealthy}, false},
+		"a drain, and then a new instance": {commands{first, second}, commands{disabled, third}, false},
+	} {
+		for _, oneEntry := range []bool{false, true} {
+			n := newNode(t)
+			for _, before := range c.before {
+				n.ok(before)
+			}
+			// While the notifier is held up, the tasks of orders merge.
+			await(t, "an empty feed", func() bool { depth, _ := n.feed.Load(); return depth == 0 })
+			h := &hearer{hold: make(chan struct{})}
+			n.Listen(h)
+			n.ok(register("other", "10.0.0.1", 80))
+			await(t, "the notifier is busy", func() bool { depth, _ := n.feed.Load(); return depth == 0 })
+			if oneEntry {
+				n.Apply(n.entry(c.then...))
+			} else {
+				for _, then := range c.then {
+					n.ok(then)
+				}
+			}
+			close(h.hold)
+			await(t, name, func() bool { return len(h.heard()) == 2 })
+			if got := h.heard()[1]; got.OnlyAdded != c.canWait {
+				t.Errorf("%s, in one entry %v: %+v", name, oneEntry, got)
+			}
+		}
+	}
+}

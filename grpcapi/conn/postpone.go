@@ -1,0 +1,118 @@
+package conn
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/coalesce"
+)
+
+const (
+	// A busy node keeps new instances from a subscriber for postponeEach times the connections that wait,
+	// within these bounds. Otherwise the pushes of a very large fleet would again take most of its CPU.
+	postponeEach, minPostpone, maxPostpone = 5 * time.Millisecond, 5 * time.Second, 10 * time.Second
+	// calmPoll is how soon postponed pushes leave once the node has time for them.
+	calmPoll = 10 * time.Millisecond
+)
+
+// Load tells whether this node should serve calls before pushes that can wait. It does not block.
+type Load interface{ Busy() bool }
+
+// postponed are the connections that have pushes to make when the node has time, with since when
+// each waits. All of a connection's leave together, so that they share a write.
+type postponed struct {
+	load   Load
+	wakeCh chan struct{} // holds one
+
+	// mu guards conns. Connections' locks may be held.
+	mu    sync.Mutex
+	conns coalesce.Queue[*Conn, time.Time]
+}
+
+func newPostponed(l Load) *postponed { return &postponed{load: l, wakeCh: make(chan struct{}, 1)} }
+
+func (p *postponed) busy() bool { return p.load != nil && p.load.Busy() }
+
+// postpone is changed for a change that can wait. Any push of the delivery before then carries it.
+// It needs mu.
+func (c *Conn) postpone(d *delivery, since time.Time) {
+	d.noteChange(since)
+	d.postponed = true
+	if !c.postponed {
+		c.postponed = true
+		c.table.postponed.add(c)
+	}
+}
+
+// resume queues all that was postponed.
+func (c *Conn) resume() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.postponed = false
+	for _, sub := range c.subs {
+		for _, v := range sub.views {
+			if v.postponed {
+				v.postponed, v.wanted, v.late = false, true, true
+				c.queue(&v.delivery)
+			}
+		}
+	}
+}
+
+func (p *postponed) add(c *Conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	since, _ := p.conns.Put(c)
+	*since = time.Now()
+	if p.conns.Len() == 1 {
+		select {
+		case p.wakeCh <- struct{}{}:
+		default:
+		}
+	}
+}
+
+func (p *postponed) len() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.conns.Len()
+}
+
+// run resumes connections, the oldest first, until ctx ends.
+func (p *postponed) run(ctx context.Context) {
+	timer := time.NewTimer(time.Hour)
+	defer timer.Stop()
+	for {
+		c, wait := p.next(p.busy())
+		if c != nil {
+			c.resume()
+			runtime.Gosched() // calls that arrive meanwhile are served, and make the node busy again
+			continue
+		}
+		timer.Reset(wait)
+		select {
+		case <-timer.C:
+		case <-p.wakeCh:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// next takes the connection whose turn it is, or tells how long there is none.
+func (p *postponed) next(busy bool) (*Conn, time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c, since, found := p.conns.Peek()
+	if !found {
+		return nil, time.Hour
+	}
+	longest := min(max(time.Duration(p.conns.Len())*postponeEach, minPostpone), maxPostpone)
+	if wait := longest - time.Since(since); busy && wait > 0 {
+		return nil, min(wait, calmPoll)
+	}
+	p.conns.Pop()
+	return c, 0
+}

@@ -9,8 +9,8 @@ import (
 const (
 	// acceptBurst is how many connections come in at once before the pace counts.
 	acceptBurst = 128
-	// maxWait is how long a connection waits for its turn. The SDKs give up after 3 s, and setting up a
-	// connection that its client is about to abandon would take the turn of another.
+	// maxWait is how long a connection waits for its turn in a storm. The SDKs give up after 3 s, and setting
+	// up a connection that its client is about to abandon would take the turn of another.
 	maxWait = 2 * time.Second
 	// A connection that waited for heldWait was held back. Its client may need heldFor more to register
 	// again: the Java SDK does so from a loop that runs every 3 s.
@@ -31,8 +31,8 @@ type admission struct {
 	held       atomic.Pointer[time.Time] // when a connection was last held back
 }
 
-// admit waits for the turn of a connection, behind which others wait. It reports false if that comes too late, and an error if the
-// listener is closed meanwhile.
+// admit waits for the turn of a connection, behind which others wait. It reports false if that comes too late in a
+// storm, and an error if the listener is closed meanwhile. A short queue is served however long the node stalls.
 func (a *admission) admit(arrived time.Time, others int) (bool, error) {
 	var delay time.Duration
 	if a.load != nil {
@@ -44,8 +44,11 @@ func (a *admission) admit(arrived time.Time, others int) (bool, error) {
 		a.free = burst
 	}
 	turn, latest := a.free.Add(gap), arrived.Add(maxWait)
-	inTime := now.Before(latest) && turn.Before(latest)
-	if wait := min(turn.Sub(now), latest.Sub(now)); wait > 0 {
+	inTime, wait := true, turn.Sub(now)
+	if a.pace.inStorm() {
+		inTime, wait = now.Before(latest) && turn.Before(latest), min(wait, latest.Sub(now))
+	}
+	if wait > 0 {
 		timer := time.NewTimer(wait)
 		defer timer.Stop()
 		select {

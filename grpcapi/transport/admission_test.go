@@ -106,6 +106,24 @@ func TestAdmission_WhoCannotBeServedInTimeIsClosedBeforeItsTimeout(t *testing.T)
 	})
 }
 
+// stalled is a node that gets no CPU for as long as it says.
+type stalled time.Duration
+
+func (d stalled) Delay() time.Duration {
+	time.Sleep(time.Duration(d))
+	return time.Duration(d)
+}
+
+func TestAdmission_ClosesNobodyOutsideAStorm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorm(t, 64, 2000, stalled(100*time.Millisecond))
+		s.after(10 * time.Second)
+		if s.admitted.Load() != 64 || s.TurnedAway() != 0 {
+			t.Errorf("%d admitted and %d turned away, want 64 and 0", s.admitted.Load(), s.TurnedAway())
+		}
+	})
+}
+
 func TestAdmission_CloseEndsAcceptAndClosesWhoWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorm(t, acceptBurst+10, 0.001, nil)

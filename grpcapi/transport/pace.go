@@ -49,3 +49,6 @@ func (p *pace) gap(now time.Time, waiting int, delay time.Duration) time.Duratio
 	}
 	return max(p.shortest, p.stormGap, min(delay/perDelay, longestGap))
 }
+
+// inStorm reports whether the last gap was that of a storm.
+func (p *pace) inStorm() bool { return p.stormGap > 0 }

@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// measureEvery is how long a measurement of the sockets' delay is used.
-	measureEvery = 10 * time.Millisecond
 	// heldWrite is the delay that a write stands for while it waits for its commit. During an election the node
 	// is idle, but all clients that it lets in go on to subscribe at the same moment.
 	heldWrite = 200 * time.Microsecond
@@ -25,14 +23,10 @@ func goesFirst(kind string) bool { return kind != message.TypeHealthCheck && !la
 // callDelay is the transport.Load of a Server.
 type callDelay struct {
 	sessions *publish.Manager
-	measured time.Time
-	sockets  time.Duration
+	sockets  busy.Sockets
 }
 
 // Delay implements transport.Load.
 func (d *callDelay) Delay() time.Duration {
-	if time.Since(d.measured) >= measureEvery {
-		d.sockets, d.measured = busy.SocketDelay(), time.Now()
-	}
-	return max(d.sockets, time.Duration(min(d.sessions.Held(), maxHeldWrites))*heldWrite)
+	return max(d.sockets.Delay(), time.Duration(min(d.sessions.Held(), maxHeldWrites))*heldWrite)
 }

@@ -15,6 +15,9 @@ const (
 	postponeEach, minPostpone, maxPostpone = 5 * time.Millisecond, 5 * time.Second, 10 * time.Second
 	// calmPoll is how soon postponed pushes leave once the node has time for them.
 	calmPoll = 10 * time.Millisecond
+	// overdueBatch is how many connections a busy node resumes in one turn on a core. A turn for each
+	// would add the wait for a core, thousands of times, to pushes that are already due.
+	overdueBatch = 32
 )
 
 // Load tells whether this node should serve calls before pushes that can wait. It does not block.
@@ -84,11 +87,14 @@ func (p *postponed) len() int {
 func (p *postponed) run(ctx context.Context) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	for {
-		c, wait := p.next(p.busy())
+	for resumed := 0; ; {
+		busy := p.busy()
+		c, wait := p.next(busy)
 		if c != nil {
 			c.resume()
-			runtime.Gosched() // calls that arrive meanwhile are served, and make the node busy again
+			if resumed++; !busy || resumed%overdueBatch == 0 {
+				runtime.Gosched() // calls that arrive meanwhile are served, and make the node busy again
+			}
 			continue
 		}
 		timer.Reset(wait)

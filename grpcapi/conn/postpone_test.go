@@ -1,6 +1,9 @@
 package conn
 
 import (
+	"context"
+	"runtime"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -22,5 +25,31 @@ func TestPostponed_TheWaitGrowsWithTheFleet(t *testing.T) {
 				t.Errorf("%d connections: the first is resumed first: %v, after %s, want %s", conns, c == first, took, want)
 			}
 		})
+	}
+}
+
+type alwaysBusy struct{}
+
+func (alwaysBusy) Busy() bool { return true }
+
+func TestPostponed_OverdueConnectionsDoNotEachWaitForACore(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	const conns = 6400
+	p := newPostponed(alwaysBusy{})
+	for range conns {
+		since, _ := p.conns.Put(new(Conn))
+		*since = time.Now().Add(-maxPostpone)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var wg sync.WaitGroup
+	wg.Go(func() { p.run(ctx) })
+	turns := 0 // of other work on the one core
+	for ; p.len() > 0; turns++ {
+		runtime.Gosched()
+	}
+	stop()
+	wg.Wait()
+	if turns < 10 || turns > conns/4 {
+		t.Errorf("other work had %d turns while %d overdue connections were resumed; want some, and far fewer than one each", turns, conns)
 	}
 }

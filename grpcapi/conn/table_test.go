@@ -22,7 +22,8 @@ func pair(t *testing.T, table *Table, address string) *Conn {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := transport.Listen(oneConn{near, remote}, 1, 1000)
+	l := transport.Listen(&oneConn{conn: fromAddress{near, remote}, closed: make(chan struct{})}, 1, 1000)
+	defer l.Close()
 	c, err := l.Accept()
 	if err != nil {
 		t.Fatal(err)
@@ -30,15 +31,29 @@ func pair(t *testing.T, table *Table, address string) *Conn {
 	return From(table.TagConn(t.Context(), &stats.ConnTagInfo{RemoteAddr: c.RemoteAddr()}))
 }
 
-// oneConn is a listener of one connection from an address.
-type oneConn struct {
+type fromAddress struct {
 	net.Conn
 	remote net.Addr
 }
 
-func (o oneConn) Accept() (net.Conn, error) { return o, nil }
-func (o oneConn) Addr() net.Addr            { return o.remote }
-func (o oneConn) RemoteAddr() net.Addr      { return o.remote }
+func (c fromAddress) RemoteAddr() net.Addr { return c.remote }
+
+// oneConn is a listener of one connection. After that, Accept waits for Close.
+type oneConn struct {
+	conn   net.Conn
+	closed chan struct{}
+}
+
+func (o *oneConn) Accept() (net.Conn, error) {
+	if c := o.conn; c != nil {
+		o.conn = nil
+		return c, nil
+	}
+	<-o.closed
+	return nil, net.ErrClosed
+}
+func (o *oneConn) Close() error   { close(o.closed); return nil }
+func (o *oneConn) Addr() net.Addr { return &net.TCPAddr{} }
 
 func TestTable_IDsAreUniqueAndPlain(t *testing.T) {
 	o := DefaultOptions()

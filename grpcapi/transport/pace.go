@@ -9,7 +9,7 @@ const (
 	// perDelay is how many connections come in during the time that a call waits. The more come in, the
 	// longer that wait gets, so the pace settles at what the node can serve.
 	perDelay = 2
-	// longestGap keeps an overloaded node admitting 50 connections a second.
+	// longestGap keeps an overloaded node admitting 50 connections a second, while it is not measuring its load.
 	longestGap = 20 * time.Millisecond
 
 	// A storm begins when so many connections wait. A client's work comes seconds after its connection,

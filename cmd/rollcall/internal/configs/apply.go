@@ -30,7 +30,7 @@ func newApply() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "apply DIR", Short: "Make a namespace match a folder, with a plan first",
 		Long: `Publish the files DIR/GROUP/DATAID, and DIR/DATAID in the group of -g or DEFAULT_GROUP. Hidden files and a
-README are left out. Up to 4,096 changes of 4 MiB together are one log entry: all take effect or none.
+README are left out. Up to 4,096 changes of 5 MiB together are one log entry: all take effect or none.
 Nothing is published over a change that someone makes after the plan.`,
 		Example: "  rollcall configs apply ./configs -n prod --strict --dry-run --diff\n  rollcall configs apply ./configs -n prod --strict --prune --yes --wait",
 	})

@@ -189,6 +189,10 @@ func (c *Cluster) Stop() {
 	for _, m := range c.Running() {
 		m.Stop()
 	}
+	// A connection that holds dropped bytes in both directions does not see its ends close.
+	for _, l := range slices.Concat(c.links...) {
+		l.closeAll()
+	}
 	c.carry.Wait()
 	c.transport.CloseIdleConnections()
 }

@@ -3,8 +3,10 @@ package cluster
 import (
 	"context"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -49,12 +51,20 @@ func (l *link) set(f Fault) {
 	l.changed = make(chan struct{})
 	var cut []*proxied
 	if f.Reset {
-		for p := range l.conns {
-			cut = append(cut, p)
-		}
+		cut = slices.Collect(maps.Keys(l.conns))
 	}
 	l.mu.Unlock()
 	for _, p := range cut {
+		p.close()
+	}
+}
+
+// closeAll closes the connections that use the link, and leaves its fault as it is.
+func (l *link) closeAll() {
+	l.mu.Lock()
+	open := slices.Collect(maps.Keys(l.conns))
+	l.mu.Unlock()
+	for _, p := range open {
 		p.close()
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Commands returns the top-level commands of this package.
@@ -101,12 +102,28 @@ func readStatus(ctx context.Context, c *api.Client) (status, error) {
 		self := func(n apiv1.Status) bool { return n.ID == st.ID }
 		st.Peers = append(st.Peers, slices.DeleteFunc(overview.Nodes, self)...)
 		st.unreachable = overview.Unreachable
+		st.takeStatesFromPeers()
 		if overview.Leases.Leading {
 			st.Leases = overview.Leases
 		}
 	}
 	st.findProblems()
 	return st, nil
+}
+
+// takeStatesFromPeers replaces the result of the node's last poll, which can be a second old,
+// with what each member has just answered.
+func (s *status) takeStatesFromPeers() {
+	for _, peer := range s.Peers {
+		i := slices.IndexFunc(s.Members, func(m apiv1.StatusMember) bool { return m.ID == peer.ID })
+		switch {
+		case i < 0: // it joined between the two requests
+		case peer.Ready:
+			s.Members[i].State = report.MemberUp
+		default:
+			s.Members[i].State = report.MemberStarting
+		}
+	}
 }
 
 func (s *status) nodes() []apiv1.Status { return append([]apiv1.Status{s.Status}, s.Peers...) }

@@ -83,3 +83,30 @@ func TestStatus_AccountsAndStrangers(t *testing.T) {
 		t.Errorf("-o xml: exit %d", exit)
 	}
 }
+
+// A node polls the others once a second, so what they have just said themselves is newer.
+func TestStatus_AMembersOwnAnswerOutranksAnOldPoll(t *testing.T) {
+	for name, c := range map[string]struct {
+		polled, overview, want string
+		exit                   int
+	}{
+		"ready since the poll":     {"STARTING", `"nodes":[{"id":"n2","ready":true}]`, "UP", 0},
+		"started since the poll":   {"DOWN", `"nodes":[{"id":"n2","ready":true}]`, "UP", 0},
+		"not ready since the poll": {"UP", `"nodes":[{"id":"n2","notReady":"behind"}]`, "STARTING", 1},
+		"only the poll":            {"STARTING", `"nodes":[]`, "STARTING", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// One body serves as the status and as the overview of the cluster.
+			body := strings.Replace(wellStatus, `}],`, `},{"id":"n2","state":"`+c.polled+`","voter":true}],`+c.overview+`,`, 1)
+			exit, out, errs := runStatus(t, 200, body)
+			if exit != c.exit || !strings.Contains(strings.Join(strings.Fields(out), " "), "n2 "+c.want) {
+				t.Errorf("exit %d, want %d and n2 %s:\n%s%s", exit, c.exit, c.want, out, errs)
+			}
+			_, out, _ = runStatus(t, 200, body, "-o", "json")
+			var st status
+			if err := json.Unmarshal([]byte(out), &st); err != nil || len(st.Members) != 2 || st.Members[1].State != c.want {
+				t.Errorf("want n2 %s: %v, %s", c.want, err, out)
+			}
+		})
+	}
+}

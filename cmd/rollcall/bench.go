@@ -21,8 +21,8 @@ const benchHelp = `Put load on a running cluster and report rates and latencies.
 
 register     registers new instances, at most --instances of them
 reregister   registers the same instances again
-beat, list   beats or lists them
-live         lets --instances beat every --interval for --duration, as a fleet at rest
+beat, list   sends their heartbeats, or lists them
+live         sends heartbeats for --instances every --interval for --duration, as a fleet at rest
              does, and reports by how much the Raft index moved (0 is right; the comparison of
              digests that the registrations before it are owed may add 1) and how many were
              shown unhealthy (0 is right)
@@ -68,7 +68,7 @@ func newBench() *cobra.Command {
 	f.IntVar(&o.Conns, "conns", 64, "requests in flight or applications starting, spread over the nodes")
 	f.DurationVar(&o.Duration, "duration", 10*time.Second, "how long to measure")
 	f.IntVar(&o.Instances, "instances", 10_000, "instances, ten in a service; unless it is set gRPC loads take 1000, compare 60000")
-	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between beats (live) or health checks (grpc-idle)")
+	f.DurationVar(&o.Interval, "interval", 5*time.Second, "time between heartbeats (live) or health checks (grpc-idle)")
 	f.IntVar(&o.Rate, "rate", 100, "changes a second (grpc)")
 	f.IntVar(&o.Apps, "apps", 2000, "applications, a multiple of 10 from 110 (fleet); compare starts a fleet only if this is set")
 	f.DurationVar(&o.Wait, "wait", 30*time.Second, "how long applications may lack their lists after the last start (fleet, compare)")

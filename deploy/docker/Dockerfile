@@ -25,7 +25,7 @@ COPY --from=build --chown=65532:65532 /root-of-image/ /
 ARG VERSION=
 ARG REVISION=
 LABEL org.opencontainers.image.title="rollcall" \
-      org.opencontainers.image.description="A service registry for fleets that speak Nacos" \
+      org.opencontainers.image.description="A service registry and configuration service for Nacos clients" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 USER 65532:65532

@@ -5,7 +5,7 @@ arch: ${ARCH}
 section: net
 maintainer: The rollcall authors
 description: |
-  service registry for fleets that speak Nacos
+  service registry and configuration service for Nacos clients
   One static binary. The nodes agree on every registration through Raft.
 recommends: [ca-certificates]
 contents:

@@ -22,10 +22,10 @@ func newInstances() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "instances [SERVICE] [IP[:PORT]]",
 		GroupID: cli.GroupInspect,
-		Short:   "List instances with their health, last beat, client and override",
+		Short:   "List instances with their health, last heartbeat, client and override",
 		Long: `List instances as consumers see them. LEFT is the time until a silent instance is evicted.
 LAST BEAT is empty after an election, until the new leader gets a heartbeat.
-OWNER is what keeps it registered: a lease (beats), a session (a gRPC connection) or nothing
+OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC connection) or nothing
 (persistent). OVERRIDE shows an operator's values beside the client's own.`,
 		Example: `  rollcall instances orders
   rollcall instances -A --ip 10.0.0.7

@@ -27,9 +27,9 @@ func newRegister() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use:     "register SERVICE IP:PORT",
 		GroupID: cli.GroupChange,
-		Short:   "Register an instance; with --keep, send its beats until stopped",
+		Short:   "Register an instance; with --keep, send its heartbeats until stopped",
 		Long: `Register an instance, or replace its registration. An ephemeral instance stays only while
-something sends its beats: --keep does that, registers again after an eviction, and
+something sends its heartbeats: --keep does that, registers again after an eviction, and
 deregisters on Ctrl-C or SIGTERM. A --persistent instance stays, and the leader probes it.`,
 		Example: `  rollcall register orders 10.0.0.1:8080 --keep -m version=1.4
   rollcall register db 10.0.0.9:5432 --persistent --weight 2`,
@@ -39,9 +39,9 @@ deregisters on Ctrl-C or SIGTERM. A --persistent instance stays, and the leader 
 	f.Float64Var(&r.weight, "weight", 1, "share of the traffic, 0 to 10000")
 	f.StringArrayVarP(&r.metadata, "metadata", "m", nil, "`KEY=VALUE`; repeatable")
 	f.StringVar(&r.app, "app", "", "`name` of the application")
-	f.BoolVar(&r.persistent, "persistent", false, "keep the instance without beats")
+	f.BoolVar(&r.persistent, "persistent", false, "keep the instance without heartbeats")
 	f.BoolVar(&r.disabled, "disabled", false, "hide the instance from consumers")
-	f.BoolVar(&r.keep, "keep", false, "send beats until stopped, then deregister")
+	f.BoolVar(&r.keep, "keep", false, "send heartbeats until stopped, then deregister")
 	return scoped(cmd, r.run)
 }
 

@@ -24,7 +24,7 @@ const (
 func NewRoot(commands ...*cobra.Command) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "rollcall",
-		Short: "A service registry for fleets that speak Nacos",
+		Short: "A service registry and configuration service for Nacos clients",
 		Example: `  rollcall serve                                  # run a node
   rollcall register orders 10.0.0.1:8080 --keep   # in a second terminal
   rollcall instances orders                       # in a third`,

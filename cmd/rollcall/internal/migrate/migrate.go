@@ -87,7 +87,7 @@ func withSource(cmd *cobra.Command, interval time.Duration, action func(context.
 	flags.BoolVar(&m.configs, "configs", false, "include configurations")
 	flags.BoolVar(&m.accounts, "accounts", false, "include passwords, roles and permissions, of all namespaces")
 	flags.StringVar(&m.name, "name", "nacos", "the `name` of the source in the marks of its mirrors and the record of its configurations")
-	limit := flags.Int("rate", 200, "at most this many `requests` per second to each registry, not counting beats")
+	limit := flags.Int("rate", 200, "at most this many `requests` per second to each registry, not counting heartbeats")
 	cmd.Long += sourceHelp
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		cfg, err := nacos.ParseURL(args[0])

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the container image rollcall:latest (or $ROLLCALL_IMAGE).
+# Makes the container image rollcall:latest, also named rollcall:VERSION as in the chart; or $ROLLCALL_IMAGE.
 #
 #   scripts/image.sh            from source inside the builder image, if that is here or can
 #                               be pulled; else from a binary built on this machine
@@ -9,7 +9,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 image=${ROLLCALL_IMAGE:-rollcall:latest}
 builder=${ROLLCALL_BUILDER:-golang:1.26}
-version=${ROLLCALL_VERSION:-$(git describe --tags --always --dirty 2>/dev/null || echo devel)}
+version=${ROLLCALL_VERSION:-$(cat cmd/rollcall/VERSION)}
 labels=(--build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD 2>/dev/null || true)")
 
 source_image() {
@@ -36,4 +36,5 @@ case "${1:-auto}" in
     fi ;;
   *) sed -n '2,7p' "$0" | cut -c3-; exit 2 ;;
 esac
+[ -n "${ROLLCALL_IMAGE:-}${ROLLCALL_VERSION:-}" ] || docker tag "$image" "rollcall:$version"
 echo "made $image, version $version; next: docker-compose up -d --no-build"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the files of a release. It publishes nothing.
 #
-#   scripts/release.sh VERSION [TARGET...]     as 1.2.3 or 1.2.3-rc.1
+#   scripts/release.sh [VERSION] [TARGET...]     as 1.2.3 or 1.2.3-rc.1; by default that in cmd/rollcall/VERSION
 #
 # The targets are amd64 and arm64 for Linux, darwin/arm64, darwin/amd64 and windows/amd64, which needs zip; all by default.
 # Writes to bin/release/VERSION, or to $ROLLCALL_RELEASE_DIR: an archive and an SBOM for each target, for Linux
@@ -10,9 +10,11 @@
 set -euo pipefail
 umask 022
 die() { echo "release.sh: $*" >&2; exit 2; }
-case ${1:--h} in -h | --help) sed -n '2,9p' "$0" | cut -c3-; exit $(($# ? 0 : 2)) ;; esac
-
-version=${1#v}; shift
+case ${1:-} in
+  -h | --help) sed -n '2,9p' "$0" | cut -c3-; exit ;;
+  '' | amd64 | arm64 | */*) version=$(cat "$(dirname "$0")/../cmd/rollcall/VERSION") ;;
+  *) version=${1#v}; shift ;;
+esac
 [[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ ]] || die "version '$version': must be like 1.2.3"
 targets=(amd64 arm64 darwin/arm64 darwin/amd64 windows/amd64)
 [ $# -gt 0 ] || set -- "${targets[@]}"

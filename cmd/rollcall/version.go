@@ -1,29 +1,27 @@
 package main
 
 import (
+	"cmp"
+	_ "embed"
 	"fmt"
 	"runtime"
-	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 )
 
-// version is set by the linker (-X main.version=...) in released binaries.
+// release is the one source of the version number. The scripts read the same file, and
+// version_test.go checks the files that must repeat it.
+//
+//go:embed VERSION
+var release string
+
+// version replaces release when the linker sets it (-X main.version=...).
 var version = ""
 
-// buildVersion is the linker's version, or what the Go toolchain recorded.
-func buildVersion() string {
-	if version != "" {
-		return version
-	}
-	info, ok := debug.ReadBuildInfo()
-	if ok && info.Main.Version != "" && info.Main.Version != "(devel)" {
-		return info.Main.Version
-	}
-	return "devel"
-}
+func buildVersion() string { return cmp.Or(version, strings.TrimSpace(release)) }
 
 func newVersion() *cobra.Command {
 	return &cobra.Command{

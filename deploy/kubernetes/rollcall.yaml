@@ -89,7 +89,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
       containers:
         - name: rollcall
-          image: rollcall:latest
+          image: rollcall:1.0.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

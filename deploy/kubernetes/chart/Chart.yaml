@@ -1,4 +1,5 @@
 apiVersion: v2
 name: rollcall
-description: A service registry for fleets that speak Nacos
-version: 0.1.0
+description: A service registry and configuration service for Nacos clients
+version: 1.0.0
+appVersion: "1.0.0"

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/push/udp"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // view is what a packet depends on beside the service.
@@ -22,7 +23,11 @@ func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since tim
 	if shown == nil {
 		shown = gone(t.Key(), p.opts.State.DeletedStamp())
 	}
-	for v, targets := range p.targets(t.Key(), service) {
+	groups, othersIn := p.targets(t.Key(), service)
+	if othersIn > 0 {
+		time.AfterFunc(othersIn, func() { p.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: t.Key(), Since: since}) })
+	}
+	for v, targets := range groups {
 		packet, err := udp.Packet(p.opts.Renderer.PushList(shown, v.clusters, v.grouped), shown.Stamp)
 		if err != nil {
 			p.metrics.dropEncode.Add(float64(len(targets)))
@@ -40,26 +45,33 @@ func gone(k registry.ServiceKey, stamp int64) *registry.Service {
 	return &registry.Service{Key: k, ServiceSpec: registry.ServiceSpec{Selector: registry.Selector{Type: registry.SelectorNone}}, Stamp: stamp}
 }
 
-// targets groups the subscribers of a service that need its present state.
-func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) map[view][]*subscriber {
+// targets groups the subscribers of a service that need its present state, and returns how long
+// it is until those that have just queried may get it too.
+func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) (groups map[view][]*subscriber, othersIn time.Duration) {
 	deleted, enabled := p.opts.State.DeletedStamp(), p.opts.State.Switches().PushEnabled
 	if !enabled {
-		return nil
+		return nil, 0
 	}
-	groups := make(map[view][]*subscriber)
+	groups = make(map[view][]*subscriber)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	t := p.topics[key]
 	if t == nil {
-		return nil
+		return nil, 0
 	}
+	now := time.Now()
 	for sub := range t.subs {
-		if sub.wants(service, deleted) {
-			v := view{sub.Clusters, sub.Grouped}
-			groups[v] = append(groups[v], sub)
+		if !sub.wants(service, deleted) {
+			continue
 		}
+		if wait := sub.headStart(service, now); wait > 0 {
+			othersIn = max(othersIn, wait)
+			continue
+		}
+		v := view{sub.Clusters, sub.Grouped}
+		groups[v] = append(groups[v], sub)
 	}
-	return groups
+	return groups, othersIn
 }
 
 // send gives a packet to all who share it. Acknowledgements are awaited before the packet

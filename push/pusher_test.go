@@ -70,6 +70,23 @@ func TestPusher_AnswerThatIsOlderThanAPushIsFollowedByThePresentState(t *testing
 	}
 }
 
+// Java 1.x handles responses and pushes on different threads and keeps the list that it handled last.
+func TestPusher_PushLeavesAHeadStartToAnOlderResponse(t *testing.T) {
+	w := newWorld(t, nil)
+	w.put(key("orders"), "10.0.0.1", 80)
+	c := newClient(t, "127.0.0.1")
+	for _, ip := range []string{"10.0.0.2", "10.0.0.3"} { // after the first query, and after a renewal
+		queried := time.Now()
+		c.subscribe(w, key("orders"), nil)
+		changed := w.put(key("orders"), ip, 80)
+		r := c.receive()
+		if after := time.Since(queried); after < 100*time.Millisecond || r.LastRefTime != changed.Stamp {
+			t.Errorf("%v after the query came %+v", after, r)
+		}
+		c.ack(r, `%d`)
+	}
+}
+
 // A client that throws the answer to its renewal away must still hear of the change.
 func TestPusher_RenewalBetweenAChangeAndItsPushDoesNotStandForThePush(t *testing.T) {
 	w := newWorld(t, nil)

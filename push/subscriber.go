@@ -16,6 +16,10 @@ import (
 // sweepInterval is how often leases and acknowledgements are looked at.
 const sweepInterval = time.Second
 
+// responseHeadStart is how long a push waits after a query whose response it outdates. Java 1.x keeps
+// whichever list it handles last, so a push that overtakes the response would be lost until the next poll.
+const responseHeadStart = 100 * time.Millisecond
+
 type addrKey = netip.AddrPort
 
 // subscriberKey is what tells two subscribers apart.
@@ -36,6 +40,9 @@ type subscriber struct {
 	// whether that had no instances; 0 and true for a service that does not exist.
 	told  int64
 	empty bool
+	// queried is the time of the last query, and response the change stamp that it returned.
+	queried  time.Time
+	response int64
 	// again asks for the present state to be sent whatever was told.
 	again bool
 	// waits is the last packet while its acknowledgement is awaited.
@@ -77,6 +84,7 @@ func (p *Pusher) Subscribe(s notify.Subscriber, told *registry.Service) (granted
 	}
 	sub.expires = now.Add(p.opts.Lease)
 	sub.Named = s.Named
+	sub.queried = now
 	sub.answered(told, known)
 	again := sub.again
 	p.mu.Unlock()
@@ -94,6 +102,7 @@ func (p *Pusher) Subscribe(s notify.Subscriber, told *registry.Service) (granted
 // when a push came since their query before.
 func (sub *subscriber) answered(told *registry.Service, renews bool) {
 	stamp, empty := stampOf(told)
+	sub.response = stamp
 	switch {
 	case told == nil && !sub.empty, told != nil && stamp < sub.told:
 		sub.again = true
@@ -168,6 +177,14 @@ func (sub *subscriber) wants(now *registry.Service, deleted int64) bool {
 		return deleted > 0 && (again || !sub.empty)
 	}
 	return again || now.Stamp > sub.told
+}
+
+// headStart is how much longer a push of the service must wait for the response to the last query.
+func (sub *subscriber) headStart(service *registry.Service, now time.Time) time.Duration {
+	if stamp, _ := stampOf(service); stamp == sub.response {
+		return 0
+	}
+	return responseHeadStart - now.Sub(sub.queried)
 }
 
 // stampOf is the change stamp of a service and whether it is empty.

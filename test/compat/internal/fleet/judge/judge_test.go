@@ -151,10 +151,15 @@ func TestJudge_Excuses(t *testing.T) {
 
 func TestJudge_Rewinds(t *testing.T) {
 	gone := []Call{acked(0, register1), acked(10, deregister)}
-	brief, long := []saw{{1, v1}, {10.2, nil}, {10.3, v1}, {10.4, nil}}, []saw{{1, v1}, {10.2, nil}, {10.3, v1}, {13, v1}, {14, nil}}
+	held := func(from, to float64) []saw {
+		return []saw{{1, v1}, {10.2, nil}, {from, v1}, {to, v1}, {to + 0.1, nil}}
+	}
+	brief, long := held(10.3, 10.4), held(10.3, 16)
 	check(t, map[string]example{
 		"reported by the SDK":      {calls: gone, rewinds: []time.Time{at(10.25)}, lists: brief, excused: Rewound},
 		"reported at another time": {calls: gone, rewinds: []time.Time{at(9), at(11)}, lists: brief, want: []Fault{Returned}},
+		"until the next poll":      {calls: gone, rewinds: []time.Time{at(10.25)}, lists: held(10.3, 14), excused: Rewound},
+		"long after the change":    {calls: gone, rewinds: []time.Time{at(12.9)}, lists: held(13, 14), want: []Fault{Returned}},
 		"for too long":             {calls: gone, rewinds: []time.Time{at(10.25)}, lists: long, excused: Rewound, want: []Fault{Returned}},
 	})
 }

@@ -52,14 +52,15 @@ func (t *trail) follow(s Sighting, final bool) {
 	t.wrong = false
 }
 
-// rewound reports whether the consumer holds a state that has only just ended, and its SDK has reported
-// since then that it accepted an older list.
+// rewound reports whether the consumer holds an ended state because its SDK accepted an older list, by its own
+// report, just after that end. No server learns of that, so the correction is due like any other change.
 func (t *trail) rewound(s Sighting, held *Values) bool {
 	return slices.ContainsFunc(t.options, func(o option) bool {
-		if o.endedBy == 0 || !t.shows(held, o.shown) || s.From.After(o.To.Add(rewindLimit)) {
+		if o.endedBy == 0 || !t.shows(held, o.shown) || !t.current(o.Span, s) {
 			return false
 		}
-		return slices.ContainsFunc(t.consumer.Rewinds, Span{t.instance.Calls[o.endedBy-1].From, s.To}.Contains)
+		justAfter := Span{t.instance.Calls[o.endedBy-1].From, Earlier(s.To, o.To.Add(rewindLimit))}
+		return slices.ContainsFunc(t.consumer.Rewinds, justAfter.Contains)
 	})
 }
 

@@ -10,6 +10,11 @@ test:
 ci:
 	.ci/run
 
+# Every check and benchmark in this file that needs no other registry; see docs/releasing.md.
+.PHONY: release-check
+release-check:
+	scripts/release-check.sh $(ONLY)
+
 # All tests with their full sizes and rounds, two packages at a time.
 .PHONY: test-long
 test-long:
@@ -203,6 +208,11 @@ robustness:
 
 robustness-ci:
 	test/robustness/run
+
+# A power cut after every system call of the log stores and of a whole node. Needs strace.
+.PHONY: power-cuts
+power-cuts:
+	test/powercut/run
 
 # Every HTTP route with the costliest bodies at its full size limit.
 .PHONY: route-memory

@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# Runs every check and benchmark of the Makefile that needs no other registry, one after another, and prints a line
+# for each. That takes hours, an otherwise idle Debian machine and root, with which it installs the tools.
+#
+#   scripts/release-check.sh               all that have not yet passed on this commit
+#   scripts/release-check.sh TARGET...     these, even if they have passed
+#   scripts/release-check.sh --list
+#
+# The output of each target is kept in bin/release-check/COMMIT. Nothing counts as passed with uncommitted changes.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+# A new target is checked unless it is named here.
+no_checks=(build up down status generate release-check)
+needs_peer=(rnacos-test)
+within_others=(test bench-guard apidiff lint tls-scan robustness-ci kubernetes-test faults)
+
+all_targets() { sed -nE 's/^([a-z][a-z0-9 -]*):.*/\1/p' Makefile | tr ' ' '\n' | awk '!seen[$0]++'; }
+checks() { all_targets | grep -vxFf <(printf '%s\n' "${no_checks[@]}" "${needs_peer[@]}" "${within_others[@]}"); }
+
+install_tools() {
+  .ci/run tools || return
+  for script in test/sqldump/run test/s3/run test/deploy/kubernetes test/upgrade/run; do "$script" prepare || return; done
+  apt-get install -y --no-install-recommends qemu-user wine wine64 gcc-mingw-w64-x86-64-win32 systemd
+}
+
+case ${1:-} in
+  --list) checks; exit ;;
+  -*) sed -n '2,9p' "$0" | cut -c3- >&2; exit 2 ;;
+esac
+for target in "$@"; do
+  all_targets | grep -xF -- "$target" >/dev/null || { echo "the Makefile has no target $target; see --list" >&2; exit 2; }
+done
+
+logs=bin/release-check/$(git rev-parse --short HEAD)
+[ -z "$(git status --porcelain)" ] || { logs+=-changed && rm -f "$logs"/*.passed; }
+mkdir -p "$logs"
+targets=("$@")
+if [ $# -eq 0 ]; then
+  mapfile -t targets < <(checks)
+  install_tools >"$logs/tools.log" 2>&1 || { echo "the tools could not be installed: see $logs/tools.log" >&2; exit 1; }
+fi
+
+export ROLLCALL_NO_SKIPS=1
+failed=()
+for target in "${targets[@]}"; do
+  if [ $# -eq 0 ] && [ -e "$logs/$target.passed" ]; then
+    echo "ok    $target (earlier)"
+    continue
+  fi
+  rm -f "$logs/$target.passed"
+  start=$SECONDS
+  if make "$target" >"$logs/$target.log" 2>&1; then
+    touch "$logs/$target.passed"
+    echo "ok    $target ($((SECONDS - start)) s)"
+  else
+    failed+=("$target")
+    echo "FAIL  $target ($((SECONDS - start)) s): see $logs/$target.log"
+  fi
+done
+echo "$((${#targets[@]} - ${#failed[@]})) passed, ${#failed[@]} failed${failed[*]:+: ${failed[*]}}"
+[ ${#failed[@]} -eq 0 ]

@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 
 # A new target is checked unless it is named here.
 no_checks=(build up down status generate release-check)
-needs_peer=(rnacos-test)
+needs_peer=(rnacos-test bench-compare)
 within_others=(test bench-guard apidiff lint tls-scan robustness-ci kubernetes-test faults)
 
 all_targets() { sed -nE 's/^([a-z][a-z0-9 -]*):.*/\1/p' Makefile | tr ' ' '\n' | awk '!seen[$0]++'; }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs `rollcall bench configs` on three local nodes. With ROLLCALL_TEST_RNACOS=PATH three nodes of that
-# r-nacos binary take turns with them. Arguments go to the benchmark. Everything runs in a network
+# Runs `rollcall bench LOAD [FLAG...]` on three new local nodes. With ROLLCALL_TEST_RNACOS=PATH three nodes of that
+# r-nacos binary are the peer of the loads compare and configs. Everything runs in a network
 # namespace of its own, so the script needs Linux and root or user namespaces.
 set -euo pipefail
 
@@ -12,7 +12,7 @@ if [ -z "${ROLLCALL_BENCH_DIR:-}" ]; then
   if [ -n "${ROLLCALL_BINARY:-}" ]; then cp "$ROLLCALL_BINARY" "$dir/rollcall"; else scripts/build.sh "$dir/rollcall"; fi
   isolate=(unshare -n)
   [ "$(id -u)" = 0 ] || isolate+=(-r)
-  ROLLCALL_BENCH_DIR=$dir ROLLCALL_TEST_RNACOS=$rnacos "${isolate[@]}" scripts/bench-configs.sh "$@"
+  ROLLCALL_BENCH_DIR=$dir ROLLCALL_TEST_RNACOS=$rnacos "${isolate[@]}" scripts/bench-local.sh "$@"
   exit
 fi
 
@@ -31,7 +31,7 @@ await() {
     sleep 0.5
   done
   tail -n 5 "$1.log" >&2
-  echo "bench-configs.sh: the node on port $1 takes no publish" >&2
+  echo "bench-local.sh: the node on port $1 takes no publish" >&2
   return 1
 }
 
@@ -58,4 +58,4 @@ if [ -n "$rnacos" ]; then
   peer=(--peer "127.0.0.1:8861,127.0.0.1:8862,127.0.0.1:8863")
 fi
 
-./rollcall bench configs --addr 127.0.0.1:8851,127.0.0.1:8852,127.0.0.1:8853 "${peer[@]}" --duration 2s --turns 5 "$@"
+./rollcall bench "$@" --addr 127.0.0.1:8851,127.0.0.1:8852,127.0.0.1:8853 "${peer[@]}"

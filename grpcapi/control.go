@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/internal/clock"
 )
 
 // ready tells whether calls are served.
@@ -53,7 +54,7 @@ func (s *Server) runFence(ctx context.Context) error {
 		start := time.Now()
 		for i, c := range all {
 			at := start.Add(s.opts.FenceSpread * time.Duration(i) / time.Duration(len(all)))
-			if !sleepUntil(ctx, at) {
+			if !clock.Sleep(ctx, time.Until(at)) {
 				return ctx.Err()
 			}
 			if !s.shedding.Load() && s.ready() {
@@ -61,21 +62,6 @@ func (s *Server) runFence(ctx context.Context) error {
 			}
 			c.Close(conn.Fenced)
 		}
-	}
-}
-
-func sleepUntil(ctx context.Context, at time.Time) bool {
-	wait := time.Until(at)
-	if wait <= 0 {
-		return ctx.Err() == nil
-	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

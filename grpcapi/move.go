@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 
@@ -64,7 +65,7 @@ func (s *Server) ShedTo(order report.Shed) (moved int) {
 // connection it first waits up to a second.
 func (s *Server) Move(ctx context.Context, id string, to report.Destination) bool {
 	c := s.conns.ByID(id)
-	return c != nil && sleepUntil(ctx, c.Opened().Add(s.opts.Conn.Quiet)) && ask(c, to)
+	return c != nil && clock.Sleep(ctx, s.opts.Conn.Quiet-time.Since(c.Opened())) && ask(c, to)
 }
 
 func ask(c *conn.Conn, to report.Destination) bool {

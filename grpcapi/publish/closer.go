@@ -5,8 +5,8 @@ import (
 	"errors"
 	"math"
 	"sync"
-	"time"
 
+	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -84,7 +84,7 @@ func (c *closer) run(ctx context.Context) error {
 		}
 		pause := c.m.opts.RetryFirst
 		for delay := c.m.opts.CloseDelay; c.depth() > 0; {
-			if !sleep(ctx, delay) {
+			if !clock.Sleep(ctx, delay) {
 				return ctx.Err()
 			}
 			if c.closeBatch(ctx) {
@@ -113,16 +113,4 @@ func (c *closer) closeBatch(ctx context.Context) bool {
 	c.m.metrics.closed.Add(float64(len(items)))
 	c.remove(items)
 	return true
-}
-
-// sleep is false when ctx ends before.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -137,7 +137,7 @@ var allowed = map[string][]string{
 	"test/integration/restart":      {},
 	"test/faults":                   {"test/faults/figures", "test/internal/need"},
 	"test/faults/figures":           {},
-	"cmd/rollcall/internal/loadgen": {"registry", "grpcapi/simclient", "server/connlimit"},
+	"cmd/rollcall/internal/loadgen": {"registry", "internal/clock", "grpcapi/simclient", "server/connlimit"},
 	"cmd/rollcall":                  {"internal/webhook", "internal/signin", "internal/signin/outside", "internal/agefile", "console", "internal/input", "internal/input/yamldoc", "internal/memlimit", "internal/tlsconf", "raftnode/identity", "server", "server/peerauth", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd": {},
 
@@ -154,7 +154,7 @@ var allowed = map[string][]string{
 	"internal/outbox":           {"registry"},
 	"internal/webhook":          {"registry", "internal/input", "internal/input/yamldoc", "internal/outbox", "internal/webhook/render"},
 	"internal/webhook/render":   {"registry", "internal/outbox"},
-	"internal/webhook/dispatch": {"registry", "internal/apiv1", "internal/outbox", "internal/webhook", "internal/webhook/render"},
+	"internal/webhook/dispatch": {"registry", "internal/apiv1", "internal/clock", "internal/outbox", "internal/webhook", "internal/webhook/render"},
 
 	"internal/printable":     {},
 	"internal/secrets":       {},

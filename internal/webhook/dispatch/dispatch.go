@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
@@ -75,7 +76,7 @@ func (d *Dispatcher) Lead(ctx context.Context, term uint64) {
 	}
 	defer d.opts.Client.CloseIdle()
 	for d.opts.State.FeatureLevel() < command.LevelWebhooks {
-		if !sleep(ctx, pollEvery) {
+		if !clock.Sleep(ctx, pollEvery) {
 			return
 		}
 	}
@@ -109,13 +110,4 @@ func (d *Dispatcher) find(name string) *target {
 
 func (d *Dispatcher) source() render.Source {
 	return render.Source{ClusterID: d.opts.State.ClusterID(), ExternalURL: d.opts.ExternalURL}
-}
-
-// sleep reports false when ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }

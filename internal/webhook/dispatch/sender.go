@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
@@ -46,7 +47,7 @@ func (s *sender) run(ctx context.Context) {
 			}
 		}
 		if len(b.Events) < roundEvents {
-			sleep(ctx, pollEvery)
+			clock.Sleep(ctx, pollEvery)
 		}
 	}
 }
@@ -93,14 +94,14 @@ func (s *sender) sendEach(ctx context.Context, to *webhook.Receiver, b outbox.Ba
 
 // sendChat waits for the chat's turn, and then sends one message for all that is pending.
 func (s *sender) sendChat(ctx context.Context, to *webhook.Receiver, p outbox.Progress) (outbox.Progress, *webhook.Failure) {
-	if !sleep(ctx, max(chatGather, paceWait(p.Pace, time.Now()))) {
+	if !clock.Sleep(ctx, max(chatGather, paceWait(p.Pace, time.Now()))) {
 		return p, nil
 	}
 	b, _ := s.backlog(s.target.Name, outbox.MaxEvents)
 	failure := s.send(ctx, to, s.source().Chat(b))
 	if failure != nil && failure.MayBeContent {
 		// The counts follow a refusal at once, so a chat whose fault was another one gets the texts when it is back.
-		if s.refusals++; s.refusals >= plainAfter && sleep(ctx, chatGather) {
+		if s.refusals++; s.refusals >= plainAfter && clock.Sleep(ctx, chatGather) {
 			failure = s.send(ctx, to, s.source().Counts(b))
 		}
 	}
@@ -153,7 +154,7 @@ func (s *sender) commit(ctx context.Context, cmd command.Command) bool {
 		if err == nil || errors.Is(err, registry.ErrGuardFailed) { // the next round starts from what is stored
 			return err == nil
 		}
-		if !sleep(ctx, firstRetry) {
+		if !clock.Sleep(ctx, firstRetry) {
 			return false
 		}
 		if !logged {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -62,7 +63,7 @@ func (w *watcher) run(ctx context.Context) {
 		}
 		w.reportMembers(ctx, responses)
 		w.dropAbandoned(ctx, responses)
-		sleep(ctx, askEvery)
+		clock.Sleep(ctx, askEvery)
 	}
 }
 

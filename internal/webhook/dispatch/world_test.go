@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/clock"
 	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/registry"
@@ -125,7 +126,7 @@ func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
 		status, response = w.respond(string(body))
 		w.requests = append(w.requests, received{time.Now(), r.Header.Get("webhook-id"), string(body), status})
 	})
-	if !sleep(r.Context(), 10*time.Millisecond) {
+	if !clock.Sleep(r.Context(), 10*time.Millisecond) {
 		return nil, r.Context().Err()
 	}
 	return &http.Response{StatusCode: status, Body: io.NopCloser(strings.NewReader(response))}, nil

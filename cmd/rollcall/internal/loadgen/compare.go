@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/clock"
 )
 
 // OpCompare puts the same loads on rollcall and on another server that speaks Nacos, in turns.
@@ -167,7 +169,7 @@ func settle(ctx context.Context, check func() error) error {
 func settleWithin(ctx context.Context, limit time.Duration, check func() error) error {
 	for end := time.Now().Add(limit); ; {
 		err := check()
-		if err == nil || time.Now().After(end) || !sleepUntil(ctx, time.Now().Add(20*time.Millisecond)) {
+		if err == nil || time.Now().After(end) || !clock.Sleep(ctx, 20*time.Millisecond) {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/clock"
 	domain "github.com/rollcall-io/rollcall/registry"
 )
 
@@ -106,7 +107,7 @@ func (c *httpConfigs) listen(ctx context.Context, dataID, held string) (<-chan n
 		}
 		heard <- notification{time.Now(), err}
 	})
-	sleepUntil(ctx, time.Now().Add(pollArrival))
+	clock.Sleep(ctx, pollArrival)
 	return heard, nil
 }
 

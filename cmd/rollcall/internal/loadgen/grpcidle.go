@@ -6,6 +6,8 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/clock"
 )
 
 // Cost is what an idle gRPC fleet costs all nodes together, by their own metrics.
@@ -55,7 +57,7 @@ func (g *grpcRun) baseline(ctx context.Context) (samples, error) {
 	want, end := now[collections]+float64(len(g.addrs)), time.Now().Add(exactAfter)
 	stop := g.report("waiting for the nodes to collect garbage")
 	defer stop()
-	for now[collections] < want && time.Now().Before(end) && sleepUntil(ctx, time.Now().Add(time.Second)) {
+	for now[collections] < want && time.Now().Before(end) && clock.Sleep(ctx, time.Second) {
 		now = g.fleet.scrape(ctx)
 	}
 	return now, ctx.Err()

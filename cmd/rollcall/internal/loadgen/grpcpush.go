@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/clock"
 )
 
 // changeKey is the metadata entry that numbers the changes of a run.
@@ -123,7 +124,7 @@ func (p *pushes) report(ctx context.Context, changes Report) Report {
 	defer cancel()
 	r := changes
 	r.Op, r.Failed = "push", p.outstanding()
-	for r.Failed > 0 && sleepUntil(ctx, time.Now().Add(20*time.Millisecond)) {
+	for r.Failed > 0 && clock.Sleep(ctx, 20*time.Millisecond) {
 		r.Failed = p.outstanding()
 	}
 	p.mu.Lock()

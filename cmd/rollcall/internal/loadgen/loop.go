@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/clock"
 )
 
 // loop describes the requests of a load. Every load is timed by running one with run.drive.
@@ -84,7 +86,7 @@ type driver struct {
 func (d *driver) work(ctx context.Context, worker int) (mine tally) {
 	for ctx.Err() == nil && d.open() {
 		i := int(d.next.Add(1)) - 1
-		if d.n > 0 && i >= d.n || d.due != nil && !sleepUntil(ctx, d.began.Add(d.due(i))) {
+		if d.n > 0 && i >= d.n || d.due != nil && !clock.Sleep(ctx, d.due(i)-time.Since(d.began)) {
 			break
 		}
 		began := time.Now()
@@ -133,14 +135,4 @@ func percentiles(latencies []time.Duration) (p50, p99, most float64) {
 // rank returns quantile q of values that are sorted, of which there is at least one.
 func rank[T any](sorted []T, q float64) T {
 	return sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
-}
-
-// sleepUntil is false when ctx ends before that time.
-func sleepUntil(ctx context.Context, due time.Time) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(time.Until(due)):
-		return true
-	}
 }

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/clock"
 )
 
 const (
@@ -92,7 +93,7 @@ func (r *redials) try(ctx context.Context, addr string, attempt func() error) er
 		if since, _ := r.since.LoadOrStore(addr, time.Now()); time.Since(since.(time.Time)) >= admissionTimeout {
 			return fmt.Errorf("no connection was accepted for %s: %w", admissionTimeout, err)
 		}
-		if !sleepUntil(ctx, time.Now().Add(redialPause/2+rand.N(redialPause))) {
+		if !clock.Sleep(ctx, redialPause/2+rand.N(redialPause)) {
 			return err
 		}
 	}

@@ -1,6 +1,9 @@
 package nativeconfigs
 
 import (
+	"errors"
+	"fmt"
+
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/configplan"
@@ -32,7 +35,7 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 			return out, err
 		}
 		if out.Result, err = c.write(ops); err != nil {
-			return out, err
+			return out, beyondOneWrite(ops, err)
 		}
 		p.committed(p.steps)
 	}
@@ -41,6 +44,25 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 	}
 	out.ConfigPlan = p.describe()
 	return out, nil
+}
+
+// beyondOneWrite words the limits of a write in the terms of the request, and passes other errors on.
+func beyondOneWrite(ops []config.Op, err error) error {
+	v, ok := errors.AsType[*config.Violation](err)
+	if !ok || v.Field != "operations" {
+		return err
+	}
+	var cause string
+	switch v.Problem {
+	case config.TooLong:
+		cause = fmt.Sprintf("the contents, names and attributes of the changes have %d bytes together, more than the limit of %d (%d MiB)",
+			config.Write{Ops: ops}.Size(), v.Limit, v.Limit>>20)
+	case config.TooMany:
+		cause = fmt.Sprintf("with each promotion as two, the changes count as %d, more than the limit of %d", len(ops), v.Limit)
+	default:
+		return err
+	}
+	return &apiv1.Error{Code: apiv1.CodeInvalid, Field: "changes", Message: "nothing was stored: " + cause + "; split them among several requests"}
 }
 
 // committed corrects steps that have been written. The write is done, so no error may be reported any more.

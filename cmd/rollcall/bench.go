@@ -94,6 +94,9 @@ func newBench() *cobra.Command {
 		}
 		if o.Op == loadgen.OpFleet {
 			report, err := loadgen.Fleet(ctx, o, cmd.ErrOrStderr())
+			if loadgen.NoNode(err) {
+				err = cli.Exitf(cli.ExitUnavailable, "%w", err)
+			}
 			if report.Apps == 0 { // nothing was measured
 				return err
 			}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net/url"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
@@ -70,6 +72,13 @@ func Fleet(ctx context.Context, o Options, progress io.Writer) (FleetReport, err
 	return startFleet(ctx, o, progress)
 }
 
+// NoNode reports whether Fleet failed because a node does not respond, or does not listen at its gRPC address.
+func NoNode(err error) bool {
+	return !errors.Is(err, context.Canceled) && (errors.As(err, new(*url.Error)) || errors.Is(err, errNoGRPC))
+}
+
+var errNoGRPC = errors.New("nothing listens at the gRPC address; check --grpc-addr")
+
 // fleetStart is one run of OpFleet. Application i connects to node i, modulo the nodes, and
 // registers instance i.
 type fleetStart struct {
@@ -132,8 +141,7 @@ func (f *fleetStart) startAll(ctx context.Context) (FleetReport, error) {
 	var err error
 	switch {
 	case t.first != nil:
-		err = fmt.Errorf("an application failed to start after %d of %d had (check the gRPC address and the server's limit on connections): %w",
-			t.done, r.Apps, t.first)
+		err = fmt.Errorf("an application failed to start after %d of %d had: %w\n%w", t.done, r.Apps, t.first, f.diagnose(ctx, t.first))
 	case r.Failed > 0:
 		err = fmt.Errorf("%d of %d applications lack a full list %s after the last one started (--wait)", r.Failed, r.Apps, f.opts.Wait)
 	default:
@@ -141,6 +149,18 @@ func (f *fleetStart) startAll(ctx context.Context) (FleetReport, error) {
 	}
 	r.FirstFailure = err.Error()
 	return r, err
+}
+
+// diagnose finds the likely cause of a failed start.
+func (f *fleetStart) diagnose(ctx context.Context, failure error) error {
+	if err := f.fleet.reach(ctx); NoNode(err) {
+		return fmt.Errorf("a node no longer responds: %w", err)
+	}
+	// gRPC keeps only the text of the cause. A dial also fails for lack of files or ports on this side.
+	if text := failure.Error(); strings.Contains(text, "while dialing") && strings.Contains(text, "refused") {
+		return errNoGRPC
+	}
+	return errors.New("check the gRPC address and the server's limit on connections")
 }
 
 // start makes the calls of one application, one after the other.

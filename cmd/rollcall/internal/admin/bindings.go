@@ -3,10 +3,12 @@ package admin
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 func newBind() *cobra.Command {
@@ -23,7 +25,12 @@ func newBind() *cobra.Command {
 	subject := cmd.Flags().String("subject", "", "the `id` of the person at the OpenID Connect provider (the claim sub)")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		r := write(http.MethodPut, "role", nil, "user", args[0], "role", args[1], "subject", *subject)
-		return s.Change(ctx, r, "%s has the role %s", args[0], args[1])
+		err := s.Change(ctx, r, "%s has the role %s", args[0], args[1])
+		if err == nil && resemblesAdmin(args[1]) {
+			s.Note("Warning: %s is an ordinary role and makes nobody an administrator. If you meant %s, run: %s && %s", args[1], account.RoleAdmin,
+				s.CommandLine("accounts", "bind", args[0], account.RoleAdmin), s.CommandLine("accounts", "unbind", args[0], args[1]))
+		}
+		return err
 	})
 }
 
@@ -35,6 +42,24 @@ func newUnbind() *cobra.Command {
 		ValidArgsFunction: cli.Positional(userNames(), roleNames()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
 		r := write(http.MethodDelete, "role", nil, "user", args[0], "role", args[1])
-		return s.Change(ctx, r, "%s no longer has the role %s", args[0], args[1])
+		result, err := s.Write(ctx, r)
+		if err != nil {
+			return err
+		}
+		if result.Changed {
+			return s.Done(result, "%s no longer has the role %s", args[0], args[1])
+		}
+		if resemblesAdmin(args[1]) {
+			defer s.Note("Warning: %s is an ordinary role, so an administrator stays one. If you meant %s, run: %s", args[1], account.RoleAdmin,
+				s.CommandLine("accounts", "unbind", args[0], account.RoleAdmin))
+		}
+		return s.Done(result, "%s no longer has the role %s (no change)", args[0], args[1])
 	})
+}
+
+// resemblesAdmin reports whether a role differs from the administrators' only in case or separators. Such a name is
+// valid, and a cluster may use it on purpose.
+func resemblesAdmin(role string) bool {
+	letters := strings.NewReplacer("_", "", "-", "", " ", "").Replace
+	return role != account.RoleAdmin && strings.EqualFold(letters(role), letters(account.RoleAdmin))
 }

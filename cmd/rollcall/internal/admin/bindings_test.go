@@ -1,0 +1,30 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+func TestBindings_WarnOfAMisspeltAdministratorRole(t *testing.T) {
+	clitest.Live(t, Commands, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+		s.Stdin = "a password for tests\n"
+		s.Must("accounts create ann")
+		for _, c := range []struct{ line, warning string }{
+			{"bind ann ROLE_admin", "rollcall accounts bind ann ROLE_ADMIN"},
+			{"bind ann role-admin -o json", "rollcall accounts bind ann ROLE_ADMIN"},
+			{"bind ann ROLE_ADMIN", ""},
+			{"bind ann admin", ""},
+			{"unbind ann ROLE_admin", ""}, // which corrects the slip
+			{"unbind ann ROLE_admin", "rollcall accounts unbind ann ROLE_ADMIN"},
+			{"unbind ann shop", ""},
+		} {
+			if r := s.Exec("accounts " + c.line); r.Code != cli.ExitOK || (r.Stderr == "") != (c.warning == "") || !strings.Contains(r.Stderr, c.warning) {
+				s.T.Errorf("%s: %+v", c.line, r)
+			}
+		}
+	})
+}

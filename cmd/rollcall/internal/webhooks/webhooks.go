@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -51,6 +52,7 @@ func show(ctx context.Context, s *cli.Session, _ []string) error {
 	if len(list.Items) == 0 {
 		s.Note("no webhooks: add them to the settings file of every node, under the key webhooks")
 	}
+	defer warnOfNamespaces(ctx, s, list.Items)
 	return s.Print(list, func(t *output.Text) { render(t, list) })
 }
 
@@ -84,6 +86,8 @@ func test(ctx context.Context, s *cli.Session, args []string) error {
 			t.Line("The receiver of %s has accepted a test message from %s.", result.Name, result.Node)
 		}
 	})
+	list, _ := fetch(ctx, s) // the warning is only advice
+	warnOfNamespaces(ctx, s, slices.DeleteFunc(list.Items, func(w apiv1.Webhook) bool { return w.Name != args[0] }))
 	if err == nil && !result.Accepted {
 		return cli.Exitf(cli.ExitFailure, "test of %s from %s: %s", result.Name, result.Node, result.Problem)
 	}

@@ -3,7 +3,6 @@ package e2e
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -97,20 +97,9 @@ func registerWith(client *grpcclient.Client, service, ip string, metadata grpccl
 // call makes an HTTP request with a User-Agent and returns the body. It must succeed.
 func call(t *testing.T, n *nodes.Node, agent, method, target string) string {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.HTTP+target, nil)
+	body, err := harness.Fetch(t.Context(), http.DefaultClient, method, "http://"+n.HTTP+target, "", "User-Agent", agent, "Connection", "close")
 	if err != nil {
 		t.Fatal(err)
-	}
-	request.Header.Set("User-Agent", agent)
-	request.Close = true
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		t.Fatalf("%s %s: %d %s %v", method, target, response.StatusCode, body, err)
 	}
 	return string(body)
 }

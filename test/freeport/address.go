@@ -2,22 +2,9 @@
 package freeport
 
 import (
-	"fmt"
-	"math/rand/v2"
-	"sync"
 	"testing"
-)
 
-// Ports come from below the range of outgoing connections: one of those could take the
-// port of a node that is down, where it cannot be held.
-const (
-	lowestPort = 12000
-	portSpan   = 20000
-)
-
-var (
-	mu    sync.Mutex
-	given = map[int]bool{}
+	"github.com/rollcall-io/rollcall/test/internal/ports"
 )
 
 // FreeAddress is host:port on 127.0.0.1 that nobody listens on and that this process has
@@ -27,25 +14,15 @@ var (
 // is none. Safe for concurrent use.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
-	mu.Lock()
-	defer mu.Unlock()
-	for range 1000 {
-		port := lowestPort + rand.IntN(portSpan)
-		if given[port] {
-			continue
-		}
-		release, err := hold(port)
-		if err != nil {
-			continue
-		}
-		t.Cleanup(func() {
-			if err := release(); err != nil {
-				t.Error(err)
-			}
-		})
-		given[port] = true
-		return fmt.Sprintf("127.0.0.1:%d", port)
+	var held ports.Set
+	address, err := held.Add(0)
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Fatal("no free port on loopback")
-	return ""
+	t.Cleanup(func() {
+		if err := held.Release(); err != nil {
+			t.Error(err)
+		}
+	})
+	return address
 }

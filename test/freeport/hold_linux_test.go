@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/test/internal/ports"
 )
 
 // The port of a node that was not started yet, or was down, used to be anybody's: two
@@ -22,7 +24,7 @@ func TestFreeAddress_IsHeldFromOthersAndServesItsOwner(t *testing.T) {
 	}
 	taken := func(when string) {
 		t.Helper()
-		if release, err := hold(port); err == nil {
+		if release, err := ports.Hold(port); err == nil {
 			t.Errorf("%s: another process would be given the same port (%v)", when, release())
 		}
 	}
@@ -54,7 +56,7 @@ func TestFreeAddress_IsFreeWhenTheTestHasEnded(t *testing.T) {
 		_, text, _ := net.SplitHostPort(FreeAddress(t)) // it has both parts
 		port, _ = strconv.Atoi(text)
 	})
-	release, err := hold(port)
+	release, err := ports.Hold(port)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ package powercut
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -173,20 +175,7 @@ func (n node) list() (ports []int, err error) {
 }
 
 func (n node) call(method, rest string) ([]byte, error) {
-	req, err := http.NewRequest(method, "http://"+n.addr+nodes.NS+"/instance"+rest, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := (&http.Client{Timeout: wait.Patience}).Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: %s", resp.Status, body)
-	}
-	return body, err
+	return harness.Fetch(context.Background(), &http.Client{Timeout: wait.Patience}, method, "http://"+n.addr+nodes.NS+"/instance"+rest, "")
 }
 
 func execute(line ...string) error {

@@ -4,17 +4,17 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/rollcall-io/rollcall/test/internal/harness"
+	"github.com/rollcall-io/rollcall/test/internal/ports"
 )
 
 const (
@@ -29,7 +29,7 @@ var client = &http.Client{Timeout: 3 * time.Second}
 // grpcOffset is how far above its HTTP port clients look for a node's gRPC port.
 const grpcOffset = 1000
 
-// Node is one rollcall process. The cluster's lock guards cmd and ended.
+// Node is one rollcall process. The cluster's lock guards process.
 type Node struct {
 	ID, HTTP  string   // HTTP is host:port; the gRPC port is 1000 above
 	DNS       string   // host:port, or empty for none; see ServeDNS
@@ -38,9 +38,8 @@ type Node struct {
 	Secret    string   // the file of its cluster secret
 	joins     bool     // it does not belong to the first three
 	peer, dir string
-	advertise string // peer, unless a Relay stands before it
-	cmd       *exec.Cmd
-	ended     chan struct{} // closed when the process is gone
+	advertise string           // peer, unless a Relay stands before it
+	process   *harness.Process // nil before Start and after Stop
 }
 
 // Cluster is three node processes on loopback. Its methods may be called at once.
@@ -50,14 +49,14 @@ type Cluster struct {
 	Flags []string // more flags of `serve`; set them before the nodes start
 
 	binary string
-	taken  map[int]bool // ports
+	ports  ports.Set
 	spares []*Node
-	mu     sync.Mutex // guards taken, spares and what the nodes say it guards
+	mu     sync.Mutex // guards spares and what the nodes say it guards
 }
 
 // New prepares the nodes below dir; none runs yet.
 func New(binary, dir string) (*Cluster, error) {
-	c := &Cluster{binary: binary, Dir: dir, taken: make(map[int]bool)}
+	c := &Cluster{binary: binary, Dir: dir}
 	for i := range nodeCount {
 		id := fmt.Sprintf("n%d", i+1)
 		n, err := c.newNode(id, id)
@@ -71,10 +70,10 @@ func New(binary, dir string) (*Cluster, error) {
 
 func (c *Cluster) newNode(id, folder string) (n *Node, err error) {
 	n = &Node{Binary: c.binary, ID: id, Secret: filepath.Join(c.Dir, "secret"), dir: filepath.Join(c.Dir, folder)}
-	if n.HTTP, err = freeAddress(c.taken, 0, grpcOffset); err != nil {
+	if n.HTTP, err = c.ports.Add(grpcOffset); err != nil {
 		return nil, err
 	}
-	n.peer, err = freeAddress(c.taken, 0)
+	n.peer, err = c.ports.Add(0)
 	n.advertise = n.peer
 	return n, err
 }
@@ -100,33 +99,6 @@ func (c *Cluster) ServeDNS() {
 	}
 }
 
-// freeAddress picks a port below the range of outgoing connections, any of which could
-// take the port of a node that is down. The ports at all offsets from it are free.
-func freeAddress(taken map[int]bool, offsets ...int) (string, error) {
-	for range 1000 {
-		port := 12000 + rand.IntN(18000)
-		free := true
-		for _, offset := range offsets {
-			free = free && !taken[port+offset] && isFree(port+offset)
-		}
-		if !free {
-			continue
-		}
-		for _, offset := range offsets {
-			taken[port+offset] = true
-		}
-		return address(port), nil
-	}
-	return "", errors.New("no free port on loopback")
-}
-
-func isFree(port int) bool {
-	ln, err := net.Listen("tcp", address(port))
-	return err == nil && ln.Close() == nil
-}
-
-func address(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
-
 // Find is the node of that id.
 func (c *Cluster) Find(id string) (*Node, error) {
 	for _, n := range c.Nodes {
@@ -151,12 +123,7 @@ func (c *Cluster) Leader() (*Node, error) {
 	var found *Node
 	err := Poll(readyWithin, "no leader", func() bool {
 		for _, n := range c.Nodes {
-			resp, err := client.Get("http://" + n.HTTP + "/nacos/v1/ns/instance/list?serviceName=any")
-			if err != nil {
-				continue
-			}
-			resp.Body.Close()
-			l, err := c.Find(resp.Header.Get("X-Rollcall-Leader"))
+			l, err := c.Find(harness.NamedLeader(context.Background(), client, n.HTTP))
 			if err == nil && c.Running(l) {
 				found = l
 				return true
@@ -179,10 +146,7 @@ func (c *Cluster) Logs(lines int) string {
 }
 
 // Tail is the last lines of a text.
-func Tail(text string, lines int) string {
-	all := strings.Split(strings.TrimSpace(text), "\n")
-	return strings.Join(all[max(0, len(all)-lines):], "\n")
-}
+func Tail(text string, lines int) string { return harness.Tail(text, lines) }
 
 // Poll asks until cond holds; its error begins with otherwise.
 func Poll(within time.Duration, otherwise string, cond func() bool) error {

@@ -1,41 +1,27 @@
 package cluster
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
-	"time"
+
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 // Start runs a node that does not run; Ready waits for it.
-func (c *Cluster) Start(n *Node) error {
+func (c *Cluster) Start(n *Node) (err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if n.cmd != nil {
+	if n.process != nil {
 		return nil
 	}
-	logFile, err := os.OpenFile(n.dir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	defer logFile.Close()
 	cmd := exec.Command(n.Binary, c.ServeArgs(n)...)
-	cmd.Stdout, cmd.Stderr = logFile, logFile
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	ended := make(chan struct{})
-	n.cmd, n.ended = cmd, ended
-	go func() { // ends with the process, which stop and close wait for
-		_ = cmd.Wait()
-		close(ended)
-	}()
-	return nil
+	n.process, err = harness.Start(cmd, n.dir+".log")
+	return err
 }
 
 // ServeArgs is the command line that Start gives a node.
@@ -86,51 +72,33 @@ func (c *Cluster) StartAll() error {
 // Stop sends a signal and waits until the process is gone.
 func (c *Cluster) Stop(n *Node, sig syscall.Signal) error {
 	c.mu.Lock()
-	cmd, ended := n.cmd, n.ended
-	n.cmd = nil
+	p := n.process
+	n.process = nil
 	c.mu.Unlock()
-	if cmd == nil {
-		return nil
+	if err := p.Stop(sig, stopWithin); err != nil {
+		return fmt.Errorf("stop %s: %w", n.ID, err)
 	}
-	if err := cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return err
-	}
-	select {
-	case <-ended:
-		return nil
-	case <-time.After(stopWithin):
-		_ = cmd.Process.Kill()
-		<-ended
-		return fmt.Errorf("%s did not stop within %s", n.ID, stopWithin)
-	}
+	return nil
 }
 
-// Signal sends a signal that does not end the process, such as SIGSTOP or SIGCONT.
+// Signal sends a signal that does not end the process, such as SIGCONT, or SIGSTOP, whose effect it waits for.
 func (c *Cluster) Signal(n *Node, sig syscall.Signal) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if n.cmd == nil {
-		return fmt.Errorf("%s does not run", n.ID)
+	if p := c.processOf(n); p != nil {
+		return p.Signal(sig)
 	}
-	return n.cmd.Process.Signal(sig)
+	return fmt.Errorf("%s does not run", n.ID)
 }
 
 // Running tells whether the process of a node runs.
-func (c *Cluster) Running(n *Node) bool {
+func (c *Cluster) Running(n *Node) bool { return c.processOf(n).Running() }
+
+func (c *Cluster) processOf(n *Node) *harness.Process {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if n.cmd == nil {
-		return false
-	}
-	select {
-	case <-n.ended:
-		return false
-	default:
-		return true
-	}
+	return n.process
 }
 
-// Close kills all nodes.
+// Close kills all nodes and releases their ports.
 func (c *Cluster) Close() {
 	c.mu.Lock()
 	all := slices.Concat(c.Nodes, c.spares)
@@ -138,6 +106,7 @@ func (c *Cluster) Close() {
 	for _, n := range all {
 		_ = c.Stop(n, syscall.SIGKILL)
 	}
+	_ = c.ports.Release()
 }
 
 // Command runs the command line against the cluster, in its directory. An error holds the output.

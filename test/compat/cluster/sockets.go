@@ -12,14 +12,12 @@ import (
 // dialed tells whether the other end of an accepted connection belongs to the node's process.
 // All nodes dial from the same address, so only /proc knows. It is false when /proc does not say.
 func (c *Cluster) dialed(n *Node, in net.Conn) bool {
-	c.mu.Lock()
-	cmd := n.cmd
-	c.mu.Unlock()
-	if cmd == nil {
+	p := c.processOf(n)
+	if p == nil {
 		return false
 	}
 	socket := "socket:[" + inode(in.RemoteAddr(), in.LocalAddr()) + "]"
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", cmd.Process.Pid))
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", p.PID()))
 	return slices.ContainsFunc(files, func(file string) bool {
 		target, _ := os.Readlink(file)
 		return target == socket

@@ -4,14 +4,16 @@
 package probe
 
 import (
+	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 // Check is one thing that must be true. Checks of the same Phase run at once, phases one
@@ -79,7 +81,7 @@ func Note(format string, args ...any) { fmt.Println("note", fmt.Sprintf(format, 
 // start?wait=no; node names the node where one is meant.
 func (w *World) Fault(what, node string) (string, error) {
 	path, more, _ := strings.Cut(what, "?")
-	return w.post(w.faults + "/" + path + "?" + more + "&node=" + url.QueryEscape(node))
+	return w.fetch(http.MethodPost, w.faults+"/"+path+"?"+more+"&node="+url.QueryEscape(node))
 }
 
 // Alone runs do while nobody else does anything to the cluster.
@@ -97,35 +99,15 @@ func (w *World) Alone(do func() error) error {
 // Index is the place in Servers of the node with an id such as n2.
 func Index(id string) int { return int(id[len(id)-1] - '1') }
 
-func (w *World) post(address string) (string, error) {
-	resp, err := w.client.Post(address, "", nil)
+func (w *World) fetch(method, target string) (string, error) {
+	body, err := harness.Fetch(context.Background(), w.client, method, target, "")
 	if err != nil {
 		return "", err
-	}
-	return answer(resp)
-}
-
-func answer(resp *http.Response) (string, error) {
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, 4<<20))
-	if err != nil {
-		return "", err
-	}
-	if resp.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("%s: %d %s", resp.Request.URL, resp.StatusCode, strings.TrimSpace(string(body)))
 	}
 	return string(body), nil
 }
 
 // Request sends a plain request to one node, without any client in between.
 func (w *World) Request(server, method, path string, params url.Values) (string, error) {
-	req, err := http.NewRequest(method, "http://"+server+"/nacos/v1/ns"+path+"?"+params.Encode(), nil)
-	if err != nil {
-		return "", err
-	}
-	resp, err := w.client.Do(req)
-	if err != nil {
-		return "", err
-	}
-	return answer(resp)
+	return w.fetch(method, "http://"+server+"/nacos/v1/ns"+path+"?"+params.Encode())
 }

@@ -33,11 +33,7 @@ type Pushes struct {
 func (w *World) Pushes(servers ...string) (Pushes, error) {
 	var p Pushes
 	for _, server := range servers {
-		resp, err := w.client.Get("http://" + server + "/metrics")
-		if err != nil {
-			return p, err
-		}
-		text, err := answer(resp)
+		text, err := w.fetch(http.MethodGet, "http://"+server+"/metrics")
 		if err != nil {
 			return p, err
 		}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 var web = &http.Client{Timeout: seenWithin}
@@ -24,20 +24,7 @@ func call(ctx context.Context, n *cluster.Node, method, path string, form url.Va
 }
 
 func ask(ctx context.Context, method, address string) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, method, address, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := web.Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s %s: %d: %s", method, address, resp.StatusCode, body)
-	}
-	return body, err
+	return harness.Fetch(ctx, web, method, address, "")
 }
 
 func form(service string, h agent.Host) url.Values {

@@ -4,12 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 // NS is the prefix of the Nacos routes.
@@ -60,18 +61,8 @@ func (n *Node) SendRaw(ctx context.Context, method, target, body string) (Answer
 }
 
 func send(ctx context.Context, client *http.Client, method, target, contentType, body string) (Answer, error) {
-	req, err := http.NewRequestWithContext(ctx, method, target, strings.NewReader(body))
-	if err != nil {
-		return Answer{}, err
-	}
-	req.Header.Set("Content-Type", contentType)
-	resp, err := client.Do(req)
-	if err != nil {
-		return Answer{}, err
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	return Answer{resp.StatusCode, string(text), resp.Header}, err
+	r, err := harness.Send(ctx, client, method, target, body, "Content-Type", contentType)
+	return Answer(r), err
 }
 
 // Do is Send to a Nacos route with the usual timeout.
@@ -89,19 +80,15 @@ func (c *Cluster) Redial() { c.client.CloseIdleConnections() }
 func (n *Node) Ready() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	a, err := n.Send(ctx, http.MethodGet, "/readyz", nil)
-	return err == nil && a.Status == http.StatusOK
+	ready, _ := harness.Readiness(ctx, n.c.client, n.HTTP)
+	return ready
 }
 
 // NamesLeader is the id in X-Rollcall-Leader, empty when the node names none.
 func (n *Node) NamesLeader() string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	a, err := n.Send(ctx, http.MethodGet, NS+"/instance/list", url.Values{"serviceName": {"none"}})
-	if err != nil {
-		return ""
-	}
-	return a.Header.Get("X-Rollcall-Leader")
+	return harness.NamedLeader(ctx, n.c.client, n.HTTP)
 }
 
 // List are the hosts of a service as this node shows them.

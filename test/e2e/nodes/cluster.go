@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/internal/retry"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -174,9 +174,9 @@ func (c *Cluster) Followers() []*Node {
 // returns its exit code, -1 when it had to be killed, and its output.
 func (c *Cluster) Run(d time.Duration, args ...string) (int, string) {
 	c.t.Helper()
-	cmd := exec.Command(c.binary, args...)
+	cmd := cleanCommand(c.binary, args)
 	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr, cmd.Env = &out, &out, cleanEnvironment()
+	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Start(); err != nil {
 		c.t.Fatal(err)
 	}
@@ -196,7 +196,7 @@ func (c *Cluster) close() {
 	c.client.CloseIdleConnections()
 	if c.t.Failed() {
 		for _, n := range c.nodes {
-			c.t.Log(n.tail(logLines))
+			c.t.Logf("--- %s, last lines of its log:\n%s", n.ID, harness.Tail(n.Log(), logLines))
 		}
 	}
 }

@@ -1,12 +1,11 @@
 package nodes
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"syscall"
 
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
@@ -18,11 +17,8 @@ const diskRoom = 700 << 20
 func (n *Node) MountDisk() {
 	t := n.c.t
 	t.Helper()
-	if err := os.MkdirAll(n.Dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.Command("mount", "-t", "tmpfs", "-o", fmt.Sprint("size=", diskRoom), "tmpfs", n.Dir).CombinedOutput(); err != nil {
-		need.Skipf(t, "a small disk for each node needs the right to mount one: %v: %s", err, out)
+	if err := harness.MountDisk(n.Dir, diskRoom); err != nil {
+		need.Skipf(t, "a small disk for each node needs the right to mount one: %v", err)
 	}
 	n.mounted = true
 	t.Cleanup(func() {
@@ -41,13 +37,8 @@ func (n *Node) LeaveFree(free uint64) {
 	if !n.mounted {
 		t.Fatalf("%s has no disk of its own: call MountDisk first", n.ID)
 	}
-	var fs syscall.Statfs_t
-	if err := syscall.Statfs(n.Dir, &fs); err != nil {
+	if err := harness.LeaveFree(n.Dir, free); err != nil {
 		t.Fatal(err)
-	}
-	options := fmt.Sprint("remount,size=", (fs.Blocks-fs.Bfree)*uint64(fs.Bsize)+free)
-	if out, err := exec.Command("mount", "-o", options, n.Dir).CombinedOutput(); err != nil {
-		t.Fatalf("mount -o %s: %v: %s", options, err, out)
 	}
 }
 

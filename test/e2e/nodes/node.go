@@ -3,14 +3,15 @@ package nodes
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"os"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/internal/retry"
 )
 
@@ -34,7 +35,7 @@ type Node struct {
 	Join   string
 
 	mounted bool // see MountDisk
-	process *process
+	process *harness.Process
 	retries *retry.Policy
 }
 
@@ -46,12 +47,19 @@ func (n *Node) Start() {
 		command = []string{n.c.binary, "--grpc-addr", cmp.Or(n.GRPC, "127.0.0.1:0")}
 	}
 	program, args := n.c.site.Command(n.number, command[0], slices.Insert(n.args(), 1, command[1:]...))
-	p, err := spawn(n.logFile(), program, args...)
+	p, err := harness.Start(cleanCommand(program, args), n.logFile())
 	if err != nil {
 		n.c.t.Fatalf("start %s: %v", n.ID, err)
 	}
 	n.process = p
 	n.c.NoteFault()
+}
+
+// cleanCommand has the test's environment without settings for rollcall.
+func cleanCommand(program string, args []string) *exec.Cmd {
+	cmd := exec.Command(program, args...)
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ROLLCALL_") })
+	return cmd
 }
 
 func (n *Node) args() []string {
@@ -64,13 +72,13 @@ func (n *Node) args() []string {
 }
 
 // Running tells whether the process is there, stopped or not.
-func (n *Node) Running() bool { return n.process != nil && n.process.running() }
+func (n *Node) Running() bool { return n.process.Running() }
 
 // Signal sends a signal. It waits for its effect only if it is SIGSTOP.
 func (n *Node) Signal(s syscall.Signal) {
 	n.c.t.Helper()
 	n.c.NoteFault()
-	if err := n.process.signal(s); err != nil {
+	if err := n.process.Signal(s); err != nil {
 		n.c.t.Fatalf("signal %v to %s: %v", s, n.ID, err)
 	}
 }
@@ -82,7 +90,7 @@ func (n *Node) SignalIfRunning(s syscall.Signal) {
 		return
 	}
 	n.c.NoteFault()
-	if err := n.process.signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
+	if err := n.process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		n.c.t.Fatalf("signal %v to %s: %v", s, n.ID, err)
 	}
 }
@@ -94,7 +102,7 @@ func (n *Node) Kill() {
 		return
 	}
 	n.c.NoteFault()
-	if err := n.process.kill(); err != nil {
+	if err := n.process.Kill(); err != nil {
 		n.c.t.Fatalf("kill %s: %v", n.ID, err)
 	}
 }
@@ -102,7 +110,7 @@ func (n *Node) Kill() {
 // Exit waits until the process has ended by itself and returns its exit code.
 func (n *Node) Exit(patience time.Duration) int {
 	n.c.t.Helper()
-	code, err := n.process.wait(patience)
+	code, err := n.process.Wait(patience)
 	if err != nil {
 		n.c.t.Fatalf("%s: %v", n.ID, err)
 	}
@@ -110,7 +118,10 @@ func (n *Node) Exit(patience time.Duration) int {
 }
 
 // RSS is the memory that the node's process has in use, in bytes.
-func (n *Node) RSS() (int, error) { return n.process.rss() }
+func (n *Node) RSS() (int, error) {
+	stat, err := n.stat()
+	return stat.ResidentMemory(), err
+}
 
 // Wipe removes the data of a node that does not run.
 func (n *Node) Wipe() {
@@ -130,10 +141,4 @@ func (n *Node) Log() string {
 		return err.Error()
 	}
 	return string(text)
-}
-
-// tail is the end of the log, for the report of a failed test.
-func (n *Node) tail(lines int) string {
-	all := strings.Split(strings.TrimRight(n.Log(), "\n"), "\n")
-	return fmt.Sprintf("--- %s, last lines of its log:\n%s", n.ID, strings.Join(all[max(0, len(all)-lines):], "\n"))
 }

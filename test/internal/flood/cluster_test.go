@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"regexp"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -164,26 +164,18 @@ type web struct {
 // call sends "METHOD /path" with a JSON object or a form. Any status but 200 is an error.
 func (w web) call(ctx context.Context, n *nodes.Node, request, body string) ([]byte, error) {
 	method, target, _ := strings.Cut(request, " ")
-	req, err := http.NewRequestWithContext(ctx, method, "http://"+n.HTTP+target, strings.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
+	var headers []string
 	if w.token != "" {
-		req.Header.Set("Authorization", "Bearer "+w.token)
+		headers = append(headers, "Authorization", "Bearer "+w.token)
 	}
 	if strings.HasPrefix(body, "{") {
-		req.Header.Set("Content-Type", typeJSON)
+		headers = append(headers, "Content-Type", typeJSON)
 	} else if body != "" {
-		req.Header.Set("Content-Type", typeForm)
+		headers = append(headers, "Content-Type", typeForm)
 	}
-	resp, err := w.client.Do(req)
-	if err != nil {
-		return nil, err
+	r, err := harness.Send(ctx, w.client, method, "http://"+n.HTTP+target, body, headers...)
+	if err == nil && r.Status != http.StatusOK {
+		err = fmt.Errorf("%d %.200s", r.Status, strings.TrimSpace(r.Body))
 	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%d %.200s", resp.StatusCode, strings.TrimSpace(string(text)))
-	}
-	return text, err
+	return []byte(r.Body), err
 }

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 var (
@@ -57,20 +58,12 @@ func (c nodes) send(n *cluster.Node, method, dataID, content string) (status int
 }
 
 func (c nodes) fetch(method, address string) (status int, body string, err error) {
-	req, err := http.NewRequest(method, address, nil)
-	if err != nil {
-		return 0, "", err
-	}
+	var headers []string
 	if c.token != "" {
-		req.Header.Set("Authorization", "Bearer "+c.token)
+		headers = []string{"Authorization", "Bearer " + c.token}
 	}
-	resp, err := web.Do(req)
-	if err != nil {
-		return 0, "", err
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	return resp.StatusCode, string(text), err
+	r, err := harness.Send(context.Background(), web, method, address, "", headers...)
+	return r.Status, r.Body, err
 }
 
 func (c nodes) publish(n *cluster.Node, dataID, content string) error {

@@ -10,7 +10,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -22,6 +21,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 const (
@@ -188,16 +188,12 @@ var revoked = regexp.MustCompile(`rollcall_grpc_connections_ended_total\{reason=
 // closedConnections counts those that a node closed because it had not seen the newer token.
 func (t *trial) closedConnections() (total int, err error) {
 	for _, n := range t.Nodes {
-		res, err := http.Get("http://admin:" + t.adminPassword + "@" + n.HTTP + "/metrics")
-		if err != nil {
-			return 0, err
+		r, err := harness.Send(context.Background(), http.DefaultClient, http.MethodGet, "http://admin:"+t.adminPassword+"@"+n.HTTP+"/metrics", "")
+		if err != nil || r.Status != http.StatusOK {
+			return 0, fmt.Errorf("metrics of %s: %d %v", n.HTTP, r.Status, err)
 		}
-		metrics, err := io.ReadAll(res.Body)
-		if res.Body.Close(); err != nil || res.StatusCode != http.StatusOK {
-			return 0, fmt.Errorf("metrics of %s: %s %v", n.HTTP, res.Status, err)
-		}
-		if found := revoked.FindSubmatch(metrics); found != nil {
-			count, _ := strconv.Atoi(string(found[1])) // digits
+		if found := revoked.FindStringSubmatch(r.Body); found != nil {
+			count, _ := strconv.Atoi(found[1]) // digits
 			total += count
 		}
 	}

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 const (
@@ -110,15 +112,8 @@ func pause(ctx context.Context, d time.Duration) error {
 func count(ctx context.Context, c *cluster.Cluster, when string) (counts []int, err error) {
 	for _, n := range c.Nodes {
 		var page struct{ Total int }
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.HTTP+"/api/v1/clients?limit=1&node="+n.ID, nil)
-		if err != nil {
-			return nil, err
-		}
-		response, err := http.DefaultClient.Do(request)
-		if err != nil {
-			return nil, err
-		}
-		if err := errors.Join(json.NewDecoder(response.Body).Decode(&page), response.Body.Close()); err != nil {
+		body, err := harness.Fetch(ctx, http.DefaultClient, http.MethodGet, "http://"+n.HTTP+"/api/v1/clients?limit=1&node="+n.ID, "")
+		if err := cmp.Or(err, json.Unmarshal(body, &page)); err != nil {
 			return nil, err
 		}
 		counts = append(counts, page.Total)

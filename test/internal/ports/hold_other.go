@@ -1,15 +1,15 @@
 //go:build !linux
 
-package freeport
+package ports
 
 import (
 	"fmt"
 	"net"
 )
 
-// hold only finds out whether the port is free: elsewhere no listener can share the address
+// Hold only finds out whether the port is free: elsewhere no listener can share the address
 // of a socket that holds it.
-func hold(port int) (release func() error, err error) {
+func Hold(port int) (release func() error, err error) {
 	ln, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 	if err != nil {
 		return nil, err

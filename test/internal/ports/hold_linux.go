@@ -1,4 +1,4 @@
-package freeport
+package ports
 
 import (
 	"errors"
@@ -6,10 +6,10 @@ import (
 	"syscall"
 )
 
-// hold binds a socket to the port and never listens on it. That takes the port from
+// Hold binds a socket to the port and never listens on it. That takes the port from
 // everybody but those who allow its address to be shared, as listeners of Go do and this
 // socket does once it has the port to itself.
-func hold(port int) (release func() error, err error) {
+func Hold(port int) (release func() error, err error) {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, os.NewSyscallError("socket", err)

@@ -175,6 +175,7 @@ var allowed = map[string][]string{
 
 	"test/internal/flood":            {},
 	"test/internal/linear":           {},
+	"test/internal/schedules":        {},
 	"test/internal/robustness":       {"internal/apiv1", "internal/pki", "test/e2e/netns", "test/e2e/nodes", "test/internal/linear", "test/internal/robustness/...", "test/wait"},
 	"test/internal/robustness/judge": {"test/internal/linear"},
 	"test/internal/robustness/plan":  {},

@@ -220,6 +220,12 @@ robustness-ci:
 power-cuts:
 	test/powercut/run
 
+# Seeded faults against three nodes in virtual time; FLAGS='-first-seed 101'. See docs/faults.md.
+.PHONY: schedules
+schedules: SCHEDULES ?= 100
+schedules:
+	scripts/test.sh ./test/internal/schedules -count 1 -v -parallel 4 -timeout 0 -schedules $(SCHEDULES) $(FLAGS)
+
 # Every HTTP route with the costliest bodies at its full size limit.
 .PHONY: route-memory
 route-memory:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -27,7 +28,10 @@ var (
 	nodeLogs  = flag.Bool("node-logs", false, "add the nodes' logs to the output of a schedule")
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // each start of a node allocates megabytes, and little stays
+	goleak.VerifyTestMain(m)
+}
 
 // The figures of a tally.
 const (
@@ -164,6 +168,9 @@ func countLeaderChanges(ctx context.Context, c *cluster) (changes int) {
 	return changes
 }
 
+// settle outlasts the delayed bytes and the election timers that a repair leaves behind.
+const settle = 3 * time.Second
+
 // converge waits until all nodes of a mended cluster have applied the whole log, and compares their states.
 func converge(c *cluster) (replicas []*replica) {
 	t := c.t
@@ -188,6 +195,3 @@ func converge(c *cluster) (replicas []*replica) {
 	}
 	return replicas
 }
-
-// settle outlasts the delayed bytes and the election timers that a repair leaves behind.
-const settle = 3 * time.Second

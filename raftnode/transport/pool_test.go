@@ -13,6 +13,7 @@ import (
 )
 
 // loopback is a stream layer on TCP that can drop the connections that it accepted, as a restart does.
+// Real sockets decide with which errors a call on such a connection fails.
 type loopback struct {
 	net.Listener
 	mu       sync.Mutex

@@ -2,9 +2,9 @@ package transport
 
 import (
 	"context"
-	"net"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -43,11 +43,11 @@ func (p *countingPeer) TermStream(stream peerpb.Peer_TermStreamServer) error {
 }
 
 func (p *countingPeer) start(t *testing.T) *countingPeer {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := network.Listen(network.FreeAddress())
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.port = mux.New(mux.Options{Listener: l, Secret: []byte("0123456789abcdef"), Self: func() mux.Identity { return mux.Identity{Node: "n"} }})
+	p.port = mux.New(mux.Options{Listener: l, Dial: network.Dial, Secret: []byte("0123456789abcdef"), Self: func() mux.Identity { return mux.Identity{Node: "n"} }})
 	p.address, p.caller = l.Addr().String(), NewPeers(p.port)
 	server := grpc.NewServer()
 	peerpb.RegisterPeerServer(server, p)
@@ -69,36 +69,44 @@ func (p *countingPeer) want(ctx context.Context, t *testing.T, number uint64) {
 }
 
 func TestStreamCall_OpensOneStreamAlsoToAnOlderMember(t *testing.T) {
-	for _, old := range []bool{false, true} {
-		p := (&countingPeer{old: old}).start(t)
-		for n := range uint64(5) {
-			p.want(t.Context(), t, n+1)
+	synctest.Test(t, func(t *testing.T) {
+		for _, old := range []bool{false, true} {
+			p := (&countingPeer{old: old}).start(t)
+			for n := range uint64(5) {
+				p.want(t.Context(), t, n+1)
+			}
+			if got := p.streams.Load(); got != 1 {
+				t.Errorf("old %v: %d streams", old, got)
+			}
 		}
-		if got := p.streams.Load(); got != 1 {
-			t.Errorf("old %v: %d streams", old, got)
-		}
-	}
+	})
 }
 
 func TestStreamCall_LateAnswerIsNotTakenForTheNext(t *testing.T) {
-	impatient, giveUp := context.WithCancel(t.Context())
-	p := (&countingPeer{second: func(ctx context.Context) error { giveUp(); <-ctx.Done(); return nil }}).start(t)
-	p.want(t.Context(), t, 1)
-	p.want(impatient, t, 0)
-	p.want(t.Context(), t, 3)
+	synctest.Test(t, func(t *testing.T) {
+		impatient, giveUp := context.WithCancel(t.Context())
+		p := (&countingPeer{second: func(ctx context.Context) error { giveUp(); <-ctx.Done(); return nil }}).start(t)
+		p.want(t.Context(), t, 1)
+		p.want(impatient, t, 0)
+		p.want(t.Context(), t, 3)
+	})
 }
 
 func TestStreamCall_FailedCallIsNotRepeated(t *testing.T) {
-	p := (&countingPeer{second: func(context.Context) error { return status.Error(codes.Unavailable, "gone") }}).start(t)
-	for _, number := range []uint64{1, 0, 3} {
-		p.want(t.Context(), t, number)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		p := (&countingPeer{second: func(context.Context) error { return status.Error(codes.Unavailable, "gone") }}).start(t)
+		for _, number := range []uint64{1, 0, 3} {
+			p.want(t.Context(), t, number)
+		}
+	})
 }
 
 func TestStreamCall_StreamOfABrokenConnectionIsNotUsed(t *testing.T) {
-	p := new(countingPeer).start(t)
-	p.want(t.Context(), t, 1)
-	p.port.Disconnect(func(mux.Identity) bool { return true })
-	p.caller.conns[p.address].WaitForStateChange(t.Context(), connectivity.Ready)
-	p.want(t.Context(), t, 2)
+	synctest.Test(t, func(t *testing.T) {
+		p := new(countingPeer).start(t)
+		p.want(t.Context(), t, 1)
+		p.port.Disconnect(func(mux.Identity) bool { return true })
+		p.caller.conns[p.address].WaitForStateChange(t.Context(), connectivity.Ready)
+		p.want(t.Context(), t, 2)
+	})
 }

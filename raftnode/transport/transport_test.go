@@ -2,8 +2,8 @@ package transport
 
 import (
 	"errors"
-	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -16,12 +16,12 @@ import (
 // testTransport makes a transport on a port of its own, whose peer is known as "b/1".
 func testTransport(t *testing.T, node string) (*Transport, raft.ServerAddress) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := network.Listen(network.FreeAddress())
 	if err != nil {
 		t.Fatal(err)
 	}
 	m := mux.New(mux.Options{
-		Listener: l, Advertise: l.Addr().String(), Secret: []byte("a-secret-of-the-test"),
+		Listener: l, Dial: network.Dial, Advertise: l.Addr().String(), Secret: []byte("a-secret-of-the-test"),
 		Self: func() mux.Identity { return mux.Identity{Node: node, Incarnation: "1"} },
 	})
 	layer := &StreamLayer{Listener: m.Raft(), Mux: m, ServerAt: func(raft.ServerAddress) (raft.ServerID, bool) { return "b/1", true }, FallbackAddrs: func() []string { return nil }}
@@ -54,56 +54,61 @@ func TestTransport_HeartbeatsPassThroughTheMainLoop(t *testing.T) {
 		{"the library's", func(tr *Transport, f func(raft.RPC)) { tr.NetworkTransport.SetHeartbeatHandler(f) }, true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			a, _ := testTransport(t, "a")
-			b, address := testTransport(t, "b")
-			fast := make(chan struct{}, 1)
-			row.set(b, func(rpc raft.RPC) {
-				fast <- struct{}{}
-				rpc.Respond(&raft.AppendEntriesResponse{Success: true}, nil)
+			synctest.Test(t, func(t *testing.T) {
+				a, _ := testTransport(t, "a")
+				b, address := testTransport(t, "b")
+				fast := make(chan struct{}, 1)
+				row.set(b, func(rpc raft.RPC) {
+					fast <- struct{}{}
+					rpc.Respond(&raft.AppendEntriesResponse{Success: true}, nil)
+				})
+				sent := make(chan error, 1)
+				go func() { sent <- a.AppendEntries("b/1", address, heartbeat(), &raft.AppendEntriesResponse{}) }()
+				synctest.Wait()
+				select {
+				case rpc := <-b.Consumer():
+					if row.fast {
+						t.Error("the fast path is not what it was")
+					}
+					rpc.Respond(&raft.AppendEntriesResponse{Success: true}, nil)
+				case <-fast:
+					if !row.fast {
+						t.Error("a heartbeat took the fast path")
+					}
+				default:
+					t.Fatal("no heartbeat")
+				}
+				if err := <-sent; err != nil {
+					t.Fatal(err)
+				}
 			})
-			sent := make(chan error, 1)
-			go func() { sent <- a.AppendEntries("b/1", address, heartbeat(), &raft.AppendEntriesResponse{}) }()
-			select {
-			case rpc := <-b.Consumer():
-				if row.fast {
-					t.Error("the fast path is not what it was")
-				}
-				rpc.Respond(&raft.AppendEntriesResponse{Success: true}, nil)
-			case <-fast:
-				if !row.fast {
-					t.Error("a heartbeat took the fast path")
-				}
-			case <-time.After(5 * time.Second):
-				t.Fatal("no heartbeat")
-			}
-			if err := <-sent; err != nil {
-				t.Fatal(err)
-			}
 		})
 	}
 }
 
 func TestTransport_FallsSilentWhileTheStoreHangs(t *testing.T) {
-	a, _ := testTransport(t, "a")
-	_, address := testTransport(t, "b")
-	a.opts.Hanging = func() time.Duration { return StallAfter + time.Second }
-	for name, call := range map[string]func() error{
-		"append":   func() error { return a.AppendEntries("b/1", address, heartbeat(), &raft.AppendEntriesResponse{}) },
-		"pipeline": func() error { _, err := a.AppendEntriesPipeline("b/1", address); return err },
-		"vote": func() error {
-			return a.RequestVote("b/1", address, &raft.RequestVoteRequest{}, &raft.RequestVoteResponse{})
-		},
-		"pre-vote": func() error {
-			return a.RequestPreVote("b/1", address, &raft.RequestPreVoteRequest{}, &raft.RequestPreVoteResponse{})
-		},
-		"snapshot": func() error {
-			return a.InstallSnapshot("b/1", address, &raft.InstallSnapshotRequest{}, &raft.InstallSnapshotResponse{}, nil)
-		},
-	} {
-		if err := call(); !errors.Is(err, ErrDiskStalled) {
-			t.Errorf("%s: %v", name, err)
+	synctest.Test(t, func(t *testing.T) {
+		a, _ := testTransport(t, "a")
+		_, address := testTransport(t, "b")
+		a.opts.Hanging = func() time.Duration { return StallAfter + time.Second }
+		for name, call := range map[string]func() error{
+			"append":   func() error { return a.AppendEntries("b/1", address, heartbeat(), &raft.AppendEntriesResponse{}) },
+			"pipeline": func() error { _, err := a.AppendEntriesPipeline("b/1", address); return err },
+			"vote": func() error {
+				return a.RequestVote("b/1", address, &raft.RequestVoteRequest{}, &raft.RequestVoteResponse{})
+			},
+			"pre-vote": func() error {
+				return a.RequestPreVote("b/1", address, &raft.RequestPreVoteRequest{}, &raft.RequestPreVoteResponse{})
+			},
+			"snapshot": func() error {
+				return a.InstallSnapshot("b/1", address, &raft.InstallSnapshotRequest{}, &raft.InstallSnapshotResponse{}, nil)
+			},
+		} {
+			if err := call(); !errors.Is(err, ErrDiskStalled) {
+				t.Errorf("%s: %v", name, err)
+			}
 		}
-	}
+	})
 }
 
 // fullPipeline is a pipeline without room: its sender waits until it is closed.
@@ -144,27 +149,30 @@ func TestPipeline_FreesItsSenderWhenNobodyReads(t *testing.T) {
 		"newer term": {resp: raft.AppendEntriesResponse{Term: 8, Success: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inner := &fullPipeline{answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
-			p := newPipeline(inner, &Transport{opts: Options{Hanging: func() time.Duration { return 0 }}})
-			sent := make(chan error, 1)
-			go func() {
-				_, err := p.AppendEntries(heartbeat(), &raft.AppendEntriesResponse{})
-				sent <- err
-			}()
-			inner.answers <- &answer{resp: raft.AppendEntriesResponse{Term: 7, Success: true}}
-			<-p.Consumer()
-			inner.answers <- last
-			if got := <-p.Consumer(); got != raft.AppendFuture(last) {
-				t.Errorf("reader got %v", got)
-			}
-			select {
-			case err := <-sent:
-				if !errors.Is(err, raft.ErrPipelineShutdown) {
-					t.Errorf("sender got %v", err)
+			synctest.Test(t, func(t *testing.T) {
+				inner := &fullPipeline{answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
+				p := newPipeline(inner, &Transport{opts: Options{Hanging: func() time.Duration { return 0 }}})
+				sent := make(chan error, 1)
+				go func() {
+					_, err := p.AppendEntries(heartbeat(), &raft.AppendEntriesResponse{})
+					sent <- err
+				}()
+				inner.answers <- &answer{resp: raft.AppendEntriesResponse{Term: 7, Success: true}}
+				<-p.Consumer()
+				inner.answers <- last
+				if got := <-p.Consumer(); got != raft.AppendFuture(last) {
+					t.Errorf("reader got %v", got)
 				}
-			case <-time.After(5 * time.Second):
-				t.Fatal("the sender still waits")
-			}
+				synctest.Wait()
+				select {
+				case err := <-sent:
+					if !errors.Is(err, raft.ErrPipelineShutdown) {
+						t.Errorf("sender got %v", err)
+					}
+				default:
+					t.Fatal("the sender still waits")
+				}
+			})
 		})
 	}
 }

@@ -7,51 +7,57 @@ import (
 	"io"
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
 // TestMux_FloodOfSilentConnectionsKeepsNoPeerOut: with all places taken by those who say
 // nothing, the oldest of them goes when a peer comes.
 func TestMux_FloodOfSilentConnectionsKeepsNoPeerOut(t *testing.T) {
-	m := open(t, Identity{Node: "a"}, nil)
-	began := time.Now()
-	for range 2 * maxUnproven {
-		c, err := net.Dial("tcp", m.address())
-		if err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		m := open(t, Identity{Node: "a"}, nil)
+		began := time.Now()
+		for range 2 * maxUnproven {
+			c, err := network.Dial(t.Context(), m.address())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
 		}
-		defer c.Close()
-	}
-	if _, err := m.Dial(context.Background(), RPC, m.address(), Identity{}); err != nil {
-		t.Fatalf("after a flood of %v: %v", time.Since(began), err)
-	}
-	m.mu.Lock()
-	held := m.raw.Len()
-	m.mu.Unlock()
-	if held > maxUnproven {
-		t.Errorf("%d unproven connections are held, the limit is %d", held, maxUnproven)
-	}
+		if _, err := m.Dial(context.Background(), RPC, m.address(), Identity{}); err != nil || time.Since(began) != 0 {
+			t.Fatalf("a peer after the flood: %v after %v", err, time.Since(began))
+		}
+		m.mu.Lock()
+		held := m.raw.Len()
+		m.mu.Unlock()
+		if held > maxUnproven {
+			t.Errorf("%d unproven connections are held, the limit is %d", held, maxUnproven)
+		}
+	})
 }
 
 // TestSieve_ManyKeysPassNoMoreLines: strangers with many addresses cannot fill the log.
 func TestSieve_ManyKeysPassNoMoreLines(t *testing.T) {
-	s := newSieve(50*time.Millisecond, 10)
-	passed := 0
-	began := time.Now()
-	for i := range 1000 {
-		if s.pass(fmt.Sprint(i)) {
-			passed++
+	synctest.Test(t, func(t *testing.T) {
+		s := newSieve(50*time.Millisecond, 10)
+		passed := 0
+		for i := range 1000 {
+			if s.pass(fmt.Sprint(i)) {
+				passed++
+			}
 		}
-	}
-	if periods := 1 + int(time.Since(began)/(50*time.Millisecond)); passed > 10*(periods+1) || passed < 10 {
-		t.Errorf("%d lines passed in %d periods", passed, periods)
-	}
-	deadline := time.Now().Add(5 * time.Second)
-	for !s.pass("another") {
-		if time.Now().After(deadline) {
-			t.Fatal("no line ever passes again")
+		if passed != 10 {
+			t.Errorf("%d lines passed in one period, want 10", passed)
 		}
-	}
+		time.Sleep(s.period - time.Nanosecond)
+		if s.pass("another") {
+			t.Error("a line passes before the period is over")
+		}
+		time.Sleep(time.Nanosecond)
+		if !s.pass("another") {
+			t.Error("no line passes in the next period")
+		}
+	})
 }
 
 // FuzzProven feeds the accepting side a greeting with a right proof: what a node that

@@ -7,30 +7,51 @@ import (
 	"errors"
 	"io"
 	"net"
-	"os"
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var secret = []byte("a-secret-of-the-test")
 
-// open makes a mux with a port of its own.
+// network connects the muxes of tests in virtual time.
+var network memnet.Network
+
+// open makes a mux with a port in memory.
 func open(t *testing.T, self Identity, change func(*Options)) *Mux {
+	t.Helper()
+	l, err := network.Listen(network.FreeAddress())
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := Options{Listener: l, Dial: network.Dial, Secret: secret}
+	if change != nil {
+		change(&o)
+	}
+	return serve(t, self, o)
+}
+
+// openOnSocket makes a mux on loopback TCP, for tests of the socket itself.
+func openOnSocket(t *testing.T, self Identity) *Mux {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Listener: l, Advertise: l.Addr().String(), Secret: secret, Self: func() Identity { return self }}
-	if change != nil {
-		change(&o)
-	}
+	return serve(t, self, Options{Listener: l, Secret: secret})
+}
+
+// serve completes the options and runs a mux until the test ends.
+func serve(t *testing.T, self Identity, o Options) *Mux {
+	o.Advertise, o.Self = o.Listener.Addr().String(), func() Identity { return self }
 	m := New(o)
 	t.Cleanup(func() { m.Close() })
 	return m
@@ -39,37 +60,36 @@ func open(t *testing.T, self Identity, change func(*Options)) *Mux {
 func (m *Mux) address() string { return m.opts.Listener.Addr().String() }
 
 func TestMux_HandsProvenConnectionsOver(t *testing.T) {
-	a := open(t, Identity{Node: "a", Incarnation: "1"}, nil)
-	b := open(t, Identity{Node: "b", Incarnation: "2", Cluster: "c"}, nil)
-	for _, kind := range []Kind{Raft, RPC} {
-		dialled, err := a.Dial(context.Background(), kind, b.address(), Identity{Node: "b", Incarnation: "2"})
-		if err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		a := open(t, Identity{Node: "a", Incarnation: "1"}, nil)
+		b := open(t, Identity{Node: "b", Incarnation: "2", Cluster: "c"}, nil)
+		for _, kind := range []Kind{Raft, RPC} {
+			dialled, err := a.Dial(context.Background(), kind, b.address(), Identity{Node: "b", Incarnation: "2"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			l := b.Raft()
+			if kind == RPC {
+				l = b.RPC()
+			}
+			accepted, err := l.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if dialled.Peer.Cluster != "c" || accepted.(*Conn).Peer.Node != "a" {
+				t.Errorf("%v: peers %+v and %+v", kind, dialled.Peer, accepted.(*Conn).Peer)
+			}
+			go dialled.Write([]byte("hello"))
+			got := make([]byte, 5)
+			if _, err := io.ReadFull(accepted, got); err != nil || string(got) != "hello" {
+				t.Errorf("%v: read %q, %v", kind, got, err)
+			}
 		}
-		l := b.Raft()
-		if kind == RPC {
-			l = b.RPC()
-		}
-		accepted, err := l.Accept()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if dialled.Peer.Cluster != "c" || accepted.(*Conn).Peer.Node != "a" {
-			t.Errorf("%v: peers %+v and %+v", kind, dialled.Peer, accepted.(*Conn).Peer)
-		}
-		go dialled.Write([]byte("hello"))
-		got := make([]byte, 5)
-		if _, err := io.ReadFull(accepted, got); err != nil || string(got) != "hello" {
-			t.Errorf("%v: read %q, %v", kind, got, err)
-		}
-	}
+	})
 }
 
 func TestMux_RefusesWhoMustNotPass(t *testing.T) {
 	self := Identity{Node: "b", Incarnation: "2", Cluster: "c"}
-	b := open(t, self, func(o *Options) {
-		o.Admit = func(_ Kind, _, target Identity) error { return Mismatch(target, self) }
-	})
 	for _, row := range []struct {
 		name   string
 		self   Identity
@@ -83,44 +103,52 @@ func TestMux_RefusesWhoMustNotPass(t *testing.T) {
 		{name: "another node", self: Identity{Node: "a"}, target: Identity{Node: "x"}, want: "x was wanted"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			a := open(t, row.self, func(o *Options) {
-				if row.secret != "" {
-					o.Secret = []byte(row.secret)
+			synctest.Test(t, func(t *testing.T) {
+				b := open(t, self, func(o *Options) {
+					o.Admit = func(_ Kind, _, target Identity) error { return Mismatch(target, self) }
+				})
+				a := open(t, row.self, func(o *Options) {
+					if row.secret != "" {
+						o.Secret = []byte(row.secret)
+					}
+				})
+				_, err := a.Dial(context.Background(), Raft, b.address(), row.target)
+				if err == nil || !strings.Contains(err.Error(), row.want) {
+					t.Fatalf("error %v, want %q", err, row.want)
 				}
 			})
-			_, err := a.Dial(context.Background(), Raft, b.address(), row.target)
-			if err == nil || !strings.Contains(err.Error(), row.want) {
-				t.Fatalf("error %v, want %q", err, row.want)
-			}
 		})
 	}
 }
 
 func TestMux_SilentConnectionsEndWithinTheirTime(t *testing.T) {
-	m := open(t, Identity{Node: "a"}, nil)
-	var silent []net.Conn
-	for range 200 {
-		c, err := net.Dial("tcp", m.address())
-		if err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		m := open(t, Identity{Node: "a"}, nil)
+		began := time.Now()
+		var silent []net.Conn
+		for range 200 {
+			c, err := network.Dial(t.Context(), m.address())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
+			silent = append(silent, c)
+		}
+		// Beside them a peer still gets through.
+		if _, err := m.Dial(context.Background(), RPC, m.address(), Identity{}); err != nil {
 			t.Fatal(err)
 		}
-		defer c.Close()
-		silent = append(silent, c)
-	}
-	// Beside them a peer still gets through.
-	if _, err := m.Dial(context.Background(), RPC, m.address(), Identity{}); err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range silent {
-		c.SetReadDeadline(time.Now().Add(20 * time.Second))
-		if _, err := c.Read(make([]byte, 1)); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Fatalf("a silent connection: %v", err)
+		for _, c := range silent {
+			c.SetReadDeadline(began.Add(2 * proofTimeout))
+			if _, err := c.Read(make([]byte, 1)); err == nil || time.Since(began) != proofTimeout {
+				t.Fatalf("a silent connection: %v after %v", err, time.Since(began))
+			}
 		}
-	}
+	})
 }
 
 func TestMux_GarbageLeavesMemoryFlat(t *testing.T) {
-	m := open(t, Identity{Node: "a"}, nil)
+	m := openOnSocket(t, Identity{Node: "a"})
 	junk := make([]byte, 64<<10)
 	rand.Read(junk)
 	throw := func(n int) {
@@ -153,29 +181,31 @@ func TestMux_GarbageLeavesMemoryFlat(t *testing.T) {
 }
 
 func TestMux_CloseEndsEverything(t *testing.T) {
-	m := open(t, Identity{Node: "a"}, nil)
-	dialled, err := m.Dial(context.Background(), Raft, m.address(), Identity{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	accepted, err := m.Raft().Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := m.Close(); err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []net.Conn{dialled, accepted} {
-		if _, err := c.Read(make([]byte, 1)); err == nil {
-			t.Error("a connection outlives the mux")
+	synctest.Test(t, func(t *testing.T) {
+		m := open(t, Identity{Node: "a"}, nil)
+		dialled, err := m.Dial(context.Background(), Raft, m.address(), Identity{})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	if _, err := m.Raft().Accept(); !errors.Is(err, net.ErrClosed) {
-		t.Errorf("accept: %v", err)
-	}
-	if _, err := m.Dial(context.Background(), Raft, "127.0.0.1:1", Identity{}); err == nil {
-		t.Error("dial on a closed mux")
-	}
+		accepted, err := m.Raft().Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := m.Close(); err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range []net.Conn{dialled, accepted} {
+			if _, err := c.Read(make([]byte, 1)); err == nil {
+				t.Error("a connection outlives the mux")
+			}
+		}
+		if _, err := m.Raft().Accept(); !errors.Is(err, net.ErrClosed) {
+			t.Errorf("accept: %v", err)
+		}
+		if _, err := m.Dial(context.Background(), Raft, "127.0.0.1:1", Identity{}); err == nil {
+			t.Error("dial on a closed mux")
+		}
+	})
 }
 
 // halves joins what one side reads with what it writes.

@@ -29,7 +29,7 @@ func silenceOf(t *testing.T, raw net.Conn) time.Duration {
 // TestMux_SilentPeerIsGivenUpFromBothEnds: connections from before a partition, or to an
 // address that a peer had left, kept a node without a leader until calls timed out.
 func TestMux_SilentPeerIsGivenUpFromBothEnds(t *testing.T) {
-	a, b := open(t, Identity{Node: "a"}, nil), open(t, Identity{Node: "b"}, nil)
+	a, b := openOnSocket(t, Identity{Node: "a"}), openOnSocket(t, Identity{Node: "b"})
 	for kind, want := range map[Kind]time.Duration{Raft: raftSilence, RPC: rpcSilence} {
 		dialled, err := a.Dial(context.Background(), kind, b.address(), Identity{})
 		if err != nil {
@@ -56,7 +56,7 @@ func TestMux_SilentPeerIsGivenUpFromBothEnds(t *testing.T) {
 // TestMux_KeepAliveFindsADeadPeerInTime: a connection on which nobody waited for an answer
 // stood for the kernel's two hours.
 func TestMux_KeepAliveFindsADeadPeerInTime(t *testing.T) {
-	a, b := open(t, Identity{Node: "a"}, nil), open(t, Identity{Node: "b"}, nil)
+	a, b := openOnSocket(t, Identity{Node: "a"}), openOnSocket(t, Identity{Node: "b"})
 	c, err := a.Dial(context.Background(), RPC, b.address(), Identity{})
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -152,7 +154,7 @@ func askRoot(ctx context.Context, client *http.Client, addr string) (string, err
 	}
 	resp, err := client.Do(req)
 	if err != nil {
-		return "", fmt.Errorf("ask %s: %w (is the node running there?)", addr, err)
+		return "", fmt.Errorf("ask %s: %w (%s)", addr, err, unreachedHint(req.URL))
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
@@ -168,4 +170,12 @@ func askRoot(ctx context.Context, client *http.Client, addr string) (string, err
 	default:
 		return "", fmt.Errorf("%s answered %d to /readyz: %w", addr, resp.StatusCode, errNoNode)
 	}
+}
+
+// unreachedHint points out the one way in which health reads an address unlike the other commands.
+func unreachedHint(u *url.URL) string {
+	if u.Scheme == "http" && u.Port() == "" {
+		return "without a port, health asks port 80; for a node's default port, pass --addr " + net.JoinHostPort(u.Hostname(), "8848")
+	}
+	return "is the node running there?"
 }

@@ -19,6 +19,8 @@ const (
 	shards = 16
 	// overhead is charged for each view, in bytes, on top of its own size.
 	overhead = 256
+	// sweepStep is how many entries each new service has checked for a state that is gone.
+	sweepStep = 4
 )
 
 // Options make a Cache.
@@ -120,6 +122,7 @@ func (c *Cache[V, L]) entryOf(s *registry.Service) *entry[V, L] {
 	defer sh.mu.Unlock()
 	switch kept := sh.entries[s.Key]; {
 	case kept == nil:
+		c.sweep(sh)
 	case kept.service.Value() == s:
 		return kept
 	case kept.revision > s.Revision:
@@ -130,6 +133,20 @@ func (c *Cache[V, L]) entryOf(s *registry.Service) *entry[V, L] {
 	e := &entry[V, L]{key: s.Key, revision: s.Revision, service: weak.Make(s)}
 	sh.entries[s.Key] = e
 	return e
+}
+
+// sweep evicts those of a few random entries whose state has been collected. Otherwise the lists of deleted
+// services would stay until they fill the cache. It needs the shard's lock.
+func (c *Cache[V, L]) sweep(sh *shard[V, L]) {
+	left := sweepStep
+	for _, e := range sh.entries {
+		if e.service.Value() == nil {
+			c.evict(sh, e)
+		}
+		if left--; left == 0 {
+			return
+		}
+	}
 }
 
 // charge adds bytes to an entry, if it is still kept, and makes room for them.

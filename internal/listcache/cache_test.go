@@ -103,3 +103,18 @@ func TestCache_DoesNotKeepAServiceAlive(t *testing.T) {
 	}
 	runtime.KeepAlive(f)
 }
+
+func TestCache_DoesNotFillUpWithServicesThatAreGone(t *testing.T) {
+	const rounds, perRound = 20, 500
+	f, lasting := newFixture(1<<30), service("lasting", 1)
+	f.fill(lasting, 0, 0)
+	for round := range rounds {
+		for i := range perRound {
+			f.fill(service(strconv.Itoa(round*perRound+i), 1), 0, 0)
+		}
+		runtime.GC()
+	}
+	if lists := f.reported / overhead; lists > 3*perRound || !f.has(lasting, 0) {
+		t.Errorf("holds %d lists after rounds of %d; the lasting one among them: %v", lists, perRound, f.has(lasting, 0))
+	}
+}

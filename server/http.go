@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/quickio"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 )
 
@@ -19,7 +20,7 @@ var probePaths = []string{"/livez", "/readyz"}
 // listenForClients opens the HTTP or the gRPC port.
 func (n *Node) listenForClients(network, address string) (net.Listener, error) {
 	if n.opts.PlainSockets {
-		return net.Listen(network, address)
+		return sockets.Listen(network, address)
 	}
 	return quickio.Listen(network, address)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // bufferSize keeps thousands of clients in one process small.
@@ -80,6 +81,9 @@ func Dial(ctx context.Context, o Options) (*Client, error) {
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(transport.MaxMessage))}
 	if o.ConfigChanged != nil { // fixed windows, as in the Go SDK, save a ping for each response
 		options = append(options, grpc.WithStaticStreamWindowSize(transport.MaxMessage), grpc.WithStaticConnWindowSize(transport.MaxMessage))
+	}
+	if network := sockets.Substitute(); network != nil {
+		options = append(options, grpc.WithContextDialer(network.Dial))
 	}
 	conn, err := grpc.NewClient("passthrough:///"+o.Addr, options...)
 	if err != nil {

@@ -2,8 +2,8 @@ package probe
 
 import (
 	"context"
-	"net"
 
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -34,8 +34,7 @@ func (c TCP) Check(ctx context.Context, address string, settings registry.Checke
 }
 
 func (TCP) probe(ctx context.Context, address string, _ registry.Checker) (Outcome, string) {
-	var d net.Dialer
-	conn, err := d.DialContext(ctx, "tcp", address)
+	conn, err := sockets.Dial(ctx, "tcp", address)
 	if err != nil {
 		return failure(err)
 	}

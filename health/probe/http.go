@@ -3,11 +3,11 @@ package probe
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -26,7 +26,7 @@ type HTTP struct{ client *http.Client }
 func NewHTTP() *HTTP {
 	return &HTTP{client: &http.Client{
 		Transport: &http.Transport{
-			DialContext:            (&net.Dialer{}).DialContext,
+			DialContext:            sockets.Dial,
 			DisableKeepAlives:      true,
 			DisableCompression:     true,
 			MaxResponseHeaderBytes: maxHeaderBytes,

@@ -4,12 +4,16 @@
 // It starts no goroutines.
 package quickio
 
-import "net"
+import (
+	"net"
 
-// Listen is net.Listen, whose TCP connections have cheaper reads and writes on Linux.
+	"github.com/rollcall-io/rollcall/internal/sockets"
+)
+
+// Listen is sockets.Listen, whose TCP connections have cheaper reads and writes on Linux.
 // Under the race detector it changes nothing: only package syscall tells it that a write precedes its read.
 func Listen(network, address string) (net.Listener, error) {
-	l, err := net.Listen(network, address)
+	l, err := sockets.Listen(network, address)
 	if err != nil || raceDetector {
 		return l, err
 	}

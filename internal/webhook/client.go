@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
 )
 
@@ -44,7 +45,7 @@ func NewClient(transport http.RoundTripper) *Client {
 	if transport == nil {
 		transport = &http.Transport{
 			Proxy: http.ProxyFromEnvironment, IdleConnTimeout: 30 * time.Second, TLSHandshakeTimeout: sendTimeout,
-			DialContext: (&net.Dialer{Timeout: sendTimeout}).DialContext, MaxResponseHeaderBytes: maxResponseBytes,
+			DialContext: (&sockets.Dialer{Timeout: sendTimeout}).DialContext, MaxResponseHeaderBytes: maxResponseBytes,
 		}
 	}
 	return &Client{http.Client{

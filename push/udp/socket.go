@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"os"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 const (
@@ -23,7 +25,7 @@ const (
 )
 
 // Socket sends to both families and reads what comes back. It is safe for concurrent use.
-type Socket struct{ conn *net.UDPConn }
+type Socket struct{ conn sockets.UDPConn }
 
 // Open opens a socket at "host:port". Errors name the address.
 func Open(address string) (Socket, error) {
@@ -31,7 +33,7 @@ func Open(address string) (Socket, error) {
 	if err != nil {
 		return Socket{}, fmt.Errorf("push address %q: %w", address, err)
 	}
-	c, err := net.ListenUDP("udp", addr)
+	c, err := sockets.ListenUDP("udp", addr)
 	if err != nil {
 		return Socket{}, fmt.Errorf("open push socket %q: %w", address, err)
 	}

@@ -6,9 +6,10 @@ package nacosapi
 import (
 	"context"
 	"crypto/tls"
-	"net"
 	"net/http"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // Options say whom to ask and as whom. Credentials and one of Servers and Endpoint may be empty; they
@@ -65,7 +66,7 @@ func (a *API) CloseIdle() { a.http.CloseIdleConnections() }
 // NewTransport is one pool for everything that a client sends: config is for https servers,
 // busy how many requests are often under way at once.
 func NewTransport(config *tls.Config, busy int) *http.Transport {
-	dialer := &net.Dialer{Timeout: 2 * time.Second, KeepAlive: 15 * time.Second}
+	dialer := &sockets.Dialer{Timeout: 2 * time.Second, KeepAlive: 15 * time.Second}
 	return &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         dialer.DialContext,

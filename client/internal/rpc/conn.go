@@ -23,6 +23,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client/internal/backoff"
 	"github.com/rollcall-io/rollcall/client/internal/naming"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 const (
@@ -78,8 +79,12 @@ func Dial(ctx context.Context, server string, o Options) (*Conn, error) {
 		security = credentials.NewTLS(o.TLS)
 	}
 	addr := o.Addr(hostPort)
-	channel, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(security), grpc.WithNoProxy(),
-		grpc.WithDefaultCallOptions(grpc.ForceCodec(codec{}), grpc.MaxCallRecvMsgSize(maxAnswer)))
+	options := []grpc.DialOption{grpc.WithTransportCredentials(security), grpc.WithNoProxy(),
+		grpc.WithDefaultCallOptions(grpc.ForceCodec(codec{}), grpc.MaxCallRecvMsgSize(maxAnswer))}
+	if network := sockets.Substitute(); network != nil { // otherwise gRPC's own dialer, with its keepalive
+		options = append(options, grpc.WithContextDialer(network.Dial))
+	}
+	channel, err := grpc.NewClient("passthrough:///"+addr, options...)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client/internal/backoff"
 	"github.com/rollcall-io/rollcall/client/internal/naming"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // maxPush bounds what a compressed push unpacks to.
@@ -42,7 +43,7 @@ type Receiver struct {
 	opts Options
 
 	mu     sync.Mutex
-	conn   *net.UDPConn
+	conn   sockets.UDPConn
 	ip     string
 	failed bool
 	ended  bool
@@ -71,7 +72,7 @@ func (p *Receiver) open() bool {
 	if p.ip == "" {
 		p.ip = p.opts.LocalIP()
 	}
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{})
+	conn, err := sockets.ListenUDP("udp", &net.UDPAddr{})
 	if err != nil {
 		p.failed = true
 		p.opts.Logger.Warn("no socket for pushes, lists are asked for instead", "error", err)
@@ -96,7 +97,7 @@ func (p *Receiver) Close() {
 	}
 }
 
-func (p *Receiver) receive(conn *net.UDPConn) {
+func (p *Receiver) receive(conn sockets.UDPConn) {
 	b := make([]byte, 65536)
 	for {
 		n, from, err := conn.ReadFromUDPAddrPort(b)
@@ -114,7 +115,7 @@ func (p *Receiver) receive(conn *net.UDPConn) {
 }
 
 // take treats a datagram as the hint that it is: anybody can send one.
-func (p *Receiver) take(conn *net.UDPConn, from netip.AddrPort, b []byte) {
+func (p *Receiver) take(conn sockets.UDPConn, from netip.AddrPort, b []byte) {
 	name, stamp, ack := parsePush(b)
 	if ack == nil {
 		return

@@ -17,6 +17,7 @@ import (
 	"unicode"
 
 	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 const defaultPort = "8848"
@@ -65,7 +66,7 @@ func New(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	dialer := net.Dialer{Timeout: cfg.Timeout / 3} // a host that is off leaves time for the others
+	dialer := sockets.Dialer{Timeout: cfg.Timeout / 3} // a host that is off leaves time for the others
 	c.http = &http.Client{
 		Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, DialContext: dialer.DialContext,

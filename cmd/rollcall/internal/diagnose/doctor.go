@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // The results of a check.
@@ -116,7 +117,7 @@ func reachAll(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics)
 }
 
 func reach(ctx context.Context, host string, ports []string) error {
-	dialer := net.Dialer{Timeout: reachTimeout}
+	dialer := sockets.Dialer{Timeout: reachTimeout}
 	for _, port := range ports {
 		conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(host, port))
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // EnvPassword is the environment variable with the password of the account in a source URL.
@@ -89,7 +90,7 @@ type Client struct {
 func New(cfg Config) *Client {
 	return &Client{cfg: cfg, limiter: rate.NewLimiter(rate.Limit(cfg.Rate), api.Workers), http: &http.Client{
 		Timeout:       cfg.Timeout,
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 2 * api.Workers},
+		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, DialContext: sockets.Dial, MaxIdleConnsPerHost: 2 * api.Workers},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 }

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -85,11 +86,15 @@ func (s *stream) close(e *end) {
 type conn struct {
 	in, out       *stream
 	local, remote netip.AddrPort
+	uncount       func()
 }
 
-func pair(a, b netip.AddrPort) (net.Conn, net.Conn) {
+// pair makes the ends of a connection, which count in open until they are closed.
+func pair(a, b netip.AddrPort, open *atomic.Int64) (net.Conn, net.Conn) {
 	there, back := newStream(), newStream()
-	return &conn{in: back, out: there, local: a, remote: b}, &conn{in: there, out: back, local: b, remote: a}
+	open.Add(2)
+	uncount := func() { open.Add(-1) }
+	return &conn{back, there, a, b, sync.OnceFunc(uncount)}, &conn{there, back, b, a, sync.OnceFunc(uncount)}
 }
 
 func (c *conn) Read(b []byte) (int, error) {
@@ -128,6 +133,7 @@ func (c *conn) Write(b []byte) (int, error) {
 }
 
 func (c *conn) Close() error {
+	c.uncount()
 	c.in.close(&c.in.reader)
 	c.out.close(&c.out.writer)
 	return nil

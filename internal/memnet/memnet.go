@@ -1,13 +1,15 @@
 // Package memnet is a network in memory, for tests in virtual time: a goroutine that waits on a real
 // socket keeps the clock of testing/synctest from advancing. Its errors are those of TCP.
-// It starts no goroutines, and is for tests only.
+// Test runs a test on one. Only NewServer starts goroutines. It is for tests only.
 package memnet
 
 import (
 	"context"
 	"net"
 	"net/netip"
+	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 )
 
@@ -18,58 +20,68 @@ const backlog = 128
 // concurrent use. Several bubbles may share one if they share no address.
 type Network struct {
 	mu        sync.Mutex
-	port      uint16
-	listeners map[netip.AddrPort]*listener
+	given     int // ports so far
+	listeners ports[listener]
+	udp       ports[udpConn]
+
+	dialed atomic.Uint32 // connections so far
+	open   atomic.Int64  // ends of connections
 }
 
-// FreeAddress returns a loopback address that the network has not handed out among the last 65,535.
+// FreeAddress returns a loopback address that the network has not handed out among the last 45,000.
 func (n *Network) FreeAddress() string { return n.next().String() }
 
 func (n *Network) next() netip.AddrPort {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.port = max(n.port+1, 1)
-	return netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), n.port)
+	n.given++
+	return netip.AddrPortFrom(loopback, uint16(firstPort+n.given%(1<<16-firstPort)))
 }
 
-// Listen takes an address of the form IP:port, which must be free.
-func (n *Network) Listen(address string) (net.Listener, error) {
-	at, err := netip.ParseAddrPort(address)
-	if err != nil {
-		return nil, failure("listen", err)
-	}
+// Sockets is the number of listeners, UDP sockets and ends of connections that are open.
+func (n *Network) Sockets() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.listeners[at] != nil {
-		return nil, failure("listen", syscall.EADDRINUSE)
+	return len(n.listeners) + len(n.udp) + int(n.open.Load())
+}
+
+// Listen takes an address of the form IP:port, which must be free. An empty host is all loopback
+// addresses, and port 0 any port.
+func (n *Network) Listen(address string) (net.Listener, error) {
+	l := &listener{network: n, waiting: make(chan net.Conn, backlog), closed: make(chan struct{})}
+	if err := bind(n, &n.listeners, address, l, &l.at); err != nil {
+		return nil, failure("listen", err)
 	}
-	if n.listeners == nil {
-		n.listeners = make(map[netip.AddrPort]*listener)
-	}
-	l := &listener{network: n, at: at, waiting: make(chan net.Conn, backlog), closed: make(chan struct{})}
-	n.listeners[at] = l
 	return l, nil
 }
 
 // Dial connects to a listener, or fails with syscall.ECONNREFUSED. It blocks while the backlog is full.
 func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
-	to, err := netip.ParseAddrPort(address)
+	to, err := parse(address)
 	if err != nil {
 		return nil, failure("dial", err)
 	}
-	n.mu.Lock()
-	l := n.listeners[to]
-	n.mu.Unlock()
-	if l == nil {
-		return nil, failure("dial", syscall.ECONNREFUSED)
+	failed := func(err error) error {
+		return &net.OpError{Op: "dial", Net: "tcp", Addr: net.TCPAddrFromAddrPort(to), Err: err}
 	}
-	ours, theirs := pair(netip.AddrPortFrom(to.Addr(), 0), to)
+	refused := failed(os.NewSyscallError("connect", syscall.ECONNREFUSED))
+	l := find(n, &n.listeners, to)
+	if l == nil {
+		return nil, refused
+	}
+	// Servers tell their clients apart by port.
+	ours, theirs := pair(netip.AddrPortFrom(to.Addr(), uint16(1+n.dialed.Add(1)%(1<<16-1))), to, &n.open)
 	select {
 	case l.waiting <- theirs:
 	case <-l.closed:
-		return nil, failure("dial", syscall.ECONNREFUSED)
+		err = refused
 	case <-ctx.Done():
-		return nil, failure("dial", ctx.Err())
+		err = failed(ctx.Err())
+	}
+	if err != nil {
+		ours.Close()
+		theirs.Close()
+		return nil, err
 	}
 	select {
 	case <-l.closed: // Close may have emptied the backlog before this connection was in it
@@ -102,9 +114,7 @@ func (l *listener) Accept() (net.Conn, error) {
 
 func (l *listener) Close() error {
 	l.once.Do(func() {
-		l.network.mu.Lock()
-		delete(l.network.listeners, l.at)
-		l.network.mu.Unlock()
+		unbind(l.network, &l.network.listeners, l.at, l)
 		close(l.closed)
 		l.dropWaiting()
 	})

@@ -1,0 +1,54 @@
+package memnet
+
+import (
+	"bytes"
+	"runtime"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/rollcall-io/rollcall/internal/sockets"
+)
+
+// networks maps the number of a bubble to its *Network.
+var networks sync.Map
+
+func init() {
+	sockets.Substitute = func() sockets.Network {
+		if n := Current(); n != nil {
+			return n
+		}
+		return nil
+	}
+}
+
+// Test is synctest.Test with a new network for the bubble: whatever its goroutines open through package
+// sockets is in memory. Other bubbles and goroutines outside are not affected.
+func Test(t *testing.T, f func(t *testing.T)) {
+	t.Helper()
+	var id string
+	defer func() { networks.Delete(id) }() // no sooner: goroutines may outlive the test's cleanups
+	synctest.Test(t, func(t *testing.T) {
+		if id = bubble(); id == "" {
+			t.Fatal("memnet: this release of Go does not name the bubble in a goroutine's stack trace")
+		}
+		networks.Store(id, new(Network))
+		f(t)
+	})
+}
+
+// Current returns the network of the calling goroutine, nil outside of Test.
+func Current() *Network {
+	n, _ := networks.Load(bubble())
+	network, _ := n.(*Network)
+	return network
+}
+
+// bubble is the number of the calling goroutine's bubble, or empty. The runtime tells it only in the head of
+// a stack trace: "goroutine 7 [running, synctest bubble 2]:".
+func bubble() string {
+	trace := make([]byte, 128)
+	head, _, _ := bytes.Cut(trace[:runtime.Stack(trace, false)], []byte("\n"))
+	_, rest, _ := bytes.Cut(head, []byte("synctest bubble "))
+	return string(rest[:len(rest)-len(bytes.TrimLeft(rest, "0123456789"))])
+}

@@ -1,6 +1,9 @@
 // Package cluster runs clusters of whole nodes in one process, over real loopback TCP,
 // with links between them that can drop, reset, delay and slow down bytes in each
 // direction on its own. It is for tests only.
+//
+// Inside memnet.Test a cluster runs in virtual time: its connections are in memory, its disks are real, and
+// its election timeout is the default. Work takes no time there, except that a link takes a millisecond.
 package cluster
 
 import (
@@ -18,6 +21,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/freeport"
@@ -60,7 +64,10 @@ type Member struct {
 func start(t testing.TB, n int, election time.Duration, tweak func(*server.Options)) *Cluster {
 	t.Helper()
 	watchLeaks(t)
-	c := &Cluster{t: t, dir: t.TempDir(), election: election, transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+	if virtual() {
+		election = server.DefaultOptions().ElectionTimeout
+	}
+	c := &Cluster{t: t, dir: t.TempDir(), election: election, transport: &http.Transport{DialContext: sockets.Dial, MaxIdleConnsPerHost: 64}}
 	c.links = make([][]*link, n)
 	for i := range n {
 		c.links[i] = make([]*link, n)
@@ -212,6 +219,7 @@ func (m *Member) Start() {
 		}
 		o.ClusterSecretFile = filepath.Join(m.c.dir, "secret")
 	}
+	o.ListenPeer = func(address string) (net.Listener, error) { return sockets.Listen("tcp", address) }
 	o.DialPeer = m.dial
 	o.Fatal = func(code int) { m.c.t.Errorf("%s wanted to exit with %d", m.ID, code) }
 	if m.tweak != nil {
@@ -261,7 +269,7 @@ func (m *Member) dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	to := index.(int)
 	if max(m.index, to) >= len(m.c.links) {
-		return new(net.Dialer).DialContext(ctx, "tcp", address)
+		return sockets.Dial(ctx, "tcp", address)
 	}
 	return dialThrough(ctx, address, m.c.links[m.index][to], m.c.links[to][m.index], &m.c.carry)
 }

@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -61,8 +62,19 @@ func grown(before, now map[string]int) error {
 }
 
 // openDescriptors counts this process's open descriptors by their kind: socket, pipe and so
-// on, or the name of a file. It is empty where the system does not tell (other than Linux).
+// on, or the name of a file. Those of the system are missing where it does not tell (other than Linux).
 func openDescriptors() map[string]int {
+	kinds := systemDescriptors()
+	if network := memnet.Current(); network != nil {
+		if kinds == nil {
+			kinds = map[string]int{}
+		}
+		kinds["socket in memory"] = network.Sockets()
+	}
+	return kinds
+}
+
+func systemDescriptors() map[string]int {
 	const dir = "/proc/self/fd"
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // Fault is what a link does to the bytes that flow over it. The zero value passes them.
@@ -28,6 +30,10 @@ type Fault struct {
 	// OneByOne passes single bytes, as the worst network would.
 	OneByOne bool
 }
+
+// virtualLatency is the least delay of a link in virtual time. Without any, no fault could meet a write
+// in flight, and a client that writes without a pause would stop the clock.
+const virtualLatency = time.Millisecond
 
 var errReset = errors.New("link is reset")
 
@@ -107,10 +113,11 @@ func (l *link) remove(p *proxied) {
 }
 
 // proxied is a connection from one node to another whose bytes pass through the links of
-// both directions. Both of its halves are real loopback TCP.
+// both directions. Both of its halves are loopback connections.
 type proxied struct {
 	near, far net.Conn
 	out, back *link
+	latency   time.Duration // the least delay
 	once      sync.Once
 	done      chan struct{}
 }
@@ -119,7 +126,7 @@ type proxied struct {
 // and through back on their way home. The two goroutines that carry them are counted in
 // wg and end with the connection.
 func dialThrough(ctx context.Context, addr string, out, back *link, wg *sync.WaitGroup) (net.Conn, error) {
-	far, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
+	far, err := sockets.Dial(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err
 	}
@@ -128,6 +135,9 @@ func dialThrough(ctx context.Context, addr string, out, back *link, wg *sync.Wai
 		return nil, errors.Join(err, far.Close())
 	}
 	p := &proxied{near: near, far: far, out: out, back: back, done: make(chan struct{})}
+	if virtual() {
+		p.latency = virtualLatency
+	}
 	if open := out.add(p); !back.add(p) || !open {
 		p.close()
 		mine.Close()
@@ -140,12 +150,12 @@ func dialThrough(ctx context.Context, addr string, out, back *link, wg *sync.Wai
 
 // loopbackPair is a TCP connection on loopback with both its ends.
 func loopbackPair(ctx context.Context) (a, b net.Conn, err error) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	ln, err := sockets.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, nil, err
 	}
 	defer ln.Close()
-	if a, err = (&net.Dialer{}).DialContext(ctx, "tcp", ln.Addr().String()); err != nil {
+	if a, err = sockets.Dial(ctx, "tcp", ln.Addr().String()); err != nil {
 		return nil, nil, err
 	}
 	if b, err = ln.Accept(); err != nil {
@@ -182,7 +192,7 @@ func (p *proxied) carry(dst, src net.Conn, l *link) {
 }
 
 func (p *proxied) pass(dst net.Conn, b []byte, f Fault) bool {
-	wait := f.Delay
+	wait := max(f.Delay, p.latency)
 	if f.Jitter > 0 {
 		wait += rand.N(f.Jitter)
 	}

@@ -4,6 +4,7 @@ package freeport
 import (
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/internal/ports"
 )
 
@@ -11,9 +12,12 @@ import (
 // not given away before. Until the test ends it is held (on Linux): connections to it are
 // refused while the test does not listen there, and no FreeAddress of another process, and
 // nobody who asks the system for any port, gets the same one. It fails the test when there
-// is none. Safe for concurrent use.
+// is none. Inside memnet.Test the address is one of that network. Safe for concurrent use.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
+	if network := memnet.Current(); network != nil {
+		return network.FreeAddress()
+	}
 	var held ports.Set
 	address, err := held.Add(0)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -72,6 +73,9 @@ func Open(tb testing.TB, address string, creds credentials.TransportCredentials,
 	}
 	options := []grpc.DialOption{grpc.WithTransportCredentials(creds), grpc.WithDefaultCallOptions(
 		grpc.ForceCodecV2(payload.Codec{}), grpc.MaxCallRecvMsgSize(10<<20), grpc.WaitForReady(true))}
+	if network := sockets.Substitute(); network != nil {
+		options = append(options, grpc.WithContextDialer(network.Dial))
+	}
 	conn, err := grpc.NewClient("passthrough:///"+address, append(options, more...)...)
 	if err != nil {
 		tb.Fatal(err)

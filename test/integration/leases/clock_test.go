@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -14,22 +15,24 @@ import (
 // one another; with a minute between them instances died at once, or news were taken for
 // old (alibaba/nacos #1529, #14042). The lead goes to each node in turn.
 func TestClocksOfNodesDiffer_NobodyExpiresEarlyOrLate(t *testing.T) {
-	skew := map[string]time.Duration{"n1": 0, "n2": time.Minute, "n3": -time.Minute}
-	c := cluster.Start(t, 3, func(o *server.Options) {
-		d := skew[o.NodeID]
-		o.WallClock = func() time.Time { return time.Now().Add(d) }
-	})
-	stamp := int64(0)
-	for _, m := range c.Members() {
-		lead(t, c, m)
-		underLeader(t, c, "svc-"+m.ID)
-		m.MustRegister("stamped", "10.1.0.1", 1, "metadata=by%3D"+m.ID)
-		now := lastRefTime(t, m, "stamped")
-		if now <= stamp {
-			t.Errorf("lastRefTime went from %d to %d when %s led", stamp, now, m.ID)
+	memnet.Test(t, func(t *testing.T) {
+		skew := map[string]time.Duration{"n1": 0, "n2": time.Minute, "n3": -time.Minute}
+		c := cluster.Start(t, 3, func(o *server.Options) {
+			d := skew[o.NodeID]
+			o.WallClock = func() time.Time { return time.Now().Add(d) }
+		})
+		stamp := int64(0)
+		for _, m := range c.Members() {
+			lead(t, c, m)
+			underLeader(t, c, "svc-"+m.ID)
+			m.MustRegister("stamped", "10.1.0.1", 1, "metadata=by%3D"+m.ID)
+			now := lastRefTime(t, m, "stamped")
+			if now <= stamp {
+				t.Errorf("lastRefTime went from %d to %d when %s led", stamp, now, m.ID)
+			}
+			stamp = now
 		}
-		stamp = now
-	}
+	})
 }
 
 // lead brings the lead to a node: whoever else leads is cut off, and one of the other two
@@ -71,7 +74,7 @@ func underLeader(t *testing.T, c *cluster.Cluster, service string) {
 			return err == nil && len(hosts) == 1 && hosts[0].Port == 1 && hosts[0].Healthy
 		})
 	}
-	if took := time.Since(registered); took <= 6*time.Second || took > 25*time.Second {
+	if took := time.Since(registered); took <= 6*time.Second || took > 7*time.Second {
 		t.Errorf("the silent instance of %s left after %s, want 6 s", service, took)
 	}
 }

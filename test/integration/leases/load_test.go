@@ -53,7 +53,7 @@ func (cr *crowd) disturb() {
 
 // TestBeatsUnderLoad_AreAnsweredInTime: under load a beat took over ten seconds, and clients
 // that had beaten in time were given up (hashicorp/consul #3852, #6016; alibaba/nacos
-// #8597).
+// #8597). It runs in real time, since work takes none in virtual time.
 func TestBeatsUnderLoad_AreAnsweredInTime(t *testing.T) {
 	const beaters = 12
 	instances := longform.Either(180, 600)
@@ -97,6 +97,7 @@ func TestBeatsUnderLoad_AreAnsweredInTime(t *testing.T) {
 
 // TestBigSnapshots_HoldUpNeitherBeatsNorWrites: a snapshot copied everything under the lock;
 // memory doubled and beats stood still for seconds (rqlite/rqlite #273, #1297, #1016).
+// It runs in real time, since the wait for a lock takes none in virtual time.
 func TestBigSnapshots_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	const beaters = 8
 	instances := longform.Either(400, 1200)

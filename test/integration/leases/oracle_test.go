@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
@@ -18,11 +18,10 @@ import (
 const (
 	// oracleLag is how long a flip back may be on its way.
 	oracleLag = 3 * time.Second
-	// A leader is cut off for unnoticed before the election and for cutOff after it; together is how
+	// A leader is stays cut off for cutOff after the election; together is how
 	// long the nodes hear each other then: more than the slow ones' time between beats.
-	unnoticed = 300 * time.Millisecond
-	cutOff    = time.Second
-	together  = 3200 * time.Millisecond
+	cutOff   = time.Second
+	together = 3200 * time.Millisecond
 )
 
 // pace is how an instance beats, and when it is unhealthy and gone. Both kinds are needed:
@@ -165,51 +164,51 @@ func (o *oracle) immortals() (most int) {
 // TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot cuts off one leader
 // after another. Who had an acknowledged beat inside his timeout must be shown healthy by
 // every node; who has none is gone within eight seconds more than his timeout.
-// The test starts each election itself: with a short election timeout, a busy machine keeps no leader.
 func TestCluster_ElectionsEvictNobodyWhoBeatsAndKeepNobodyWhoDoesNot(t *testing.T) {
-	row := figures.Track(t, "elections, beats as the oracle")
-	c := cluster.StartCalm(t, 3, nil)
-	defer c.Heal() // after a failure during a cut, or Stop waits for the bytes that the links hold back
-	stalls, waves := wait.MeasureStalls(t), 1
-	if cluster.LongForm() {
-		waves = 10
-	}
-	for wave := range waves {
-		service := fmt.Sprintf("wave-%d", wave)
-		o := &oracle{living: map[int]*beater{}, dead: map[string]int{}}
-		ctx, cancel := context.WithCancel(t.Context())
-		var all sync.WaitGroup
-		for i := range 40 {
-			b := &beater{pace: []pace{quick, slow}[i%2], port: 1000 + i, sent: time.Now()}
-			c.Leader().MustRegister(service, "10.0.0.1", b.port, b.params())
-			o.living[b.port] = b
-			all.Go(func() { b.run(ctx, c, service) })
+	memnet.Test(t, func(t *testing.T) {
+		row := figures.Track(t, "elections, beats as the oracle")
+		c := cluster.Start(t, 3, nil)
+		defer c.Heal() // after a failure during a cut, or Stop waits for the bytes that the links hold back
+		waves := 1
+		if cluster.LongForm() {
+			waves = 10
 		}
-		for i := range 20 {
-			c.Leader().MustRegister(service, "10.0.0.1", 3000+i, quick.params())
+		for wave := range waves {
+			service := fmt.Sprintf("wave-%d", wave)
+			o := &oracle{living: map[int]*beater{}, dead: map[string]int{}}
+			ctx, cancel := context.WithCancel(t.Context())
+			var all sync.WaitGroup
+			for i := range 40 {
+				b := &beater{pace: []pace{quick, slow}[i%2], port: 1000 + i, sent: time.Now()}
+				c.Leader().MustRegister(service, "10.0.0.1", b.port, b.params())
+				o.living[b.port] = b
+				all.Go(func() { b.run(ctx, c, service) })
+			}
+			for i := range 20 {
+				c.Leader().MustRegister(service, "10.0.0.1", 3000+i, quick.params())
+			}
+			died := time.Now()
+			for _, m := range c.Members() {
+				all.Go(func() { o.watch(ctx, m, service) })
+			}
+			cut, leaderless := 0, time.Duration(0) // what elections take is not the leaders' time
+			for ; time.Since(died) < quick.gone+8*time.Second+leaderless; cut++ {
+				leader := c.Leader()
+				c.Isolate(leader, []cluster.Fault{{Drop: true}, {Reset: true}}[cut%2])
+				began := time.Now()
+				c.AwaitOther(leader)
+				leaderless += time.Since(began)
+				<-time.After(cutOff)
+				c.Heal()
+				<-time.After(together)
+			}
+			immortal := o.immortals()
+			cancel()
+			all.Wait()
+			row.Rounds += cut
+			o.report(t, row, immortal)
 		}
-		died := time.Now()
-		for _, m := range c.Members() {
-			all.Go(func() { o.watch(ctx, m, service) })
-		}
-		cut, leaderless := 0, time.Duration(0) // what elections take is not the leaders' time
-		for ; time.Since(died) < stalls.LimitSince(died, quick.gone+8*time.Second)+leaderless; cut++ {
-			leader := c.Leader()
-			c.Isolate(leader, []cluster.Fault{{Drop: true}, {Reset: true}}[cut%2])
-			<-time.After(unnoticed)
-			began := time.Now()
-			c.Replace(leader)
-			leaderless += time.Since(began)
-			<-time.After(cutOff)
-			c.Heal()
-			<-time.After(together)
-		}
-		immortal := o.immortals()
-		cancel()
-		all.Wait()
-		row.Rounds += cut
-		o.report(t, row, immortal)
-	}
+	})
 }
 
 func (o *oracle) report(t *testing.T, row *figures.Row, immortal int) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -20,7 +21,7 @@ const javaAgent = "Nacos-Java-Client:v1.4.7"
 // subscriber is a Nacos 1.x client as far as pushes go.
 type subscriber struct {
 	t    testing.TB
-	conn *net.UDPConn
+	conn sockets.UDPConn
 }
 
 // push is one packet: the outer object, the list inside it, and the list's own text.
@@ -53,7 +54,7 @@ type pushedHost struct {
 
 func newSubscriber(t testing.TB) *subscriber {
 	t.Helper()
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	conn, err := sockets.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +123,7 @@ func parsePush(text []byte) (p push, err error) {
 // one and how many there were. Their times never go back. It may be called from any goroutine.
 func (s *subscriber) await(fits func(pushedList) bool) (p push, packets int, found bool) {
 	for {
-		next, came := s.next(wait.Patience) // for each packet: a burst takes as long as the machine needs
+		next, came := s.next(wait.Patience)
 		if !came {
 			return p, packets, false
 		}

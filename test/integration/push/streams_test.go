@@ -12,41 +12,45 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/longform"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestCluster_StreamsEndWithTheNode(t *testing.T) {
-	c := cluster.Start(t, 1, nil)
-	m := c.Members()[0]
-	var group sync.WaitGroup
-	var open atomic.Int64
-	for range 50 {
-		group.Go(func() {
-			resp, err := c.Client(0).Get(m.HTTP + "/api/v1/watch?service=svc")
-			if err != nil {
-				t.Error(err)
-				return
-			}
-			defer resp.Body.Close()
-			lines := bufio.NewReader(resp.Body)
-			if _, err := lines.ReadString('\n'); err != nil {
-				t.Error(err)
-			}
-			open.Add(1)
-			if _, err := io.Copy(io.Discard, lines); err != nil {
-				t.Errorf("the stream was cut: %v", err)
-			}
-		})
-	}
-	c.Until("50 open streams", func() bool { return open.Load() == 50 })
-	began := time.Now()
-	m.Stop()
-	group.Wait()
-	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("stopping took %s", took)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 1, nil)
+		m := c.Members()[0]
+		var group sync.WaitGroup
+		var open atomic.Int64
+		for range 50 {
+			group.Go(func() {
+				resp, err := c.Client(0).Get(m.HTTP + "/api/v1/watch?service=svc")
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				defer resp.Body.Close()
+				lines := bufio.NewReader(resp.Body)
+				if _, err := lines.ReadString('\n'); err != nil {
+					t.Error(err)
+				}
+				open.Add(1)
+				if _, err := io.Copy(io.Discard, lines); err != nil {
+					t.Errorf("the stream was cut: %v", err)
+				}
+			})
+		}
+		c.Until("50 open streams", func() bool { return open.Load() == 50 })
+		began := time.Now()
+		m.Stop()
+		group.Wait()
+		if took := time.Since(began); took > 5*time.Second {
+			t.Errorf("stopping took %s", took)
+		}
+	})
 }
 
+// It runs in real time, to count real descriptors.
 func TestCluster_ThousandWatchersComeAndGoAndLeaveNothing(t *testing.T) {
 	c := cluster.Start(t, 1, nil)
 	m := c.Members()[0]

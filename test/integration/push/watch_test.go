@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/longform"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 
@@ -169,71 +170,75 @@ func contents(m *cluster.Member, services int) (map[string]float64, error) {
 // A watcher that is killed, comes back at any node, and lives through leader changes,
 // stopped nodes and a node that starts from another's snapshot, ends on the state.
 func TestCluster_WatcherRebuildsTheStateThroughEverything(t *testing.T) {
-	c := cluster.Start(t, 3, func(o *server.Options) {
-		o.SnapshotInterval, o.SnapshotEntries, o.TrailingLogs = 200*time.Millisecond, longform.Either[uint64](20, 200), longform.Either[uint64](5, 50)
-	})
-	const services = 8
-	rounds, changes := longform.Either(2, 6), longform.Either[int64](300, 1250) // between two stops
-	var urls atomic.Value
-	publish := func() {
-		var up []string
-		for _, m := range c.Running() {
-			up = append(up, m.HTTP)
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 3, func(o *server.Options) {
+			o.SnapshotInterval, o.SnapshotEntries, o.TrailingLogs = 200*time.Millisecond, longform.Either[uint64](20, 200), longform.Either[uint64](5, 50)
+		})
+		const services = 8
+		rounds, changes := longform.Either(2, 6), longform.Either[int64](300, 1250) // between two stops
+		var urls atomic.Value
+		publish := func() {
+			var up []string
+			for _, m := range c.Running() {
+				up = append(up, m.HTTP)
+			}
+			urls.Store(up)
 		}
-		urls.Store(up)
-	}
-	publish()
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	var group sync.WaitGroup
-	var done atomic.Int64
-	for k := range 16 {
-		random := rand.New(rand.NewPCG(1, uint64(k)))
-		group.Go(func() {
-			for ctx.Err() == nil {
-				change(t, c, urls.Load().([]string), random, services)
-				done.Add(1)
+		publish()
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var group sync.WaitGroup
+		var done atomic.Int64
+		for k := range 16 {
+			random := rand.New(rand.NewPCG(1, uint64(k)))
+			group.Go(func() {
+				for ctx.Err() == nil {
+					change(t, c, urls.Load().([]string), random, services)
+					done.Add(1)
+					time.Sleep(time.Millisecond) // a refusal takes no time
+				}
+			})
+		}
+		w := &watcher{t: t, c: c, state: make(map[string]float64)}
+		var following sync.WaitGroup
+		stop, ended := context.WithCancel(t.Context())
+		defer ended()
+		following.Go(func() {
+			random := rand.New(rand.NewPCG(2, 2))
+			for stop.Err() == nil {
+				up := urls.Load().([]string)
+				some, end := context.WithTimeout(stop, time.Duration(1+random.IntN(400))*time.Millisecond)
+				w.listen(some, up[random.IntN(len(up))]+watchAll)
+				end()
+				time.Sleep(time.Millisecond) // a refusal takes no time
 			}
 		})
-	}
-	w := &watcher{t: t, c: c, state: make(map[string]float64)}
-	var following sync.WaitGroup
-	stop, ended := context.WithCancel(t.Context())
-	defer ended()
-	following.Go(func() {
-		random := rand.New(rand.NewPCG(2, 2))
-		for stop.Err() == nil {
-			up := urls.Load().([]string)
-			some, end := context.WithTimeout(stop, time.Duration(1+random.IntN(400))*time.Millisecond)
-			w.listen(some, up[random.IntN(len(up))]+watchAll)
-			end()
+		for round := range rounds {
+			progress(t, c, &done, done.Load()+changes)
+			m := c.Leader()
+			if round%2 == 1 {
+				m = c.Followers()[0]
+			}
+			m.Stop()
+			publish()
+			progress(t, c, &done, done.Load()+changes/3)
+			if round%2 == 1 {
+				m.Wipe() // comes back with a snapshot of another node
+			}
+			m.Start()
+			c.WaitReady()
+			publish()
 		}
-	})
-	for round := range rounds {
-		progress(t, c, &done, done.Load()+changes)
-		m := c.Leader()
-		if round%2 == 1 {
-			m = c.Followers()[0]
-		}
-		m.Stop()
-		publish()
 		progress(t, c, &done, done.Load()+changes/3)
-		if round%2 == 1 {
-			m.Wipe() // comes back with a snapshot of another node
+		cancel()
+		group.Wait()
+		ended()
+		following.Wait()
+		for _, m := range c.Running() {
+			w.endsOn(t, m, services)
 		}
-		m.Start()
-		c.WaitReady()
-		publish()
-	}
-	progress(t, c, &done, done.Load()+changes/3)
-	cancel()
-	group.Wait()
-	ended()
-	following.Wait()
-	for _, m := range c.Running() {
-		w.endsOn(t, m, services)
-	}
-	t.Logf("%d full states, index %d", w.resets, w.at)
+		t.Logf("%d full states, index %d", w.resets, w.at)
+	})
 }
 
 // progress waits for a number of changes, as long as there are any.

@@ -9,6 +9,8 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 const (
@@ -38,7 +40,12 @@ const (
 func (c *Client) ListenAndServe(ctx context.Context, server *http.Server, o RegistrarOptions) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	ln, err := net.Listen("tcp", server.Addr)
+	return c.serveUntilDone(ctx, server, o)
+}
+
+// serveUntilDone is ListenAndServe without the signals.
+func (c *Client) serveUntilDone(ctx context.Context, server *http.Server, o RegistrarOptions) error {
+	ln, err := sockets.Listen("tcp", server.Addr)
 	if err != nil {
 		return err
 	}

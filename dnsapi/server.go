@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/rollcall-io/rollcall/internal/readyonce"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
@@ -48,8 +49,8 @@ func Listen(o Options) (s *Server, err error) {
 		return nil, err
 	}
 	s = newServer(o)
-	if s.tcp, err = net.Listen("tcp", o.Addr); err == nil {
-		if s.udp, err = net.ListenPacket("udp", s.tcp.Addr().String()); err == nil {
+	if s.tcp, err = sockets.Listen("tcp", o.Addr); err == nil {
+		if s.udp, err = sockets.ListenPacket("udp", s.tcp.Addr().String()); err == nil {
 			return s, nil
 		}
 		err = errors.Join(err, s.tcp.Close())

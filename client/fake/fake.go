@@ -20,6 +20,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // Instance is what a fake server keeps. Nothing has a default but Service and Cluster: for
@@ -42,7 +44,7 @@ type Instance struct {
 type Server struct {
 	addr    string
 	release func() error // of addr
-	udp     *net.UDPConn
+	udp     sockets.UDPConn
 
 	mu          sync.Mutex
 	http        *http.Server
@@ -79,7 +81,7 @@ func Start() (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	udp, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	udp, err := sockets.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return nil, errors.Join(err, release())
 	}
@@ -111,7 +113,7 @@ func (s *Server) Restart() error {
 	if s.http != nil {
 		return nil
 	}
-	ln, err := net.Listen("tcp4", s.addr)
+	ln, err := sockets.Listen("tcp4", s.addr)
 	if err != nil {
 		return err
 	}

@@ -6,12 +6,16 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/sockets"
 )
 
 // networks maps the number of a bubble to its *Network.
 var networks sync.Map
+
+// start is when the clock of Test begins. That of synctest, in 2000, is before the past dates of fixtures.
+var start = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func init() {
 	sockets.Substitute = func() sockets.Network {
@@ -23,7 +27,7 @@ func init() {
 }
 
 // Test is synctest.Test with a new network for the bubble: whatever its goroutines open through package
-// sockets is in memory. Other bubbles and goroutines outside are not affected.
+// sockets is in memory. Other bubbles and goroutines outside are not affected. Its clock begins in 2026.
 func Test(t *testing.T, f func(t *testing.T)) {
 	t.Helper()
 	var id string
@@ -32,6 +36,7 @@ func Test(t *testing.T, f func(t *testing.T)) {
 		if id = bubble(); id == "" {
 			t.Fatal("memnet: this release of Go does not name the bubble in a goroutine's stack trace")
 		}
+		time.Sleep(time.Until(start))
 		networks.Store(id, new(Network))
 		f(t)
 	})

@@ -81,6 +81,15 @@ func (c *udpConn) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
 	return len(b), nil
 }
 
+func (c *udpConn) ReadFrom(b []byte) (int, net.Addr, error) {
+	n, from, err := c.ReadFromUDPAddrPort(b)
+	return n, net.UDPAddrFromAddrPort(from), err
+}
+
+func (c *udpConn) WriteTo(b []byte, to net.Addr) (int, error) {
+	return c.WriteToUDPAddrPort(b, to.(*net.UDPAddr).AddrPort())
+}
+
 func (c *udpConn) Close() error {
 	unbind(c.network, &c.network.udp, c.at, c)
 	c.state.close(&c.state.reader)
@@ -93,6 +102,8 @@ func (c *udpConn) SetReadDeadline(t time.Time) error {
 	c.state.setDeadline(&c.state.reader, t)
 	return nil
 }
+
+func (c *udpConn) SetDeadline(t time.Time) error { return c.SetReadDeadline(t) }
 
 // SetWriteDeadline does nothing, since a write never blocks.
 func (c *udpConn) SetWriteDeadline(time.Time) error { return nil }

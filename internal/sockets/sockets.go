@@ -7,7 +7,6 @@ import (
 	"context"
 	"net"
 	"net/netip"
-	"time"
 )
 
 // Network stands in for the operating system's. Listen and Dial are TCP; addresses are host:port.
@@ -17,16 +16,13 @@ type Network interface {
 	ListenUDP(address string) (UDPConn, error)
 }
 
-// UDPConn is the part of net.UDPConn that pushes need. Its LocalAddr is a *net.UDPAddr.
+// UDPConn is the part of net.UDPConn that pushes and DNS need. Its LocalAddr is a *net.UDPAddr.
 type UDPConn interface {
+	net.PacketConn
 	ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error)
 	WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error)
-	SetReadDeadline(t time.Time) error
-	SetWriteDeadline(t time.Time) error
 	SetReadBuffer(bytes int) error
 	SetWriteBuffer(bytes int) error
-	LocalAddr() net.Addr
-	Close() error
 }
 
 // Substitute returns the calling goroutine's network, or nil for that of the operating system.
@@ -51,6 +47,14 @@ func ListenUDP(network string, address *net.UDPAddr) (UDPConn, error) {
 		return nil, err
 	}
 	return conn, nil
+}
+
+// ListenPacket is net.ListenPacket for UDP.
+func ListenPacket(network, address string) (net.PacketConn, error) {
+	if n := Substitute(); n != nil {
+		return n.ListenUDP(address)
+	}
+	return net.ListenPacket(network, address)
 }
 
 // Dialer is net.Dialer for TCP.

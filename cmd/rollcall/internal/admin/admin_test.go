@@ -11,12 +11,14 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestSettings(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		s.Run("namespaces set prod --name Production", `namespaces set prod --description "Customer traffic" -o json`)
 		s.Show("namespaces")
 		s.Run("namespaces delete prod", "namespaces create test", "namespaces delete test -o json")
@@ -77,7 +79,8 @@ func TestAccounts(t *testing.T) {
 		}
 		o.Auth, o.Stdout = true, password
 	}
-	clitest.Live(t, Commands, withAuth, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, withAuth)
 		c.Until("the first account", func() bool {
 			return password.Load() != nil && c.Members()[0].Node.State().Accounts().Key != ""
 		})

@@ -6,13 +6,14 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestAccounts_RolesFromGroups(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		ann := account.Person{User: "LDAP_ann", Issuer: account.IssuerLDAP, Subject: "ann", Stamp: "stamp", Roles: []string{"shop"}}
 		if _, err := c.Leader().Node.Raft().Propose(t.Context(), command.PersonSet{Person: ann}); err != nil {
 			t.Fatal(err)

@@ -10,12 +10,13 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestQuotaSet_KeepsConcurrentChanges(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		s.Until("quotas set shop --instances 1000", clitest.Succeeds) // the feature level rises after the start
 		for round := int64(1); round <= 10; round++ {
 			var jobs []*clitest.Job

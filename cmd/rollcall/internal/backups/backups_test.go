@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -21,37 +22,39 @@ import (
 func commands() []*cobra.Command { return []*cobra.Command{Command()} }
 
 func TestBackup_SaveInspectRestoreAndUndo(t *testing.T) {
-	m := cluster.Start(t, 1, nil).Members()[0]
-	s := clitest.New(t, commands)
-	t.Setenv("ROLLCALL_ADDR", m.HTTP)
-	t.Setenv("ROLLCALL_TIMEOUT", "1m")
-	s.Replace(m.Node.State().ClusterID(), "CLUSTER-ID")
-	s.Mask(`[0-9a-f]{32}`, "DIGEST")
-	s.Mask(`[0-9.]+ (Ki)?B\b`, "SIZE")
-	s.Mask(`(ytes": )\d+`, "${1}N")
-	m.Must(t, "PUT", "/operator/switches", "entry=check&value=false")
-	m.MustRegister("orders", "10.0.0.1", 80, "ephemeral=false")
-	s.Run("backup save $DIR/a", "backup save $DIR", "backup verify $DIR/a")
-	s.Show("backup inspect $DIR/a --services")
+	memnet.Test(t, func(t *testing.T) {
+		m := cluster.Start(t, 1, nil).Members()[0]
+		s := clitest.New(t, commands)
+		t.Setenv("ROLLCALL_ADDR", m.HTTP)
+		t.Setenv("ROLLCALL_TIMEOUT", "1m")
+		s.Replace(m.Node.State().ClusterID(), "CLUSTER-ID")
+		s.Mask(`[0-9a-f]{32}`, "DIGEST")
+		s.Mask(`[0-9.]+ (Ki)?B\b`, "SIZE")
+		s.Mask(`(ytes": )\d+`, "${1}N")
+		m.Must(t, "PUT", "/operator/switches", "entry=check&value=false")
+		m.MustRegister("orders", "10.0.0.1", 80, "ephemeral=false")
+		s.Run("backup save $DIR/a", "backup save $DIR", "backup verify $DIR/a")
+		s.Show("backup inspect $DIR/a --services")
 
-	m.MustRegister("billing", "10.0.0.2", 80, "ephemeral=false")
-	s.Run("backup save $DIR/a") // unconfirmed: the restore below finds the first backup
-	for _, s.Stdin = range []string{"n\n", "y\n"} {
-		s.Run("backup restore $DIR/a --undo-file $DIR/undo", "backup verify --live $DIR/a")
-	}
-	s.Run("backup restore $DIR/undo --yes --undo-file $DIR/undo")
-	s.Golden("backup")
-	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/a&b --addr "+m.HTTP, 0, "/a&b' --addr="+m.HTTP)
+		m.MustRegister("billing", "10.0.0.2", 80, "ephemeral=false")
+		s.Run("backup save $DIR/a") // unconfirmed: the restore below finds the first backup
+		for _, s.Stdin = range []string{"n\n", "y\n"} {
+			s.Run("backup restore $DIR/a --undo-file $DIR/undo", "backup verify --live $DIR/a")
+		}
+		s.Run("backup restore $DIR/undo --yes --undo-file $DIR/undo")
+		s.Golden("backup")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/a&b --addr "+m.HTTP, 0, "/a&b' --addr="+m.HTTP)
 
-	s.Must("backup restore $DIR/undo --yes --undo-file $DIR/redo")
-	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/no/such", cli.ExitFailure, "nothing was restored")
-	if err := os.Truncate(filepath.Join(s.Dir, "a"), 300); err != nil {
-		t.Fatal(err)
-	}
-	s.Fails("backup restore $DIR/a --yes", cli.ExitFailure, "damaged or incomplete")
-	if hosts, err := m.List("billing"); len(hosts) != 1 {
-		t.Errorf("billing after the undo: %v, %v", hosts, err)
-	}
+		s.Must("backup restore $DIR/undo --yes --undo-file $DIR/redo")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/no/such", cli.ExitFailure, "nothing was restored")
+		if err := os.Truncate(filepath.Join(s.Dir, "a"), 300); err != nil {
+			t.Fatal(err)
+		}
+		s.Fails("backup restore $DIR/a --yes", cli.ExitFailure, "damaged or incomplete")
+		if hosts, err := m.List("billing"); len(hosts) != 1 {
+			t.Errorf("billing after the undo: %v, %v", hosts, err)
+		}
+	})
 }
 
 func TestSave_BadDownloadKeepsTheOldFile(t *testing.T) {
@@ -84,24 +87,26 @@ func TestBar_DrawsEachPercentOnce(t *testing.T) {
 }
 
 func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
-	m := cluster.Start(t, 1, nil).Members()[0]
-	s := clitest.New(t, commands)
-	t.Setenv("ROLLCALL_ADDR", m.HTTP)
-	t.Setenv("ROLLCALL_TIMEOUT", "1m")
-	commit := func(c command.Command) {
-		if _, err := m.Node.Raft().Propose(t.Context(), c); err != nil {
-			t.Fatal(err)
+	memnet.Test(t, func(t *testing.T) {
+		m := cluster.Start(t, 1, nil).Members()[0]
+		s := clitest.New(t, commands)
+		t.Setenv("ROLLCALL_ADDR", m.HTTP)
+		t.Setenv("ROLLCALL_TIMEOUT", "1m")
+		commit := func(c command.Command) {
+			if _, err := m.Node.Raft().Propose(t.Context(), c); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	hash := "$2a$04$" + strings.Repeat("a", 53)
-	commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: account.User{Name: "admin", Hash: hash}})
-	commit(command.UserCreate{User: account.User{Name: "mallory", Hash: hash}})
-	s.Must("backup save $DIR/a")
-	commit(command.UserDelete{Name: "mallory"})
+		hash := "$2a$04$" + strings.Repeat("a", 53)
+		commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: account.User{Name: "admin", Hash: hash}})
+		commit(command.UserCreate{User: account.User{Name: "mallory", Hash: hash}})
+		s.Must("backup save $DIR/a")
+		commit(command.UserDelete{Name: "mallory"})
 
-	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/1 --keep-accounts", 0, "the cluster kept its accounts")
-	if _, found := m.Node.State().Accounts().User("mallory"); found {
-		t.Error("a deleted user is back")
-	}
-	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/2", 0, "user  mallory")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/1 --keep-accounts", 0, "the cluster kept its accounts")
+		if _, found := m.Node.State().Accounts().User("mallory"); found {
+			t.Error("a deleted user is back")
+		}
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/2", 0, "user  mallory")
+	})
 }

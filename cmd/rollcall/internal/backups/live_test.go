@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -22,7 +23,7 @@ type site struct {
 }
 
 func newSite(t *testing.T, tweak func(*server.Options)) site {
-	m, s := cluster.StartCalm(t, 1, tweak).Leader(), clitest.New(t, commands)
+	m, s := cluster.Start(t, 1, tweak).Leader(), clitest.New(t, commands)
 	t.Setenv("ROLLCALL_ADDR", m.HTTP)
 	t.Setenv("ROLLCALL_TIMEOUT", "1m")
 	return site{s, m, grpcclient.Dial(t, m.Node.GRPC().Addr().String())}
@@ -48,84 +49,92 @@ func (s site) undo(restore clitest.Result) {
 }
 
 func TestRestore_ListsItsChangesKeepsRunningClientsAndIsUndone(t *testing.T) {
-	s := newSite(t, nil)
-	s.Replace(s.node.Node.State().ClusterID(), "CLUSTER-ID")
-	s.Mask(`[0-9a-f]{32}`, "DIGEST")
-	s.Mask(`[0-9.]+ (Ki)?B\b`, "SIZE")
-	steady := registry.Address{Cluster: "DEFAULT", IP: "127.0.0.3", Port: 80}.In(registry.NewServiceKey("", "", "orders"))
-	s.node.MustRegister("orders", steady.IP, 80, cluster.Lasting)
-	s.commit(command.OverrideSet{Override: registry.Override{Key: steady, Enabled: new(false)}})
-	s.app.Register("retired", "127.0.0.1")
-	for _, dataID := range []string{"same", "changed", "deleted"} {
-		s.publish("shop", dataID, "1")
-	}
-	s.publish("mapping", "shop.Cart", "a,b")
-	s.Must("backup save $DIR/a")
+	memnet.Test(t, func(t *testing.T) {
+		s := newSite(t, nil)
+		s.Replace(s.node.Node.State().ClusterID(), "CLUSTER-ID")
+		s.Mask(`[0-9a-f]{32}`, "DIGEST")
+		s.Mask(`[0-9.]+ (Ki)?B\b`, "SIZE")
+		steady := registry.Address{Cluster: "DEFAULT", IP: "127.0.0.3", Port: 80}.In(registry.NewServiceKey("", "", "orders"))
+		s.node.MustRegister("orders", steady.IP, 80, cluster.Lasting)
+		s.commit(command.OverrideSet{Override: registry.Override{Key: steady, Enabled: new(false)}})
+		s.app.Register("retired", "127.0.0.1")
+		for _, dataID := range []string{"same", "changed", "deleted"} {
+			s.publish("shop", dataID, "1")
+		}
+		s.publish("mapping", "shop.Cart", "a,b")
+		s.Must("backup save $DIR/a")
 
-	s.publish("mapping", "shop.Cart", "a")
-	s.commit(command.OverrideClear{Key: steady})
-	s.app.Deregister("retired", "127.0.0.1")
-	s.app.Register("newer", "127.0.0.2")
-	s.publish("shop", "same", "1")
-	s.publish("shop", "changed", "2")
-	s.publish("shop", "newer", "1")
-	s.publish("mapping", "shop.Greeter", "greeter")
-	s.app.RemoveConfig(grpcclient.Config{Group: "shop", DataID: "deleted"})
-	s.Run("backup restore $DIR/a --exact")
-	restore := s.Exec("backup restore $DIR/a --yes --undo-file $DIR/undo")
-	s.Record("backup restore $DIR/a --yes --undo-file $DIR/undo", restore)
-	s.Run("backup verify --live $DIR/a")
-	s.Fails("backup verify --live --exact $DIR/a", cli.ExitDiffers, "the cluster differs")
-	s.Golden("live")
+		s.publish("mapping", "shop.Cart", "a")
+		s.commit(command.OverrideClear{Key: steady})
+		s.app.Deregister("retired", "127.0.0.1")
+		s.app.Register("newer", "127.0.0.2")
+		s.publish("shop", "same", "1")
+		s.publish("shop", "changed", "2")
+		s.publish("shop", "newer", "1")
+		s.publish("mapping", "shop.Greeter", "greeter")
+		s.app.RemoveConfig(grpcclient.Config{Group: "shop", DataID: "deleted"})
+		s.Run("backup restore $DIR/a --exact")
+		restore := s.Exec("backup restore $DIR/a --yes --undo-file $DIR/undo")
+		s.Record("backup restore $DIR/a --yes --undo-file $DIR/undo", restore)
+		s.Run("backup verify --live $DIR/a")
+		s.Fails("backup verify --live --exact $DIR/a", cli.ExitDiffers, "the cluster differs")
+		s.Golden("live")
 
-	s.app.Register("latest", "127.0.0.4")
-	s.undo(restore)
-	s.Must("backup verify --live $DIR/undo")
-	s.Fails("backup verify --live $DIR/a", cli.ExitDiffers, "public/shop/changed")
-	if s.app.Gone() || s.node.Healthy("newer")+s.node.Healthy("latest") != 2 {
-		t.Error("the restore or its undo has disturbed a provider")
-	}
+		s.app.Register("latest", "127.0.0.4")
+		s.undo(restore)
+		s.Must("backup verify --live $DIR/undo")
+		s.Fails("backup verify --live $DIR/a", cli.ExitDiffers, "public/shop/changed")
+		if s.app.Gone() || s.node.Healthy("newer")+s.node.Healthy("latest") != 2 {
+			t.Error("the restore or its undo has disturbed a provider")
+		}
+	})
 }
 
 func TestRestore_AnExactOneIsUndoneExactly(t *testing.T) {
-	s := newSite(t, nil)
-	s.node.MustRegister("orders", "127.0.0.1", 80, cluster.Lasting)
-	s.Must("backup save $DIR/a")
-	s.node.MustRegister("orders", "127.0.0.2", 80, cluster.Lasting)
-	restore := s.Exec("backup restore $DIR/a --exact --yes --undo-file $DIR/undo")
-	s.Must("backup verify --live --exact $DIR/a")
-	s.undo(restore)
-	s.Must("backup verify --live --exact $DIR/undo")
+	memnet.Test(t, func(t *testing.T) {
+		s := newSite(t, nil)
+		s.node.MustRegister("orders", "127.0.0.1", 80, cluster.Lasting)
+		s.Must("backup save $DIR/a")
+		s.node.MustRegister("orders", "127.0.0.2", 80, cluster.Lasting)
+		restore := s.Exec("backup restore $DIR/a --exact --yes --undo-file $DIR/undo")
+		s.Must("backup verify --live --exact $DIR/a")
+		s.undo(restore)
+		s.Must("backup verify --live --exact $DIR/undo")
+	})
 }
 
 func TestRestore_BelowItsLevelSaysThatItIsExact(t *testing.T) {
-	s := newSite(t, func(o *server.Options) { o.MaxFeatureLevel = command.LevelLiveClients - 1 })
-	s.Must("backup save $DIR/a")
-	s.node.MustRegister("orders", "127.0.0.1", 80, cluster.Lasting)
-	s.Fails("backup restore $DIR/a", cli.ExitFailure, "below 9 every restore is exact")
-	s.Fails("backup verify --live $DIR/a", cli.ExitDiffers, "the cluster differs")
-	s.Fails("backup restore $DIR/a --yes --undo-file $DIR/undo", 0, "/undo --exact")
-	s.Must("backup verify --live --exact $DIR/a")
+	memnet.Test(t, func(t *testing.T) {
+		s := newSite(t, func(o *server.Options) { o.MaxFeatureLevel = command.LevelLiveClients - 1 })
+		s.Must("backup save $DIR/a")
+		s.node.MustRegister("orders", "127.0.0.1", 80, cluster.Lasting)
+		s.Fails("backup restore $DIR/a", cli.ExitFailure, "below 9 every restore is exact")
+		s.Fails("backup verify --live $DIR/a", cli.ExitDiffers, "the cluster differs")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/undo", 0, "/undo --exact")
+		s.Must("backup verify --live --exact $DIR/a")
+	})
 }
 
 func TestVerify_TellsANewClusterFromARestoredOne(t *testing.T) {
-	lost := newSite(t, nil)
-	lost.app.Register("orders", "127.0.0.1")
-	lost.node.MustRegister("billing", "127.0.0.2", 80, cluster.Lasting)
-	admin := account.User{Name: "admin", Hash: "$2a$04$" + strings.Repeat("a", 53)}
-	lost.commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: admin})
-	lost.publish("shop", "other", "1")
-	lost.Must("backup save $DIR/a")
+	memnet.Test(t, func(t *testing.T) {
+		lost := newSite(t, nil)
+		lost.app.Register("orders", "127.0.0.1")
+		lost.node.MustRegister("billing", "127.0.0.2", 80, cluster.Lasting)
+		admin := account.User{Name: "admin", Hash: "$2a$04$" + strings.Repeat("a", 53)}
+		lost.commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: admin})
+		lost.publish("shop", "other", "1")
+		lost.Must("backup save $DIR/a")
 
-	s, file := newSite(t, nil), lost.Dir+"/a"
-	s.app.Register("orders", "127.0.0.3")
-	s.app.ListenConfigs(grpcclient.Config{Group: "shop", DataID: "db"}.Holding("last copy"))
-	s.Fails("backup verify --live --keep-accounts "+file, cli.ExitDiffers, "ephemeral instances")
-	s.Until("backup restore --allow-foreign "+file, func(r clitest.Result) bool {
-		return strings.Contains(r.Stderr, "they delete those that the backup lacks")
+		s, file := newSite(t, nil), lost.Dir+"/a"
+		s.app.Register("orders", "127.0.0.3")
+		s.app.ListenConfigs(grpcclient.Config{Group: "shop", DataID: "db"}.Holding("last copy"))
+		s.Fails("backup verify --live --keep-accounts "+file, cli.ExitDiffers, "ephemeral instances")
+		s.Until("backup restore --allow-foreign "+file, func(r clitest.Result) bool {
+			return strings.Contains(r.Stderr, "they delete those that the backup lacks")
+		})
+		s.Must("backup restore --allow-foreign --keep-accounts --yes --undo-file $DIR/undo " + file)
+		s.node.Must(t, "DELETE", "/instance", "serviceName=billing&ip=127.0.0.2&port=80") // as its timeout would
+		s.Must("backup verify --live --keep-accounts " + file)
+		s.Fails("backup verify --live "+file, cli.ExitDiffers, "accounts")
 	})
-	s.Must("backup restore --allow-foreign --keep-accounts --yes --undo-file $DIR/undo " + file)
-	s.node.Must(t, "DELETE", "/instance", "serviceName=billing&ip=127.0.0.2&port=80") // as its timeout would
-	s.Must("backup verify --live --keep-accounts " + file)
-	s.Fails("backup verify --live "+file, cli.ExitDiffers, "accounts")
 }

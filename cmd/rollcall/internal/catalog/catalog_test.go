@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -18,7 +19,8 @@ import (
 const lasting = " -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000"
 
 func TestCommands(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		s.Mask(` *"age": .*\n`, "") // absent in the first millisecond
 		registering(s)
 		overriding(s)
@@ -169,7 +171,8 @@ func withoutLeader(s *clitest.Shell, c *cluster.Cluster) {
 }
 
 func TestCommandsThatKeepRunning(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		followThroughNodeLoss(s, c)
 		keepRegistered(s)
 	})

@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func TestCommands_FindAnInstanceThatRegisteredInBrackets(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		expect := func(line, want string) {
 			s.T.Helper()
 			if out := s.Must(line); !strings.Contains(out, want) || strings.Contains(out, "[[") {

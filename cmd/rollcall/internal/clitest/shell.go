@@ -30,7 +30,6 @@ type Shell struct {
 	commands   func() []*cobra.Command
 	masks      []mask
 	transcript strings.Builder
-	check      func() // called after each command
 }
 
 // Result is what a command printed, and its exit code.
@@ -42,7 +41,7 @@ type Result struct {
 // New returns a Shell with an empty environment and no saved contexts. commands must return
 // new top-level commands on each call.
 func New(t *testing.T, commands func() []*cobra.Command) *Shell {
-	s := &Shell{T: t, Dir: t.TempDir(), commands: commands, check: func() {}}
+	s := &Shell{T: t, Dir: t.TempDir(), commands: commands}
 	for _, name := range cli.Environment() {
 		t.Setenv(name, "")
 	}
@@ -136,10 +135,7 @@ func (s *Shell) Start(line string) *Job {
 func (j *Job) Await(text string) {
 	j.shell.T.Helper()
 	printed := func() string { return j.stdout.String() + j.stderr.String() }
-	wait.Until(j.shell.T, "output "+text, func() bool {
-		j.shell.check()
-		return strings.Contains(printed(), text)
-	}, printed)
+	wait.Until(j.shell.T, "output "+text, func() bool { return strings.Contains(printed(), text) }, printed)
 }
 
 // Interrupt does what Ctrl-C does and waits for the command.
@@ -152,7 +148,6 @@ func (j *Job) Interrupt() Result {
 func (j *Job) Wait() Result {
 	j.done.Wait()
 	j.cancel()
-	j.shell.check()
 	return Result{Code: j.code, Stdout: j.stdout.String(), Stderr: j.stderr.String()}
 }
 

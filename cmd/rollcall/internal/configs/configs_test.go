@@ -12,7 +12,9 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +22,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -33,11 +36,12 @@ type shell struct {
 
 func TestCommands(t *testing.T) {
 	commands := func() []*cobra.Command { return []*cobra.Command{Command()} }
-	clitest.Live(t, commands, nil, func(plain *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		plain, c := clitest.Live(t, commands, nil)
 		for i, script := range []func(shell){
 			goingBack, promoting, reaching, namingNamespaces, cloning, checking, upgrading,
 			lookingBack, trimming,
-			searching, findingListeners, publishing, refusing, editing, arriving, watching, applying, movingZips, followingLinks,
+			searching, findingListeners, publishing, refusing, arriving, watching, applying, movingZips, followingLinks,
 			applyingAnExport, importingOddZips, importingDumps, maskingSecrets} {
 			s := shell{plain, c.Members(), fmt.Sprint("ns", i)}
 			s.T.Setenv(cli.EnvNamespace, s.namespace)
@@ -73,7 +77,7 @@ func (s shell) set(args, content string) uint64 {
 // serves checks what an SDK reads at the last node; "" is absent.
 func (s shell) serves(group, dataID, want string) {
 	s.T.Helper()
-	a, err := s.nodes[2].Call("GET", "/nacos/v1/cs/configs?consistency=linearizable&tenant="+s.namespace+"&group="+group+"&dataId="+dataID, "")
+	a, err := s.nodes[len(s.nodes)-1].Call("GET", "/nacos/v1/cs/configs?consistency=linearizable&tenant="+s.namespace+"&group="+group+"&dataId="+dataID, "")
 	if err != nil || want == "" && a.Status != http.StatusNotFound || want != "" && a.Body != want {
 		s.T.Errorf("%s/%s: %d %.100q %v, want %.100q", group, dataID, a.Status, a.Body, err, want)
 	}
@@ -170,7 +174,13 @@ func refusing(s shell) {
 	s.serves(group, "kept", "a: 1\nb: [\nc: 2\n}")
 }
 
-func editing(s shell) {
+// It runs in real time, since the editor is a process.
+func TestEdit_PublishesTheDraftOrKeepsIt(t *testing.T) {
+	c := cluster.StartCalm(t, 1, nil)
+	c.Until("configurations", func() bool { return c.Leader().Node.State().Configs() != nil })
+	s := shell{clitest.New(t, func() []*cobra.Command { return []*cobra.Command{Command()} }), c.Members(), "ns"}
+	t.Setenv(cli.EnvName("addr"), c.Leader().HTTP)
+	t.Setenv(cli.EnvNamespace, s.namespace)
 	s.T.Setenv("TMPDIR", s.Dir)
 	s.T.Setenv("VISUAL", "")
 	editor := func(script string) {
@@ -203,11 +213,12 @@ func editing(s shell) {
 	}
 }
 
-// application long-polls one node as an SDK of Nacos 1 does. Between a notification and its read it passes gate.
+// application long-polls one node as an SDK of Nacos 1 does. Between a notification and its read it
+// takes a millisecond, or as long as it is stalled.
 type application struct {
-	gate sync.Mutex
-	mu   sync.Mutex
-	text string
+	stalled atomic.Bool
+	mu      sync.Mutex
+	text    string
 }
 
 func (a *application) holds() string {
@@ -220,8 +231,7 @@ func (a *application) run(ctx context.Context, base, namespace string) {
 	call := func(method, target, body string) string {
 		req, _ := http.NewRequestWithContext(ctx, method, base+"/nacos/v1/cs/configs"+target, strings.NewReader(body))
 		req.Header = http.Header{"Long-Pulling-Timeout": {"30000"}, "Content-Type": {"application/x-www-form-urlencoded"}}
-		req.Close = true
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := memnet.Client().Do(req)
 		if err != nil {
 			return ""
 		}
@@ -230,9 +240,10 @@ func (a *application) run(ctx context.Context, base, namespace string) {
 		return string(text)
 	}
 	for ctx.Err() == nil {
-		a.gate.Lock()
+		for time.Sleep(time.Millisecond); a.stalled.Load() && ctx.Err() == nil; {
+			time.Sleep(time.Millisecond)
+		}
 		text := call("GET", "?dataId=app&group="+group+"&tenant="+namespace, "")
-		a.gate.Unlock()
 		a.mu.Lock()
 		a.text = text
 		a.mu.Unlock()
@@ -259,20 +270,20 @@ func arriving(s shell) {
 	s.set("app -n staged", "imported")
 	s.Must("configs export $DIR/staged.zip -n staged")
 	const importing = "configs import $DIR/staged.zip --overwrite --yes "
-	slow.gate.Lock()
+	slow.stalled.Store(true)
 	s.prints(importing+"--wait-timeout 300ms", cli.ExitDiffers, "1 updated", fmt.Sprintf("127.0.0.1 on n3 holds %d of app", two))
 	s.write("retried/app", "imported")
 	s.prints("configs apply $DIR/retried --wait-timeout 300ms", cli.ExitDiffers, "No changes", "127.0.0.1 on n3")
-	slow.gate.Unlock()
+	slow.stalled.Store(false)
 	s.prints(importing+"--wait", 0, "1 unchanged", "2 of 2")
 	if slow.holds() != "imported" {
 		s.T.Errorf("import --wait returned while a client held %q", slow.holds())
 	}
 	two = s.set("app --wait", "two")
-	slow.gate.Lock()
+	slow.stalled.Store(true)
 	s.Stdin = "three"
 	s.prints("configs set app -f - --gray-ips 127.0.0.1 --wait-timeout 300ms", cli.ExitDiffers, "Published", fmt.Sprintf("127.0.0.1 on n3 holds %d of app", two))
-	slow.gate.Unlock()
+	slow.stalled.Store(false)
 	s.prints("configs listeners app --wait", 0, "beta: address in 127.0.0.1", "2 of 2")
 	s.prints("configs delete app", cli.ExitFailure, "in use by 2 listeners", "127.0.0.1 on n2", "not confirmed")
 	s.serves(group, "app", "three")

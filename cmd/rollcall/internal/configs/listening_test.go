@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -37,7 +38,7 @@ func findingListeners(s shell) {
 		body := "Listening-Configs=" + url.QueryEscape("a\x02"+group+"\x02"+config.MD5("one")+"\x02"+s.namespace+"\x01")
 		req, _ := http.NewRequestWithContext(ctx, "POST", s.nodes[1].HTTP+"/nacos/v1/cs/configs/listener", strings.NewReader(body))
 		req.Header = http.Header{"Long-Pulling-Timeout": {"30000"}, "Content-Type": {"application/x-www-form-urlencoded"}, "Client-AppName": {"cart"}}
-		if resp, err := http.DefaultClient.Do(req); err == nil {
+		if resp, err := memnet.Client().Do(req); err == nil {
 			resp.Body.Close()
 		}
 	})

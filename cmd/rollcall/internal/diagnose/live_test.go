@@ -23,32 +23,32 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestCommands(t *testing.T) {
-	var skew atomic.Int64
-	var secretOfN3 string
-	addrs := map[string][2]string{}
-	for _, id := range []string{"n1", "n2", "n3"} {
-		addrs[id] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
-	}
-	tweak := func(o *server.Options) {
-		o.HTTPAddr, o.GRPCAddr = addrs[o.NodeID][0], addrs[o.NodeID][1]
-		if o.NodeID == "n3" {
-			o.ClusterSecretFile = cmp.Or(secretOfN3, o.ClusterSecretFile)
-			o.WallClock = func() time.Time { return time.Now().Add(time.Duration(skew.Load())) }
+	memnet.Test(t, func(t *testing.T) {
+		var skew atomic.Int64
+		var secretOfN3 string
+		addrs := map[string][2]string{}
+		for _, id := range []string{"n1", "n2", "n3"} {
+			addrs[id] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
 		}
-	}
-	clitest.Live(t, Commands, tweak, func(s *clitest.Shell, c *cluster.Cluster) {
+		tweak := func(o *server.Options) {
+			o.HTTPAddr, o.GRPCAddr = addrs[o.NodeID][0], addrs[o.NodeID][1]
+			if o.NodeID == "n3" {
+				o.ClusterSecretFile = cmp.Or(secretOfN3, o.ClusterSecretFile)
+				o.WallClock = func() time.Time { return time.Now().Add(time.Duration(skew.Load())) }
+			}
+		}
+		s, c := clitest.Live(t, Commands, tweak)
 		healthy(s)
 		debugBundle(s)
 
-		s.AllowElections() // nothing below depends on who leads
 		skew.Store(int64(time.Hour))
 		s.Until("doctor", matches(`clocks +- +warn +n3 is \w+ ahead of n[12]`))
 		s.Until("doctor", matches(`round trips +n1 +ok +n2 [\d.]+ms, n3 [\d.]+ms`))
@@ -90,24 +90,15 @@ func healthy(s *clitest.Shell) {
 	s.Mask(`(?s)\nWhat to do:.*`, "")
 	s.Mask(`("check": "(round trips|fsync|disk|open files|state budget|(?:request|subscription) memory)",\s+"node": "n\d",)[^}]*`, "${1} <result>\n  ")
 	s.Mask(`(?s)(\n *"members": \[).*?\]`, "${1}<members>]") // in the order of joining, and as last heard
-	// On a stalled machine a member can miss one round of questions.
-	stalled := matches(`not checked|timeout|advertise\b|[Cc]andidate|"leader": ""|` +
-		`without the leader|(?m:^  "leases": \{\s+"leading": false)`)
 	for _, line := range []string{"status", "status -o json", "verify", "verify -o json", "doctor", "doctor -o json"} {
-		s.Record(line, s.Until(line, func(r clitest.Result) bool { return clitest.Succeeds(r) && !stalled(r) }))
+		s.Record(line, s.Until(line, clitest.Succeeds))
 	}
 	s.Golden("healthy")
 }
 
 func debugBundle(s *clitest.Shell) {
 	var contents strings.Builder
-	var r clitest.Result
-	wait.Until(s.T, "a bundle of all members", func() bool {
-		os.Remove(filepath.Join(s.Dir, "b.zip"))
-		r = s.Exec("debug $DIR/b.zip -o json")
-		return strings.Count(r.Stdout, "metrics.txt") == 3 && strings.Contains(r.Stdout, "events.json")
-	})
-	s.Record("debug $DIR/b.zip -o json", r)
+	s.Run("debug $DIR/b.zip -o json")
 	s.Mask(`\d+ files`, "<n> files")
 	s.Record("debug $DIR/c.zip", clitest.Result{Stdout: s.Must("debug $DIR/c.zip")})
 	s.Golden("debug")
@@ -137,7 +128,8 @@ func debugBundle(s *clitest.Shell) {
 
 func TestVerify_NamesTheMemberAndTheServiceThatDiffer(t *testing.T) {
 	commands := func() []*cobra.Command { return append(Commands(), catalog.Commands()...) }
-	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, commands, nil)
 		s.Must("services set intact")
 		s.Must("services set forged -m state=genuine")
 		s.Until("verify", clitest.Succeeds)

@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestExport_KeepsAPermissionForAnImplicitNamespace(t *testing.T) {
 	var exports []string
-	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, commands, nil)
 		s.Stdin = "apiVersion: rollcall/v1\nnamespaces: [{id: n7, name: dev}]\nusers: [{name: ann, roles: [shop]}]"
 		s.Must("apply -f -")
 		stored := command.PermissionAdd{Permission: account.Permission{Role: "shop", Resource: "dev:*:*", Action: "r"}}
@@ -29,7 +30,8 @@ func TestExport_KeepsAPermissionForAnImplicitNamespace(t *testing.T) {
 		exports = []string{inUse, whileEmpty}
 	})
 	for _, file := range exports {
-		clitest.Live(t, commands, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+		memnet.Test(t, func(t *testing.T) {
+			s, _ := clitest.Live(t, commands, nil)
 			s.Stdin = file
 			if out := s.Must("apply -f -"); !strings.Contains(out, "+ permission r on dev:*:* for shop") {
 				t.Error(out)

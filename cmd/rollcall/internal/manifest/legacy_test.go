@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -38,7 +39,8 @@ func storeAsEarlierReleases(t *testing.T, c *cluster.Cluster) {
 }
 
 func TestCommands_HandleWhatEarlierReleasesStored(t *testing.T) {
-	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, commands, nil)
 		storeAsEarlierReleases(s.T, c)
 		s.Must("drain db ${DB_HOST}:80 --yes")
 		s.Must("drain db [fe80::1%${IF}]:80 --yes")

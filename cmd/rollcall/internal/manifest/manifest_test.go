@@ -9,13 +9,14 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func commands() []*cobra.Command { return append(Commands(), catalog.Commands()...) }
 
 func TestCommands(t *testing.T) {
-	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, commands, nil)
 		s.Mask(`([Aa]pplied"?:? )(\d+)`, "${1}#${2}") // a count, which the mask of log indexes must spare
 		s.Must("register busy 10.0.0.9:80" +
 			" -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000")

@@ -6,9 +6,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestApply_PermissionsThatCanNeverMatch(t *testing.T) {
@@ -21,7 +21,8 @@ permissions:
 	with := func(resource string) string {
 		return head + `  - {role: shop, resource: "` + resource + `", action: r}`
 	}
-	clitest.Live(t, commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, commands, nil)
 		s.Stdin = with("Testing:*:*")
 		s.Fails("apply -f -", cli.ExitUsage, `line 6: permissions[1]: resource "Testing:*:*": can never match`)
 		if out := s.Must("export"); strings.Contains(out, "n7") {

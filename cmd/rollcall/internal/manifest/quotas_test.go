@@ -13,14 +13,15 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 const header = "apiVersion: rollcall/v1\n"
 
 func TestQuotas(t *testing.T) {
 	withAdmin := func() []*cobra.Command { return slices.Concat(commands(), admin.Commands()) }
-	clitest.Live(t, withAdmin, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := clitest.Live(t, withAdmin, nil)
 		s.Mask(`([Aa]pplied"?:? )(\d+)`, "${1}#${2}")
 		run := func(line, file string) {
 			s.Stdin = header + file

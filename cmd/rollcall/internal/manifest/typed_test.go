@@ -19,7 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 const head = "apiVersion: rollcall/v1\n"
@@ -151,7 +151,8 @@ func TestParse_LineEndsMarksQuotesAndKeyOrderNeverChangeTheResult(t *testing.T) 
 }
 
 func TestExport_AppliedToAnEmptiedClusterGivesTheSameBytes(t *testing.T) {
-	clitest.Live(t, commands, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := clitest.Live(t, commands, nil)
 		apply := func(text string) string { s.Stdin = text; s.Must("apply -f - --prune --yes"); return s.Must("export") }
 		for seed := range 3 {
 			raw, _ := json.Marshal(rapid.Custom(genManifest).Filter(func(m manifest) bool { return m.normalize("") == nil }).Example(seed))

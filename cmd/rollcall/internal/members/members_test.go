@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -29,7 +30,8 @@ func once(s *clitest.Shell, line, stdin string) {
 }
 
 func TestMembers_Golden(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
 		s.Mask(`(test +|"lag": )\d+ ?`, "${1}<n> ")
 		s.Mask(`<n> ,`, "<n>,")
 		until(s, "members", "3 of 3")
@@ -49,7 +51,6 @@ func TestMembers_Golden(t *testing.T) {
 		s.Until("__complete members allow n", clitest.Prints("n3\n"))
 		s.Run("members promote n3", "members allow n3")
 
-		s.AllowElections()
 		until(s, "members transfer-leader --to n2", "n2 leads")
 		s.LoseQuorum(c)
 		s.Until("members", clitest.Prints("0 of 2 voters healthy, 2 needed: no quorum"))

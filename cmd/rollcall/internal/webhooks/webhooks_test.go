@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -53,28 +53,26 @@ func (rc *receiver) got() (types []string, chat string) {
 }
 
 func TestWebhooks_ReportEachKindAndShowTheirState(t *testing.T) {
-	rc, dir := new(receiver), t.TempDir()
-	site := httptest.NewUnstartedServer(rc)
-	site.Config.SetKeepAlivesEnabled(false)
-	site.Start()
-	t.Cleanup(site.Close)
-	file := func(name, content string) string {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
+	memnet.Test(t, func(t *testing.T) {
+		rc, dir := new(receiver), t.TempDir()
+		site := memnet.NewUnstartedServer(rc)
+		site.Config.SetKeepAlivesEnabled(false)
+		site.Start()
+		t.Cleanup(site.Close)
+		file := func(name, content string) string {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			return filepath.Join(dir, name)
 		}
-		return filepath.Join(dir, name)
-	}
-	hooks := []webhook.Hook{
-		{Name: "all", URLFile: file("all", site.URL+"/all"), SecretFile: file("key", "whsec_"+strings.Repeat("A", 32))},
-		{Name: "broken", Format: "slack", URLFile: file("broken", site.URL+"/T0KEN"), Events: []string{"config"}},
-		{Name: "chat", Format: "slack", URLFile: file("chat", site.URL+"/chat"), Events: []string{"config", "service"}, Namespaces: []string{"prod"}},
-	}
-	commands := func() []*cobra.Command { return append(catalog.Commands(), configs.Command(), Command()) }
-	tweak := func(o *server.Options) { o.Webhooks.Hooks, o.ExternalURL = hooks, "https://rc.example.com" }
-	clitest.Live(t, commands, tweak, func(s *clitest.Shell, c *cluster.Cluster) {
-		rc.mu.Lock()
-		rc.types, rc.chat = nil, nil
-		rc.mu.Unlock()
+		hooks := []webhook.Hook{
+			{Name: "all", URLFile: file("all", site.URL+"/all"), SecretFile: file("key", "whsec_"+strings.Repeat("A", 32))},
+			{Name: "broken", Format: "slack", URLFile: file("broken", site.URL+"/T0KEN"), Events: []string{"config"}},
+			{Name: "chat", Format: "slack", URLFile: file("chat", site.URL+"/chat"), Events: []string{"config", "service"}, Namespaces: []string{"prod"}},
+		}
+		commands := func() []*cobra.Command { return append(catalog.Commands(), configs.Command(), Command()) }
+		tweak := func(o *server.Options) { o.Webhooks.Hooks, o.ExternalURL = hooks, "https://rc.example.com" }
+		s, c := clitest.Live(t, commands, tweak)
 		await := func(kind string) {
 			c.Until(kind, func() bool { types, _ := rc.got(); return slices.Contains(types, kind) })
 		}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
@@ -87,34 +88,36 @@ const (
 func TestRecordedAccounts_KeepTheirPasswordsAndAccess(t *testing.T) {
 	for _, version := range []string{"2.5.1", "3.0.3"} {
 		t.Run(version, func(t *testing.T) {
-			var live struct {
-				Responses recording
-				Requests  []string
-				Statuses  map[string]string
-			}
-			text, _ := os.ReadFile("testdata/answers/accounts-" + version + ".json")
-			if err := json.Unmarshal(text, &live); err != nil {
-				t.Fatal(err)
-			}
-			theirs, ours, sh := startGuarded(t)
-			source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
-				found, ok := live.Responses[strings.TrimSuffix(r.RequestURI, "?")]
-				return ok && responding("", found.Status, found.Body)(w, r) || version == "3.0.3" && asNacos3(w, r)
-			})) + fast
-			sh.Mask(`(?m)^.*% of \d+ items\n`, "")
-			sh.Record("import --accounts SOURCE", sh.Exec("import --accounts "+source))
-			sh.Golden("accounts-" + version)
-			for user, statuses := range live.Statuses {
-				client := ours.as(user, strings.Replace(user+"-secret", "weak-secret", "nacos", 1))
-				if withheld := slices.Contains([]string{"weak", "LDAP_eve", "admin"}, user); withheld != (client.token == "") {
-					t.Errorf("%s: has a token: %t", user, withheld)
+			memnet.Test(t, func(t *testing.T) {
+				var live struct {
+					Responses recording
+					Requests  []string
+					Statuses  map[string]string
 				}
-				for i, status := range strings.Fields(statuses) {
-					if want := status != "403" && client.token != "" && user != "regex"; client.may(live.Requests[i]) != want {
-						t.Errorf("%s, %s: Nacos responded %s, and rollcall allows it: %t", user, live.Requests[i], status, !want)
+				text, _ := os.ReadFile("testdata/answers/accounts-" + version + ".json")
+				if err := json.Unmarshal(text, &live); err != nil {
+					t.Fatal(err)
+				}
+				theirs, ours, sh := startGuarded(t)
+				source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
+					found, ok := live.Responses[strings.TrimSuffix(r.RequestURI, "?")]
+					return ok && responding("", found.Status, found.Body)(w, r) || version == "3.0.3" && asNacos3(w, r)
+				})) + fast
+				sh.Mask(`(?m)^.*% of \d+ items\n`, "")
+				sh.Record("import --accounts SOURCE", sh.Exec("import --accounts "+source))
+				sh.Golden("accounts-" + version)
+				for user, statuses := range live.Statuses {
+					client := ours.as(user, strings.Replace(user+"-secret", "weak-secret", "nacos", 1))
+					if withheld := slices.Contains([]string{"weak", "LDAP_eve", "admin"}, user); withheld != (client.token == "") {
+						t.Errorf("%s: has a token: %t", user, withheld)
+					}
+					for i, status := range strings.Fields(statuses) {
+						if want := status != "403" && client.token != "" && user != "regex"; client.may(live.Requests[i]) != want {
+							t.Errorf("%s, %s: Nacos responded %s, and rollcall allows it: %t", user, live.Requests[i], status, !want)
+						}
 					}
 				}
-			}
+			})
 		})
 	}
 }
@@ -154,184 +157,200 @@ func TestImport_CompletesUsersWhoseNamesWereCopied(t *testing.T) {
 		"older node":   responding("/users/fingerprints", http.StatusNotFound, `{"error":{"code":"not_found","message":"no such route"}}`),
 	} {
 		t.Run(name, func(t *testing.T) {
-			theirs, ours, sh := startGuarded(t)
-			var nacos listedAccounts
-			nacos.set(append(shopRows(), "users ann "+hashOf("old"), "roles ann sellers", "users weak "+hashOf("nacos"))...)
-			source := nacos.before(theirs)
-			if out := sh.Must("import --addr " + ours.front(target) + " " + source); !strings.Contains(out, "Add --accounts") || ours.as("shop", "old").token != "" {
-				t.Fatal(out)
-			}
-			if r := sh.Exec("compare " + source); r.Code != cli.ExitDiffers || strings.Count(r.Stdout, "cannot log in") != 3 {
-				t.Errorf("%+v", r)
-			}
-			ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
-			sh.Fails("import --accounts --dry-run "+source, 1, "user/ann, user/weak.")
-			if ours.as("shop", "old").token != "" {
-				t.Error("a dry run set a password")
-			}
-			sh.Fails("import --accounts --overwrite "+source, 1, "user/ann, user/weak.")
-			if ann := ours.as("ann", "mine"); ann.token == "" || ann.may(readProd) || !ours.as("shop", "old").may(readProd) {
-				t.Error("shop must be completed, and ann left alone")
-			}
-			sh.Fails("import --take * "+source, cli.ExitNotFound, "no difference")
-			sh.Fails("import --take user/weak "+source, 1, "cannot settle")
-			sh.Must("import --take user/ann --keep user/weak " + source)
-			if v := verdictOf(sh, source); !v.Safe || len(v.Findings) != 1 || !ours.as("ann", "old").may(readProd) {
-				t.Errorf("%+v", v)
-			}
+			memnet.Test(t, func(t *testing.T) {
+				theirs, ours, sh := startGuarded(t)
+				var nacos listedAccounts
+				nacos.set(append(shopRows(), "users ann "+hashOf("old"), "roles ann sellers", "users weak "+hashOf("nacos"))...)
+				source := nacos.before(theirs)
+				if out := sh.Must("import --addr " + ours.front(target) + " " + source); !strings.Contains(out, "Add --accounts") || ours.as("shop", "old").token != "" {
+					t.Fatal(out)
+				}
+				if r := sh.Exec("compare " + source); r.Code != cli.ExitDiffers || strings.Count(r.Stdout, "cannot log in") != 3 {
+					t.Errorf("%+v", r)
+				}
+				ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
+				sh.Fails("import --accounts --dry-run "+source, 1, "user/ann, user/weak.")
+				if ours.as("shop", "old").token != "" {
+					t.Error("a dry run set a password")
+				}
+				sh.Fails("import --accounts --overwrite "+source, 1, "user/ann, user/weak.")
+				if ann := ours.as("ann", "mine"); ann.token == "" || ann.may(readProd) || !ours.as("shop", "old").may(readProd) {
+					t.Error("shop must be completed, and ann left alone")
+				}
+				sh.Fails("import --take * "+source, cli.ExitNotFound, "no difference")
+				sh.Fails("import --take user/weak "+source, 1, "cannot settle")
+				sh.Must("import --take user/ann --keep user/weak " + source)
+				if v := verdictOf(sh, source); !v.Safe || len(v.Findings) != 1 || !ours.as("ann", "old").may(readProd) {
+					t.Errorf("%+v", v)
+				}
+			})
 		})
 	}
 }
 
 func TestSwitchOff_NamesEveryChangeOfAnAccount(t *testing.T) {
-	theirs, _, sh := startGuarded(t)
-	rows := append(shopRows(), "users ann "+hashOf("old"), "roles ann sellers", "users gone "+hashOf("old"), "users boss "+hashOf("old"),
-		"roles boss ROLE_ADMIN", "permissions sellers dev:*:* r")
-	var nacos listedAccounts
-	nacos.set(rows...)
-	source := nacos.before(theirs)
-	sh.Must("import --configs --accounts --admin boss " + source)
-	changes := []struct {
-		removed, added, settle, detail string
-		blocks                         bool
-	}{
-		{"", "users new " + hashOf("new"), "--take user/new", "cannot log in", true},
-		{"users shop", "users shop " + hashOf("new"), "--take user/shop", "password", false},
-		{"users gone", "", "--take user/gone", "deleted in Nacos", true},
-		{"", "roles shop buyers", "--take user/shop", "only in Nacos: buyers", true},
-		{"roles ann", "", "--take user/ann", "only in rollcall: sellers", true},
-		{"roles boss", "", "--keep user/boss", "only in rollcall: ROLE_ADMIN", true},
-		{"", "permissions sellers :*:* r", "--take role/sellers", "only in Nacos: public:*:*=r", true},
-		{"permissions sellers dev", "", "--take role/sellers", "only in rollcall: dev:*:*=r", true},
-		{"permissions sellers prod", "permissions sellers prod:*:* r", "--take role/sellers", "only in rollcall: prod:*:*=w", true},
-		{"", "permissions sellers (a|b):*:* r", "--keep role/sellers", "regular expressions", true},
-	}
-	random, seed := seeded()
-	for _, i := range random.Perm(len(changes)) {
-		c := changes[i]
-		rows = slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return c.removed != "" && strings.HasPrefix(row, c.removed) })
-		if c.added != "" {
-			rows = append(rows, c.added)
-		}
+	memnet.Test(t, func(t *testing.T) {
+		theirs, _, sh := startGuarded(t)
+		rows := append(shopRows(), "users ann "+hashOf("old"), "roles ann sellers", "users gone "+hashOf("old"), "users boss "+hashOf("old"),
+			"roles boss ROLE_ADMIN", "permissions sellers dev:*:* r")
+		var nacos listedAccounts
 		nacos.set(rows...)
-		v := verdictOf(sh, source)
-		f := slices.DeleteFunc(v.Findings, func(f finding) bool { return strings.HasSuffix(f.Detail, "--keep)") })
-		if len(f) != 1 || !strings.HasSuffix(c.settle, " "+f[0].Name) || !strings.Contains(f[0].Detail, c.detail) || v.Safe == c.blocks {
-			t.Fatalf("seed %d, %+v: safe %v with %+v", seed, c, v.Safe, f)
+		source := nacos.before(theirs)
+		sh.Must("import --configs --accounts --admin boss " + source)
+		changes := []struct {
+			removed, added, settle, detail string
+			blocks                         bool
+		}{
+			{"", "users new " + hashOf("new"), "--take user/new", "cannot log in", true},
+			{"users shop", "users shop " + hashOf("new"), "--take user/shop", "password", false},
+			{"users gone", "", "--take user/gone", "deleted in Nacos", true},
+			{"", "roles shop buyers", "--take user/shop", "only in Nacos: buyers", true},
+			{"roles ann", "", "--take user/ann", "only in rollcall: sellers", true},
+			{"roles boss", "", "--keep user/boss", "only in rollcall: ROLE_ADMIN", true},
+			{"", "permissions sellers :*:* r", "--take role/sellers", "only in Nacos: public:*:*=r", true},
+			{"permissions sellers dev", "", "--take role/sellers", "only in rollcall: dev:*:*=r", true},
+			{"permissions sellers prod", "permissions sellers prod:*:* r", "--take role/sellers", "only in rollcall: prod:*:*=w", true},
+			{"", "permissions sellers (a|b):*:* r", "--keep role/sellers", "regular expressions", true},
 		}
-		sh.Must("import " + c.settle + " " + source)
-	}
-	if v := verdictOf(sh, source); !v.Safe {
-		t.Errorf("after the last remedy: %+v", v)
-	}
+		random, seed := seeded()
+		for _, i := range random.Perm(len(changes)) {
+			c := changes[i]
+			rows = slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return c.removed != "" && strings.HasPrefix(row, c.removed) })
+			if c.added != "" {
+				rows = append(rows, c.added)
+			}
+			nacos.set(rows...)
+			v := verdictOf(sh, source)
+			f := slices.DeleteFunc(v.Findings, func(f finding) bool { return strings.HasSuffix(f.Detail, "--keep)") })
+			if len(f) != 1 || !strings.HasSuffix(c.settle, " "+f[0].Name) || !strings.Contains(f[0].Detail, c.detail) || v.Safe == c.blocks {
+				t.Fatalf("seed %d, %+v: safe %v with %+v", seed, c, v.Safe, f)
+			}
+			sh.Must("import " + c.settle + " " + source)
+		}
+		if v := verdictOf(sh, source); !v.Safe {
+			t.Errorf("after the last remedy: %+v", v)
+		}
 
-	broken := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
-		return responding("/auth/users", http.StatusInternalServerError, "cannot write "+hashOf("old"))(w, r) || asIdleNacos2(w, r)
-	}))
-	sh.Fails("compare --switch-off "+broken+fast, 1, "cannot write [hash]")
+		broken := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
+			return responding("/auth/users", http.StatusInternalServerError, "cannot write "+hashOf("old"))(w, r) || asIdleNacos2(w, r)
+		}))
+		sh.Fails("compare --switch-off "+broken+fast, 1, "cannot write [hash]")
+	})
 }
 
 func TestImport_TakesAccountsFromADump(t *testing.T) {
-	_, ours, sh := startGuarded(t)
-	dump := fmt.Sprintf(`INSERT INTO users VALUES ('shop','%s',1), ('boss','%[1]s',1), ('plain','in-clear',1);
+	memnet.Test(t, func(t *testing.T) {
+		_, ours, sh := startGuarded(t)
+		dump := fmt.Sprintf(`INSERT INTO users VALUES ('shop','%s',1), ('boss','%[1]s',1), ('plain','in-clear',1);
 INSERT INTO roles VALUES ('shop','sellers'), ('boss','ROLE_ADMIN');
 INSERT INTO permissions VALUES ('sellers','public:*:*','r');`, hashOf("old"))
-	if err := os.WriteFile(filepath.Join(sh.Dir, "nacos.sql"), []byte(dump), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	const line = "import $DIR/nacos.sql --accounts --nacos-version 3.0.3"
-	sh.Fails("import $DIR/nacos.sql --accounts", cli.ExitUsage, "--nacos-version")
-	sh.Fails("import $DIR/other.sql --accounts", cli.ExitUsage, "no such file")
-	sh.Fails(line+" --configs", cli.ExitUsage, "rollcall configs import")
-	sh.Fails(line+" --admin shop", cli.ExitUsage, "no administrator of this name")
-	r := sh.Exec(line + " -o json")
-	if out := r.Stdout + r.Stderr; r.Code != 1 || !strings.Contains(out, "not a bcrypt hash") || strings.Contains(out, "$2a$") || strings.Contains(out, "in-clear") {
-		t.Errorf("%+v", r)
-	}
-	if shop := ours.as("shop", "old"); !shop.may("GET /v1/ns/instance/list?serviceName=s") || shop.may(readProd) || ours.as("boss", "old").may(administer) {
-		t.Error("shop must read only the default namespace, and boss be no administrator")
-	}
-	sh.Must(line + " --keep user/plain")
-	if sh.Must(line + " --admin boss"); !ours.as("boss", "old").may(administer) {
-		t.Error("boss is no administrator")
-	}
+		if err := os.WriteFile(filepath.Join(sh.Dir, "nacos.sql"), []byte(dump), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		const line = "import $DIR/nacos.sql --accounts --nacos-version 3.0.3"
+		sh.Fails("import $DIR/nacos.sql --accounts", cli.ExitUsage, "--nacos-version")
+		sh.Fails("import $DIR/other.sql --accounts", cli.ExitUsage, "no such file")
+		sh.Fails(line+" --configs", cli.ExitUsage, "rollcall configs import")
+		sh.Fails(line+" --admin shop", cli.ExitUsage, "no administrator of this name")
+		r := sh.Exec(line + " -o json")
+		if out := r.Stdout + r.Stderr; r.Code != 1 || !strings.Contains(out, "not a bcrypt hash") || strings.Contains(out, "$2a$") || strings.Contains(out, "in-clear") {
+			t.Errorf("%+v", r)
+		}
+		if shop := ours.as("shop", "old"); !shop.may("GET /v1/ns/instance/list?serviceName=s") || shop.may(readProd) || ours.as("boss", "old").may(administer) {
+			t.Error("shop must read only the default namespace, and boss be no administrator")
+		}
+		sh.Must(line + " --keep user/plain")
+		if sh.Must(line + " --admin boss"); !ours.as("boss", "old").may(administer) {
+			t.Error("boss is no administrator")
+		}
+	})
 }
 
 func TestImport_SaysWhichLevelAdministratorsNeed(t *testing.T) {
-	node := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelAdmins - 1 }).Leader()
-	sh := side{base: node.HTTP}.shell(t)
-	sh.Stdin = "INSERT users VALUES ('boss','" + hashOf("old") + "',1); INSERT roles VALUES ('boss','ROLE_ADMIN');"
-	if r := sh.Exec("import - --accounts --admin boss"); r.Code == cli.ExitOK || !strings.Contains(r.Stderr, "level 11 on: upgrade all members") {
-		t.Errorf("%+v", r)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		node := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelAdmins - 1 }).Leader()
+		sh := side{base: node.HTTP}.shell(t)
+		sh.Stdin = "INSERT users VALUES ('boss','" + hashOf("old") + "',1); INSERT roles VALUES ('boss','ROLE_ADMIN');"
+		if r := sh.Exec("import - --accounts --admin boss"); r.Code == cli.ExitOK || !strings.Contains(r.Stderr, "level 11 on: upgrade all members") {
+			t.Errorf("%+v", r)
+		}
+	})
 }
 
 func TestImport_OfNamesRecordsUsersAndHonoursKeep(t *testing.T) {
-	theirs, ours, sh := startGuarded(t)
-	var nacos listedAccounts
-	unwanted := "users unwanted " + hashOf("old")
-	nacos.set(append(shopRows(), unwanted)...)
-	source := nacos.before(theirs)
-	sh.Must("import --accounts " + source)
-	sh.Must("import --configs " + source)
-	ours.must("DELETE", "/auth/users?username=unwanted")
-	sh.Must("import --keep user/unwanted " + source)
-	nacos.set(unwanted)
-	sh.Must("import --configs " + source)
-	if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || f[0].Name != "user/shop" {
-		t.Errorf("%+v", f)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, sh := startGuarded(t)
+		var nacos listedAccounts
+		unwanted := "users unwanted " + hashOf("old")
+		nacos.set(append(shopRows(), unwanted)...)
+		source := nacos.before(theirs)
+		sh.Must("import --accounts " + source)
+		sh.Must("import --configs " + source)
+		ours.must("DELETE", "/auth/users?username=unwanted")
+		sh.Must("import --keep user/unwanted " + source)
+		nacos.set(unwanted)
+		sh.Must("import --configs " + source)
+		if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || f[0].Name != "user/shop" {
+			t.Errorf("%+v", f)
+		}
+	})
 }
 
 func TestSwitchOff_NoticesTheDeletionOfAUserWhoseNameWasCopied(t *testing.T) {
-	theirs, ours, sh := startGuarded(t)
-	var nacos listedAccounts
-	nacos.set("users ann " + hashOf("old"))
-	source := nacos.before(theirs)
-	sh.Must("import --configs " + source)
-	ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
-	nacos.set()
-	if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || !strings.Contains(f[0].Detail, "deleted in Nacos") {
-		t.Errorf("%+v", f)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, sh := startGuarded(t)
+		var nacos listedAccounts
+		nacos.set("users ann " + hashOf("old"))
+		source := nacos.before(theirs)
+		sh.Must("import --configs " + source)
+		ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
+		nacos.set()
+		if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || !strings.Contains(f[0].Detail, "deleted in Nacos") {
+			t.Errorf("%+v", f)
+		}
+	})
 }
 
 func TestImport_NacosAdministratorKeepsANarrowerRole(t *testing.T) {
-	theirs, ours, sh := startGuarded(t)
-	var nacos listedAccounts
-	source, others := nacos.before(theirs), append(shopRows(), "roles boss ROLE_ADMIN")
-	nacos.set(append(others, "users boss "+hashOf("nacos"))...)
-	sh.Fails("import --accounts "+source, 1, "user/boss")
-	ours.must("POST", "/auth/roles?role=sellers&username=boss")
-	nacos.set(append(others, "users boss "+hashOf("new"))...)
-	sh.Must("import --accounts " + source)
-	if boss := ours.as("boss", "new"); !boss.may(readProd) || boss.may(administer) {
-		t.Error("boss must have the password from Nacos, and only the role from rollcall")
-	}
-	if sh.Must("import --take user/boss " + source); ours.as("boss", "new").may(readProd) {
-		t.Error("--take must remove the role")
-	}
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, sh := startGuarded(t)
+		var nacos listedAccounts
+		source, others := nacos.before(theirs), append(shopRows(), "roles boss ROLE_ADMIN")
+		nacos.set(append(others, "users boss "+hashOf("nacos"))...)
+		sh.Fails("import --accounts "+source, 1, "user/boss")
+		ours.must("POST", "/auth/roles?role=sellers&username=boss")
+		nacos.set(append(others, "users boss "+hashOf("new"))...)
+		sh.Must("import --accounts " + source)
+		if boss := ours.as("boss", "new"); !boss.may(readProd) || boss.may(administer) {
+			t.Error("boss must have the password from Nacos, and only the role from rollcall")
+		}
+		if sh.Must("import --take user/boss " + source); ours.as("boss", "new").may(readProd) {
+			t.Error("--take must remove the role")
+		}
+	})
 }
 
 func TestImport_FailsForAccessThatDidNotMove(t *testing.T) {
-	theirs, ours, sh := startGuarded(t)
-	var nacos listedAccounts
-	source, hash := nacos.before(theirs), hashOf("old")
-	nacos.set("users boss "+hashOf("nacos"), "roles boss ROLE_ADMIN")
-	sh.Fails("import --accounts --admin boss "+source, 1, "user/boss")
-	for want, rows := range map[string][]string{
-		"user/admin": {"users admin " + hash, "roles admin ROLE_ADMIN"},
-		"user/boss":  {"users boss " + hash, "roles boss ROLE_ADMIN"},
-		"role/wide":  {"users a " + hash, "roles a wide", "permissions wide prod.*:*:* r"},
-		"role/dev":   {"users b " + hash, "roles b DEV", "permissions dev prod:*:* r"},
-		"role/ops":   {"users c " + hash, "roles C ops"},
-	} {
-		nacos.set(rows...)
-		if r := sh.Exec("import --accounts " + source); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, want) {
-			t.Errorf("%s: %+v", want, r)
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, sh := startGuarded(t)
+		var nacos listedAccounts
+		source, hash := nacos.before(theirs), hashOf("old")
+		nacos.set("users boss "+hashOf("nacos"), "roles boss ROLE_ADMIN")
+		sh.Fails("import --accounts --admin boss "+source, 1, "user/boss")
+		for want, rows := range map[string][]string{
+			"user/admin": {"users admin " + hash, "roles admin ROLE_ADMIN"},
+			"user/boss":  {"users boss " + hash, "roles boss ROLE_ADMIN"},
+			"role/wide":  {"users a " + hash, "roles a wide", "permissions wide prod.*:*:* r"},
+			"role/dev":   {"users b " + hash, "roles b DEV", "permissions dev prod:*:* r"},
+			"role/ops":   {"users c " + hash, "roles C ops"},
+		} {
+			nacos.set(rows...)
+			if r := sh.Exec("import --accounts " + source); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, want) {
+				t.Errorf("%s: %+v", want, r)
+			}
 		}
-	}
-	if ours.as("boss", "old").token != "" {
-		t.Error("an administrator got a password without --admin")
-	}
+		if ours.as("boss", "old").token != "" {
+			t.Error("an administrator got a password without --admin")
+		}
+	})
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -46,34 +47,36 @@ func (s side) awaitContents(want string, dataIDs ...string) {
 }
 
 func TestImport_ConfigsTellWhichSideChanged(t *testing.T) {
-	theirs, ours := startPair(t)
-	all := []string{"both", "dropped", "gone", "ours", "same", "theirs"}
-	for _, id := range all {
-		theirs.publish(id, "1")
-	}
-	theirs.publish("undeclared", "1", "&tenant=ghost")
-	ours.publish("own", "1")
-	sh := ours.shell(t)
-	run := func(line string) { sh.Record(line+" SOURCE", sh.Exec(line+" "+sourceURL(theirs.base)+fast)) }
-	run("import -n public")
-	run("compare")
-	run("import -n ghost --configs --dry-run")
-	run("import -n public --configs")
-	theirs.publish("both", "theirs")
-	ours.publish("both", "ours")
-	ours.unpublish("dropped")
-	theirs.unpublish("gone")
-	ours.publish("ours", "2")
-	theirs.publish("theirs", "1", "&desc=new&type=yaml")
-	run("compare -n public --configs")
-	run("import -n public --configs --follow --dry-run")
-	run("import -n public --configs -o json")
-	ours.awaitContents("ours - 1 2 1 1", all...)
-	run("import -n public --configs --overwrite")
-	ours.awaitContents("theirs 1 1 1 1 1", all...)
-	run("import -n typo --configs")
-	run("import --configs --name a/b")
-	sh.Golden("configs")
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		all := []string{"both", "dropped", "gone", "ours", "same", "theirs"}
+		for _, id := range all {
+			theirs.publish(id, "1")
+		}
+		theirs.publish("undeclared", "1", "&tenant=ghost")
+		ours.publish("own", "1")
+		sh := ours.shell(t)
+		run := func(line string) { sh.Record(line+" SOURCE", sh.Exec(line+" "+sourceURL(theirs.base)+fast)) }
+		run("import -n public")
+		run("compare")
+		run("import -n ghost --configs --dry-run")
+		run("import -n public --configs")
+		theirs.publish("both", "theirs")
+		ours.publish("both", "ours")
+		ours.unpublish("dropped")
+		theirs.unpublish("gone")
+		ours.publish("ours", "2")
+		theirs.publish("theirs", "1", "&desc=new&type=yaml")
+		run("compare -n public --configs")
+		run("import -n public --configs --follow --dry-run")
+		run("import -n public --configs -o json")
+		ours.awaitContents("ours - 1 2 1 1", all...)
+		run("import -n public --configs --overwrite")
+		ours.awaitContents("theirs 1 1 1 1 1", all...)
+		run("import -n typo --configs")
+		run("import --configs --name a/b")
+		sh.Golden("configs")
+	})
 }
 
 func TestFollow_ConfigsCrossOneWayAlsoAfterARestart(t *testing.T) {
@@ -111,36 +114,40 @@ func TestFollow_ConfigsCrossOneWayAlsoAfterARestart(t *testing.T) {
 }
 
 func TestFollow_ASourceThatLostItsConfigsDeletesNone(t *testing.T) {
-	theirs, ours := startPair(t)
-	theirs.publish("a", "1")
-	sh := ours.shell(t)
-	sh.Must("import --configs " + sourceURL(theirs.base))
-	empty := sourceURL(theirs.front(func(_ http.ResponseWriter, r *http.Request) bool {
-		if query := r.URL.Query(); strings.Contains(r.URL.Path, "/cs/") {
-			query.Set("tenant", "empty")
-			r.URL.RawQuery = query.Encode()
-		}
-		return false
-	}))
-	sh.Start("import --configs --follow --skip-copy " + empty + fast).Await("its history shows no deletion")
-	ours.awaitContents("1", "a")
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.publish("a", "1")
+		sh := ours.shell(t)
+		sh.Must("import --configs " + sourceURL(theirs.base))
+		empty := sourceURL(theirs.front(func(_ http.ResponseWriter, r *http.Request) bool {
+			if query := r.URL.Query(); strings.Contains(r.URL.Path, "/cs/") {
+				query.Set("tenant", "empty")
+				r.URL.RawQuery = query.Encode()
+			}
+			return false
+		}))
+		sh.Start("import --configs --follow --skip-copy " + empty + fast).Await("its history shows no deletion")
+		ours.awaitContents("1", "a")
+	})
 }
 
 func TestImport_ConfigEditedDuringTheWriteIsKept(t *testing.T) {
-	theirs, ours := startPair(t)
-	theirs.publish("a", "theirs")
-	theirs.publish("b", "theirs")
-	var writes atomic.Int32
-	racing := ours.front(func(_ http.ResponseWriter, r *http.Request) bool {
-		if strings.HasSuffix(r.URL.Path, "/configs/changes") && writes.Add(1) == 1 {
-			ours.publish("a", "ours")
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.publish("a", "theirs")
+		theirs.publish("b", "theirs")
+		var writes atomic.Int32
+		racing := ours.front(func(_ http.ResponseWriter, r *http.Request) bool {
+			if strings.HasSuffix(r.URL.Path, "/configs/changes") && writes.Add(1) == 1 {
+				ours.publish("a", "ours")
+			}
+			return false
+		})
+		out := ours.shell(t).Must("import --configs " + sourceURL(theirs.base) + " --addr " + racing)
+		if got := ours.contents("a", "b"); got != "ours theirs" || !strings.Contains(out, "Imported 1 of 2 configurations: 0 equal, 1 kept") {
+			t.Errorf("rollcall has %q after %s", got, out)
 		}
-		return false
 	})
-	out := ours.shell(t).Must("import --configs " + sourceURL(theirs.base) + " --addr " + racing)
-	if got := ours.contents("a", "b"); got != "ours theirs" || !strings.Contains(out, "Imported 1 of 2 configurations: 0 equal, 1 kept") {
-		t.Errorf("rollcall has %q after %s", got, out)
-	}
 }
 
 // unsorted is a Nacos 1 with a number of configurations. item picks the one at a position of a page.
@@ -168,99 +175,109 @@ func unsorted(count int, item func(position, size int) int) interceptor {
 }
 
 func TestImport_CountsDistinctConfigsAgainstTheTotal(t *testing.T) {
-	theirs, ours := startPair(t)
-	sh := ours.shell(t)
-	hiding := theirs.front(unsorted(150, func(position, _ int) int { return max(position, 1) }))
-	sh.Fails("import --configs "+sourceURL(hiding)+fast, cli.ExitFailure, "counts 150 configurations in namespace public, but 4 passes over its pages gave only 149")
-	repeating := theirs.front(unsorted(150, func(position, size int) int {
-		if position > 0 && position%size == 0 {
-			return position - 1 // a page starts with the last item of the one before
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		sh := ours.shell(t)
+		hiding := theirs.front(unsorted(150, func(position, _ int) int { return max(position, 1) }))
+		sh.Fails("import --configs "+sourceURL(hiding)+fast, cli.ExitFailure, "counts 150 configurations in namespace public, but 4 passes over its pages gave only 149")
+		repeating := theirs.front(unsorted(150, func(position, size int) int {
+			if position > 0 && position%size == 0 {
+				return position - 1 // a page starts with the last item of the one before
+			}
+			return position
+		}))
+		if out := sh.Must("import --configs " + sourceURL(repeating) + fast); !strings.Contains(out, "Imported 150 of 150") || ours.contents("k100") != "x" {
+			t.Error(out)
 		}
-		return position
-	}))
-	if out := sh.Must("import --configs " + sourceURL(repeating) + fast); !strings.Contains(out, "Imported 150 of 150") || ours.contents("k100") != "x" {
-		t.Error(out)
-	}
+	})
 }
 
 func TestImport_NamesTheConfigsThatItCannotCopy(t *testing.T) {
-	theirs, ours := startPair(t)
-	responses := map[string]string{
-		"blank":        `{"dataId":"blank","content":" "}`,
-		"cipher-aes-a": `{"dataId":"cipher-aes-a","content":"secret","md5":"of the ciphertext","encryptedDataKey":"k"}`,
-		"proxy":        `{}`,
-	}
-	for _, id := range []string{"blank", "cipher-aes-a", "fine", "proxy", "refused", "z"} {
-		theirs.publish(id, "1")
-	}
-	source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
-		body, odd := responses[r.FormValue("dataId")]
-		if odd {
-			fmt.Fprint(w, body)
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		responses := map[string]string{
+			"blank":        `{"dataId":"blank","content":" "}`,
+			"cipher-aes-a": `{"dataId":"cipher-aes-a","content":"secret","md5":"of the ciphertext","encryptedDataKey":"k"}`,
+			"proxy":        `{}`,
 		}
-		return odd
-	}))
-	full := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
-		body, _ := io.ReadAll(r.Body)
-		r.Body = io.NopCloser(strings.NewReader(string(body)))
-		refused := strings.Contains(string(body), `"refused"`)
-		if refused {
-			http.Error(w, `{"error":{"code":"forbidden","message":"no permission"}}`, http.StatusForbidden)
+		for _, id := range []string{"blank", "cipher-aes-a", "fine", "proxy", "refused", "z"} {
+			theirs.publish(id, "1")
 		}
-		return refused
+		source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
+			body, odd := responses[r.FormValue("dataId")]
+			if odd {
+				fmt.Fprint(w, body)
+			}
+			return odd
+		}))
+		full := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
+			body, _ := io.ReadAll(r.Body)
+			r.Body = io.NopCloser(strings.NewReader(string(body)))
+			refused := strings.Contains(string(body), `"refused"`)
+			if refused {
+				http.Error(w, `{"error":{"code":"forbidden","message":"no permission"}}`, http.StatusForbidden)
+			}
+			return refused
+		})
+		sh := ours.shell(t)
+		sh.Record("import SOURCE --configs", sh.Exec("import --configs "+source+" --addr "+full))
+		sh.Golden("configs-refused")
+		ours.awaitContents("- - 1 - - 1", "blank", "cipher-aes-a", "fine", "proxy", "refused", "z")
 	})
-	sh := ours.shell(t)
-	sh.Record("import SOURCE --configs", sh.Exec("import --configs "+source+" --addr "+full))
-	sh.Golden("configs-refused")
-	ours.awaitContents("- - 1 - - 1", "blank", "cipher-aes-a", "fine", "proxy", "refused", "z")
 }
 
 func TestImport_ConfigsNeedANewRollcall(t *testing.T) {
-	theirs, ours := startPair(t)
-	sh := ours.shell(t)
-	for path, c := range map[string]struct {
-		status     int
-		body, want string
-	}{
-		"/api/v1/status":  {http.StatusOK, `{"featureLevel":7}`, "at feature level 7 and configurations need 8"},
-		"/api/v1/configs": {http.StatusNotFound, "404 page not found", "has no /api/v1/configs: upgrade"},
-	} {
-		old := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
-			if r.URL.Path == path {
-				http.Error(w, c.body, c.status)
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		sh := ours.shell(t)
+		for path, c := range map[string]struct {
+			status     int
+			body, want string
+		}{
+			"/api/v1/status":  {http.StatusOK, `{"featureLevel":7}`, "at feature level 7 and configurations need 8"},
+			"/api/v1/configs": {http.StatusNotFound, "404 page not found", "has no /api/v1/configs: upgrade"},
+		} {
+			old := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
+				if r.URL.Path == path {
+					http.Error(w, c.body, c.status)
+				}
+				return r.URL.Path == path
+			})
+			for _, line := range []string{"import --configs ", "compare --configs ", "compare --switch-off "} {
+				sh.Fails(line+sourceURL(theirs.base)+" --addr "+old, cli.ExitFailure, c.want)
 			}
-			return r.URL.Path == path
-		})
-		for _, line := range []string{"import --configs ", "compare --configs ", "compare --switch-off "} {
-			sh.Fails(line+sourceURL(theirs.base)+" --addr "+old, cli.ExitFailure, c.want)
+			sh.Must("import " + sourceURL(theirs.base) + " --addr " + old)
 		}
-		sh.Must("import " + sourceURL(theirs.base) + " --addr " + old)
-	}
+	})
 }
 
 func TestImport_FindsConfigsInNamespacesWithoutARecord(t *testing.T) {
-	theirs, ours := startPair(t)
-	theirs.publish("a", "1", "&tenant=ghost")
-	sh := ours.shell(t)
-	holding := func(tenant string) string { // Nacos searches all namespaces for *
-		all := responding("", http.StatusOK, fmt.Sprintf(`{"totalCount":1,"pageItems":[{"tenant":%q,"group":"G","dataId":"a"}]}`, tenant))
-		return sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool { return r.FormValue("tenant") == "*" && all(w, r) }))
-	}
-	sh.Fails("import --configs "+holding("public"), cli.ExitFailure, "public/G/a under the id public")
-	sh.Must("import --configs " + holding("ghost"))
-	ours.awaitContents("1", "a&tenant=ghost")
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.publish("a", "1", "&tenant=ghost")
+		sh := ours.shell(t)
+		holding := func(tenant string) string { // Nacos searches all namespaces for *
+			all := responding("", http.StatusOK, fmt.Sprintf(`{"totalCount":1,"pageItems":[{"tenant":%q,"group":"G","dataId":"a"}]}`, tenant))
+			return sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool { return r.FormValue("tenant") == "*" && all(w, r) }))
+		}
+		sh.Fails("import --configs "+holding("public"), cli.ExitFailure, "public/G/a under the id public")
+		sh.Must("import --configs " + holding("ghost"))
+		ours.awaitContents("1", "a&tenant=ghost")
+	})
 }
 
 func TestImport_ConfigsOfRNacosGetTheTypeOfTheirExtension(t *testing.T) {
-	ours, _ := startNode(t)
-	search := responding("/cs/configs", http.StatusOK, // as r-nacos 0.8.8 responded
-		`{"totalCount":1,"pageItems":[{"tenant":"","group":"G","dataId":"a.json","content":"{}","desc":"d"}]}`)
-	health, namespaces := responding("/health", http.StatusOK, "success"), responding("/namespaces", http.StatusOK, "[]")
-	services := responding("/catalog/services", http.StatusOK, `{"count":0}`)
-	ours.shell(t).Must("import --configs " + recording{}.serve(t, func(w http.ResponseWriter, r *http.Request) bool {
-		return search(w, r) || health(w, r) || namespaces(w, r) || services(w, r)
-	}))
-	if got := string(ours.must("GET", "/cs/configs?show=all&group=G&dataId=a.json")); !strings.Contains(got, `"type":"json"`) || !strings.Contains(got, `"desc":"d"`) {
-		t.Error(got)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		ours, _ := startNode(t)
+		search := responding("/cs/configs", http.StatusOK, // as r-nacos 0.8.8 responded
+			`{"totalCount":1,"pageItems":[{"tenant":"","group":"G","dataId":"a.json","content":"{}","desc":"d"}]}`)
+		health, namespaces := responding("/health", http.StatusOK, "success"), responding("/namespaces", http.StatusOK, "[]")
+		services := responding("/catalog/services", http.StatusOK, `{"count":0}`)
+		ours.shell(t).Must("import --configs " + recording{}.serve(t, func(w http.ResponseWriter, r *http.Request) bool {
+			return search(w, r) || health(w, r) || namespaces(w, r) || services(w, r)
+		}))
+		if got := string(ours.must("GET", "/cs/configs?show=all&group=G&dataId=a.json")); !strings.Contains(got, `"type":"json"`) || !strings.Contains(got, `"desc":"d"`) {
+			t.Error(got)
+		}
+	})
 }

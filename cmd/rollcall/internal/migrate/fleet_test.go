@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -129,6 +130,8 @@ func moveHalfAndBack(t *testing.T, sh *clitest.Shell, theirs, ours side, source 
 
 // The clients move under two bridges, under none, and under a new one.
 func TestFleet_MovesHalfWayAndBack(t *testing.T) {
-	theirs, ours := startPair(t)
-	moveHalfAndBack(t, ours.shell(t), theirs, ours, sourceURL(theirs.base))
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		moveHalfAndBack(t, ours.shell(t), theirs, ours, sourceURL(theirs.base))
+	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -49,21 +50,23 @@ func TestFollow_CarriesChangesBothWays(t *testing.T) {
 }
 
 func TestFollow_GRPCClientMovesAndMovesBack(t *testing.T) {
-	theirs, ours := startPair(t)
-	ours.shell(t).Start("import --follow --linger 1h " + sourceURL(theirs.base) + fast)
-	leave := func() {}
-	for _, step := range []struct {
-		home, away side
-		mark       string
-	}{{theirs, ours, "nacos"}, {ours, theirs, "rollcall"}, {theirs, ours, "nacos"}} {
-		leave()
-		client := grpcclient.StartFleet(t, "web", 1, step.home.grpc)
-		wait.Until(t, "original and mirror", func() bool {
-			original := step.home.shows("web")
-			return original != "" && step.away.shows("web") == original+"<"+step.mark
-		}, func() string { return step.home.shows("web") + " and " + step.away.shows("web") })
-		leave = client.Kill
-	}
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		ours.shell(t).Start("import --follow --linger 1h " + sourceURL(theirs.base) + fast)
+		leave := func() {}
+		for _, step := range []struct {
+			home, away side
+			mark       string
+		}{{theirs, ours, "nacos"}, {ours, theirs, "rollcall"}, {theirs, ours, "nacos"}} {
+			leave()
+			client := grpcclient.StartFleet(t, "web", 1, step.home.grpc)
+			wait.Until(t, "original and mirror", func() bool {
+				original := step.home.shows("web")
+				return original != "" && step.away.shows("web") == original+"<"+step.mark
+			}, func() string { return step.home.shows("web") + " and " + step.away.shows("web") })
+			leave = client.Kill
+		}
+	})
 }
 
 // The client registers after the bridge has planned a change to its address.
@@ -106,34 +109,36 @@ func applyLate(t *testing.T, s side, target bridge.Registry) {
 }
 
 func TestFollow_OutageOfTheSourceWipesNothing(t *testing.T) {
-	theirs, ours := startPair(t)
-	var down atomic.Bool
-	line := "import --follow --skip-copy --linger 0s --settle 1h " + sourceURL(theirs.front(
-		func(w http.ResponseWriter, _ *http.Request) bool {
-			if down.Load() {
-				http.Error(w, "server is STARTINGnow", http.StatusServiceUnavailable)
-				return true
-			}
-			return false
-		})) + fast
-	theirs.instance("POST", "web", "a", lasting)
-	sh := ours.shell(t)
-	first := sh.Start(line)
-	first.Await("1 original, 1 mirror, 0 held")
-	down.Store(true)
-	first.Await("0 originals, 1 mirror, 1 held")
-	first.Interrupt()
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		var down atomic.Bool
+		line := "import --follow --skip-copy --linger 0s --settle 1h " + sourceURL(theirs.front(
+			func(w http.ResponseWriter, _ *http.Request) bool {
+				if down.Load() {
+					http.Error(w, "server is STARTINGnow", http.StatusServiceUnavailable)
+					return true
+				}
+				return false
+			})) + fast
+		theirs.instance("POST", "web", "a", lasting)
+		sh := ours.shell(t)
+		first := sh.Start(line)
+		first.Await("1 original, 1 mirror, 0 held")
+		down.Store(true)
+		first.Await("0 originals, 1 mirror, 1 held")
+		first.Interrupt()
 
-	second := sh.Start(line)
-	second.Await("Cannot read nacos, retrying")
-	theirs.instance("DELETE", "web", "a", "")
-	down.Store(false)
-	second.Await("No longer failing: read nacos")
-	theirs.instance("POST", "web", "b", lasting)
-	ours.await("web", "a*1<nacos b*1<nacos")
-	if r := second.Interrupt(); r.Code != cli.ExitOK || strings.Contains(r.Stdout, "remove") {
-		t.Errorf("%+v", r)
-	}
+		second := sh.Start(line)
+		second.Await("Cannot read nacos, retrying")
+		theirs.instance("DELETE", "web", "a", "")
+		down.Store(false)
+		second.Await("No longer failing: read nacos")
+		theirs.instance("POST", "web", "b", lasting)
+		ours.await("web", "a*1<nacos b*1<nacos")
+		if r := second.Interrupt(); r.Code != cli.ExitOK || strings.Contains(r.Stdout, "remove") {
+			t.Errorf("%+v", r)
+		}
+	})
 }
 
 func TestCompare_FollowsTheServicesInUse(t *testing.T) {
@@ -154,18 +159,20 @@ func TestCompare_FollowsTheServicesInUse(t *testing.T) {
 }
 
 func TestCompare_IgnoresWhatDiffersOnlyOnce(t *testing.T) {
-	theirs, ours := startPair(t)
-	ours.instance("POST", "web", "a", lasting)
-	theirs.instance("POST", "web", "a", lasting)
-	var asked atomic.Int32
-	source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
-		first := strings.HasSuffix(r.URL.Path, "/instance/list") && asked.Add(1) == 1
-		if first {
-			fmt.Fprint(w, `{"hosts":[]}`)
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		ours.instance("POST", "web", "a", lasting)
+		theirs.instance("POST", "web", "a", lasting)
+		var asked atomic.Int32
+		source := sourceURL(theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
+			first := strings.HasSuffix(r.URL.Path, "/instance/list") && asked.Add(1) == 1
+			if first {
+				fmt.Fprint(w, `{"hosts":[]}`)
+			}
+			return first
+		}))
+		if ours.shell(t).Must("compare " + source + fast); asked.Load() != 2 {
+			t.Errorf("asked %d times", asked.Load())
 		}
-		return first
-	}))
-	if ours.shell(t).Must("compare " + source + fast); asked.Load() != 2 {
-		t.Errorf("asked %d times", asked.Load())
-	}
+	})
 }

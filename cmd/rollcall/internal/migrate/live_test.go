@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"os"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -50,7 +50,7 @@ func recorded(t *testing.T, release string) (before, after recording) {
 
 // serve replays what intercept leaves, and returns the source.
 func (r recording) serve(t *testing.T, intercept interceptor) string {
-	player := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+	player := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		if req.Method != http.MethodGet {
 			t.Errorf("%s %s", req.Method, req.URL)
 		}
@@ -143,62 +143,66 @@ func (s side) moveProviders(nacos recording) {
 }
 
 func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
-	before, after := recorded(t, "2.5.1")
-	ours, node := startNode(t)
-	sh, source := ours.shell(t), before.serve(t, asNacos1)+fast
-	prints := func(line string, code int, texts ...string) {
-		t.Helper()
-		r := sh.Exec(line)
-		for _, text := range texts {
-			if r.Code != code || !strings.Contains(r.Stdout+r.Stderr, text) {
-				t.Fatalf("%s: want exit %d and %q: %+v", line, code, text, r)
+	memnet.Test(t, func(t *testing.T) {
+		before, after := recorded(t, "2.5.1")
+		ours, node := startNode(t)
+		sh, source := ours.shell(t), before.serve(t, asNacos1)+fast
+		prints := func(line string, code int, texts ...string) {
+			t.Helper()
+			r := sh.Exec(line)
+			for _, text := range texts {
+				if r.Code != code || !strings.Contains(r.Stdout+r.Stderr, text) {
+					t.Fatalf("%s: want exit %d and %q: %+v", line, code, text, r)
+				}
 			}
 		}
-	}
-	unchecked := before.serve(t, responding("/operator/switches", http.StatusOK, `{"healthCheckEnabled":false}`))
-	prints("import "+unchecked+fast, cli.ExitOK, "Not copied: 200 configurations", "Health checks are off", "lists no cluster without instances")
-	if check := node.Node.State().Service(registry.NewServiceKey("staging", "G0", "svc-2")).Clusters[0].Checker; check.ExpectedCode != http.StatusOK {
-		t.Errorf("Nacos stores 204 and accepts 200; rollcall has %+v", check)
-	}
-	prints("compare --switch-off "+source, cli.ExitDiffers, "200 configurations to copy")
-
-	var writes atomic.Int32
-	expiring := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
-		return r.Method == http.MethodPost && writes.Add(1) > 1 && responding("/changes", http.StatusUnauthorized, "expired")(w, r)
-	})
-	prints("import --configs --addr "+expiring+" "+source, cli.ExitDenied, "Imported 67 configurations so far")
-	copied := ours.configRevisions()
-	prints("import --configs "+source, cli.ExitOK, "Imported 133 of 200 configurations: 67 equal, 0 kept, 0 failed.")
-	all := ours.configRevisions()
-	for key, revision := range copied {
-		if all[key] != revision {
-			t.Errorf("%s was written again", key)
+		unchecked := before.serve(t, responding("/operator/switches", http.StatusOK, `{"healthCheckEnabled":false}`))
+		prints("import "+unchecked+fast, cli.ExitOK, "Not copied: 200 configurations", "Health checks are off", "lists no cluster without instances")
+		if check := node.Node.State().Service(registry.NewServiceKey("staging", "G0", "svc-2")).Clusters[0].Checker; check.ExpectedCode != http.StatusOK {
+			t.Errorf("Nacos stores 204 and accepts 200; rollcall has %+v", check)
 		}
-	}
-	if contents := ours.requireEqualConfigs(before); len(all) != 200 || contents != 202 {
-		t.Errorf("%d configurations with %d contents", len(all), contents)
-	}
-	sh.Mask(`(?m)^.*% of 200 configurations\n`, "")
-	sh.Record("compare --switch-off BEFORE", sh.Exec("compare --switch-off "+source))
+		prints("compare --switch-off "+source, cli.ExitDiffers, "200 configurations to copy")
 
-	source = after.serve(t, asNacos1) + fast
-	prints("compare --switch-off "+source, cli.ExitDiffers, "marked as a mirror, but not in rollcall")
-	ours.moveProviders(before)
-	sh.Record("compare --switch-off AFTER", sh.Exec("compare --switch-off "+source))
-	sh.Golden("switch-off")
+		var writes atomic.Int32
+		expiring := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
+			return r.Method == http.MethodPost && writes.Add(1) > 1 && responding("/changes", http.StatusUnauthorized, "expired")(w, r)
+		})
+		prints("import --configs --addr "+expiring+" "+source, cli.ExitDenied, "Imported 67 configurations so far")
+		copied := ours.configRevisions()
+		prints("import --configs "+source, cli.ExitOK, "Imported 133 of 200 configurations: 67 equal, 0 kept, 0 failed.")
+		all := ours.configRevisions()
+		for key, revision := range copied {
+			if all[key] != revision {
+				t.Errorf("%s was written again", key)
+			}
+		}
+		if contents := ours.requireEqualConfigs(before); len(all) != 200 || contents != 202 {
+			t.Errorf("%d configurations with %d contents", len(all), contents)
+		}
+		sh.Mask(`(?m)^.*% of 200 configurations\n`, "")
+		sh.Record("compare --switch-off BEFORE", sh.Exec("compare --switch-off "+source))
+
+		source = after.serve(t, asNacos1) + fast
+		prints("compare --switch-off "+source, cli.ExitDiffers, "marked as a mirror, but not in rollcall")
+		ours.moveProviders(before)
+		sh.Record("compare --switch-off AFTER", sh.Exec("compare --switch-off "+source))
+		sh.Golden("switch-off")
+	})
 }
 
 func TestRecordedNacos3_ChangesAfterTheImportBlockUntilTaken(t *testing.T) {
-	before, after := recorded(t, "3.0.3")
-	ours, _ := startNode(t)
-	ours.publish("own", "1")
-	sh := ours.shell(t)
-	run := func(line, phase string, nacos recording) {
-		sh.Record(line+" "+phase, sh.Exec(line+" "+nacos.serve(t, asNacos1)+fast))
-	}
-	run("import --configs", "BEFORE", before)
-	run("compare --switch-off", "AFTER", after)
-	run(`import --take * --take "public/DEFAULT_GROUP@@db 127.0.0.1:2 DEFAULT"`, "AFTER", after)
-	run("compare --switch-off", "AFTER", after)
-	sh.Golden("nacos3")
+	memnet.Test(t, func(t *testing.T) {
+		before, after := recorded(t, "3.0.3")
+		ours, _ := startNode(t)
+		ours.publish("own", "1")
+		sh := ours.shell(t)
+		run := func(line, phase string, nacos recording) {
+			sh.Record(line+" "+phase, sh.Exec(line+" "+nacos.serve(t, asNacos1)+fast))
+		}
+		run("import --configs", "BEFORE", before)
+		run("compare --switch-off", "AFTER", after)
+		run(`import --take * --take "public/DEFAULT_GROUP@@db 127.0.0.1:2 DEFAULT"`, "AFTER", after)
+		run("compare --switch-off", "AFTER", after)
+		sh.Golden("nacos3")
+	})
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // mutation is a change in the source after an import, and the finding that it must cause. In all its
@@ -123,32 +124,34 @@ func seeded() (*rand.Rand, uint64) {
 }
 
 func TestSwitchOff_NamesEveryChangeOfWhatWasCopied(t *testing.T) {
-	const copies = 2
-	random, seed := seeded()
-	theirs, ours := startPair(t)
-	for number := range copies {
-		theirs.send(number, fixture...)
-	}
-	sh, source := ours.shell(t), theirs.idleSource()
-	sh.Must("import --configs " + source)
-	var edits, deletions []mutation
-	for _, i := range random.Perm(len(mutations)) {
-		if m := mutations[i]; strings.HasPrefix(m.request, "DELETE") {
-			deletions = append(deletions, m)
-		} else {
-			edits = append(edits, m)
+	memnet.Test(t, func(t *testing.T) {
+		const copies = 2
+		random, seed := seeded()
+		theirs, ours := startPair(t)
+		for number := range copies {
+			theirs.send(number, fixture...)
 		}
-	}
-	for _, m := range slices.Concat(edits, deletions) {
-		number := random.IntN(copies)
-		theirs.send(number, m.request)
-		v, name := verdictOf(sh, source), numbered(m.name, number)
-		if f := v.Findings; len(f) != 1 || f[0].Kind != m.kind || f[0].Name != name || !strings.Contains(f[0].Detail, m.detail) || v.Safe == m.blocks {
-			t.Fatalf("seed %d, %s: safe %v with %+v", seed, numbered(m.request, number), v.Safe, f)
+		sh, source := ours.shell(t), theirs.idleSource()
+		sh.Must("import --configs " + source)
+		var edits, deletions []mutation
+		for _, i := range random.Perm(len(mutations)) {
+			if m := mutations[i]; strings.HasPrefix(m.request, "DELETE") {
+				deletions = append(deletions, m)
+			} else {
+				edits = append(edits, m)
+			}
 		}
-		sh.Must(`import --take "` + name + `" ` + source)
-	}
-	if v := verdictOf(sh, source); !v.Safe || len(v.Findings) > 0 {
-		t.Errorf("after the last remedy: %+v", v)
-	}
+		for _, m := range slices.Concat(edits, deletions) {
+			number := random.IntN(copies)
+			theirs.send(number, m.request)
+			v, name := verdictOf(sh, source), numbered(m.name, number)
+			if f := v.Findings; len(f) != 1 || f[0].Kind != m.kind || f[0].Name != name || !strings.Contains(f[0].Detail, m.detail) || v.Safe == m.blocks {
+				t.Fatalf("seed %d, %s: safe %v with %+v", seed, numbered(m.request, number), v.Safe, f)
+			}
+			sh.Must(`import --take "` + name + `" ` + source)
+		}
+		if v := verdictOf(sh, source); !v.Safe || len(v.Findings) > 0 {
+			t.Errorf("after the last remedy: %+v", v)
+		}
+	})
 }

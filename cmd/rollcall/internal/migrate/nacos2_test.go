@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -39,15 +39,17 @@ func TestFollow_MirrorsAnAddressInBrackets(t *testing.T) {
 func TestCompare_AServiceThatIsDownIsEqualWhateverV1CompatSays(t *testing.T) {
 	for _, compat := range []string{"1.4", "2"} {
 		t.Run(compat, func(t *testing.T) {
-			theirs, ours := startPair(t, func(o *server.Options) { o.V1Compat = compat })
-			theirs.must("POST", "/ns/instance?serviceName=db&ip=127.0.0.1&port=1&ephemeral=false&healthy=false")
-			sh := ours.shell(t)
-			sh.Must("import " + sourceURL(theirs.base))
-			for _, edition := range []interceptor{asNacos1, asNacos3} {
-				sh.Must("compare --all " + sourceURL(theirs.front(edition)) + fast)
-			}
-			theirs.must("PUT", "/ns/service?serviceName=db&protectThreshold=0.5")
-			sh.Fails("compare --all "+sourceURL(theirs.base)+fast, cli.ExitDiffers, "differ")
+			memnet.Test(t, func(t *testing.T) {
+				theirs, ours := startPair(t, func(o *server.Options) { o.V1Compat = compat })
+				theirs.must("POST", "/ns/instance?serviceName=db&ip=127.0.0.1&port=1&ephemeral=false&healthy=false")
+				sh := ours.shell(t)
+				sh.Must("import " + sourceURL(theirs.base))
+				for _, edition := range []interceptor{asNacos1, asNacos3} {
+					sh.Must("compare --all " + sourceURL(theirs.front(edition)) + fast)
+				}
+				theirs.must("PUT", "/ns/service?serviceName=db&protectThreshold=0.5")
+				sh.Fails("compare --all "+sourceURL(theirs.base)+fast, cli.ExitDiffers, "differ")
+			})
 		})
 	}
 }
@@ -64,7 +66,7 @@ const grpcClientIP = "grpc"
 
 func startOverlaid(node side) (front side) {
 	o := &overlaid{node: node, overlays: map[string]url.Values{}}
-	proxy := httptest.NewServer(o)
+	proxy := memnet.NewServer(o)
 	node.t.Cleanup(proxy.Close)
 	front = node
 	front.base = proxy.URL
@@ -116,27 +118,29 @@ func (o *overlaid) forward(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestFollow_ReadsBackWhatItWrites(t *testing.T) {
-	node, ours := startPair(t)
-	theirs := startOverlaid(node)
-	theirs.instance("PUT", "drained", "a", "&enabled=false&weight=5")
-	ours.instance("POST", "drained", "a", "&weight=2"+lasting)
-	theirs.instance("PUT", "back", grpcClientIP, "&metadata="+url.QueryEscape(`{"rollcall.mirror":"rollcall"}`))
-	theirs.instance("POST", "back", grpcClientIP, lasting)
-	theirs.instance("POST", "overridden", "b", lasting)
-	sh := ours.shell(t)
-	job := sh.Start("import --follow --linger 0s --settle 0s " + sourceURL(theirs.base) + fast)
+	memnet.Test(t, func(t *testing.T) {
+		node, ours := startPair(t)
+		theirs := startOverlaid(node)
+		theirs.instance("PUT", "drained", "a", "&enabled=false&weight=5")
+		ours.instance("POST", "drained", "a", "&weight=2"+lasting)
+		theirs.instance("PUT", "back", grpcClientIP, "&metadata="+url.QueryEscape(`{"rollcall.mirror":"rollcall"}`))
+		theirs.instance("POST", "back", grpcClientIP, lasting)
+		theirs.instance("POST", "overridden", "b", lasting)
+		sh := ours.shell(t)
+		job := sh.Start("import --follow --linger 0s --settle 0s " + sourceURL(theirs.base) + fast)
 
-	job.Await("correct mirror in nacos: public/DEFAULT_GROUP@@drained a:8080")
-	shown := string(theirs.must("GET", "/ns/catalog/instances?serviceName=DEFAULT_GROUP@@drained&clusterName=DEFAULT&pageNo=1&pageSize=9"))
-	if !strings.Contains(shown, `"enabled":true`) || !strings.Contains(shown, `"weight":2`) || !strings.Contains(shown, `"rollcall.mirror":"rollcall"`) {
-		t.Errorf("Nacos shows %s", shown)
-	}
+		job.Await("correct mirror in nacos: public/DEFAULT_GROUP@@drained a:8080")
+		shown := string(theirs.must("GET", "/ns/catalog/instances?serviceName=DEFAULT_GROUP@@drained&clusterName=DEFAULT&pageNo=1&pageSize=9"))
+		if !strings.Contains(shown, `"enabled":true`) || !strings.Contains(shown, `"weight":2`) || !strings.Contains(shown, `"rollcall.mirror":"rollcall"`) {
+			t.Errorf("Nacos shows %s", shown)
+		}
 
-	sh.Until("drain overridden b:8080 --yes", clitest.Succeeds)
-	ours.await("back", grpcClientIP+"*1<nacos")
-	job.Await("Cannot mirror public/DEFAULT_GROUP@@overridden b port 8080 in rollcall, retrying: it is disabled")
-	r := job.Interrupt()
-	if strings.Count(r.Stdout, "remove mirror") != 1 || strings.Count(r.Stderr, "counts as an original") != 1 {
-		t.Errorf("%+v", r)
-	}
+		sh.Until("drain overridden b:8080 --yes", clitest.Succeeds)
+		ours.await("back", grpcClientIP+"*1<nacos")
+		job.Await("Cannot mirror public/DEFAULT_GROUP@@overridden b port 8080 in rollcall, retrying: it is disabled")
+		r := job.Interrupt()
+		if strings.Count(r.Stdout, "remove mirror") != 1 || strings.Count(r.Stderr, "counts as an original") != 1 {
+			t.Errorf("%+v", r)
+		}
+	})
 }

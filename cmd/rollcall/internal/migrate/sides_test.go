@@ -23,6 +23,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -31,7 +32,7 @@ import (
 const (
 	// fast are the flags that keep tests from waiting.
 	fast = " --interval 100ms --rate 100000"
-	// lasting is the metadata of an instance that no stall of the machine expires.
+	// lasting is the metadata of an instance that outlasts the test.
 	lasting = "&metadata=preserved.heart.beat.timeout%3D3600000,preserved.ip.delete.timeout%3D3600000"
 )
 
@@ -145,7 +146,7 @@ func (s side) front(intercept interceptor) string {
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.Transport = s.client.Transport
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
-	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	front := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !intercept(w, r) {
 			proxy.ServeHTTP(w, r)
 		}
@@ -170,8 +171,10 @@ func asNacos3(w http.ResponseWriter, r *http.Request) bool {
 func bothEditions(t *testing.T, test func(t *testing.T, theirs, ours side, source string)) {
 	for name, edition := range map[string]interceptor{"v1": asNacos1, "v3": asNacos3} {
 		t.Run(name, func(t *testing.T) {
-			theirs, ours := startPair(t)
-			test(t, theirs, ours, sourceURL(theirs.front(edition)))
+			memnet.Test(t, func(t *testing.T) {
+				theirs, ours := startPair(t)
+				test(t, theirs, ours, sourceURL(theirs.front(edition)))
+			})
 		})
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"
@@ -19,20 +21,13 @@ import (
 )
 
 // startNodes is three nodes whose addresses stay the same when they start again.
-func startNodes(t *testing.T, more func(*server.Options)) (*cluster.Cluster, []string) {
-	t.Helper()
-	return startNodesBy(t, cluster.Start, more)
-}
-
-type starter func(testing.TB, int, func(*server.Options)) *cluster.Cluster
-
-func startNodesBy(t *testing.T, start starter, more func(*server.Options)) (c *cluster.Cluster, servers []string) {
+func startNodes(t *testing.T, more func(*server.Options)) (c *cluster.Cluster, servers []string) {
 	t.Helper()
 	at := map[string][2]string{}
 	for n := range 3 {
 		at[fmt.Sprint("n", n+1)] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
 	}
-	c = start(t, 3, func(o *server.Options) {
+	c = cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.HTTPAddr, o.GRPCAddr = at[o.NodeID][0], at[o.NodeID][1]
 		if more != nil {
 			more(o)
@@ -93,35 +88,37 @@ func (w *watcher) forgive(what string) (noted bool) {
 func healthy(s *client.Service) int { return len(s.Snapshot().Healthy()) }
 
 func TestCluster_LeaderFollowerAndAllDie(t *testing.T) {
-	c, servers := startNodes(t, nil)
-	provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
-	const n = 20
-	var all []client.Registration
-	for i := range n {
-		all = append(all, steady("orders", 80+i))
-	}
-	must(t, provider.RegisterAll(t.Context(), all))
-	service := follow(t, consumer)
-	c.Until("all instances seen", func() bool { return healthy(service) == n })
-	w := &watcher{}
-	service.Subscribe(w.event)
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
+		const n = 20
+		var all []client.Registration
+		for i := range n {
+			all = append(all, steady("orders", 80+i))
+		}
+		must(t, provider.RegisterAll(t.Context(), all))
+		service := follow(t, consumer)
+		c.Until("all instances seen", func() bool { return healthy(service) == n })
+		w := &watcher{}
+		service.Subscribe(w.event)
 
-	for _, victim := range []*cluster.Member{c.Leader(), c.Followers()[0]} {
-		victim.Stop()
-		// What is registered meanwhile is seen too.
-		extra := steady("orders", 1000+len(victim.ID))
-		must(t, provider.Register(t.Context(), extra))
-		c.Until("the newcomer", func() bool { return healthy(service) == n+1 })
-		w.check(t, "after "+victim.ID+" stopped")
-		must(t, provider.Deregister(t.Context(), extra.Key()))
-		c.Until("the newcomer gone", func() bool { return w.forgive(fmt.Sprintf("10.0.0.1:%d removed", extra.Port)) })
-		victim.Start()
-		c.WaitReady()
-	}
-	w.check(t, "after two deaths")
+		for _, victim := range []*cluster.Member{c.Leader(), c.Followers()[0]} {
+			victim.Stop()
+			// What is registered meanwhile is seen too.
+			extra := steady("orders", 1000+len(victim.ID))
+			must(t, provider.Register(t.Context(), extra))
+			c.Until("the newcomer", func() bool { return healthy(service) == n+1 })
+			w.check(t, "after "+victim.ID+" stopped")
+			must(t, provider.Deregister(t.Context(), extra.Key()))
+			c.Until("the newcomer gone", func() bool { return w.forgive(fmt.Sprintf("10.0.0.1:%d removed", extra.Port)) })
+			victim.Start()
+			c.WaitReady()
+		}
+		w.check(t, "after two deaths")
 
-	allDie(t, c, provider, service, n)
-	w.check(t, "after all died and came back")
+		allDie(t, c, provider, service, n)
+		w.check(t, "after all died and came back")
+	})
 }
 
 // allDie stops all nodes, registers one more instance meanwhile, and starts them again.
@@ -145,38 +142,42 @@ func allDie(t *testing.T, c *cluster.Cluster, provider *client.Client, service *
 
 // A node that is cut off goes on streaming nothing. The list shows it, and the stream moves.
 func TestCluster_StreamAtANodeThatIsCutOff(t *testing.T) {
-	c, servers := startNodes(t, nil)
-	provider := newClient(t, nil, servers...)
-	// The stream goes to the follower, lists to all.
-	cut := c.Followers()[0]
-	pool := &http.Transport{}
-	t.Cleanup(pool.CloseIdleConnections)
-	first := &firstWatch{RoundTripper: pool, to: strings.TrimPrefix(cut.HTTP, "http://")}
-	consumer := newClient(t, func(o *client.Options) { o.PollInterval, o.Transport = time.Second, first }, servers...)
-	service := follow(t, consumer)
-	wait.Until(t, "stream", func() bool { return first.streams.Load() == 1 })
-	c.Isolate(cut, cluster.Fault{Drop: true})
-	must(t, provider.Register(t.Context(), steady("orders", 80)))
-	wait.Until(t, "the instance", func() bool { return healthy(service) == 1 })
-	wait.Until(t, "another stream", func() bool { return first.streams.Load() > 1 })
-	c.Heal()
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider := newClient(t, nil, servers...)
+		// The stream goes to the follower, lists to all.
+		cut := c.Followers()[0]
+		pool := &http.Transport{DialContext: sockets.Dial}
+		t.Cleanup(pool.CloseIdleConnections)
+		first := &firstWatch{RoundTripper: pool, to: strings.TrimPrefix(cut.HTTP, "http://")}
+		consumer := newClient(t, func(o *client.Options) { o.PollInterval, o.Transport = time.Second, first }, servers...)
+		service := follow(t, consumer)
+		wait.Until(t, "stream", func() bool { return first.streams.Load() == 1 })
+		c.Isolate(cut, cluster.Fault{Drop: true})
+		must(t, provider.Register(t.Context(), steady("orders", 80)))
+		wait.Until(t, "the instance", func() bool { return healthy(service) == 1 })
+		wait.Until(t, "another stream", func() bool { return first.streams.Load() > 1 })
+		c.Heal()
+	})
 }
 
 // A stream that tells of every change is kept, whatever lists show before it does.
 func TestCluster_StreamThatTellsIsKept(t *testing.T) {
-	c, servers := startNodes(t, nil)
-	provider := newClient(t, nil, servers...)
-	pool := &http.Transport{}
-	t.Cleanup(pool.CloseIdleConnections)
-	first := &firstWatch{RoundTripper: pool, to: strings.TrimPrefix(c.Followers()[0].HTTP, "http://")}
-	consumer := newClient(t, func(o *client.Options) { o.PollInterval, o.Transport = 10*time.Millisecond, first }, servers...)
-	service := follow(t, consumer)
-	wait.Until(t, "stream", func() bool { return first.streams.Load() == 1 })
-	for i := range 40 {
-		must(t, provider.Register(t.Context(), steady("orders", 80+i)))
-		wait.Until(t, "the instance", func() bool { return healthy(service) == i+1 })
-	}
-	wait.Throughout(t, 1500*time.Millisecond, "only stream", func() bool { return first.streams.Load() == 1 })
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider := newClient(t, nil, servers...)
+		pool := &http.Transport{DialContext: sockets.Dial}
+		t.Cleanup(pool.CloseIdleConnections)
+		first := &firstWatch{RoundTripper: pool, to: strings.TrimPrefix(c.Followers()[0].HTTP, "http://")}
+		consumer := newClient(t, func(o *client.Options) { o.PollInterval, o.Transport = 10*time.Millisecond, first }, servers...)
+		service := follow(t, consumer)
+		wait.Until(t, "stream", func() bool { return first.streams.Load() == 1 })
+		for i := range 40 {
+			must(t, provider.Register(t.Context(), steady("orders", 80+i)))
+			wait.Until(t, "the instance", func() bool { return healthy(service) == i+1 })
+		}
+		wait.Throughout(t, 1500*time.Millisecond, "only stream", func() bool { return first.streams.Load() == 1 })
+	})
 }
 
 // firstWatch sends the first stream to a node of the test's choice.
@@ -195,60 +196,66 @@ func (f *firstWatch) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestCluster_GoneAtOnceWhenClosed(t *testing.T) {
-	c, servers := startNodes(t, nil)
-	provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
-	for i := range 5 {
-		must(t, provider.Register(t.Context(), steady("orders", 80+i)))
-	}
-	service := follow(t, consumer)
-	c.Until("all instances seen", func() bool { return healthy(service) == 5 })
-	begin := time.Now()
-	must(t, provider.Close(t.Context()))
-	c.Until("all gone", func() bool { return len(service.Snapshot().All()) == 0 })
-	if took := time.Since(begin); took > 5*time.Second { // by its timeouts none could be gone yet
-		t.Errorf("it took %s", took)
-	}
-	// Longer than a beat's way: none may bring an instance back.
-	wait.Throughout(t, time.Second, "gone for good", func() bool { return len(service.Snapshot().All()) == 0 })
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
+		for i := range 5 {
+			must(t, provider.Register(t.Context(), steady("orders", 80+i)))
+		}
+		service := follow(t, consumer)
+		c.Until("all instances seen", func() bool { return healthy(service) == 5 })
+		begin := time.Now()
+		must(t, provider.Close(t.Context()))
+		c.Until("all gone", func() bool { return len(service.Snapshot().All()) == 0 })
+		if took := time.Since(begin); took > time.Second { // by its timeouts none could be gone yet
+			t.Errorf("it took %s", took)
+		}
+		// Longer than a beat's way: none may bring an instance back.
+		wait.Throughout(t, time.Second, "gone for good", func() bool { return len(service.Snapshot().All()) == 0 })
+	})
 }
 
 func TestCluster_DeregisteredByAnotherRegistersAgain(t *testing.T) {
-	c, servers := startNodes(t, nil)
-	provider := newClient(t, nil, servers...)
-	r := steady("orders", 80)
-	r.Weight = 7
-	must(t, provider.Register(t.Context(), r))
-	service := follow(t, provider)
-	c.Until("instance seen", func() bool { return healthy(service) == 1 })
-	w := &watcher{}
-	service.Subscribe(w.event)
-	if a, err := c.Leader().Deregister("orders", "10.0.0.1", 80); err != nil || a.Status != 200 {
-		t.Fatal(err, a)
-	}
-	c.Until("instance removed", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.lost) == 1 })
-	c.Until("instance back", func() bool { return healthy(service) == 1 })
-	if i, _ := service.Pick(); i.Weight != 7 {
-		t.Errorf("it came back with weight %v", i.Weight)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider := newClient(t, nil, servers...)
+		r := steady("orders", 80)
+		r.Weight = 7
+		must(t, provider.Register(t.Context(), r))
+		service := follow(t, provider)
+		c.Until("instance seen", func() bool { return healthy(service) == 1 })
+		w := &watcher{}
+		service.Subscribe(w.event)
+		if a, err := c.Leader().Deregister("orders", "10.0.0.1", 80); err != nil || a.Status != 200 {
+			t.Fatal(err, a)
+		}
+		c.Until("instance removed", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.lost) == 1 })
+		c.Until("instance back", func() bool { return healthy(service) == 1 })
+		if i, _ := service.Pick(); i.Weight != 7 {
+			t.Errorf("it came back with weight %v", i.Weight)
+		}
+	})
 }
 
 func TestCluster_EveryChannel(t *testing.T) {
-	_, servers := startNodes(t, nil)
-	provider := newClient(t, nil, servers...)
 	for name, tweak := range map[string]func(*client.Options){
 		"stream": func(o *client.Options) { o.PollInterval, o.NoPush = time.Hour, true },
 		"push":   func(o *client.Options) { o.PollInterval, o.MaxStreams = time.Hour, -1 },
 		"poll":   func(o *client.Options) { o.PollInterval, o.MaxStreams, o.NoPush = 50*time.Millisecond, -1, true },
 	} {
 		t.Run(name, func(t *testing.T) {
-			consumer := newClient(t, tweak, servers...)
-			service, err := consumer.Follow(t.Context(), client.ServiceName{Name: "by-" + name})
-			must(t, err)
-			defer service.Close()
-			for i := range 10 {
-				must(t, provider.Register(t.Context(), steady("by-"+name, 80+i)))
-				wait.Until(t, fmt.Sprintf("instance %d", i), func() bool { return healthy(service) == i+1 })
-			}
+			memnet.Test(t, func(t *testing.T) {
+				_, servers := startNodes(t, nil)
+				provider := newClient(t, nil, servers...)
+				consumer := newClient(t, tweak, servers...)
+				service, err := consumer.Follow(t.Context(), client.ServiceName{Name: "by-" + name})
+				must(t, err)
+				defer service.Close()
+				for i := range 10 {
+					must(t, provider.Register(t.Context(), steady("by-"+name, 80+i)))
+					wait.Until(t, fmt.Sprintf("instance %d", i), func() bool { return healthy(service) == i+1 })
+				}
+			})
 		})
 	}
 }

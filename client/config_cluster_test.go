@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -42,63 +43,69 @@ func TestConfig_OnEveryProtocol(t *testing.T) {
 }
 
 func TestWatchConfig_SurvivesTheLossOfItsNode(t *testing.T) {
-	nodes, _ := startNodesBy(t, cluster.StartCalm, nil)
-	awaitConfigService(nodes)
-	all, followers := targetOf(nodes), nodes.Followers()
-	inPublic := func(o *client.Options) { o.Namespace = "" }
-	writer := newClient(t, nil, nodes.Leader().HTTP)
-	publish(t, writer, "1")
-	nodes.Sync()
+	memnet.Test(t, func(t *testing.T) {
+		nodes, _ := startNodes(t, nil)
+		awaitConfigService(nodes)
+		all, followers := targetOf(nodes), nodes.Followers()
+		inPublic := func(o *client.Options) { o.Namespace = "" }
+		writer := newClient(t, nil, nodes.Leader().HTTP)
+		publish(t, writer, "1")
+		nodes.Sync()
 
-	all.servers = []string{followers[0].HTTP, followers[1].HTTP}
-	followers[1].Stop()
-	var watchers []*states
-	for _, all.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
-		watchers = append(watchers, watchConfig(t, all.client(t, inPublic), shop))
-	}
-	followers[1].Start()
-	nodes.WaitReady()
-	followers[0].Stop()
-	publish(t, writer, "2")
-	for _, w := range watchers {
-		w.await(t, "1", "2")
-	}
+		all.servers = []string{followers[0].HTTP, followers[1].HTTP}
+		followers[1].Stop()
+		var watchers []*states
+		for _, all.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
+			watchers = append(watchers, watchConfig(t, all.client(t, inPublic), shop))
+		}
+		followers[1].Start()
+		nodes.WaitReady()
+		followers[0].Stop()
+		publish(t, writer, "2")
+		for _, w := range watchers {
+			w.await(t, "1", "2")
+		}
+	})
 }
 
 // A load balancer sends the long polls to the leader, and the reads to a node that is cut off.
 func TestWatchConfig_ANodeThatIsBehindTakesNobodyBack(t *testing.T) {
-	nodes := cluster.StartCalm(t, 3, nil)
-	awaitConfigService(nodes)
-	leader, behind := nodes.Leader(), nodes.Followers()[0]
-	writer := newClient(t, nil, leader.HTTP)
-	publish(t, writer, "1")
-	nodes.Sync()
-	nodes.Isolate(behind, cluster.Fault{Reset: true})
-	publish(t, writer, "2")
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.StartCalm(t, 3, nil)
+		awaitConfigService(nodes)
+		leader, behind := nodes.Leader(), nodes.Followers()[0]
+		writer := newClient(t, nil, leader.HTTP)
+		publish(t, writer, "1")
+		nodes.Sync()
+		nodes.Isolate(behind, cluster.Fault{Reset: true})
+		publish(t, writer, "2")
 
-	var reads atomic.Int32
-	seen := watchConfig(t, newClient(t, nil, proxyTo(t, func(_ http.ResponseWriter, r *http.Request) string {
-		if !strings.HasSuffix(r.URL.Path, "/listener") && reads.Add(1) == 2 {
-			return behind.HTTP
-		}
-		return leader.HTTP
-	})), shop)
-	publish(t, writer, "3")
-	seen.await(t, "2", "3")
+		var reads atomic.Int32
+		seen := watchConfig(t, newClient(t, nil, proxyTo(t, func(_ http.ResponseWriter, r *http.Request) string {
+			if !strings.HasSuffix(r.URL.Path, "/listener") && reads.Add(1) == 2 {
+				return behind.HTTP
+			}
+			return leader.HTTP
+		})), shop)
+		publish(t, writer, "3")
+		seen.await(t, "2", "3")
+	})
 }
 
 func TestConfig_AServiceThatIsOffIsUnavailableNotAbsent(t *testing.T) {
-	nodes := cluster.StartCalm(t, 1, func(o *server.Options) { o.NoConfigService = true })
-	s, at := startFake(t), targetOf(nodes)
-	s.PutConfig("", shop.DataID, "1")
-	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
-		dir := t.TempDir()
-		cached := func(o *client.Options) { o.CacheDir, o.Namespace = dir, "" }
-		_, err := newClient(t, cached, s.URL()).GetConfig(t.Context(), shop)
-		must(t, err)
-		c := at.client(t, cached)
-		watchConfig(t, c, shop).await(t, "cached 1")
-		_, err = c.GetConfig(shortly(t), client.ConfigName{DataID: "other"})
-		expectError(t, err, client.ErrUnavailable)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.StartCalm(t, 1, func(o *server.Options) { o.NoConfigService = true })
+		s, at := startFake(t), targetOf(nodes)
+		s.PutConfig("", shop.DataID, "1")
+		for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
+			dir := t.TempDir()
+			cached := func(o *client.Options) { o.CacheDir, o.Namespace = dir, "" }
+			_, err := newClient(t, cached, s.URL()).GetConfig(t.Context(), shop)
+			must(t, err)
+			c := at.client(t, cached)
+			watchConfig(t, c, shop).await(t, "cached 1")
+			_, err = c.GetConfig(shortly(t), client.ConfigName{DataID: "other"})
+			expectError(t, err, client.ErrUnavailable)
+		}
+	})
 }

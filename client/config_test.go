@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
@@ -18,6 +17,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -75,8 +75,8 @@ func cachedFiles(t *testing.T, dir string) []string {
 
 // proxyTo passes each request to the server that route names. It responds itself by naming none.
 func proxyTo(t *testing.T, route func(http.ResponseWriter, *http.Request) string) string {
-	transport := &http.Transport{DisableKeepAlives: true}
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	transport := memnet.Client().Transport
+	proxy := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if to, _ := url.Parse(route(w, r)); to.Host != "" {
 			pass := httputil.NewSingleHostReverseProxy(to)
 			pass.Transport = transport
@@ -138,31 +138,33 @@ func TestConfig_BadValuesAreRefusedBeforeSending(t *testing.T) {
 }
 
 func TestConfig_OnlyAbsenceRemovesTheCachedCopy(t *testing.T) {
-	s, dir := startFake(t), t.TempDir()
-	cached := func(o *client.Options) { o.CacheDir = dir }
-	s.PutConfig("", shop.DataID, "1")
-	_, err := newClient(t, cached, s.URL()).GetConfig(t.Context(), shop)
-	must(t, err)
-	info, err := os.Stat(cachedFiles(t, dir)[0])
-	if must(t, err); info.Mode() != fs.FileMode(0o600) && runtime.GOOS != "windows" {
-		t.Errorf("the file has mode %v", info.Mode())
-	}
-
-	c := newClient(t, cached, s.URL())
-	for _, status := range []int{http.StatusServiceUnavailable, http.StatusNotFound, http.StatusOK} { // the last two from a proxy
-		s.Fail(status)
-		if got, err := c.GetConfig(t.Context(), shop); err != nil || got.Content != "1" || !got.Cached {
-			t.Errorf("after a %d: %+v, %v", status, got, err)
+	memnet.Test(t, func(t *testing.T) {
+		s, dir := startFake(t), t.TempDir()
+		cached := func(o *client.Options) { o.CacheDir = dir }
+		s.PutConfig("", shop.DataID, "1")
+		_, err := newClient(t, cached, s.URL()).GetConfig(t.Context(), shop)
+		must(t, err)
+		info, err := os.Stat(cachedFiles(t, dir)[0])
+		if must(t, err); info.Mode() != fs.FileMode(0o600) && runtime.GOOS != "windows" {
+			t.Errorf("the file has mode %v", info.Mode())
 		}
-	}
-	_, err = c.GetConfig(shortly(t), client.ConfigName{DataID: "SHOP.yaml"})
-	expectError(t, err, client.ErrUnavailable)
-	s.Fail(0)
-	s.RemoveConfig("", shop.DataID)
-	_, err = c.GetConfig(t.Context(), shop)
-	if expectError(t, err, client.ErrAbsent); len(cachedFiles(t, dir)) != 0 {
-		t.Error("the copy of an absent configuration stays")
-	}
+
+		c := newClient(t, cached, s.URL())
+		for _, status := range []int{http.StatusServiceUnavailable, http.StatusNotFound, http.StatusOK} { // the last two from a proxy
+			s.Fail(status)
+			if got, err := c.GetConfig(t.Context(), shop); err != nil || got.Content != "1" || !got.Cached {
+				t.Errorf("after a %d: %+v, %v", status, got, err)
+			}
+		}
+		_, err = c.GetConfig(shortly(t), client.ConfigName{DataID: "SHOP.yaml"})
+		expectError(t, err, client.ErrUnavailable)
+		s.Fail(0)
+		s.RemoveConfig("", shop.DataID)
+		_, err = c.GetConfig(t.Context(), shop)
+		if expectError(t, err, client.ErrAbsent); len(cachedFiles(t, dir)) != 0 {
+			t.Error("the copy of an absent configuration stays")
+		}
+	})
 }
 
 func TestWatchConfig_StartsFromTheCache(t *testing.T) {

@@ -4,20 +4,20 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestEndpoint_ServersFollowTheList(t *testing.T) {
 	var list atomic.Pointer[string]
 	var asked atomic.Int64
-	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	endpoint := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.RequestURI != "/nacos/serverlist?namespace=public" || r.Header.Get("Authorization") != "" {
 			t.Errorf("asked for %s with %v", r.RequestURI, r.Header)
 		}

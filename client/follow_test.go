@@ -14,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -90,32 +91,34 @@ func (m *mirror) is(want map[string]float64) bool {
 func TestFollow_EveryChannelTellsEveryChange(t *testing.T) {
 	for name, way := range channels {
 		t.Run(name, func(t *testing.T) {
-			s := startFake(t)
-			s.Plain(way.plain)
-			c := newClient(t, way.tweak, s.URL())
-			service := follow(t, c)
-			m := &mirror{t: t, state: map[string]float64{}}
-			service.Subscribe(m.event)
-			if name == "push" { // subscribed once it is known that there is no watch
-				wait.Until(t, "subscription", func() bool { return s.Requests(listRequest) > 1 })
-			}
-			want := map[string]float64{}
-			for round := range 30 {
-				port := 80 + round%7
-				addr := fmt.Sprintf("10.0.0.1:%d", port)
-				if round%3 == 2 {
-					if s.Remove(up(port, 0)) {
-						delete(want, addr)
+			memnet.Test(t, func(t *testing.T) {
+				s := startFake(t)
+				s.Plain(way.plain)
+				c := newClient(t, way.tweak, s.URL())
+				service := follow(t, c)
+				m := &mirror{t: t, state: map[string]float64{}}
+				service.Subscribe(m.event)
+				if name == "push" { // subscribed once it is known that there is no watch
+					wait.Until(t, "subscription", func() bool { return s.Requests(listRequest) > 1 })
+				}
+				want := map[string]float64{}
+				for round := range 30 {
+					port := 80 + round%7
+					addr := fmt.Sprintf("10.0.0.1:%d", port)
+					if round%3 == 2 {
+						if s.Remove(up(port, 0)) {
+							delete(want, addr)
+						}
+					} else {
+						s.Put(up(port, float64(round+1)))
+						want[addr] = float64(round + 1)
 					}
-				} else {
-					s.Put(up(port, float64(round+1)))
-					want[addr] = float64(round + 1)
+					if round%5 == 0 {
+						wait.Until(t, fmt.Sprintf("state after round %d", round), func() bool { return m.is(want) })
+					}
 				}
-				if round%5 == 0 {
-					wait.Until(t, fmt.Sprintf("state after round %d", round), func() bool { return m.is(want) })
-				}
-			}
-			wait.Until(t, "last state", func() bool { return m.is(want) })
+				wait.Until(t, "last state", func() bool { return m.is(want) })
+			})
 		})
 	}
 }
@@ -140,22 +143,24 @@ func TestFollow_ComesBackAfterTheServer(t *testing.T) {
 }
 
 func TestFollow_UnsubscribeAndCloseReallyStop(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, func(o *client.Options) { o.PollInterval = 10 * time.Millisecond }, s.URL())
-	one, two := follow(t, c), follow(t, c)
-	one.Close()
-	one.Close()
-	s.Put(up(80, 1))
-	wait.Until(t, "the other handle to hear", func() bool { return len(two.Snapshot().All()) == 1 })
-	two.Close()
-	if n := c.Followed(); len(n) != 0 {
-		t.Errorf("still followed: %v", n)
-	}
-	if _, known := c.Cached(orders); known {
-		t.Error("still cached")
-	}
-	n := s.Requests(listRequest) + 1 // one may have been under way
-	wait.Throughout(t, 200*time.Millisecond, "quiet", func() bool { return s.Requests(listRequest) <= n })
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, func(o *client.Options) { o.PollInterval = 10 * time.Millisecond }, s.URL())
+		one, two := follow(t, c), follow(t, c)
+		one.Close()
+		one.Close()
+		s.Put(up(80, 1))
+		wait.Until(t, "the other handle to hear", func() bool { return len(two.Snapshot().All()) == 1 })
+		two.Close()
+		if n := c.Followed(); len(n) != 0 {
+			t.Errorf("still followed: %v", n)
+		}
+		if _, known := c.Cached(orders); known {
+			t.Error("still cached")
+		}
+		n := s.Requests(listRequest) + 1 // one may have been under way
+		wait.Throughout(t, 200*time.Millisecond, "quiet", func() bool { return s.Requests(listRequest) <= n })
+	})
 }
 
 func TestFollow_ClustersAreFiltered(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -12,6 +11,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -35,11 +36,13 @@ func targetOf(nodes *cluster.Cluster) target {
 	return at
 }
 
-// client has timeouts that a busy machine does not reach, so that it changes no connection by itself.
+// client has, in real time, timeouts that a busy machine does not reach, so that it changes no connection by itself.
 func (at target) client(t *testing.T, tweak func(*client.Options)) *client.Client {
 	return newClient(t, func(o *client.Options) {
 		o.Protocol, o.Namespace = at.protocol, string(at.protocol)
-		o.Timeout, o.AttemptTimeout = 2*time.Minute, time.Minute
+		if memnet.Current() == nil {
+			o.Timeout, o.AttemptTimeout = 2*time.Minute, time.Minute
+		}
 		o.GRPCAddr = func(hostPort string) string { return at.grpc[hostPort] }
 		if tweak != nil {
 			tweak(o)
@@ -116,16 +119,22 @@ func (g grpcCluster) blockable(t *testing.T, p client.Protocol) (c *client.Clien
 }
 
 func TestGRPC(t *testing.T) {
-	nodes, _ := startNodesBy(t, cluster.StartCalm, func(o *server.Options) { o.SessionTTL = 10 * time.Minute })
-	g := grpcCluster{nodes, targetOf(nodes)}
-	t.Run("redo after a kick, a reset and a node's stop", g.redo)
-	t.Run("a refused instance leaves the set alone", g.refusal)
-	t.Run("deregistration while disconnected", g.deregisterDisconnected)
-	t.Run("falls back to beats when the port goes away", g.fallback)
-	t.Run("a large set overflows to beats", g.overflow)
-	t.Run("the last handle unsubscribes", g.unsubscribe)
-	t.Run("names by selector", g.selectNames)
-	t.Run("leaves a node that is cut off", g.cutOff)
+	run := func(name string, scenario func(grpcCluster, *testing.T)) {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				nodes, _ := startNodes(t, func(o *server.Options) { o.SessionTTL = 10 * time.Minute })
+				scenario(grpcCluster{nodes, targetOf(nodes)}, t)
+			})
+		})
+	}
+	run("redo after a kick, a reset and a node's stop", grpcCluster.redo)
+	run("a refused instance leaves the set alone", grpcCluster.refusal)
+	run("deregistration while disconnected", grpcCluster.deregisterDisconnected)
+	run("falls back to beats when the port goes away", grpcCluster.fallback)
+	run("a large set overflows to beats", grpcCluster.overflow)
+	run("the last handle unsubscribes", grpcCluster.unsubscribe)
+	run("names by selector", grpcCluster.selectNames)
+	run("leaves a node that is cut off", grpcCluster.cutOff)
 }
 
 func (g grpcCluster) redo(t *testing.T) {
@@ -144,7 +153,6 @@ func (g grpcCluster) redo(t *testing.T) {
 	})
 	node, id = g.connection(t, "redo", 3, id)
 	node.Stop()
-	defer func() { node.Start(); g.WaitReady() }()
 	g.connection(t, "redo", 3, id)
 	wait.Until(t, "subscribed again", func() bool { return len(g.subscribed("redone")) > 0 })
 	for n, r := range instances("redone", 3) {
@@ -194,7 +202,7 @@ func (g grpcCluster) fallback(t *testing.T) {
 			m.Node.GRPC().Kick(conn.ID)
 		}
 	}
-	wait.Within(t, 3*time.Minute, "both beat", func() bool { return g.owners("fallback")[""] == 2 })
+	wait.Until(t, "both beat", func() bool { return g.owners("fallback")[""] == 2 })
 	if c.Protocol() != client.HTTP {
 		t.Errorf("protocol %s", c.Protocol())
 	}
@@ -230,7 +238,7 @@ func (g grpcCluster) cutOff(t *testing.T) {
 	g.Isolate(nodes[0], cluster.Fault{Drop: true})
 	defer g.Heal()
 	writer, changes := g.Others(nodes[0])[0], 0
-	wait.Within(t, 3*time.Minute, "subscribed elsewhere", func() bool {
+	wait.Until(t, "subscribed elsewhere", func() bool {
 		changes++ // some writes fail, during an election
 		_, _ = writer.Register("cut", "10.0.0.1", 80, "namespaceId=auto", fmt.Sprint("weight=", changes%10_000))
 		return slices.ContainsFunc(g.subscribed("cut"), func(m *cluster.Member) bool { return m != nodes[0] })
@@ -238,19 +246,23 @@ func (g grpcCluster) cutOff(t *testing.T) {
 }
 
 func TestAuto_UsesHTTPWhereThereIsNoGRPC(t *testing.T) {
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer silent.Close()
-	for name, addr := range map[string]func(string) string{
-		"refused": nil, "silent": func(string) string { return silent.Addr().String() },
-	} {
+	for _, name := range []string{"refused", "silent"} {
 		t.Run(name, func(t *testing.T) {
-			s := startFake(t)
-			c := newClient(t, func(o *client.Options) {
-				o.Protocol, o.GRPCAddr, o.AttemptTimeout, o.Timeout = "", addr, time.Second, time.Minute
-			}, s.URL())
-			must(t, c.Register(t.Context(), quick("orders", "10.0.0.1", 80)))
-			wait.Until(t, "beats", func() bool { return s.Beats() > 0 && c.Protocol() == client.HTTP })
+			memnet.Test(t, func(t *testing.T) {
+				var addr func(string) string
+				if name == "silent" {
+					silent, err := sockets.Listen("tcp", "127.0.0.1:0")
+					must(t, err)
+					defer silent.Close()
+					addr = func(string) string { return silent.Addr().String() }
+				}
+				s := startFake(t)
+				c := newClient(t, func(o *client.Options) {
+					o.Protocol, o.GRPCAddr, o.AttemptTimeout, o.Timeout = "", addr, time.Second, time.Minute
+				}, s.URL())
+				must(t, c.Register(t.Context(), quick("orders", "10.0.0.1", 80)))
+				wait.Until(t, "beats", func() bool { return s.Beats() > 0 && c.Protocol() == client.HTTP })
+			})
 		})
 	}
 }

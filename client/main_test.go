@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -30,8 +31,10 @@ func startFake(t testing.TB) *fake.Server {
 // newClient is a client of these servers that is closed when the test ends.
 func newClient(t testing.TB, tweak func(*client.Options), servers ...string) *client.Client {
 	t.Helper()
-	o := client.Options{Servers: servers, Timeout: 20 * time.Second} // an election on a busy machine, and another
-	o.Protocol = client.HTTP                                         // beats, watches and UDP; tests of gRPC say so
+	o := client.Options{Servers: servers, Protocol: client.HTTP} // beats, watches and UDP; tests of gRPC say so
+	if memnet.Current() == nil {
+		o.Timeout = 20 * time.Second // the machine may be busy
+	}
 	if tweak != nil {
 		tweak(&o)
 	}

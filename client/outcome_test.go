@@ -13,6 +13,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"
@@ -107,7 +109,7 @@ type lossyLink struct {
 }
 
 func (l *lossyLink) listen(t *testing.T, target string) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := sockets.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	var accepting, copying sync.WaitGroup
 	t.Cleanup(func() { _ = listener.Close(); accepting.Wait(); l.cut(); copying.Wait() })
@@ -117,7 +119,7 @@ func (l *lossyLink) listen(t *testing.T, target string) string {
 			if err != nil {
 				return
 			}
-			far, err := net.Dial("tcp", target)
+			far, err := sockets.Dial(t.Context(), "tcp", target)
 			if err != nil {
 				t.Error(err, near.Close())
 				return
@@ -155,29 +157,31 @@ func (w unlessDeaf) Write(p []byte) (int, error) {
 }
 
 func TestWriteConfig_OverGRPCIsNotRepeatedAfterALostResponse(t *testing.T) {
-	nodes := cluster.StartCalm(t, 1, nil)
-	awaitConfigService(nodes)
-	other, at, link := newClient(t, nil, nodes.Leader().HTTP), targetOf(nodes), &lossyLink{}
-	content := func() string {
-		config, _ := other.GetConfig(t.Context(), shop) // a failure has no content
-		return config.Content
-	}
-	for server, addr := range at.grpc {
-		at.grpc[server] = link.listen(t, addr)
-	}
-	at.protocol = client.GRPC
-	c := at.client(t, func(o *client.Options) { o.Namespace = "" })
-	for _, kind := range []string{"publish", "swap", "delete"} {
-		publish(t, other, "theirs")
-		write, done := writesOver(t, c)[kind], make(chan error, 1)
-		link.deaf.Store(true)
-		go func() { done <- write() }()
-		nodes.Until("the effect of the "+kind, func() bool { return content() != "theirs" })
-		publish(t, other, "theirs")
-		link.cut()
-		err := <-done
-		expectUnknownOutcome(t, kind, err, content())
-	}
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.StartCalm(t, 1, nil)
+		awaitConfigService(nodes)
+		other, at, link := newClient(t, nil, nodes.Leader().HTTP), targetOf(nodes), &lossyLink{}
+		content := func() string {
+			config, _ := other.GetConfig(t.Context(), shop) // a failure has no content
+			return config.Content
+		}
+		for server, addr := range at.grpc {
+			at.grpc[server] = link.listen(t, addr)
+		}
+		at.protocol = client.GRPC
+		c := at.client(t, func(o *client.Options) { o.Namespace = "" })
+		for _, kind := range []string{"publish", "swap", "delete"} {
+			publish(t, other, "theirs")
+			write, done := writesOver(t, c)[kind], make(chan error, 1)
+			link.deaf.Store(true)
+			go func() { done <- write() }()
+			nodes.Until("the effect of the "+kind, func() bool { return content() != "theirs" })
+			publish(t, other, "theirs")
+			link.cut()
+			err := <-done
+			expectUnknownOutcome(t, kind, err, content())
+		}
+	})
 }
 
 // Such a node declines every write, on both protocols.
@@ -186,7 +190,11 @@ func TestWriteConfig_IsRepeatedWhileANodeDeclines(t *testing.T) {
 		"without the service":   func(o *server.Options) { o.NoConfigService = true },
 		"waiting for an import": func(o *server.Options) { o.AwaitConfigImport = true },
 	} {
-		t.Run(name, func(t *testing.T) { expectRepeatedWrites(t, cluster.StartCalm(t, 1, tweak)) })
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				expectRepeatedWrites(t, cluster.Start(t, 1, tweak))
+			})
+		})
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/internal/longform"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -34,8 +34,12 @@ var protocol = map[string]func(t *testing.T, at target){
 }
 
 func TestProtocol_Rollcall(t *testing.T) {
-	nodes, _ := startNodesBy(t, cluster.StartCalm, nil)
-	runProtocol(t, targetOf(nodes), nil)
+	runProtocol(t, nil, func(t *testing.T, play func(*testing.T, target)) {
+		memnet.Test(t, func(t *testing.T) {
+			nodes, _ := startNodes(t, nil)
+			play(t, targetOf(nodes))
+		})
+	})
 }
 
 // rnacosCannot are the scenarios that r-nacos 0.8.8 fails, and why.
@@ -54,17 +58,22 @@ func TestProtocol_RNacos(t *testing.T) {
 	if err != nil {
 		t.Skip("no r-nacos here: set ROLLCALL_TEST_RNACOS to the binary; TestProtocol_Rollcall runs the same scenarios")
 	}
-	runProtocol(t, startRNacos(t, binary), rnacosCannot)
+	at := startRNacos(t, binary)
+	runProtocol(t, rnacosCannot, func(t *testing.T, play func(*testing.T, target)) { play(t, at) })
 }
 
-func runProtocol(t *testing.T, at target, cannot map[string]string) {
-	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC, client.Auto} {
+// runProtocol plays each scenario on each protocol, against the registry that serve passes to play.
+func runProtocol(t *testing.T, cannot map[string]string, serve func(t *testing.T, play func(*testing.T, target))) {
+	for _, p := range []client.Protocol{client.HTTP, client.GRPC, client.Auto} {
 		for name, scenario := range protocol {
-			t.Run(string(at.protocol)+"/"+name, func(t *testing.T) {
-				if why := cmp.Or(cannot[name], cannot[string(at.protocol)+"/"+name]); why != "" {
+			t.Run(string(p)+"/"+name, func(t *testing.T) {
+				if why := cmp.Or(cannot[name], cannot[string(p)+"/"+name]); why != "" {
 					t.Skip("this server cannot: " + why)
 				}
-				scenario(t, at)
+				serve(t, func(t *testing.T, at target) {
+					at.protocol = p
+					scenario(t, at)
+				})
 			})
 		}
 	}

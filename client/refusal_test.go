@@ -10,6 +10,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -41,29 +43,31 @@ func TestUpdate_ARefusalKeepsTheOldValuesAlive(t *testing.T) {
 // A deregistration that goes on in the background used to be forgotten when the same key
 // was registered again and refused.
 func TestRegister_ARefusalDoesNotEndADeregistration(t *testing.T) {
-	s := startFake(t)
-	pool := &http.Transport{}
-	t.Cleanup(pool.CloseIdleConnections)
-	var bad atomic.Bool
-	refusing := roundTripper(func(r *http.Request) (*http.Response, error) {
-		if bad.Load() && r.Method == http.MethodPost {
-			return &http.Response{StatusCode: http.StatusBadRequest, Body: http.NoBody, Request: r}, nil
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		pool := &http.Transport{DialContext: sockets.Dial}
+		t.Cleanup(pool.CloseIdleConnections)
+		var bad atomic.Bool
+		refusing := roundTripper(func(r *http.Request) (*http.Response, error) {
+			if bad.Load() && r.Method == http.MethodPost {
+				return &http.Response{StatusCode: http.StatusBadRequest, Body: http.NoBody, Request: r}, nil
+			}
+			return pool.RoundTrip(r)
+		})
+		c := newClient(t, func(o *client.Options) { o.Transport = refusing }, s.URL())
+		r := client.Registration{Service: "db", IP: "10.0.0.1", Port: 80, Persistent: true}
+		must(t, c.Register(t.Context(), r))
+		s.Fail(http.StatusServiceUnavailable)
+		if err := c.Deregister(shortly(t), r.Key()); !errors.Is(err, client.ErrPending) {
+			t.Fatal(err)
 		}
-		return pool.RoundTrip(r)
+		bad.Store(true)
+		if err := c.Register(t.Context(), r); err == nil || errors.Is(err, client.ErrPending) {
+			t.Fatal(err)
+		}
+		s.Fail(0)
+		wait.Until(t, "the instance gone", func() bool { return len(s.Instances("db")) == 0 && len(c.Registrations()) == 0 })
 	})
-	c := newClient(t, func(o *client.Options) { o.Transport = refusing }, s.URL())
-	r := client.Registration{Service: "db", IP: "10.0.0.1", Port: 80, Persistent: true}
-	must(t, c.Register(t.Context(), r))
-	s.Fail(http.StatusServiceUnavailable)
-	if err := c.Deregister(shortly(t), r.Key()); !errors.Is(err, client.ErrPending) {
-		t.Fatal(err)
-	}
-	bad.Store(true)
-	if err := c.Register(t.Context(), r); err == nil || errors.Is(err, client.ErrPending) {
-		t.Fatal(err)
-	}
-	s.Fail(0)
-	wait.Until(t, "the instance gone", func() bool { return len(s.Instances("db")) == 0 && len(c.Registrations()) == 0 })
 }
 
 // The subscription of a closed handle used to live as long as any handle of the service.
@@ -132,77 +136,79 @@ func TestInstance_MadeByHandHasAnAddress(t *testing.T) {
 // A health check that never answered used to leave the process in traffic, and Stop
 // waiting for it.
 func TestRegistrar_AHealthCheckThatHangsIsSickAndHoldsUpNobody(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, nil, s.URL())
-	hang, hung, wedged := make(chan struct{}), &atomic.Int32{}, &atomic.Bool{}
-	r := registrar(t, c, func(o *client.RegistrarOptions) {
-		o.HealthInterval = 20 * time.Millisecond
-		o.Health = func(context.Context) error {
-			if wedged.Load() {
-				hung.Add(1)
-				<-hang
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, nil, s.URL())
+		hang, hung, wedged := make(chan struct{}), &atomic.Int32{}, &atomic.Bool{}
+		r := registrar(t, c, func(o *client.RegistrarOptions) {
+			o.HealthInterval = 20 * time.Millisecond
+			o.Health = func(context.Context) error {
+				if wedged.Load() {
+					hung.Add(1)
+					<-hang
+				}
+				return nil
 			}
-			return nil
+		})
+		must(t, r.Start(t.Context()))
+		traffic := func(want bool) func() bool {
+			return func() bool {
+				all := s.Instances("orders")
+				return len(all) == 2 && all[0].Enabled == want && all[1].Enabled == want
+			}
 		}
+		wait.Until(t, "traffic", traffic(true))
+		wedged.Store(true)
+		wait.Until(t, "a check that hangs", func() bool { return hung.Load() == 1 }) // on a busy machine one is late before that
+		wait.Until(t, "no traffic", traffic(false))
+		wait.Throughout(t, 200*time.Millisecond, "asked once only", func() bool { return hung.Load() == 1 })
+		within(t, 5*time.Second, "Stop", func() { must(t, r.Stop(t.Context())) })
+		if left := s.Instances("orders"); len(left) != 0 {
+			t.Errorf("left: %v", left)
+		}
+		close(hang)
 	})
-	must(t, r.Start(t.Context()))
-	traffic := func(want bool) func() bool {
-		return func() bool {
-			all := s.Instances("orders")
-			return len(all) == 2 && all[0].Enabled == want && all[1].Enabled == want
-		}
-	}
-	wait.Until(t, "traffic", traffic(true))
-	wedged.Store(true)
-	wait.Until(t, "a check that hangs", func() bool { return hung.Load() == 1 }) // on a busy machine one is late before that
-	wait.Until(t, "no traffic", traffic(false))
-	wait.Throughout(t, 200*time.Millisecond, "asked once only", func() bool { return hung.Load() == 1 })
-	within(t, 5*time.Second, "Stop", func() { must(t, r.Stop(t.Context())) })
-	if left := s.Instances("orders"); len(left) != 0 {
-		t.Errorf("left: %v", left)
-	}
-	close(hang)
 }
 
 // Requests under way used to lose their ten seconds to a registry that does not answer.
 func TestListenAndServe_RequestsEndInPeaceThoughTheRegistryIsGone(t *testing.T) {
-	t.Parallel()
-	s, err := fake.Start()
-	must(t, err)
-	defer s.Stop()
-	c := newClient(t, func(o *client.Options) { o.Timeout = 11 * time.Second }, s.URL())
-	asked, answer := make(chan struct{}), make(chan struct{})
-	server := &http.Server{Addr: "127.0.0.1:0", Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		close(asked)
-		<-answer
-	})}
-	ctx, stop := context.WithCancel(context.Background())
-	left, done := make(chan struct{}), make(chan error, 1)
-	go func() {
-		done <- c.ListenAndServe(ctx, server, client.RegistrarOptions{
-			Registrations: []client.Registration{quick("orders", "", 0)}, Drain: 100 * time.Millisecond, Deregistered: func(error) { close(left) },
-		})
-	}()
-	wait.Until(t, "registration", func() bool { return len(s.Instances("orders")) == 1 })
-	url := "http://" + addr(s.Instances("orders")[0])
-	got := make(chan error, 1)
-	go func() {
-		resp, err := http.Get(url)
-		if err == nil {
-			err = resp.Body.Close()
+	memnet.Test(t, func(t *testing.T) {
+		s, err := fake.Start()
+		must(t, err)
+		defer s.Stop()
+		c := newClient(t, func(o *client.Options) { o.Timeout = 11 * time.Second }, s.URL())
+		asked, answer := make(chan struct{}), make(chan struct{})
+		server := &http.Server{Addr: "127.0.0.1:0", Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+			close(asked)
+			<-answer
+		})}
+		ctx, stop := context.WithCancel(context.Background())
+		left, done := make(chan struct{}), make(chan error, 1)
+		go func() {
+			done <- client.ServeUntilDone(c, ctx, server, client.RegistrarOptions{
+				Registrations: []client.Registration{quick("orders", "", 0)}, Drain: 100 * time.Millisecond, Deregistered: func(error) { close(left) },
+			})
+		}()
+		wait.Until(t, "registration", func() bool { return len(s.Instances("orders")) == 1 })
+		url := "http://" + addr(s.Instances("orders")[0])
+		got := make(chan error, 1)
+		go func() {
+			resp, err := memnet.Client().Get(url)
+			if err == nil {
+				err = resp.Body.Close()
+			}
+			got <- err
+		}()
+		<-asked
+		s.Pause()
+		stop()
+		<-left
+		time.AfterFunc(2500*time.Millisecond, func() { close(answer) })
+		if err := <-got; err != nil {
+			t.Error(err)
 		}
-		got <- err
-	}()
-	<-asked
-	s.Pause()
-	stop()
-	<-left
-	time.AfterFunc(2500*time.Millisecond, func() { close(answer) }) // more than any slack
-	if err := <-got; err != nil {
-		t.Error(err)
-	}
-	if err := <-done; !errors.Is(err, client.ErrPending) || errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("the drain time was cut short, or worse: %v", err)
-	}
-	http.DefaultClient.CloseIdleConnections()
+		if err := <-done; !errors.Is(err, client.ErrPending) || errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the drain time was cut short, or worse: %v", err)
+		}
+	})
 }

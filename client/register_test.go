@@ -12,6 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -74,33 +76,37 @@ func TestRegister_BadValuesAreRefusedBeforeSending(t *testing.T) {
 }
 
 func TestRegister_ARefusalLeavesNothingAFailureIsHealed(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, nil, s.URL())
-	s.Fail(http.StatusBadRequest)
-	err := c.Register(t.Context(), quick("orders", "10.0.0.1", 80))
-	var e *client.ServerError
-	if !errors.As(err, &e) || e.Status != 400 || errors.Is(err, client.ErrPending) || len(c.Registrations()) != 0 {
-		t.Fatalf("refused: %v, %v", err, c.Registrations())
-	}
-	s.Fail(http.StatusServiceUnavailable)
-	err = c.Register(shortly(t), quick("orders", "10.0.0.1", 80))
-	if !errors.Is(err, client.ErrPending) || !errors.Is(err, client.ErrUnavailable) {
-		t.Fatalf("failed: %v", err)
-	}
-	s.Fail(0)
-	wait.Until(t, "registration in the background", func() bool { return len(s.Instances("orders")) == 1 })
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, nil, s.URL())
+		s.Fail(http.StatusBadRequest)
+		err := c.Register(t.Context(), quick("orders", "10.0.0.1", 80))
+		var e *client.ServerError
+		if !errors.As(err, &e) || e.Status != 400 || errors.Is(err, client.ErrPending) || len(c.Registrations()) != 0 {
+			t.Fatalf("refused: %v, %v", err, c.Registrations())
+		}
+		s.Fail(http.StatusServiceUnavailable)
+		err = c.Register(shortly(t), quick("orders", "10.0.0.1", 80))
+		if !errors.Is(err, client.ErrPending) || !errors.Is(err, client.ErrUnavailable) {
+			t.Fatalf("failed: %v", err)
+		}
+		s.Fail(0)
+		wait.Until(t, "registration in the background", func() bool { return len(s.Instances("orders")) == 1 })
+	})
 }
 
 func TestRegister_AServerThatIsDownAtTheStartHealsLater(t *testing.T) {
-	s := startFake(t)
-	s.Pause()
-	c := newClient(t, func(o *client.Options) { o.Timeout = 300 * time.Millisecond }, s.URL())
-	if err := c.Register(t.Context(), quick("orders", "10.0.0.1", 80)); !errors.Is(err, client.ErrPending) {
-		t.Fatal(err)
-	}
-	must(t, s.Restart())
-	wait.Until(t, "registration in the background", func() bool { return len(s.Instances("orders")) == 1 })
-	wait.Until(t, "beat", func() bool { return s.Beats() > 0 })
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		s.Pause()
+		c := newClient(t, func(o *client.Options) { o.Timeout = 300 * time.Millisecond }, s.URL())
+		if err := c.Register(t.Context(), quick("orders", "10.0.0.1", 80)); !errors.Is(err, client.ErrPending) {
+			t.Fatal(err)
+		}
+		must(t, s.Restart())
+		wait.Until(t, "registration in the background", func() bool { return len(s.Instances("orders")) == 1 })
+		wait.Until(t, "beat", func() bool { return s.Beats() > 0 })
+	})
 }
 
 func TestRegister_MoreThanAllowed(t *testing.T) {
@@ -114,21 +120,23 @@ func TestRegister_MoreThanAllowed(t *testing.T) {
 }
 
 func TestBeat_ForgottenInstancesRegisterAgain(t *testing.T) {
-	for _, light := range []bool{true, false} {
-		s := startFake(t)
-		s.LightBeats(light)
-		s.BeatInterval(50 * time.Millisecond)
-		c := newClient(t, nil, s.URL())
-		r := quick("orders", "10.0.0.1", 80)
-		r.Weight = 7
-		must(t, c.Register(t.Context(), r))
-		wait.Until(t, "some beats", func() bool { return s.Beats() > 3 })
-		s.Forget()
-		wait.Until(t, "the instance back", func() bool { return len(s.Instances("orders")) == 1 })
-		if got := s.Instances("orders")[0]; got.Weight != 7 || got.Metadata[client.MetaBeatInterval] != "100" {
-			t.Errorf("light %v: came back as %+v", light, got)
+	memnet.Test(t, func(t *testing.T) {
+		for _, light := range []bool{true, false} {
+			s := startFake(t)
+			s.LightBeats(light)
+			s.BeatInterval(50 * time.Millisecond)
+			c := newClient(t, nil, s.URL())
+			r := quick("orders", "10.0.0.1", 80)
+			r.Weight = 7
+			must(t, c.Register(t.Context(), r))
+			wait.Until(t, "some beats", func() bool { return s.Beats() > 3 })
+			s.Forget()
+			wait.Until(t, "the instance back", func() bool { return len(s.Instances("orders")) == 1 })
+			if got := s.Instances("orders")[0]; got.Weight != 7 || got.Metadata[client.MetaBeatInterval] != "100" {
+				t.Errorf("light %v: came back as %+v", light, got)
+			}
 		}
-	}
+	})
 }
 
 func TestBeat_ADisabledInstanceComesBackDisabled(t *testing.T) {
@@ -158,18 +166,20 @@ func TestBeat_IntervalFromTheReply(t *testing.T) {
 
 // A server that only fails is not hammered, however short the interval.
 func TestBeat_AFailingServerIsSpared(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, nil, s.URL())
-	r := quick("orders", "10.0.0.1", 80)
-	r.Metadata[client.MetaBeatInterval] = "1"
-	must(t, c.Register(t.Context(), r))
-	s.Fail(http.StatusServiceUnavailable)
-	n := s.Requests(beatRequest)
-	wait.Throughout(t, time.Second, "patient", func() bool { return s.Requests(beatRequest) < n+50 })
-	s.Fail(0)
-	s.BeatInterval(50 * time.Millisecond)
-	n = s.Beats()
-	wait.Until(t, "beats again", func() bool { return s.Beats() > n+3 })
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, nil, s.URL())
+		r := quick("orders", "10.0.0.1", 80)
+		r.Metadata[client.MetaBeatInterval] = "1"
+		must(t, c.Register(t.Context(), r))
+		s.Fail(http.StatusServiceUnavailable)
+		n := s.Requests(beatRequest)
+		wait.Throughout(t, time.Second, "patient", func() bool { return s.Requests(beatRequest) < n+50 })
+		s.Fail(0)
+		s.BeatInterval(50 * time.Millisecond)
+		n = s.Beats()
+		wait.Until(t, "beats again", func() bool { return s.Beats() > n+3 })
+	})
 }
 
 const beatRequest = "PUT /nacos/v1/ns/instance/beat"
@@ -197,7 +207,7 @@ func (s *slowBeats) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestDeregister_AwaitsTheBeatInFlight(t *testing.T) {
 	s := startFake(t)
 	s.LightBeats(false)
-	pool := &http.Transport{}
+	pool := &http.Transport{DialContext: sockets.Dial}
 	t.Cleanup(pool.CloseIdleConnections)
 	slow := &slowBeats{RoundTripper: pool, hold: make(chan struct{})}
 	c := newClient(t, func(o *client.Options) { o.Transport = slow }, s.URL())
@@ -218,42 +228,46 @@ func TestDeregister_AwaitsTheBeatInFlight(t *testing.T) {
 }
 
 func TestDeregister_IsRepeatedUntilItGetsThrough(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, nil, s.URL())
-	r := client.Registration{Service: "db", IP: "10.0.0.1", Port: 80, Persistent: true}
-	must(t, c.Register(t.Context(), r))
-	s.Fail(http.StatusServiceUnavailable)
-	if err := c.Deregister(shortly(t), r.Key()); !errors.Is(err, client.ErrPending) {
-		t.Fatal(err)
-	}
-	s.Fail(0)
-	wait.Until(t, "the instance gone", func() bool { return len(s.Instances("db")) == 0 && len(c.Registrations()) == 0 })
-	if err := c.Deregister(t.Context(), r.Key()); !errors.Is(err, client.ErrUnknown) {
-		t.Errorf("once more: %v", err)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, nil, s.URL())
+		r := client.Registration{Service: "db", IP: "10.0.0.1", Port: 80, Persistent: true}
+		must(t, c.Register(t.Context(), r))
+		s.Fail(http.StatusServiceUnavailable)
+		if err := c.Deregister(shortly(t), r.Key()); !errors.Is(err, client.ErrPending) {
+			t.Fatal(err)
+		}
+		s.Fail(0)
+		wait.Until(t, "the instance gone", func() bool { return len(s.Instances("db")) == 0 && len(c.Registrations()) == 0 })
+		if err := c.Deregister(t.Context(), r.Key()); !errors.Is(err, client.ErrUnknown) {
+			t.Errorf("once more: %v", err)
+		}
+	})
 }
 
 func TestServers_AllAreUsedAndOneThatIsDownCostsNothing(t *testing.T) {
-	a, b, d := startFake(t), startFake(t), startFake(t)
-	c := newClient(t, nil, a.URL(), b.URL(), d.URL())
-	register := func(service string) { // without beats, which would take turns too
-		t.Helper()
-		for i := range 9 {
-			must(t, c.Register(t.Context(), client.Registration{Service: service, IP: "10.0.0.1", Port: 80 + i, Persistent: true}))
+	memnet.Test(t, func(t *testing.T) {
+		a, b, d := startFake(t), startFake(t), startFake(t)
+		c := newClient(t, nil, a.URL(), b.URL(), d.URL())
+		register := func(service string) { // without beats, which would take turns too
+			t.Helper()
+			for i := range 9 {
+				must(t, c.Register(t.Context(), client.Registration{Service: service, IP: "10.0.0.1", Port: 80 + i, Persistent: true}))
+			}
 		}
-	}
-	register("orders")
-	for _, s := range []interface{ Requests(string) int }{a, b, d} {
-		if n := s.Requests("POST /nacos/v1/ns/instance"); n != 3 {
-			t.Errorf("%d of 9 registrations came here, want 3", n)
+		register("orders")
+		for _, s := range []interface{ Requests(string) int }{a, b, d} {
+			if n := s.Requests("POST /nacos/v1/ns/instance"); n != 3 {
+				t.Errorf("%d of 9 registrations came here, want 3", n)
+			}
 		}
-	}
-	b.Pause()
-	start := time.Now()
-	register("payments")
-	if took := time.Since(start); took > 2*time.Second {
-		t.Errorf("nine registrations took %s", took)
-	}
+		b.Pause()
+		start := time.Now()
+		register("payments")
+		if took := time.Since(start); took > 2*time.Second {
+			t.Errorf("nine registrations took %s", took)
+		}
+	})
 }
 
 func TestLogin_TokenIsRenewedAndAWrongPasswordSaysSo(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -54,27 +55,29 @@ func TestRegistrar_StartAndStopTwiceAndAgain(t *testing.T) {
 }
 
 func TestRegistrar_FailFastOrHealLater(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, nil, s.URL())
-	s.Fail(http.StatusServiceUnavailable)
-	fast := registrar(t, c, func(o *client.RegistrarOptions) { o.FailFast = true })
-	if err := fast.Start(shortly(t)); err == nil || fast.Running() {
-		t.Fatal("a start without servers succeeded")
-	}
-	var told error
-	later := registrar(t, c, func(o *client.RegistrarOptions) { o.Registered = func(err error) { told = err } })
-	must(t, later.Start(shortly(t)))
-	if !errors.Is(told, client.ErrPending) {
-		t.Errorf("the hook was told %v", told)
-	}
-	s.Fail(0)
-	wait.Until(t, "registration in the background", func() bool { return len(s.Instances("orders")) == 2 })
-	s.Fail(http.StatusBadRequest)
-	refused := registrar(t, c, func(o *client.RegistrarOptions) { o.Registrations = []client.Registration{quick("x", "10.0.0.1", 1)} })
-	if err := refused.Start(t.Context()); err == nil {
-		t.Error("a refusal for good is no error of Start")
-	}
-	s.Fail(0)
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, nil, s.URL())
+		s.Fail(http.StatusServiceUnavailable)
+		fast := registrar(t, c, func(o *client.RegistrarOptions) { o.FailFast = true })
+		if err := fast.Start(shortly(t)); err == nil || fast.Running() {
+			t.Fatal("a start without servers succeeded")
+		}
+		var told error
+		later := registrar(t, c, func(o *client.RegistrarOptions) { o.Registered = func(err error) { told = err } })
+		must(t, later.Start(shortly(t)))
+		if !errors.Is(told, client.ErrPending) {
+			t.Errorf("the hook was told %v", told)
+		}
+		s.Fail(0)
+		wait.Until(t, "registration in the background", func() bool { return len(s.Instances("orders")) == 2 })
+		s.Fail(http.StatusBadRequest)
+		refused := registrar(t, c, func(o *client.RegistrarOptions) { o.Registrations = []client.Registration{quick("x", "10.0.0.1", 1)} })
+		if err := refused.Start(t.Context()); err == nil {
+			t.Error("a refusal for good is no error of Start")
+		}
+		s.Fail(0)
+	})
 }
 
 func TestRegistrar_NoTrafficWhileUnhealthy(t *testing.T) {

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -36,7 +38,7 @@ type sent struct {
 }
 
 func record(t *testing.T) *recorder {
-	pool := &http.Transport{}
+	pool := &http.Transport{DialContext: sockets.Dial}
 	t.Cleanup(pool.CloseIdleConnections)
 	return &recorder{RoundTripper: pool}
 }
@@ -73,91 +75,99 @@ func (r *recorder) of(kind string) (all []sent) {
 // The first beat goes out within one interval of the registration and says everything, the
 // next ones nothing; after an error everything is said again.
 func TestBeat_FullFirstAndAfterAnErrorLightOtherwise(t *testing.T) {
-	s, r := startFake(t), record(t)
-	s.BeatInterval(100 * time.Millisecond)
-	c := newClient(t, func(o *client.Options) { o.Transport = r }, s.URL())
-	reg := quick("orders", "10.0.0.1", 80)
-	reg.Metadata[client.MetaBeatInterval], reg.Metadata[client.MetaBeatTimeout], reg.Metadata[client.MetaDeleteTimeout] = "1000", "15000", "30000"
-	must(t, c.Register(t.Context(), reg))
-	registered := time.Now()
-	beats := func() []sent { return r.of(beatRequest) }
-	wait.Until(t, "three beats", func() bool { return len(beats()) >= 3 })
-	for n, b := range beats()[:3] {
-		if full := b.form.Has("beat"); full != (n == 0) {
-			t.Errorf("beat %d is full: %v", n+1, full)
+	memnet.Test(t, func(t *testing.T) {
+		s, r := startFake(t), record(t)
+		s.BeatInterval(100 * time.Millisecond)
+		c := newClient(t, func(o *client.Options) { o.Transport = r }, s.URL())
+		reg := quick("orders", "10.0.0.1", 80)
+		reg.Metadata[client.MetaBeatInterval], reg.Metadata[client.MetaBeatTimeout], reg.Metadata[client.MetaDeleteTimeout] = "1000", "15000", "30000"
+		must(t, c.Register(t.Context(), reg))
+		registered := time.Now()
+		beats := func() []sent { return r.of(beatRequest) }
+		wait.Until(t, "three beats", func() bool { return len(beats()) >= 3 })
+		for n, b := range beats()[:3] {
+			if full := b.form.Has("beat"); full != (n == 0) {
+				t.Errorf("beat %d is full: %v", n+1, full)
+			}
 		}
-	}
-	if late := beats()[0].at.Sub(registered); late > 3*time.Second { // an interval, and a busy machine
-		t.Errorf("the first beat came after %s", late)
-	}
-	s.Fail(http.StatusServiceUnavailable)
-	n := len(beats())
-	wait.Until(t, "a beat that failed", func() bool { return c.Registrations()[0].Failures > 0 && len(beats()) > n })
-	s.Fail(0)
-	wait.Until(t, "a beat that did not", func() bool { return c.Registrations()[0].Failures == 0 })
-	wait.Until(t, "light beats again", func() bool { all := beats(); return !all[len(all)-1].form.Has("beat") })
-	full := 0
-	for _, b := range beats()[n:] {
-		if b.form.Has("beat") {
-			full++
+		if late := beats()[0].at.Sub(registered); late > time.Second { // an interval
+			t.Errorf("the first beat came after %s", late)
 		}
-	}
-	if full == 0 {
-		t.Error("after an error no beat said everything")
-	}
+		s.Fail(http.StatusServiceUnavailable)
+		n := len(beats())
+		wait.Until(t, "a beat that failed", func() bool { return c.Registrations()[0].Failures > 0 && len(beats()) > n })
+		s.Fail(0)
+		wait.Until(t, "a beat that did not", func() bool { return c.Registrations()[0].Failures == 0 })
+		wait.Until(t, "light beats again", func() bool { all := beats(); return !all[len(all)-1].form.Has("beat") })
+		full := 0
+		for _, b := range beats()[n:] {
+			if b.form.Has("beat") {
+				full++
+			}
+		}
+		if full == 0 {
+			t.Error("after an error no beat said everything")
+		}
+	})
 }
 
 // Silent for longer than the delete timeout, the instance is gone: a beat would bring it
 // back without what was registered, so it is registered instead.
 func TestBeat_AfterALongSilenceItRegistersAgain(t *testing.T) {
-	s, r := startFake(t), record(t)
-	s.BeatInterval(50 * time.Millisecond)
-	c := newClient(t, func(o *client.Options) { o.Transport = r }, s.URL())
-	must(t, c.Register(t.Context(), quick("orders", "10.0.0.1", 80)))
-	wait.Until(t, "beats", func() bool { return s.Beats() > 1 })
-	s.Fail(http.StatusServiceUnavailable)
-	wait.Until(t, "doubt that it is still there", func() bool { return !c.Registrations()[0].Registered })
-	s.Expire(0)
-	s.Fail(0)
-	wait.Until(t, "the instance back", func() bool { return len(s.Instances("orders")) == 1 })
-	if got := s.Instances("orders")[0]; got.Metadata[client.MetaDeleteTimeout] != "2000" {
-		t.Errorf("it came back as %+v", got)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		s, r := startFake(t), record(t)
+		s.BeatInterval(50 * time.Millisecond)
+		c := newClient(t, func(o *client.Options) { o.Transport = r }, s.URL())
+		must(t, c.Register(t.Context(), quick("orders", "10.0.0.1", 80)))
+		wait.Until(t, "beats", func() bool { return s.Beats() > 1 })
+		s.Fail(http.StatusServiceUnavailable)
+		wait.Until(t, "doubt that it is still there", func() bool { return !c.Registrations()[0].Registered })
+		s.Expire(0)
+		s.Fail(0)
+		wait.Until(t, "the instance back", func() bool { return len(s.Instances("orders")) == 1 })
+		if got := s.Instances("orders")[0]; got.Metadata[client.MetaDeleteTimeout] != "2000" {
+			t.Errorf("it came back as %+v", got)
+		}
+	})
 }
 
 func TestRegister_PersistentInstancesDoNotBeat(t *testing.T) {
-	s := startFake(t)
-	c := newClient(t, nil, s.URL())
-	r := quick("db", "10.0.0.1", 80)
-	r.Persistent = true
-	must(t, c.Register(t.Context(), r))
-	wait.Throughout(t, 500*time.Millisecond, "silent", func() bool { return s.Beats() == 0 })
-	must(t, c.Close(t.Context()))
-	if n := len(s.Instances("db")); n != 1 {
-		t.Errorf("%d instances after Close", n)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		s := startFake(t)
+		c := newClient(t, nil, s.URL())
+		r := quick("db", "10.0.0.1", 80)
+		r.Persistent = true
+		must(t, c.Register(t.Context(), r))
+		wait.Throughout(t, 500*time.Millisecond, "silent", func() bool { return s.Beats() == 0 })
+		must(t, c.Close(t.Context()))
+		if n := len(s.Instances("db")); n != 1 {
+			t.Errorf("%d instances after Close", n)
+		}
+	})
 }
 
 func TestServers_ARedirectIsNotFollowed(t *testing.T) {
-	elsewhere := startFake(t)
-	ctx, enough := context.WithCancel(t.Context())
-	defer enough()
-	var asked atomic.Int32
-	away := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if asked.Add(1) > 1 { // the first answer was read by then
-			enough()
+	memnet.Test(t, func(t *testing.T) {
+		elsewhere := startFake(t)
+		ctx, enough := context.WithCancel(t.Context())
+		defer enough()
+		var asked atomic.Int32
+		away := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if asked.Add(1) > 1 { // the first answer was read by then
+				enough()
+			}
+			http.Redirect(w, r, elsewhere.URL()+r.URL.RequestURI(), http.StatusTemporaryRedirect)
+		}))
+		t.Cleanup(away.Close)
+		c := newClient(t, nil, away.URL)
+		var e *client.ServerError
+		if err := c.Register(ctx, quick("orders", "10.0.0.1", 80)); !errors.Is(err, client.ErrPending) || !errors.As(err, &e) || e.Status != 307 {
+			t.Error(err)
 		}
-		http.Redirect(w, r, elsewhere.URL()+r.URL.RequestURI(), http.StatusTemporaryRedirect)
-	}))
-	t.Cleanup(away.Close)
-	c := newClient(t, nil, away.URL)
-	var e *client.ServerError
-	if err := c.Register(ctx, quick("orders", "10.0.0.1", 80)); !errors.Is(err, client.ErrPending) || !errors.As(err, &e) || e.Status != 307 {
-		t.Error(err)
-	}
-	if n := len(elsewhere.Instances("orders")); n != 0 {
-		t.Error("the registration went where the server pointed")
-	}
+		if n := len(elsewhere.Instances("orders")); n != 0 {
+			t.Error("the registration went where the server pointed")
+		}
+	})
 }
 
 func TestOptions_ContextPathUserAgentAndTLS(t *testing.T) {
@@ -165,7 +175,7 @@ func TestOptions_ContextPathUserAgentAndTLS(t *testing.T) {
 	to, err := url.Parse(s.URL())
 	must(t, err)
 	pass := httputil.NewSingleHostReverseProxy(to)
-	pool := &http.Transport{}
+	pool := &http.Transport{DialContext: sockets.Dial}
 	t.Cleanup(pool.CloseIdleConnections)
 	pass.Transport = pool
 	var agent string

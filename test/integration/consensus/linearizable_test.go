@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 
 	"github.com/anishathalye/porcupine"
@@ -32,6 +33,7 @@ type history struct {
 	told    map[string][]told
 	value   int
 	unknown int
+	last    int64 // result of now
 }
 
 // told is all that a node said of an operation, refused ones included, for who must find
@@ -69,7 +71,13 @@ func (d told) String() string {
 		linear.Model.DescribeOperation(d.op.Input, d.op.Output), said)
 }
 
-func (h *history) now() int64 { return int64(time.Since(h.began)) }
+// now grows with each call, so that events at one instant of virtual time keep their order.
+func (h *history) now() int64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.last = max(h.last+1, int64(time.Since(h.began)))
+	return h.last
+}
 
 func (h *history) add(key string, op porcupine.Operation) {
 	h.mu.Lock()
@@ -182,65 +190,67 @@ const (
 // off, goes mute and deaf, in both directions and in one. Every answer must be one that
 // a single copy could have given, with unknown outcomes open to the end.
 func TestCluster_HistoriesAreLinearizable(t *testing.T) {
-	row := figures.Track(t, "histories under faulty links")
-	c := cluster.Start(t, 3, nil)
-	h := newHistory(t)
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	var phases sync.Mutex
-	phase := 0
-	current := func() int {
-		phases.Lock()
-		defer phases.Unlock()
-		return phase
-	}
-	var clients sync.WaitGroup
-	for i := range 9 {
-		clients.Go(func() { h.client(ctx, c.Members()[i%3], i, current) })
-	}
-	faults := []func(leader *cluster.Member, rest []*cluster.Member){
-		func(*cluster.Member, []*cluster.Member) {},
-		func(l *cluster.Member, _ []*cluster.Member) { c.Isolate(l, cluster.Fault{Drop: true}) },
-		func(l *cluster.Member, _ []*cluster.Member) { c.Isolate(l, cluster.Fault{Reset: true}) },
-		func(l *cluster.Member, rest []*cluster.Member) { toAll(c, l, rest, cluster.Fault{Drop: true}) },
-		func(l *cluster.Member, rest []*cluster.Member) { fromAll(c, l, rest, cluster.Fault{Drop: true}) },
-		func(l *cluster.Member, rest []*cluster.Member) { c.Link(l, rest[0], cluster.Fault{Drop: true}) },
-		func(l *cluster.Member, rest []*cluster.Member) { c.Link(rest[0], l, cluster.Fault{Reset: true}) },
-		func(_ *cluster.Member, rest []*cluster.Member) { c.Isolate(rest[0], cluster.Fault{Drop: true}) },
-		func(l *cluster.Member, _ []*cluster.Member) {
-			c.Isolate(l, cluster.Fault{Delay: 10 * time.Millisecond, Jitter: 30 * time.Millisecond})
-		},
-	}
-	repeat := 1
-	if cluster.LongForm() {
-		repeat = 12
-	}
-	for _, fault := range slices.Repeat(faults, repeat) {
-		row.Rounds++
-		leader := c.Leader()
-		var rest []*cluster.Member
-		for _, m := range c.Members() {
-			if m != leader {
-				rest = append(rest, m)
-			}
+	memnet.Test(t, func(t *testing.T) {
+		row := figures.Track(t, "histories under faulty links")
+		c := cluster.Start(t, 3, nil)
+		h := newHistory(t)
+		ctx, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		var phases sync.Mutex
+		phase := 0
+		current := func() int {
+			phases.Lock()
+			defer phases.Unlock()
+			return phase
 		}
-		fault(leader, rest)
-		<-time.After(underFault)
-		c.Heal()
-		<-time.After(afterFault)
-		phases.Lock()
-		phase++
-		phases.Unlock()
-	}
-	cancel()
-	clients.Wait()
-	ops := h.check()
-	row.Operations = ops
-	row.Note = fmt.Sprintf("%d of unknown outcome", h.unknown)
-	t.Logf("%d operations on %d instances, %d of unknown outcome", ops, len(h.ops), h.unknown)
-	if ops < 200 {
-		t.Errorf("only %d operations in all", ops)
-	}
+		var clients sync.WaitGroup
+		for i := range 9 {
+			clients.Go(func() { h.client(ctx, c.Members()[i%3], i, current) })
+		}
+		faults := []func(leader *cluster.Member, rest []*cluster.Member){
+			func(*cluster.Member, []*cluster.Member) {},
+			func(l *cluster.Member, _ []*cluster.Member) { c.Isolate(l, cluster.Fault{Drop: true}) },
+			func(l *cluster.Member, _ []*cluster.Member) { c.Isolate(l, cluster.Fault{Reset: true}) },
+			func(l *cluster.Member, rest []*cluster.Member) { toAll(c, l, rest, cluster.Fault{Drop: true}) },
+			func(l *cluster.Member, rest []*cluster.Member) { fromAll(c, l, rest, cluster.Fault{Drop: true}) },
+			func(l *cluster.Member, rest []*cluster.Member) { c.Link(l, rest[0], cluster.Fault{Drop: true}) },
+			func(l *cluster.Member, rest []*cluster.Member) { c.Link(rest[0], l, cluster.Fault{Reset: true}) },
+			func(_ *cluster.Member, rest []*cluster.Member) { c.Isolate(rest[0], cluster.Fault{Drop: true}) },
+			func(l *cluster.Member, _ []*cluster.Member) {
+				c.Isolate(l, cluster.Fault{Delay: 10 * time.Millisecond, Jitter: 30 * time.Millisecond})
+			},
+		}
+		repeat := 1
+		if cluster.LongForm() {
+			repeat = 12
+		}
+		for _, fault := range slices.Repeat(faults, repeat) {
+			row.Rounds++
+			leader := c.Leader()
+			var rest []*cluster.Member
+			for _, m := range c.Members() {
+				if m != leader {
+					rest = append(rest, m)
+				}
+			}
+			fault(leader, rest)
+			<-time.After(underFault)
+			c.Heal()
+			<-time.After(afterFault)
+			phases.Lock()
+			phase++
+			phases.Unlock()
+		}
+		cancel()
+		clients.Wait()
+		ops := h.check()
+		row.Operations = ops
+		row.Note = fmt.Sprintf("%d of unknown outcome", h.unknown)
+		t.Logf("%d operations on %d instances, %d of unknown outcome", ops, len(h.ops), h.unknown)
+		if ops < 200 {
+			t.Errorf("only %d operations in all", ops)
+		}
+	})
 }
 
 func toAll(c *cluster.Cluster, from *cluster.Member, rest []*cluster.Member, f cluster.Fault) {

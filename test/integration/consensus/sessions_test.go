@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 
 	"github.com/rollcall-io/rollcall/test/faults/figures"
@@ -69,66 +70,68 @@ func (s *session) advance(m *cluster.Member, a cluster.Answer, value int) {
 // TestCluster_LocalReadsWithMinIndexNeverGoBack: sessions wander between nodes while links
 // fail in each way. A node that has not got as far as asked for must say so.
 func TestCluster_LocalReadsWithMinIndexNeverGoBack(t *testing.T) {
-	row := figures.Track(t, "local reads under faulty links")
-	c := cluster.Start(t, 3, nil)
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	sessions := make([]*session, 9)
-	var clients sync.WaitGroup
-	for i := range sessions {
-		s := &session{service: fmt.Sprintf("session-%d", i)}
-		sessions[i] = s
-		clients.Go(func() {
-			tick := time.NewTicker(4 * time.Millisecond)
-			defer tick.Stop()
-			for ctx.Err() == nil && s.written < 9900 {
-				s.write(c.Members()[rand.IntN(3)])
-				for range 2 {
-					s.read(c.Members()[rand.IntN(3)])
+	memnet.Test(t, func(t *testing.T) {
+		row := figures.Track(t, "local reads under faulty links")
+		c := cluster.Start(t, 3, nil)
+		ctx, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		sessions := make([]*session, 9)
+		var clients sync.WaitGroup
+		for i := range sessions {
+			s := &session{service: fmt.Sprintf("session-%d", i)}
+			sessions[i] = s
+			clients.Go(func() {
+				tick := time.NewTicker(4 * time.Millisecond)
+				defer tick.Stop()
+				for ctx.Err() == nil && s.written < 9900 {
+					s.write(c.Members()[rand.IntN(3)])
+					for range 2 {
+						s.read(c.Members()[rand.IntN(3)])
+					}
+					<-tick.C
 				}
-				<-tick.C
-			}
-		})
-	}
-	rounds := 6
-	if cluster.LongForm() {
-		rounds = 100
-	}
-	for round := range rounds {
-		m := c.Members()[rand.IntN(3)]
-		switch round % 3 {
-		case 0:
-			c.Isolate(m, cluster.Fault{Drop: true})
-		case 1:
-			c.Isolate(m, cluster.Fault{Delay: 20 * time.Millisecond, Jitter: 60 * time.Millisecond})
-		default:
-			c.Link(c.Members()[rand.IntN(3)], m, cluster.Fault{Drop: true})
-		}
-		<-time.After(underFault)
-		c.Heal()
-		<-time.After(afterFault)
-		row.Rounds++
-	}
-	cancel()
-	clients.Wait()
-	reads := 0
-	for _, s := range sessions {
-		reads += s.reads
-		row.Wrote(s.sent, s.acked, 0)
-		for _, wrong := range s.wrong {
-			t.Errorf("%s: %s", s.service, wrong)
-		}
-		for _, m := range c.Members() {
-			c.Until(fmt.Sprintf("%s at %d on %s", s.service, s.seen, m.ID), func() bool {
-				before := s.seen
-				s.read(m)
-				return s.seen >= before && len(s.wrong) == 0
 			})
 		}
-	}
-	row.Note = fmt.Sprintf("%d reads", reads)
-	t.Logf("%d reads, %d writes acknowledged of %d", reads, row.Acknowledged, row.Operations)
-	if reads < 5*rounds { // a machine that does much else manages few; none would prove nothing
-		t.Errorf("only %d reads", reads)
-	}
+		rounds := 6
+		if cluster.LongForm() {
+			rounds = 100
+		}
+		for round := range rounds {
+			m := c.Members()[rand.IntN(3)]
+			switch round % 3 {
+			case 0:
+				c.Isolate(m, cluster.Fault{Drop: true})
+			case 1:
+				c.Isolate(m, cluster.Fault{Delay: 20 * time.Millisecond, Jitter: 60 * time.Millisecond})
+			default:
+				c.Link(c.Members()[rand.IntN(3)], m, cluster.Fault{Drop: true})
+			}
+			<-time.After(underFault)
+			c.Heal()
+			<-time.After(afterFault)
+			row.Rounds++
+		}
+		cancel()
+		clients.Wait()
+		reads := 0
+		for _, s := range sessions {
+			reads += s.reads
+			row.Wrote(s.sent, s.acked, 0)
+			for _, wrong := range s.wrong {
+				t.Errorf("%s: %s", s.service, wrong)
+			}
+			for _, m := range c.Members() {
+				c.Until(fmt.Sprintf("%s at %d on %s", s.service, s.seen, m.ID), func() bool {
+					before := s.seen
+					s.read(m)
+					return s.seen >= before && len(s.wrong) == 0
+				})
+			}
+		}
+		row.Note = fmt.Sprintf("%d reads", reads)
+		t.Logf("%d reads, %d writes acknowledged of %d", reads, row.Acknowledged, row.Operations)
+		if reads < 5*rounds { // none would prove nothing
+			t.Errorf("only %d reads", reads)
+		}
+	})
 }

@@ -2,7 +2,9 @@ package members
 
 import (
 	"io"
+	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +13,8 @@ import (
 
 	"github.com/miekg/dns"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -62,7 +66,19 @@ func startWithClients(t *testing.T) (*cluster.Cluster, *clients) {
 }
 
 func (c *clients) rcode() int {
-	reply, err := dns.Exchange(new(dns.Msg).SetQuestion("orders.default_group.public.rollcall.", dns.TypeA), c.dns)
+	socket, err := sockets.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer socket.Close()
+	query, _ := new(dns.Msg).SetQuestion("orders.default_group.public.rollcall.", dns.TypeA).Pack()
+	socket.SetReadDeadline(time.Now().Add(time.Second))
+	socket.WriteToUDPAddrPort(query, netip.MustParseAddrPort(c.dns))
+	packet, reply := make([]byte, dns.MinMsgSize), new(dns.Msg)
+	n, _, err := socket.ReadFrom(packet)
+	if err == nil {
+		err = reply.Unpack(packet[:n])
+	}
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -92,88 +108,98 @@ func (c *clients) awaitRefusal() {
 }
 
 func TestRemovedNode_ServesNobodyUntilItIsBack(t *testing.T) {
-	c, at := startWithClients(t)
-	other := c.Others(at.node)[0]
-	change(t, other, roster.Change{Action: roster.Remove, ID: at.node.ID})
-	awaitNotReady(t, at.node, "was removed")
-	at.awaitRefusal()
+	memnet.Test(t, func(t *testing.T) {
+		c, at := startWithClients(t)
+		other := c.Others(at.node)[0]
+		change(t, other, roster.Change{Action: roster.Remove, ID: at.node.ID})
+		awaitNotReady(t, at.node, "was removed")
+		at.awaitRefusal()
 
-	other.MustRegister("orders", "127.0.0.3", 80, "ephemeral=false", "clusterName=new")
-	change(t, other, roster.Change{Action: roster.Allow, ID: at.node.ID})
-	c.Until("the node serves again", func() bool {
-		n := lists(at.node)
-		if n == 1 {
-			t.Fatal("the node serves the list that it had at its removal")
-		}
-		return n == 2 && at.rcode() == dns.RcodeSuccess
+		other.MustRegister("orders", "127.0.0.3", 80, "ephemeral=false", "clusterName=new")
+		change(t, other, roster.Change{Action: roster.Allow, ID: at.node.ID})
+		c.Until("the node serves again", func() bool {
+			n := lists(at.node)
+			if n == 1 {
+				t.Fatal("the node serves the list that it had at its removal")
+			}
+			return n == 2 && at.rcode() == dns.RcodeSuccess
+		})
 	})
 }
 
 func TestNodeThatTheLeaderDoesNotReach_StopsServing(t *testing.T) {
-	c, at := startWithClients(t)
-	leader := c.Leader()
-	c.Link(leader, at.node, cluster.Fault{Reset: true})
-	c.Link(at.node, leader, cluster.Fault{Reset: true})
-	awaitNotReady(t, at.node, "left behind")
-	at.awaitRefusal()
+	memnet.Test(t, func(t *testing.T) {
+		c, at := startWithClients(t)
+		leader := c.Leader()
+		c.Link(leader, at.node, cluster.Fault{Reset: true})
+		c.Link(at.node, leader, cluster.Fault{Reset: true})
+		awaitNotReady(t, at.node, "left behind")
+		at.awaitRefusal()
 
-	c.Isolate(at.node, cluster.Fault{Reset: true})
-	wait.Throughout(t, 4*time.Second, "silence does not make it serve again", func() bool { return lists(at.node) == -1 })
-	c.Heal()
-	c.Until("the node serves again", at.served)
+		c.Isolate(at.node, cluster.Fault{Reset: true})
+		wait.Throughout(t, 4*time.Second, "silence does not make it serve again", func() bool { return lists(at.node) == -1 })
+		c.Heal()
+		c.Until("the node serves again", at.served)
+	})
 }
 
 func TestNodeWithoutAnyLeader_GoesOnServing(t *testing.T) {
-	c, at := startWithClients(t)
-	for _, m := range c.Others(at.node) {
-		c.Isolate(m, cluster.Fault{Reset: true})
-	}
-	wait.Throughout(t, 6*time.Second, "stale reads and open streams", func() bool {
-		return at.served() && at.watching() && !at.grpc.Gone()
+	memnet.Test(t, func(t *testing.T) {
+		c, at := startWithClients(t)
+		for _, m := range c.Others(at.node) {
+			c.Isolate(m, cluster.Fault{Reset: true})
+		}
+		wait.Throughout(t, 6*time.Second, "stale reads and open streams", func() bool {
+			return at.served() && at.watching() && !at.grpc.Gone()
+		})
 	})
 }
 
 func TestVoterThatIsNotReady_IsNotHealthy(t *testing.T) {
-	c := cluster.StartCalm(t, 3, nil)
-	leader, stopping, other := c.Leader(), c.Followers()[0], c.Followers()[1]
-	if err := stopping.Node.Raft().PrepareStop(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	a, err := leader.Call(http.MethodGet, "/api/v1/members", "")
-	if err != nil || !strings.Contains(a.Body, `"voters":3,"healthy":2`) {
-		t.Errorf("members: %v %s", err, a.Body)
-	}
-	refused(t, leader, roster.Change{Action: roster.Remove, ID: other.ID, DryRun: true}, "unhealthy: "+stopping.ID)
-	plan, err := leader.Node.Raft().Membership().Change(t.Context(), roster.Change{Action: roster.Transfer, DryRun: true})
-	if err != nil || plan.Member.ID != other.ID {
-		t.Errorf("the leadership would go to %q, want %s: %v", plan.Member.ID, other.ID, err)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 3, nil)
+		leader, stopping, other := c.Leader(), c.Followers()[0], c.Followers()[1]
+		if err := stopping.Node.Raft().PrepareStop(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		a, err := leader.Call(http.MethodGet, "/api/v1/members", "")
+		if err != nil || !strings.Contains(a.Body, `"voters":3,"healthy":2`) {
+			t.Errorf("members: %v %s", err, a.Body)
+		}
+		refused(t, leader, roster.Change{Action: roster.Remove, ID: other.ID, DryRun: true}, "unhealthy: "+stopping.ID)
+		plan, err := leader.Node.Raft().Membership().Change(t.Context(), roster.Change{Action: roster.Transfer, DryRun: true})
+		if err != nil || plan.Member.ID != other.ID {
+			t.Errorf("the leadership would go to %q, want %s: %v", plan.Member.ID, other.ID, err)
+		}
+	})
 }
 
 func TestNodeThatCannotJoin_NamesTheCauseAndTheFlag(t *testing.T) {
-	secret := filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(secret, []byte("not the secret of the others"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	mistake := func(*server.Options) {}
-	_, n1, n2, n3 := startThree(t, func(o *server.Options) { mistake(o) })
+	memnet.Test(t, func(t *testing.T) {
+		secret := filepath.Join(t.TempDir(), "secret")
+		if err := os.WriteFile(secret, []byte("not the secret of the others"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		mistake := func(*server.Options) {}
+		_, n1, n2, n3 := startThree(t, func(o *server.Options) { mistake(o) })
 
-	mistake = func(o *server.Options) { o.ClusterSecretFile = secret }
-	n3.Stop()
-	n3.Start()
-	awaitNotReady(t, n3, "cluster secret", "--cluster-secret-file")
-	n3.Stop()
-	n3.Wipe()
-	n3.Start()
-	awaitNotReady(t, n3, "no cluster yet", "--cluster-secret-file")
+		mistake = func(o *server.Options) { o.ClusterSecretFile = secret }
+		n3.Stop()
+		n3.Start()
+		awaitNotReady(t, n3, "cluster secret", "--cluster-secret-file")
+		n3.Stop()
+		n3.Wipe()
+		n3.Start()
+		awaitNotReady(t, n3, "no cluster yet", "--cluster-secret-file")
 
-	mistake = func(o *server.Options) { o.BootstrapExpect, o.Join = 1, o.Join[:2] }
-	for _, m := range []*cluster.Member{n1, n2, n3} {
-		m.Stop()
-		m.Wipe()
-	}
-	n1.Start()
-	awaitNotReady(t, n1, "no response from "+n2.Peer, "--join")
-	n2.Start()
-	awaitNotReady(t, n1, "2 empty nodes reached, but --bootstrap-expect is 1")
+		mistake = func(o *server.Options) { o.BootstrapExpect, o.Join = 1, o.Join[:2] }
+		for _, m := range []*cluster.Member{n1, n2, n3} {
+			m.Stop()
+			m.Wipe()
+		}
+		n1.Start()
+		awaitNotReady(t, n1, "no response from "+n2.Peer, "--join")
+		n2.Start()
+		awaitNotReady(t, n1, "2 empty nodes reached, but --bootstrap-expect is 1")
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/server/offline"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -77,87 +78,97 @@ func awaitRejoin(t *testing.T, c *cluster.Cluster, m *cluster.Member) {
 }
 
 func TestEmptiedFirstNode_Rejoins(t *testing.T) {
-	c, n1, n2, n3 := startGrown(t)
-	n1.Stop()
-	n1.Wipe()
-	n1.Start()
-	awaitRejoin(t, c, n1)
-	settled(t, threeVoters, n1, n2, n3)
+	memnet.Test(t, func(t *testing.T) {
+		c, n1, n2, n3 := startGrown(t)
+		n1.Stop()
+		n1.Wipe()
+		n1.Start()
+		awaitRejoin(t, c, n1)
+		settled(t, threeVoters, n1, n2, n3)
 
-	a, err := n2.Call(http.MethodGet, "/api/v1/diagnostics", "")
-	if err != nil || strings.Count(a.Body, `"foundsAlone":true`) != 1 {
-		t.Errorf("the diagnostics must name n1 alone as a node that would found a cluster: %v %s", err, a.Body)
-	}
+		a, err := n2.Call(http.MethodGet, "/api/v1/diagnostics", "")
+		if err != nil || strings.Count(a.Body, `"foundsAlone":true`) != 1 {
+			t.Errorf("the diagnostics must name n1 alone as a node that would found a cluster: %v %s", err, a.Body)
+		}
+	})
 }
 
 func TestEmptiedFirstNode_WaitsForMembersWithoutALeader(t *testing.T) {
-	c, n1, n2, _ := startGrown(t)
-	n1.Stop()
-	n2.Stop()
-	n1.Wipe()
-	n1.Start()
-	wait.Throughout(t, beyondFoundingWait, "n1 serves nothing", func() bool { return lists(n1) == -1 })
-	awaitNotReady(t, n1, "existing cluster")
-	n2.Start()
-	awaitRejoin(t, c, n1)
+	memnet.Test(t, func(t *testing.T) {
+		c, n1, n2, _ := startGrown(t)
+		n1.Stop()
+		n2.Stop()
+		n1.Wipe()
+		n1.Start()
+		wait.Throughout(t, beyondFoundingWait, "n1 serves nothing", func() bool { return lists(n1) == -1 })
+		awaitNotReady(t, n1, "existing cluster")
+		n2.Start()
+		awaitRejoin(t, c, n1)
+	})
 }
 
 func TestSecondCluster_StopsWhenItMeetsTheFirst(t *testing.T) {
-	c, n1, n2, n3 := startGrown(t)
-	n1.Stop()
-	n1.Wipe()
-	c.Isolate(n1, cluster.Fault{Reset: true})
-	n1.Start()
-	c.Until("a second cluster", func() bool { return lists(n1) == 0 && n1.Node.Raft().Status().ClusterID != "" })
+	memnet.Test(t, func(t *testing.T) {
+		c, n1, n2, n3 := startGrown(t)
+		n1.Stop()
+		n1.Wipe()
+		c.Isolate(n1, cluster.Fault{Reset: true})
+		n1.Start()
+		c.Until("a second cluster", func() bool { return lists(n1) == 0 && n1.Node.Raft().Status().ClusterID != "" })
 
-	c.Heal()
-	awaitNotReady(t, n1, "second cluster", n2.Node.State().ClusterID(), "empty its data directory")
-	c.Isolate(n1, cluster.Fault{Reset: true})
-	n1.Stop()
-	n1.Start()
-	c.Until("n1 leads its own cluster", func() bool { _, _, self := n1.Node.Raft().Leader(); return self })
-	wait.Throughout(t, time.Second, "only the first cluster serves", func() bool {
-		return lists(n1) == -1 && lists(n2) == 1 && lists(n3) == 1
+		c.Heal()
+		awaitNotReady(t, n1, "second cluster", n2.Node.State().ClusterID(), "empty its data directory")
+		c.Isolate(n1, cluster.Fault{Reset: true})
+		n1.Stop()
+		n1.Start()
+		c.Until("n1 leads its own cluster", func() bool { _, _, self := n1.Node.Raft().Leader(); return self })
+		wait.Throughout(t, time.Second, "only the first cluster serves", func() bool {
+			return lists(n1) == -1 && lists(n2) == 1 && lists(n3) == 1
+		})
+
+		c.Heal()
+		n1.Stop()
+		n1.Wipe()
+		n1.Start()
+		awaitRejoin(t, c, n1)
 	})
-
-	c.Heal()
-	n1.Stop()
-	n1.Wipe()
-	n1.Start()
-	awaitRejoin(t, c, n1)
 }
 
 func TestRecoveredCluster_IsNotStoppedByAFormerMember(t *testing.T) {
-	c, n1, n2, n3 := startGrown(t)
-	c.Stop()
-	if _, err := offline.Recover(n1.Dir, false); err != nil {
-		t.Fatal(err)
-	}
-	n1.Start()
-	n2.Wipe()
-	n2.Start()
-	awaitRejoin(t, c, n2)
-	n3.Start() // with its old data: it dials both, and wants n2 as it was before
-	awaitNotReady(t, n3, "was replaced", "empty its data directory")
-	wait.Throughout(t, 3*time.Second, "the recovered cluster serves", func() bool { return lists(n1) == 1 && lists(n2) == 1 })
+	memnet.Test(t, func(t *testing.T) {
+		c, n1, n2, n3 := startGrown(t)
+		c.Stop()
+		if _, err := offline.Recover(n1.Dir, false); err != nil {
+			t.Fatal(err)
+		}
+		n1.Start()
+		n2.Wipe()
+		n2.Start()
+		awaitRejoin(t, c, n2)
+		n3.Start() // with its old data: it dials both, and wants n2 as it was before
+		awaitNotReady(t, n3, "was replaced", "empty its data directory")
+		wait.Throughout(t, 3*time.Second, "the recovered cluster serves", func() bool { return lists(n1) == 1 && lists(n2) == 1 })
+	})
 }
 
 func TestAllNodesEmptiedInTurn_FoundANewCluster(t *testing.T) {
-	c, n1, n2, n3 := startThree(t, nil)
-	old := n1.Node.State().ClusterID()
-	n1.Stop()
-	n2.Stop()
-	n1.Wipe()
-	n1.Start()
-	awaitNotReady(t, n1, "existing cluster")
-	wait.Throughout(t, 1500*time.Millisecond, "n1 waits while n3 dials it", func() bool { return lists(n1) == -1 })
-	n3.Stop()
-	for _, m := range []*cluster.Member{n2, n3} {
-		m.Wipe()
-		m.Start()
-	}
-	c.WaitReady()
-	if n1.Node.State().ClusterID() == old {
-		t.Error("the new cluster has the old id")
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c, n1, n2, n3 := startThree(t, nil)
+		old := n1.Node.State().ClusterID()
+		n1.Stop()
+		n2.Stop()
+		n1.Wipe()
+		n1.Start()
+		awaitNotReady(t, n1, "existing cluster")
+		wait.Throughout(t, 1500*time.Millisecond, "n1 waits while n3 dials it", func() bool { return lists(n1) == -1 })
+		n3.Stop()
+		for _, m := range []*cluster.Member{n2, n3} {
+			m.Wipe()
+			m.Start()
+		}
+		c.WaitReady()
+		if n1.Node.State().ClusterID() == old {
+			t.Error("the new cluster has the old id")
+		}
+	})
 }

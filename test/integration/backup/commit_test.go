@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -62,86 +63,94 @@ func (r *rig) largeBackup() []byte {
 // Each step loses its response and its leader. The member that stops takes a snapshot of the
 // half-staged backup and goes on from it.
 func TestRestore_SurvivesALeaderChangeAtEveryStep(t *testing.T) {
-	r := start(t, 3, nil)
-	file := r.largeBackup()
-	via, steps := r.Followers()[0], 0
-	var previous command.Command
-	err := r.restoreVia(via, disturbed{around: func(cmd command.Command, propose func() (command.Result, error)) (command.Result, error) {
-		result, err := propose()
-		if err != nil || cmd == previous {
-			return result, err
+	memnet.Test(t, func(t *testing.T) {
+		r := start(t, 3, nil)
+		file := r.largeBackup()
+		via, steps := r.Followers()[0], 0
+		var previous command.Command
+		err := r.restoreVia(via, disturbed{around: func(cmd command.Command, propose func() (command.Result, error)) (command.Result, error) {
+			result, err := propose()
+			if err != nil || cmd == previous {
+				return result, err
+			}
+			previous, steps = cmd, steps+1
+			if _, switched := cmd.(command.RestoreSwitch); switched {
+				r.add("later", "10.0.0.3")
+			}
+			victim := r.Leader()
+			if victim == via {
+				victim = r.Others(via)[0]
+			}
+			victim.Stop()
+			victim.Start()
+			r.WaitReady()
+			return command.Result{}, registry.ErrUncertain
+		}}, file)
+		if err != nil || steps < 3 {
+			t.Fatalf("%v after %d steps", err, steps)
 		}
-		previous, steps = cmd, steps+1
-		if _, switched := cmd.(command.RestoreSwitch); switched {
-			r.add("later", "10.0.0.3")
-		}
-		victim := r.Leader()
-		if victim == via {
-			victim = r.Others(via)[0]
-		}
-		victim.Stop()
-		victim.Start()
-		r.WaitReady()
-		return command.Result{}, registry.ErrUncertain
-	}}, file)
-	if err != nil || steps < 3 {
-		t.Fatalf("%v after %d steps", err, steps)
-	}
-	r.holds(r.save(via))
-	r.lists(via, "orders", 1)
-	r.lists(via, "later", 1)
+		r.holds(r.save(via))
+		r.lists(via, "orders", 1)
+		r.lists(via, "later", 1)
+	})
 }
 
 func TestRestore_AbandonedBeforeTheSwitchChangesNothing(t *testing.T) {
-	r := start(t, 3, nil)
-	file := r.largeBackup()
-	via, before := r.Leader(), r.save(r.Leader())
-	err := r.restoreVia(via, disturbed{around: func(cmd command.Command, propose func() (command.Result, error)) (command.Result, error) {
-		if _, is := cmd.(command.RestoreSwitch); is {
-			return command.Result{}, registry.ErrShuttingDown
+	memnet.Test(t, func(t *testing.T) {
+		r := start(t, 3, nil)
+		file := r.largeBackup()
+		via, before := r.Leader(), r.save(r.Leader())
+		err := r.restoreVia(via, disturbed{around: func(cmd command.Command, propose func() (command.Result, error)) (command.Result, error) {
+			if _, is := cmd.(command.RestoreSwitch); is {
+				return command.Result{}, registry.ErrShuttingDown
+			}
+			return propose()
+		}}, file)
+		if err == nil {
+			t.Fatal("the restore succeeded without its switch")
 		}
-		return propose()
-	}}, file)
-	if err == nil {
-		t.Fatal("the restore succeeded without its switch")
-	}
-	via.Stop()
-	via.Wipe()
-	via.Start()
-	r.holds(before)
-	r.restore(via, file) // takes the place of the staged one at once
-	r.holds(file)
+		via.Stop()
+		via.Wipe()
+		via.Start()
+		r.holds(before)
+		r.restore(via, file) // takes the place of the staged one at once
+		r.holds(file)
+	})
 }
 
 func TestRestore_EveryIndexShownOrAcceptedHasTheOffset(t *testing.T) {
-	r := start(t, 3, nil)
-	r.add("orders", "10.0.0.1")
-	via, other := r.Followers()[0], r.Followers()[1]
-	var result apiv1.RestoreResult
-	if err := json.Unmarshal(r.expect(200, via, "POST", "/backup/restore", r.save(via)), &result); err != nil || result.Index < 1e9 {
-		t.Fatalf("%+v, %v", result, err)
-	}
-	answer := must(via.Register("orders", "10.0.0.2", 80))
-	written := must(strconv.ParseUint(answer.Header.Get("X-Rollcall-Index"), 10, 64))
-	if written <= result.Index || written > result.Index+100 {
-		t.Errorf("a write after the restore at %d has index %d", result.Index, written)
-	}
-	if listed := r.expect(200, other, "GET", fmt.Sprint("/instances?service=orders&minIndex=", written), nil); !bytes.Contains(listed, []byte("10.0.0.2")) {
-		t.Errorf("a read at that index: %s", listed)
-	}
-	if events := r.expect(200, other, "GET", fmt.Sprint("/watch?service=orders&wait=1s&index=", result.Index), nil); !bytes.Contains(events, []byte("10.0.0.2")) ||
-		bytes.Contains(events, []byte("10.0.0.1")) {
-		t.Errorf("a watch from the index of the restore: %s", events)
-	}
-	if s := other.Node.Raft().Status(); s.Applied < written || s.CommitIndex < written || s.LastIndex < written || s.LastIndex > written+100 {
-		t.Errorf("status after index %d: %+v", written, s)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		r := start(t, 3, nil)
+		r.add("orders", "10.0.0.1")
+		via, other := r.Followers()[0], r.Followers()[1]
+		var result apiv1.RestoreResult
+		if err := json.Unmarshal(r.expect(200, via, "POST", "/backup/restore", r.save(via)), &result); err != nil || result.Index < 1e9 {
+			t.Fatalf("%+v, %v", result, err)
+		}
+		answer := must(via.Register("orders", "10.0.0.2", 80))
+		written := must(strconv.ParseUint(answer.Header.Get("X-Rollcall-Index"), 10, 64))
+		if written <= result.Index || written > result.Index+100 {
+			t.Errorf("a write after the restore at %d has index %d", result.Index, written)
+		}
+		if listed := r.expect(200, other, "GET", fmt.Sprint("/instances?service=orders&minIndex=", written), nil); !bytes.Contains(listed, []byte("10.0.0.2")) {
+			t.Errorf("a read at that index: %s", listed)
+		}
+		if events := r.expect(200, other, "GET", fmt.Sprint("/watch?service=orders&wait=1s&index=", result.Index), nil); !bytes.Contains(events, []byte("10.0.0.2")) ||
+			bytes.Contains(events, []byte("10.0.0.1")) {
+			t.Errorf("a watch from the index of the restore: %s", events)
+		}
+		if s := other.Node.Raft().Status(); s.Applied < written || s.CommitIndex < written || s.LastIndex < written || s.LastIndex > written+100 {
+			t.Errorf("status after index %d: %+v", written, s)
+		}
+	})
 }
 
 func TestRestore_ListsWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
 	for _, level := range []uint32{command.LevelRestore - 1, fsm.Level} {
 		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			accountsAfterRestore(t, startAt(t, level, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard }))
+			memnet.Test(t, func(t *testing.T) {
+				accountsAfterRestore(t, startAt(t, level, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard }))
+			})
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
@@ -32,7 +33,9 @@ func start(t *testing.T, nodes int, tweak func(*server.Options)) *rig {
 func onEachLogStore(t *testing.T, test func(*testing.T, *rig)) {
 	for _, store := range []string{"wal", "bolt"} {
 		t.Run(store, func(t *testing.T) {
-			test(t, startAt(t, command.LevelRestore-1, 3, func(o *server.Options) { o.LogStore, o.TrailingLogs = store, 64 }))
+			memnet.Test(t, func(t *testing.T) {
+				test(t, startAt(t, command.LevelRestore-1, 3, func(o *server.Options) { o.LogStore, o.TrailingLogs = store, 64 }))
+			})
 		})
 	}
 }

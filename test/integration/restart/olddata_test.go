@@ -6,6 +6,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -15,32 +16,34 @@ import (
 // snapshot format 1) and ended by kill -9. Its snapshot holds the namespace dev and the service
 // orders with 10.0.0.1 to 10.0.0.5; the log behind it removes the first and adds 10.0.0.6.
 func TestDataDirectory_FromBeforeSessionsOpensAndTakesThem(t *testing.T) {
-	archive, err := zip.OpenReader("testdata/data-3717d51.zip")
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := t.TempDir()
-	if err := errors.Join(os.CopyFS(dir, archive), archive.Close()); err != nil {
-		t.Fatal(err)
-	}
-	c := cluster.Start(t, 1, func(o *server.Options) { o.DataDir = dir })
-	m := c.Leader()
-	check := func(when string) {
-		t.Helper()
-		hosts, err := m.List("orders")
-		if err != nil || len(hosts) != 5 || hosts[0].IP != "10.0.0.2" || hosts[4].IP != "10.0.0.6" {
-			t.Errorf("%s: hosts %v, %v", when, hosts, err)
+	memnet.Test(t, func(t *testing.T) {
+		archive, err := zip.OpenReader("testdata/data-3717d51.zip")
+		if err != nil {
+			t.Fatal(err)
 		}
-		if got := m.Node.State().Namespaces(); len(got) != 1 || got[0].Name != "Development" {
-			t.Errorf("%s: namespaces %v", when, got)
+		dir := t.TempDir()
+		if err := errors.Join(os.CopyFS(dir, archive), archive.Close()); err != nil {
+			t.Fatal(err)
 		}
-	}
-	check("as it was written")
-	fleet := grpcclient.StartFleet(t, "stock", 1, m.Node.GRPC().Addr().String())
-	c.Until("a gRPC client has published", func() bool { return fleet.Published() == 1 })
-	fleet.Kill()
-	m.Stop()
-	m.Start()
-	c.WaitReady()
-	check("after new entries and a restart")
+		c := cluster.Start(t, 1, func(o *server.Options) { o.DataDir = dir })
+		m := c.Leader()
+		check := func(when string) {
+			t.Helper()
+			hosts, err := m.List("orders")
+			if err != nil || len(hosts) != 5 || hosts[0].IP != "10.0.0.2" || hosts[4].IP != "10.0.0.6" {
+				t.Errorf("%s: hosts %v, %v", when, hosts, err)
+			}
+			if got := m.Node.State().Namespaces(); len(got) != 1 || got[0].Name != "Development" {
+				t.Errorf("%s: namespaces %v", when, got)
+			}
+		}
+		check("as it was written")
+		fleet := grpcclient.StartFleet(t, "stock", 1, m.Node.GRPC().Addr().String())
+		c.Until("a gRPC client has published", func() bool { return fleet.Published() == 1 })
+		fleet.Kill()
+		m.Stop()
+		m.Start()
+		c.WaitReady()
+		check("after new entries and a restart")
+	})
 }

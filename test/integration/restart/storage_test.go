@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/longform"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -37,40 +38,43 @@ func size(t *testing.T, m *cluster.Member) (total int64) {
 // time grew without end (hashicorp/consul #866, #21875, #5181, #157, #1069;
 // ArcadeData/arcadedb #5345).
 func TestLogOfChanges_DoesNotGrowForEver(t *testing.T) {
-	const round, rounds = 600, 5
-	c := cluster.StartCalm(t, 3, func(o *server.Options) {
-		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 100, 100*time.Millisecond, 50
-	})
-	padding := strings.Replace(cluster.Lasting, "%7B", "%7B%22k%22%3A%22"+strings.Repeat("v", 2000)+"%22%2C", 1)
-	largest := make([]int64, rounds)
-	for r := range rounds {
-		c.Fill(t, "svc", 0, round/2, padding, fmt.Sprintf("weight=%d", r+1))
-		c.Fill(t, "svc", 0, round/2, padding, fmt.Sprintf("weight=%d", 100+r))
+	memnet.Test(t, func(t *testing.T) {
+		const round, rounds = 600, 5
+		c := cluster.Start(t, 3, func(o *server.Options) {
+			o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 100, 100*time.Millisecond, 50
+		})
+		padding := strings.Replace(cluster.Lasting, "%7B", "%7B%22k%22%3A%22"+strings.Repeat("v", 2000)+"%22%2C", 1)
+		largest := make([]int64, rounds)
+		for r := range rounds {
+			c.Fill(t, "svc", 0, round/2, padding, fmt.Sprintf("weight=%d", r+1))
+			c.Fill(t, "svc", 0, round/2, padding, fmt.Sprintf("weight=%d", 100+r))
+			for _, m := range c.Members() {
+				c.Until("a snapshot of what was written on "+m.ID, func() bool {
+					s := m.Node.Raft().Status()
+					return s.SnapshotIndex > 0 && s.LastIndex-s.SnapshotIndex < 300
+				})
+				largest[r] = max(largest[r], size(t, m))
+			}
+		}
+		t.Logf("largest directory after each %d changes of %d bytes: %v", round, len(padding), largest)
+		if first, last := largest[1], largest[rounds-1]; last > 2*first {
+			t.Errorf("a directory grew from %d to %d bytes", first, last)
+		}
 		for _, m := range c.Members() {
-			c.Until("a snapshot of what was written on "+m.ID, func() bool {
-				s := m.Node.Raft().Status()
-				return s.SnapshotIndex > 0 && s.LastIndex-s.SnapshotIndex < 300
-			})
-			largest[r] = max(largest[r], size(t, m))
+			m.Stop()
+			m.Start()
+			c.WaitReady()
+			if n := m.Healthy("svc"); n != round/2 {
+				t.Errorf("%s lists %d of %d after its start", m.ID, n, round/2)
+			}
 		}
-	}
-	t.Logf("largest directory after each %d changes of %d bytes: %v", round, len(padding), largest)
-	if first, last := largest[1], largest[rounds-1]; last > 2*first {
-		t.Errorf("a directory grew from %d to %d bytes", first, last)
-	}
-	for _, m := range c.Members() {
-		m.Stop()
-		m.Start()
-		c.WaitReady()
-		if n := m.Healthy("svc"); n != round/2 {
-			t.Errorf("%s lists %d of %d after its start", m.ID, n, round/2)
-		}
-	}
+	})
 }
 
 // TestShutdown_EndsWhateverGoesOn: a stop in a snapshot, while catching up or without a
 // leader never ended, and the supervisor killed the process (hashicorp/raft #268, #312).
-// Stop has ten seconds here, and the next start must be clean.
+// Stop has ten seconds here, and the next start must be clean. It runs in real time: in virtual
+// time a snapshot takes none, so no stop would meet one.
 func TestShutdown_EndsWhateverGoesOn(t *testing.T) {
 	instances := longform.Either(250, 800)
 	c := cluster.Start(t, 3, func(o *server.Options) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +12,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
@@ -51,51 +52,55 @@ func publish(t *testing.T, c *simclient.Client, service string, instances ...sim
 // A node that reached no peer kept its clients, and the majority removed their instances. And the
 // sessions that clients left behind brought their instances back when they died.
 func TestPartition_PublishersMoveToTheMajorityUnseen(t *testing.T) {
-	const size = 50
-	row := figures.Track(t, "gRPC clients of a node that is cut off")
-	c := cluster.Start(t, 3, longTTL)
-	all := c.Members()
-	fleet := grpcclient.StartFleet(t, "orders", size, address(all[0]), address(all[1]), address(all[2]))
-	whole := slices.Repeat([]string{"10.0.0.1"}, size)
-	everywhere(c, "orders", whole...)
-	c.Isolate(all[0], cluster.Fault{Drop: true})
-	row.Rounds, row.FalseEvictions = 1, 0
-	wait.Within(t, 2*wait.Patience, "all clients on the majority, with one session each", func() bool {
-		row.FalseEvictions += size - len(shown(all[1], "orders"))
-		return fleet.At(1)+fleet.At(2) == size && all[1].Node.State().SessionCount() == size
+	memnet.Test(t, func(t *testing.T) {
+		const size = 50
+		row := figures.Track(t, "gRPC clients of a node that is cut off")
+		c := cluster.Start(t, 3, longTTL)
+		all := c.Members()
+		fleet := grpcclient.StartFleet(t, "orders", size, address(all[0]), address(all[1]), address(all[2]))
+		whole := slices.Repeat([]string{"10.0.0.1"}, size)
+		everywhere(c, "orders", whole...)
+		c.Isolate(all[0], cluster.Fault{Drop: true})
+		row.Rounds, row.FalseEvictions = 1, 0
+		wait.Within(t, 2*wait.Patience, "all clients on the majority, with one session each", func() bool {
+			row.FalseEvictions += size - len(shown(all[1], "orders"))
+			return fleet.At(1)+fleet.At(2) == size && all[1].Node.State().SessionCount() == size
+		})
+		if row.FalseEvictions > 0 {
+			t.Errorf("the majority lacked instances %d times", row.FalseEvictions)
+		}
+		c.Heal()
+		everywhere(c, "orders", whole...)
+		row.Wrote(int(fleet.Calls.Load()), int(fleet.Acknowledged.Load()), 0)
+		fleet.Kill()
+		everywhere(c, "orders")
+		row.Immortals = 0
 	})
-	if row.FalseEvictions > 0 {
-		t.Errorf("the majority lacked instances %d times", row.FalseEvictions)
-	}
-	c.Heal()
-	everywhere(c, "orders", whole...)
-	row.Wrote(int(fleet.Calls.Load()), int(fleet.Acknowledged.Load()), 0)
-	fleet.Kill()
-	everywhere(c, "orders")
-	row.Immortals = 0
 }
 
 // A half-open connection kept its instances healthy for hours (alibaba/nacos #13261, #12095).
 func TestClientLosesPower_ItsInstanceLeavesWithAPush(t *testing.T) {
-	row := figures.Track(t, "gRPC client loses power")
-	c := cluster.StartCalm(t, 3, longTTL)
-	addr, unplug := cable(t, address(c.Members()[0]))
-	publish(t, connect(t, addr, nil), "orders", simclient.Instance{IP: "10.0.0.1"})
-	everywhere(c, "orders", "10.0.0.1")
-	subscriber := dial(t, c.Members()[1])
-	subscriber.Subscribe("orders", "")
-	unplug()
-	took := wait.Within(t, 2*wait.Patience, "the removal", func() bool { return len(shown(c.Members()[1], "orders")) == 0 })
-	subscriber.Told("orders")
-	everywhere(c, "orders")
-	row.Rounds, row.Immortals, row.Note = 1, 0, fmt.Sprintf("gone after %.1f s", took.Seconds())
+	memnet.Test(t, func(t *testing.T) {
+		row := figures.Track(t, "gRPC client loses power")
+		c := cluster.Start(t, 3, longTTL)
+		addr, unplug := cable(t, address(c.Members()[0]))
+		publish(t, connect(t, addr, nil), "orders", simclient.Instance{IP: "10.0.0.1"})
+		everywhere(c, "orders", "10.0.0.1")
+		subscriber := dial(t, c.Members()[1])
+		subscriber.Subscribe("orders", "")
+		unplug()
+		took := wait.Within(t, 2*wait.Patience, "the removal", func() bool { return len(shown(c.Members()[1], "orders")) == 0 })
+		subscriber.Told("orders")
+		everywhere(c, "orders")
+		row.Rounds, row.Immortals, row.Note = 1, 0, fmt.Sprintf("gone after %.1f s", took.Seconds())
+	})
 }
 
 // cable carries one connection to target. After unplug it drops what the client sends and
 // closes nothing.
 func cable(t *testing.T, target string) (addr string, unplug func()) {
-	l, errListen := net.Listen("tcp", "127.0.0.1:0")
-	far, errDial := net.Dial("tcp", target)
+	l, errListen := sockets.Listen("tcp", "127.0.0.1:0")
+	far, errDial := sockets.Dial(t.Context(), "tcp", target)
 	if err := errors.Join(errListen, errDial); err != nil {
 		t.Fatal(err)
 	}
@@ -156,19 +161,21 @@ func TestLargeService_ReachesEverySubscriber(t *testing.T) {
 
 // Go and Python clients drop a list whose lastRefTime is not above the one that they have.
 func TestClockSetBack_PushesStillMoveForward(t *testing.T) {
-	var back atomic.Int64
-	c := cluster.Start(t, 1, func(o *server.Options) {
-		o.WallClock = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
-	})
-	subscriber, publisher := dial(t, c.Leader()), connect(t, address(c.Leader()), nil)
-	last := subscriber.Subscribe("orders", "")["lastRefTime"].(float64)
-	for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
-		publish(t, publisher, "orders", simclient.Instance{IP: ip})
-		stamp := subscriber.Told("orders", ip)["lastRefTime"].(float64)
-		if stamp <= last {
-			t.Errorf("lastRefTime %.0f after %.0f", stamp, last)
+	memnet.Test(t, func(t *testing.T) {
+		var back atomic.Int64
+		c := cluster.Start(t, 1, func(o *server.Options) {
+			o.WallClock = func() time.Time { return time.Now().Add(-time.Duration(back.Load())) }
+		})
+		subscriber, publisher := dial(t, c.Leader()), connect(t, address(c.Leader()), nil)
+		last := subscriber.Subscribe("orders", "")["lastRefTime"].(float64)
+		for _, ip := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
+			publish(t, publisher, "orders", simclient.Instance{IP: ip})
+			stamp := subscriber.Told("orders", ip)["lastRefTime"].(float64)
+			if stamp <= last {
+				t.Errorf("lastRefTime %.0f after %.0f", stamp, last)
+			}
+			last = stamp
+			back.Add(int64(time.Hour))
 		}
-		last = stamp
-		back.Add(int64(time.Hour))
-	}
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -37,11 +38,18 @@ type history struct {
 	began       time.Time
 	acked, read atomic.Int64
 
-	mu  sync.Mutex
-	ops []porcupine.Operation
+	mu   sync.Mutex
+	ops  []porcupine.Operation
+	last int64 // result of now
 }
 
-func (h *history) now() int64 { return int64(time.Since(h.began)) }
+// now grows with each call, so that events at one instant of virtual time keep their order.
+func (h *history) now() int64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.last = max(h.last+1, int64(time.Since(h.began)))
+	return h.last
+}
 
 func (h *history) add(op porcupine.Operation) {
 	h.mu.Lock()
@@ -94,44 +102,46 @@ func repeat(stop, ended <-chan struct{}, do func(n int)) {
 }
 
 func TestHistories_OfPublishesAreLinearizableAcrossElections(t *testing.T) {
-	row := figures.Track(t, "histories of gRPC publishes")
-	c := cluster.Start(t, 3, longTTL)
-	ctx, stop := context.WithCancel(t.Context())
-	var clients sync.WaitGroup
-	defer func() { stop(); clients.Wait() }()
-	rounds := 3
-	if cluster.LongForm() {
-		rounds = 40
-	}
-	var histories []*history
-	for ; row.Rounds < rounds; row.Rounds++ {
-		round, end := context.WithCancel(ctx)
-		for _, m := range c.Members() {
-			h, conn := &history{service: fmt.Sprint("svc-", len(histories)), began: time.Now()}, connect(t, address(m), nil)
-			histories = append(histories, h)
-			clients.Go(func() { repeat(round.Done(), conn.Done(), func(n int) { h.write(ctx, conn, n) }) })
-			clients.Go(func() { repeat(round.Done(), nil, func(n int) { h.readAt(c.Members()[n%3]) }) })
+	memnet.Test(t, func(t *testing.T) {
+		row := figures.Track(t, "histories of gRPC publishes")
+		c := cluster.Start(t, 3, longTTL)
+		ctx, stop := context.WithCancel(t.Context())
+		var clients sync.WaitGroup
+		defer func() { stop(); clients.Wait() }()
+		rounds := 3
+		if cluster.LongForm() {
+			rounds = 40
 		}
-		progress(c, histories)
-		leader := c.Leader()
-		c.Isolate(leader, cluster.Fault{Drop: row.Rounds%2 == 0, Reset: row.Rounds%2 == 1})
-		c.AwaitOther(leader)
-		c.Heal()
-		c.Agreed()
-		progress(c, histories)
-		end()
-	}
-	stop()
-	clients.Wait()
-	for _, h := range histories {
-		if porcupine.CheckOperationsTimeout(register, h.ops, wait.Patience) != porcupine.Ok {
-			t.Errorf("%s is not linearizable: %+v", h.service, h.ops)
+		var histories []*history
+		for ; row.Rounds < rounds; row.Rounds++ {
+			round, end := context.WithCancel(ctx)
+			for _, m := range c.Members() {
+				h, conn := &history{service: fmt.Sprint("svc-", len(histories)), began: time.Now()}, connect(t, address(m), nil)
+				histories = append(histories, h)
+				clients.Go(func() { repeat(round.Done(), conn.Done(), func(n int) { h.write(ctx, conn, n) }) })
+				clients.Go(func() { repeat(round.Done(), nil, func(n int) { h.readAt(c.Members()[n%3]) }) })
+			}
+			progress(c, histories)
+			leader := c.Leader()
+			c.Isolate(leader, cluster.Fault{Drop: row.Rounds%2 == 0, Reset: row.Rounds%2 == 1})
+			c.AwaitOther(leader)
+			c.Heal()
+			c.Agreed()
+			progress(c, histories)
+			end()
 		}
-		row.Wrote(len(h.ops), int(h.acked.Load()), 0)
-	}
-	if row.Acknowledged == 0 {
-		t.Error("no publish was acknowledged")
-	}
+		stop()
+		clients.Wait()
+		for _, h := range histories {
+			if porcupine.CheckOperationsTimeout(register, h.ops, wait.Patience) != porcupine.Ok {
+				t.Errorf("%s is not linearizable: %+v", h.service, h.ops)
+			}
+			row.Wrote(len(h.ops), int(h.acked.Load()), 0)
+		}
+		if row.Acknowledged == 0 {
+			t.Error("no publish was acknowledged")
+		}
+	})
 }
 
 // progress waits for ten more reads in each history of the present round.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -70,40 +71,42 @@ func (h hooked) shows(want string) {
 }
 
 func TestHook_ThatSendsAnInstanceBackFreezesNothing(t *testing.T) {
-	c := cluster.StartCalm(t, 1, longTTL)
-	node := c.Leader()
-	c.Until("the feature level", func() bool { return node.Node.State().FeatureLevel() == fsm.Level })
-	for i, route := range [][2]string{
-		{"PUT", "/nacos/v1/ns/instance"}, {"PATCH", "/nacos/v1/ns/instance"}, {"PUT", "/nacos/v2/ns/instance"},
-		{"PUT", "/nacos/v3/admin/ns/instance"}, {"PUT", "/nacos/v3/admin/ns/instance/partial"},
-	} {
-		h := hooked{t, node, fmt.Sprint("orders", i)}
-		h.register(1, `{"rev":"1","dropped":"x"}`)
-		h.sendBack(route[0], route[1], false)
-		h.register(2, `{"rev":"2"}`)
-		h.shows("{2 false map[rev:2]}")
-		h.sendBack(route[0], route[1], true)
-		h.register(3, `{"rev":"3"}`)
-		h.shows("{3 true map[rev:3]}")
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 1, longTTL)
+		node := c.Leader()
+		c.Until("the feature level", func() bool { return node.Node.State().FeatureLevel() == fsm.Level })
+		for i, route := range [][2]string{
+			{"PUT", "/nacos/v1/ns/instance"}, {"PATCH", "/nacos/v1/ns/instance"}, {"PUT", "/nacos/v2/ns/instance"},
+			{"PUT", "/nacos/v3/admin/ns/instance"}, {"PUT", "/nacos/v3/admin/ns/instance/partial"},
+		} {
+			h := hooked{t, node, fmt.Sprint("orders", i)}
+			h.register(1, `{"rev":"1","dropped":"x"}`)
+			h.sendBack(route[0], route[1], false)
+			h.register(2, `{"rev":"2"}`)
+			h.shows("{2 false map[rev:2]}")
+			h.sendBack(route[0], route[1], true)
+			h.register(3, `{"rev":"3"}`)
+			h.shows("{3 true map[rev:3]}")
 
-		// An operator's values stay the operator's, also one that pins the client's own.
-		h.call("PUT", h.native("override"), `{"weight":0.5,"metadata":{"lane":"blue","rev":"3"},"for":"1h"}`, "Content-Type: application/json")
-		h.sendBack(route[0], route[1], true)
-		h.register(4, `{"rev":"4"}`)
-		h.shows("{0.5 true map[lane:blue rev:3]}")
-		h.call("DELETE", h.native("override"), "")
-		h.shows("{4 true map[rev:4]}")
-	}
-	for i, api := range []string{"/nacos/v1/ns", "/nacos/v2/ns", "/nacos/v3/admin/ns"} {
-		h := hooked{t, node, fmt.Sprint("carts", i)}
-		batch := func(metadata string) {
-			h.call("PUT", api+"/instance/metadata/batch?consistencyType=ephemeral&serviceName="+h.service+"&metadata="+url.QueryEscape(metadata), "")
+			// An operator's values stay the operator's, also one that pins the client's own.
+			h.call("PUT", h.native("override"), `{"weight":0.5,"metadata":{"lane":"blue","rev":"3"},"for":"1h"}`, "Content-Type: application/json")
+			h.sendBack(route[0], route[1], true)
+			h.register(4, `{"rev":"4"}`)
+			h.shows("{0.5 true map[lane:blue rev:3]}")
+			h.call("DELETE", h.native("override"), "")
+			h.shows("{4 true map[rev:4]}")
 		}
-		h.register(1, `{"rev":"1"}`)
-		batch(`{"rev":"9","lane":"blue"}`)
-		h.shows("{1 true map[lane:blue rev:9]}")
-		batch(`{"rev":"1"}`)
-		h.register(1, `{"rev":"2"}`)
-		h.shows("{1 true map[lane:blue rev:2]}")
-	}
+		for i, api := range []string{"/nacos/v1/ns", "/nacos/v2/ns", "/nacos/v3/admin/ns"} {
+			h := hooked{t, node, fmt.Sprint("carts", i)}
+			batch := func(metadata string) {
+				h.call("PUT", api+"/instance/metadata/batch?consistencyType=ephemeral&serviceName="+h.service+"&metadata="+url.QueryEscape(metadata), "")
+			}
+			h.register(1, `{"rev":"1"}`)
+			batch(`{"rev":"9","lane":"blue"}`)
+			h.shows("{1 true map[lane:blue rev:9]}")
+			batch(`{"rev":"1"}`)
+			h.register(1, `{"rev":"2"}`)
+			h.shows("{1 true map[lane:blue rev:2]}")
+		}
+	})
 }

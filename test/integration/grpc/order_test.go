@@ -7,6 +7,7 @@ import (
 	"time"
 
 	publishing "github.com/rollcall-io/rollcall/grpcapi/publish"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -40,7 +41,7 @@ var stalledKey = registry.NewServiceKey("", "", "orders")
 
 // stalledRegistration has the connection c1 register an instance over a stalled link.
 func stalledRegistration(t *testing.T, timeout time.Duration) (*cluster.Member, *publishing.Manager, stuckCommand) {
-	c := cluster.StartCalm(t, 1, nil)
+	c := cluster.Start(t, 1, nil)
 	m := c.Members()[0]
 	c.Until("the newest feature level", func() bool { return m.Node.State().FeatureLevel() >= command.LevelClaims })
 	link := &stalledLink{Writer: m.Node.Raft(), first: make(chan struct{}, 1), stuck: make(chan stuckCommand, 1)}
@@ -64,32 +65,38 @@ func stalledRegistration(t *testing.T, timeout time.Duration) (*cluster.Member, 
 }
 
 func TestSessions_ARegistrationThatTimedOutCannotFollowItsDeregistration(t *testing.T) {
-	m, sessions, stuck := stalledRegistration(t, time.Second)
-	if err := sessions.Publish(t.Context(), "c1", stalledKey, nil); err != nil {
-		t.Fatal(err)
-	}
-	late := stuck.Command.(command.SessionPublish)
-	late.Deadline = 0 // as from a node whose clock is far ahead
-	if _, err := m.Node.Raft().Propose(t.Context(), late); err != nil || len(shown(m, "orders")) > 0 {
-		t.Errorf("%v is listed after its deregistration (%v)", shown(m, "orders"), err)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		m, sessions, stuck := stalledRegistration(t, time.Second)
+		if err := sessions.Publish(t.Context(), "c1", stalledKey, nil); err != nil {
+			t.Fatal(err)
+		}
+		late := stuck.Command.(command.SessionPublish)
+		late.Deadline = 0 // as from a node whose clock is far ahead
+		if _, err := m.Node.Raft().Propose(t.Context(), late); err != nil || len(shown(m, "orders")) > 0 {
+			t.Errorf("%v is listed after its deregistration (%v)", shown(m, "orders"), err)
+		}
+	})
 }
 
 // The client of a node that is cut off moves on, and may deregister through another node.
 func TestSessions_ARegistrationIsNotSentOnceItsConnectionHasEnded(t *testing.T) {
-	_, sessions, stuck := stalledRegistration(t, 10*time.Second)
-	sessions.Close("c1", true)
-	if err := stuck.ctx.Err(); !errors.Is(err, context.Canceled) {
-		t.Errorf("the command still waits for a leader: %v", err)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		_, sessions, stuck := stalledRegistration(t, 10*time.Second)
+		sessions.Close("c1", true)
+		if err := stuck.ctx.Err(); !errors.Is(err, context.Canceled) {
+			t.Errorf("the command still waits for a leader: %v", err)
+		}
+	})
 }
 
 func TestSessions_ARegistrationThatArrivesAfterItsTimeoutIsRefused(t *testing.T) {
-	const timeout = 200 * time.Millisecond
-	m, sessions, stuck := stalledRegistration(t, timeout)
-	sessions.Close("c1", true)
-	<-time.After(2 * timeout)
-	if _, err := m.Node.Raft().Propose(t.Context(), stuck.Command); !errors.Is(err, registry.ErrTimeout) || len(shown(m, "orders")) > 0 {
-		t.Errorf("%v is listed (%v)", shown(m, "orders"), err)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		const timeout = 200 * time.Millisecond
+		m, sessions, stuck := stalledRegistration(t, timeout)
+		sessions.Close("c1", true)
+		<-time.After(2 * timeout)
+		if _, err := m.Node.Raft().Propose(t.Context(), stuck.Command); !errors.Is(err, registry.ErrTimeout) || len(shown(m, "orders")) > 0 {
+			t.Errorf("%v is listed (%v)", shown(m, "orders"), err)
+		}
+	})
 }

@@ -6,11 +6,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func TestBindings_WarnOfAMisspeltAdministratorRole(t *testing.T) {
-	clitest.Live(t, Commands, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := clitest.Live(t, Commands, nil)
 		s.Stdin = "a password for tests\n"
 		s.Must("accounts create ann")
 		for _, c := range []struct{ line, warning string }{

@@ -30,6 +30,7 @@ func init() {
 // sockets is in memory. Other bubbles and goroutines outside are not affected. Its clock begins in 2026.
 func Test(t *testing.T, f func(t *testing.T)) {
 	t.Helper()
+	defer spareRaceDetector()()
 	var id string
 	defer func() { networks.Delete(id) }() // no sooner: goroutines may outlive the test's cleanups
 	synctest.Test(t, func(t *testing.T) {

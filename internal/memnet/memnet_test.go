@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -121,5 +122,20 @@ func TestUDP_KeepsDatagramsApartAndNamesTheSender(t *testing.T) {
 		if _, _, err = b.ReadFromUDPAddrPort(buffer); !errors.Is(err, net.ErrClosed) {
 			t.Errorf("read after Close: %v", err)
 		}
+	})
+}
+
+// Without Test's precaution this crashes the race detector.
+func TestTest_TimersThatAreDueAtOnceSpareTheRaceDetector(t *testing.T) {
+	Test(t, func(t *testing.T) {
+		var all sync.WaitGroup
+		for range 8 {
+			all.Go(func() {
+				for range 20_000 {
+					<-time.After(0)
+				}
+			})
+		}
+		all.Wait()
 	})
 }

@@ -1,0 +1,5 @@
+//go:build !race
+
+package memnet
+
+func spareRaceDetector() (restore func()) { return func() {} }

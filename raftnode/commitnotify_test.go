@@ -3,16 +3,17 @@ package raftnode
 import (
 	"context"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // TestForwardedWrite_DoesNotWaitForTheNextAppend lets Raft tell followers of a commit so
 // late that a client of a follower would hear nothing within its time.
 func TestForwardedWrite_DoesNotWaitForTheNextAppend(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, o *Options) {
 			o.ElectionTimeout, o.CommitTimeout, o.WriteTimeout = 8*time.Second, 4*time.Second, 3900*time.Millisecond
 		})
@@ -32,7 +33,7 @@ func TestForwardedWrite_DoesNotWaitForTheNextAppend(t *testing.T) {
 // TestNews_OfAnEntryThatThisLogDoesNotHaveChangeNothing tells a follower of entries that
 // are not in its log under that name: Raft refuses, commits nothing and follows on.
 func TestNews_OfAnEntryThatThisLogDoesNotHaveChangeNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		follower := c.nodes[c.follower()]
 		if _, err := follower.Propose(context.Background(), instance(0)); err != nil {

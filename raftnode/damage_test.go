@@ -8,8 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // damageNewestSnapshot flips a bit in the newest snapshot of a stopped node.
@@ -49,7 +50,7 @@ func (c *testCluster) snapshots(i int) {
 // TestDamage_OlderSnapshotServesWhenTheLogReachesBack flips a bit in the newest snapshot:
 // the one before and the log give the same state.
 func TestDamage_OlderSnapshotServesWhenTheLogReachesBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		f := c.follower()
 		c.snapshots(f)
@@ -66,7 +67,7 @@ func TestDamage_OlderSnapshotServesWhenTheLogReachesBack(t *testing.T) {
 // TestDamage_GapBehindAnOlderSnapshotIsAnErrorOfStart: the log was cut off behind the
 // snapshot that is damaged now. Raft would panic at the first missing entry.
 func TestDamage_GapBehindAnOlderSnapshotIsAnErrorOfStart(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, o *Options) { o.TrailingLogs = 1 })
 		f := c.follower()
 		c.snapshots(f)
@@ -111,7 +112,7 @@ func wantAdvice(t *testing.T, err error, dir, advice string) {
 
 // TestDamage_ALoneNodeIsNotToldToRejoin: there is nobody to get the state from.
 func TestDamage_ALoneNodeIsNotToldToRejoin(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		c.fill(0, 0, 50, 0)
 		o := c.nodes[0].opts
@@ -127,7 +128,7 @@ func TestDamage_ALoneNodeIsNotToldToRejoin(t *testing.T) {
 
 // TestDamage_AllSnapshotsUnreadable: Raft refuses to start then, although the log is whole.
 func TestDamage_AllSnapshotsUnreadable(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		c.snapshots(0)
 		c.stop(0)

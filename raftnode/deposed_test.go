@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
@@ -159,7 +159,7 @@ func (p *scriptedPeers) ownEntryUnder(term uint64) bool {
 // tells apart. Through the main loop it is refused.
 func TestTransport_DeposedLeaderAppendsNothingUnderTheNewTerm(t *testing.T) {
 	t.Run("ours", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			for range 3 {
 				p := newScriptedPeers(t, false)
 				term, err := p.depose()
@@ -174,7 +174,7 @@ func TestTransport_DeposedLeaderAppendsNothingUnderTheNewTerm(t *testing.T) {
 	})
 	// If this fails the library has been mended, and the wrapper may go.
 	t.Run("the library's", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			for range 20 {
 				p := newScriptedPeers(t, true)
 				if term, _ := p.depose(); p.ownEntryUnder(term) {

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
 )
 
@@ -19,7 +19,7 @@ import (
 // earlier term, and a follower with an entry of that name, never committed, would have
 // taken it for committed.
 func TestOutcome_NamesTheTermOfTheEntryItself(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var step atomic.Pointer[func()]
 		c := startCluster(t, 1, func(_ int, o *Options) {
 			o.WallClock = func() time.Time {

@@ -7,10 +7,11 @@ import (
 	"net"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // refuseCutLinks makes a cut link answer as a closed port does.
@@ -43,7 +44,7 @@ func failovers(t *testing.T, metrics []*prometheus.Registry) (sum float64) {
 }
 
 func TestFailover_OneBadLinkKeepsTheLeaderAndTwoReplaceIt(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		metrics := make([]*prometheus.Registry, 3)
 		c := startCluster(t, 3, func(i int, o *Options) {
 			refuseCutLinks(i, o)

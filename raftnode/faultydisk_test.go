@@ -7,11 +7,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -147,7 +147,7 @@ func (f *faultyCluster) holdAll() {
 // It falls silent after five seconds, and neither leads, takes beats nor calls itself
 // ready, although its Raft cannot learn that it was replaced until the disk returns.
 func TestHungDisk_LeaderIsReplacedAndFollowsLater(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := startFaulty(t, func(o *Options) {
 			o.OnBeats = func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error) {
 				return liveness.BeatAnswer{}, nil
@@ -194,7 +194,7 @@ func TestHungDisk_LeaderIsReplacedAndFollowsLater(t *testing.T) {
 
 // TestHungDisk_FollowerCostsTheOthersNothing: the disk of a follower hangs.
 func TestHungDisk_FollowerCostsTheOthersNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := startFaulty(t, nil)
 		l := f.leader()
 		v, other := (l+1)%3, (l+2)%3
@@ -224,7 +224,7 @@ func TestHungDisk_FollowerCostsTheOthersNothing(t *testing.T) {
 // TestSlowDisk_LeaderStays: each append takes more than half of an election timeout, on the
 // leader first and then on a follower. It costs time, not leadership.
 func TestSlowDisk_LeaderStays(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := startFaulty(t, nil)
 		l := f.leader()
 		_, term, _ := f.nodes[l].Leader()
@@ -249,7 +249,7 @@ func TestSlowDisk_LeaderStays(t *testing.T) {
 
 // TestDiskSpace_LimitsActByThemselves lets the free space shrink as the node measures it.
 func TestDiskSpace_LimitsActByThemselves(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := startFaulty(t, func(o *Options) { o.MinFreeWrites, o.MinFreeLead = 512<<20, 128<<20 })
 		l := f.leader()
 		tight, roomy := (l+1)%3, (l+2)%3

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -30,7 +30,7 @@ func stays(t *testing.T, within time.Duration, what string, cond func() error) {
 }
 
 func TestFormation_WaitsForAllExpectedNodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, nil)
 		c.start(0)
 		c.start(1)
@@ -59,7 +59,7 @@ func TestFormation_WaitsForAllExpectedNodes(t *testing.T) {
 }
 
 func TestFormation_MoreNodesThanExpectedFormNone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, func(_ int, o *Options) { o.BootstrapExpect = 2 })
 		for i := range c.nodes {
 			c.start(i)
@@ -76,7 +76,7 @@ func TestFormation_MoreNodesThanExpectedFormNone(t *testing.T) {
 }
 
 func TestFormation_FlagsNeverFormASecondCluster(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		// A node alone with its disk, told to form a cluster of one: it goes on as before.
 		f := c.follower()
@@ -91,7 +91,7 @@ func TestFormation_FlagsNeverFormASecondCluster(t *testing.T) {
 }
 
 func TestFormation_WipedNodeReturnsUnderItsName(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		for i := range 20 {
 			if _, err := c.nodes[i%3].Propose(context.Background(), instance(i)); err != nil {
@@ -129,7 +129,7 @@ func TestFormation_WipedNodeReturnsUnderItsName(t *testing.T) {
 }
 
 func TestFormation_LostRaftStateIsANewIncarnation(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		f := c.follower()
 		before := c.nodes[f].local.Incarnation
@@ -154,7 +154,7 @@ func TestFormation_LostRaftStateIsANewIncarnation(t *testing.T) {
 }
 
 func TestFormation_ChangedAddressHeals(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		f := c.follower()
 		c.stop(f)
@@ -176,7 +176,7 @@ func TestFormation_ChangedAddressHeals(t *testing.T) {
 }
 
 func TestFormation_ForeignNodeIsRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		a := startCluster(t, 1, func(_ int, o *Options) { o.Secret = []byte("a-secret-of-the-test") })
 		b := startCluster(t, 1, func(_ int, o *Options) { o.Secret = []byte("a-secret-of-the-test") })
 		for _, n := range []*testNode{a.nodes[0], b.nodes[0]} {
@@ -206,7 +206,7 @@ func TestFormation_ForeignNodeIsRefused(t *testing.T) {
 }
 
 func TestOpen_RefusesWhatDoesNotFit(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		n := c.nodes[0]
 		if _, err := Open(n.opts, newTestFSM()); !errors.Is(err, store.ErrLocked) || !strings.Contains(err.Error(), n.opts.DataDir) {

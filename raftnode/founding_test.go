@@ -6,11 +6,11 @@ import (
 	"net"
 	"os"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 )
 
@@ -54,7 +54,7 @@ func (c *testCluster) found(incarnations ...string) {
 // TestFounding_IsForgottenWhenTheOtherDisksAreGone: the node that formed the cluster was
 // killed right after the bootstrap entry, and the two other disks were wiped.
 func TestFounding_IsForgottenWhenTheOtherDisksAreGone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, nil)
 		c.found("gone", "gone")
 		c.start(0)
@@ -80,7 +80,7 @@ func TestFounding_IsForgottenWhenTheOtherDisksAreGone(t *testing.T) {
 // TestFounding_IsKeptForItsMajority: one of the two others is what it was, which is a
 // majority with the node that formed the cluster; the third need not be there.
 func TestFounding_IsKeptForItsMajority(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, nil)
 		c.found("", "gone")
 		c.start(0)
@@ -103,11 +103,11 @@ func TestFounding_IsKeptForItsMajority(t *testing.T) {
 // TestFounding_HalfWrittenIsForgotten: the crash came between Raft's two writes. Raft
 // takes the first of them for state, and such a node would wait for a leader for ever.
 func TestFounding_HalfWrittenIsForgotten(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { startHalfWritten(t, 3) })
+	memnet.Test(t, func(t *testing.T) { startHalfWritten(t, 3) })
 }
 
 func TestFounding_HalfWrittenIsForgottenByALoneNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { startHalfWritten(t, 1) })
+	memnet.Test(t, func(t *testing.T) { startHalfWritten(t, 1) })
 }
 
 func startHalfWritten(t *testing.T, nodes int) {
@@ -126,7 +126,7 @@ func startHalfWritten(t *testing.T, nodes int) {
 // TestFounding_LostWithItsMakerIsFormedAnew: the two others have seen the configuration
 // and run Raft, but its maker reached neither of them before its disk was lost.
 func TestFounding_LostWithItsMakerIsFormedAnew(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var c *testCluster
 		c = newTestCluster(t, 3, func(i int, o *Options) {
 			if i != 0 {
@@ -163,7 +163,7 @@ func TestFounding_LostWithItsMakerIsFormedAnew(t *testing.T) {
 
 // TestFounding_OrdinaryStateIsNone: whatever took part in an election is never forgotten.
 func TestFounding_OrdinaryStateIsNone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		for i := range c.nodes {
 			c.stop(i)

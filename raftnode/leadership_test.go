@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -35,7 +35,7 @@ func (j *jobLog) run(ctx context.Context, term uint64) {
 }
 
 func TestLeadership_OneJobForEachTermEverywhere(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var jobs jobLog
 		c := startCluster(t, 3, func(_ int, o *Options) { o.LeaderJobs = []LeaderJob{jobs.run} })
 		for range 3 {
@@ -66,7 +66,7 @@ func TestLeadership_OneJobForEachTermEverywhere(t *testing.T) {
 }
 
 func TestLeadership_ProposeAsLeaderOnlyInItsTerm(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		_, term, _ := c.nodes[l].Leader()
@@ -85,7 +85,7 @@ func TestLeadership_ProposeAsLeaderOnlyInItsTerm(t *testing.T) {
 }
 
 func TestLeadership_PrepareStopMovesItAndStillForwards(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var jobs jobLog
 		c := startCluster(t, 3, func(_ int, o *Options) { o.LeaderJobs = []LeaderJob{jobs.run} })
 		l := c.leader()
@@ -105,7 +105,7 @@ func TestLeadership_PrepareStopMovesItAndStillForwards(t *testing.T) {
 }
 
 func TestLeadership_IsolatedLeaderSaysUncertainThenHolds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		old := c.nodes[l]
@@ -132,7 +132,7 @@ func TestLeadership_IsolatedLeaderSaysUncertainThenHolds(t *testing.T) {
 }
 
 func TestReadIndex_EveryNodeSeesEarlierWrites(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		for i := range 10 {
 			writer, reader := c.nodes[i%3], c.nodes[(i+1)%3]
@@ -154,7 +154,7 @@ func TestReadIndex_EveryNodeSeesEarlierWrites(t *testing.T) {
 }
 
 func TestVerifyLeader_IsSharedAndRefusedOnFollowers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		if err := c.nodes[(l+1)%3].VerifyLeader(context.Background()); !errors.Is(err, registry.ErrNotLeader) {
@@ -173,7 +173,7 @@ func TestVerifyLeader_IsSharedAndRefusedOnFollowers(t *testing.T) {
 }
 
 func TestBeats_ReachTheLeaderFromEveryNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		answer := liveness.BeatAnswer{
 			Leases: []liveness.Verdict{liveness.BeatRenewed, liveness.BeatStale}, Keys: []liveness.Verdict{liveness.BeatUnknown},
 			HasSilent: true, Silent: []liveness.SilentLease{{LeaseRef: registry.LeaseRef{Number: 3}, Age: 9000}},
@@ -214,7 +214,7 @@ func TestBeats_ReachTheLeaderFromEveryNode(t *testing.T) {
 // With the leader's process gone, every client that beat waited a second for the
 // connection to come back.
 func TestBeats_FailAtOnceWhenTheLeaderCannotBeReached(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, o *Options) {
 			o.OnBeats = func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error) {
 				return liveness.BeatAnswer{}, nil

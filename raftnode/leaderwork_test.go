@@ -4,9 +4,9 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -14,7 +14,7 @@ import (
 // A check is an entry too: when it counted as a change, an idle cluster wrote an entry an
 // interval, for ever.
 func TestDigest_IdleClusterIsComparedOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		const interval = 10 * time.Millisecond
 		c := startCluster(t, 1, func(_ int, o *Options) { o.DigestInterval = interval })
 		fsm := c.nodes[0].fsm
@@ -35,7 +35,7 @@ func TestDigest_IdleClusterIsComparedOnce(t *testing.T) {
 // When all nodes stop together, one may be handed the leadership just before the others go. With a
 // long election timeout it took the wait for its first entry for a hang, and exited with an error.
 func TestStop_ANewLeaderWithoutAMajorityIsNotStuck(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var c *testCluster
 		var armed [3]atomic.Bool
 		cut := make(chan struct{})

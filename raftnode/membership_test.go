@@ -7,11 +7,11 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/raftnode/member"
@@ -22,7 +22,7 @@ import (
 func TestMembership_LeaderDiesWhileAWipedNodeReturns(t *testing.T) {
 	for _, at := range []string{"removed", "without a vote"} {
 		t.Run(at, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				// Without a slow disk all steps would pass in one instant of virtual time.
 				c := startCluster(t, 3, func(_ int, o *Options) { o.Disk = (&faultyDisk{slow: 20 * time.Millisecond}).wrap })
 				c.fill(0, 0, 50, 0)
@@ -73,7 +73,7 @@ func TestMembership_LeaderDiesWhileAWipedNodeReturns(t *testing.T) {
 // The addresses on disk were those of before, and no leader was found (hashicorp/consul
 // #457, rqlite/rqlite #1293).
 func TestMembership_AllAddressesChangedAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		if _, err := c.nodes[0].Propose(t.Context(), instance(0)); err != nil {
 			t.Fatal(err)
@@ -107,7 +107,7 @@ func TestMembership_AllAddressesChangedAtOnce(t *testing.T) {
 
 // The leader used to hand the member's place to whichever of the two asked last.
 func TestMembership_CopyOfARunningMemberDoesNotGetItsPlace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		original := c.nodes[c.follower()]
 		opts := original.opts

@@ -5,15 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestNode_OneNodeWritesAndRestarts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		n := c.nodes[0]
 		if _, err := n.Propose(context.Background(), instance(1)); err != nil {
@@ -29,7 +29,7 @@ func TestNode_OneNodeWritesAndRestarts(t *testing.T) {
 }
 
 func TestNode_FollowerWriteIsVisibleThere(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		f := c.nodes[c.follower()]
 		for i := range 20 {
@@ -45,7 +45,7 @@ func TestNode_FollowerWriteIsVisibleThere(t *testing.T) {
 }
 
 func TestNode_RefusalOfApplyIsAnError(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		for _, n := range c.nodes {
 			result, err := n.Propose(context.Background(), command.ServiceDelete{Key: registry.NewServiceKey("public", "", "svc")})
@@ -57,7 +57,7 @@ func TestNode_RefusalOfApplyIsAnError(t *testing.T) {
 }
 
 func TestNode_LeaderLossKeepsAcknowledgedWrites(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		if _, err := c.nodes[l].Propose(context.Background(), instance(0)); err != nil {
@@ -86,7 +86,7 @@ func TestNode_LeaderLossKeepsAcknowledgedWrites(t *testing.T) {
 }
 
 func TestNode_NoQuorumHoldsThenRefuses(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		f := (l + 1) % 3

@@ -7,20 +7,20 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestPropose_PacksAndForwardsManyCallers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		const callers, each = 30, 20
 		var group sync.WaitGroup
@@ -47,7 +47,7 @@ func TestPropose_PacksAndForwardsManyCallers(t *testing.T) {
 }
 
 func TestPropose_UnchangedNeedsNoEntry(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var asked atomic.Int64
 		var c *testCluster
 		c = newTestCluster(t, 3, func(i int, o *Options) {
@@ -80,7 +80,7 @@ func TestPropose_UnchangedNeedsNoEntry(t *testing.T) {
 // TestPropose_OneHop sends a forwarded command to a node that does not lead: it is not
 // passed on, the leader is named.
 func TestPropose_OneHop(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		f, other := c.nodes[c.follower()], c.nodes[l]
@@ -108,7 +108,7 @@ func TestPropose_OneHop(t *testing.T) {
 }
 
 func TestPropose_LeaderRefusesWhatItCannotRead(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.nodes[c.leader()]
 		client, err := c.nodes[c.follower()].peers.Connected(context.Background(), l.local.Address)
@@ -136,7 +136,7 @@ func TestPropose_LeaderRefusesWhatItCannotRead(t *testing.T) {
 }
 
 func TestPropose_FullDiskRefusesClientsOnly(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var free atomic.Uint64
 		free.Store(600 << 20)
 		c := startCluster(t, 3, func(_ int, o *Options) {
@@ -166,7 +166,7 @@ func TestPropose_FullDiskRefusesClientsOnly(t *testing.T) {
 }
 
 func TestPropose_HoldersAreBounded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, func(_ int, o *Options) { o.MaxHolders, o.WriteTimeout = 2, time.Hour })
 		n := c.start(0)
 		var group sync.WaitGroup
@@ -194,7 +194,7 @@ func TestPropose_HoldersAreBounded(t *testing.T) {
 }
 
 func TestPropose_EndsWhenTheNodeStops(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, func(_ int, o *Options) { o.WriteTimeout = time.Hour })
 		n := c.start(0)
 		result := make(chan error, 1)
@@ -219,7 +219,7 @@ func TestPropose_EndsWhenTheNodeStops(t *testing.T) {
 }
 
 func TestForward_AnswersAtOnceWhenTheLeaderWasReplaced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		f := c.nodes[c.follower()]
 		old := f.observer.Load()
@@ -239,7 +239,7 @@ func TestForward_AnswersAtOnceWhenTheLeaderWasReplaced(t *testing.T) {
 
 // A stream has no deadline, and a caller that is paused or cut off does not end it.
 func TestForward_WaitsForTheTermNoLongerThanItsCommands(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		n := startCluster(t, 1, nil).nodes[0]
 		n.proposer.Close() // as before the first command of the term is applied
 		n.observer.Refresh()

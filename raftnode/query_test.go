@@ -5,15 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestQueryPeers_EveryOtherMemberThatKnowsAnswers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(i int, o *Options) {
 			o.QueryHandlers = map[string]QueryHandler{
 				"names": func(_ context.Context, q []byte) ([]byte, error) { return fmt.Appendf(nil, "%s%d", q, i), nil },
@@ -51,7 +51,7 @@ func TestQueryPeers_EveryOtherMemberThatKnowsAnswers(t *testing.T) {
 }
 
 func TestQueryLeader_OnlyTheLeaderIsAsked(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(i int, o *Options) {
 			o.QueryHandlers = map[string]QueryHandler{
 				"names": func(_ context.Context, q []byte) ([]byte, error) { return fmt.Appendf(nil, "%s%d", q, i), nil },

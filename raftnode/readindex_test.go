@@ -6,10 +6,10 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/readindex"
 	"github.com/rollcall-io/rollcall/registry"
@@ -21,7 +21,7 @@ import (
 // won it again before it dealt with the loss passes Raft's check, but what it read in the
 // old term may lack what another leader wrote in between.
 func TestReadIndex_LeadershipOfALaterTermProvesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		n := startCluster(t, 1, nil).nodes[0]
 		term := n.proposer.Term()
 		if err := n.VerifyLeader(context.Background()); err != nil {
@@ -45,7 +45,7 @@ func TestReadIndex_LeadershipOfALaterTermProvesNothing(t *testing.T) {
 // heartbeat sent before it for one to it, and so proved, after a pause, a leadership that
 // had ended. What counts is that a majority is in the leader's term since the check began.
 func TestVerifyLeader_OfALeaderThatOthersHaveLeft(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		n := c.nodes[c.leader()]
 		term := n.proposer.Term()
@@ -70,7 +70,7 @@ func TestVerifyLeader_OfALeaderThatOthersHaveLeft(t *testing.T) {
 
 // The leader reaches nobody, so only the term in the request can confirm it.
 func TestPropose_SendersTermConfirmsTheLeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(i int, o *Options) {
 			o.Unchanged = func(command.Register) (command.Result, bool) { return command.Result{Index: 1}, true }
 		})
@@ -101,7 +101,7 @@ func TestPropose_SendersTermConfirmsTheLeader(t *testing.T) {
 
 // A follower may apply an entry before the leader does, and show it to a linearizable read.
 func TestReadIndex_CoversWhatIsCommittedButNotAppliedOnTheLeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, follower := c.nodes[c.leader()], c.nodes[c.follower()]
 		release := make(chan struct{})
@@ -133,7 +133,7 @@ func TestReadIndex_CoversWhatIsCommittedButNotAppliedOnTheLeader(t *testing.T) {
 
 // The state machine is never given a barrier or a no-op, so a read must not wait for one.
 func TestReadIndex_DoesNotWaitForRaftsOwnEntries(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		n := startCluster(t, 1, nil).nodes[0]
 		if err := n.local.Raft().Barrier(0).Error(); err != nil {
 			t.Fatal(err)

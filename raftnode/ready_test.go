@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // A node that is cut off tells how old its state is, more and more.
 func TestLag_GrowsWithoutALeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		if _, err := c.nodes[0].Propose(t.Context(), instance(0)); err != nil {
 			t.Fatal(err)
@@ -38,7 +38,7 @@ func TestLag_GrowsWithoutALeader(t *testing.T) {
 }
 
 func TestReady_SaysWhatIsMissing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 3, nil)
 		n := c.start(0)
 		says := func(what string) func() error {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
 	"github.com/rollcall-io/rollcall/raftnode/recovery"
 )
@@ -62,7 +62,7 @@ func neverServe(t *testing.T, words string, nodes ...*testNode) {
 
 func TestRecovery_EndsTheReturningMajorityUntilThatIsLifted(t *testing.T) {
 	for _, size := range []int{3, 5} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			c := startCluster(t, size, nil)
 			last := size - 1
 			old := c.nodes[:last]
@@ -109,7 +109,7 @@ func TestRecovery_EndsTheReturningMajorityUntilThatIsLifted(t *testing.T) {
 }
 
 func TestRecovery_EndsAMajorityThatWasOnlyCutOff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		c.cutOff(2, true)
 		c.stop(2)
@@ -125,7 +125,7 @@ func TestRecovery_EndsAMajorityThatWasOnlyCutOff(t *testing.T) {
 }
 
 func TestRecovery_LeavesTheLastWritesOfAnOldMemberForABackup(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, survivor := c.leader(), c.follower()
 		c.stop(survivor)
@@ -143,7 +143,7 @@ func TestRecovery_LeavesTheLastWritesOfAnOldMemberForABackup(t *testing.T) {
 }
 
 func TestRecovery_IsKnownToLaterMembersAndAfterASecondOne(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		c.loseAllBut(2)
 		if err := os.RemoveAll(c.nodes[1].opts.DataDir); err != nil {
@@ -157,7 +157,7 @@ func TestRecovery_IsKnownToLaterMembersAndAfterASecondOne(t *testing.T) {
 }
 
 func TestRecovery_AStartingClusterWaitsForASlowMember(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, o *Options) { o.ElectionTimeout = 100 * time.Millisecond })
 		c.loseAllBut(2)
 		c.cutOff(2, true)
@@ -167,7 +167,7 @@ func TestRecovery_AStartingClusterWaitsForASlowMember(t *testing.T) {
 }
 
 func TestStart_AMajorityServesSoonWithoutASilentMember(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		for i := range c.nodes {
 			c.stop(i)
@@ -184,7 +184,7 @@ func TestStart_AMajorityServesSoonWithoutASilentMember(t *testing.T) {
 
 func TestRecovery_ByMistakeEndsNobody(t *testing.T) {
 	for _, ofLeader := range []bool{true, false} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			c := startCluster(t, 3, nil)
 			mistaken := c.follower()
 			if ofLeader {
@@ -221,7 +221,7 @@ func TestRecovery_ByMistakeEndsNobody(t *testing.T) {
 }
 
 func TestRecovery_OfASecondSurvivorServesNobody(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		c.loseAllBut(0)
 		c.recover(1)
@@ -233,7 +233,7 @@ func TestRecovery_OfASecondSurvivorServesNobody(t *testing.T) {
 }
 
 func TestRecovery_OfACopyElsewhereStopsNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		c.stop(2)
 		copied := &testNode{opts: c.nodes[2].opts}

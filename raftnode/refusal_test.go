@@ -3,17 +3,17 @@ package raftnode
 import (
 	"errors"
 	"testing"
-	"testing/synctest"
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/admission"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // A refusal for a limit is final, and some SDKs never try again. A leader that is cut off may have
 // a successor at which there is room.
 func TestPropose_OnlyAConfirmedLeaderRefusesForALimit(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		empty := fsm.New(fsm.Options{})
 		defer empty.Close()
 		c := startCluster(t, 3, func(_ int, o *Options) {

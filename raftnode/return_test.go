@@ -7,8 +7,9 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // heartbeatsOnly is a connection that fails at each Raft append other than a heartbeat, while on is set.
@@ -29,7 +30,7 @@ func (c heartbeatsOnly) Write(b []byte) (int, error) {
 // A leader that sleeps between failed appends still sends heartbeats, and on an idle cluster the
 // follower lacks no entry.
 func TestReady_WaitsForReplicationOnAnIdleCluster(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var dropAppends atomic.Bool
 		c := startCluster(t, 3, func(i int, o *Options) {
 			dial := o.Dial

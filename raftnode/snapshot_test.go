@@ -6,11 +6,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -58,7 +58,7 @@ func (n *testNode) logBytes() (entries, bytes uint64, err error) {
 // TestSnapshot_BytesBoundTheLogAfterManySmallEntries: small entries at first, then large
 // ones. What counts for the bytes kept is the size of the newest entries, not the average.
 func TestSnapshot_BytesBoundTheLogAfterManySmallEntries(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		const keep = 512 << 10
 		c := startCluster(t, 1, func(_ int, o *Options) {
 			o.SnapshotInterval, o.SnapshotEntries = 100*time.Millisecond, 1<<40
@@ -88,7 +88,7 @@ func TestSnapshot_BytesBoundTheLogAfterManySmallEntries(t *testing.T) {
 // TestSnapshot_BytesThatComeWhileOneIsWrittenCount: they were taken for part of it, and
 // stayed in the log until as many as a snapshot is worth had come once more.
 func TestSnapshot_BytesThatComeWhileOneIsWrittenCount(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1, func(_ int, o *Options) {
 			o.SnapshotEntries, o.SnapshotInterval = 1<<40, 100*time.Millisecond
 			o.SnapshotBytes, o.TrailingBytes = 100_000, 1<<20
@@ -117,7 +117,7 @@ func TestSnapshot_BytesThatComeWhileOneIsWrittenCount(t *testing.T) {
 // it lacks is gone, over a link that takes seconds for the snapshot. Writes go on, the
 // leader stays.
 func TestSnapshot_ReachesALaggingFollowerOverASlowLink(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, o *Options) {
 			o.SnapshotInterval, o.SnapshotEntries, o.TrailingLogs = 100*time.Millisecond, 100, 300
 		})

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
@@ -56,7 +56,7 @@ func awaitStale(t *testing.T, n *testNode) {
 }
 
 func TestStaleRestart_ServesWhatWasAppliedAndCatchesUpLater(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c, s := startWithSurvivor(t)
 		lost, before := time.Now(), c.nodes[s].local.Raft().LastIndex()
 		if _, err := c.nodes[s].Propose(t.Context(), instance(3)); err == nil || c.nodes[s].local.Raft().LastIndex() == before {
@@ -100,7 +100,7 @@ func TestStaleRestart_ServesWhatWasAppliedAndCatchesUpLater(t *testing.T) {
 }
 
 func TestStaleRestart_AfterALongDowntimeNeedsALargerWindow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c, s := startWithSurvivor(t)
 		<-time.After(time.Second)
 		c.crash(s)
@@ -115,7 +115,7 @@ func TestStaleRestart_AfterALongDowntimeNeedsALargerWindow(t *testing.T) {
 }
 
 func TestStaleRestart_NeedsAnIntactRecord(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c, s := startWithSurvivor(t)
 		<-time.After(time.Second)
 		c.crash(s)
@@ -134,7 +134,7 @@ func TestStaleRestart_NeedsAnIntactRecord(t *testing.T) {
 
 func TestStaleRestart_NotWhileAPeerKnowsALeaderNorAfterwards(t *testing.T) {
 	for _, restartsFirst := range []bool{true, false} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			c := startCluster(t, 3, nil)
 			f := c.follower()
 			<-time.After(time.Second)
@@ -156,7 +156,7 @@ func TestStaleRestart_NotWhileAPeerKnowsALeaderNorAfterwards(t *testing.T) {
 }
 
 func TestStaleRestart_NotAfterARemovalNorBelowAtomicRestores(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c, s := startWithSurvivor(t)
 		<-time.After(time.Second)
 		c.crash(s)
@@ -169,7 +169,7 @@ func TestStaleRestart_NotAfterARemovalNorBelowAtomicRestores(t *testing.T) {
 }
 
 func TestStaleRestart_LeavesClientsToAMemberWithNewerData(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 5, nil)
 		leader, early := c.leader(), c.follower()
 		<-time.After(time.Second)

@@ -2,17 +2,17 @@ package raftnode
 
 import (
 	"testing"
-	"testing/synctest"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // TestStaleSnapshot_TakesNothingBack: a follower that had caught up installed an older snapshot,
 // lost what it had applied since, and did not become ready on an idle cluster.
 func TestStaleSnapshot_TakesNothingBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l := c.leader()
 		leader, follower := c.nodes[l], c.nodes[c.follower()]

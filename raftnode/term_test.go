@@ -2,13 +2,14 @@ package raftnode
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func TestWaitFor_APauseOfTheProcessDoesNotCount(t *testing.T) {
 	for missed, want := range map[bool]bool{true: true, false: false} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			done, ticker := make(chan struct{}), time.NewTicker(waitStep)
 			defer ticker.Stop()
 			if missed {

@@ -16,11 +16,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 
@@ -109,7 +109,7 @@ func (s *safeBuffer) String() string {
 }
 
 func TestTLS_ClusterFormsForwardsAndReplicates(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		ca := newAuthority(t, "cluster")
 		c := startCluster(t, 3, func(_ int, o *Options) { o.Secret, o.TLS = nil, ca.config(nil) })
 		f := c.nodes[c.follower()]
@@ -154,7 +154,7 @@ func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
 		{"no TLS", nil, "only one side uses TLS", "does not speak TLS"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				log := &safeBuffer{}
 				n := startCluster(t, 1, func(_ int, o *Options) {
 					o.TLS, o.Log = ca.config(nil), hclog.New(&hclog.LoggerOptions{Output: log})
@@ -181,7 +181,7 @@ func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
 // TestTLS_NodeWithoutTheDialledNameIsRefused: the host of the dialled address must be in
 // the certificate of whoever answers there.
 func TestTLS_NodeWithoutTheDialledNameIsRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		ca := newAuthority(t, "cluster")
 		n := startCluster(t, 1, func(_ int, o *Options) {
 			o.TLS = ca.config(func(c *x509.Certificate) { c.IPAddresses, c.DNSNames = nil, []string{"rollcall-1"} })
@@ -202,7 +202,7 @@ func TestTLS_NodeWithoutTheDialledNameIsRefused(t *testing.T) {
 
 // TestTLS_OldVersionIsRefused talks TLS 1.2 to the peer port.
 func TestTLS_OldVersionIsRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		ca := newAuthority(t, "cluster")
 		n := startCluster(t, 1, func(_ int, o *Options) { o.TLS = ca.config(nil) }).nodes[0]
 		old := ca.config(nil)

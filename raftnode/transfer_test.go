@@ -5,18 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite hands leadership round while many
 // write on all nodes.
 func TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := startFaulty(t, nil)
 		for _, disk := range f.disks {
 			disk.setSlow(7 * time.Millisecond) // so that each transfer meets writes in flight
@@ -55,7 +55,7 @@ func TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 // TestMembership_RemovedNodeThatRunsOnDisturbsNobody: it was taken out of the
 // configuration while its process goes on.
 func TestMembership_RemovedNodeThatRunsOnDisturbsNobody(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l, f := c.leader(), c.follower()
 		for _, n := range c.nodes {
@@ -89,7 +89,7 @@ func TestMembership_RemovedNodeThatRunsOnDisturbsNobody(t *testing.T) {
 // TestTransferWatch_CountsOneTermOnly: a refusal of long ago, in another term, must not
 // end the process at the next one.
 func TestTransferWatch_CountsOneTermOnly(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, 1, nil)
 		n, err := Open(c.nodes[0].opts, newTestFSM())
 		if err != nil {
@@ -111,7 +111,7 @@ func TestTransferWatch_CountsOneTermOnly(t *testing.T) {
 // TestTransferWatch_NoticesATermThatCannotBegin: after a transfer got stuck, a node that
 // is elected again is refused its first command, and never gets to clients' commands.
 func TestTransferWatch_NoticesATermThatCannotBegin(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		n := c.nodes[0]
 		stuck := fmt.Errorf("start term 7: %w", raft.ErrLeadershipTransferInProgress)

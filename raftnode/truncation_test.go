@@ -6,11 +6,11 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -64,7 +64,7 @@ func TestTruncation_FollowerCatchesUpAfterFailedWrites(t *testing.T) {
 		appends, deletes int64
 	}{{store.WAL, 1, 0}, {store.Bolt, 4, 2}} {
 		t.Run(string(test.backend), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				c, old, disk := startDiverged(t, test.backend)
 				disk.appends.Store(test.appends)
 				disk.deletes.Store(test.deletes)
@@ -84,7 +84,7 @@ func TestTruncation_FollowerCatchesUpAfterFailedWrites(t *testing.T) {
 }
 
 func TestTruncation_NodeStopsWhileItsDiskStaysFull(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		const failures = 1 << 40
 		c, old, disk := startDiverged(t, store.WAL)
 		disk.appends.Store(failures)

@@ -3,8 +3,8 @@ package raftnode
 import (
 	"sync"
 	"testing"
-	"testing/synctest"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -45,7 +45,7 @@ func writeAndRead(t *testing.T, i int, writer *testNode, readers ...*testNode) {
 // and read on another in the next moment did not find what it had written in 3 of 100
 // reads under load, and in most of an idle cluster.
 func TestVisible_WhatIsAcknowledgedIsReadOnEveryNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		const callers, writes = 64, 10_000
 		c := startInContact(t)
 		var group sync.WaitGroup
@@ -63,7 +63,7 @@ func TestVisible_WhatIsAcknowledgedIsReadOnEveryNode(t *testing.T) {
 // TestVisible_AnIdleClusterReadsItsWritesEverywhere makes one write at a time, while Raft
 // itself tells followers of a commit much later.
 func TestVisible_AnIdleClusterReadsItsWritesEverywhere(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startInContact(t)
 		for i := range 100 {
 			writeAndRead(t, i, c.nodes[i%3], c.nodes...)
@@ -74,7 +74,7 @@ func TestVisible_AnIdleClusterReadsItsWritesEverywhere(t *testing.T) {
 // TestVisible_ADeadMemberCostsOneWait cuts one member off: the writes after that do not wait
 // for it, and when it is back its clients see them again.
 func TestVisible_ADeadMemberCostsOneWait(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startInContact(t)
 		l := c.leader()
 		leader, dead, other := c.nodes[l], (l+1)%3, c.nodes[(l+2)%3]

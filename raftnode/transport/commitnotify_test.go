@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // toldRaft plays the Raft that news hands calls to.
@@ -61,7 +63,7 @@ func (f *toldRaft) wantNext(e EntryID, isNews bool) {
 }
 
 func TestNews_FollowTheEntryTheyTellOf(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := newToldRaft(t)
 		f.n.notify(EntryID{8, 2}) // the answer was faster than the append
 		f.arrive(EntryID{7, 2})
@@ -77,7 +79,7 @@ func TestNews_FollowTheEntryTheyTellOf(t *testing.T) {
 }
 
 func TestNews_AreToldOnceAndTheNewestOnly(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := newToldRaft(t)
 		f.arrive(EntryID{9, 3})
 		for _, e := range []EntryID{{7, 3}, {9, 3}, {8, 3}, {99, 2}} {
@@ -93,7 +95,7 @@ func TestNews_AreToldOnceAndTheNewestOnly(t *testing.T) {
 }
 
 func TestNews_OfALaterTermWaitForItsEntries(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := newToldRaft(t)
 		f.arrive(EntryID{9, 3})
 		f.wantNext(EntryID{9, 3}, false)
@@ -107,7 +109,7 @@ func TestNews_OfALaterTermWaitForItsEntries(t *testing.T) {
 }
 
 func TestNews_EndWhileRaftTakesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		f := newToldRaft(t)
 		f.arrive(EntryID{9, 3})
 		f.n.close()

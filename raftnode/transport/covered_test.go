@@ -3,15 +3,16 @@ package transport
 import (
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // A leader repeats an append when it has lost the response.
 func TestAppend_ThatBeginsInTheFollowersSnapshotIsAccepted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		leader, follower := startPair(t, 700*time.Millisecond)
 		write := func() {
 			for range 5 {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // stuckLog is a log whose appends hang when they are told to, and fail then.
@@ -88,7 +90,7 @@ func follow(t *testing.T) (tr *Transport, r *raft.Raft, log *stuckLog, send func
 // come, and its leader dies. When it looks again it finds the news, and that it has missed
 // its leader. It took the news for a word from the dead one and waited for it as long again.
 func TestLateNews_NeitherRenewContactNorEndACandidacy(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		tr, r, log, send := follow(t)
 		stuck := make(chan struct{})
 		log.mu.Lock()
@@ -122,7 +124,7 @@ func TestLateNews_NeitherRenewContactNorEndACandidacy(t *testing.T) {
 
 // What was offered while Raft followed is void once its leader or state has changed.
 func TestLateNews_AreRetracted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		n := newCommitNotifier(make(chan raft.RPC), interceptNothing, func(e EntryID) (*raft.AppendEntriesRequest, time.Duration) {
 			return &raft.AppendEntriesRequest{Term: e.Term, LeaderCommitIndex: e.Index}, time.Minute
 		})
@@ -141,7 +143,7 @@ func TestLateNews_AreRetracted(t *testing.T) {
 
 // News that come while the leader is in contact are taken at once.
 func TestLateNews_InTimeAreTaken(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		tr, r, _, _ := follow(t)
 		tr.Committed(EntryID{2, 7})
 		atOnce(t, "commit", func() bool { return r.CommitIndex() == 2 })
@@ -153,7 +155,7 @@ func TestLateNews_InTimeAreTaken(t *testing.T) {
 
 // Stopping Raft wrote to an offered request, which its main loop could be reading: a data race.
 func TestShutdown_DoesNotWriteToAnOfferedRequest(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		tr, r, log, send := follow(t)
 		stuck := make(chan struct{})
 		log.mu.Lock()

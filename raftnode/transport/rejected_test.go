@@ -4,10 +4,11 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // fillableLog refuses appends while full is set.
@@ -32,7 +33,7 @@ func (l fillableLog) StoreLogs(entries []*raft.Log) error {
 
 func TestReplication_ResumesWithinASecondAfterAFullDisk(t *testing.T) {
 	for _, full := range []time.Duration{time.Second, 12 * time.Second, 23 * time.Second, 5 * time.Minute} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			leader, follower := startPair(t, 700*time.Millisecond)
 			follower.full.Store(true)
 			if err := leader.raft.Apply([]byte("missed"), 0).Error(); err != nil {
@@ -49,7 +50,7 @@ func TestReplication_ResumesWithinASecondAfterAFullDisk(t *testing.T) {
 }
 
 func TestReplication_AFullDiskDoesNotTakeTheLeaderBelowTheFollowersLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		leader, follower := startPair(t, 700*time.Millisecond)
 		write := func(entries int) {
 			for range entries {

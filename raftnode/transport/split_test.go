@@ -2,15 +2,16 @@ package transport
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 func TestReplication_BoundsAppendsInBytes(t *testing.T) {
 	for name, away := range map[string]bool{"in a pipeline": false, "while catching up": true} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			leader, follower := startPair(t, 700*time.Millisecond)
 			if away {
 				leader.cut()

@@ -4,13 +4,13 @@ import (
 	"context"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/status"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/internal/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
@@ -69,7 +69,7 @@ func (p *countingPeer) want(ctx context.Context, t *testing.T, number uint64) {
 }
 
 func TestStreamCall_OpensOneStreamAlsoToAnOlderMember(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		for _, old := range []bool{false, true} {
 			p := (&countingPeer{old: old}).start(t)
 			for n := range uint64(5) {
@@ -83,7 +83,7 @@ func TestStreamCall_OpensOneStreamAlsoToAnOlderMember(t *testing.T) {
 }
 
 func TestStreamCall_LateAnswerIsNotTakenForTheNext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		impatient, giveUp := context.WithCancel(t.Context())
 		p := (&countingPeer{second: func(ctx context.Context) error { giveUp(); <-ctx.Done(); return nil }}).start(t)
 		p.want(t.Context(), t, 1)
@@ -93,7 +93,7 @@ func TestStreamCall_LateAnswerIsNotTakenForTheNext(t *testing.T) {
 }
 
 func TestStreamCall_FailedCallIsNotRepeated(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		p := (&countingPeer{second: func(context.Context) error { return status.Error(codes.Unavailable, "gone") }}).start(t)
 		for _, number := range []uint64{1, 0, 3} {
 			p.want(t.Context(), t, number)
@@ -102,7 +102,7 @@ func TestStreamCall_FailedCallIsNotRepeated(t *testing.T) {
 }
 
 func TestStreamCall_StreamOfABrokenConnectionIsNotUsed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		p := new(countingPeer).start(t)
 		p.want(t.Context(), t, 1)
 		p.port.Disconnect(func(mux.Identity) bool { return true })

@@ -5,11 +5,12 @@ import (
 	"net"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // silentLayer dials into connections that take everything and answer nothing.
@@ -24,7 +25,7 @@ func (silentLayer) Dial(raft.ServerAddress, time.Duration) (net.Conn, error) {
 // TestTimeout_OfACallThatIsNeverAnswered: a call over a connection that had broken without
 // a word was waited for for 10 s, by votes too.
 func TestTimeout_OfACallThatIsNeverAnswered(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		l, err := network.Listen(network.FreeAddress())
 		if err != nil {
 			t.Fatal(err)
@@ -71,7 +72,7 @@ func (c *slowConn) SetDeadline(t time.Time) error { c.deadline = t; return nil }
 
 // A large append over a slow link is no silence.
 func TestTimeout_LargeAppendsHaveTheTimeThatTheyNeed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		inner := &slowConn{}
 		p, began := &patient{Conn: inner}, time.Now()
 		if _, err := p.Write(make([]byte, 8<<20)); err != nil || inner.taken != 8<<20 {

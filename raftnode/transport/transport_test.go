@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
@@ -54,7 +55,7 @@ func TestTransport_HeartbeatsPassThroughTheMainLoop(t *testing.T) {
 		{"the library's", func(tr *Transport, f func(raft.RPC)) { tr.NetworkTransport.SetHeartbeatHandler(f) }, true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				a, _ := testTransport(t, "a")
 				b, address := testTransport(t, "b")
 				fast := make(chan struct{}, 1)
@@ -87,7 +88,7 @@ func TestTransport_HeartbeatsPassThroughTheMainLoop(t *testing.T) {
 }
 
 func TestTransport_FallsSilentWhileTheStoreHangs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		a, _ := testTransport(t, "a")
 		_, address := testTransport(t, "b")
 		a.opts.Hanging = func() time.Duration { return StallAfter + time.Second }
@@ -149,7 +150,7 @@ func TestPipeline_FreesItsSenderWhenNobodyReads(t *testing.T) {
 		"newer term": {resp: raft.AppendEntriesResponse{Term: 8, Success: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				inner := &fullPipeline{answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
 				p := newPipeline(inner, &Transport{opts: Options{Hanging: func() time.Duration { return 0 }}})
 				sent := make(chan error, 1)

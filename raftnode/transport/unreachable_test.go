@@ -6,12 +6,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
@@ -128,7 +128,7 @@ func missEntry(t *testing.T, leader *pipeNode, downtime time.Duration) {
 
 func TestReplication_ResumesWithinASecondAfterAnyDowntime(t *testing.T) {
 	for _, downtime := range []time.Duration{time.Second, 23 * time.Second, 12*time.Minute + 3*time.Second, time.Hour} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			leader, follower := startPair(t, 700*time.Millisecond)
 			missEntry(t, leader, downtime)
 			time.Sleep(time.Second)
@@ -140,7 +140,7 @@ func TestReplication_ResumesWithinASecondAfterAnyDowntime(t *testing.T) {
 }
 
 func TestReplication_ResumesBeforeTheNextHeartbeatWhenThePeerAnnouncesItself(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		leader, follower := startPair(t, time.Minute)
 		leader.cut()
 		for range 50 { // announcements over a link that works in one direction must not feed Raft's back-off

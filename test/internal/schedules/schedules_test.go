@@ -13,6 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -88,7 +89,7 @@ func TestSchedules_KeepWhatWritersWereTold(t *testing.T) {
 					t.Logf("to repeat: go test ./test/internal/schedules -first-seed %d -schedules 1 -count 20 -failfast -node-logs", seed)
 				}
 			}()
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				counts := play(t, seed)
 				mu.Lock()
 				defer mu.Unlock()

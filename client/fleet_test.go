@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
-	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -96,29 +95,27 @@ func checkRegistered(t *testing.T, c *client.Client) {
 // The same against real nodes at the usual interval, when the flag names some: nobody is
 // ever seen unhealthy by a second client.
 func TestFleet_AgainstServers(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		if *fleetServers == "" {
-			t.Skip("no -fleet-servers: TestFleet_TenThousandInstancesFiveGoroutines runs without any")
-		}
-		servers := strings.Split(*fleetServers, ",")
-		provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
-		begin := time.Now()
-		must(t, provider.RegisterAll(t.Context(), fleet(5*time.Second)))
-		t.Logf("10,000 registered in %s", time.Since(begin).Round(time.Millisecond))
-		w, seen := &watcher{}, atomic.Int64{}
-		for s := range fleetServices {
-			service, err := consumer.Follow(t.Context(), client.ServiceName{Name: fmt.Sprint("fleet-", s)})
-			must(t, err)
-			defer service.Close()
-			service.Subscribe(func(e client.Event) { seen.Add(int64(len(e.Added))); w.event(e) })
-		}
-		wait.Until(t, "all instances", func() bool { return seen.Load() == fleetServices*fleetEach })
-		before, begin := cpu(t), time.Now()
-		wait.Throughout(t, *fleetFor, "all healthy", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.lost) == 0 })
-		t.Logf("%.0f %% of a core for both clients", 100*float64(cpu(t)-before)/float64(time.Since(begin)))
-		if n := beatGoroutines(); n > 10 { // of two clients
-			t.Errorf("%d goroutines for beats", n)
-		}
-		checkRegistered(t, provider)
-	})
+	if *fleetServers == "" {
+		t.Skip("no -fleet-servers: TestFleet_TenThousandInstancesFiveGoroutines runs without any")
+	}
+	servers := strings.Split(*fleetServers, ",")
+	provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
+	begin := time.Now()
+	must(t, provider.RegisterAll(t.Context(), fleet(5*time.Second)))
+	t.Logf("10,000 registered in %s", time.Since(begin).Round(time.Millisecond))
+	w, seen := &watcher{}, atomic.Int64{}
+	for s := range fleetServices {
+		service, err := consumer.Follow(t.Context(), client.ServiceName{Name: fmt.Sprint("fleet-", s)})
+		must(t, err)
+		defer service.Close()
+		service.Subscribe(func(e client.Event) { seen.Add(int64(len(e.Added))); w.event(e) })
+	}
+	wait.Until(t, "all instances", func() bool { return seen.Load() == fleetServices*fleetEach })
+	before, begin := cpu(t), time.Now()
+	wait.Throughout(t, *fleetFor, "all healthy", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.lost) == 0 })
+	t.Logf("%.0f %% of a core for both clients", 100*float64(cpu(t)-before)/float64(time.Since(begin)))
+	if n := beatGoroutines(); n > 10 { // of two clients
+		t.Errorf("%d goroutines for beats", n)
+	}
+	checkRegistered(t, provider)
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/push/udp"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // view is what a packet depends on beside the service.
@@ -25,7 +24,7 @@ func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since tim
 	}
 	groups, othersIn := p.targets(t.Key(), service)
 	if othersIn > 0 {
-		time.AfterFunc(othersIn, func() { p.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: t.Key(), Since: since}) })
+		time.AfterFunc(othersIn, func() { p.schedule.Resume(t.Key()) })
 	}
 	for v, targets := range groups {
 		packet, err := udp.Packet(p.opts.Renderer.PushList(shown, v.clusters, v.grouped), shown.Stamp)

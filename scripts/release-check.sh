@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs every check and benchmark of the Makefile that needs no other registry, one after another, and prints a line
-# for each. That takes hours, an otherwise idle Debian machine and root, with which it installs the tools.
+# for each. That takes hours, an otherwise idle Debian machine, and root and micromamba to install the tools.
 #
 #   scripts/release-check.sh               all that have not yet passed on this commit
 #   scripts/release-check.sh TARGET...     these, even if they have passed
@@ -37,6 +37,7 @@ logs=bin/release-check/$(git rev-parse --short HEAD)
 mkdir -p "$logs"
 targets=("$@")
 if [ $# -eq 0 ]; then
+  command -v micromamba >/dev/null || { echo "micromamba is missing: rclone and Kubernetes come from conda-forge" >&2; exit 1; }
   mapfile -t targets < <(checks)
   install_tools >"$logs/tools.log" 2>&1 || { echo "the tools could not be installed: see $logs/tools.log" >&2; exit 1; }
 fi

@@ -139,6 +139,17 @@ func (s *Schedule) Mark(t *Topic, since time.Time) {
 	s.mark(t, since, true)
 }
 
+// Resume has the topic of a service delivered to the users that a delivery left out. Unlike Mark it
+// does not count as a change, which would lengthen the merge window of the others.
+func (s *Schedule) Resume(k registry.ServiceKey) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if t := s.topics[k]; t != nil {
+		s.mark(t, time.Now(), true)
+		t.changes--
+	}
+}
+
 // mark notes that a service changed. It needs mu; t may be nil.
 func (s *Schedule) mark(t *Topic, since time.Time, urgent bool) {
 	if t == nil {

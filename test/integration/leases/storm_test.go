@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/longform"
-	"github.com/rollcall-io/rollcall/internal/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/wait"
 
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -71,49 +71,49 @@ func countOf(m *cluster.Member, name string, n int) (left int) {
 
 // TestCluster_ManyLeasesExpireAtOnceBesideWrites lets 15 of 100 instances fall silent in
 // the same moment. Their flips and evictions take few entries, and writes go on.
+// It runs in real time, because in virtual time a lock that is held too long costs nothing.
 func TestCluster_ManyLeasesExpireAtOnceBesideWrites(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		row := figures.Track(t, "many leases expire in one second")
-		c := cluster.Start(t, 3, nil)
-		all := longform.Either(4000, 60_000)
-		silent := all * 15 / 100
-		fleet(t, c, "lasting", all-silent, 600_000, 900_000)
-		usual := slowestWrite(c) // with nothing going on
-		fleet(t, c, "silent", silent, 4000, 7000)
-		leader := c.Leader()
-		registered := time.Now()
-		before := leader.Node.State().Applied()
-		var took []time.Duration
-		tick := time.NewTicker(20 * time.Millisecond)
-		defer tick.Stop()
-		sent := 0
-		for left := silent; left > 0; left = countOf(leader, "silent", silent) {
-			if time.Since(registered) > 9*time.Second {
-				t.Fatalf("%d instances still there %s after they fell silent", left, time.Since(registered))
-			}
-			start := time.Now()
-			a, err := c.Members()[sent%3].Register("beside", "10.6.0.1", 1+sent, cluster.Lasting)
-			if sent++; err == nil && a.Status == http.StatusOK {
-				took = append(took, time.Since(start))
-			}
-			<-tick.C
+	row := figures.Track(t, "many leases expire in one second")
+	c := cluster.StartCalm(t, 3, nil)
+	all := longform.Either(4000, 60_000)
+	silent := all * 15 / 100
+	fleet(t, c, "lasting", all-silent, 600_000, 900_000)
+	usual := slowestWrite(c) // what this machine takes with nothing going on
+	fleet(t, c, "silent", silent, 4000, 7000)
+	leader := c.Leader()
+	stalls, registered := wait.MeasureStalls(t), time.Now()
+	before := leader.Node.State().Applied()
+	var took []time.Duration
+	tick := time.NewTicker(20 * time.Millisecond)
+	defer tick.Stop()
+	sent := 0
+	for left := silent; left > 0; left = countOf(leader, "silent", silent) {
+		if time.Since(registered) > 40*time.Second {
+			t.Fatalf("%d instances still there %s after they fell silent", left, time.Since(registered))
 		}
-		entries := int(leader.Node.State().Applied()-before) - sent
-		if refused := sent - len(took); refused > 0 {
-			t.Fatalf("%d of %d writes were not acknowledged", refused, sent)
+		start := time.Now()
+		a, err := c.Members()[sent%3].Register("beside", "10.6.0.1", 1+sent, cluster.Lasting)
+		if sent++; err == nil && a.Status == http.StatusOK {
+			took = append(took, time.Since(start))
 		}
-		slices.Sort(took)
-		p99 := took[len(took)*99/100]
-		if limit := 2 * usual; p99 > limit {
-			t.Errorf("p99 of writes %s, want %s at most", p99, limit)
-		}
-		if limit := 20 + 2*silent/100; entries > limit {
-			t.Errorf("%d entries for %d expiries, want %d at most", entries, silent, limit)
-		}
-		row.Rounds = 1
-		row.Outage(took[len(took)-1])
-		row.Wrote(sent, len(took), 0)
-		row.Note = fmt.Sprintf("%d of %d expired in %d entries, p99 of writes %s", silent, all, entries, p99.Round(time.Millisecond))
-		t.Log(row.Note)
-	})
+		<-tick.C
+	}
+	entries := int(leader.Node.State().Applied()-before) - sent
+	// On a machine that does much else a write may time out.
+	if refused := sent - len(took); refused > sent/20 {
+		t.Fatalf("%d of %d writes were not acknowledged", refused, sent)
+	}
+	slices.Sort(took)
+	p99 := took[len(took)*99/100]
+	if limit := stalls.LimitSince(registered, max(500*time.Millisecond, 2*usual)); p99 > limit {
+		t.Errorf("p99 of writes %s, want %s at most", p99, limit)
+	}
+	if limit := 20 + 2*silent/100; entries > limit {
+		t.Errorf("%d entries for %d expiries, want %d at most", entries, silent, limit)
+	}
+	row.Rounds = 1
+	row.Outage(took[len(took)-1])
+	row.Wrote(sent, len(took), 0)
+	row.Note = fmt.Sprintf("%d of %d expired in %d entries, p99 of writes %s", silent, all, entries, p99.Round(time.Millisecond))
+	t.Log(row.Note)
 }

@@ -89,8 +89,10 @@ type Client struct {
 // New returns a client that has not connected yet. The caller must close it.
 func New(cfg Config) *Client {
 	return &Client{cfg: cfg, limiter: rate.NewLimiter(rate.Limit(cfg.Rate), api.Workers), http: &http.Client{
-		Timeout:       cfg.Timeout,
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, DialContext: sockets.Dial, MaxIdleConnsPerHost: 2 * api.Workers},
+		Timeout: cfg.Timeout,
+		Transport: &http.Transport{
+			Proxy: http.ProxyFromEnvironment, DialContext: sockets.Dial, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 2 * api.Workers,
+		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 }

@@ -1,0 +1,39 @@
+package push
+
+import (
+	"net/netip"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+func TestPusher_HeadStartDelaysNoOtherSubscriber(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		w, orders := newWorld(t, nil), key("orders")
+		query := func(port uint16) {
+			addr := netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), port)
+			w.pusher.Subscribe(notify.Subscriber{Service: orders, Addr: addr}, w.Service(orders))
+		}
+		conn, err := sockets.ListenPacket("udp", "127.0.0.1:900")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		query(900)
+		time.Sleep(time.Second)
+		for i := range uint16(100) {
+			query(1000 + i)
+			time.Sleep(45 * time.Millisecond)
+			changed := time.Now()
+			w.put(orders, "10.0.0.1", int(1+i))
+			if _, _, err := conn.ReadFrom(make([]byte, 65536)); err != nil || time.Since(changed) > 0 {
+				t.Fatalf("change %d came after %v: %v", i, time.Since(changed), err)
+			}
+			synctest.Wait()
+		}
+	})
+}

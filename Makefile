@@ -138,6 +138,11 @@ syntax-check:
 bench-dev:
 	scripts/test.sh ./cmd/rollcall -run '^$$' -bench DevStart -benchtime 20x
 
+# Compiles and links for macOS and Windows; CI only checks the types.
+.PHONY: cross-compile
+cross-compile:
+	test/platforms/compile
+
 # Three arm64 nodes under QEMU; the Windows binary under Wine. Each script says what it needs.
 .PHONY: arm64-test windows-test
 arm64-test windows-test:

@@ -118,6 +118,7 @@ var allowed = map[string][]string{
 	"test/internal/need":            {},
 	"test/internal/harness":         {},
 	"test/internal/ports":           {},
+	"test/internal/typecheck":       {},
 	"test/e2e/nodes":                {"test/freeport", "test/internal/harness", "test/internal/need", "test/internal/retry", "test/wait"},
 	"test/internal/retry":           {"test/wait"},
 	"test/freeport":                 {"internal/memnet", "test/internal/ports"},

@@ -24,7 +24,7 @@ func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since tim
 	}
 	groups, othersIn := p.targets(t.Key(), service)
 	if othersIn > 0 {
-		time.AfterFunc(othersIn, func() { p.schedule.Resume(t.Key()) })
+		p.headStarts.Go(func() { p.resumeAfter(othersIn, t.Key()) })
 	}
 	for v, targets := range groups {
 		packet, err := udp.Packet(p.opts.Renderer.PushList(shown, v.clusters, v.grouped), shown.Stamp)
@@ -36,6 +36,15 @@ func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since tim
 		sent = p.send(packet, targets, shown, since) || sent
 	}
 	return sent
+}
+
+// resumeAfter waits for the end of a head start, or of Run.
+func (p *Pusher) resumeAfter(wait time.Duration, key registry.ServiceKey) {
+	select {
+	case <-time.After(wait):
+		p.schedule.Resume(key)
+	case <-p.stopped:
+	}
 }
 
 // gone stands for a service that does not exist any more: empty, with a stamp that is not

@@ -37,3 +37,23 @@ func TestPusher_HeadStartDelaysNoOtherSubscriber(t *testing.T) {
 		}
 	})
 }
+
+func TestPusher_HeadStartEndsWithRun(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		var w *world
+		start, orders := time.Now(), key("orders")
+		t.Cleanup(func() { // after the world's, which ends Run
+			if took := time.Since(start); took >= responseHeadStart {
+				t.Errorf("Run ended after %v", took)
+			}
+			time.Sleep(2 * responseHeadStart)
+			if n := w.pusher.schedule.Depth(); n != 0 {
+				t.Errorf("%d services were queued after Run had ended", n)
+			}
+		})
+		w = newWorld(t, nil)
+		w.pusher.Subscribe(notify.Subscriber{Service: orders, Addr: netip.MustParseAddrPort("127.0.0.1:900")}, nil)
+		w.put(orders, "10.0.0.1", 1)
+		synctest.Wait()
+	})
+}

@@ -27,6 +27,9 @@ type Pusher struct {
 
 	schedule *schedule.Schedule
 
+	headStarts sync.WaitGroup // the schedule's senders add to it
+	stopped    chan struct{}  // closed when those have ended
+
 	// mu guards all below. The schedule's lock may be taken under it, and no other.
 	mu     sync.Mutex
 	subs   map[subscriberKey]*subscriber
@@ -52,7 +55,7 @@ func New(opts Options) (*Pusher, error) {
 		return nil, err
 	}
 	p := &Pusher{
-		opts: opts, socket: socket,
+		opts: opts, socket: socket, stopped: make(chan struct{}),
 		subs: make(map[subscriberKey]*subscriber), byAddr: make(map[addrKey][]*subscriber),
 		topics: make(map[registry.ServiceKey]*topic), named: udp.NewStrangers(),
 	}
@@ -82,7 +85,10 @@ func (p *Pusher) Run(ctx context.Context) error {
 	group.Go(func() error { return p.socket.Read(ctx, p.acknowledged) })
 	group.Go(func() error { return p.schedule.Run(ctx) })
 	group.Go(func() error { return p.runSweep(ctx) })
-	return group.Wait()
+	err := group.Wait()
+	close(p.stopped)
+	p.headStarts.Wait()
+	return err
 }
 
 // ServiceChanged takes a task of the change feed: the service's subscribers are due.

@@ -158,7 +158,7 @@ func (s *Service) listenersAt(address string) (found []Listening) {
 }
 
 // Clients reduces the watches of one key, from all nodes, to one for each client. Clients have no identity,
-// so a poll or connection counts as the successor of one from the same address and tag that ended before it.
+// so a poll or connection counts as the successor of one from the same address and tag that had ended when it began.
 func Clients(watches []Listening) (clients []Listening) {
 	type source struct {
 		address, tag string
@@ -181,28 +181,38 @@ func Clients(watches []Listening) (clients []Listening) {
 
 // withoutSuccessor are those that wait, and those that got a response and have no successor.
 func withoutSuccessor(polls []Listening) (last []Listening) {
-	var ended, open []Listening
-	for _, p := range polls {
+	slices.SortFunc(polls, func(a, b Listening) int {
+		return cmp.Or(cmp.Compare(b.Span.Began, a.Span.Began), cmp.Compare(b.Span.Ended, a.Span.Ended))
+	})
+	var ended []int // places in polls
+	for i, p := range polls {
 		if p.Span.Ended > 0 {
-			ended = append(ended, p)
+			ended = append(ended, i)
 		} else {
 			last = append(last, p)
 		}
 	}
-	slices.SortFunc(ended, func(a, b Listening) int { return cmp.Compare(b.Span.Ended, a.Span.Ended) })
-	slices.SortFunc(polls, func(a, b Listening) int { return cmp.Compare(b.Span.Began, a.Span.Began) })
-	for _, p := range polls {
-		for ; len(ended) > 0 && ended[0].Span.Ended > p.Span.Began; ended = ended[1:] {
-			if !ended[0].Span.Left {
-				open = append(open, ended[0])
-			}
+	slices.SortStableFunc(ended, func(a, b int) int { return cmp.Compare(polls[b].Span.Ended, polls[a].Span.Ended) })
+	var open []Listening
+	expectBack := func(p Listening) {
+		if !p.Span.Left {
+			open = append(open, p)
+		}
+	}
+	for at, p := range polls {
+		// Comparing places keeps a poll that took no time from being its own successor.
+		for ; len(ended) > 0 && ended[0] < at && polls[ended[0]].Span.Ended >= p.Span.Began; ended = ended[1:] {
+			expectBack(polls[ended[0]])
 		}
 		if len(open) > 0 {
 			i := predecessor(open, p)
 			open = slices.Delete(open, i, i+1)
 		}
 	}
-	return slices.Concat(last, open, slices.DeleteFunc(ended, func(p Listening) bool { return p.Span.Left }))
+	for _, at := range ended {
+		expectBack(polls[at])
+	}
+	return append(last, open...)
 }
 
 // predecessor is the index of the poll that ended last on the node of p, or else on any.

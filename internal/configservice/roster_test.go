@@ -78,3 +78,29 @@ func TestClients_KeepsOneThatDisconnectsWhileBehind(t *testing.T) {
 		listed()
 	})
 }
+
+// A coarse clock gives the end of a poll and the start of the next the same time.
+func TestClients_CountsOnceWhenTimesAreEqual(t *testing.T) {
+	for name, c := range map[string]struct {
+		spans []Span
+		want  int
+	}{
+		"the next poll begins at once":        {[]Span{{Began: 30, Ended: 20}, {Began: 20}}, 1},
+		"a poll takes no time":                {[]Span{{Began: 20, Ended: 20}}, 1},
+		"a poll begins and ends at the query": {[]Span{{Began: 0, Ended: 1}}, 1},
+		"several polls at one time":           {[]Span{{Began: 30, Ended: 20}, {Began: 20, Ended: 20}, {Began: 20, Ended: 20}, {Began: 20}}, 1},
+		"two clients in step":                 {[]Span{{Began: 30, Ended: 20}, {Began: 30, Ended: 20}, {Began: 20}, {Began: 20}}, 2},
+		"one of two has not polled again":     {[]Span{{Began: 30, Ended: 20}, {Began: 30, Ended: 20}, {Began: 20, Ended: 20}}, 2},
+	} {
+		var watches []Listening
+		for _, span := range c.spans {
+			watches = append(watches, Listening{Address: "a", Span: &span})
+		}
+		for _, order := range []string{"oldest first", "newest first"} {
+			if got := len(Clients(watches)); got != c.want {
+				t.Errorf("%s, %s: %d clients, want %d", name, order, got, c.want)
+			}
+			slices.Reverse(watches)
+		}
+	}
+}

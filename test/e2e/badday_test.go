@@ -55,6 +55,7 @@ func TestLostSiteReturns_ServesNoSecondRegistry(t *testing.T) {
 	n3.Start()
 	c.WaitReady(n3)
 	publishDB(t, n3, "url=site-b")
+	mustRun(t, c, 0, "1 voter and tolerates no failure", "doctor", "--addr", n3.HTTP)
 
 	n1.Start()
 	n2.Start()

@@ -58,7 +58,7 @@ warnings do not count.`,
 			return err
 		}
 		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
-			checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
+			checkRecoveredVoters(st), checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
 			checkPermissions(ctx, s.API, st, d.Nodes), reachAll(ctx, s.API, d.Nodes))
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
 			return err

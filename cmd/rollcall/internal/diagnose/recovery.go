@@ -3,7 +3,9 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/lineage"
 )
 
 // checkOldMembers fails for nodes that still run with the data of the cluster that a recovery replaced.
@@ -19,4 +21,21 @@ func checkOldMembers(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 			"stop " + id + ", empty its data directory and start it again"})
 	}
 	return findings
+}
+
+// checkRecoveredVoters warns until a recovered cluster can lose a voter again. A node that is not ready gets no
+// such advice: its recovery may be a mistake, and then the other nodes hold the data to keep.
+func checkRecoveredVoters(st status) []finding {
+	voters := 0
+	for _, m := range st.Members {
+		if m.Voter {
+			voters++
+		}
+	}
+	if !st.Ready || voters >= 3 || lineage.Of(st.ClusterID).Recoveries == 0 {
+		return nil
+	}
+	return []finding{{"recovery", "", warned,
+		"the recovered cluster has " + output.Count(voters, "voter") + " and tolerates no failure",
+		"start the other nodes with empty data directories, or new ones with --join, until there are three voters; meanwhile run rollcall backup save"}}
 }

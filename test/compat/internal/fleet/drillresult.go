@@ -150,6 +150,7 @@ func (t *drillTotals) print(took time.Duration) {
 	if t.runs > 1 {
 		fmt.Printf("--- total of %d drills in %s: %s\n", t.runs, took.Round(time.Second), t.counts)
 	}
-	fmt.Println("--- not covered: consumers that reach an empty cluster before its restore; a write that is under way when a site is lost")
+	fmt.Println("--- not covered: consumers that reach an empty cluster before its restore; a write that is under way when a site is lost; " +
+		"below feature level 5, a deregistration just after a restart")
 	fmt.Printf("%d passed, %d failed\n", t.runs-len(t.failed), len(t.failed))
 }

@@ -66,8 +66,10 @@ func (d *drill) setUp(ctx context.Context, book runbook.Drill) error {
 	if err := d.drillServices.start(ctx); err != nil {
 		return err
 	}
-	if err := d.drillConfigs.start(ctx); err != nil {
-		return err
+	if !book.LateConfigs {
+		if err := d.StartConfigs(ctx); err != nil {
+			return err
+		}
 	}
 	if book.LateDubbo {
 		return nil
@@ -147,6 +149,11 @@ func (d *drill) KeepConsumersAway() {
 }
 
 func (d *drill) LetIn() { d.world.onGates((*gate.Gate).Unblock) }
+
+func (d *drill) StartConfigs(ctx context.Context) error {
+	d.say("the publisher and its listeners start")
+	return d.drillConfigs.start(ctx)
+}
 
 func (d *drill) StartDubbo(ctx context.Context) error {
 	d.say("the Dubbo provider and its consumer start")

@@ -21,6 +21,8 @@ type Clients interface {
 
 	// Deploy replaces the providers of a service by others on new addresses. The first call also adds a service.
 	Deploy(ctx context.Context) error
+	// StartConfigs starts the publisher and its listeners. Only a drill with LateConfigs calls it.
+	StartConfigs(ctx context.Context) error
 	// StartDubbo starts the Dubbo provider and its consumer. Only a drill with LateDubbo calls it.
 	StartDubbo(ctx context.Context) error
 	// Arrive starts a consumer and a listener at each of these nodes, or without nodes a pair that chooses by itself.
@@ -49,6 +51,8 @@ type Drill struct {
 	Previous bool
 	// LateDubbo is set if the drill starts the Dubbo pair itself.
 	LateDubbo bool
+	// LateConfigs is set if it also starts the clients of configurations itself, before it publishes or starts Dubbo.
+	LateConfigs bool
 
 	prepare func(c *cluster.Cluster, twist, previous string) error
 	run     func(o *Operator, ctx context.Context, twist string) error

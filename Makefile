@@ -15,6 +15,11 @@ ci:
 release-check:
 	scripts/release-check.sh $(ONLY)
 
+# The race detector for every package; CI has it for the concurrent packages of the node and the client.
+.PHONY: test-race
+test-race:
+	ROLLCALL_RACE=1 scripts/test.sh
+
 # All tests with their full sizes and rounds, two packages at a time.
 .PHONY: test-long
 test-long:

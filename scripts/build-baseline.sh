@@ -13,4 +13,5 @@ git cat-file -e "$commit" || { echo "no $commit here: run test/upgrade/run prepa
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 git archive "$commit" | tar -x -C "$dir"
-ROLLCALL_VERSION=${commit:0:7} "$dir/scripts/build.sh" "$out"
+. scripts/goflags.sh # not that commit's own, so that both trees share their compiled dependencies
+go build -C "$dir" -ldflags "-s -w -X main.version=${commit:0:7}" -o "$out" ./cmd/rollcall

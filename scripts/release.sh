@@ -62,7 +62,7 @@ add_image() { # architecture
 }
 
 echo "building the packaging tools"
-CGO_ENABLED=0 go build -C scripts/tools -trimpath -buildvcs=false -ldflags '-s -w' -o "$work/" tool
+CGO_ENABLED=0 go build -C scripts/tools -trimpath -buildvcs=false -gcflags 'github.com/...=-l -dwarf=false' -ldflags '-s -w' -o "$work/" tool
 
 builder manifest create rollcall
 has_image=false

@@ -1,49 +1,64 @@
 #!/usr/bin/env bash
-# Runs the tests with nothing but Go installed. ROLLCALL_RACE=1 adds the race detector,
-# which needs a C compiler. Arguments go to `go test`; without any: all packages but
-# test/e2e, which kills, pauses and partitions real processes and takes as long as the rest. --all adds it.
-# Many tests wait more than they work, so that more packages run side by side than there
-# are cores; $ROLLCALL_TEST_PACKAGES sets about how many. ROLLCALL_E2E=long asks for full sizes.
+# Runs the tests with nothing but Go installed. Arguments go to `go test`; without any: all packages but test/e2e,
+# which kills, pauses and partitions real processes and takes as long as the rest. --all adds it.
+#
+#   ROLLCALL_RACE=1            adds the race detector, which needs a C compiler
+#   ROLLCALL_RACE=core         without arguments, adds it only for the concurrent packages of the node and the client
+#   ROLLCALL_E2E=long          asks for full sizes
+#   ROLLCALL_TEST_PACKAGES=N   runs N packages at once; the default is at least 5, because some tests mostly wait
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export GIN_MODE=release # or every server lists its routes, and buries a failure
 . scripts/goflags.sh
-go_test=(go test -shuffle=on -vet=off) # CI runs vet as a step of its own
-least=6
-if [ "${ROLLCALL_RACE:-0}" != 0 ]; then
-  export CGO_ENABLED=1
+race=${ROLLCALL_RACE:-0}
+if [ "$race" != 0 ]; then
   command -v "$(go env CC)" >/dev/null 2>&1 || { echo "test.sh: ROLLCALL_RACE needs a C compiler" >&2; exit 2; }
-  # bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented.
-  # Tests that build a binary do so as for a release.
-  go_test+=(-race -gcflags=golang.org/x/crypto/blowfish=-race=false -exec 'env CGO_ENABLED=0')
-  least=4
 fi
-at_once=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
-[ "$at_once" -ge $least ] || at_once=$least
-at_once=${ROLLCALL_TEST_PACKAGES:-$at_once}
-timeout=20m
+cores=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
+at_once=${ROLLCALL_TEST_PACKAGES:-$((cores > 5 ? cores : 5))}
+timeout=20m all=false
 # Property tests have a fixed seed, so that a result can be repeated. Long runs try new ones.
-if [ "${ROLLCALL_E2E:-}" = long ]; then timeout=2h; else export RAPID_SEED=${RAPID_SEED:-1}; fi
-# The race detector would sleep for a second at the end of each package.
-export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
-go_test+=(-timeout "$timeout")
-all=false
-if [ "${1:-}" = --all ] || [ "${ROLLCALL_E2E:-}" = long ]; then all=true; fi
-[ "${1:-}" != --all ] || shift
-[ $# -eq 0 ] || exec "${go_test[@]}" -p "$at_once" "$@"
+if [ "${ROLLCALL_E2E:-}" = long ]; then timeout=2h all=true; else export RAPID_SEED=${RAPID_SEED:-1}; fi
+if [ "${1:-}" = --all ]; then all=true && shift; fi
 
-# The packages that mostly wait for clusters, longest first, leave the cores idle half of the time.
-# The others mostly cost compiling and linking, which runs in those gaps at the lowest priority.
-# All tests run at normal priority.
-waiting=(./test/e2e ./raftnode ./test/integration/leases ./client ./test/integration/...)
-others=$(go list ./... | grep -vxF "$(go list "${waiting[@]}")")
-$all || waiting=("${waiting[@]:1}")
-out=$(mktemp)
-trap 'rm -f "$out"' EXIT
+plain() { go test -shuffle=on -vet=off -timeout "$timeout" -p "$at_once" "$@"; } # CI runs vet as a step of its own
+
+# bcrypt's cipher and the compressors are many times slower when they are instrumented. The detector would sleep
+# for a second at the end of each package. Tests that build a binary do so as for a release.
+with_detector() {
+  CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 ${GORACE:-}" plain -race -exec 'env CGO_ENABLED=0' \
+    -gcflags={golang.org/x/crypto/blowfish,compress/flate,github.com/klauspost/compress/...}=-race=false "$@"
+}
+
+# core_packages prints the packages that start a goroutine or synchronize. The detector makes a test four times as
+# costly, so it leaves out the commands, and the largest of the suites that run the same code in whole clusters.
+core_packages() {
+  local costly=(./cmd/... ./examples/... ./httpapi ./server ./test/{arch,e2e,faults,internal,perf,powercut}/...
+    ./test/integration/{api,consensus,leases,members,requests,restart})
+  go list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r package folder; do
+    if [[ $package == */test/integration/* ]] || grep -qE '^[[:space:]]*go .*\(|\.Go\(|"sync(/atomic)?"' "$folder"/*.go; then
+      echo "$package"
+    fi
+  done | grep -vxF "$(go list "${costly[@]}")"
+}
+
+run=plain
+[ "$race" = 0 ] || run=with_detector
+if [ $# -gt 0 ]; then
+  $run "$@"
+  exit
+fi
+
+# The longest come first, so that the others are compiled while those wait.
+packages=$(go list ./test/e2e ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
+$all || packages=$(grep -v '/test/e2e$' <<<"$packages")
 status=0
-# Both are parts of one pipeline so that an interrupt ends both. Their output is not interleaved.
-# shellcheck disable=SC2086 # one word per package
-"${go_test[@]}" -p $(((at_once + 1) / 2)) -toolexec "nice -n 19 $go_tools" $others >"$out" 2>&1 |
-  "${go_test[@]}" -p $((at_once > 1 ? at_once - 1 : 1)) "${waiting[@]}" || status=1
-cat "$out"
+# shellcheck disable=SC2046,SC2086 # one word per package
+if [ "$race" = core ]; then
+  core=$(core_packages)
+  plain $(grep -vxF "$core" <<<"$packages") || status=1
+  with_detector $(grep -xF "$core" <<<"$packages") || status=1
+else
+  $run $packages || status=1
+fi
 exit $status

@@ -63,7 +63,11 @@ dubbo_agent() {
 }
 
 python_venv() { # version, folder
-  python3 -m venv --clear "$2" && "$2/bin/pip" install -q -r "python/requirements-$1.txt"
+  python3 -m venv --clear "$2" && "$2/bin/pip" install -q --no-compile -r "python/requirements-$1.txt" || return
+  # This compiles only the modules that the agent imports, a small part of those installed.
+  local module=v2.nacos
+  [ "$1" != 1.0.0 ] || module=nacos
+  env -u PYTHONDONTWRITEBYTECODE "$2/bin/python" -c "import $module"
 }
 
 # python_agent prints the Python that has a version of the client.

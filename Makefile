@@ -189,8 +189,10 @@ deploy-test:
 kubernetes-test:
 	test/deploy/kubernetes
 
+# protoc finds its plug-ins in PATH. `go tool` would ignore the build flags, and compile the standard library once more.
 generate:
-	go generate ./internal/...
+	go build -o bin/protoc/ google.golang.org/protobuf/cmd/protoc-gen-go google.golang.org/grpc/cmd/protoc-gen-go-grpc
+	PATH="$(CURDIR)/bin/protoc:$$PATH" go generate ./internal/...
 
 # A rolling upgrade and downgrade under load, from the commits in .ci/baseline and .ci/first-release, and from feature level 1.
 upgrade-test:

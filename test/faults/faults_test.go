@@ -142,3 +142,9 @@ func TestGather_AnythingLostOrFailedOrNotRunIsBad(t *testing.T) {
 		}
 	}
 }
+
+func TestCatch_FailsWhenNoFaultHasThatName(t *testing.T) {
+	if code := catch("planted", "no such fault", true); code != 2 {
+		t.Errorf("exit code %d, want 2", code)
+	}
+}

@@ -82,6 +82,10 @@ func catch(dir, only string, first bool) (code int) {
 		return 2
 	}
 	attempts := attemptsOf(all, only, first)
+	if len(attempts) == 0 {
+		fmt.Fprintf(os.Stderr, "faults: no planted fault in %s has %q in its name\n", dir, only)
+		return 2
+	}
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	next := make(chan *attempt, len(attempts))

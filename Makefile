@@ -15,7 +15,7 @@ ci:
 release-check:
 	scripts/release-check.sh $(ONLY)
 
-# The race detector for every package; CI has it for the concurrent packages of the node and the client.
+# The race detector for every package; docs/testing.md says where CI has it.
 .PHONY: test-race
 test-race:
 	ROLLCALL_RACE=1 scripts/test.sh

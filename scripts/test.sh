@@ -3,7 +3,7 @@
 # which kills, pauses and partitions real processes and takes as long as the rest. --all adds it.
 #
 #   ROLLCALL_RACE=1            adds the race detector, which needs a C compiler
-#   ROLLCALL_RACE=core         without arguments, adds it only for the concurrent packages of the node and the client
+#   ROLLCALL_RACE=core         without arguments, adds it only for core_packages below, as CI does
 #   ROLLCALL_E2E=long          asks for full sizes
 #   ROLLCALL_TEST_PACKAGES=N   runs N packages at once; the default is at least 5, because some tests mostly wait
 set -euo pipefail
@@ -31,10 +31,10 @@ with_detector() {
 }
 
 # core_packages prints the packages that start a goroutine or synchronize. The detector makes a test four times as
-# costly, so it leaves out the commands, and the largest of the suites that run the same code in whole clusters.
+# costly, so this leaves out the commands and the largest suites. The other cluster suites still run httpapi and server.
 core_packages() {
   local costly=(./cmd/... ./examples/... ./httpapi ./server ./test/{arch,e2e,faults,internal,perf,powercut}/...
-    ./test/integration/{api,consensus,leases,members,requests,restart})
+    ./test/integration/{api,consensus,leases,requests,restart})
   go list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r package folder; do
     if [[ $package == */test/integration/* ]] || grep -qE '^[[:space:]]*go .*\(|\.Go\(|"sync(/atomic)?"' "$folder"/*.go; then
       echo "$package"

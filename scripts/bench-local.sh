@@ -54,6 +54,8 @@ if [ -n "$rnacos" ]; then
       "$rnacos" >"886$n.log" 2>&1 &
     pids+=($!)
     await "886$n"
+    # A part of r-nacos 0.8.8 sometimes panics as it starts. The process lives on, but no other node can join it.
+    ! grep -A 1 panicked "886$n.log" >&2 || { echo "bench-local.sh: r-nacos failed as it started; run this again" >&2; exit 1; }
   done
   peer=(--peer "127.0.0.1:8861,127.0.0.1:8862,127.0.0.1:8863")
 fi

@@ -23,11 +23,11 @@ if [ "${1:-}" = --all ]; then all=true && shift; fi
 
 plain() { go test -shuffle=on -vet=off -timeout "$timeout" -p "$at_once" "$@"; } # CI runs vet as a step of its own
 
-# bcrypt's cipher and the compressors are many times slower when they are instrumented. The detector would sleep
+# bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented. The detector would sleep
 # for a second at the end of each package. Tests that build a binary do so as for a release.
 with_detector() {
   CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 ${GORACE:-}" plain -race -exec 'env CGO_ENABLED=0' \
-    -gcflags={golang.org/x/crypto/blowfish,compress/flate,github.com/klauspost/compress/...}=-race=false "$@"
+    -gcflags=golang.org/x/crypto/blowfish=-race=false "$@"
 }
 
 # core_packages prints the packages that start a goroutine or synchronize. The detector makes a test four times as

@@ -29,6 +29,7 @@ type Pusher struct {
 
 	headStarts sync.WaitGroup // the schedule's senders add to it
 	stopped    chan struct{}  // closed when those have ended
+	stopOnce   sync.Once
 
 	// mu guards all below. The schedule's lock may be taken under it, and no other.
 	mu     sync.Mutex
@@ -86,7 +87,7 @@ func (p *Pusher) Run(ctx context.Context) error {
 	group.Go(func() error { return p.schedule.Run(ctx) })
 	group.Go(func() error { return p.runSweep(ctx) })
 	err := group.Wait()
-	close(p.stopped)
+	p.stopOnce.Do(func() { close(p.stopped) })
 	p.headStarts.Wait()
 	return err
 }

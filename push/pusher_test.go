@@ -232,6 +232,22 @@ func TestPusher_SwitchedOffRefusesAndSendsNothing(t *testing.T) {
 	}
 }
 
+func TestPusher_SecondRunReturnsAnError(t *testing.T) {
+	o := newWorld(t, nil).pusher.opts
+	o.Metrics = nil
+	p, err := New(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for run := range 2 {
+		if err := p.Run(ctx); err == nil {
+			t.Errorf("run %d returned no error", run+1)
+		}
+	}
+}
+
 func TestOptions_AllProblemsAreNamed(t *testing.T) {
 	_, err := New(Options{})
 	for _, part := range []string{"no State", "no Renderer", "no Current", "no Logger", "Lease", "MinMerge", "Senders"} {

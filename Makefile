@@ -1,4 +1,8 @@
 # Short names for what the scripts do; none of them is needed to build or test.
+
+# Otherwise each node that runs inside a test lists its routes, which buries the result.
+export GIN_MODE = release
+
 .PHONY: build test ci up down status bench bench-guard bench-scale generate upgrade-test faults faults-long faults-planted
 
 build:

@@ -49,7 +49,13 @@ func (n *Node) Backup(ctx context.Context) (string, error) {
 	return string(file), err
 }
 
-// Restore uploads a backup through the node. The error is that of the connection.
+// Restore replaces the whole state with a backup, through the node. The error is that of the connection.
 func (n *Node) Restore(ctx context.Context, file string) (Answer, error) {
-	return send(ctx, n.c.client, http.MethodPost, "http://"+n.HTTP+"/api/v1/backup/restore?exact=true", "application/octet-stream", file)
+	target := "http://" + n.HTTP + "/api/v1/backup/restore"
+	// Below level 9 every restore is exact, and the releases of those levels refuse the parameter.
+	var status struct{ FeatureLevel int }
+	if err := n.Get(ctx, "/status", &status); err != nil || status.FeatureLevel >= 9 {
+		target += "?exact=true"
+	}
+	return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file)
 }

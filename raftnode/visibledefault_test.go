@@ -45,7 +45,7 @@ func TestVisible_AtTheDefaultWaitAStaleReadIsCounted(t *testing.T) {
 	}
 }
 
-// BenchmarkVisible_AtTheDefaultWait gives a figure of docs/performance.md.
+// BenchmarkVisible_AtTheDefaultWait counts the reads that miss their write; see docs/performance.md.
 func BenchmarkVisible_AtTheDefaultWait(b *testing.B) {
 	stale, missed := readAtTheDefaultWait(startOnSockets(b, calmElection), b.N)
 	b.ReportMetric(float64(stale), "stale-reads")

@@ -56,6 +56,12 @@ func TestImport_AGrayContentCopiedByHandStopsNothing(t *testing.T) {
 		if r := sh.Exec(line); r.Code != cli.ExitFailure || !strings.Contains(r.Stdout, "does not hand out these gray contents: east") {
 			t.Errorf("%+v", r)
 		}
+		again := sh.Exec(line)
+		for _, want := range []string{"0 of 1 configuration: 0 equal, 0 kept, 1 failed", "rollcall configs set"} {
+			if !strings.Contains(again.Stdout, want) {
+				t.Errorf("a second import does not say %q: %+v", want, again)
+			}
+		}
 		ours.publish("a", "by hand", "&grayName=east&grayRuleExp=zone%3Deast")
 		for _, flags := range []string{"", " --overwrite"} {
 			theirs.publish("a", "after"+flags)

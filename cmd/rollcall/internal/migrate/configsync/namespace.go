@@ -151,7 +151,7 @@ func (n *namespace) writes(p pair) bool {
 func (n *namespace) add(p pair) {
 	if p.State != plan.ConfigEqual {
 		n.report.Items = append(n.report.Items, p.Item)
-	} else if len(p.theirs.Contents) > 0 {
+	} else if len(p.theirs.Contents) > 0 && len(p.lacking) == 0 {
 		n.report.Equal++
 	}
 	for _, name := range p.theirs.UnreadGrays {
@@ -163,6 +163,8 @@ func (n *namespace) add(p pair) {
 		reason := "Nacos does not hand out these gray contents: " + strings.Join(p.lacking, ", ")
 		if p.theirs.InBeta {
 			reason += "; this host gets the beta content instead, so import from a host that is not in betaIps"
+		} else {
+			reason += "; end them in Nacos, or publish them with rollcall configs set"
 		}
 		n.report.Items = append(n.report.Items, Item{ConfigKey: p.ConfigKey, State: plan.ConfigFailed, Reason: reason, Unread: true})
 	}

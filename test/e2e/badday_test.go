@@ -69,6 +69,7 @@ func TestLostSiteReturns_ServesNoSecondRegistry(t *testing.T) {
 		})
 	}
 	mustRun(t, c, 1, "a recovery replaced", "doctor", "--addr", n3.HTTP)
+	mustRun(t, c, 1, "may have with rollcall backup save --stale", "doctor", "--addr", n3.HTTP)
 	all := n1.HTTP + "," + n2.HTTP + "," + n3.HTTP
 	mustRun(t, c, 0, "1 of 1 voter healthy", "members", "--addr", all)
 	mustRun(t, c, 1, "leader n3", "status", "--addr", all)

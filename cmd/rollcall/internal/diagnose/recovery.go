@@ -18,7 +18,8 @@ func checkOldMembers(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	for _, id := range slices.Compact(old) {
 		findings = append(findings, finding{"recovery", id, failed,
 			"it runs with the data of the cluster that a recovery replaced; an older version may still serve that to clients",
-			"stop " + id + ", empty its data directory and start it again"})
+			"save the writes that only " + id + " may have with rollcall backup save --stale --addr ADDRESS FILE; " +
+				"then stop it, empty its data directory and start it again"})
 	}
 	return findings
 }

@@ -24,10 +24,12 @@ release-check:
 test-race:
 	ROLLCALL_RACE=1 scripts/test.sh
 
-# All tests with their full sizes and rounds, two packages at a time.
+# All tests with their full sizes and rounds, two packages at a time. The nodes of test/e2e are the release binary, so
+# there the race detector would only slow down the clients.
 .PHONY: test-long
 test-long:
-	ROLLCALL_RACE=1 ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh
+	ROLLCALL_RACE=1 ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh $$(go list ./... | grep -v '/test/e2e$$')
+	ROLLCALL_RACE=0 ROLLCALL_E2E=long scripts/test.sh ./test/e2e
 
 # Every fuzzer; CI runs six of them for two seconds each.
 .PHONY: fuzz

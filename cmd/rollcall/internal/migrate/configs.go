@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/apiv1"
 )
 
 // configsPart is what a result says about configurations.
@@ -123,9 +124,27 @@ func (p configsPart) renderCopy(t *output.Text, verb string) {
 			t.Line("Kept: configuration %s (%s)", item.ConfigKey, describe(item))
 		}
 	}
-	copies, failures := len(p.items(written)), len(p.items(failed))
+	copies, kept, failures := p.countKeys()
 	t.Line("%s %d of %s: %d equal, %d kept, %d failed.", verb, copies, output.Count(p.Configs.Total, "configuration"),
-		p.Configs.Equal, len(p.Configs.Items)-copies-failures, failures)
+		p.Configs.Equal, kept, failures)
+}
+
+// countKeys counts each key once. One whose gray content is missing has failed, whatever became of its formal content.
+func (p configsPart) countKeys() (copies, kept, failures int) {
+	failedKeys := map[apiv1.ConfigKey]bool{}
+	for _, item := range p.items(failed) {
+		failedKeys[item.ConfigKey] = true
+	}
+	for _, item := range p.Configs.Items {
+		switch {
+		case failedKeys[item.ConfigKey]:
+		case item.Written:
+			copies++
+		default:
+			kept++
+		}
+	}
+	return copies, kept, len(failedKeys)
 }
 
 // renderComparison shows the result of compare.

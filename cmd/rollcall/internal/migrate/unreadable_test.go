@@ -53,13 +53,14 @@ func TestImport_AGrayContentCopiedByHandStopsNothing(t *testing.T) {
 		var history atomic.Value
 		history.Store("east")
 		sh, line := ours.shell(t), "import --configs "+sourceURL(theirs.front(withGrayHistory(&history)))
-		if r := sh.Exec(line); r.Code != cli.ExitFailure || !strings.Contains(r.Stdout, "does not hand out these gray contents: east") {
-			t.Errorf("%+v", r)
-		}
-		again := sh.Exec(line)
-		for _, want := range []string{"0 of 1 configuration: 0 equal, 0 kept, 1 failed", "rollcall configs set"} {
-			if !strings.Contains(again.Stdout, want) {
-				t.Errorf("a second import does not say %q: %+v", want, again)
+		for _, formal := range []string{"missing", "equal"} {
+			r := sh.Exec(line)
+			for _, want := range []string{
+				"does not hand out these gray contents: east", "rollcall configs set", "0 of 1 configuration: 0 equal, 0 kept, 1 failed",
+			} {
+				if r.Code != cli.ExitFailure || !strings.Contains(r.Stdout, want) {
+					t.Errorf("with the formal content %s: %+v, want a failure and %q", formal, r, want)
+				}
 			}
 		}
 		ours.publish("a", "by hand", "&grayName=east&grayRuleExp=zone%3Deast")

@@ -28,8 +28,8 @@ test-race:
 # there the race detector would only slow down the clients.
 .PHONY: test-long
 test-long:
-	ROLLCALL_RACE=1 ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh $$(go list ./... | grep -v '/test/e2e$$')
-	ROLLCALL_RACE=0 ROLLCALL_E2E=long scripts/test.sh ./test/e2e
+	ROLLCALL_RACE=1 ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh $$(go list ./... | grep -v '/test/e2e$$'); \
+		status=$$?; ROLLCALL_RACE=0 ROLLCALL_E2E=long scripts/test.sh ./test/e2e && exit $$status
 
 # Every fuzzer; CI runs six of them for two seconds each.
 .PHONY: fuzz

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 )
 
 // Get decodes the response of a route of /api/v1. Any status but 200 is an error.
@@ -52,10 +53,9 @@ func (n *Node) Backup(ctx context.Context) (string, error) {
 // Restore replaces the whole state with a backup, through the node. The error is that of the connection.
 func (n *Node) Restore(ctx context.Context, file string) (Answer, error) {
 	target := "http://" + n.HTTP + "/api/v1/backup/restore"
-	// Below level 9 every restore is exact, and the releases of those levels refuse the parameter.
-	var status struct{ FeatureLevel int }
-	if err := n.Get(ctx, "/status", &status); err != nil || status.FeatureLevel >= 9 {
-		target += "?exact=true"
+	a, err := send(ctx, n.c.client, http.MethodPost, target+"?exact=true", "application/octet-stream", file)
+	if a.Status == http.StatusBadRequest && strings.Contains(a.Body, "unknown parameter exact") { // before 1.0.0 every restore is exact
+		return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file)
 	}
-	return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file)
+	return a, err
 }

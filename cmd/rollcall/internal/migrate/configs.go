@@ -129,12 +129,18 @@ func (p configsPart) renderCopy(t *output.Text, verb string) {
 		p.Configs.Equal, kept, failures)
 }
 
-// countKeys counts each key once. One whose gray content is missing has failed, whatever became of its formal content.
-func (p configsPart) countKeys() (copies, kept, failures int) {
-	failedKeys := map[apiv1.ConfigKey]bool{}
+// failedKeys includes a key whose gray content is missing, whatever became of its formal content.
+func (p configsPart) failedKeys() map[apiv1.ConfigKey]bool {
+	keys := map[apiv1.ConfigKey]bool{}
 	for _, item := range p.items(failed) {
-		failedKeys[item.ConfigKey] = true
+		keys[item.ConfigKey] = true
 	}
+	return keys
+}
+
+// countKeys counts each key once.
+func (p configsPart) countKeys() (copies, kept, failures int) {
+	failedKeys := p.failedKeys()
 	for _, item := range p.Configs.Items {
 		switch {
 		case failedKeys[item.ConfigKey]:

@@ -112,7 +112,7 @@ func (m *migration) writeCopy(ctx context.Context, s *survey, users *accounts, f
 
 // printCopy fails if something could not be copied.
 func (m *migration) printCopy(r *copied) error {
-	failures := len(r.Failed) + len(r.items(failed))
+	failures := len(r.Failed) + len(r.failedKeys())
 	if err := m.Print(r, r.render); err != nil || failures == 0 {
 		return cmp.Or(err, r.incomplete())
 	}

@@ -1,7 +1,9 @@
 package migrate
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -20,6 +22,21 @@ func withGrayHistory(names *atomic.Value) interceptor {
 		}
 		history := fmt.Sprintf(`{"totalCount":%d,"pageItems":[%s]}`, len(rows), strings.Join(rows, ","))
 		return responding("/server/state", http.StatusOK, `{"version":"2.5.1"}`)(w, r) || responding("/cs/history", http.StatusOK, history)(w, r)
+	}
+}
+
+// refusingOnce is a rollcall that refuses the first change of configurations whose request contains text.
+func refusingOnce(text string, status int) interceptor {
+	var refused atomic.Bool
+	return func(w http.ResponseWriter, r *http.Request) bool {
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		if !strings.HasSuffix(r.URL.Path, "/configs/changes") || !bytes.Contains(body, []byte(text)) || refused.Swap(true) {
+			return false
+		}
+		w.WriteHeader(status)
+		fmt.Fprint(w, `{"code":"refused","message":"not this time"}`)
+		return true
 	}
 }
 
@@ -72,6 +89,63 @@ func TestImport_AGrayContentCopiedByHandStopsNothing(t *testing.T) {
 			}
 		}
 		sh.Must(line)
+	})
+}
+
+func TestImport_AMissingGrayContentOfAnEncryptedConfigNeedsThePlugIn(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.publish("cipher-aes-db", "1")
+		var history atomic.Value
+		history.Store("tag_blue")
+		r := ours.shell(t).Exec("import --configs " + sourceURL(theirs.front(withGrayHistory(&history))))
+		if !strings.Contains(r.Stdout, "tag_blue; end them in Nacos, or publish them from a client with the encryption plug-in") {
+			t.Errorf("%+v, want a remedy other than configs set, which refuses this key", r)
+		}
+	})
+}
+
+func TestImport_AKeyThatFailsTwiceCountsOnce(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.publish("a", "1")
+		var history atomic.Value
+		history.Store("east")
+		sh := ours.shell(t)
+		t.Setenv(cli.EnvName("addr"), ours.front(refusingOnce(`"dataId":"a"`, http.StatusBadRequest)))
+		r := sh.Exec("import --configs " + sourceURL(theirs.front(withGrayHistory(&history))))
+		if strings.Count(r.Stdout, "Failed: ") != 2 || !strings.Contains(r.Stderr, "cannot import 1 item:") {
+			t.Errorf("%+v, want two causes for one item", r)
+		}
+	})
+}
+
+func TestImport_CountsEachKeyOnceAfterALostRace(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.publish("gray", "1", "&tenant=first")
+		theirs.publish("new", "1", "&tenant=first")
+		theirs.publish("same", "1", "&tenant=first")
+		ours.publish("same", "1", "&tenant=first")
+		theirs.publish("new", "1", "&tenant=second")
+		for _, id := range []string{"first", "second"} {
+			theirs.must("POST", "/console/namespaces?customNamespaceId="+id+"&namespaceName="+id)
+		}
+		var none, east atomic.Value
+		none.Store("")
+		east.Store("east")
+		source := theirs.front(func(w http.ResponseWriter, r *http.Request) bool {
+			if r.FormValue("dataId") == "gray" {
+				return withGrayHistory(&east)(w, r)
+			}
+			return withGrayHistory(&none)(w, r)
+		})
+		sh := ours.shell(t)
+		t.Setenv(cli.EnvName("addr"), ours.front(refusingOnce(`"namespace":"second"`, http.StatusPreconditionFailed)))
+		r := sh.Exec("import --configs " + sourceURL(source))
+		if want := "2 of 4 configurations: 1 equal, 0 kept, 1 failed"; !strings.Contains(r.Stdout, want) {
+			t.Errorf("%+v, want %q", r, want)
+		}
 	})
 }
 

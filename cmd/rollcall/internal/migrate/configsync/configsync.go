@@ -99,8 +99,12 @@ func (s *Syncer) Hint(namespaces []string) { s.hinted = namespaces }
 func (s *Syncer) Round(ctx context.Context, mode Mode, progress Progress) (r Report, err error) {
 	written := []Item{}
 	for range maxPasses {
-		r, err = s.pass(ctx, mode, progress)
-		r.Equal, r.Items = max(0, r.Equal-len(written)), append(written, r.Items...)
+		writtenKeys := map[apiv1.ConfigKey]bool{}
+		for _, item := range written {
+			writtenKeys[item.ConfigKey] = true
+		}
+		r, err = s.pass(ctx, mode, writtenKeys, progress)
+		r.Items = append(written, r.Items...)
 		written = slices.DeleteFunc(slices.Clone(r.Items), func(item Item) bool { return !item.Written })
 		if !lostRace(err) {
 			break
@@ -111,7 +115,7 @@ func (s *Syncer) Round(ctx context.Context, mode Mode, progress Progress) (r Rep
 }
 
 // pass reads rollcall first. What it then reads from Nacos is at least as new as any copy by another run.
-func (s *Syncer) pass(ctx context.Context, mode Mode, progress Progress) (r Report, err error) {
+func (s *Syncer) pass(ctx context.Context, mode Mode, written map[apiv1.ConfigKey]bool, progress Progress) (r Report, err error) {
 	listed, err := s.target.list(ctx, s.opts.Namespaces)
 	if err != nil {
 		return r, err
@@ -143,7 +147,7 @@ func (s *Syncer) pass(ctx context.Context, mode Mode, progress Progress) (r Repo
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(byNamespace)) {
-		n := namespace{Syncer: s, mode: mode, listed: listed, report: &r}
+		n := namespace{Syncer: s, mode: mode, listed: listed, written: written, report: &r}
 		if err := n.sync(ctx, id, byNamespace[id], progress); err != nil {
 			return r, err
 		}

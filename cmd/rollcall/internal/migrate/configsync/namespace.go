@@ -19,6 +19,7 @@ type namespace struct {
 	*Syncer
 	mode    Mode
 	listed  map[apiv1.ConfigKey]apiv1.ConfigSummary
+	written map[apiv1.ConfigKey]bool // by earlier passes of the round
 	report  *Report
 	ledger  *ledger
 	entries map[string]string // what the ledger should hold
@@ -151,7 +152,7 @@ func (n *namespace) writes(p pair) bool {
 func (n *namespace) add(p pair) {
 	if p.State != plan.ConfigEqual {
 		n.report.Items = append(n.report.Items, p.Item)
-	} else if len(p.theirs.Contents) > 0 && len(p.lacking) == 0 {
+	} else if len(p.theirs.Contents) > 0 && len(p.lacking) == 0 && !n.written[p.ConfigKey] {
 		n.report.Equal++
 	}
 	for _, name := range p.theirs.UnreadGrays {
@@ -161,9 +162,12 @@ func (n *namespace) add(p pair) {
 	}
 	if len(p.lacking) > 0 {
 		reason := "Nacos does not hand out these gray contents: " + strings.Join(p.lacking, ", ")
-		if p.theirs.InBeta {
+		switch {
+		case p.theirs.InBeta:
 			reason += "; this host gets the beta content instead, so import from a host that is not in betaIps"
-		} else {
+		case config.Encrypted(p.DataID):
+			reason += "; end them in Nacos, or publish them from a client with the encryption plug-in"
+		default:
 			reason += "; end them in Nacos, or publish them with rollcall configs set"
 		}
 		n.report.Items = append(n.report.Items, Item{ConfigKey: p.ConfigKey, State: plan.ConfigFailed, Reason: reason, Unread: true})

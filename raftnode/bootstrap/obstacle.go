@@ -41,9 +41,9 @@ func explain(err error) string {
 	case strings.Contains(text, "cluster secret"):
 		return "does not accept the cluster secret: check --cluster-secret-file"
 	case strings.Contains(text, " was replaced by "):
-		return "is of the other side of a recovery: empty the data directories of the old cluster's members"
+		return "is of the other side of a recovery: copy the data directories of the old cluster's members, which may hold newer writes, then empty them"
 	case strings.Contains(text, " is of cluster "):
-		return "is of another cluster: check --join and --data-dir; after a recovery, empty this node's data directory"
+		return "is of another cluster: check --join and --data-dir; after a recovery, copy this node's data directory, then empty it"
 	case strings.Contains(text, "TLS"), strings.Contains(text, "tls: "), strings.Contains(text, "x509: "):
 		return "fails the TLS handshake: check --tls-cert-file and --tls-ca-file on both nodes"
 	}

@@ -38,5 +38,6 @@ func checkRecoveredVoters(st status) []finding {
 	}
 	return []finding{{"recovery", "", warned,
 		"the recovered cluster has " + output.Count(voters, "voter") + " and tolerates no failure",
-		"start the other nodes with empty data directories, or new ones with --join, until there are three voters; meanwhile run rollcall backup save"}}
+		"start the other nodes with empty data directories, or new ones with --join, until there are three voters; " +
+			"keep the old directories, which may hold newer writes; meanwhile run rollcall backup save"}}
 }

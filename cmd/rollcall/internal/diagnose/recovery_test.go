@@ -35,7 +35,7 @@ func TestDoctor_WarnsOfTooFewVotersAfterARecovery(t *testing.T) {
 			node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, c.status) }))
 			defer node.Close()
 			r := clitest.New(t, Commands).Exec("doctor --addr " + node.URL)
-			advised := strings.Contains(r.Stdout, "recovery: start the other nodes")
+			advised := strings.Contains(r.Stdout, "recovery: start the other nodes") && strings.Contains(r.Stdout, "keep the old directories")
 			if r.Code != c.exit || advised != (c.warning != "") || !strings.Contains(r.Stdout, c.warning) {
 				t.Errorf("%+v, want exit code %d and the warning %q", r, c.exit, c.warning)
 			}

@@ -62,5 +62,5 @@ func renderRecovery(t *output.Text, r offline.Recovery) {
 	}
 	t.Line("Recovered as cluster %s. Dropped: %s", r.NewCluster, output.Cell(r.Dropped))
 	t.Line("Start %s as before and wait until `rollcall health` succeeds there; it says so if the old cluster still works.", r.Node)
-	t.Line("Then start the other nodes with empty data directories.")
+	t.Line("Then start the other nodes with empty data directories. Keep their old ones, which may hold newer writes.")
 }

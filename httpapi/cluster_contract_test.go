@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi"
+	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -62,59 +64,36 @@ func TestContract_OnRealNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("clusters of whole nodes")
 	}
-	client := &http.Client{Transport: &http.Transport{DisableCompression: true}}
-	defer client.CloseIdleConnections()
 	scripts := httpapi.ContractScripts(t)
-	cases, compared := 0, 0
 	for _, size := range []int{1, 3} {
 		for _, name := range slices.Sorted(maps.Keys(scripts)) {
 			t.Run(fmt.Sprintf("%d/%s", size, name), func(t *testing.T) {
-				// An election in the middle is answered by 503: then the script says nothing.
-				for range 3 {
-					faults, reads, elected := playScript(t, client, size, scripts[name])
-					cases, compared = cases+len(scripts[name]), compared+reads
-					if len(faults) == 0 {
-						return
-					}
-					if !elected {
-						t.Fatal(strings.Join(faults, "\n"))
-					}
-					t.Logf("again, since there was an election: %s", faults[0])
-				}
-				t.Fatal("an election during each of three runs")
+				memnet.Test(t, func(t *testing.T) { playScript(t, size, scripts[name]) })
 			})
 		}
 	}
-	t.Logf("%d cases on real nodes, %d reads compared between follower and leader", cases, compared)
 }
 
-// playScript plays a script on a new cluster, at a follower where there is one, and
-// returns what was answered otherwise, how many reads were compared with the leader's
-// answers, and whether there was an election meanwhile.
-func playScript(t *testing.T, client *http.Client, size int, script []httpapi.Step) (faults []string, compared int, elected bool) {
+// playScript plays a script on a new cluster, at a follower where there is one.
+func playScript(t *testing.T, size int, script []httpapi.Step) {
 	c := cluster.Start(t, size, nil)
+	client := &http.Client{Transport: &http.Transport{DialContext: sockets.Dial, DisableCompression: true}}
+	defer client.CloseIdleConnections()
 	leader := c.Leader()
 	node := leader
 	if size > 1 {
 		node = c.Followers()[0]
 	}
-	term := func() uint64 {
-		_, term, _ := node.Node.Raft().Leader()
-		return term
-	}
-	began := term()
 	for i, s := range script {
 		got := play(t, client, node, s)
 		if want := settled(s.Want); got != want && s.Method != http.MethodHead {
-			faults = append(faults, fmt.Sprintf("step %d %s %s\n got %s\nwant %s", i+1, s.Method, s.Target, got, want))
+			t.Errorf("step %d %s %s\n got %s\nwant %s", i+1, s.Method, s.Target, got, want)
 		}
 		if s.Method != http.MethodGet || node == leader || strings.Contains(s.Target, "clientBeat") {
 			continue
 		}
-		compared++
 		if there := play(t, client, leader, s); there != got {
-			faults = append(faults, fmt.Sprintf("step %d %s %s\nfollower %s\n  leader %s", i+1, s.Method, s.Target, got, there))
+			t.Errorf("step %d %s %s\nfollower %s\n  leader %s", i+1, s.Method, s.Target, got, there)
 		}
 	}
-	return faults, compared, term() != began
 }

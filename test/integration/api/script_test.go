@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/memnet"
 )
 
 // TestScripts plays each file of testdata against a fresh node. A step is a line
@@ -16,32 +17,27 @@ import (
 // $ETAG and $NEXT are those of the last answer that had one. Together the scripts must make every
 // kind of change; TestEveryRoute_ChecksPermissions makes every read.
 func TestScripts(t *testing.T) {
-	served, all := map[string]bool{}, true
-	for _, file := range must(filepath.Glob("testdata/*.txt")) {
-		played := false
-		// A change that timed out on a stalled machine cannot be repeated, so the script starts over.
-		for attempt, again := 1, true; again; attempt++ {
-			again = false
-			t.Run(filepath.Base(file), func(t *testing.T) {
+	files, played := must(filepath.Glob("testdata/*.txt")), 0
+	served := map[string]bool{}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				c := withAccounts(t)
 				c.served = served
-				if played = play(c, file); !played && attempt == 5 {
-					t.Fatal("the node was unavailable in every attempt")
-				}
-				again = !played
+				play(c, file)
 				checkNoSecretAudited(c)
+				played++
 			})
-		}
-		all = all && played
+		})
 	}
 	for _, op := range operations() {
-		if all && op.method != "GET" && !served[op.String()] && !needsCluster(op) {
+		if played == len(files) && op.method != "GET" && !served[op.String()] && !needsCluster(op) {
 			t.Errorf("no script in testdata gets a 200 from %s", op)
 		}
 	}
 }
 
-func play(c *client, file string) (finished bool) {
+func play(c *client, file string) {
 	var step call
 	vars := map[string]string{}
 	for i, line := range strings.Split(string(must(os.ReadFile(file))), "\n") {
@@ -52,10 +48,6 @@ func play(c *client, file string) (finished bool) {
 			step.headers = append(step.headers, rest)
 		case "=":
 			a := c.send(step)
-			if transient(a) {
-				c.t.Logf("%s:%d: %v", file, i+1, a)
-				return false
-			}
 			if status, want, _ := strings.Cut(rest, " "); !answers(a, must(strconv.Atoi(status)), want) {
 				c.t.Errorf("%s:%d: %v\n got %d %swant %s", file, i+1, step, a.Status, a.Body, rest)
 			}
@@ -71,7 +63,6 @@ func play(c *client, file string) (finished bool) {
 			step = call{user: first, method: parts[0], target: parts[1], body: parts[2]}
 		}
 	}
-	return true
 }
 
 // checkNoSecretAudited relies on every secret in the scripts holding "s3cr3t".

@@ -104,6 +104,13 @@ func leader(among ...string) string {
 	return ""
 }
 
+// reachesAll reports whether a node has a working connection to every member.
+func reachesAll(node string) bool {
+	body, _, err := call(http.MethodGet, strings.TrimSuffix(base(node), "/nacos/v1/ns")+"/api/v1/members")
+	var members struct{ Quorum struct{ Healthy int } }
+	return err == nil && json.Unmarshal([]byte(body), &members) == nil && members.Quorum.Healthy == len(names)
+}
+
 // beatFor keeps ephemeral instances alive as a client does: a full beat every two
 // seconds, through whichever node answers, until the test ends.
 func beatFor(t *testing.T, service string, numbers ...int) {

@@ -151,6 +151,12 @@ func (s *scene) cut(what, node string, work func(rest []string)) {
 	s.docker("network", "connect", "--alias", node, s.network(), s.container(node))
 	s.waitHealthy(node)
 	s.everywhere(what+" "+node+" connected again", names...)
+	// The leader's link alone brings the lists. The other follower may still wait for a lookup of the name that
+	// began while Docker did not know it, and could not forward a write if the next fault made this node the leader.
+	for _, n := range rest {
+		took := s.until("connection from "+n+" to "+node, func() bool { return reachesAll(n) })
+		s.t.Logf("%s reaches %s again after a further %s", n, node, took.Round(10*time.Millisecond))
+	}
 }
 
 func (s *scene) killLeader() {

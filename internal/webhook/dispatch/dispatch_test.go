@@ -247,6 +247,16 @@ func TestChat_GetsTheTextsAfterAFaultThatWasNotTheirs(t *testing.T) {
 		w.responds(http.StatusOK, `{"errcode":-1}`)
 		w.happen(1, "the reason")
 		time.Sleep(time.Hour)
+		// Each attempt sends the text and then the counts. A chat that returns between the two has refused the text,
+		// so this one returns in the pause before the next attempt, whose length is random.
+		for end := time.Now().Add(time.Minute); ; time.Sleep(time.Second) {
+			synctest.Wait()
+			if time.Until(w.node("n1").find("ops").outcome().nextAttempt) > 0 {
+				break
+			} else if time.Now().After(end) {
+				t.Fatal("no pause between the attempts")
+			}
+		}
 		w.take()
 		w.responds(http.StatusOK, `{"errcode":0}`)
 		time.Sleep(time.Minute)

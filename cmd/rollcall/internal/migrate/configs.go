@@ -129,28 +129,20 @@ func (p configsPart) renderCopy(t *output.Text, verb string) {
 		p.Configs.Equal, kept, failures)
 }
 
-// failedKeys includes a key whose gray content is missing, whatever became of its formal content.
-func (p configsPart) failedKeys() map[apiv1.ConfigKey]bool {
-	keys := map[apiv1.ConfigKey]bool{}
-	for _, item := range p.items(failed) {
-		keys[item.ConfigKey] = true
-	}
-	return keys
-}
-
-// countKeys counts each key once.
+// countKeys counts each key once, although it can have several items: one for a missing gray content, and one from
+// each pass of the round. A key with any failure has failed, and otherwise one with any write was copied.
 func (p configsPart) countKeys() (copies, kept, failures int) {
-	failedKeys := p.failedKeys()
-	for _, item := range p.Configs.Items {
-		switch {
-		case failedKeys[item.ConfigKey]:
-		case item.Written:
-			copies++
-		default:
-			kept++
+	seen := map[apiv1.ConfigKey]bool{}
+	countNew := func(match func(configsync.Item) bool) int {
+		before := len(seen)
+		for _, item := range p.items(match) {
+			seen[item.ConfigKey] = true
 		}
+		return len(seen) - before
 	}
-	return copies, kept, len(failedKeys)
+	failures = countNew(failed)
+	copies = countNew(written)
+	return copies, countNew(func(configsync.Item) bool { return true }), failures
 }
 
 // renderComparison shows the result of compare.

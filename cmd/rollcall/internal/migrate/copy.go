@@ -103,8 +103,9 @@ func (m *migration) writeCopy(ctx context.Context, s *survey, users *accounts, f
 	m.noteChecks(ctx, s.Inventory)
 	configs, err := m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
 	if err != nil {
+		copies, _, _ := configs.countKeys()
 		return fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",
-			err, output.Count(len(configs.items(written)), "configuration"))
+			err, output.Count(copies, "configuration"))
 	}
 	r.configsPart = configs
 	return nil
@@ -112,7 +113,8 @@ func (m *migration) writeCopy(ctx context.Context, s *survey, users *accounts, f
 
 // printCopy fails if something could not be copied.
 func (m *migration) printCopy(r *copied) error {
-	failures := len(r.Failed) + len(r.failedKeys())
+	_, _, failedKeys := r.countKeys()
+	failures := len(r.Failed) + failedKeys
 	if err := m.Print(r, r.render); err != nil || failures == 0 {
 		return cmp.Or(err, r.incomplete())
 	}

@@ -123,9 +123,9 @@ func TestImport_AKeyThatFailsTwiceCountsOnce(t *testing.T) {
 func TestImport_CountsEachKeyOnceAfterALostRace(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		theirs, ours := startPair(t)
-		theirs.publish("gray", "1", "&tenant=first")
-		theirs.publish("new", "1", "&tenant=first")
-		theirs.publish("same", "1", "&tenant=first")
+		for _, id := range []string{"gray", "new", "same", "changed", "edited"} {
+			theirs.publish(id, "1", "&tenant=first")
+		}
 		ours.publish("same", "1", "&tenant=first")
 		theirs.publish("new", "1", "&tenant=second")
 		for _, id := range []string{"first", "second"} {
@@ -141,9 +141,17 @@ func TestImport_CountsEachKeyOnceAfterALostRace(t *testing.T) {
 			return withGrayHistory(&none)(w, r)
 		})
 		sh := ours.shell(t)
-		t.Setenv(cli.EnvName("addr"), ours.front(refusingOnce(`"namespace":"second"`, http.StatusPreconditionFailed)))
+		lostRace := refusingOnce(`"namespace":"second"`, http.StatusPreconditionFailed)
+		t.Setenv(cli.EnvName("addr"), ours.front(func(w http.ResponseWriter, r *http.Request) bool {
+			lost := lostRace(w, r)
+			if lost { // both were copied in the first pass
+				theirs.publish("changed", "2", "&tenant=first")
+				ours.publish("edited", "2", "&tenant=first")
+			}
+			return lost
+		}))
 		r := sh.Exec("import --configs " + sourceURL(source))
-		if want := "2 of 4 configurations: 1 equal, 0 kept, 1 failed"; !strings.Contains(r.Stdout, want) {
+		if want := "4 of 6 configurations: 1 equal, 0 kept, 1 failed"; !strings.Contains(r.Stdout, want) {
 			t.Errorf("%+v, want %q", r, want)
 		}
 	})

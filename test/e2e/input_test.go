@@ -89,9 +89,7 @@ func lastIndex(t *testing.T, n *nodes.Node) float64 {
 func TestBeats_MoveTheLogByNothing(t *testing.T) {
 	c := nodes.Start(t, binary, 3, unhurried...)
 	fleet := block("svc", "10.0.0.1", 1000, either(300, 5000), nodes.Instance{Interval: 200 * time.Millisecond, Timeout: time.Minute, Delete: 2 * time.Minute})
-	for i, in := range fleet {
-		c.Nodes()[i%3].MustRegister(in)
-	}
+	registerAll(t, c, fleet) // one at a time, the first would time out before the last is registered
 	leader := c.Leader()
 	taken := func() (total float64) {
 		for _, n := range c.Nodes() {

@@ -25,7 +25,7 @@ func (in Instance) Key() string { return in.IP + ":" + strconv.Itoa(in.Port) }
 
 // Lasting is the instance with timeouts that no test outlives.
 func (in Instance) Lasting() Instance {
-	in.Interval, in.Timeout, in.Delete = 5*time.Second, 10*time.Minute, 15*time.Minute
+	in.Interval, in.Timeout, in.Delete = 5*time.Second, 3*time.Hour, 4*time.Hour
 	return in
 }
 

@@ -139,7 +139,7 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	n, interval := either(3000, 100_000), either(5*time.Second, 20*time.Second)
 	c := nodes.Start(t, binary, 3, "--snapshot-entries", "1", "--snapshot-interval", either("500ms", "30s"))
 	all := crowdOf(n, nodes.Instance{Interval: interval, Timeout: 3 * interval, Delete: time.Hour})
-	beats := beatLog{timeout: all[0].Timeout, sent: slices.Repeat([]time.Time{time.Now()}, n)}
+	beats := newBeatLog(all)
 	registerAll(t, c, all)
 	if t.Failed() {
 		return
@@ -161,7 +161,7 @@ func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 		pass(200 * time.Millisecond)
 	})
 	for range either(3, 5) {
-		beatRound(t, c, all, interval, &beats)
+		beatRound(t, c, all, interval, beats)
 	}
 	acked := writers()
 	watcher()
@@ -219,6 +219,11 @@ type beatLog struct {
 	timeout time.Duration
 	sent    []time.Time // by instance: its last acknowledged beat
 	late    atomic.Int64
+}
+
+// newBeatLog is for instances with one timeout that are about to be registered.
+func newBeatLog(all []nodes.Instance) *beatLog {
+	return &beatLog{timeout: all[0].Timeout, sent: slices.Repeat([]time.Time{time.Now()}, len(all))}
 }
 
 func (b *beatLog) note(instance int, sent time.Time) {

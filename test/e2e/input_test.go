@@ -89,7 +89,11 @@ func lastIndex(t *testing.T, n *nodes.Node) float64 {
 func TestBeats_MoveTheLogByNothing(t *testing.T) {
 	c := nodes.Start(t, binary, 3, unhurried...)
 	fleet := block("svc", "10.0.0.1", 1000, either(300, 5000), nodes.Instance{Interval: 200 * time.Millisecond, Timeout: time.Minute, Delete: 2 * time.Minute})
+	sent := newBeatLog(fleet)
 	registerAll(t, c, fleet) // one at a time, the first would time out before the last is registered
+	if t.Failed() {
+		return
+	}
 	leader := c.Leader()
 	taken := func() (total float64) {
 		for _, n := range c.Nodes() {
@@ -102,14 +106,15 @@ func TestBeats_MoveTheLogByNothing(t *testing.T) {
 		return total
 	}
 	index, beats := lastIndex(t, leader), taken()
-	stop := c.KeepBeating(fleet...)
-	pass(either(4*time.Second, 5*time.Minute))
-	stop()
+	// In rounds, so that a machine that cannot keep the pace delays all instances a little instead of some for good.
+	for end := time.Now().Add(either(4*time.Second, 5*time.Minute)); time.Now().Before(end) && !t.Failed(); {
+		beatRound(t, c, fleet, fleet[0].Interval, sent)
+	}
 	beats = taken() - beats
 	moved := lastIndex(t, leader) - index
 	// The registrations are followed by one comparison of digests, at most a minute later.
 	if moved > 1 || beats < 100 {
-		t.Errorf("%v beats moved the log by %v entries", beats, moved)
+		t.Errorf("%v beats, %d of them late, moved the log by %v entries", beats, sent.late.Load(), moved)
 	}
 	t.Logf("%v beats, %v log entries", beats, moved)
 }

@@ -23,7 +23,7 @@ func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identi
 }
 
 func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address string, target Identity) (*Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*proofTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	raw, err := m.opts.Dial(ctx, address)
 	if err != nil {

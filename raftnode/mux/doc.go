@@ -8,6 +8,6 @@
 // bounded, nothing is allocated for what a stranger announces, and what is refused is
 // counted and logged at a bounded rate.
 //
-// The mux owns one goroutine that accepts and one for each unproven connection; Close
-// ends them, closes every connection that ever passed through, and waits.
+// The mux owns one goroutine that accepts and one for each unproven connection and each
+// slow lookup; Close ends them, closes every connection that ever passed through, and waits.
 package mux

@@ -2,7 +2,6 @@ package mux
 
 import (
 	"container/list"
-	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 // Mux owns the peer port. Its methods are safe for concurrent use.
 type Mux struct {
 	opts Options
+	tcp  *tcpDialer
 	raft *listener
 	rpc  *listener
 	seen *sieve
@@ -34,16 +34,16 @@ type Mux struct {
 
 // New makes a mux and starts to accept, if there is a listener. Close ends it.
 func New(opts Options) *Mux {
-	if opts.Dial == nil {
-		opts.Dial = func(ctx context.Context, address string) (net.Conn, error) {
-			return (&net.Dialer{}).DialContext(ctx, "tcp", address)
-		}
-	}
 	if opts.Log == nil {
 		opts.Log = hclog.NewNullLogger()
 	}
+	tcp := newTCPDialer(systemNetwork{new(net.Dialer), net.DefaultResolver}, opts.Log)
+	if opts.Dial == nil {
+		opts.Dial = tcp.dial
+	}
 	m := &Mux{
 		opts:  opts,
+		tcp:   tcp,
 		raft:  newListener(Addr(opts.Advertise)),
 		rpc:   newListener(Addr(opts.Advertise)),
 		seen:  newSieve(time.Minute, 256),
@@ -97,6 +97,7 @@ func (m *Mux) Close() error {
 	for _, c := range conns {
 		c.Close()
 	}
+	m.tcp.close()
 	m.group.Wait()
 	return err
 }

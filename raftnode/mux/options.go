@@ -32,7 +32,7 @@ type Options struct {
 	// Referee, if set, is asked before the cluster ids are compared.
 	Referee Referee
 	// Dial makes outgoing TCP connections; nil means a net.Dialer, which looks the name
-	// up each time. Tests put faulty links here.
+	// up each time unless that is too slow. Tests put faulty links here.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 	// Addresses are those that this node has; nil means net.InterfaceAddrs.
 	Addresses func() ([]net.Addr, error)
@@ -64,6 +64,8 @@ func (o *Options) credentials() Credentials {
 const (
 	// proofTimeout is how long a connection may take to prove itself.
 	proofTimeout = time.Second
+	// dialTimeout bounds a dial with its lookup and its handshake.
+	dialTimeout = 2 * proofTimeout
 	// maxUnproven bounds the connections that have not proven themselves.
 	maxUnproven = 1024
 	// maxProven bounds the accepted connections of both kinds together; a node needs a

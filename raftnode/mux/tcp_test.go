@@ -1,0 +1,124 @@
+package mux
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+)
+
+// slowNetwork has one peer, which listens at the last address of its name.
+type slowNetwork struct {
+	delay   atomic.Int64 // of a lookup
+	ips     atomic.Pointer[[]string]
+	lookups atomic.Int32 // under way
+}
+
+func (n *slowNetwork) set(delay time.Duration, ips ...string) {
+	n.delay.Store(int64(delay))
+	n.ips.Store(&ips)
+}
+
+func (n *slowNetwork) LookupNetIP(ctx context.Context, _, host string) (ips []netip.Addr, _ error) {
+	n.lookups.Add(1)
+	defer n.lookups.Add(-1)
+	select {
+	case <-ctx.Done():
+		return nil, &net.DNSError{Name: host, IsTimeout: true}
+	case <-time.After(time.Duration(n.delay.Load())):
+	}
+	for _, ip := range *n.ips.Load() {
+		ips = append(ips, netip.MustParseAddr(ip))
+	}
+	return ips, nil
+}
+
+func (n *slowNetwork) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
+	host, _, _ := net.SplitHostPort(address)
+	if ips := *n.ips.Load(); host == "peer" {
+		if _, err := n.LookupNetIP(ctx, "ip", host); err != nil {
+			return nil, &net.OpError{Op: "dial", Err: err}
+		}
+	} else if host != ips[len(ips)-1] {
+		return nil, fmt.Errorf("nobody listens at %s", address)
+	}
+	conn, _ := net.Pipe()
+	return conn, nil
+}
+
+func startSlow(t *testing.T, delay time.Duration, ips ...string) (*slowNetwork, *tcpDialer) {
+	n := new(slowNetwork)
+	n.set(delay, ips...)
+	d := newTCPDialer(n, hclog.NewNullLogger())
+	t.Cleanup(d.close)
+	return n, d
+}
+
+// reach dials again and again as a node does, and returns how long it took to connect, at most a minute.
+func reach(d *tcpDialer) time.Duration {
+	began := time.Now()
+	for time.Since(began) < time.Minute {
+		ctx, cancel := context.WithTimeout(context.Background(), dialTimeout)
+		_, err := d.dial(ctx, "peer:7848")
+		cancel()
+		if err == nil {
+			break
+		}
+		time.Sleep(500 * time.Millisecond)
+	}
+	return time.Since(began)
+}
+
+func TestTCPDialer_ReachesAPeerWhoseLookupTakesLongerThanADial(t *testing.T) {
+	for _, ips := range [][]string{{"127.0.0.2"}, {"::1", "127.0.0.2"}} {
+		synctest.Test(t, func(t *testing.T) {
+			_, d := startSlow(t, 5*time.Second, ips...)
+			if took := reach(d); took > 8*time.Second {
+				t.Errorf("%v: the first connection took %v", ips, took)
+			}
+			if took := reach(d); took != 0 {
+				t.Errorf("%v: the second connection took %v", ips, took)
+			}
+			time.Sleep(2 * slowLookupTTL)
+			if took := reach(d); took < 5*time.Second || took > 8*time.Second {
+				t.Errorf("%v: a connection after the TTL took %v, want one new lookup", ips, took)
+			}
+		})
+	}
+}
+
+func TestTCPDialer_FollowsAPeerThatMovedAfterASlowLookup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, d := startSlow(t, 5*time.Second, "127.0.0.2")
+		reach(d)
+		n.set(0, "127.0.0.3")
+		if took := reach(d); took > time.Second {
+			t.Errorf("the new address was reached after %v", took)
+		}
+	})
+}
+
+func TestTCPDialer_LeavesOneLookupBehindUntilItIsClosed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, d := startSlow(t, time.Hour, "127.0.0.2")
+		reach(d)
+		if got := n.lookups.Load(); got != 1 {
+			t.Errorf("%d lookups go on after a minute of dials, want 1", got)
+		}
+		began := time.Now()
+		d.close()
+		if took := time.Since(began); took != 0 {
+			t.Errorf("closing took %v", took)
+		}
+		reach(d)
+		if got := n.lookups.Load(); got != 0 {
+			t.Errorf("%d lookups go on after closing", got)
+		}
+	})
+}

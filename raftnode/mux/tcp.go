@@ -1,11 +1,11 @@
 package mux
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
@@ -13,6 +13,8 @@ import (
 )
 
 const (
+	// slowLookup is the time from which a lookup leaves too little for the rest of a dial.
+	slowLookup = dialTimeout / 2
 	// slowLookupTimeout lets the resolver give up on a silent name server once for each search domain.
 	slowLookupTimeout = time.Minute
 	// slowLookupTTL is how long dials use the result of a slow lookup.
@@ -34,7 +36,7 @@ type systemNetwork struct {
 //
 // A dial has two seconds, but a resolver waits five for a silent name server before it asks the
 // next, so no dial would ever get that far. After a lookup has timed out, it is therefore repeated
-// in the background, and the following dials use its result. Other lookups are not cached.
+// in the background. If it is slow again, the following dials use its result. Nothing else is cached.
 type tcpDialer struct {
 	network tcpNetwork
 	log     hclog.Logger
@@ -60,41 +62,52 @@ func newTCPDialer(network tcpNetwork, log hclog.Logger) *tcpDialer {
 
 func (d *tcpDialer) dial(ctx context.Context, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
-	if err != nil {
-		return nil, err
+	if err != nil || ctx.Err() != nil { // a failure would say nothing about the name
+		return d.network.DialContext(ctx, "tcp", address)
 	}
-	if ip, known := d.cached(host); known {
-		conn, err := d.network.DialContext(ctx, "tcp", net.JoinHostPort(ip.Unmap().String(), port))
+	if ips := d.cached(host); ips != nil {
+		conn, err := d.dialEach(ctx, ips, port)
 		if err != nil {
-			d.forget(host, ip)
+			d.forget(address)
 		}
 		return conn, err
 	}
 	conn, err := d.network.DialContext(ctx, "tcp", address)
-	if lookup, failed := errors.AsType[*net.DNSError](err); failed && lookup.IsTimeout {
+	if lookup, failed := errors.AsType[*net.DNSError](err); failed && lookup.IsTimeout && d.cached(host) == nil {
 		d.startLookup(host)
 	}
 	return conn, err
 }
 
-func (d *tcpDialer) cached(host string) (netip.Addr, bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	result := d.found[host]
-	if len(result.ips) == 0 || time.Now().After(result.expires) {
-		delete(d.found, host)
-		return netip.Addr{}, false
+// dialEach gives each address an equal share of a dial's time. Like package net, it returns the first error if all fail.
+func (d *tcpDialer) dialEach(ctx context.Context, ips []netip.Addr, port string) (_ net.Conn, first error) {
+	for _, ip := range ips {
+		share, cancel := context.WithTimeout(ctx, dialTimeout/time.Duration(len(ips)))
+		conn, err := d.network.DialContext(share, "tcp", net.JoinHostPort(ip.Unmap().String(), port))
+		cancel()
+		if err == nil {
+			return conn, nil
+		}
+		first = cmp.Or(first, err)
 	}
-	return result.ips[0], true
+	return nil, first
 }
 
-// forget makes the next dial try the host's next address, or after the last one its name.
-func (d *tcpDialer) forget(host string, failed netip.Addr) {
+func (d *tcpDialer) cached(host string) []netip.Addr {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	result := d.found[host]
-	result.ips = slices.DeleteFunc(result.ips, func(ip netip.Addr) bool { return ip == failed })
-	d.found[host] = result
+	if time.Now().After(d.found[host].expires) {
+		delete(d.found, host)
+	}
+	return d.found[host].ips
+}
+
+// forget makes the next dial look the name up, since the peer may have moved.
+func (d *tcpDialer) forget(address string) {
+	host, _, _ := net.SplitHostPort(address)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	delete(d.found, host)
 }
 
 func (d *tcpDialer) startLookup(host string) {
@@ -111,13 +124,14 @@ func (d *tcpDialer) lookUp(host string) {
 	defer cancel()
 	began := time.Now()
 	ips, err := d.network.LookupNetIP(ctx, "ip", host)
-	if took := time.Since(began); err == nil && took > dialTimeout {
-		d.log.Warn("slow lookup of a peer's name delays new connections: check the name servers", "host", host, "took", took.Round(time.Millisecond))
-	}
+	took := time.Since(began)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.running, host)
-	d.found[host] = lookupResult{ips, time.Now().Add(slowLookupTTL)}
+	if err == nil && took > slowLookup {
+		d.found[host] = lookupResult{ips, time.Now().Add(slowLookupTTL)}
+		d.log.Warn("slow lookup of a peer's name delays new connections: check the name servers", "host", host, "took", took.Round(time.Millisecond))
+	}
 }
 
 // close ends the lookups in the background and waits for them.

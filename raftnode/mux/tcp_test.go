@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -41,6 +42,9 @@ func (n *slowNetwork) LookupNetIP(ctx context.Context, _, host string) (ips []ne
 
 func (n *slowNetwork) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
 	host, _, _ := net.SplitHostPort(address)
+	if ctx.Err() != nil {
+		return nil, &net.DNSError{Name: host, IsTimeout: true}
+	}
 	if ips := *n.ips.Load(); host == "peer" {
 		if _, err := n.LookupNetIP(ctx, "ip", host); err != nil {
 			return nil, &net.OpError{Op: "dial", Err: err}
@@ -82,6 +86,11 @@ func TestTCPDialer_ReachesAPeerWhoseLookupTakesLongerThanADial(t *testing.T) {
 			if took := reach(d); took > 8*time.Second {
 				t.Errorf("%v: the first connection took %v", ips, took)
 			}
+			expired, cancel := context.WithTimeout(t.Context(), 0)
+			defer cancel()
+			if _, err := d.dial(expired, "peer:7848"); err == nil {
+				t.Errorf("%v: a dial without time succeeded", ips)
+			}
 			if took := reach(d); took != 0 {
 				t.Errorf("%v: the second connection took %v", ips, took)
 			}
@@ -100,6 +109,40 @@ func TestTCPDialer_FollowsAPeerThatMovedAfterASlowLookup(t *testing.T) {
 		n.set(0, "127.0.0.3")
 		if took := reach(d); took > time.Second {
 			t.Errorf("the new address was reached after %v", took)
+		}
+	})
+}
+
+// The old address may still take connections, and belong to somebody else.
+func TestTCPDialer_CachesNoQuickLookup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const delay = 100 * time.Millisecond
+		_, d := startSlow(t, delay, "127.0.0.2")
+		short, cancel := context.WithTimeout(t.Context(), delay/2)
+		defer cancel()
+		if _, err := d.dial(short, "peer:7848"); err == nil {
+			t.Fatal("the dial outlasted its deadline")
+		}
+		time.Sleep(time.Second)
+		if took := reach(d); took != delay {
+			t.Errorf("the next dial took %v, want its own lookup", took)
+		}
+	})
+}
+
+func TestDial_LooksTheNameUpAgainWhenTheHandshakeFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := new(slowNetwork)
+		n.set(5*time.Second, "127.0.0.2")
+		m := New(Options{Secret: secret, Self: func() Identity { return Identity{Node: "a"} }})
+		defer m.Close()
+		m.tcp.network = n
+		reach(m.tcp)
+		if _, err := m.Dial(t.Context(), RPC, "peer:7848", Identity{}); err == nil || !strings.HasPrefix(err.Error(), "greet") {
+			t.Fatalf("dialling a host that takes connections and says nothing: %v", err)
+		}
+		if took := reach(m.tcp); took < 5*time.Second {
+			t.Errorf("the next connection took %v, want a new lookup", took)
 		}
 	})
 }

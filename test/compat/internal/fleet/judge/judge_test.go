@@ -117,12 +117,15 @@ func TestJudge_Edits(t *testing.T) {
 	note := Change{Op: Edit, Metadata: map[string]string{"note": "x"}}
 	merged := &Values{9, map[string]string{VersionKey: "2", "note": "x"}}
 	edits := []Call{acked(0, register1), acked(10, weight9), acked(11, note), acked(20, register2)}
+	repeated := []Call{edits[0], edits[1], acked(11, Change{Op: Edit, Weight: register1.Weight}), edits[3]}
 	drained := []Call{acked(0, register1), acked(10, drain)}
 	check(t, map[string]example{
 		"an edit overlays later registrations": {calls: edits, lists: []saw{{30, merged}}},
 		"erased metadata":                      {calls: edits[:2], lists: []saw{{11, &Values{Weight: 9}}}, want: []Fault{Stale}},
 		"a lost edit":                          {calls: edits, lists: []saw{{30, v2}}, want: []Fault{Stale}},
 		"old values come back":                 {calls: edits[:2], lists: []saw{{11, &Values{9, version("1")}}, {12, v1}}, want: []Fault{Stale}},
+		"the provider's own weight is no edit": {calls: repeated, lists: []saw{{30, v2}}},
+		"a repeated weight stays":              {calls: repeated, lists: []saw{{30, &Values{2, version("2")}}}, want: []Fault{Stale}},
 		"DNS shows no values":                  {calls: edits, dns: true, lists: []saw{{30, &Values{}}}},
 		"a drained instance returns":           {calls: drained, lists: []saw{{1, v1}, {11, nil}, {40, v1}}, want: []Fault{Returned}},
 		"a drain ends":                         {calls: append(drained[:2:2], acked(20, undrain)), lists: []saw{{11, nil}, {21, v1}}},

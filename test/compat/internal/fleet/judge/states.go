@@ -29,6 +29,9 @@ func (s state) apply(c Change, heartbeats bool) state {
 		return state{claim: &Values{cmp.Or(c.Weight, 1), c.Metadata}, disabled: c.Enabled != nil && !*c.Enabled}
 	default:
 		s.edit = overlay(s.edit, Values{c.Weight, c.Metadata})
+		if s.claim != nil && c.Weight == s.claim.Weight { // no edit, and an earlier one ends
+			s.edit.Weight = 0
+		}
 		if c.Enabled != nil {
 			s.disabled = !*c.Enabled
 		}

@@ -69,7 +69,9 @@ func (t *Tracker) missing() string {
 		return "no leader, is there a majority?" + t.restart.staleReads()
 	case !t.restart.asked.Load():
 		return fmt.Sprintf("waiting up to %v for silent members, which may know of a recovery", silentWait)
-	case target == 0 || applied < target:
+	case target == 0:
+		return "the leader does not respond to this node's calls yet"
+	case applied < target:
 		return fmt.Sprintf("catching up, %d of %d entries applied", applied, target)
 	case !t.replicated():
 		return "the leader does not replicate to it yet"

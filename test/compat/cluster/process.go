@@ -18,9 +18,7 @@ func (c *Cluster) Start(n *Node) (err error) {
 	if n.process != nil {
 		return nil
 	}
-	cmd := exec.Command(n.Binary, c.ServeArgs(n)...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	n.process, err = harness.Start(cmd, n.dir+".log")
+	n.process, err = harness.Start(exec.Command(n.Binary, c.ServeArgs(n)...), n.dir+".log")
 	return err
 }
 

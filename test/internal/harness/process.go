@@ -24,7 +24,8 @@ type Process struct {
 	ended chan struct{}
 }
 
-// Start starts a command whose output is appended to the file log.
+// Start starts a command whose output is appended to the file log. On Linux it ends with the calling process: a test
+// that hits its timeout runs no clean-up, and its nodes would load the machine under the next run.
 func Start(cmd *exec.Cmd, log string) (*Process, error) {
 	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -33,6 +34,7 @@ func Start(cmd *exec.Cmd, log string) (*Process, error) {
 	defer out.Close() // the child has its own
 	p := &Process{cmd: cmd, ended: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = out, out
+	p.cmd.SysProcAttr = endWithParent()
 	if err := p.cmd.Start(); err != nil {
 		return nil, err
 	}

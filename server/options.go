@@ -62,8 +62,8 @@ type Options struct {
 	// MaxConnections bounds the clients' connections, those of HTTP and those of gRPC each;
 	// one more is answered 503, or closed. The limit on open files may allow fewer.
 	MaxConnections int
-	// Advertise is the host:port under which other nodes reach PeerAddr. A name is looked
-	// up at each dial. Empty means PeerAddr, which then needs a host.
+	// Advertise is the host:port under which other nodes reach PeerAddr. With a host name,
+	// the IP address may change. Empty means PeerAddr, which then needs a host.
 	Advertise string
 
 	// BootstrapExpect is the number of nodes that make a new cluster together; Join lists

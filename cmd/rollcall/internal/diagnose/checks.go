@@ -106,7 +106,7 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 			f.Check, f.Advice = "peers", "start "+peer+", open its peer port, or correct its --advertise"
 		}
 		if strings.Contains(p.Error, "dial tcp: lookup ") {
-			f.Advice = "the name does not resolve in time: check the name servers of " + n.ID + ", that " + peer + " runs, and its --advertise"
+			f.Advice = "the name lookup failed: check the name servers of " + n.ID + ", that " + peer + " runs, and its --advertise"
 		}
 		findings = append(findings, f)
 	}

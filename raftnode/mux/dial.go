@@ -32,7 +32,7 @@ func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address 
 	conn, err := m.introduce(ctx, raw, own, kind, address, target)
 	if err != nil {
 		raw.Close()
-		m.tcp.forget(address)
+		m.tcp.refresh(address)
 		return nil, fmt.Errorf("greet peer %s: %w", address, err)
 	}
 	return conn, nil

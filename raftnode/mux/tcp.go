@@ -68,7 +68,7 @@ func (d *tcpDialer) dial(ctx context.Context, address string) (net.Conn, error) 
 	if ips := d.cached(host); ips != nil {
 		conn, err := d.dialEach(ctx, ips, port)
 		if err != nil {
-			d.forget(address)
+			d.refresh(address)
 		}
 		return conn, err
 	}
@@ -79,10 +79,14 @@ func (d *tcpDialer) dial(ctx context.Context, address string) (net.Conn, error) 
 	return conn, err
 }
 
-// dialEach gives each address an equal share of a dial's time. Like package net, it returns the first error if all fail.
+// dialEach gives each address an equal share of the time that is left. Like package net, it returns the first error if all fail.
 func (d *tcpDialer) dialEach(ctx context.Context, ips []netip.Addr, port string) (_ net.Conn, first error) {
-	for _, ip := range ips {
-		share, cancel := context.WithTimeout(ctx, dialTimeout/time.Duration(len(ips)))
+	deadline, limited := ctx.Deadline()
+	if !limited {
+		deadline = time.Now().Add(dialTimeout)
+	}
+	for i, ip := range ips {
+		share, cancel := context.WithTimeout(ctx, time.Until(deadline)/time.Duration(len(ips)-i))
 		conn, err := d.network.DialContext(share, "tcp", net.JoinHostPort(ip.Unmap().String(), port))
 		cancel()
 		if err == nil {
@@ -102,12 +106,12 @@ func (d *tcpDialer) cached(host string) []netip.Addr {
 	return d.found[host].ips
 }
 
-// forget makes the next dial look the name up, since the peer may have moved.
-func (d *tcpDialer) forget(address string) {
-	host, _, _ := net.SplitHostPort(address)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	delete(d.found, host)
+// refresh looks a cached name up again after a failure, since the peer may have moved. Dials use the old result
+// meanwhile: most failures, such as a peer that is still starting, say nothing about its address.
+func (d *tcpDialer) refresh(address string) {
+	if host, _, _ := net.SplitHostPort(address); d.cached(host) != nil {
+		d.startLookup(host)
+	}
 }
 
 func (d *tcpDialer) startLookup(host string) {
@@ -128,6 +132,7 @@ func (d *tcpDialer) lookUp(host string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.running, host)
+	delete(d.found, host)
 	if err == nil && took > slowLookup {
 		d.found[host] = lookupResult{ips, time.Now().Add(slowLookupTTL)}
 		d.log.Warn("slow lookup of a peer's name delays new connections: check the name servers", "host", host, "took", took.Round(time.Millisecond))

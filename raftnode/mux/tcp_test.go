@@ -14,6 +14,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
+// silentIP responds to no packet.
+const silentIP = "127.0.0.9"
+
 // slowNetwork has one peer, which listens at the last address of its name.
 type slowNetwork struct {
 	delay   atomic.Int64 // of a lookup
@@ -49,6 +52,9 @@ func (n *slowNetwork) DialContext(ctx context.Context, _, address string) (net.C
 		if _, err := n.LookupNetIP(ctx, "ip", host); err != nil {
 			return nil, &net.OpError{Op: "dial", Err: err}
 		}
+	} else if host == silentIP {
+		<-ctx.Done()
+		return nil, ctx.Err()
 	} else if host != ips[len(ips)-1] {
 		return nil, fmt.Errorf("nobody listens at %s", address)
 	}
@@ -141,8 +147,25 @@ func TestDial_LooksTheNameUpAgainWhenTheHandshakeFails(t *testing.T) {
 		if _, err := m.Dial(t.Context(), RPC, "peer:7848", Identity{}); err == nil || !strings.HasPrefix(err.Error(), "greet") {
 			t.Fatalf("dialling a host that takes connections and says nothing: %v", err)
 		}
-		if took := reach(m.tcp); took < 5*time.Second {
-			t.Errorf("the next connection took %v, want a new lookup", took)
+		if took := reach(m.tcp); took != 0 {
+			t.Errorf("the next connection took %v, although the address may be right", took)
+		}
+		n.set(5*time.Second, "127.0.0.3")
+		time.Sleep(6 * time.Second)
+		if took := reach(m.tcp); took != 0 {
+			t.Errorf("the new address was reached after %v, want the result of a new lookup", took)
+		}
+	})
+}
+
+func TestTCPDialer_SharesAShortDeadlineAmongTheAddresses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, d := startSlow(t, 5*time.Second, silentIP, "127.0.0.2")
+		reach(d)
+		short, cancel := context.WithTimeout(t.Context(), dialTimeout/4)
+		defer cancel()
+		if _, err := d.dial(short, "peer:7848"); err != nil {
+			t.Errorf("the second address was not reached: %v", err)
 		}
 	})
 }

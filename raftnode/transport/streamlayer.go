@@ -26,7 +26,7 @@ type StreamLayer struct {
 	FallbackAddrs func() []string
 }
 
-// Dial connects to a member by the address in the configuration, a name looked up now.
+// Dial connects to a member by the address in the configuration.
 // Whoever answers must be the very incarnation that the configuration has there. One that
 // is not there may have moved while there was no leader to note it.
 func (s *StreamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {

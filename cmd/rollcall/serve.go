@@ -78,7 +78,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.IntVar(&o.MaxConnections, "max-connections", o.MaxConnections, "client `connections` at a time, of HTTP and of gRPC each; more are refused")
 	f.StringVar(&o.PeerAddr, "peer-addr", o.PeerAddr, "`host:port` for the other nodes")
 	f.StringVar(&o.PushAddr, "push-addr", o.PushAddr, "UDP `host:port` that pushes to clients leave from; port 0 is any")
-	f.StringVar(&o.Advertise, "advertise", o.Advertise, "`host:port` under which the other nodes reach --peer-addr; with a host name, the IP address may change")
+	f.StringVar(&o.Advertise, "advertise", o.Advertise, "`host:port` under which the other nodes reach --peer-addr; use a host name if the IP address can change")
 	f.IntVar(&o.BootstrapExpect, "bootstrap-expect", o.BootstrapExpect, "`number` of nodes that make a new cluster together; ignored once there is one")
 	f.StringSliceVar(&o.Join, "join", o.Join, "peer `addresses` of the cluster's nodes, comma separated; the own one may be among them")
 	f.StringVar(&o.ClusterSecretFile, "cluster-secret-file", o.ClusterSecretFile, "`file` with the secret that all nodes share, at least 16 bytes")

@@ -132,10 +132,18 @@ func (d *tcpDialer) lookUp(host string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.running, host)
-	delete(d.found, host)
-	if err == nil && took > slowLookup {
+	switch {
+	case d.ctx.Err() != nil:
+	case err != nil:
+		if lookup, failed := errors.AsType[*net.DNSError](err); failed && lookup.IsNotFound {
+			delete(d.found, host)
+		}
+		d.log.Warn("lookup of a peer's name failed", "host", host, "took", took.Round(time.Millisecond), "error", err)
+	case took > slowLookup:
 		d.found[host] = lookupResult{ips, time.Now().Add(slowLookupTTL)}
 		d.log.Warn("slow lookup of a peer's name delays new connections: check the name servers", "host", host, "took", took.Round(time.Millisecond))
+	default:
+		delete(d.found, host)
 	}
 }
 

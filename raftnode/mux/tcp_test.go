@@ -21,6 +21,7 @@ const silentIP = "127.0.0.9"
 type slowNetwork struct {
 	delay   atomic.Int64 // of a lookup
 	ips     atomic.Pointer[[]string]
+	failure atomic.Pointer[net.DNSError]
 	lookups atomic.Int32 // under way
 }
 
@@ -36,6 +37,9 @@ func (n *slowNetwork) LookupNetIP(ctx context.Context, _, host string) (ips []ne
 	case <-ctx.Done():
 		return nil, &net.DNSError{Name: host, IsTimeout: true}
 	case <-time.After(time.Duration(n.delay.Load())):
+	}
+	if err := n.failure.Load(); err != nil {
+		return nil, err
 	}
 	for _, ip := range *n.ips.Load() {
 		ips = append(ips, netip.MustParseAddr(ip))
@@ -156,6 +160,26 @@ func TestDial_LooksTheNameUpAgainWhenTheHandshakeFails(t *testing.T) {
 			t.Errorf("the new address was reached after %v, want the result of a new lookup", took)
 		}
 	})
+}
+
+func TestTCPDialer_KeepsAnAddressUnlessTheNameIsGone(t *testing.T) {
+	for _, failure := range []*net.DNSError{{Err: "server misbehaving", IsTemporary: true}, {Err: "no such host", IsNotFound: true}} {
+		synctest.Test(t, func(t *testing.T) {
+			n, d := startSlow(t, 5*time.Second, "127.0.0.2")
+			var log strings.Builder
+			d.log = hclog.New(&hclog.LoggerOptions{Output: &log})
+			reach(d)
+			n.failure.Store(failure)
+			d.refresh("peer:7848")
+			d.lookups.Wait()
+			if !strings.Contains(log.String(), failure.Err) {
+				t.Errorf("%q is not in the log: %s", failure.Err, &log)
+			}
+			if kept := reach(d) == 0; kept == failure.IsNotFound {
+				t.Errorf("after %q, the address is kept: %t", failure.Err, kept)
+			}
+		})
+	}
 }
 
 func TestTCPDialer_SharesAShortDeadlineAmongTheAddresses(t *testing.T) {

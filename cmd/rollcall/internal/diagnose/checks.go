@@ -106,7 +106,10 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 			f.Check, f.Advice = "peers", "start "+peer+", open its peer port, or correct its --advertise"
 		}
 		if strings.Contains(p.Error, "dial tcp: lookup ") {
-			f.Advice = "the name lookup failed: check the name servers of " + n.ID + ", that " + peer + " runs, and its --advertise"
+			f.Advice = "the name lookup failed: check the name servers of " + n.ID + ", usually in /etc/resolv.conf"
+			if strings.HasSuffix(p.Error, "no such host") {
+				f.Advice = "the name has no address: add it to DNS or correct --advertise of " + peer + "; in Docker or Kubernetes, start " + peer
+			}
 		}
 		findings = append(findings, f)
 	}

@@ -119,44 +119,47 @@ func cable(t *testing.T, target string) (addr string, unplug func()) {
 }
 
 // Thousands of hosts passed the message limit, or cost a copy for each subscriber (alibaba/nacos #7429).
+// In virtual time, subscribers that share a few cores do not fall silent while they decode the lists.
 func TestLargeService_ReachesEverySubscriber(t *testing.T) {
-	size, subscribers := 1000, 2
-	if cluster.LongForm() {
-		size, subscribers = 5000, 100
-	}
-	c := cluster.Start(t, 1, nil)
-	addr, hosts := address(c.Leader()), make([]simclient.Instance, 5000)
-	for i := range hosts {
-		hosts[i] = simclient.Instance{IP: "10.0.0.2", Port: i, Metadata: map[string]string{"pad": strings.Repeat("x", 300)}}
-	}
-	writer := connect(t, addr, nil)
-	c.Until("the refusal of a batch that fits no log entry", func() bool {
-		err := writer.Publish(t.Context(), "too-large", hosts[:3500]...)
-		return err != nil && strings.Contains(err.Error(), "error 400") && strings.Contains(err.Error(), "limit")
-	})
-	for part := range slices.Chunk(hosts[:size], 1000) {
-		publish(t, connect(t, addr, nil), "large", part...)
-	}
-	const changes = 20
-	var current atomic.Int64
-	for range subscribers {
-		caughtUp := sync.OnceFunc(func() { current.Add(1) })
-		list, err := connect(t, addr, func(list []simclient.Instance) {
-			if len(list) == size+1 && list[0].Port == changes {
-				caughtUp()
-			}
-		}).Subscribe(t.Context(), "large")
-		if len(list) != size {
-			t.Fatalf("a subscriber got %d of %d hosts: %v", len(list), size, err)
+	memnet.Test(t, func(t *testing.T) {
+		size, subscribers := 1000, 2
+		if cluster.LongForm() {
+			size, subscribers = 5000, 100
 		}
-	}
-	for port := 1; port <= changes; port++ {
-		publish(t, writer, "large", simclient.Instance{IP: "10.0.0.1", Port: port})
-	}
-	wait.Within(t, 4*wait.Patience, "the last list everywhere", func() bool { return current.Load() == int64(subscribers) },
-		func() string {
-			return fmt.Sprintf("%d have it; %+v", current.Load(), c.Leader().Node.GRPC().Roster().Status())
+		c := cluster.Start(t, 1, nil)
+		addr, hosts := address(c.Leader()), make([]simclient.Instance, 5000)
+		for i := range hosts {
+			hosts[i] = simclient.Instance{IP: "10.0.0.2", Port: i, Metadata: map[string]string{"pad": strings.Repeat("x", 300)}}
+		}
+		writer := connect(t, addr, nil)
+		c.Until("the refusal of a batch that fits no log entry", func() bool {
+			err := writer.Publish(t.Context(), "too-large", hosts[:3500]...)
+			return err != nil && strings.Contains(err.Error(), "error 400") && strings.Contains(err.Error(), "limit")
 		})
+		for part := range slices.Chunk(hosts[:size], 1000) {
+			publish(t, connect(t, addr, nil), "large", part...)
+		}
+		const changes = 20
+		var current atomic.Int64
+		for range subscribers {
+			caughtUp := sync.OnceFunc(func() { current.Add(1) })
+			list, err := connect(t, addr, func(list []simclient.Instance) {
+				if len(list) == size+1 && list[0].Port == changes {
+					caughtUp()
+				}
+			}).Subscribe(t.Context(), "large")
+			if len(list) != size {
+				t.Fatalf("a subscriber got %d of %d hosts: %v", len(list), size, err)
+			}
+		}
+		for port := 1; port <= changes; port++ {
+			publish(t, writer, "large", simclient.Instance{IP: "10.0.0.1", Port: port})
+		}
+		wait.Within(t, 4*wait.Patience, "the last list everywhere", func() bool { return current.Load() == int64(subscribers) },
+			func() string {
+				return fmt.Sprintf("%d have it; %+v", current.Load(), c.Leader().Node.GRPC().Roster().Status())
+			})
+	})
 }
 
 // Go and Python clients drop a list whose lastRefTime is not above the one that they have.

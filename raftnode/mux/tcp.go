@@ -19,6 +19,8 @@ const (
 	slowLookupTimeout = time.Minute
 	// slowLookupTTL is how long dials use the result of a slow lookup.
 	slowLookupTTL = 30 * time.Second
+	// failedLookupPause keeps a name server that fails at once from filling the log.
+	failedLookupPause = 5 * time.Second
 )
 
 // tcpNetwork is the part of package net that a tcpDialer needs.
@@ -45,7 +47,8 @@ type tcpDialer struct {
 	lookups sync.WaitGroup
 
 	mu      sync.Mutex
-	running map[string]bool // by host, like found
+	running map[string]bool // by host, like the others
+	failed  map[string]time.Time
 	found   map[string]lookupResult
 }
 
@@ -55,7 +58,7 @@ type lookupResult struct {
 }
 
 func newTCPDialer(network tcpNetwork, log hclog.Logger) *tcpDialer {
-	d := &tcpDialer{network: network, log: log, running: make(map[string]bool), found: make(map[string]lookupResult)}
+	d := &tcpDialer{network: network, log: log, running: map[string]bool{}, failed: map[string]time.Time{}, found: map[string]lookupResult{}}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	return d
 }
@@ -117,7 +120,7 @@ func (d *tcpDialer) refresh(address string) {
 func (d *tcpDialer) startLookup(host string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.ctx.Err() == nil && !d.running[host] {
+	if d.ctx.Err() == nil && !d.running[host] && time.Since(d.failed[host]) >= failedLookupPause {
 		d.running[host] = true
 		d.lookups.Go(func() { d.lookUp(host) })
 	}
@@ -135,6 +138,7 @@ func (d *tcpDialer) lookUp(host string) {
 	switch {
 	case d.ctx.Err() != nil:
 	case err != nil:
+		d.failed[host] = began
 		if lookup, failed := errors.AsType[*net.DNSError](err); failed && lookup.IsNotFound {
 			delete(d.found, host)
 		}

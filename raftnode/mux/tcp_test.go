@@ -182,6 +182,25 @@ func TestTCPDialer_KeepsAnAddressUnlessTheNameIsGone(t *testing.T) {
 	}
 }
 
+func TestTCPDialer_PausesAfterAFailedLookup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, d := startSlow(t, 5*time.Second, "127.0.0.2")
+		var log strings.Builder
+		d.log = hclog.New(&hclog.LoggerOptions{Output: &log})
+		reach(d)
+		n.set(0, "127.0.0.2")
+		n.failure.Store(&net.DNSError{Err: "server misbehaving", IsTemporary: true})
+		for range 90 {
+			d.refresh("peer:7848")
+			time.Sleep(100 * time.Millisecond)
+		}
+		d.close()
+		if got := strings.Count(log.String(), "misbehaving"); got != 2 {
+			t.Errorf("%d failed lookups in 9 s, want 2", got)
+		}
+	})
+}
+
 func TestTCPDialer_SharesAShortDeadlineAmongTheAddresses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, d := startSlow(t, 5*time.Second, silentIP, "127.0.0.2")

@@ -106,10 +106,7 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 			f.Check, f.Advice = "peers", "start "+peer+", open its peer port, or correct its --advertise"
 		}
 		if strings.Contains(p.Error, "dial tcp: lookup ") {
-			f.Advice = "the name lookup failed: check the name servers of " + n.ID + ", usually in /etc/resolv.conf"
-			if strings.HasSuffix(p.Error, "no such host") {
-				f.Advice = "the name has no address: add it to DNS or correct --advertise of " + peer + "; in Docker or Kubernetes, start " + peer
-			}
+			f.Advice = lookupAdvice(n.ID, p)
 		}
 		findings = append(findings, f)
 	}
@@ -117,6 +114,20 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 		return findings
 	}
 	return []finding{{"peers", n.ID, passed, "reaches every advertised address, and all accept its credentials", ""}}
+}
+
+func lookupAdvice(node string, p apiv1.PeerProbe) string {
+	const unknownName = "the name has no address: add it to DNS or correct "
+	switch {
+	case !strings.HasSuffix(p.Error, "no such host"):
+		return "the name lookup failed: check the name servers of " + node + ", usually in /etc/resolv.conf"
+	case p.ID == node:
+		return unknownName + "--advertise of " + node
+	case p.ID == "":
+		return unknownName + "--join of " + node + "; in Docker or Kubernetes, start the node with that name"
+	default:
+		return unknownName + "--advertise of " + p.ID + "; in Docker or Kubernetes, start " + p.ID
+	}
 }
 
 func checkFsync(n apiv1.NodeDiagnostics) finding {

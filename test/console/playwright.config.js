@@ -18,6 +18,10 @@ export default defineConfig({
     viewport: { width: 1366, height: 860 },
     screenshot: 'only-on-failure',
     contextOptions: { reducedMotion: 'reduce' },
-    launchOptions: { executablePath: process.env.ROLLCALL_CHROMIUM, args: ['--disable-gpu', '--disable-quic'] },
+    launchOptions: {
+      executablePath: process.env.ROLLCALL_CHROMIUM,
+      // On a busy machine, Chromium can drop the animated scroll of a key such as End.
+      args: ['--disable-gpu', '--disable-quic', '--disable-smooth-scrolling'],
+    },
   },
 });

@@ -200,13 +200,12 @@ generate:
 	go build -o bin/protoc/ google.golang.org/protobuf/cmd/protoc-gen-go google.golang.org/grpc/cmd/protoc-gen-go-grpc
 	PATH="$(CURDIR)/bin/protoc:$$PATH" go generate ./internal/...
 
-# A rolling upgrade and downgrade under load, from the commits in .ci/baseline and .ci/first-release, and from feature level 1.
+# A rolling upgrade and downgrade under load, from each release in .ci/releases, and from feature level 1.
 upgrade-test:
-	ROLLCALL_E2E=long test/upgrade/run
-	ROLLCALL_E2E=long test/upgrade/run first
+	for version in $$(cut -d ' ' -f 1 .ci/releases); do ROLLCALL_E2E=long test/upgrade/run $$version || exit; done
 	test/upgrade/run oldest
 
-# The exported Go API against those two commits, and linters on the scripts added since test/lint/since.
+# The exported Go API against those releases, and linters on the scripts added since test/lint/since.
 .PHONY: apidiff lint
 apidiff:
 	test/apidiff/run

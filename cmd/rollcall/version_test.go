@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -39,5 +40,28 @@ func TestVersion_FilesThatRepeatItAgree(t *testing.T) {
 		} else if string(m[1]) != want {
 			t.Errorf("%s has %q, but cmd/rollcall/VERSION says %s", c.file, m[0], want)
 		}
+	}
+}
+
+func TestVersion_TheCheckedReleasesAreInTheTableAndEndWithTheBaseline(t *testing.T) {
+	read := func(file string) string {
+		text, err := os.ReadFile("../../" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.TrimSpace(string(text))
+	}
+	var version, commit, level string
+	for line := range strings.Lines(read(".ci/releases")) {
+		if _, err := fmt.Sscan(line, &version, &commit, &level); err != nil {
+			t.Fatalf(".ci/releases: %q: %v", line, err)
+		}
+		row := fmt.Sprintf("\\| %s \\| `%.7s[0-9a-f]*` \\| %s \\|", regexp.QuoteMeta(version), commit, level)
+		if !regexp.MustCompile(row).MatchString(read("docs/upgrading.md")) {
+			t.Errorf("docs/upgrading.md has no row like %s", row)
+		}
+	}
+	if baseline := read(".ci/baseline"); baseline != commit {
+		t.Errorf(".ci/baseline is %s, but .ci/releases ends with %s", baseline, commit)
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 const configsPath = "/nacos/v1/cs/configs"
 
-// errNoConfigService is the response of the previous release.
+// errNoConfigService is the response of a release below feature level 8.
 var errNoConfigService = errors.New("no configuration service")
 
 func configForm() url.Values { return url.Values{"dataId": {"shared"}, "group": {"judged"}} }

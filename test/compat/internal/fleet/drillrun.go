@@ -41,7 +41,7 @@ func runDrill(ctx context.Context, s drillSettings, book runbook.Drill) error {
 	d := &drill{world: &world{}, log: &faultLog{}, start: time.Now()}
 	defer d.world.close()
 	err := d.world.start(ctx, settings{binary: s.binary, sdks: []sdk{{drillSDK, s.java, profiles[drillSDK]}}}, s.dir,
-		func(c *cluster.Cluster) error { return book.Prepare(c, s.seed, s.previous) })
+		func(c *cluster.Cluster) error { return book.Prepare(c, s.seed, s.releases) })
 	if err != nil {
 		return err
 	}

@@ -68,8 +68,9 @@ func (o *Operator) rejoin(nodes ...*cluster.Node) step {
 }
 
 // beyondReach is the recovery in the cases in which the old cluster is documented to go on. The operator keeps
-// the clients from it, and the recovered cluster must not suffer.
-var beyondReach = Drill{Name: "recover-limits", Previous: true, run: (*Operator).beyondReach,
+// the clients from it, and the recovered cluster must not suffer. From 1.0.0 on a replaced node stops
+// serving, so the older binary is not the baseline.
+var beyondReach = Drill{Name: "recover-limits", Release: "0.3.0", run: (*Operator).beyondReach,
 	Twists: [3]string{string(census.Unreachable), string(census.OlderBinary), string(census.NewSecret)},
 	prepare: func(c *cluster.Cluster, twist, previous string) error {
 		if census.Case(twist) == census.OlderBinary {

@@ -4,6 +4,7 @@ package runbook
 
 import (
 	"context"
+	"path/filepath"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
@@ -47,8 +48,8 @@ type Drill struct {
 	Name string
 	// Twists are the things that can happen. A seed picks one, so that three consecutive seeds have them all.
 	Twists [3]string
-	// Previous is set if the drill needs the binary of the previous release.
-	Previous bool
+	// Release names an earlier binary that the drill needs: "baseline", or a version in .ci/releases.
+	Release string
 	// LateDubbo is set if the drill starts the Dubbo pair itself.
 	LateDubbo bool
 	// LateConfigs is set if it also starts the clients of configurations itself, before it publishes or starts Dubbo.
@@ -64,10 +65,10 @@ var All = []Drill{upgrade, allLost, recovery, beyondReach, survivor, diskEverywh
 // Twist is what happens with that seed.
 func (d Drill) Twist(seed uint64) string { return d.Twists[seed%uint64(len(d.Twists))] }
 
-// Prepare sets up the machines before their first start.
-func (d Drill) Prepare(c *cluster.Cluster, seed uint64, previous string) error {
+// Prepare sets up the machines before their first start. The directory releases has a binary for each Release.
+func (d Drill) Prepare(c *cluster.Cluster, seed uint64, releases string) error {
 	if d.prepare == nil {
 		return nil
 	}
-	return d.prepare(c, d.Twist(seed), previous)
+	return d.prepare(c, d.Twist(seed), filepath.Join(releases, d.Release))
 }

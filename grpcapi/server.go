@@ -48,11 +48,14 @@ type Server struct {
 	fenceCh  chan struct{} // holds one
 }
 
-// New checks the options and reads the TLS files. The errors join what is wrong with the
-// options, or say which file cannot be used.
+// New checks the options and the linked grpc-go, and reads the TLS files. The errors join what is
+// wrong with the options, name the version that does not fit, or say which file cannot be used.
 func New(o Options) (*Server, error) {
 	if err := o.validate(); err != nil {
 		return nil, fmt.Errorf("gRPC options: %w", err)
+	}
+	if err := wire.Check(transport.NewServerWith(transport.ServerOptions{Logger: o.Logger})); err != nil {
+		return nil, err
 	}
 	if o.Condition == nil {
 		o.Condition = readyonce.Condition(o.Ready)

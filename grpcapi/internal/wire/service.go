@@ -5,7 +5,7 @@
 // reserves a message before it accepts its bytes, and skips one that finds no room. The other streams of
 // the connection and its pings are not held up. What is sent stays reserved until gRPC frees it.
 //
-// It starts no goroutine but the timer of an incomplete message.
+// It starts no goroutine but the timer of an incomplete message, and those of Check.
 package wire
 
 import (

@@ -27,6 +27,11 @@ func TestFeed_TellsAdditionsThatCanWait(t *testing.T) {
 	inCluster := func(name string) command.Command {
 		return with("10.0.0.2", func(s *registry.Spec) { s.Cluster = name })
 	}
+	marked := func(ip, key, value string) command.Command {
+		return with(ip, func(s *registry.Spec) { s.Metadata = registry.Metadata{{Key: key, Value: value}} })
+	}
+	v1, v2, v2Too := marked("10.0.0.1", "version", "1"), marked("10.0.0.2", "version", "2"), marked("10.0.0.3", "version", "2")
+	early, late := marked("10.0.0.1", "timestamp", "1"), marked("10.0.0.2", "timestamp", "2")
 	type commands = []command.Command
 	for name, c := range map[string]struct {
 		before, then commands
@@ -36,7 +41,11 @@ func TestFeed_TellsAdditionsThatCanWait(t *testing.T) {
 		"two more":                        {commands{first}, commands{second, third}, true},
 		"beside a healthy and a sick one": {commands{unhealthy, second}, commands{third}, true},
 		"under a threshold, all healthy":  {commands{protected, first}, commands{second}, true},
+		"the second of a version":         {commands{v1, v2}, commands{v2Too}, true},
+		"another timestamp":               {commands{early}, commands{late}, true},
 
+		"the first of a version":           {commands{v1}, commands{v2}, false},
+		"the first two of a version":       {commands{v1}, commands{v2, v2Too}, false},
 		"the first instance":               {nil, commands{first}, false},
 		"the first two":                    {nil, commands{first, second}, false},
 		"the first healthy one":            {commands{unhealthy}, commands{second}, false},

@@ -2,7 +2,6 @@ package txn
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -24,24 +23,24 @@ func (s *Services) announce(e *Edit) {
 	}
 }
 
-// addsCapacity reports whether a consumer that has not heard of a new instance still holds a list that
-// works: its cluster has another usable instance, and no protect threshold can be crossed.
+// nearby is how many instances on each side of a new one are compared with it. It bounds the work in Apply;
+// a twin that is farther away only costs a push.
+const nearby = 32
+
+// addsCapacity reports whether a consumer that has not heard of a new instance still holds a list that works,
+// whatever it selects by: the cluster has a usable twin of that instance, and no protect threshold can be crossed.
 func addsCapacity(svc *registry.Service, added *registry.Instance) bool {
 	all := svc.Instances()
 	if !outbox.Usable(added) ||
 		svc.ProtectThreshold > 0 && slices.ContainsFunc(all, func(in *registry.Instance) bool { return !in.Healthy }) {
 		return false
 	}
-	first, _ := slices.BinarySearchFunc(all, added.Cluster, func(in *registry.Instance, cluster string) int {
-		return strings.Compare(in.Cluster, cluster)
-	})
-	for _, in := range all[first:] {
-		if in.Cluster != added.Cluster {
-			break
-		}
-		if in != added && outbox.Usable(in) {
-			return true
+	at, _ := slices.BinarySearchFunc(all, added.Address, func(in *registry.Instance, a registry.Address) int { return in.Address.Compare(a) })
+	peers := make([]*registry.Instance, 0, 2*nearby)
+	for _, in := range all[max(at-nearby, 0):min(at+nearby+1, len(all))] {
+		if in != added && in.Cluster == added.Cluster && outbox.Usable(in) {
+			peers = append(peers, in)
 		}
 	}
-	return false
+	return hasTwin(added.Metadata, peers)
 }

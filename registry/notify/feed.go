@@ -33,7 +33,7 @@ type ChangeTask struct {
 	// Since is when this node applied the oldest change that the task stands for: for
 	// metrics, by this node's own clock.
 	Since time.Time
-	// OnlyAdded says that each change added a usable instance to a cluster that already had one, and
-	// left the others as they were. A consumer that hears of it late sends no request astray.
+	// OnlyAdded says that each change added a usable instance to a cluster that already had one with
+	// like metadata, and left the others as they were. A consumer that hears of it late has that one to call.
 	OnlyAdded bool
 }

@@ -46,6 +46,11 @@ func (a grpcAccess) WritesAny(p account.Proof, configs bool) error {
 	return a.Authority.AuthorizeAny(id, auth.Write, auth.KindNaming)
 }
 
+// neverBusy is the load of a node that postpones no push.
+type neverBusy struct{}
+
+func (neverBusy) Busy() bool { return false }
+
 // newGRPC builds the gRPC face and what tells it of changes; both stay nil when it is off.
 func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	settings := n.opts.grpcSettings()
@@ -67,6 +72,9 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	o.ListCacheBytes = max(cacheBytes(o.ListCacheBytes, listCacheParts), minListCacheBytes)
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
 	o.Conn.PushBudget, o.MaxListBytes = n.opts.pushBudget(), n.opts.GRPCMaxListMiB<<20
+	if n.opts.PushAtOnce {
+		o.Conn.Load = neverBusy{}
+	}
 	o.Logger, o.Metrics = n.log.Named("grpc"), metrics
 	n.grpc, err = grpcapi.New(o)
 	return err

@@ -94,6 +94,8 @@ type Options struct {
 	// PushBudgetMiB is how many MiB a second the services share for their gRPC pushes; 0 derives it
 	// from the number of cores.
 	PushBudgetMiB int
+	// PushAtOnce keeps a busy node from postponing the gRPC pushes of new instances.
+	PushAtOnce bool
 	// GRPCMaxListMiB bounds a gRPC message that carries an instance list; 0 means the default.
 	GRPCMaxListMiB int
 	// EmptyServiceTTL is how long a service made by a registration stays without

@@ -92,26 +92,61 @@ func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Coun
 	dropAbandonedRestore(t)
 	dropExpiredConfigs(t)
 	results := make([]command.Result, len(e.Commands))
+	run := entryRun{t: t, counts: counts}
 	for i, c := range e.Commands {
-		opened := command.Open(c)
-		t.BeginCommand(uint32(i), opened.Command.CommandKind(), &opened.Note)
-		results[i] = apply(t, c.CommandKind(), &opened)
-		counts.Add(t.Kind, &results[i])
+		if batch, is := c.(command.PublishBatch); is && t.State.Globals.Level >= command.LevelPublishBatch {
+			results[i] = run.batch(batch)
+		} else {
+			results[i] = run.command(c)
+		}
 	}
 	t.EndEntry()
 	return results
 }
 
+// entryRun gives the commands of one entry their positions, and counts them.
+type entryRun struct {
+	t      *txn.Tx
+	counts *measure.Counts
+	next   uint32
+}
+
+func (r *entryRun) command(c command.Command) command.Result {
+	opened := command.Open(c)
+	r.t.BeginCommand(r.next, opened.Command.CommandKind(), &opened.Note)
+	r.next++
+	result := apply(r.t, c.CommandKind(), &opened)
+	r.counts.Add(r.t.Kind, &result)
+	return result
+}
+
+// batch applies each publish as a command of its own.
+func (r *entryRun) batch(c command.PublishBatch) command.Result {
+	all := r.t.Done(false)
+	for i := range c.Publishes {
+		one := r.command(c.Publishes[i])
+		all.Changed, all.Skipped = all.Changed || one.Changed, all.Skipped+one.Skipped
+		if one.Err != nil {
+			if all.Refusals == nil {
+				all.Refusals = make([]*registry.Error, len(c.Publishes))
+			}
+			all.Refusals[i] = one.Err
+		}
+	}
+	r.counts.Add(command.KindPublishBatch, &all)
+	return all
+}
+
 // apply carries out one command, which the log holds as the kind logged.
 func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 	c, do := command.AtLevel(e.Command, t.State.Globals.Level), commands[t.Kind]
-	if do == nil {
-		// The decoder makes no other types: going on would let replicas drift apart.
-		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
-	}
 	if need := max(logged.Level(), command.LevelOf(c)); need > t.State.Globals.Level {
 		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
 			codec.KindName(logged), need, t.State.Globals.Level)))
+	}
+	if do == nil {
+		// The decoder makes no other types: going on would let replicas drift apart.
+		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
 	}
 	if err := cmp.Or(checkNameLevel(t, c), checkAddressLevel(t, c)); err != nil {
 		return t.Refuse(err)
@@ -133,5 +168,5 @@ func digestCheck(t *txn.Tx, c command.DigestCheck) command.Result {
 
 // Known tells whether there is a function for a kind of command.
 func Known(k command.Kind) bool {
-	return k == command.KindEnvelope || k < command.KindEnd && commands[k] != nil
+	return k == command.KindEnvelope || k == command.KindPublishBatch || k < command.KindEnd && commands[k] != nil
 }

@@ -27,7 +27,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 	gauge("sessions_closing", "Sessions that wait for the command that closes them.", func() float64 { return float64(m.closer.depth()) })
 	gauge("publishes_held", "Calls that wait for their commit.", func() float64 { return float64(m.held.Load()) })
 	return &metrics{
-		commands:  counter("publish_commands_total", "Commands that publish or withdraw, tries included."),
+		commands:  counter("publish_commands_total", "Commands that publish or withdraw, tries included. A batch counts once for each service."),
 		retries:   counter("publish_retries_total", "Such commands that failed for a while and are tried again."),
 		unchanged: counter("publish_unchanged_total", "Calls that asked for what the registry has already."),
 		late:      counter("publish_late_total", "Calls that got their response before their commit."),

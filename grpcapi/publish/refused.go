@@ -2,6 +2,7 @@ package publish
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -13,30 +14,40 @@ type returnState interface {
 	Returning(*registry.SessionInfo, registry.ServiceKey, []registry.Spec) []registry.Spec
 }
 
-// keepAccepted publishes what a client had before it reconnected, after a limit has refused the first
-// set of its new connection. SDKs repeat only their last request, even a refused one, so the instances
-// that were accepted before it would end with the old connection. It returns an error only if the
-// attempt has to be repeated.
-func (s *session) keepAccepted(call context.Context, w *want, refused Change, timeout time.Duration) error {
+// accepted is what a client had before it reconnected, if a limit has refused the first set of its new
+// connection. SDKs repeat only their last request, even a refused one, so the instances that were
+// accepted before it would end with the old connection.
+func (s *session) accepted(refused *part) (_ part, had bool) {
+	if !errors.Is(refused.err, registry.ErrTooManyInstances) && !errors.Is(refused.err, registry.ErrDiskFull) {
+		return part{}, false
+	}
+	w := refused.w
 	state, ok := s.m.opts.State.(returnState)
 	s.mu.Lock()
 	first := len(w.committed) == 0
 	s.mu.Unlock()
 	if !ok || !first {
-		return nil
+		return part{}, false
 	}
-	kept := Change{Service: w.key, Specs: state.Returning(&s.info, w.key, refused.Specs), Batch: refused.Batch}
-	if len(kept.Specs) == 0 || equal(kept.Specs, refused.Specs) {
-		return nil
+	kept := Change{Service: w.key, Specs: state.Returning(&s.info, w.key, refused.change.Specs), Batch: refused.change.Batch}
+	// No want has version 0, so the part is never taken for a repeat, and keeps its place in propose.
+	return part{w: w, change: kept}, len(kept.Specs) > 0 && !equal(kept.Specs, refused.change.Specs)
+}
+
+// keepAccepted publishes what accepted found for each refused part. That part's refusal stands,
+// unless the attempt has to be repeated.
+func (s *session) keepAccepted(call context.Context, refused, kept []part, timeout time.Duration) {
+	if len(kept) == 0 {
+		return
 	}
-	// No want has version 0, so the command is never taken for a repeat.
-	if err := s.propose(call, w, kept, 0, timeout); permanent(err) {
-		return nil
-	} else if err != nil {
-		return err
-	}
+	s.propose(call, kept, timeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	w.committed, s.unsure = s.shared(w.key, kept.Specs), false
-	return nil
+	for i, p := range kept {
+		if p.err == nil {
+			p.w.committed = s.shared(p.w.key, p.change.Specs)
+		} else if !permanent(p.err) {
+			refused[i].err = p.err
+		}
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
@@ -21,8 +22,10 @@ type session struct {
 	// expectedBack is set when the cluster has the connection ended. The session may have lost
 	// only one claim, and the others must stay while the client reconnects.
 	expectedBack atomic.Bool
-	// sequence is the number of the last command; only the reconciler uses it.
+	// sequence is the number of the last publish, took how long the last command lasted. Only the
+	// reconciler uses them.
 	sequence uint64
+	took     time.Duration
 
 	// mu guards all below. No other lock is taken under it but the state's and the pool's.
 	mu      sync.Mutex
@@ -33,6 +36,10 @@ type session struct {
 	// unsure tells that a command may or may not have taken effect since the last that did.
 	unsure bool
 	warned bool
+	// expected counts the answers since the last command that no call has made up for. gathered, if
+	// set, is closed when that reaches 0.
+	expected int
+	gathered chan struct{}
 	// backlog is the sum of those of the wants, and memory holds it.
 	backlog int64
 	memory  inflight.Hold
@@ -111,6 +118,7 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 	if w.flight != w.version {
 		s.enqueue(w)
 	}
+	s.arrived()
 	if wasIdle = !s.running; wasIdle {
 		s.running = true
 		s.m.reconcilers.Add(1)
@@ -192,6 +200,7 @@ func (s *session) answer(w *want, v uint64, err error) {
 	for _, one := range w.waiters {
 		if one.version <= v {
 			one.outcome <- err
+			s.expected++
 		} else {
 			kept = append(kept, one)
 		}

@@ -54,7 +54,7 @@ func (b *Budget) judge(v usage.View, d *usage.Demand, p pending) *refusal {
 		return nil
 	}
 	spare := b.Bytes - b.percent(stepPercent*b.signsOfFlood(l, d)) - used - growthFactor*d.Bytes()
-	if spare >= 0 && (!d.Owned || spare >= heldFactor*v.Held(d.Client, d.Service)) {
+	if spare >= 0 && (!d.Owned || spare >= heldFactor*(v.Held(d.Client, d.Service)+p.ahead)) {
 		return nil
 	}
 	reason := fmt.Sprintf("state budget exceeded: the registry holds %s of %s (--state-budget of node %s)",

@@ -61,11 +61,16 @@ type Ticket struct {
 	gate      *Gate
 	unchecked int64
 	checked   *flight
+	adds      int64 // the bytes that a checked command adds to what its client holds
 	bounded   *config.Write
+	batch     *batchTicket
 }
 
 // Amended is what must go into the log in place of the admitted command, if anything.
 func (t Ticket) Amended() (c command.Command, amended bool) {
+	if t.batch != nil && t.batch.refusals != nil {
+		return t.batch.admitted, true
+	}
 	if t.bounded == nil || len(t.bounded.Bounds) == 0 {
 		return nil, false
 	}
@@ -81,19 +86,27 @@ func (t Ticket) Release() {
 		t.gate.inFlight.remove(t.checked)
 	case t.unchecked != 0:
 		t.gate.unchecked.Add(-t.unchecked)
+	case t.batch != nil:
+		for _, one := range t.batch.tickets {
+			one.Release()
+		}
 	}
 }
 
 // Admit decides on a command. A refusal names the limit. It is a registry.ErrTooManyInstances, which
 // members of every version answer as final and which no SDK takes for a failure of its node. A client
 // that comes back and only has to wait for old claims to end gets a registry.ErrOverloaded.
-func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
+// A command.PublishBatch goes through AdmitBatch instead.
+func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) { return g.admit(c, 0) }
+
+// admit is Admit for a client that holds some bytes more than the state shows.
+func (g *Gate) admit(c command.Command, ahead int64) (Ticket, *registry.Error) {
 	if g == nil {
 		return Ticket{}, nil
 	}
 	namespace, most, known := usage.Most(c)
 	if !known {
-		return g.check(c)
+		return g.check(c, ahead)
 	}
 	w, writesConfigs := c.(config.Write)
 	if most == 0 && writesConfigs {
@@ -114,13 +127,13 @@ func (g *Gate) Admit(c command.Command) (Ticket, *registry.Error) {
 		return ticket, nil
 	}
 	g.unchecked.Add(-most)
-	return g.check(c)
+	return g.check(c, ahead)
 }
 
 // check decides on a command by what it would add to the state.
-func (g *Gate) check(c command.Command) (ticket Ticket, err *registry.Error) {
+func (g *Gate) check(c command.Command, ahead int64) (ticket Ticket, err *registry.Error) {
 	var d usage.Demand
-	ticket, err = g.decide(c, &d)
+	ticket, err = g.decide(c, ahead, &d)
 	if err != nil && g.logDue() {
 		g.Log.Warn("writes are refused", "namespace", d.Service.Namespace, "service", d.Service.Grouped, "client", d.Client.Addr, "err", err)
 	}
@@ -138,7 +151,7 @@ func (g *Gate) logDue() bool {
 }
 
 // decide is check without the log. It leaves the command's demand in d.
-func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *registry.Error) {
+func (g *Gate) decide(c command.Command, ahead int64, d *usage.Demand) (ticket Ticket, err *registry.Error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.state.Inspect(func(v usage.View) {
@@ -146,12 +159,12 @@ func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *r
 		if d.Bytes() <= 0 && d.Adds.Instances <= 0 && d.Adds.Services <= 0 && d.ConfigNeeds == nil {
 			return
 		}
-		refused, purges := g.judge(v, d, g.inFlight.beside(d))
+		refused, purges := g.judge(v, d, g.inFlight.beside(d, ahead))
 		if refused != nil {
 			if alone, _ := g.judge(v, d, pending{}); alone == nil {
 				// Some of what is in flight may be in the state already.
 				g.inFlight.refresh(v)
-				refused, purges = g.judge(v, d, g.inFlight.beside(d))
+				refused, purges = g.judge(v, d, g.inFlight.beside(d, ahead))
 			}
 		}
 		if refused != nil {
@@ -159,7 +172,7 @@ func (g *Gate) decide(c command.Command, d *usage.Demand) (ticket Ticket, err *r
 			err = refused.kind.Because(refused.reason)
 			return
 		}
-		ticket = Ticket{gate: g, checked: g.inFlight.add(c, *d)}
+		ticket = Ticket{gate: g, checked: g.inFlight.add(c, *d), adds: max(d.Adds.Bytes, 0)}
 		if w, is := c.(config.Write); is {
 			ticket.bounded = g.boundAll(w, v, purges)
 		}

@@ -31,6 +31,8 @@ type pending struct {
 	bytes, naming, waiting int64
 	namespace              registry.Amount
 	configs                map[string]int64
+	// ahead is what the earlier publishes of the same batch add to the client's holdings.
+	ahead int64
 }
 
 func newInFlight() inFlight {
@@ -38,8 +40,8 @@ func newInFlight() inFlight {
 }
 
 // beside is what is pending as far as it matters for a demand.
-func (in *inFlight) beside(d *usage.Demand) pending {
-	return pending{bytes: in.bytes.Load(), naming: in.naming, waiting: in.waiting, namespace: in.namespaces[d.Service.Namespace], configs: in.configs}
+func (in *inFlight) beside(d *usage.Demand, ahead int64) pending {
+	return pending{bytes: in.bytes.Load(), naming: in.naming, waiting: in.waiting, namespace: in.namespaces[d.Service.Namespace], configs: in.configs, ahead: ahead}
 }
 
 func (in *inFlight) add(c command.Command, d usage.Demand) *flight {

@@ -23,7 +23,7 @@ var entryFiles = map[uint32]string{
 	command.LevelRestore: "entry-v1-level6.hex", command.LevelQuotas: "entry-v1-level7.hex",
 	command.LevelConfigs: "entry-v1-level8.hex", command.LevelLiveClients: "entry-v1-level9.hex",
 	command.LevelHistory: "entry-v1-level10.hex", command.LevelAdmins: "entry-v1-level11.hex",
-	command.LevelSignIn: "entry-v1-level12.hex",
+	command.LevelSignIn: "entry-v1-level12.hex", command.LevelPublishBatch: "entry-v1-level13.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

@@ -160,6 +160,7 @@ type Command struct {
 	//	*Command_WebhookSubscribe
 	//	*Command_WebhookAdvance
 	//	*Command_WebhookSighting
+	//	*Command_PublishBatch
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -700,6 +701,15 @@ func (x *Command) GetWebhookSighting() *WebhookSighting {
 	return nil
 }
 
+func (x *Command) GetPublishBatch() *PublishBatch {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_PublishBatch); ok {
+			return x.PublishBatch
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -916,6 +926,10 @@ type Command_WebhookSighting struct {
 	WebhookSighting *WebhookSighting `protobuf:"bytes,56,opt,name=webhook_sighting,json=webhookSighting,proto3,oneof"`
 }
 
+type Command_PublishBatch struct {
+	PublishBatch *PublishBatch `protobuf:"bytes,57,opt,name=publish_batch,json=publishBatch,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1021,6 +1035,8 @@ func (*Command_WebhookSubscribe) isCommand_Kind() {}
 func (*Command_WebhookAdvance) isCommand_Kind() {}
 
 func (*Command_WebhookSighting) isCommand_Kind() {}
+
+func (*Command_PublishBatch) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5500,6 +5516,51 @@ func (x *WebhookSighting) GetPresence() uint32 {
 	return 0
 }
 
+// From feature level 13 on.
+type PublishBatch struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Publishes     []*SessionPublish      `protobuf:"bytes,1,rep,name=publishes,proto3" json:"publishes,omitempty"` // with the fields of version 2
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PublishBatch) Reset() {
+	*x = PublishBatch{}
+	mi := &file_log_proto_msgTypes[66]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PublishBatch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PublishBatch) ProtoMessage() {}
+
+func (x *PublishBatch) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[66]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PublishBatch.ProtoReflect.Descriptor instead.
+func (*PublishBatch) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{66}
+}
+
+func (x *PublishBatch) GetPublishes() []*SessionPublish {
+	if x != nil {
+		return x.Publishes
+	}
+	return nil
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5510,7 +5571,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xba\x1c\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x80\x1d\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5581,7 +5642,8 @@ const file_log_proto_rawDesc = "" +
 	"\x10permission_ahead\x185 \x01(\v2\x1b.rollcall.log.v1.PermissionH\x00R\x0fpermissionAhead\x12P\n" +
 	"\x11webhook_subscribe\x186 \x01(\v2!.rollcall.log.v1.WebhookSubscribeH\x00R\x10webhookSubscribe\x12J\n" +
 	"\x0fwebhook_advance\x187 \x01(\v2\x1f.rollcall.log.v1.WebhookAdvanceH\x00R\x0ewebhookAdvance\x12M\n" +
-	"\x10webhook_sighting\x188 \x01(\v2 .rollcall.log.v1.WebhookSightingH\x00R\x0fwebhookSightingB\x06\n" +
+	"\x10webhook_sighting\x188 \x01(\v2 .rollcall.log.v1.WebhookSightingH\x00R\x0fwebhookSighting\x12D\n" +
+	"\rpublish_batch\x189 \x01(\v2\x1d.rollcall.log.v1.PublishBatchH\x00R\fpublishBatchB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -5957,7 +6019,9 @@ const file_log_proto_rawDesc = "" +
 	"\bprogress\x18\x02 \x01(\v2 .rollcall.log.v1.WebhookProgressR\bprogress\"E\n" +
 	"\x0fWebhookSighting\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x1a\n" +
-	"\bpresence\x18\x02 \x01(\rR\bpresenceb\x06proto3"
+	"\bpresence\x18\x02 \x01(\rR\bpresence\"M\n" +
+	"\fPublishBatch\x12=\n" +
+	"\tpublishes\x18\x01 \x03(\v2\x1f.rollcall.log.v1.SessionPublishR\tpublishesb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -5971,7 +6035,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6039,6 +6103,7 @@ var file_log_proto_goTypes = []any{
 	(*WebhookProgress)(nil),    // 63: rollcall.log.v1.WebhookProgress
 	(*WebhookAdvance)(nil),     // 64: rollcall.log.v1.WebhookAdvance
 	(*WebhookSighting)(nil),    // 65: rollcall.log.v1.WebhookSighting
+	(*PublishBatch)(nil),       // 66: rollcall.log.v1.PublishBatch
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -6095,42 +6160,44 @@ var file_log_proto_depIdxs = []int32{
 	62, // 51: rollcall.log.v1.Command.webhook_subscribe:type_name -> rollcall.log.v1.WebhookSubscribe
 	64, // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
 	65, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
-	3,  // 54: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 55: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 56: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 57: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 58: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 59: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 60: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 61: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 62: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 63: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 64: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 65: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 66: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 67: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 68: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 69: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 70: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 71: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 72: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 73: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 74: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 75: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 76: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 77: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	58, // 78: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	56, // 79: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 80: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	13, // 81: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	60, // 82: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	13, // 83: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	63, // 84: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	85, // [85:85] is the sub-list for method output_type
-	85, // [85:85] is the sub-list for method input_type
-	85, // [85:85] is the sub-list for extension type_name
-	85, // [85:85] is the sub-list for extension extendee
-	0,  // [0:85] is the sub-list for field type_name
+	66, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
+	3,  // 55: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 56: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 57: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 58: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 59: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 60: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 61: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 62: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	13, // 63: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	14, // 64: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	16, // 65: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 66: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	18, // 67: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	20, // 68: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	22, // 69: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 70: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 71: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	26, // 72: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	41, // 73: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 74: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	43, // 75: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	46, // 76: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	47, // 77: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	13, // 78: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	58, // 79: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	56, // 80: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 81: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	13, // 82: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	60, // 83: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	13, // 84: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	63, // 85: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	42, // 86: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	87, // [87:87] is the sub-list for method output_type
+	87, // [87:87] is the sub-list for method input_type
+	87, // [87:87] is the sub-list for extension type_name
+	87, // [87:87] is the sub-list for extension extendee
+	0,  // [0:87] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6192,6 +6259,7 @@ func file_log_proto_init() {
 		(*Command_WebhookSubscribe)(nil),
 		(*Command_WebhookAdvance)(nil),
 		(*Command_WebhookSighting)(nil),
+		(*Command_PublishBatch)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[15].OneofWrappers = []any{}
@@ -6201,7 +6269,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   66,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

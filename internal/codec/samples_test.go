@@ -130,6 +130,10 @@ var samples = map[string]command.Command{
 	"deregister-by-client":     command.Deregister{Key: sampleKey, ByClient: true, ClientIP: "10.0.0.9"},
 	"service-create-ephemeral": command.ServiceCreate{Key: sampleService, Ephemeral: true},
 	"session-publish-numbered": command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{{InstanceID: "mine-1"}}, Sequence: 9, Withdrawn: []registry.Address{sampleSpec.Address, {}}, Batch: true, Deadline: 1_800_000_003_000},
+	"publish-batch": command.PublishBatch{Publishes: []command.SessionPublish{
+		{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{sampleSpec}, Sequence: 9, Batch: true, Deadline: 1_800_000_003_000},
+		{Session: sampleSession, Sequence: 10, Withdrawn: []registry.Address{sampleSpec.Address}}, {},
+	}},
 }
 
 var (

@@ -389,9 +389,11 @@ type Detail struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	At    uint32                 `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"`
 	// A refusal that Apply decided (index is set), or a fault on the way (index is 0).
-	Fault         *Fault     `protobuf:"bytes,2,opt,name=fault,proto3" json:"fault,omitempty"`
-	Skipped       uint32     `protobuf:"varint,3,opt,name=skipped,proto3" json:"skipped,omitempty"`
-	Touched       []*Touched `protobuf:"bytes,4,rep,name=touched,proto3" json:"touched,omitempty"`
+	Fault   *Fault     `protobuf:"bytes,2,opt,name=fault,proto3" json:"fault,omitempty"`
+	Skipped uint32     `protobuf:"varint,3,opt,name=skipped,proto3" json:"skipped,omitempty"`
+	Touched []*Touched `protobuf:"bytes,4,rep,name=touched,proto3" json:"touched,omitempty"`
+	// Of a publish_batch with a refused publish: one for each publish, with code 0 if it was taken.
+	Refusals      []*Fault `protobuf:"bytes,5,rep,name=refusals,proto3" json:"refusals,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -450,6 +452,13 @@ func (x *Detail) GetSkipped() uint32 {
 func (x *Detail) GetTouched() []*Touched {
 	if x != nil {
 		return x.Touched
+	}
+	return nil
+}
+
+func (x *Detail) GetRefusals() []*Fault {
+	if x != nil {
+		return x.Refusals
 	}
 	return nil
 }
@@ -2012,12 +2021,13 @@ const file_peer_proto_rawDesc = "" +
 	"\x04last\x18\x06 \x01(\v2\x17.rollcall.peer.v1.EntryR\x04last\"1\n" +
 	"\x05Entry\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
-	"\x04term\x18\x02 \x01(\x04R\x04term\"\x96\x01\n" +
+	"\x04term\x18\x02 \x01(\x04R\x04term\"\xcb\x01\n" +
 	"\x06Detail\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\rR\x02at\x12-\n" +
 	"\x05fault\x18\x02 \x01(\v2\x17.rollcall.peer.v1.FaultR\x05fault\x12\x18\n" +
 	"\askipped\x18\x03 \x01(\rR\askipped\x123\n" +
-	"\atouched\x18\x04 \x03(\v2\x19.rollcall.peer.v1.TouchedR\atouched\"e\n" +
+	"\atouched\x18\x04 \x03(\v2\x19.rollcall.peer.v1.TouchedR\atouched\x123\n" +
+	"\brefusals\x18\x05 \x03(\v2\x17.rollcall.peer.v1.FaultR\brefusals\"e\n" +
 	"\aTouched\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +
@@ -2207,47 +2217,48 @@ var file_peer_proto_depIdxs = []int32{
 	4,  // 4: rollcall.peer.v1.ProposeResponse.last:type_name -> rollcall.peer.v1.Entry
 	1,  // 5: rollcall.peer.v1.Detail.fault:type_name -> rollcall.peer.v1.Fault
 	6,  // 6: rollcall.peer.v1.Detail.touched:type_name -> rollcall.peer.v1.Touched
-	0,  // 7: rollcall.peer.v1.ReadIndexResponse.leader:type_name -> rollcall.peer.v1.Hint
-	10, // 8: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
-	0,  // 9: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
-	1,  // 10: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
-	15, // 11: rollcall.peer.v1.ProgressRequest.from:type_name -> rollcall.peer.v1.Member
-	0,  // 12: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 13: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
-	15, // 14: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
-	15, // 15: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
-	15, // 16: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
-	0,  // 17: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
-	15, // 18: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
-	0,  // 19: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
-	4,  // 20: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
-	2,  // 21: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
-	7,  // 22: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
-	9,  // 23: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
-	13, // 24: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
-	16, // 25: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
-	18, // 26: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
-	20, // 27: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
-	22, // 28: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
-	2,  // 29: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
-	22, // 30: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
-	24, // 31: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
-	3,  // 32: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
-	8,  // 33: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
-	11, // 34: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
-	14, // 35: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
-	17, // 36: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
-	19, // 37: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
-	21, // 38: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
-	23, // 39: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
-	3,  // 40: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
-	23, // 41: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
-	25, // 42: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
-	32, // [32:43] is the sub-list for method output_type
-	21, // [21:32] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	1,  // 7: rollcall.peer.v1.Detail.refusals:type_name -> rollcall.peer.v1.Fault
+	0,  // 8: rollcall.peer.v1.ReadIndexResponse.leader:type_name -> rollcall.peer.v1.Hint
+	10, // 9: rollcall.peer.v1.BeatsRequest.keys:type_name -> rollcall.peer.v1.Key
+	0,  // 10: rollcall.peer.v1.BeatsResponse.leader:type_name -> rollcall.peer.v1.Hint
+	1,  // 11: rollcall.peer.v1.BeatsResponse.fault:type_name -> rollcall.peer.v1.Fault
+	15, // 12: rollcall.peer.v1.ProgressRequest.from:type_name -> rollcall.peer.v1.Member
+	0,  // 13: rollcall.peer.v1.ProgressResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 14: rollcall.peer.v1.HelloRequest.node:type_name -> rollcall.peer.v1.Member
+	15, // 15: rollcall.peer.v1.HelloResponse.node:type_name -> rollcall.peer.v1.Member
+	15, // 16: rollcall.peer.v1.HelloResponse.view:type_name -> rollcall.peer.v1.Member
+	15, // 17: rollcall.peer.v1.HelloResponse.members:type_name -> rollcall.peer.v1.Member
+	0,  // 18: rollcall.peer.v1.HelloResponse.leader:type_name -> rollcall.peer.v1.Hint
+	15, // 19: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
+	0,  // 20: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
+	4,  // 21: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
+	2,  // 22: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
+	7,  // 23: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
+	9,  // 24: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
+	13, // 25: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
+	16, // 26: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
+	18, // 27: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
+	20, // 28: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
+	22, // 29: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
+	2,  // 30: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
+	22, // 31: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
+	24, // 32: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
+	3,  // 33: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
+	8,  // 34: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
+	11, // 35: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
+	14, // 36: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
+	17, // 37: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
+	19, // 38: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
+	21, // 39: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
+	23, // 40: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
+	3,  // 41: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
+	23, // 42: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
+	25, // 43: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
+	33, // [33:44] is the sub-list for method output_type
+	22, // [22:33] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }

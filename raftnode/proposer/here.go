@@ -83,13 +83,21 @@ func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb
 	if refused > 0 {
 		r.confirmRefusals(ctx, commands, sender, outcomes)
 	}
+	var err error
 	switch unchanged + refused {
 	case len(commands):
-		return outcomes, nil
 	case 0:
-		return outcomes, r.proposer.queue.submit(ctx, Client, commands, outcomes)
+		err = r.proposer.queue.submit(ctx, Client, commands, outcomes)
+	default:
+		err = r.proposeRest(ctx, commands, outcomes)
 	}
-	return outcomes, r.proposeRest(ctx, commands, outcomes)
+	for i := range outcomes {
+		// The commit of the rest of a batch confirms the leadership under which some of it was refused.
+		if result := &outcomes[i].Result; result.Index != 0 && result.Err == nil {
+			result.Refusals = commands[i].ticket.Refusals(result.Refusals)
+		}
+	}
+	return outcomes, err
 }
 
 // admit gives each command without an outcome a ticket or a refusal, and counts the refusals. The state
@@ -100,17 +108,26 @@ func (r *Router) admit(commands []Pending, outcomes []peermsg.Outcome) (refused 
 		if outcomes[i].Result.Index != 0 {
 			continue
 		}
-		if full && !r.opts.Gate.Upkeep(commands[i].Cmd) {
-			outcomes[i].Err = registry.ErrDiskFull
-		} else if commands[i].ticket, outcomes[i].Err = r.opts.Gate.Admit(commands[i].Cmd); outcomes[i].Err == nil {
+		if commands[i].ticket, outcomes[i].Err = r.ticketFor(commands[i].Cmd, full); outcomes[i].Err == nil {
 			commands[i].amend()
 			continue
 		}
+		outcomes[i].Result.Refusals = commands[i].ticket.Refusals(nil)
 		if refused++; r.proposer.Term() == 0 {
-			outcomes[i].Err = registry.ErrNotLeader
+			outcomes[i] = peermsg.Outcome{Err: registry.ErrNotLeader}
 		}
 	}
 	return refused
+}
+
+func (r *Router) ticketFor(c command.Command, full bool) (admission.Ticket, *registry.Error) {
+	if batch, is := c.(command.PublishBatch); is {
+		return r.opts.Gate.AdmitBatch(batch, full)
+	}
+	if full && !r.opts.Gate.Upkeep(c) {
+		return admission.Ticket{}, registry.ErrDiskFull
+	}
+	return r.opts.Gate.Admit(c)
 }
 
 // confirmRefusals lets the final refusals stand only if a majority still follows this leader. It may
@@ -122,7 +139,7 @@ func (r *Router) confirmRefusals(ctx context.Context, commands []Pending, sender
 	}
 	for i := range outcomes {
 		if final(outcomes[i]) {
-			outcomes[i].Err = registry.ErrNotLeader
+			outcomes[i] = peermsg.Outcome{Err: registry.ErrNotLeader}
 		}
 	}
 }

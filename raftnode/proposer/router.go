@@ -82,7 +82,9 @@ func (r *Router) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	p := Pending{Cmd: cmd, Encoded: encoded, Deadline: r.deadline(ctx), Trace: tracing.Parent(ctx)}
 	outcome := r.route(ctx, &p)
 	if outcome.Err == nil {
-		outcome.Err = r.awaitApplied(ctx, outcome.Result.Index, p.Deadline)
+		if fault := r.awaitApplied(ctx, outcome.Result.Index, p.Deadline); fault != nil {
+			outcome = peermsg.Outcome{Err: fault}
+		}
 	}
 	if outcome.Err != nil && outcome.Err.Code == registry.CodeUncertain {
 		r.m.unknown.Inc()
@@ -103,7 +105,7 @@ func (r *Router) deadline(ctx context.Context) time.Time {
 func resultOf(o peermsg.Outcome) (command.Result, error) {
 	switch {
 	case o.Err != nil:
-		return command.Result{}, o.Err
+		return command.Result{Refusals: o.Result.Refusals}, o.Err
 	case o.Result.Err != nil:
 		return o.Result, o.Result.Err
 	}

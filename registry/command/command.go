@@ -57,6 +57,9 @@ type Result struct {
 	Skipped int
 	// Touched lists the instances that a MetadataBatch changed.
 	Touched []registry.Target
+	// Refusals has the refusal of each publish of a PublishBatch, nil for one that was taken. It is
+	// empty if all share the outcome of the command.
+	Refusals []*registry.Error
 }
 
 // Entry is the content of one log entry.

@@ -75,8 +75,10 @@ const (
 	KindWebhookAdvance   Kind = 55
 	KindWebhookSighting  Kind = 56
 
+	KindPublishBatch Kind = 57
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 57
+	KindEnd Kind = 58
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -124,10 +126,15 @@ const LevelSignIn = 12
 // LevelWebhooks is the feature level of the outbox of webhooks.
 const LevelWebhooks = 12
 
+// LevelPublishBatch is the feature level from which one command carries several services of a connection.
+const LevelPublishBatch = 13
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindWebhookSighting:
+		return LevelPublishBatch
 	case k > KindAdminSet:
 		return LevelSignIn
 	case k > KindConfigHold:
@@ -244,6 +251,9 @@ func (PermissionRemove) CommandKind() Kind { return KindPermissionRemove }
 
 // CommandKind is KindSessionPublish.
 func (SessionPublish) CommandKind() Kind { return KindSessionPublish }
+
+// CommandKind is KindPublishBatch.
+func (PublishBatch) CommandKind() Kind { return KindPublishBatch }
 
 // CommandKind is KindSessionClose.
 func (SessionClose) CommandKind() Kind { return KindSessionClose }

@@ -32,6 +32,11 @@ type SessionPublish struct {
 	Deadline int64
 }
 
+// PublishBatch carries publishes that must reach the log together and in order. Each acts as if it
+// were a command of its own in the batch's place, so a refusal of one does not affect the others.
+// Result.Refusals names those that were refused.
+type PublishBatch struct{ Publishes []SessionPublish }
+
 // SessionClose ends sessions: what they own goes, or returns to who waits behind them. An
 // item whose session has published after the index that it names is skipped; so is the
 // whole command when Term is neither 0 nor the entry's term. Term is 0 from the node that

@@ -66,6 +66,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindOverrideExpire: row("override_expire", 1, writeOverrideExpire, readOverrideExpire),
 
 	command.KindSessionPublish:     row("session_publish", 2, writeSessionPublish, readSessionPublish),
+	command.KindPublishBatch:       row("publish_batch", 1, writePublishBatch, readPublishBatch),
 	command.KindSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
 	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
 	command.KindChallengeBatch:     row("challenge_batch", 1, writeChallengeBatch, readChallengeBatch),

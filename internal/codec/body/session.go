@@ -45,6 +45,24 @@ func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
 	return c
 }
 
+func writePublishBatch(e *wire.Encoder, c command.PublishBatch) {
+	for i := range c.Publishes {
+		mark := e.Begin(1)
+		writeSessionPublish(e, c.Publishes[i])
+		e.End(mark)
+	}
+}
+
+func readPublishBatch(d *wire.Decoder) (c command.PublishBatch) {
+	// The slice grows with what was read: an empty message takes two bytes, and a publish hundreds.
+	for n := d.Count(1); n > 0 && d.Err == nil; n-- {
+		outer, _ := d.Begin(1)
+		c.Publishes = append(c.Publishes, readSessionPublish(d))
+		d.Finish("SessionPublish", outer)
+	}
+	return c
+}
+
 func writeSessionClose(e *wire.Encoder, c command.SessionClose) {
 	e.Uint(1, c.Term)
 	for _, item := range c.Items {

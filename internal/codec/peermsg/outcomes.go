@@ -2,6 +2,7 @@
 package peermsg
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -12,7 +13,8 @@ import (
 )
 
 // Outcome is what became of one proposed command: the result of Apply, or the fault
-// that kept it from having one. Result.Err is part of the result, not of Err.
+// that kept it from having one. Result.Err is part of the result, not of Err. Beside Err, the
+// result has only Refusals: those of a batch of which the leader admitted nothing.
 type Outcome struct {
 	Result command.Result
 	Err    *registry.Error
@@ -34,7 +36,7 @@ func EncodeOutcomes(outcomes []Outcome) *peerpb.ProposeResponse {
 		o := &outcomes[i]
 		at := uint32(i)
 		if o.Err != nil {
-			m.Details = append(m.Details, &peerpb.Detail{At: at, Fault: encodeFault(o.Err)})
+			m.Details = append(m.Details, &peerpb.Detail{At: at, Fault: encodeFault(o.Err), Refusals: encodeRefusals(o.Result.Refusals)})
 			continue
 		}
 		m.Index[i] = o.Result.Index
@@ -44,7 +46,7 @@ func EncodeOutcomes(outcomes []Outcome) *peerpb.ProposeResponse {
 		if o.Result.Changed {
 			m.Changed = append(m.Changed, at)
 		}
-		if o.Result.Err != nil || o.Result.Skipped != 0 || o.Result.Touched != nil {
+		if o.Result.Err != nil || o.Result.Skipped != 0 || o.Result.Touched != nil || o.Result.Refusals != nil {
 			m.Details = append(m.Details, encodeDetail(at, &o.Result))
 		}
 	}
@@ -52,13 +54,33 @@ func EncodeOutcomes(outcomes []Outcome) *peerpb.ProposeResponse {
 }
 
 func encodeDetail(at uint32, r *command.Result) *peerpb.Detail {
-	d := &peerpb.Detail{At: at, Fault: encodeFault(r.Err), Skipped: uint32(r.Skipped)}
+	d := &peerpb.Detail{At: at, Fault: encodeFault(r.Err), Skipped: uint32(r.Skipped), Refusals: encodeRefusals(r.Refusals)}
 	for _, t := range r.Touched {
 		d.Touched = append(d.Touched, &peerpb.Touched{
 			Cluster: t.Cluster, Ip: t.IP, Port: uint32(t.Port), Ephemeral: t.Ephemeral,
 		})
 	}
 	return d
+}
+
+func encodeRefusals(refusals []*registry.Error) (faults []*peerpb.Fault) {
+	for _, e := range refusals {
+		faults = append(faults, cmp.Or(encodeFault(e), new(peerpb.Fault)))
+	}
+	return faults
+}
+
+func decodeRefusals(faults []*peerpb.Fault) (refusals []*registry.Error, err error) {
+	for _, m := range faults {
+		var e *registry.Error
+		if m.GetCode() != 0 {
+			if e, err = decodeFault(m); err != nil {
+				return nil, err
+			}
+		}
+		refusals = append(refusals, e)
+	}
+	return refusals, nil
 }
 
 // DecodeOutcomes reads an answer to n commands. An answer that does not fit them is an
@@ -96,6 +118,9 @@ func DecodeOutcomes(m *peerpb.ProposeResponse, n int) ([]Outcome, error) {
 func decodeDetail(d *peerpb.Detail, o *Outcome) error {
 	fault, err := decodeFault(d.Fault)
 	if err != nil {
+		return err
+	}
+	if o.Result.Refusals, err = decodeRefusals(d.Refusals); err != nil {
 		return err
 	}
 	if o.Result.Index == 0 {

@@ -113,6 +113,12 @@ bench-soak:
 bench-slow-disk:
 	go test ./test/perf -run '^$$' -bench 'SlowDisk$$' -benchtime 1x -timeout 30m $(FLAGS)
 
+# Threads on one connection beside as many connections, for this tree and the commit in .ci/baseline. Needs strace.
+.PHONY: bench-threads
+bench-threads:
+	scripts/build-baseline.sh bin/rollcall-baseline
+	go test ./test/perf -run '^$$' -bench 'Threads$$' -benchtime 1x -timeout 30m -previous $(CURDIR)/bin/rollcall-baseline
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -1,5 +1,5 @@
 // Package busy tells whether this process has more work than CPU, by how long its work waits.
-// Unlike a high CPU usage, that needs no knowledge of quotas or of what else runs on the machine.
+// Unlike CPU usage alone, that needs no knowledge of quotas or of what else runs on the machine.
 //
 // It starts no goroutine: a reading is taken when somebody asks.
 package busy
@@ -18,10 +18,6 @@ const (
 	// A node is busy from this mean wait for a core, if it also has this many calls a second.
 	// With fewer calls there is nothing to make way for.
 	busyDelay, busyCalls = 100 * time.Microsecond, 100
-	// A busy node also uses this share of a core, averaged over about usageWindow. The calls of one burst
-	// wait for each other even on a node that is idle otherwise. The share is low because a node on crowded
-	// cores gets little, and the window spans several periods of a CPU quota.
-	busyUsage, usageWindow = 0.15, 500 * time.Millisecond
 	// linger bridges the gaps in which all callers wait for one commit.
 	linger = 100 * time.Millisecond
 )
@@ -32,6 +28,9 @@ type Scheduler interface {
 	Waits() (count uint64, total time.Duration)
 	// CPU is the time for which the process has run, on all cores together.
 	CPU() time.Duration
+	// Queued is the time for which its threads were ready to run but got no core, if the system tells.
+	// It falls when a thread ends.
+	Queued() (total time.Duration, known bool)
 }
 
 // Gauge measures the load. It is safe for concurrent use and does not block.
@@ -43,9 +42,8 @@ type Gauge struct {
 	read      time.Time
 	count     uint64
 	total     time.Duration
-	cpu       time.Duration
 	delay     time.Duration
-	usage     float64 // in cores
+	usage     usage
 	busyUntil time.Time
 }
 
@@ -77,12 +75,11 @@ func (g *Gauge) refresh(now time.Time) {
 	} else {
 		g.delay = (g.delay + (total-g.total)/time.Duration(count-g.count)) / 2
 	}
-	cpu := g.scheduler.CPU()
-	g.usage += (float64(cpu-g.cpu) - g.usage*float64(elapsed)) / float64(max(elapsed, usageWindow))
-	if g.delay >= busyDelay && g.usage >= busyUsage && float64(calls) >= busyCalls*elapsed.Seconds() {
+	// The calls of one burst wait for each other even on a node that is idle otherwise, so usage counts too.
+	if g.delay >= busyDelay && float64(calls) >= busyCalls*elapsed.Seconds() && g.usage.high(g.scheduler, now) {
 		g.busyUntil = now.Add(linger)
 	}
-	g.read, g.count, g.total, g.cpu = now, count, total, cpu
+	g.read, g.count, g.total = now, count, total
 }
 
 // Runtime is Go's scheduler, which records a sample of the waits. It is not safe for concurrent use.

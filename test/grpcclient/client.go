@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/sdkmodel/light"
 	"github.com/rollcall-io/rollcall/internal/sockets"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -150,16 +151,9 @@ func (c *Client) receive() {
 			ack = acks(p)
 		}
 		if !deaf && ack != nil {
-			_ = c.send(ackOf(p.Type), ack)
+			_ = c.send(light.AckOf(p.Type), ack)
 		}
 	}
-}
-
-func ackOf(kind string) string {
-	if kind == "NamingFuzzyWatchSyncRequest" {
-		return "NamingFuzzyWatchChangeNotifyResponse"
-	}
-	return kind[:len(kind)-len("Request")] + "Response"
 }
 
 func (c *Client) send(kind string, body Object) error {

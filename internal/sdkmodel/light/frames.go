@@ -1,4 +1,4 @@
-package grpcclient
+package light
 
 import (
 	"bytes"
@@ -10,8 +10,6 @@ import (
 
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
-
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
 )
 
 const (
@@ -25,7 +23,7 @@ const (
 )
 
 var (
-	callHeaders, streamHeaders = headerBlock(payload.MethodRequest), headerBlock(payload.MethodStream)
+	callHeaders, streamHeaders = headerBlock(methodRequest), headerBlock(methodStream)
 
 	errNoRoom     = errors.New("the message exceeds a frame or the node's window")
 	errNoResponse = errors.New("the call ended without a response")
@@ -77,7 +75,7 @@ func (c *Light) open(headers []byte) uint32 {
 
 // message queues a message, which is the last one of a call. The caller holds mu.
 func (c *Light) message(stream uint32, kind string, body []byte) error {
-	data := (&payload.Payload{Type: kind, Body: body}).Append(make([]byte, prefixSize, 64+len(body)))
+	data := envelope{kind, body}.appendTo(make([]byte, prefixSize, 80+len(body)), c.clientIP)
 	binary.BigEndian.PutUint32(data[1:], uint32(len(data)-prefixSize))
 	if c.room -= len(data); stream == c.pushID {
 		c.pushRoom -= len(data)
@@ -164,7 +162,7 @@ func (in *inbox) deliver(stream uint32, message []byte) error {
 	if !in.respond(stream, message, nil) {
 		return nil
 	}
-	p, err := payload.Parse(message)
+	p, err := parse(message)
 	if err != nil || !strings.HasSuffix(p.Type, "Request") {
 		return err
 	}
@@ -172,7 +170,15 @@ func (in *inbox) deliver(stream uint32, message []byte) error {
 		in.opts.Pushed(p.Type, p.Body)
 	}
 	ack := fmt.Appendf(nil, `{"requestId":"%s","resultCode":200,"errorCode":0,"success":true}`, Field(p.Body, "requestId"))
-	return in.write(func() error { return in.message(stream, ackOf(p.Type), ack) })
+	return in.write(func() error { return in.message(stream, AckOf(p.Type), ack) })
+}
+
+// AckOf is the type of the response to a push.
+func AckOf(kind string) string {
+	if kind == "NamingFuzzyWatchSyncRequest" {
+		return "NamingFuzzyWatchChangeNotifyResponse"
+	}
+	return strings.TrimSuffix(kind, "Request") + "Response"
 }
 
 func (in *inbox) ended(stream uint32) error {

@@ -90,11 +90,11 @@ bench-clients: CLIENTS ?= 20000
 bench-clients:
 	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)
 
-# A node is killed and its share of CLIENTS gRPC clients reconnect at once; FLAGS='-victim follower -profiles DIR'.
+# A node is killed and its share of CLIENTS gRPC clients reconnect at once, while 200 applications start; FLAGS='-victim follower -one-address -profiles DIR'.
 .PHONY: bench-storm
 bench-storm: CLIENTS ?= 15000
 bench-storm:
-	go test ./test/perf -run '^$$' -bench 'Storm$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
+	test/perf/storm -clients $(CLIENTS) $(FLAGS)
 
 # CLIENTS gRPC clients start from nothing while another service's pushes are timed; FLAGS='-shuffle-starts -profiles DIR'.
 .PHONY: bench-fleet

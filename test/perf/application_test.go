@@ -2,158 +2,95 @@ package perf
 
 import (
 	"errors"
+	"net/netip"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/sdkmodel"
 )
 
 const (
 	// replicas is the number of applications that make a service.
 	replicas = 10
 	fullList = 1<<replicas - 1
-	// backOff times the failed attempts, at most maxBackOff, is the pause before the next one.
-	backOff, maxBackOff = 100 * time.Millisecond, 5 * time.Second
-	// redoEvery is the pause before failed registrations and subscriptions are repeated.
-	redoEvery = 3 * time.Second
-	// healthTries is how many health checks in a row must fail before an application moves.
-	healthTries = 3
-	away        = -1
+	away     = -1
 )
 
-// application is one client that behaves like the Java SDK 2.x: it registers an instance, subscribes
-// to the ten services after its own, and does both again on the next node when its connection fails.
+// application is a model of the Java SDK that registers an instance and subscribes to the ten services after its own.
 type application struct {
 	fleet  *applications
 	number int
-	// node is the one on which all its calls have succeeded, or away.
-	node atomic.Int32
-	// arrived and heard are the times of the last such success and the last push, since the fleet's epoch.
-	arrived, heard atomic.Int64
+	client atomic.Pointer[sdkmodel.Naming] // nil until it has made its calls
 
 	mu    sync.Mutex
 	lists [subscriptions]skimmedList
 }
 
+// source is the address that the n-th application connects from.
+func source(n int) netip.Addr {
+	if *oneAddress {
+		return netip.Addr{}
+	}
+	return netip.MustParseAddr(loopback(n))
+}
+
 // service is the number of the k-th service that it subscribes to.
 func (a *application) service(k int) int {
-	return (a.number/replicas + 1 + k) % len(a.fleet.services)
+	return (a.number/replicas + 1 + k) % a.fleet.services
 }
 
-// run keeps the application connected until the fleet stops. It calls started once.
-func (a *application) run(started func()) {
+// start makes the application's calls. Those that fail are left to the redo.
+func (a *application) start() {
 	f := a.fleet
-	started = sync.OnceFunc(started)
-	defer started()
-	// Half walk the list of nodes backwards, so that the clients of one node spread over the others.
-	count := len(f.addrs)
-	step := 1 + a.number/count%2*(count-2)
-	for node, failed := a.number%count, 0; sleep(f.stopped, min(time.Duration(failed)*backOff, maxBackOff)); node = (node + step) % count {
-		c, err := a.connect(f.addrs[node])
-		if err != nil {
-			f.lastError.Store(&err)
-			failed++
-			continue
-		}
-		failed = 0
-		a.arrived.Store(int64(time.Since(f.epoch)))
-		a.node.Store(int32(node))
-		started()
-		a.stay(c)
-		a.node.Store(away)
-		c.Close()
-	}
-}
-
-func (a *application) connect(addr string) (*grpcclient.Light, error) {
-	c, err := dialNaming(addr, sdkTimeout, a.pushed)
-	if err != nil {
-		a.fleet.attempts.count(err)
-		return nil, err
-	}
-	for {
-		err := a.redo(c)
-		if err == nil {
-			return c, nil
-		}
-		// After a failed call the SDK keeps a connection that passes a health check.
-		if a.fleet.calls.count(err); !a.healthy(c) || !sleep(a.fleet.stopped, redoEvery) {
-			c.Close()
-			return nil, err
-		}
-	}
-}
-
-func (a *application) redo(c *grpcclient.Light) error {
-	services := a.fleet.services
-	if err := services[a.number/replicas].register(c, loopback(a.number), firstPort+a.number%replicas); err != nil {
-		return err
-	}
+	c := sdkmodel.StartNaming(sdkmodel.Options{SDK: sdkmodel.Java, Nodes: f.addrs, Seed: a.number, Source: source(a.number), Observer: a})
+	err := c.Register(strconv.Itoa(a.number/replicas), loopback(a.number), firstPort+a.number%replicas)
 	for k := range subscriptions {
-		list, err := services[a.service(k)].subscribe(c)
-		if err != nil {
-			return err
-		}
-		a.hold(k, list)
+		err = errors.Join(err, c.Subscribe(strconv.Itoa(a.service(k))))
 	}
-	return nil
+	if err != nil {
+		f.lastError.Store(&err)
+	}
+	a.client.Store(c)
 }
 
-// stay checks an idle connection until it fails or the fleet stops.
-func (a *application) stay(c *grpcclient.Light) {
+// settled returns the node on which all its calls have succeeded, or away, and the time of the last one.
+func (a *application) settled() (node int, since time.Time) {
+	if c := a.client.Load(); c != nil {
+		if node, since, ok := c.Settled(); ok {
+			return node, since
+		}
+	}
+	return away, time.Time{}
+}
+
+// Failed implements sdkmodel.Observer.
+func (a *application) Failed(step sdkmodel.Step, err error) {
+	switch f := a.fleet; step {
+	case sdkmodel.Connecting:
+		f.attempts.count(err)
+	case sdkmodel.Calling:
+		f.calls.count(err)
+	case sdkmodel.Checking:
+		f.checks.count(err)
+	case sdkmodel.Keeping:
+		f.dropped.Add(1)
+	}
+}
+
+// Listed implements sdkmodel.Observer. It tells the fleet which instances a list lacks that the last one had.
+func (a *application) Listed(name string, body []byte) {
 	f := a.fleet
-	timer := time.NewTimer(healthInterval)
-	defer timer.Stop()
-	for ; ; timer.Reset(healthInterval) {
-		select {
-		case <-f.stopped:
-			return
-		case <-c.Done():
-			f.dropped.Add(1)
-			return
-		case <-timer.C:
-		}
-		idle := time.Since(f.epoch) - time.Duration(a.heard.Load())
-		if *healthChecks && idle >= healthInterval && !a.healthy(c) {
-			f.dropped.Add(1)
-			return
-		}
-	}
-}
-
-func (a *application) healthy(c *grpcclient.Light) bool {
-	for range healthTries {
-		_, err := c.Call("HealthCheckRequest", []byte(`{"module":"internal"}`))
-		if err == nil {
-			return true
-		}
-		if a.fleet.checks.count(err); !errors.Is(err, grpcclient.ErrTimeout) {
-			break
-		}
-	}
-	return false
-}
-
-func (a *application) pushed(kind string, body []byte) {
-	f := a.fleet
-	a.heard.Store(int64(time.Since(f.epoch)))
-	if kind != listPush {
+	service, err := strconv.Atoi(name)
+	k := (service - a.service(0) + f.services) % f.services
+	if err != nil || k >= subscriptions {
 		return
 	}
-	f.pushes.Add(1)
-	service, err := strconv.Atoi(string(grpcclient.Field(body, "serviceName")))
-	if k := (service - a.service(0) + len(f.services)) % len(f.services); err == nil && k < subscriptions {
-		a.hold(k, body)
-	}
-}
-
-// hold takes the k-th list, and tells the fleet which instances it lacks that the last one had.
-func (a *application) hold(k int, body []byte) {
+	f.lists.Add(1)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	before := a.lists[k].healthy
 	a.lists[k].take(body)
-	a.fleet.changed(a.service(k), before, a.lists[k].healthy)
+	f.changed(service, before, a.lists[k].healthy)
 }

@@ -7,7 +7,6 @@ import (
 	"math/bits"
 	"math/rand/v2"
 	"runtime/debug"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,8 +17,8 @@ import (
 )
 
 var (
-	healthChecks = flag.Bool("health-checks", true, "idle applications check their connection every 5 s, as SDKs do")
-	shuffled     = flag.Bool("shuffle-starts", false, "applications start in a fixed random order, not service by service")
+	oneAddress = flag.Bool("one-address", false, "all applications connect from one address, as through a proxy")
+	shuffled   = flag.Bool("shuffle-starts", false, "applications start in a fixed random order, not service by service")
 )
 
 const (
@@ -62,15 +61,13 @@ func (f *failures) drain() string {
 type applications struct {
 	b        *testing.B
 	addrs    []string
-	services []serviceRef
+	services int
 	all      []application
-	epoch    time.Time
-	stopped  chan struct{}
 	running  sync.WaitGroup
 
 	attempts, calls, checks failures
 	lastError               atomic.Pointer[error]
-	pushes, dropped         atomic.Int64
+	lists, dropped          atomic.Int64
 	short                   atomic.Int64    // lists that are not full
 	shrunk                  atomic.Int64    // times that a list lost an instance
 	left                    []atomic.Uint64 // by service, the instances that any list lost
@@ -89,13 +86,9 @@ func newApplications(b *testing.B, size int, addrs []string) *applications {
 	before := debug.SetGCPercent(loadGC)
 	b.Cleanup(func() { debug.SetGCPercent(before) })
 	f := &applications{b: b, addrs: addrs, all: make([]application, size), left: make([]atomic.Uint64, size/replicas),
-		epoch: time.Now(), stopped: make(chan struct{})}
-	for i := range size / replicas {
-		f.services = append(f.services, publicService(strconv.Itoa(i)))
-	}
+		services: size / replicas}
 	for i := range f.all {
 		f.all[i].fleet, f.all[i].number = f, i
-		f.all[i].node.Store(away)
 	}
 	f.short.Store(int64(size * subscriptions))
 	return f
@@ -119,7 +112,11 @@ func (f *applications) start() []time.Duration {
 		}
 		takePlace()
 		began := time.Now()
-		f.running.Go(func() { f.all[i].run(func() { took[i] = time.Since(began); <-places }) })
+		f.running.Go(func() {
+			f.all[i].start()
+			took[i] = time.Since(began)
+			<-places
+		})
 	}
 	for range connecting {
 		takePlace()
@@ -128,9 +125,16 @@ func (f *applications) start() []time.Duration {
 }
 
 func (f *applications) stop() {
-	close(f.stopped)
 	f.running.Wait()
+	for i := range f.all {
+		if c := f.all[i].client.Load(); c != nil {
+			c.Close()
+		}
+	}
 }
+
+// pushes is how many lists came beyond the responses to the first subscriptions.
+func (f *applications) pushes() int64 { return f.lists.Load() - int64(len(f.all)*subscriptions) }
 
 func (f *applications) changed(service int, before, after uint64) {
 	if lost := before &^ after; lost != 0 {
@@ -147,7 +151,7 @@ func (f *applications) changed(service int, before, after uint64) {
 // on returns the applications that are settled on a node, or are away.
 func (f *applications) on(node int) (there []*application) {
 	for i := range f.all {
-		if int(f.all[i].node.Load()) == node {
+		if at, _ := f.all[i].settled(); at == node {
 			there = append(there, &f.all[i])
 		}
 	}
@@ -157,7 +161,7 @@ func (f *applications) on(node int) (there []*application) {
 // complete tells whether all are settled, none of them on the node gone, and hold full lists.
 func (f *applications) complete(gone int) bool {
 	for i := range f.all {
-		if node := int(f.all[i].node.Load()); node == away || node == gone {
+		if node, _ := f.all[i].settled(); node == away || node == gone {
 			return false
 		}
 	}

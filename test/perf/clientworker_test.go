@@ -40,6 +40,10 @@ func TestMain(m *testing.M) {
 		runBystanders(addrs)
 		return
 	}
+	if sdk := os.Getenv(modelEnv); sdk != "" {
+		runModelAgent(sdk)
+		return
+	}
 	text := os.Getenv(workerEnv)
 	if text == "" {
 		os.Exit(m.Run())

@@ -47,7 +47,7 @@ func BenchmarkFleet(b *testing.B) {
 	figure("CPU", "%s", cpu())
 	meanwhile := result()
 	time.Sleep(lastPushes)
-	figure("pushes per subscription", "%.2f", float64(apps.pushes.Load())/float64(*fleetSize*subscriptions))
+	figure("pushes per subscription", "%.2f", float64(apps.pushes())/float64(*fleetSize*subscriptions))
 	figure("new terms", "%d", f.term(f.Nodes())-term)
 	apps.report()
 

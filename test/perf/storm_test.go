@@ -3,6 +3,7 @@ package perf
 import (
 	"flag"
 	"fmt"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -24,13 +25,14 @@ const (
 
 // BenchmarkStorm kills one of three nodes, whose clients all reconnect at once. It fails if an instance
 // leaves a list that any client holds, also when the dead node's sessions expire, if a client does not
-// come back, or if a registration or subscription times out. The other clients keep their connections,
-// since closing one withdraws its instances.
+// come back, if a registration or subscription times out, or if too many of the applications that start
+// meanwhile lack their configuration. The other clients keep their connections, since closing one withdraws its instances.
 func BenchmarkStorm(b *testing.B) {
 	if *stormVictim != "leader" && *stormVictim != "follower" {
 		b.Fatalf("-victim %s: must be leader or follower", *stormVictim)
 	}
 	f := startThree(b)
+	late := prepareStarts(b, grpcAddrs(f.Nodes()))
 	apps := newApplications(b, *fleetSize, grpcAddrs(f.Nodes()))
 	defer apps.stop()
 	cpu := f.meterCPU(f.Nodes())
@@ -47,11 +49,12 @@ func BenchmarkStorm(b *testing.B) {
 	if *stormVictim == "follower" {
 		victim = f.Others(victim)[0]
 	}
-	measureStorm(f, apps, victim)
+	measureStorm(f, apps, late, victim)
 }
 
-func measureStorm(f *clientFleet, apps *applications, victim *nodes.Node) {
+func measureStorm(f *clientFleet, apps *applications, late *starts, victim *nodes.Node) {
 	survivors, gone := f.Others(victim), slices.Index(f.Nodes(), victim)
+	runtime.GC() // so that the load's next collection, which would stall both cores, is far off
 	drainQueries, cpu := startBystanders(f.b, grpcAddrs(survivors)), f.meterCPU(f.Nodes())
 	time.Sleep(calm)
 	displaced, term := apps.on(gone), f.term(survivors)
@@ -60,16 +63,20 @@ func measureStorm(f *clientFleet, apps *applications, victim *nodes.Node) {
 	reportQueries("queries before", drainQueries())
 
 	defer f.profile("storm", survivors)()
-	cpu, pushes, killed := f.meterCPU(survivors), apps.pushes.Load(), time.Now()
+	cpu, pushes, killed := f.meterCPU(survivors), apps.pushes(), time.Now()
 	victim.Kill()
+	late.begin()
 	if holdsWithin(patience, func() bool { return apps.complete(gone) }) {
 		figure("all back with full lists after", "%.2f s", time.Since(killed).Seconds())
 	} else {
 		f.b.Errorf("not all clients are back with full lists after %s", patience)
 	}
+	ended := time.Now()
 	figure("CPU meanwhile", "%s", cpu())
 	reportQueries("queries meanwhile", drainQueries())
 	figure("one client back after", "%s", spread(arrivals(displaced, killed)))
+	figure("connections closed by the nodes", "%.0f", total(f.b, "rollcall_grpc_sockets_turned_away_total", survivors...))
+	late.finish(ended)
 
 	if left := f.awaitExpiry(survivors, len(apps.all), killed.Add(*stormWatch)); left > 0 {
 		figure("sessions of the dead node", "%d have not expired; the watch does not cover their end", left)
@@ -79,7 +86,7 @@ func measureStorm(f *clientFleet, apps *applications, victim *nodes.Node) {
 	time.Sleep(lastPushes)
 	reportQueries("queries afterwards", drainQueries())
 	figure("watched after the kill", "%.0f s, with %d pushes and %d new terms",
-		time.Since(killed).Seconds(), apps.pushes.Load()-pushes, f.term(survivors)-term)
+		time.Since(killed).Seconds(), apps.pushes()-pushes, f.term(survivors)-term)
 	mustBeZero(f.b, "calls that timed out", int(apps.calls.timedOut.Load()))
 	apps.report()
 }
@@ -101,8 +108,8 @@ func (f *clientFleet) awaitExpiry(of []*nodes.Node, live int, end time.Time) int
 // arrivals are the times that applications took to settle again, without those that have not.
 func arrivals(of []*application, since time.Time) (took []time.Duration) {
 	for _, a := range of {
-		if d := a.fleet.epoch.Add(time.Duration(a.arrived.Load())).Sub(since); d > 0 {
-			took = append(took, d)
+		if _, at := a.settled(); at.After(since) {
+			took = append(took, at.Sub(since))
 		}
 	}
 	return took

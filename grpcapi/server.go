@@ -94,7 +94,7 @@ func (s *Server) Listen() error {
 	if err != nil {
 		return fmt.Errorf("listen for gRPC clients: %w (--grpc-addr chooses another address, off none)", err)
 	}
-	s.listener.Store(transport.ListenUnderLoad(l, s.opts.MaxConnections, s.opts.AcceptRate, &callDelay{sessions: s.sessions}))
+	s.listener.Store(transport.ListenUnderLoad(l, s.opts.MaxConnections, s.opts.AcceptRate, &callDelay{state: s.opts.State, sessions: s.sessions}))
 	return nil
 }
 

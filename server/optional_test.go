@@ -11,6 +11,7 @@ import (
 // These are found by type assertion, which falls back silently when a signature changes.
 var (
 	_ grpcapi.ConfigAccess                = auth.Calls{}
+	_ grpcapi.SessionState                = (*fsm.FSM)(nil)
 	_ audit.Configs                       = (*fsm.FSM)(nil)
 	_ interface{ Configs() *config.View } = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
 )

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"net"
+	"net/netip"
 	"sync/atomic"
 	"time"
 )
@@ -9,63 +10,100 @@ import (
 const (
 	// acceptBurst is how many connections come in at once before the pace counts.
 	acceptBurst = 128
-	// maxWait is how long a connection waits for its turn in a storm. The SDKs give up after 3 s, and setting
-	// up a connection that its client is about to abandon would take the turn of another.
-	maxWait = 2 * time.Second
+	// maxWait is when the SDKs abandon a connection. Closing it sooner would use up the attempts of a start faster.
+	maxWait = 3 * time.Second
 	// A connection that waited for heldWait was held back. Its client may need heldFor more to register
 	// again: the Java SDK does so from a loop that runs every 3 s.
 	heldWait, heldFor = 500 * time.Millisecond, 5 * time.Second
+	// publishersFor is how long a storm uses one reading of the publishers' addresses.
+	publishersFor = 10 * time.Second
 )
 
 // Load tells how long a call that arrives now would wait. It is called by Accept, and may take that long.
 type Load interface{ Delay() time.Duration }
 
-// admission decides when the connections that have arrived are served.
+// Publishers is what a Load may offer besides. With it, a storm's connections from other addresses hardly wait.
+type Publishers interface {
+	// Publishers returns the addresses of the clients that have instances registered, at any node.
+	// It is called by Accept, seldom and only in a storm.
+	Publishers() map[netip.Addr]bool
+}
+
+// admission decides when the connections that have arrived are served, and in which order.
 type admission struct {
 	load   Load // may be nil
-	pace   pace
-	free   time.Time // when the pace is used up to; Accept's alone
+	line   line
 	stopCh chan struct{}
+
+	// These are Accept's alone.
+	pace           pace
+	free           time.Time // when the pace is used up to
+	publishers     map[netip.Addr]bool
+	publishersRead time.Time
 
 	turnedAway atomic.Uint64
 	held       atomic.Pointer[time.Time] // when a connection was last held back
 }
 
-// admit waits for the turn of a connection, behind which others wait. It reports false if that comes too late in a
-// storm, and an error if the listener is closed meanwhile. A short queue is served however long the node stalls.
-func (a *admission) admit(arrived time.Time, others int) (bool, error) {
+// admit waits for the next turn and returns the connection that gets it, nil if none is left. It fails if the
+// listener is closed meanwhile. A short queue is served in order, however long the node stalls.
+func (a *admission) admit() (*Socket, error) {
+	if err := a.awaitTurn(); err != nil {
+		return nil, err
+	}
+	now := time.Now()
+	if a.line.longestWait(now) >= heldWait {
+		a.held.Store(&now)
+	}
+	if !a.pace.inStorm() {
+		a.publishers = nil
+		return a.line.takeOldest(now), nil
+	}
+	a.closeAbandoned(now)
+	if source, offered := a.load.(Publishers); offered && (a.publishers == nil || now.Sub(a.publishersRead) >= publishersFor) {
+		a.publishers, a.publishersRead = source.Publishers(), now
+	}
+	return a.line.takeInStorm(a.publishers), nil
+}
+
+func (a *admission) awaitTurn() error {
 	var delay time.Duration
 	if a.load != nil {
 		delay = a.load.Delay()
 	}
 	now := time.Now()
-	gap := a.pace.gap(now, others, delay)
 	if burst := now.Add(-acceptBurst * a.pace.shortest); a.free.Before(burst) {
 		a.free = burst
 	}
-	turn, latest := a.free.Add(gap), arrived.Add(maxWait)
-	inTime, wait := true, turn.Sub(now)
-	if a.pace.inStorm() {
-		inTime, wait = now.Before(latest) && turn.Before(latest), min(wait, latest.Sub(now))
+	if a.free = a.free.Add(a.pace.gap(now, a.line.len()-1, delay)); !a.free.After(now) {
+		return nil
 	}
-	if wait > 0 {
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
-		select {
-		case now = <-timer.C:
-		case <-a.stopCh:
-			return false, net.ErrClosed
-		}
+	timer := time.NewTimer(a.free.Sub(now))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return nil
+	case <-a.stopCh:
+		return net.ErrClosed
 	}
-	if now.Sub(arrived) >= heldWait {
-		a.held.Store(new(now))
+}
+
+// closeAbandoned closes the connections that have waited for maxWait, unless the node had time all the while.
+func (a *admission) closeAbandoned(now time.Time) {
+	by := now.Add(-maxWait)
+	if a.pace.overloaded.Before(by) {
+		by = a.pace.overloaded
 	}
-	if inTime {
-		a.free = turn
-	} else {
-		a.turnedAway.Add(1)
+	a.turnedAway.Add(a.closeWaiting(by))
+}
+
+// closeWaiting closes the connections that arrived by a time and still wait.
+func (a *admission) closeWaiting(by time.Time) (closed uint64) {
+	for s := a.line.takeOldest(by); s != nil; s = a.line.takeOldest(by) {
+		_ = s.Close() // nothing was written to it
+		closed++
 	}
-	return inTime, nil
+	return closed
 }
 
 // HoldsBack reports whether clients have lately had to wait so long that they may not have registered yet.
@@ -75,7 +113,7 @@ func (l *Listener) HoldsBack() bool {
 }
 
 // Waiting is how many connections wait for their turn.
-func (l *Listener) Waiting() int64 { return int64(len(l.arrived)) }
+func (l *Listener) Waiting() int64 { return int64(l.admission.line.len()) }
 
 // TurnedAway is how many connections were closed because their turn did not come in time.
 func (l *Listener) TurnedAway() uint64 { return l.admission.turnedAway.Load() }

@@ -81,21 +81,21 @@ func TestAdmission_PaceFollowsTheLoad(t *testing.T) {
 	}
 }
 
-func TestAdmission_WhoCannotBeServedInTimeIsClosedBeforeItsTimeout(t *testing.T) {
+func TestAdmission_WhoCannotBeServedInTimeIsClosedAtItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorm(t, 1000, 2000, fixedDelay(time.Second))
 		s.after(400 * time.Millisecond)
 		if s.HoldsBack() || s.Waiting() == 0 {
 			t.Errorf("after a short wait: holds back %v, %d waiting", s.HoldsBack(), s.Waiting())
 		}
-		s.after(1500 * time.Millisecond)
+		s.after(2500 * time.Millisecond)
 		if !s.HoldsBack() || s.closed.Load() != 0 {
-			t.Errorf("after 1.9 s: holds back %v, %d closed", s.HoldsBack(), s.closed.Load())
+			t.Errorf("after 2.9 s: holds back %v, %d closed", s.HoldsBack(), s.closed.Load())
 		}
-		s.after(100 * time.Millisecond)
+		s.after(150 * time.Millisecond)
 		admitted, closed := s.admitted.Load(), s.closed.Load()
 		if closed == 0 || admitted+closed != 1000 || int64(s.TurnedAway()) != closed || s.Open() != admitted {
-			t.Errorf("after 2 s: %d admitted, %d closed, %d counted as turned away, %d open", admitted, closed, s.TurnedAway(), s.Open())
+			t.Errorf("after 3 s: %d admitted, %d closed, %d counted as turned away, %d open", admitted, closed, s.TurnedAway(), s.Open())
 		}
 		if s.after(4 * time.Second); !s.HoldsBack() {
 			t.Error("the last client had no time to register")
@@ -104,6 +104,20 @@ func TestAdmission_WhoCannotBeServedInTimeIsClosedBeforeItsTimeout(t *testing.T)
 			t.Error("still holds back")
 		}
 	})
+}
+
+func TestAdmission_ANodeThatHasTimeClosesNobody(t *testing.T) {
+	for _, delay := range []time.Duration{0, calmDelay / 2} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newStorm(t, 1500, 2000, fixedDelay(delay))
+			if s.after(2500 * time.Millisecond); delay == 0 && s.admitted.Load() != 1500 {
+				t.Errorf("an idle node has admitted %d of 1500 when the SDKs are about to give up", s.admitted.Load())
+			}
+			if s.after(10 * time.Second); s.admitted.Load() != 1500 {
+				t.Errorf("with a delay of %s, %d were admitted and %d closed", delay, s.admitted.Load(), s.closed.Load())
+			}
+		})
+	}
 }
 
 // stalled is a node that gets no CPU for as long as it says.

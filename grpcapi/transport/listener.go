@@ -4,15 +4,14 @@ import (
 	"context"
 	"net"
 	"net/netip"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
 // Listener hands out at most max connections at a time and closes the rest at once. When a node dies, its
-// clients come to the others all at once, so they are handed out at a pace, and one that has waited for
-// 2 s is closed. Accept is called by one goroutine.
+// clients come to the others all at once, so they are handed out at a pace, and an overloaded node closes
+// those that have waited for 3 s. Accept is called by one goroutine.
 type Listener struct {
 	net.Listener
 	max       int64
@@ -22,14 +21,11 @@ type Listener struct {
 	admission admission
 
 	// The kernel's queue does not tell how long a connection has waited, so a receiver empties it.
-	arrived     chan *Socket
+	arrived     chan struct{} // holds one: the line has grown
 	failed      chan error
 	receiver    sync.WaitGroup
 	start, stop sync.Once
 }
-
-// maxWaiting bounds Listener.arrived; more connections wait in the kernel's queue.
-const maxWaiting = 1 << 15
 
 // Listen wraps a listener. perSecond is how many connections are let in a second.
 func Listen(l net.Listener, max int, perSecond float64) *Listener {
@@ -39,8 +35,8 @@ func Listen(l net.Listener, max int, perSecond float64) *Listener {
 // ListenUnderLoad is Listen with a pace that slows as the load rises. load may be nil.
 func ListenUnderLoad(l net.Listener, most int, perSecond float64, load Load) *Listener {
 	return &Listener{
-		Listener: l, max: int64(most), arrived: make(chan *Socket, min(max(most, 0), maxWaiting)), failed: make(chan error),
-		admission: admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond), cores: runtime.GOMAXPROCS(0)}, stopCh: make(chan struct{})},
+		Listener: l, max: int64(most), arrived: make(chan struct{}, 1), failed: make(chan error),
+		admission: admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond)}, stopCh: make(chan struct{})},
 	}
 }
 
@@ -48,21 +44,31 @@ func ListenUnderLoad(l net.Listener, most int, perSecond float64, load Load) *Li
 func (l *Listener) Accept() (net.Conn, error) {
 	l.start.Do(func() { l.receiver.Go(l.receive) })
 	for {
+		if l.Waiting() > 0 {
+			l.wake()
+		}
 		select {
-		case s := <-l.arrived:
-			admitted, err := l.admission.admit(s.arrived, len(l.arrived))
-			if admitted {
-				return s, nil
+		case <-l.arrived:
+			if l.Waiting() == 0 {
+				continue
 			}
-			_ = s.Close() // nothing was written to it
-			if err != nil {
+			if s, err := l.admission.admit(); err != nil {
 				return nil, err
+			} else if s != nil {
+				return s, nil
 			}
 		case err := <-l.failed:
 			return nil, err
 		case <-l.admission.stopCh:
 			return nil, net.ErrClosed
 		}
+	}
+}
+
+func (l *Listener) wake() {
+	select {
+	case l.arrived <- struct{}{}:
+	default:
 	}
 }
 
@@ -84,13 +90,8 @@ func (l *Listener) receive() {
 			_ = c.Close() // nothing was written to it
 			continue
 		}
-		s := &Socket{Conn: c, arrived: time.Now(), open: &l.open, dropped: &l.dropped}
-		select {
-		case l.arrived <- s:
-		case <-l.admission.stopCh:
-			_ = s.Close()
-			return
-		}
+		l.admission.line.add(&Socket{Conn: c, arrived: time.Now(), open: &l.open, dropped: &l.dropped})
+		l.wake()
 	}
 }
 
@@ -100,14 +101,8 @@ func (l *Listener) Close() error {
 	l.start.Do(func() {})
 	err := l.Listener.Close()
 	l.receiver.Wait()
-	for {
-		select {
-		case s := <-l.arrived:
-			_ = s.Close()
-		default:
-			return err
-		}
-	}
+	l.admission.closeWaiting(time.Now())
+	return err
 }
 
 // Open is how many connections are open, Refused how many were closed for want of room.

@@ -22,11 +22,19 @@ func distantCluster(t *testing.T, level uint32) *cluster.Cluster {
 	c := cluster.Start(t, 3, func(o *server.Options) { longTTL(o); o.MaxFeatureLevel = level })
 	for _, m := range c.Members() {
 		c.Until("the feature level", func() bool { return m.Node.State().FeatureLevel() == level })
-		for _, other := range c.Others(m) {
-			c.Link(m, other, cluster.Fault{Delay: 5 * time.Millisecond})
+	}
+	delayLinks(c)
+	return c
+}
+
+func delayLinks(c *cluster.Cluster) {
+	for _, m := range c.Members() {
+		for _, other := range c.Members() {
+			if other != m {
+				c.Link(m, other, cluster.Fault{Delay: 5 * time.Millisecond})
+			}
 		}
 	}
-	return c
 }
 
 func hasBatches(t *testing.T, m *cluster.Member) bool {
@@ -65,10 +73,18 @@ func TestThreads_OfOneConnectionLoseNothingThroughLeaderKills(t *testing.T) {
 					})
 				}
 				c.Until("some calls", func() bool { return calls.Load() > 48 })
-				time.Sleep(time.Duration(kill) * 7 * time.Millisecond) // another stage of a commit each time
-				leader.Stop()
+				// A stop alone would finish what is in flight. Here the last command is lost, or its response.
+				if kill%2 == 0 {
+					c.Link(via, leader, cluster.Fault{Drop: true})
+				} else {
+					c.Link(leader, via, cluster.Fault{Drop: true})
+				}
+				time.Sleep(100 * time.Millisecond)
+				c.Isolate(leader, cluster.Fault{Drop: true})
 				most.Store(calls.Load() + 48)
+				leader.Stop()
 				threads.Wait()
+				delayLinks(c)
 				leader.Start()
 				c.WaitReady()
 				c.Sync()
@@ -87,7 +103,7 @@ func TestThreads_OfOneConnectionLoseNothingThroughLeaderKills(t *testing.T) {
 				if checked < 72 {
 					t.Fatalf("only %d calls succeeded", checked)
 				}
-				acknowledged.Clear()
+				acknowledged.Clear() // their connection is on the node that may be killed next
 			}
 		})
 	}

@@ -26,5 +26,5 @@ require (
 	gopkg.in/natefinch/lumberjack.v2 v2.0.0 // indirect
 )
 
-// Only for test/internal/harness and test/internal/ports, which link nothing of the product.
+// Only for harness, ports and retry in test/internal, which link nothing of the product.
 replace github.com/rollcall-io/rollcall => ../..

@@ -18,7 +18,10 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 )
 
-const group = "SIGNED"
+const (
+	group   = "SIGNED"
+	retries = 10 // of a call during an election
+)
 
 // overHTTP uses the Go client of the 1.x line, with the right secret key and with a wrong one.
 func overHTTP(c *cluster.Cluster, k key) error {
@@ -36,7 +39,9 @@ func overHTTP(c *cluster.Cluster, k key) error {
 			Ip: "127.0.0.1", Port: 1, ServiceName: "go-v1", GroupName: group, Weight: 1, Enable: true, Ephemeral: true})
 		return err
 	}
-	if err := retry("register", func() error { return register(k.secret) }); err != nil {
+	var err error
+	c.Retry(true, func() bool { err = register(k.secret); return err != nil })
+	if err != nil {
 		return err
 	}
 	if register("wrong") == nil {
@@ -55,24 +60,19 @@ func overGRPC(ctx context.Context, c *cluster.Cluster, k key, kind, command stri
 		return err
 	}
 	defer a.Kill()
-	var client *agent.Client
-	err = retry("connect", func() (err error) {
-		client, err = a.Open(ctx, "signer", c.Servers(), "")
-		return err
-	})
+	a.Cluster, a.Retries, a.AwaitConnection = c, retries, true
+	client, err := a.Open(ctx, "signer", c.Nodes[0].HTTP, "") // one node, so that it reads what it wrote
 	if err != nil {
 		return err
 	}
-	return retry("register, subscribe and list", func() error {
-		host := agent.Host{IP: "10.9.0.1", Port: 80, Weight: 1, Healthy: true, Ephemeral: true}
-		_, errRegister := client.Register(ctx, group, kind, host)
-		_, errSubscribe := client.Subscribe(ctx, group, kind)
-		hosts, errQuery := client.Query(ctx, group, kind)
-		names, _, errList := client.List(ctx, "", group, 1, 100)
-		err := errors.Join(errRegister, errSubscribe, errQuery, errList)
-		if err == nil && (len(hosts) != 1 || !slices.Contains(names, kind)) {
-			err = fmt.Errorf("instances %v, services %v", hosts, names)
-		}
-		return err
-	})
+	host := agent.Host{IP: "10.9.0.1", Port: 80, Weight: 1, Healthy: true, Ephemeral: true}
+	_, errRegister := client.Register(ctx, group, kind, host)
+	_, errSubscribe := client.Subscribe(ctx, group, kind)
+	hosts, errQuery := client.Query(ctx, group, kind)
+	names, _, errList := client.List(ctx, "", group, 1, 100)
+	err = errors.Join(errRegister, errSubscribe, errQuery, errList)
+	if err == nil && (len(hosts) != 1 || !slices.Contains(names, kind)) {
+		err = fmt.Errorf("instances %v, services %v", hosts, names)
+	}
+	return err
 }

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	attempts = 30
+	patience = time.Minute
 	logLines = 10_000
 )
 
@@ -56,6 +56,7 @@ func run(binary string, agents []string) error {
 	if err != nil {
 		return err
 	}
+	c.Settle()
 	err = report("go-v1", overHTTP(c, k))
 	for _, program := range agents {
 		kind, command, _ := strings.Cut(program, "=")
@@ -74,31 +75,35 @@ func report(kind string, err error) error {
 
 var firstPassword = regexp.MustCompile(`shown only this once: (\S+)`)
 
-// createKey takes a new name for each attempt: an unknown outcome loses the secret.
-func createKey(binary string, c *cluster.Cluster) (k key, err error) {
-	err = retry("create a key", func() error {
-		password := firstPassword.FindStringSubmatch(c.Logs(logLines))
-		if password == nil {
-			return fmt.Errorf("no node printed the first password:\n%s", c.Logs(10))
-		}
-		k.access = fmt.Sprint("sdk-", time.Now().Unix())
-		cmd := exec.Command(binary, "tokens", "create", k.access, "public", "rw", "--access-key",
-			"--user", "admin", "--addr", c.Servers())
-		cmd.Env, cmd.Stderr = []string{"HOME=" + c.Dir, "ROLLCALL_PASSWORD=" + password[1]}, os.Stderr
-		secret, err := cmd.Output()
-		k.secret = strings.TrimSpace(string(secret))
-		return err
+// createKey returns once every node knows the key.
+func createKey(binary string, c *cluster.Cluster) (key, error) {
+	var password []string
+	err := cluster.Poll(patience, "no node printed the first password", func() bool {
+		password = firstPassword.FindStringSubmatch(c.Logs(logLines))
+		return password != nil
 	})
-	return k, err
-}
-
-// retry bears elections and nodes that have not heard of the key yet.
-func retry(what string, do func() error) (err error) {
-	for range attempts {
-		if err = do(); err == nil {
-			return nil
-		}
-		time.Sleep(time.Second)
+	if err != nil {
+		return key{}, err
 	}
-	return fmt.Errorf("%s: %w", what, err)
+	leader, err := c.Leader() // which has applied the administrator's account
+	if err != nil {
+		return key{}, err
+	}
+	rollcall := func(args ...string) (string, error) {
+		cmd := exec.Command(binary, append(args, "--user", "admin", "--addr", leader.HTTP)...)
+		cmd.Env, cmd.Stderr = []string{"HOME=" + c.Dir, "ROLLCALL_PASSWORD=" + password[1], "ROLLCALL_TIMEOUT=1m"}, os.Stderr
+		out, err := cmd.Output()
+		return strings.TrimSpace(string(out)), err
+	}
+	if c.Token, err = rollcall("tokens", "create", "test", "public", "r"); err != nil {
+		return key{}, fmt.Errorf("create a token: %w", err)
+	}
+	k := key{access: "sdk-key"}
+	if k.secret, err = rollcall("tokens", "create", k.access, "public", "rw", "--access-key"); err != nil {
+		return k, fmt.Errorf("create a key: %w", err)
+	}
+	for _, n := range c.Nodes {
+		err = cmp.Or(err, cluster.Poll(patience, n.ID+" does not catch up", func() bool { return n.CatchUp() == nil }))
+	}
+	return k, err
 }

@@ -17,16 +17,29 @@ import (
 )
 
 const (
-	readyWithin = 2 * time.Minute
-	retryPause  = time.Second
-	maxLine     = 16 << 20
+	readyWithin   = 2 * time.Minute
+	connectWithin = 30 * time.Second
+	connectPause  = 100 * time.Millisecond
+	retryPause    = time.Second
+	maxLine       = 16 << 20
 )
 
-// Agent is a running program. Its methods may be called at once.
+// writes are the requests whose success shows that there is a leader.
+var writes = []string{"register", "deregister", "batch", "unbatch"}
+
+// Cluster decides whether a failed call may be repeated; see cluster.Cluster.
+type Cluster interface {
+	Retry(write bool, attempt func() (failed bool))
+}
+
+// Agent is a running program. Its methods may be called at once. Set its fields while no call is under way.
 type Agent struct {
-	// Retries is how often a failed call is repeated, as an application would do on a machine that
-	// stalls. Each repeat is printed. Set it before the first call.
+	// A failed call is repeated only if Cluster allows it, and at most Retries times. Each repeat is printed.
+	// Without either, every call is made once.
+	Cluster Cluster
 	Retries int
+	// AwaitConnection makes the methods that open a naming client wait until it has connected.
+	AwaitConnection bool
 
 	kind  string
 	cmd   *exec.Cmd
@@ -118,16 +131,21 @@ func (a *Agent) read(out io.Reader, ready chan<- []string) {
 // "unbatch", "persistent", "fuzzy", "swap" or "supervise".
 func (a *Agent) Has(ability string) bool { return slices.Contains(a.abilities, ability) }
 
-// call is callOnce with Retries.
-func (a *Agent) call(ctx context.Context, r Request) (Line, error) {
-	for try := 0; ; try++ {
-		l, err := a.callOnce(ctx, r)
-		if l.Error == "" || try == a.Retries {
-			return l, err
-		}
-		fmt.Printf("      repeated: %.200q\n", err)
-		time.Sleep(retryPause)
+// call is callOnce, repeated as far as Cluster and Retries allow.
+func (a *Agent) call(ctx context.Context, r Request) (l Line, err error) {
+	if a.Cluster == nil || a.Retries == 0 {
+		return a.callOnce(ctx, r)
 	}
+	tries := 0
+	a.Cluster.Retry(slices.Contains(writes, r.Do), func() bool {
+		if tries++; tries > 1 {
+			fmt.Printf("--- again  after an election: %.200q\n", err)
+			time.Sleep(retryPause)
+		}
+		l, err = a.callOnce(ctx, r)
+		return l.Error != "" && tries <= a.Retries
+	})
+	return l, err
 }
 
 // callOnce sends a request and waits for its answer; an answer that is an error is one.

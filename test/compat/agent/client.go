@@ -1,6 +1,10 @@
 package agent
 
-import "context"
+import (
+	"context"
+	"regexp"
+	"time"
+)
 
 // Client is one Nacos client within an agent.
 type Client struct {
@@ -11,14 +15,32 @@ type Client struct {
 // Open makes a client of that name, which knows the servers (host:port, comma separated),
 // in a namespace; "" is for the client to understand. Java also takes "endpoint=HOST" for the servers.
 func (a *Agent) Open(ctx context.Context, name, servers, namespace string) (*Client, error) {
-	_, err := a.call(ctx, Request{Do: "open", Client: name, Servers: servers, Namespace: namespace})
-	return &Client{agent: a, name: name}, err
+	return a.open(ctx, Request{Client: name, Servers: servers, Namespace: namespace})
 }
 
 // OpenAs is Open for the default namespace of a cluster with accounts.
 func (a *Agent) OpenAs(ctx context.Context, name, servers string, as Account) (*Client, error) {
-	_, err := a.call(ctx, Request{Do: "open", Client: name, Servers: servers, User: as.User, Password: as.Password})
-	return &Client{agent: a, name: name}, err
+	return a.open(ctx, Request{Client: name, Servers: servers, User: as.User, Password: as.Password})
+}
+
+// notConnected is how the gRPC SDKs refuse a call that they have not sent.
+var notConnected = regexp.MustCompile(`(?i)client not connected`)
+
+// open makes a client. A gRPC SDK whose first attempts to connect time out, as in a cold JVM on a busy machine,
+// returns from its constructor and goes on in the background. Only a call tells when it is done: the health that
+// Java and Go report falls back on HTTP.
+func (a *Agent) open(ctx context.Context, r Request) (*Client, error) {
+	c := &Client{agent: a, name: r.Client}
+	r.Do = "open"
+	if _, err := a.callOnce(ctx, r); err != nil || !a.AwaitConnection {
+		return c, err
+	}
+	for end := time.Now().Add(connectWithin); ; time.Sleep(connectPause) {
+		l, err := a.callOnce(ctx, Request{Do: "list", Client: r.Client, Namespace: r.Namespace, Group: "none", Page: 1, Size: 1})
+		if !notConnected.MatchString(l.Error) || time.Now().After(end) {
+			return c, err
+		}
+	}
 }
 
 // do asks for something about a service; the times of the call are in the line.
@@ -96,8 +118,7 @@ func (c *Client) List(ctx context.Context, namespace, group string, page, size i
 
 // OpenTLS is Open with TLS. The directory holds ca.pem, localhost.pem and localhost-key.pem.
 func (a *Agent) OpenTLS(ctx context.Context, name, servers, dir string) (*Client, error) {
-	_, err := a.call(ctx, Request{Do: "open", Client: name, Servers: servers, TLS: dir})
-	return &Client{agent: a, name: name}, err
+	return a.open(ctx, Request{Client: name, Servers: servers, TLS: dir})
 }
 
 // Once makes a request, "register" or "deregister", and never repeats it.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/internal/ports"
+	"github.com/rollcall-io/rollcall/test/internal/retry"
 )
 
 const (
@@ -38,6 +39,7 @@ type Node struct {
 	Secret    string   // the file of its cluster secret
 	joins     bool     // it does not belong to the first three
 	peer, dir string
+	cluster   *Cluster
 	advertise string           // peer, unless a Relay stands before it
 	process   *harness.Process // nil before Start and after Stop
 }
@@ -47,16 +49,19 @@ type Cluster struct {
 	Dir   string // of data and logs
 	Nodes []*Node
 	Flags []string // more flags of `serve`; set them before the nodes start
+	Token string   // with which a cluster with accounts is asked; set it while no other method runs
 
-	binary string
-	ports  ports.Set
-	spares []*Node
-	mu     sync.Mutex // guards spares and what the nodes say it guards
+	binary  string
+	ports   ports.Set
+	retries *retry.Policy
+	spares  []*Node
+	mu      sync.Mutex // guards spares and what the nodes say it guards
 }
 
 // New prepares the nodes below dir; none runs yet.
 func New(binary, dir string) (*Cluster, error) {
 	c := &Cluster{binary: binary, Dir: dir}
+	c.retries = retry.New(observed{c})
 	for i := range nodeCount {
 		id := fmt.Sprintf("n%d", i+1)
 		n, err := c.newNode(id, id)
@@ -69,7 +74,7 @@ func New(binary, dir string) (*Cluster, error) {
 }
 
 func (c *Cluster) newNode(id, folder string) (n *Node, err error) {
-	n = &Node{Binary: c.binary, ID: id, Secret: filepath.Join(c.Dir, "secret"), dir: filepath.Join(c.Dir, folder)}
+	n = &Node{cluster: c, Binary: c.binary, ID: id, Secret: filepath.Join(c.Dir, "secret"), dir: filepath.Join(c.Dir, folder)}
 	if n.HTTP, err = c.ports.Add(grpcOffset); err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ type Status struct {
 	ClusterID     string
 	FreeDiskBytes uint64
 	FeatureLevel  int
+	Term          uint64
 }
 
 // Status asks the node, which responds in any condition.
@@ -30,6 +31,12 @@ func (n *Node) Readiness() (ready bool, text string) {
 	return harness.Readiness(context.Background(), client, n.HTTP)
 }
 
+// CatchUp returns once the node has applied all that the cluster has acknowledged. It fails without a leader.
+func (n *Node) CatchUp() error {
+	_, err := n.get("/nacos/v1/ns/instance/list?serviceName=any&consistency=linearizable")
+	return err
+}
+
 // Serves reports whether the node gives a client a list now.
 func (n *Node) Serves() bool {
 	_, err := n.get("/nacos/v1/ns/instance/list?serviceName=any")
@@ -37,5 +44,9 @@ func (n *Node) Serves() bool {
 }
 
 func (n *Node) get(path string) ([]byte, error) {
-	return harness.Fetch(context.Background(), client, http.MethodGet, "http://"+n.HTTP+path, "")
+	var headers []string
+	if token := n.cluster.Token; token != "" {
+		headers = []string{"Authorization", "Bearer " + token}
+	}
+	return harness.Fetch(context.Background(), client, http.MethodGet, "http://"+n.HTTP+path, "", headers...)
 }

@@ -133,7 +133,7 @@ func batches(ctx context.Context, k *kit) error {
 }
 
 func listed(ctx context.Context, k *kit) error {
-	a, b, _, _, err := k.pair(ctx)
+	a, b, _, other, err := k.pair(ctx)
 	if err != nil {
 		return err
 	}
@@ -144,21 +144,21 @@ func listed(ctx context.Context, k *kit) error {
 			return err
 		}
 	}
-	return eventually(ctx, seenWithin, func() error {
-		var got []string
-		for page, size := range []int{2, 1} {
-			names, count, err := b.List(ctx, "public", own, page+1, 2)
-			if err != nil || count != len(want) || len(names) != size {
-				return fmt.Errorf("page %d: %v of %d, %w", page+1, names, count, err)
-			}
-			got = append(got, names...)
+	if err := eventually(ctx, seenWithin, other.CatchUp); err != nil {
+		return err
+	}
+	var got []string
+	for page, size := range []int{2, 1} {
+		names, count, err := b.List(ctx, "public", own, page+1, 2)
+		if err != nil || count != len(want) || len(names) != size {
+			return fmt.Errorf("page %d: %v of %d, %v", page+1, names, count, err)
 		}
-		slices.Sort(got)
-		if !slices.Equal(got, want) {
-			return fmt.Errorf("services %v, want %v", got, want)
-		}
-		return nil
-	})
+		got = append(got, names...)
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		return fmt.Errorf("services %v, want %v", got, want)
+	}
+	return nil
 }
 
 func namespaces(ctx context.Context, k *kit) error {

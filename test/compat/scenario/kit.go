@@ -24,7 +24,7 @@ const (
 	holdFor    = 1500 * time.Millisecond
 	pollStep   = 10 * time.Millisecond
 	slowStep   = time.Second // between looks that cost a node much
-	retries    = 10
+	retries    = 10          // of a call during an election
 )
 
 // world is what all kinds of clients share.
@@ -76,7 +76,7 @@ func closeKits(kits []*kit) {
 func (k *kit) start(ctx context.Context, name string) (*agent.Agent, error) {
 	a, err := agent.Start(ctx, k.kind, k.command, filepath.Join(k.cluster.Dir, k.kind+"-"+name))
 	if err == nil {
-		a.Retries = retries
+		a.Cluster, a.Retries, a.AwaitConnection = k.cluster, retries, true
 	}
 	return a, err
 }

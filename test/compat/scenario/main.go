@@ -108,6 +108,7 @@ func withWorld(s settings, t *table, dir string, use func(*world) error) error {
 		"--grpc-tls-cert-file", filepath.Join(w.certificates(), "localhost.pem"),
 		"--grpc-tls-key-file", filepath.Join(w.certificates(), "localhost-key.pem")}
 	if err = c.StartAll(); err == nil {
+		c.Settle()
 		fmt.Printf("three nodes on %s, session TTL %s\n", c.Servers(), sessionTTL)
 		err = use(w)
 	}

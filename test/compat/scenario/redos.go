@@ -85,7 +85,9 @@ func leaderless(ctx context.Context, w *world, all allKinds) error {
 			return errors.Join(errRegistered, errDeregistered)
 		})
 	}
-	return errors.Join(err, w.cluster.StartAll())
+	err = errors.Join(err, w.cluster.StartAll())
+	w.cluster.Settle()
+	return err
 }
 
 // droppedSessions restores a backup that lacks the clients' instances, while their connections are healthy.

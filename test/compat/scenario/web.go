@@ -45,12 +45,17 @@ func deregister(ctx context.Context, n *cluster.Node, service string, h agent.Ho
 	return write(ctx, n, http.MethodDelete, form(service, h))
 }
 
-// write repeats the request until it succeeds, since an election may come at any time.
-func write(ctx context.Context, n *cluster.Node, method string, form url.Values) error {
-	return eventually(ctx, seenWithin, func() error {
-		_, err := call(ctx, n, method, "/instance", form)
-		return err
+// write repeats a failed request only after an election.
+func write(ctx context.Context, n *cluster.Node, method string, form url.Values) (err error) {
+	n.Retry(true, func() bool {
+		if err != nil {
+			fmt.Printf("--- again  after an election: %.200q\n", err)
+			_ = pause(ctx, slowStep) // the call reports the end of ctx
+		}
+		_, err = call(ctx, n, method, "/instance", form)
+		return err != nil
 	})
+	return err
 }
 
 // instances is what a client of Nacos 1.x gets from a node.

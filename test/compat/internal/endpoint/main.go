@@ -81,7 +81,7 @@ func run(ctx context.Context, binary, dir string, agents []string) error {
 	}
 	replaced := time.Now()
 	for kind, client := range clients {
-		if err := roundTrip(ctx, client, kind, 81); err != nil {
+		if err := roundTrip(ctx, client, kind, 81, true); err != nil {
 			return fmt.Errorf("%s after the replacement: %w", kind, err)
 		}
 		fmt.Printf("ok %s uses the new nodes, seen after %.0f s\n", kind, time.Since(replaced).Seconds())
@@ -105,6 +105,7 @@ func forward(address string, backend *atomic.Pointer[cluster.Node]) (*httptest.S
 }
 
 func connect(ctx context.Context, a *agent.Agent, service, endpoint string) (*agent.Client, error) {
+	a.AwaitConnection = true
 	client, err := a.Open(ctx, "application", "endpoint="+endpoint, "")
 	if err != nil {
 		return nil, err
@@ -112,18 +113,19 @@ func connect(ctx context.Context, a *agent.Agent, service, endpoint string) (*ag
 	if _, err := client.Subscribe(ctx, group, service); err != nil {
 		return nil, err
 	}
-	return client, roundTrip(ctx, client, service, 80)
+	return client, roundTrip(ctx, client, service, 80, false)
 }
 
-// roundTrip registers an instance and waits until the client's subscription holds it.
-func roundTrip(ctx context.Context, client *agent.Client, service string, port int) error {
+// roundTrip registers an instance and waits until the client's subscription holds it. It repeats the
+// registration only after the nodes were replaced, while the client looks for the new ones.
+func roundTrip(ctx context.Context, client *agent.Client, service string, port int, replaced bool) error {
 	var last error
 	err := cluster.Poll(followWithin, "no registration", func() bool {
 		_, last = client.Register(ctx, group, service, agent.Host{IP: "127.0.0.1", Port: port, Weight: 1, Healthy: true, Ephemeral: true})
-		return last == nil
+		return last == nil || !replaced
 	})
-	if err != nil {
-		return errors.Join(err, last)
+	if err = errors.Join(err, last); err != nil {
+		return err
 	}
 	return cluster.Poll(followWithin, "the subscription lacks the instance", func() bool {
 		hosts, err := client.Cached(ctx, group, service)

@@ -98,7 +98,7 @@ func TestUnreadResponses_StayWithinTheAllowance(t *testing.T) {
 				for _, s := range streams[1:] {
 					if got := s.outcome(); contains(got, `"success":true`) {
 						sent += s.size
-					} else if !contains(got, noRequestMemory) || kind == "ServiceQueryRequest" && !contains(got, "ErrorResponse") {
+					} else if !contains(got, noRequestMemory) {
 						t.Errorf("neither a response nor a refusal: %q", got)
 					}
 				}
@@ -212,7 +212,7 @@ func TestFullPool_SmallCallsSucceedAndLargeOnesAreRetryable(t *testing.T) {
 			"ConfigPublishRequest": k.With(object{"content": noise(0, 100_000)}),
 		}
 		for kind, body := range large {
-			if answer, got := c.Call(kind, body); answer != "ErrorResponse" || !contains(fmt.Sprint(got["message"]), noRequestMemory) {
+			if answer, got := c.Call(kind, body); got["errorCode"] != 500.0 || !contains(fmt.Sprint(got["message"]), noRequestMemory) {
 				t.Errorf("%s: %s %.200v", kind, answer, fmt.Sprint(got))
 			}
 		}
@@ -269,14 +269,14 @@ func TestSubscriptions_BeyondTheShareAreRefusedAndTheRestStay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 100<<10)
 		w := startVirtual(t, allow(memory))
-		c, granted := w.dial(), 0
+		c, granted := w.dialAs(grpcclient.JavaSetup), 0
 		c.Register("mine", "10.0.0.1")
 		subscribe := func(i int) (string, object) {
 			return c.Call("SubscribeServiceRequest", object{"serviceName": "s" + strconv.Itoa(i), "subscribe": true, "clusters": strings.Repeat(",", 500)})
 		}
 		for ; ; granted++ {
 			answer, got := subscribe(granted)
-			if answer == "ErrorResponse" && contains(fmt.Sprint(got["message"]), noSubscriptionMemory) {
+			if answer == "SubscribeServiceResponse" && contains(fmt.Sprint(got["message"]), noSubscriptionMemory) {
 				break
 			}
 			if got["success"] != true || granted == 200 {

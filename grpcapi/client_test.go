@@ -31,7 +31,13 @@ func (w *world) open(creds ...credentials.TransportCredentials) *grpcclient.Clie
 // dial is a Go client that is set up.
 func (w *world) dial() *grpcclient.Client {
 	w.tb.Helper()
+	return w.dialAs(grpcclient.GoSetup)
+}
+
+// dialAs is a client that is set up with that message.
+func (w *world) dialAs(setup string) *grpcclient.Client {
+	w.tb.Helper()
 	c := w.open()
-	c.SetUp(grpcclient.GoSetup)
+	c.SetUp(setup)
 	return c
 }

@@ -87,7 +87,7 @@ func TestFullPool_ConcurrentSmallCallsSucceed(t *testing.T) {
 	}
 }
 
-func TestFullPool_CallsThatWaitInVainGetAnErrorResponse(t *testing.T) {
+func TestFullPool_CallsThatWaitInVainAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		c := startVirtual(t, allow(memory)).setUpRaw()
@@ -102,7 +102,7 @@ func TestFullPool_CallsThatWaitInVainGetAnErrorResponse(t *testing.T) {
 		}
 		c.ok("HealthCheckRequest", object{})
 		for _, s := range streams {
-			if got := s.outcome(); !contains(got, "ErrorResponse") || !contains(got, noRequestMemory) {
+			if got := s.outcome(); !contains(got, "QueryServiceResponse") || !contains(got, noRequestMemory) {
 				t.Errorf("%q", got)
 			}
 		}

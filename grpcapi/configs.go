@@ -56,7 +56,7 @@ func (s *Server) configRequest(ctx context.Context, in *wire.Call) *payload.Payl
 		err = conn.ErrEnded
 	default:
 		c.Touch()
-		response, err = (&call{s, ctx, c, p, in}).serve((*call).config)
+		response, err = (&call{Server: s, ctx: ctx, conn: c, in: p, wire: in}).serve((*call).config)
 	}
 	switch {
 	case err == nil:

@@ -14,11 +14,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/grpcapi/publish"
-	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -33,6 +32,8 @@ type call struct {
 	conn *conn.Conn
 	in   *payload.Payload
 	wire *wire.Call
+	// subject is what the call is about, as far as it has been parsed.
+	subject refusal.Subject
 }
 
 // handlers serve the types of unary calls that need a known connection.
@@ -64,6 +65,7 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 		return s.configRequest(ctx, in)
 	}
 	handler, known := handlers[p.Type]
+	c := conn.From(ctx)
 	switch {
 	case p.Type == "" && in.Refused != nil:
 		s.metrics.count("other", outcomeFailed)
@@ -72,10 +74,8 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 		s.metrics.count("other", outcomeUnknown)
 		return unserved(p.Type)
 	case !s.ready() || p.Type == message.TypeServerCheck && !s.welcome():
-		s.metrics.count(p.Type, outcomeStarting)
-		return message.Error(message.ErrorStarting, starting)
+		return s.notReady(p.Type, c)
 	}
-	c := conn.From(ctx)
 	if p.Type == message.TypeServerCheck {
 		// Our Go client recognizes rollcall by this header. Setting it fails only when the call is over.
 		_ = grpc.SetHeader(ctx, metadata.Pairs("x-rollcall-node", s.opts.Node))
@@ -85,9 +85,10 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 		return s.unregistered(p.Type, c)
 	}
 	c.Touch()
-	answer, err := (&call{s, ctx, c, p, in}).serve(handler)
+	naming := &call{Server: s, ctx: ctx, conn: c, in: p, wire: in}
+	answer, err := naming.serve(handler)
 	if err != nil {
-		return s.failure(ctx, p.Type, c, err)
+		return naming.failure(err)
 	}
 	s.metrics.count(p.Type, outcomeOK)
 	return answer
@@ -100,11 +101,6 @@ func (c *call) serve(handler func(*call) (*payload.Payload, error)) (*payload.Pa
 		return nil, err
 	}
 	return handler(c)
-}
-
-// lacksMemory reports whether an error is of the kind that a pool returns.
-func lacksMemory(err error) bool {
-	return errors.Is(err, registry.ErrOverloaded) || errors.As(err, new(*inflight.TooLargeError))
 }
 
 // setUp tells whether a connection's client has told who it is, and waits a moment for it.
@@ -132,37 +128,6 @@ func (s *Server) unregistered(kind string, c *conn.Conn) *payload.Payload {
 	}
 	return message.Error(message.ErrorUnregistered, "Connection is unregistered.")
 }
-
-// denied is an error of Access.
-type denied struct{ error }
-
-// failure answers an error in the way that makes clients do what helps; see the package's
-// comment.
-func (s *Server) failure(ctx context.Context, kind string, c *conn.Conn, err error) *payload.Payload {
-	var no denied
-	var syntax *json.SyntaxError
-	switch {
-	case errors.As(err, &no):
-		s.metrics.count(kind, outcomeDenied)
-		return message.Typed(kind, message.ErrorDenied, no.Error())
-	case errors.Is(err, registry.ErrSessionClosed), errors.Is(err, conn.ErrEnded):
-		return s.unregistered(kind, c)
-	case lacksMemory(err) && !largeTypes[kind].writes:
-		s.metrics.count(kind, outcomeFailed)
-		return c.Refuse(ctx, kind, err)
-	case errors.As(err, &syntax):
-		s.metrics.count(kind, outcomeFailed)
-		return message.Error(message.ErrorBadBody, err.Error())
-	case publish.Permanent(err), errors.As(err, new(*badBody)):
-		s.metrics.count(kind, outcomeRefused)
-		return message.Typed(kind, message.ErrorInvalid, err.Error())
-	}
-	s.metrics.count(kind, outcomeFailed)
-	return message.Error(message.ErrorServer, err.Error())
-}
-
-// badBody is a body that is JSON, but not of the request's form.
-type badBody struct{ error }
 
 // decode reads the body of the call.
 func (c *call) decode(into any) error {

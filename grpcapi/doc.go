@@ -9,10 +9,9 @@
 // configurations. This package puts them together
 // and answers calls.
 //
-// How a failure is told is a part of the protocol. What trying again cannot help is told in
-// an answer of the call's own type, since Go clients repeat an ErrorResponse ten times a
-// second for ever; what may go well later is an ErrorResponse, since they never repeat
-// the former. A client whose connection is not known is told 301 and its connection is
+// How a failure is told is a part of the protocol. SDKs take an ErrorResponse for a fault of the
+// connection, so it is for timeouts and the like; internal/refusal chooses the response to what
+// the node refuses. A client whose connection is not known is told 301 and its connection is
 // closed; its health check is not answered at all, since some clients take a 301 for good
 // health.
 //

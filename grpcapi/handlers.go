@@ -138,6 +138,7 @@ func (c *call) about(into any, of *message.Service, write bool) (registry.Servic
 	if err != nil {
 		return key, err
 	}
+	c.subject.Service = key
 	return key, c.may(key, write)
 }
 

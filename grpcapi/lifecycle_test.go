@@ -413,7 +413,7 @@ func (lasting) Holds() bool { return true }
 
 func TestAccess_EveryKindOfCallIsRefusedInItsOwnType(t *testing.T) {
 	w := start(t, func(o *grpcapi.Options) { o.Access = keys{"root": "*", "reader": "orders:r"} })
-	c := w.dial()
+	c := w.dialAs(grpcclient.JavaSetup)
 	calls := map[string]object{
 		"InstanceRequest":           grpcclient.InstanceBody("orders", "registerInstance", "10.0.0.1", 1),
 		"PersistentInstanceRequest": grpcclient.InstanceBody("db", "registerInstance", "10.0.0.1", 1),

@@ -21,8 +21,15 @@ const (
 
 // Load counts the connections.
 func (s *Server) Load() report.Load {
-	all := s.conns.All()
-	return report.Load{Connections: len(all), Leaving: len(all) - len(staying(all)), Accepting: s.welcome()}
+	all, now := s.conns.All(), time.Now()
+	load := report.Load{Connections: len(all), Accepting: s.welcome(), Room: s.opts.Memory.Subscriptions.Room()}
+	for _, c := range all {
+		if s.roomNeeded(c, now) > 0 {
+			load.Short++
+		}
+	}
+	load.Leaving = load.Connections - len(staying(all))
+	return load
 }
 
 // staying removes the connections whose clients are about to leave.
@@ -37,6 +44,9 @@ func staying(all []*conn.Conn) []*conn.Conn {
 // connections go first, so a client that has just moved, or has come back, is the last to move again.
 // Their instances stay while they reconnect. It does not block.
 func (s *Server) ShedTo(order report.Shed) (moved int) {
+	if order.Room > 0 {
+		return s.sendToRoom(order)
+	}
 	all := staying(s.conns.All())
 	want := min(len(all)-order.Keep, order.Limit)
 	if want <= 0 {

@@ -53,7 +53,8 @@ func TestOversized_EachSDKGetsTheErrorThatItNotices(t *testing.T) {
 			c.SetUp(setup)
 			for _, kind := range []string{"ServiceQueryRequest", "SubscribeServiceRequest"} {
 				answer, got := c.Call(kind, object{"serviceName": "orders", "subscribe": true})
-				if (answer != "ErrorResponse") != typed || got["resultCode"] != 500.0 || got["errorCode"] != 413.0 ||
+				polls := setup == grpcclient.GoSetup && kind == "ServiceQueryRequest" // no caller sees that error
+				if (answer != "ErrorResponse") != (typed || polls) || got["resultCode"] != 500.0 || got["errorCode"] != 413.0 ||
 					got["serviceInfo"] != nil || !named.MatchString(fmt.Sprint(got["message"])) {
 					t.Errorf("%s from %s: %s %.300v", kind, setup, answer, got)
 				}
@@ -83,19 +84,5 @@ func TestOversized_PythonAcceptsFourMiB(t *testing.T) {
 		expectNoPush(t, python)
 		w.changed(key("orders"), padded("10.0.0.1", 4<<20-1000))
 		python.Told("orders", "10.0.0.1")
-	})
-}
-
-func TestOversized_RepeatedSubscriptionsOfTheGoSDKAreSlowedDown(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := startPushing(t, func(o *grpcapi.Options) { o.MaxListBytes = 1 << 10 })
-		w.changed(key("orders"), padded("10.0.0.1", 1<<10))
-		c := w.dial()
-		for i, want := range []time.Duration{0, 0, 0, time.Second, time.Second} {
-			began := time.Now()
-			if c.Call("SubscribeServiceRequest", object{"serviceName": "orders", "subscribe": true}); time.Since(began) != want {
-				t.Errorf("call %d took %s, want %s", i, time.Since(began), want)
-			}
-		}
 	})
 }

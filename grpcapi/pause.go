@@ -24,7 +24,8 @@ func (o *Options) TolerateClientPause(d time.Duration) {
 	o.Conn.BlockedAfter = max(o.Conn.BlockedAfter, d+responseTime)
 }
 
-// keepsInstances reports whether the client of a connection that ended is expected back.
+// keepsInstances reports whether the client of a connection that ended is expected back. SDKs close
+// their connection to a node that has paused or does not serve, and then register through another.
 func (s *Server) keepsInstances(why conn.Reason) bool {
-	return why.Keeps() || why == conn.ClientGone && time.Since(s.conns.Resumed()) < reconnectWindow
+	return why.Keeps() || why == conn.ClientGone && (time.Since(s.conns.Resumed()) < reconnectWindow || !s.ready())
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
@@ -13,8 +15,13 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// maxClusterList bounds a comma-separated list of clusters, in bytes. A subscription keeps it.
-const maxClusterList = 1 << 10
+const (
+	// maxClusterList bounds a comma-separated list of clusters, in bytes. A subscription keeps it.
+	maxClusterList = 1 << 10
+	// subscriptionWait is how long a subscription waits for request memory. After a reconnect the Java SDK subscribes
+	// on the thread that looks a service up, although it has a list to return.
+	subscriptionWait = 20 * time.Millisecond
+)
 
 func (c *call) query() (*payload.Payload, error) {
 	var r message.ServiceQueryRequest
@@ -27,46 +34,50 @@ func (c *call) query() (*payload.Payload, error) {
 	}
 	v := message.View{Clusters: string(r.Cluster), HealthyOnly: r.HealthyOnly.Value}
 	list, err := c.conn.Lend(c.ctx, c.conns.Present(key), v, &c.wire.Memory)
-	if lacksMemory(err) {
+	if err != nil {
 		return nil, err
-	} else if err != nil {
-		return c.conn.Refuse(c.ctx, c.in.Type, err), nil
 	}
 	return message.List(c.in.Type, "", list), nil
 }
 
 // subscribe begins or ends a subscription; both are answered with the present list. A subscription
-// whose list is too large or finds no memory gets an error, but is made: the Go SDK may not repeat it,
+// whose list is too large or finds no request memory gets an error, but is made: the Go SDK does not repeat it,
 // and would never hear that the list fits again.
 func (c *call) subscribe() (*payload.Payload, error) {
 	var r message.SubscribeRequest
 	key, err := c.reads(&r, &r.Service)
+	clusters := string(r.Clusters)
+	c.subject.Clusters, c.subject.Subscribes = clusters, r.Subscribe.Value
 	if err != nil {
 		return nil, err
 	}
-	if len(r.Clusters) > maxClusterList {
-		return nil, registry.TooLong("clusters", string(r.Clusters), maxClusterList)
+	if len(clusters) > maxClusterList {
+		return nil, registry.TooLong("clusters", clusters, maxClusterList)
 	}
 	service := c.opts.State.Service(key)
 	shown := service
 	if shown == nil {
 		shown = c.conns.Present(key)
 	}
-	list, withheld := c.conn.Lend(c.ctx, shown, message.View{Clusters: string(r.Clusters)}, &c.wire.Memory)
+	c.wire.Memory.WaitAtMost(subscriptionWait)
+	list, unsent := c.conn.Lend(c.ctx, shown, message.View{Clusters: clusters}, &c.wire.Memory)
 	if !r.Subscribe.Value {
-		c.conn.Unsubscribe(key, string(r.Clusters))
-	} else if err := c.conn.Subscribe(key, string(r.Clusters), service); err != nil {
+		if c.conn.Unsubscribe(key, clusters); unsent != nil {
+			return message.Answer(message.Answers[c.in.Type], message.Done()), nil
+		}
+		return message.List(c.in.Type, "success", list), nil
+	}
+	// Without subscription memory the Go SDK still gets the present list, since an error would hold up its other calls.
+	// It is asked to subscribe again when there is room.
+	err = c.conn.Subscribe(key, clusters, service)
+	if err != nil && (unsent != nil || !lacksMemory(err) || c.conn.Refusals().SDK() != refusal.Go) {
 		return nil, err
 	}
-	switch {
-	case withheld == nil:
-		return message.List(c.in.Type, "success", list), nil
-	case r.Subscribe.Value && lacksMemory(withheld):
-		return nil, withheld
-	case r.Subscribe.Value:
-		return c.conn.Refuse(c.ctx, c.in.Type, withheld), nil
+	if unsent != nil {
+		return nil, withheld{unsent}
 	}
-	return message.Answer(message.Answers[c.in.Type], message.Done()), nil
+	c.conn.Refusals().Served(c.subject)
+	return message.List(c.in.Type, "success", list), nil
 }
 
 // list is a page of the plain names of a group's services, in order.

@@ -42,6 +42,7 @@ type Server struct {
 	grpc     *grpc.Server
 	listener atomic.Pointer[transport.Listener] // nil before Listen
 
+	sentAway sentAway
 	draining atomic.Bool
 	fenced   atomic.Bool
 	shedding atomic.Bool

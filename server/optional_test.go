@@ -6,12 +6,14 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // These are found by type assertion, which falls back silently when a signature changes.
 var (
-	_ grpcapi.ConfigAccess                = auth.Calls{}
-	_ grpcapi.SessionState                = (*fsm.FSM)(nil)
-	_ audit.Configs                       = (*fsm.FSM)(nil)
-	_ interface{ Configs() *config.View } = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
+	_ grpcapi.SessionState                      = (*fsm.FSM)(nil)
+	_ grpcapi.ConfigAccess                      = auth.Calls{}
+	_ interface{ Accounts() *account.Accounts } = (*fsm.FSM)(nil) // for the refusals of grpcapi/conn
+	_ audit.Configs                             = (*fsm.FSM)(nil)
+	_ interface{ Configs() *config.View }       = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
 )

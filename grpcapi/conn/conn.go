@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/coalesce"
@@ -27,7 +28,7 @@ type Conn struct {
 	table    *Table
 	proven   atomic.Bool
 	grants   grants
-	refusals atomic.Int64  // subscriptions that were refused
+	refusals refusal.Ledger
 	known    chan struct{} // closed when the client has told who it is
 
 	peer *wire.Peer
@@ -158,6 +159,7 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 	}
 	c.stream, c.gzip = s, info.mayGzip() && payload.UseGzip(s)
 	c.mu.Unlock()
+	c.refusals.Open(info.sdk(), subscriber{c})
 	defer c.writer.Wait()
 	defer c.Close(ClientGone)
 	if !c.table.setUp(c, info) {
@@ -200,13 +202,14 @@ const (
 	Fenced        Reason = "fenced"  // this node is cut off from the cluster
 	Drained       Reason = "drained" // this node stops
 	NotReady      Reason = "not_ready"
+	NoRoom        Reason = "no_room" // another node has the subscription memory that this one lacks
 )
 
 // Keeps tells whether the client is taken to be alive and to come back elsewhere, so that
 // what it publishes is to stay until it did.
 func (r Reason) Keeps() bool {
 	switch r {
-	case Blocked, Operator, Fenced, Drained, Anonymous, Revoked, Unregistered:
+	case Blocked, Operator, Fenced, Drained, Anonymous, Revoked, Unregistered, NoRoom:
 		return true
 	}
 	return false

@@ -2,26 +2,16 @@ package conn
 
 import (
 	"context"
-	"errors"
 	"math"
 	"strings"
-	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-const (
-	// errorTooLarge is the error code of a list that is not sent.
-	errorTooLarge = 413
-	// pythonMessage is gRPC's default limit. The Python SDK misspells the option that raises it.
-	pythonMessage = 4 << 20
-	// promptRefusals is how often the Go SDK tries one call. Further refusals wait for refusalDelay.
-	promptRefusals = 3
-	refusalDelay   = time.Second
-)
+// pythonMessage is gRPC's default limit. The Python SDK misspells the option that raises it.
+const pythonMessage = 4 << 20
 
 // boundedLists are Lists that refuse large lists, compress and reserve memory; render.Cache documents the methods.
 type boundedLists interface {
@@ -52,7 +42,7 @@ func bounded(l Lists) boundedLists {
 	return plainLists{l}
 }
 
-// List renders a list for this client. The error says that it is too large; see Refuse.
+// List renders a list for this client. The error says that it is too large.
 func (c *Conn) List(s *registry.Service, v message.View) ([]byte, error) {
 	info, _ := c.Info()
 	return c.table.lists.Within(s, v, info.maxMessage())
@@ -62,29 +52,6 @@ func (c *Conn) List(s *registry.Service, v message.View) ([]byte, error) {
 func (c *Conn) Lend(ctx context.Context, s *registry.Service, v message.View, loan *inflight.Loan) ([]byte, error) {
 	info, _ := c.Info()
 	return c.table.lists.Lend(ctx, s, v, info.maxMessage(), loan)
-}
-
-// Refuse is the response to a read whose list is too large or that finds no memory, in the form that the
-// client's SDK reports as an error. All retry after a registry.ErrOverloaded. It may wait for a second, or
-// until ctx ends.
-//
-// The Go SDK takes a failure in a response of the request's type for an empty list, so it gets an
-// ErrorResponse, as unknown clients do. It then checks its connection, keeps it, and repeats all its
-// subscriptions, the refused one too. The delay slows that loop down.
-func (c *Conn) Refuse(ctx context.Context, request string, why error) *payload.Payload {
-	code := errorTooLarge
-	if errors.Is(why, registry.ErrOverloaded) {
-		code = message.ErrorServer
-	} else if info, _ := c.Info(); info.checksResultCodes() {
-		return message.Typed(request, code, why.Error())
-	}
-	if request == message.TypeSubscribe && c.refusals.Add(1) > promptRefusals {
-		select {
-		case <-time.After(refusalDelay):
-		case <-ctx.Done():
-		}
-	}
-	return message.Error(code, why.Error())
 }
 
 // is reports whether the client has this name.
@@ -99,11 +66,6 @@ func (i Info) maxMessage() int {
 		return pythonMessage
 	}
 	return math.MaxInt
-}
-
-// checksResultCodes reports whether the client is known to notice a failure in a typed response.
-func (i Info) checksResultCodes() bool {
-	return i.is("Nacos-Java-Client") || i.is("Nacos-Python-Client") || i.is("rollcall-go")
 }
 
 // mayGzip is false for rollcall bench: older releases offer gzip, but unpack only 256 KiB.

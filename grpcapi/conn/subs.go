@@ -72,6 +72,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 		}
 		if err := c.reserve(viewBytes(key, clusters)); err != nil {
 			c.mu.Unlock()
+			c.refusals.Short(viewBytes(key, clusters))
 			return err
 		}
 		sub, v = c.add(sub, key, clusters)

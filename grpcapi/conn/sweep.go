@@ -85,6 +85,7 @@ func (t *Table) tick(now time.Time) {
 
 // examine looks at all connections.
 func (t *Table) examine(now time.Time) {
+	accountsChanged := t.accounts.lastChange(t.opts.State, now)
 	for _, c := range t.open() {
 		why := c.examine(now)
 		if why == "" && !c.grants.hold() {
@@ -96,7 +97,9 @@ func (t *Table) examine(now time.Time) {
 		if why != "" {
 			t.opts.Logger.Info("connection ended by this node", "connection", c.id, "reason", string(why))
 			c.Close(why)
+			continue
 		}
+		c.redo(now, accountsChanged)
 	}
 }
 

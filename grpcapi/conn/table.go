@@ -32,6 +32,7 @@ type Table struct {
 	changes       changes
 	postponed     *postponed
 	memory        *inflight.Port
+	accounts      accountWatch
 
 	// mu guards the connections. No other lock is taken under it.
 	mu        sync.RWMutex

@@ -1,6 +1,7 @@
 package inflight
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"time"
@@ -69,7 +70,8 @@ type Loan struct {
 	placed  bool
 	again   bool // see Again
 	counted bool
-	client  Client // to whom bytes are counted
+	atMost  time.Duration // see WaitAtMost
+	client  Client        // to whom bytes are counted
 	shared  *shared
 	sharer  Client
 }
@@ -191,8 +193,11 @@ func (l *Loan) Wait(ctx context.Context, bytes int64) error {
 			return l.count(bytes, pool.Take(l.client, more))
 		}
 	}
-	return l.count(bytes, pool.Wait(ctx, l.client, more))
+	return l.count(bytes, pool.wait(ctx, l.client, more, cmp.Or(l.atMost, maxWait)))
 }
+
+// WaitAtMost shortens each later Wait of the loan, for work whose caller is better served by a quick refusal.
+func (l *Loan) WaitAtMost(d time.Duration) { l.atMost = d }
 
 // beyond takes some bytes more from the free ones, or else tells how much the pool must grant.
 func (l *Loan) beyond(bytes int64) (more int64, err error) {

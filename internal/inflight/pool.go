@@ -74,6 +74,10 @@ func (p *Pool) Take(c Client, bytes int64) error {
 // Wait is Take that waits up to a second for room, or until ctx ends. The caller must not hold much memory
 // that it has not reserved.
 func (p *Pool) Wait(ctx context.Context, c Client, bytes int64) error {
+	return p.wait(ctx, c, bytes, maxWait)
+}
+
+func (p *Pool) wait(ctx context.Context, c Client, bytes int64, atMost time.Duration) error {
 	if p == nil {
 		return nil
 	}
@@ -81,7 +85,7 @@ func (p *Pool) Wait(ctx context.Context, c Client, bytes int64) error {
 	if w == nil {
 		return err
 	}
-	timer := time.NewTimer(maxWait)
+	timer := time.NewTimer(atMost)
 	defer timer.Stop()
 	select {
 	case <-w.granted:
@@ -141,6 +145,16 @@ func (p *Pool) Largest() int64 {
 		return 1 << 62
 	}
 	return p.limit / (headroom + 1) * headroom
+}
+
+// Room is the most that a client which holds nothing can take now.
+func (p *Pool) Room() int64 {
+	if p == nil {
+		return p.Largest()
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return (p.limit - p.used) / (headroom + 1) * headroom
 }
 
 // grant needs mu.

@@ -1,6 +1,7 @@
 // Package rebalance spreads gRPC connections over the nodes. A server cannot choose where a client
 // goes, so a run works in rounds: it counts, has the fullest nodes ask some clients to move, and counts
 // again. The node that takes the request carries the run out; it needs no leader and ends with that node.
+// Between runs, each node moves the clients for whose subscriptions it has no memory.
 //
 // Balancer.Run is the only goroutine.
 package rebalance
@@ -104,8 +105,13 @@ func (b *Balancer) begin(r *run) apiv1.Rebalance {
 
 // Run carries out what is begun until ctx ends, and returns its error.
 func (b *Balancer) Run(ctx context.Context) error {
+	relief := time.NewTimer(roundPause)
+	defer relief.Stop()
 	for {
 		select {
+		case <-relief.C:
+			relief.Reset(b.relieve(ctx))
+			continue
 		case <-b.wake:
 		case <-ctx.Done():
 			return ctx.Err()

@@ -1,0 +1,70 @@
+package grpcapi
+
+import (
+	"encoding/json"
+	"errors"
+
+	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
+	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/grpcapi/publish"
+	"github.com/rollcall-io/rollcall/grpcapi/render"
+	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// denied is an error of Access.
+type denied struct{ error }
+
+// badBody is a body that is JSON, but not of the request's form.
+type badBody struct{ error }
+
+// withheld is why a subscription that was made gets no list yet.
+type withheld struct{ error }
+
+func (w withheld) Unwrap() error { return w.error }
+
+// lacksMemory reports whether an error is of the kind that a pool returns.
+func lacksMemory(err error) bool {
+	return errors.Is(err, registry.ErrOverloaded) || errors.As(err, new(*inflight.TooLargeError))
+}
+
+// failure is the response to a call that met an error. What the node refuses goes by the client's SDK. Only a fault of
+// the connection or the cluster, such as a timeout, is an ErrorResponse for all.
+func (c *call) failure(err error) *payload.Payload {
+	kind, outcome := c.in.Type, outcomeFailed
+	r := refusal.Refusal{Request: kind, Subject: c.subject, Code: message.ErrorServer, Text: err.Error()}
+	switch {
+	case errors.As(err, new(denied)):
+		r.Cause, r.Code, outcome = refusal.Denied, message.ErrorDenied, outcomeDenied
+	case errors.Is(err, registry.ErrSessionClosed), errors.Is(err, conn.ErrEnded):
+		return c.unregistered(kind, c.conn)
+	case errors.As(err, new(render.Oversized)), errors.As(err, new(*inflight.TooLargeError)) && !largeTypes[kind].writes:
+		r.Cause, r.Code = refusal.Deferred, refusal.CodeTooLarge
+	case errors.As(err, new(withheld)), errors.Is(err, registry.ErrDiskFull):
+		r.Cause = refusal.Deferred
+	case errors.Is(err, registry.ErrOverloaded):
+		r.Cause = refusal.Overloaded
+	case errors.As(err, new(*json.SyntaxError)):
+		c.metrics.count(kind, outcome)
+		return message.Error(message.ErrorBadBody, err.Error())
+	case publish.Permanent(err), errors.As(err, new(*badBody)):
+		r.Cause, r.Code, outcome = refusal.Final, message.ErrorInvalid, outcomeRefused
+	default:
+		c.metrics.count(kind, outcome)
+		return message.Error(message.ErrorServer, err.Error())
+	}
+	c.metrics.count(kind, outcome)
+	return c.conn.Refusals().Respond(r)
+}
+
+// notReady turns a call away from a node that does not serve, so that its client takes another. The Go SDK would
+// take that response for good health and stay, with its calls failing, so it loses its connection at once.
+func (s *Server) notReady(kind string, c *conn.Conn) *payload.Payload {
+	s.metrics.count(kind, outcomeStarting)
+	if c != nil && c.IsSetUp() && c.Refusals().SDK() == refusal.Go {
+		c.Close(conn.Fenced)
+	}
+	return message.Error(message.ErrorStarting, starting)
+}

@@ -1,0 +1,96 @@
+package refusal
+
+import (
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+)
+
+// redoPause is the least time between two checks whether a Go client should repeat what it was refused.
+const redoPause = 5 * time.Second
+
+// Connection is what a Ledger asks of its connection. The methods must not call the Ledger.
+type Connection interface {
+	// Subscriptions are those that the node follows for the client.
+	Subscriptions() []Subject
+	// Held is the subscription memory that the connection holds, in bytes.
+	Held() int64
+	// Fits reports whether the connection could have some bytes more of it. If not, that counts as a refusal.
+	Fits(bytes int64) bool
+}
+
+// Ledger keeps what one connection was refused. It is safe for concurrent use after Open; before, the client is Unknown.
+type Ledger struct {
+	sdk  SDK
+	conn Connection
+
+	mu       sync.Mutex
+	shortage shortage
+	// The rest is for the Go SDK.
+	rounds     rounds
+	denied     time.Time // the oldest denial since the last redo
+	overloaded bool
+	nextRedo   time.Time
+}
+
+// Open says who the client is.
+func (l *Ledger) Open(sdk SDK, conn Connection) { l.sdk, l.conn = sdk, conn }
+
+// SDK is the kind of the client.
+func (l *Ledger) SDK() SDK { return l.sdk }
+
+// Respond returns the response to a refused request. Known SDKs get one of the request's own type, since they take an
+// ErrorResponse for a fault of the connection and hold up their other calls.
+func (l *Ledger) Respond(r Refusal) *payload.Payload {
+	if l.sdk == Unknown && r.repeatable() || l.sdk == Go && l.failsGo(r) {
+		return message.Error(r.Code, r.Text)
+	}
+	return message.Typed(r.Request, r.Code, r.Text)
+}
+
+func (l *Ledger) failsGo(r Refusal) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := time.Now()
+	if r.Request != message.TypeServiceQuery && r.Request != message.TypeServiceList { // no round repeats those
+		l.overloaded = l.overloaded || r.Cause == Overloaded
+		if r.Cause == Denied && l.denied.IsZero() {
+			l.denied = now
+		}
+	}
+	return r.wantsGoError() && l.rounds.fails(r.Subject.id(), l.conn, now)
+}
+
+// Served notes that a subscription has got its list.
+func (l *Ledger) Served(s Subject) {
+	if l.sdk != Go {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.rounds.awaited != nil || len(l.rounds.refused) > 0 {
+		l.rounds.served(s.id(), time.Now())
+	}
+}
+
+// RedoDue reports whether the client must be asked to repeat its subscriptions and registrations, because a cause
+// for which it was refused may have ended. Only the Go SDK needs that. accounts is when they last changed.
+func (l *Ledger) RedoDue(now, accounts time.Time) bool {
+	if l.sdk != Go {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	due := l.overloaded || !l.denied.IsZero() && !accounts.Before(l.denied)
+	if !l.rounds.idle(now) || !due && l.shortage.bytes == 0 || now.Before(l.nextRedo) {
+		return false
+	}
+	if l.nextRedo = now.Add(redoPause); !due && !l.conn.Fits(l.shortage.bytes) {
+		return false
+	}
+	l.denied, l.overloaded, l.shortage = time.Time{}, false, shortage{}
+	l.rounds.await(l.conn, now)
+	return true
+}

@@ -293,6 +293,11 @@ directory-test:
 oversized-test:
 	test/compat/run grpc -only oversized
 
+# Each kind of refusal with the Java, Go and Python SDKs, at their start and after a reconnect.
+.PHONY: refusals-test
+refusals-test:
+	test/compat/run refusals $(FLAGS)
+
 # Spring Cloud calls through a rollout of the providers and a restart of every node.
 rollout-test:
 	test/deploy/spring-cloud-rollout

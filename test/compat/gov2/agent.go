@@ -66,7 +66,7 @@ func (a *agent) do(r request) (line, error) {
 		return line{}, a.subscribe(c, r)
 	case "unsubscribe":
 		return line{}, c.unsubscribe(r)
-	case "query", "cached":
+	case "query", "cached", "lookup":
 		all, err := c.naming.SelectAllInstances(vo.SelectAllInstancesParam{ServiceName: r.Service, GroupName: r.Group})
 		return line{Hosts: hosts(all)}, err
 	case "list":

@@ -231,6 +231,7 @@ class Agent:
         "unsubscribe": unsubscribe,
         "query": query,
         "cached": cached,
+        "lookup": cached,
         "list": list,
     }
 

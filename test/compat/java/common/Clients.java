@@ -42,6 +42,8 @@ final class Clients {
         switch (r.doing) {
             case "query":
                 return Agent.line("hosts", Agent.hosts(naming.getAllInstances(r.service, r.group, false)));
+            case "lookup":
+                return Agent.line("hosts", Agent.hosts(naming.getAllInstances(r.service, r.group)));
             case "cached":
                 return Agent.line("hosts", Agent.hosts(Cache.instances(naming, r.group, r.service)));
             case "list":

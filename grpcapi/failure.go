@@ -20,7 +20,7 @@ type denied struct{ error }
 // badBody is a body that is JSON, but not of the request's form.
 type badBody struct{ error }
 
-// withheld is why a subscription that was made gets no list yet.
+// withheld is why a subscription gets no list yet. The connection has noted it, or the memory that it lacks.
 type withheld struct{ error }
 
 func (w withheld) Unwrap() error { return w.error }

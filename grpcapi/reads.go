@@ -69,12 +69,13 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	}
 	// Without subscription memory the Go SDK still gets the present list, since an error would hold up its other calls.
 	// It is asked to subscribe again when there is room.
-	err = c.conn.Subscribe(key, clusters, service)
-	if err != nil && (unsent != nil || !lacksMemory(err) || c.conn.Refusals().SDK() != refusal.Go) {
+	switch err := c.conn.Subscribe(key, clusters, service); {
+	case err != nil && !lacksMemory(err):
 		return nil, err
-	}
-	if unsent != nil {
+	case unsent != nil:
 		return nil, withheld{unsent}
+	case err != nil && c.conn.Refusals().SDK() != refusal.Go:
+		return nil, withheld{err}
 	}
 	c.conn.Refusals().Served(c.subject)
 	return message.List(c.in.Type, "success", list), nil

@@ -105,8 +105,40 @@ func TestRefusals_LookupsDuringASlowRoundStartNoFurtherOne(t *testing.T) {
 			same(t, "a lookup beside the round", goRound(c, "large", service))
 		}
 		same(t, "a lookup after the round", goRound(c, "large"), "large")
-		time.Sleep(11 * time.Second)
+		time.Sleep(31 * time.Second)
 		same(t, "a lookup after a round that never came", goRound(c, "large"), "large")
+	})
+}
+
+func TestRefusals_AGoApplicationThatKeepsAskingStartsFewRounds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startOversized(t, "a", "b", "c").dial()
+		same(t, "the failures that only lookups follow", goRound(c, "a", "a", "b", "a", "b", "c", "c"), "a", "b")
+		var failed []string
+		for range 100 {
+			time.Sleep(200 * time.Millisecond)
+			failed = append(failed, goRound(c, "a", "b", "c")...)
+		}
+		same(t, "the failures in the next 20 s", failed, "c")
+	})
+}
+
+func TestRefusals_LookupsThatGoOnKeepNoGoClientFromMoving(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		memory := inflight.New(20<<20, 1<<20)
+		w := startVirtual(t, func(o *grpcapi.Options) { o.Memory, o.MaxListBytes = memory, 1<<10 })
+		w.changed(key("large"), padded("10.0.0.1", 1<<10))
+		defer fill(memory.Subscriptions)()
+		c := w.dial()
+		goRound(c, gateway...)
+		for range 150 { // no call fails, since the errors go to several callers
+			time.Sleep(100 * time.Millisecond)
+			subscribeOnce(c, "s59")
+			subscribeOnce(c, "large")
+		}
+		if load := w.server.Load(); load.Short != 1 || len(resets(c)) > 0 {
+			t.Errorf("%+v, or it was asked to repeat in vain", load)
+		}
 	})
 }
 

@@ -35,9 +35,9 @@ const (
 	Final Cause = iota
 	// Denied needs a change of the accounts, and then a repeat.
 	Denied
-	// Overloaded needs free memory, and then a repeat.
+	// Overloaded needs free request memory, and then a repeat.
 	Overloaded
-	// Deferred needs nothing of the client. The node has noted the request, and carries it out when it can.
+	// Deferred needs nothing of the Go SDK. The node has noted the request, and carries it out or asks for it when it can.
 	Deferred
 )
 

@@ -11,6 +11,8 @@ const (
 	maxShortage = 64 << 10
 	// settle lets a round of subscriptions end before its client moves.
 	settle = time.Second
+	// goPatience ends that wait for a Go client whose application keeps looking up a service that the SDK does not cache.
+	goPatience = 5 * time.Second
 	// javaSilence is the time without a refusal after which a client that repeats every 3 s has all it wants.
 	javaSilence = 5 * time.Second
 	// The Python SDK subscribes only from a timer of 30 s, also after a reconnect. It moves between pythonFrom and pythonUntil
@@ -51,7 +53,7 @@ func (l *Ledger) mayMove(now time.Time) bool {
 	first, last := now.Sub(l.shortage.since), now.Sub(l.shortage.last)
 	switch l.sdk {
 	case Go:
-		return last >= settle && l.rounds.idle(now)
+		return (last >= settle || first >= goPatience) && l.rounds.idle(now)
 	case Python:
 		return first >= pythonFrom && first < pythonUntil
 	}

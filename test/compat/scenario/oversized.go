@@ -117,15 +117,19 @@ func (o *oversized) grow(ctx context.Context) (publishers []*agent.Client, err e
 	return publishers, nil
 }
 
-// refused has a new client query and subscribe.
+// refused has one new client query and another subscribe, since the Go SDK gets no second error for a service so soon.
 func (o *oversized) refused(ctx context.Context) error {
+	asking, err := o.consumer(ctx)
+	if err != nil {
+		return err
+	}
 	late, err := o.consumer(ctx)
 	if err != nil {
 		return err
 	}
 	defer func(retries int) { o.agent.Retries = retries }(o.agent.Retries)
 	o.agent.Retries = 0
-	if hosts, err := late.Query(ctx, group, o.service); err == nil || !tooLarge.MatchString(err.Error()) {
+	if hosts, err := asking.Query(ctx, group, o.service); err == nil || !tooLarge.MatchString(err.Error()) {
 		return fmt.Errorf("a query gave %d instances and the error %v", len(hosts), err)
 	}
 	if late.feed, err = late.Subscribe(ctx, group, o.service); err == nil || !tooLarge.MatchString(err.Error()) {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// currentWithin is how soon a list must be current, and pythonRedo what that SDK's timer adds.
-	currentWithin, pythonRedo = 15 * time.Second, 30 * time.Second
+	// currentWithin is how soon a list must be current. pythonRedo is that SDK's timer of 30 s, and the time for its calls.
+	currentWithin, pythonRedo = 15 * time.Second, 33 * time.Second
 	// maxOpens bounds the clients that are made until one has chosen the first node.
 	maxOpens = 40
 )
@@ -64,7 +64,7 @@ func (a *application) subscribe(ctx context.Context, mayFail func(service string
 		}
 		if err != nil {
 			a.errors++
-			sleep(ctx, time.Second) // the Go SDK can get its next error only after it has repeated its subscriptions
+			sleep(ctx, time.Second) // the Go SDK gets its next error only after it has repeated its subscriptions
 		}
 		var errListen error
 		if a.feeds[service], errListen = a.Subscribe(ctx, group, service); errListen != nil {
@@ -99,7 +99,7 @@ func (a *application) behind(version int) (stale []string) {
 // patience is how soon after a change the application must hold it.
 func (a *application) patience() time.Duration {
 	if strings.HasPrefix(a.kind, "py-") {
-		return currentWithin + pythonRedo
+		return pythonRedo
 	}
 	return currentWithin
 }

@@ -18,7 +18,7 @@ const (
 	lookingFor = 8 * time.Second
 )
 
-// play runs one case. The services have version 1 at first, 2 during the cause and 3 after it.
+// play runs one case. The services have version 1 at first, 2 during the cause, and 3 once all have caught up after it.
 func (r *run) play(ctx context.Context, c testCase) error {
 	w, err := r.startWorld(ctx, c)
 	defer w.stop()
@@ -38,10 +38,17 @@ func (r *run) play(ctx context.Context, c testCase) error {
 	w.each(func(a *application) error { return w.whileRefused(ctx, a) })
 	refusals := w.refusals(ctx)
 	ended := time.Now()
-	if err := errors.Join(w.cause.end(ctx, w), w.publish(ctx, 3)); err != nil {
+	if err := w.cause.end(ctx, w); err != nil {
 		return err
 	}
-	w.each(func(a *application) error { return w.awaitRecovery(ctx, a, ended) })
+	w.each(func(a *application) error {
+		defer func() { a.recovered = time.Since(ended) }()
+		return w.awaitVersion(ctx, a, 2)
+	})
+	if err := w.publish(ctx, 3); err != nil {
+		return err
+	}
+	w.each(func(a *application) error { return w.awaitVersion(ctx, a, 3) })
 	w.each(func(a *application) error { return errors.Join(a.checkCallbacks(), w.checkProvider(ctx, a, since)) })
 	for _, a := range w.apps {
 		r.report(a.kind, c.name, a.failure, fmt.Sprintf("%d errors at the start, %d connections, slowest of %d lookups %s, current after %s",
@@ -131,11 +138,10 @@ func (w *world) whileRefused(ctx context.Context, a *application) error {
 	return err
 }
 
-func (w *world) awaitRecovery(ctx context.Context, a *application, ended time.Time) error {
-	defer func() { a.recovered = time.Since(ended) }()
+func (w *world) awaitVersion(ctx context.Context, a *application, version int) error {
 	return a.await(ctx, w, a.patience(), func() error {
-		if stale := a.behind(3); len(stale) > 0 {
-			return fmt.Errorf("after the refusals, these lists are not current: %v", stale)
+		if stale := a.behind(version); len(stale) > 0 {
+			return fmt.Errorf("after the refusals, these lists lack version %d: %v", version, stale)
 		}
 		return nil
 	})

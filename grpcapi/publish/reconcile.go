@@ -3,6 +3,7 @@ package publish
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -105,6 +106,11 @@ func (s *session) settle(p *part) (again bool) {
 	case permanent(err):
 		s.settled(w, version, err)
 	default:
+		if !errors.Is(err, registry.ErrDiskFull) {
+			s.lowDisk = lowDisk{}
+		} else if s.lowDisk.refused(time.Now()) {
+			s.answer(w, version, errLowDisk)
+		}
 		s.enqueue(w)
 		return true
 	}
@@ -126,12 +132,24 @@ func (s *session) settled(w *want, version uint64, err error) {
 	}
 }
 
-// wait pauses, but not beyond the connection's end.
+// wait pauses, but not beyond the connection's end. While the disk is low, the next call ends the pause too.
 func (s *session) wait(pause time.Duration) {
+	var called chan struct{}
+	s.mu.Lock()
+	if s.lowDisk.lasts(time.Now()) {
+		if slices.ContainsFunc(s.queue, func(w *want) bool { return len(w.waiters) > 0 }) {
+			s.mu.Unlock()
+			return
+		}
+		called = make(chan struct{})
+		s.expected, s.gathered = 1, called
+	}
+	s.mu.Unlock()
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
+	case <-called:
 	case <-s.ctx.Done():
 	}
 }

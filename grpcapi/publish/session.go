@@ -34,8 +34,9 @@ type session struct {
 	running bool
 	ended   bool
 	// unsure tells that a command may or may not have taken effect since the last that did.
-	unsure bool
-	warned bool
+	unsure  bool
+	warned  bool
+	lowDisk lowDisk
 	// expected counts the answers since the last command that no call has made up for. gathered, if
 	// set, is closed when that reaches 0.
 	expected int

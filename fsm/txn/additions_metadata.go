@@ -7,9 +7,9 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// An unknown key is judged by up to mostValues other instances. With fewer than fewestValues, it may as well
+// fewestValues is how many other instances must have an unknown key before it is judged. With fewer, it may as well
 // name a handful of groups with one instance each.
-const fewestValues, mostValues = 4, 8
+const fewestValues = 4
 
 // keyUse is what a metadata key is good for.
 type keyUse uint8
@@ -55,12 +55,10 @@ func useOf(key string, peers []*registry.Instance) keyUse {
 		"endpoints", "urls", "params": // Dubbo's dubbo.endpoints, dubbo.metadata-service.urls and .url-params hold its ports
 		return perInstance
 	}
-	values := make([]string, 0, mostValues)
+	values := make([]string, 0, len(peers))
 	for _, peer := range peers {
 		if value, has := peer.Metadata.Get(key); has {
-			if values = append(values, value); len(values) == mostValues {
-				break
-			}
+			values = append(values, value)
 		}
 	}
 	slices.Sort(values)

@@ -73,6 +73,7 @@ func TestAddsCapacity_ByMetadata(t *testing.T) {
 		"the first of a revision":            {times(5, dubbo3+revisionA), dubbo3 + "dubbo.metadata.revision=7c65b86f", false},
 		"an unknown key beside few":          {times(3, "colour=#"), "colour=#", false},
 		"an unknown key that others share":   {times(3, "colour=red", "colour=blue"), "colour=green", false},
+		"the first of many cells":            {times(5, strings.Fields("cell=a cell=b cell=c cell=d cell=e cell=f cell=g cell=h")...), "cell=new", false},
 		"a word that only ends like port":    {times(1, "transport=tcp"), "transport=quic", false},
 	} {
 		if got := addsCapacity(grown(append(c.present, c.added)...)); got != c.canWait {

@@ -81,7 +81,7 @@ func New(reg prometheus.Registerer, gauges []Gauge) *Metrics {
 		Restore: list.histogram("restore_seconds", "Time to read one snapshot.",
 			prometheus.ExponentialBuckets(0.001, 4, 9)),
 	}
-	commands := list.vector("commands_total", "Commands applied, by kind and outcome.", "kind", "outcome")
+	commands := list.vector("commands_total", "Commands applied, by kind and outcome. Each service of a publish_batch also counts as a session_publish.", "kind", "outcome")
 	for k := command.KindRegister; k < command.KindEnd; k++ {
 		if codec.KindName(k) == "" {
 			continue // an unassigned number

@@ -30,7 +30,7 @@ func (g *Gate) AdmitBatch(c command.PublishBatch, lowDisk bool) (Ticket, *regist
 		}
 		if err == nil {
 			b.admitted.Publishes, b.tickets = append(b.admitted.Publishes, c.Publishes[i]), append(b.tickets, ticket)
-			ahead += ticket.adds
+			ahead += ticket.adds + ticket.unchecked
 			continue
 		}
 		if b.refusals == nil {

@@ -81,7 +81,7 @@ func callEcho(listener *bufconn.Listener) error {
 	}
 	defer client.Close()
 	stream, err := client.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, payload.MethodStream,
-		grpc.ForceCodecV2(payload.Codec{}))
+		grpc.ForceCodecV2(payload.Codec{}), grpc.WaitForReady(true))
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ type Listener struct {
 	open      atomic.Int64
 	refused   atomic.Uint64
 	dropped   atomic.Uint64
-	admission admission
+	admission *admission
 
 	// The kernel's queue does not tell how long a connection has waited, so a receiver empties it.
 	arrived     chan struct{} // holds one: the line has grown
@@ -36,7 +36,7 @@ func Listen(l net.Listener, max int, perSecond float64) *Listener {
 func ListenUnderLoad(l net.Listener, most int, perSecond float64, load Load) *Listener {
 	return &Listener{
 		Listener: l, max: int64(most), arrived: make(chan struct{}, 1), failed: make(chan error),
-		admission: admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond)}, stopCh: make(chan struct{})},
+		admission: &admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond)}, stopCh: make(chan struct{})},
 	}
 }
 

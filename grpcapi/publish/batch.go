@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -44,6 +45,9 @@ func (s *session) next(parts []part, most int) []part {
 		return nil
 	}
 	s.expected = 0
+	if !s.lowDisk.last.IsZero() && s.lowDisk.lasts(time.Now()) {
+		most = min(most, cmp.Or(s.awaitedFirst(), most))
+	}
 	registers, room := len(s.queue[0].specs) > 0, int64(batchBytes)
 	var passed []*want
 	for len(s.queue) > 0 && len(parts) < most && room > 0 {

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -8,7 +9,8 @@ import (
 
 const (
 	// handover is how long calls wait through refusals for low disk, since the leader may hand over to a node with space.
-	handover = time.Second
+	// It tries that every 3 s.
+	handover = 4 * time.Second
 	// lowDiskMemory outlasts the pauses between a connection's attempts.
 	lowDiskMemory = 10 * time.Second
 )
@@ -30,4 +32,16 @@ func (d *lowDisk) refused(now time.Time) bool {
 
 func (d *lowDisk) lasts(now time.Time) bool {
 	return now.Sub(d.last) < lowDiskMemory && d.last.Sub(d.since) >= handover
+}
+
+// awaited reports whether a call waits for the want.
+func awaited(w *want) bool { return len(w.waiters) > 0 }
+
+// awaitedFirst moves the wants for which calls wait to the front of the queue, and counts them. While the disk is
+// low, a call thus does not repeat all that was refused before. It needs mu.
+func (s *session) awaitedFirst() int {
+	others := slices.DeleteFunc(slices.Clone(s.queue), awaited)
+	first := slices.DeleteFunc(s.queue, func(w *want) bool { return !awaited(w) })
+	s.queue = append(first, others...)
+	return len(first)
 }

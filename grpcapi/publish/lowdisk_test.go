@@ -15,8 +15,9 @@ func TestLowDisk_RefusedServicesHoldUpNoOtherAndFollowLater(t *testing.T) {
 	for _, level := range []uint32{command.LevelPublishBatch - 1, command.LevelPublishBatch} {
 		withSlowLog(t, level, func(t *testing.T, l *slowLog) {
 			var freed atomic.Bool
+			var attempts atomic.Int64
 			l.refuse = func(p command.SessionPublish) *registry.Error {
-				if p.Service.Name() == "accepted" || freed.Load() {
+				if attempts.Add(1); p.Service.Name() == "accepted" || freed.Load() {
 					return nil
 				}
 				return registry.ErrDiskFull
@@ -27,14 +28,18 @@ func TestLowDisk_RefusedServicesHoldUpNoOtherAndFollowLater(t *testing.T) {
 				specs := []registry.Spec{{Address: address, Ephemeral: true, Enabled: true, Healthy: true, Weight: 1}}
 				return l.Publish(t.Context(), "c1", registry.NewServiceKey("", "", service), specs)
 			}
-			began := time.Now()
+			if err := register("new-0"); !errors.Is(err, registry.ErrTimeout) {
+				t.Fatalf("level %d: %v before another leader could take over", level, err)
+			}
+			time.Sleep(3 * time.Second)
+			began, before := time.Now(), attempts.Load()
 			for i := range 10 {
 				if err := register(fmt.Sprint("new-", i)); !errors.Is(err, registry.ErrDiskFull) {
 					t.Fatalf("level %d, call %d: %v", level, i, err)
 				}
 			}
-			if err := register("accepted"); err != nil || time.Since(began) > 3*time.Second {
-				t.Errorf("level %d: %v after %s", level, err, time.Since(began))
+			if err := register("accepted"); err != nil || time.Since(began) > time.Second || attempts.Load()-before > 11 {
+				t.Errorf("level %d: %v after %s and %d attempts", level, err, time.Since(began), attempts.Load()-before)
 			}
 			freed.Store(true)
 			time.Sleep(5 * time.Second)

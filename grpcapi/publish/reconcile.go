@@ -97,6 +97,9 @@ func (s *session) settle(p *part) (again bool) {
 	switch {
 	case s.ended:
 	case err == nil:
+		if w.lowDisk {
+			w.lowDisk, s.lowDisk = false, lowDisk{}
+		}
 		w.committed, w.withdrawn = s.shared(w.key, change.Specs), w.withdrawn[len(change.Withdrawn):]
 		s.settled(w, version, nil)
 	case errors.Is(err, registry.ErrSessionClosed):
@@ -106,7 +109,7 @@ func (s *session) settle(p *part) (again bool) {
 	case permanent(err):
 		s.settled(w, version, err)
 	default:
-		if !errors.Is(err, registry.ErrDiskFull) {
+		if w.lowDisk = errors.Is(err, registry.ErrDiskFull); !w.lowDisk {
 			s.lowDisk = lowDisk{}
 		} else if s.lowDisk.refused(time.Now()) {
 			s.answer(w, version, errLowDisk)
@@ -137,7 +140,7 @@ func (s *session) wait(pause time.Duration) {
 	var called chan struct{}
 	s.mu.Lock()
 	if s.lowDisk.lasts(time.Now()) {
-		if slices.ContainsFunc(s.queue, func(w *want) bool { return len(w.waiters) > 0 }) {
+		if slices.ContainsFunc(s.queue, awaited) {
 			s.mu.Unlock()
 			return
 		}

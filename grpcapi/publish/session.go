@@ -60,6 +60,7 @@ type want struct {
 	settled   uint64
 	committed []registry.Spec
 	queued    bool
+	lowDisk   bool   // the last attempt was refused for that
 	flight    uint64 // the version that is being published, 0 for none
 	waiters   []waiter
 	backlog   int64 // the size of specs until they are settled

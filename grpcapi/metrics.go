@@ -36,7 +36,7 @@ func newMetrics(reg prometheus.Registerer, s *Server) *metrics {
 	f.NewGaugeFunc(prometheus.GaugeOpts{Name: "rollcall_grpc_sockets_waiting", Help: "TCP connections that wait to be admitted."},
 		func() float64 { return listening(s, (*transport.Listener).Waiting) })
 	f.NewCounterFunc(prometheus.CounterOpts{
-		Name: "rollcall_grpc_sockets_turned_away_total", Help: "TCP connections closed because they were not admitted within 3 s.",
+		Name: "rollcall_grpc_sockets_turned_away_total", Help: "TCP connections closed because they were not admitted in time.",
 	}, func() float64 { return listening(s, (*transport.Listener).TurnedAway) })
 	return &metrics{
 		calls: f.NewCounterVec(prometheus.CounterOpts{

@@ -73,7 +73,7 @@ type Options struct {
 	TLS    tlsconf.Files
 	Strict bool
 	// MaxConnections bounds the connections; one more is closed at once. AcceptRate is how
-	// many are let in a second, fewer on a busy node; the others wait, on an overloaded node for at most 3 s.
+	// many are let in a second, fewer on a busy node; the others wait, in a storm for at most 6 s.
 	MaxConnections int
 	AcceptRate     float64
 	// SetupWait is how long a call waits for its connection's stream.

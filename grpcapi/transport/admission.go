@@ -12,6 +12,8 @@ const (
 	acceptBurst = 128
 	// maxWait is when the SDKs abandon a connection. Closing it sooner would use up the attempts of a start faster.
 	maxWait = 3 * time.Second
+	// abandonedAfter ends any wait in a storm. Abandoned connections would otherwise pile up to the Listener's limit.
+	abandonedAfter = 2 * maxWait
 	// A connection that waited for heldWait was held back. Its client may need heldFor more to register
 	// again: the Java SDK does so from a loop that runs every 3 s.
 	heldWait, heldFor = 500 * time.Millisecond, 5 * time.Second
@@ -88,11 +90,14 @@ func (a *admission) awaitTurn() error {
 	}
 }
 
-// closeAbandoned closes the connections that have waited for maxWait, unless the node had time all the while.
+// closeAbandoned closes the connections that have waited for maxWait, or for abandonedAfter if the node had time all the while.
 func (a *admission) closeAbandoned(now time.Time) {
 	by := now.Add(-maxWait)
 	if a.pace.overloaded.Before(by) {
 		by = a.pace.overloaded
+	}
+	if longest := now.Add(-abandonedAfter); by.Before(longest) {
+		by = longest
 	}
 	a.turnedAway.Add(a.closeWaiting(by))
 }

@@ -107,17 +107,29 @@ func TestAdmission_WhoCannotBeServedInTimeIsClosedAtItsTimeout(t *testing.T) {
 }
 
 func TestAdmission_ANodeThatHasTimeClosesNobody(t *testing.T) {
-	for _, delay := range []time.Duration{0, calmDelay / 2} {
+	for delay, clients := range map[time.Duration]int64{0: 1500, calmDelay / 2: 800} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newStorm(t, 1500, 2000, fixedDelay(delay))
+			s := newStorm(t, int(clients), 2000, fixedDelay(delay))
 			if s.after(2500 * time.Millisecond); delay == 0 && s.admitted.Load() != 1500 {
 				t.Errorf("an idle node has admitted %d of 1500 when the SDKs are about to give up", s.admitted.Load())
 			}
-			if s.after(10 * time.Second); s.admitted.Load() != 1500 {
+			if s.after(10 * time.Second); s.admitted.Load() != clients {
 				t.Errorf("with a delay of %s, %d were admitted and %d closed", delay, s.admitted.Load(), s.closed.Load())
 			}
 		})
 	}
+}
+
+func TestAdmission_AbandonedConnectionsDoNotPileUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorm(t, 3000, 2000, fixedDelay(calmDelay/2))
+		if s.after(abandonedAfter - time.Second); s.closed.Load() != 0 {
+			t.Errorf("%d were closed early", s.closed.Load())
+		}
+		if s.after(2 * time.Second); s.Waiting() != 0 {
+			t.Errorf("%d still wait, long after their SDKs have given up", s.Waiting())
+		}
+	})
 }
 
 // stalled is a node that gets no CPU for as long as it says.

@@ -36,7 +36,6 @@ func (r *run) play(ctx context.Context, c testCase) error {
 		return err
 	}
 	w.each(func(a *application) error { return w.whileRefused(ctx, a) })
-	refusals := w.refusals(ctx)
 	ended := time.Now()
 	if err := w.cause.end(ctx, w); err != nil {
 		return err
@@ -54,7 +53,7 @@ func (r *run) play(ctx context.Context, c testCase) error {
 		r.report(a.kind, c.name, a.failure, fmt.Sprintf("%d errors at the start, %d connections, slowest of %d lookups %s, current after %s",
 			a.errors, len(a.connections), a.lookups, a.slowest.Round(time.Millisecond), a.recovered.Round(100*time.Millisecond)))
 	}
-	if refusals == 0 {
+	if w.refusals(ctx) == 0 {
 		return errors.New("nothing was refused, so the case shows nothing")
 	}
 	return nil

@@ -38,7 +38,7 @@ func (d *lowDisk) lasts(now time.Time) bool {
 func awaited(w *want) bool { return len(w.waiters) > 0 }
 
 // awaitedFirst moves the wants for which calls wait to the front of the queue, and counts them. While the disk is
-// low, a call thus does not repeat all that was refused before. It needs mu.
+// low, a refused call thus does not repeat all that was refused before. It needs mu.
 func (s *session) awaitedFirst() int {
 	others := slices.DeleteFunc(slices.Clone(s.queue), awaited)
 	first := slices.DeleteFunc(s.queue, func(w *want) bool { return !awaited(w) })

@@ -97,9 +97,10 @@ func (s *session) settle(p *part) (again bool) {
 	switch {
 	case s.ended:
 	case err == nil:
-		if w.lowDisk {
-			w.lowDisk, s.lowDisk = false, lowDisk{}
+		if w.lowDisk && len(change.Specs) > 0 { // a withdrawal succeeds on a low disk too
+			s.lowDisk = lowDisk{}
 		}
+		w.lowDisk = false
 		w.committed, w.withdrawn = s.shared(w.key, change.Specs), w.withdrawn[len(change.Withdrawn):]
 		s.settled(w, version, nil)
 	case errors.Is(err, registry.ErrSessionClosed):

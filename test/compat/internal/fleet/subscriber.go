@@ -72,11 +72,11 @@ func (s *subscriber) views() []judge.Consumer {
 			updates[service] = append(updates[service], judge.Sighting{Span: judge.Span{From: at, To: at}, Hosts: usable(l.Hosts)})
 		}
 	}
-	served, rewinds := s.served(), s.rewinds()
+	served, rewinds, paused := s.served(), s.rewinds(), s.log.spans(clientPaused, s.sdk.name)
 	timedOut := s.log.outages().TimedOut(s.gate.Links(), s.sdk.redoLimit)
 	return []judge.Consumer{
-		{Name: s.sdk.name + " callbacks", Served: served, Unsubscribed: timedOut, Rewinds: rewinds, Lag: s.sdk.lag, Lists: heldUntil(time.Now(), updates)},
-		{Name: s.sdk.name + " cache", Served: served, Unsubscribed: timedOut, Rewinds: rewinds, Lag: s.sdk.lag, Lists: s.cache.snapshot()},
+		{Name: s.sdk.name + " callbacks", Served: served, Unsubscribed: timedOut, Rewinds: rewinds, Paused: paused, Lag: s.sdk.lag, Lists: heldUntil(time.Now(), updates)},
+		{Name: s.sdk.name + " cache", Served: served, Unsubscribed: timedOut, Rewinds: rewinds, Paused: paused, Lag: s.sdk.lag, Lists: s.cache.snapshot()},
 	}
 }
 

@@ -22,6 +22,8 @@ type Consumer struct {
 	Unsubscribed map[string][]Span
 	// Rewinds are the times at which the SDK itself reported that it accepted an older list.
 	Rewinds []time.Time
+	// Paused is when its process did not run. It reads the lists of that time afterwards.
+	Paused []Span
 	// AddressesOnly is set when the lists carry no weights or metadata.
 	AddressesOnly bool
 	// Lists has the sightings of each service, in order. The last one must be exact: neither lag

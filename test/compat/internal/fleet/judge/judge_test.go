@@ -41,13 +41,14 @@ type example struct {
 	served     []Span // always, if nil
 	dns        bool
 	rewinds    []time.Time
+	paused     []Span
 	lists      []saw
 	want       []Fault
 	excused    Reason
 }
 
 func (e example) judge() Verdict {
-	c := Consumer{Name: "c", Served: e.served, Lag: 5 * time.Second, AddressesOnly: e.dns, Rewinds: e.rewinds, Lists: map[string][]Sighting{}}
+	c := Consumer{Name: "c", Served: e.served, Lag: 5 * time.Second, AddressesOnly: e.dns, Rewinds: e.rewinds, Paused: e.paused, Lists: map[string][]Sighting{}}
 	if e.served == nil {
 		c.Served = []Span{{To: Never}}
 	}
@@ -163,6 +164,8 @@ func TestJudge_Rewinds(t *testing.T) {
 		"reported at another time": {calls: gone, rewinds: []time.Time{at(9), at(11)}, lists: brief, want: []Fault{Returned}},
 		"until the next poll":      {calls: gone, rewinds: []time.Time{at(10.25)}, lists: held(10.3, 14), excused: Rewound},
 		"long after the change":    {calls: gone, rewinds: []time.Time{at(12.9)}, lists: held(13, 14), want: []Fault{Returned}},
+		"just after a pause":       {calls: gone, paused: []Span{span(9, 12.8)}, rewinds: []time.Time{at(12.9)}, lists: held(13, 14), excused: Rewound},
+		"after a later pause":      {calls: gone, paused: []Span{span(12.5, 12.8)}, rewinds: []time.Time{at(12.9)}, lists: held(13, 14), want: []Fault{Returned}},
 		"for too long":             {calls: gone, rewinds: []time.Time{at(10.25)}, lists: long, excused: Rewound, want: []Fault{Returned}},
 	})
 }

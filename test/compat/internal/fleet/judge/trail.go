@@ -59,9 +59,21 @@ func (t *trail) rewound(s Sighting, held *Values) bool {
 		if o.endedBy == 0 || !t.shows(held, o.shown) || !t.current(o.Span, s) {
 			return false
 		}
-		justAfter := Span{t.instance.Calls[o.endedBy-1].From, Earlier(s.To, o.To.Add(rewindLimit))}
+		justAfter := Span{t.instance.Calls[o.endedBy-1].From, Earlier(s.To, t.lastRewind(o.To))}
 		return slices.ContainsFunc(t.consumer.Rewinds, justAfter.Contains)
 	})
+}
+
+// lastRewind is until when the consumer may read a list that was sent before a change. Pushes wait in the socket of a
+// paused process, and its first poll afterwards can overtake them.
+func (t *trail) lastRewind(change time.Time) time.Time {
+	last := change.Add(rewindLimit)
+	for _, pause := range t.consumer.Paused {
+		if pause.From.Before(last) && pause.To.After(change) {
+			return pause.To.Add(rewindLimit)
+		}
+	}
+	return last
 }
 
 // match returns the oldest state that explains what the consumer held.

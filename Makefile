@@ -317,7 +317,7 @@ console-configs:
 # 100,000 publishes to twenty keys with a budget of 32 MiB, and how many instances still fit.
 .PHONY: history-budget
 history-budget:
-	go test ./internal/admission -v -run TestHistory_LeavesRoomForInstances -timeout 30m -full-size
+	go test ./internal/limits/admission -v -run TestHistory_LeavesRoomForInstances -timeout 30m -full-size
 
 # The model of configuration plans with many seeds; CI plays four.
 .PHONY: plan-model

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 )
 
 // refusal is an error by its text, which clients see as it is.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

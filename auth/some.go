@@ -3,7 +3,7 @@ package auth
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/wildcard"
+	"github.com/rollcall-io/rollcall/internal/security/wildcard"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

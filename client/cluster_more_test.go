@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/wait"
 )

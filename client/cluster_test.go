@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
-	"github.com/rollcall-io/rollcall/internal/memnet"
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"

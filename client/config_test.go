@@ -17,7 +17,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/client"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 

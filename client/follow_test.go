@@ -14,7 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
 const (

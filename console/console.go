@@ -12,7 +12,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/contextpath"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 )
 
 // Path is the URL path of the console on every node.

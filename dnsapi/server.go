@@ -17,8 +17,8 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/rollcall-io/rollcall/internal/readyonce"
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 

@@ -1,6 +1,6 @@
 package fsm
 
-import "github.com/rollcall-io/rollcall/internal/outbox"
+import "github.com/rollcall-io/rollcall/internal/webhook/outbox"
 
 // ReadOutbox calls read with the applied outbox of webhooks. Apply waits meanwhile. read must not change the
 // outbox, and may keep only what its methods return.

@@ -1,6 +1,6 @@
 package fsm
 
-import "github.com/rollcall-io/rollcall/internal/usage"
+import "github.com/rollcall-io/rollcall/internal/limits/usage"
 
 // Meter reads how much memory the state takes. It is safe for concurrent use.
 type Meter struct{ f *FSM }

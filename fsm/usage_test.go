@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 

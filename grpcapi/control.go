@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // ready tells whether calls are served.

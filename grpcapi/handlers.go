@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
-	"github.com/rollcall-io/rollcall/internal/note"
+	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

@@ -15,8 +15,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/inflight"
-	"github.com/rollcall-io/rollcall/internal/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

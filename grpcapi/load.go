@@ -4,10 +4,10 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/busy"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
-	"github.com/rollcall-io/rollcall/internal/busy"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
-	"github.com/rollcall-io/rollcall/internal/jsonwrite"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // Abilities of a node, by the names that clients look for.

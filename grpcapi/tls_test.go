@@ -21,7 +21,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/lease"
-	"github.com/rollcall-io/rollcall/internal/clock"
-	"github.com/rollcall-io/rollcall/internal/longform"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"

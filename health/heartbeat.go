@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/forward"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"

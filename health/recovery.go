@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/propose"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

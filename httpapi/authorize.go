@@ -16,8 +16,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
-	"github.com/rollcall-io/rollcall/internal/contextpath"
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

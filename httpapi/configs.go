@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/nativeconfigs"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

@@ -15,8 +15,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

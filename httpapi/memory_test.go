@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // fullServer has request memory of which a client at httptest's address gets no more.

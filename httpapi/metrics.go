@@ -14,7 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/tracing"
+	"github.com/rollcall-io/rollcall/internal/observe/tracing"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

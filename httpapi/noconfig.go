@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/contextpath"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 )
 
 // configPrefixes are the paths of Nacos' configuration service.

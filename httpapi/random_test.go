@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi"
-	"github.com/rollcall-io/rollcall/internal/longform"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )

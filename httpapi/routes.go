@@ -20,8 +20,8 @@ import (
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	v3 "github.com/rollcall-io/rollcall/httpapi/v3"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/contextpath"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 )
 
 // allRoutes are all routes there are.

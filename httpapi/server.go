@@ -20,8 +20,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/contextpath"
-	"github.com/rollcall-io/rollcall/internal/readyonce"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
+	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )

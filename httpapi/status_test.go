@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/registry/report"
 )

@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/memnet"
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 

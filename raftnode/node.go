@@ -23,7 +23,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc"
 
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/failover"
 	"github.com/rollcall-io/rollcall/raftnode/identity"

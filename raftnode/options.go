@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/internal/tracing"
+	"github.com/rollcall-io/rollcall/internal/limits/admission"
+	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"

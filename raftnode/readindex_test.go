@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/internal/memnet"
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/readindex"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"

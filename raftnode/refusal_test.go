@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/internal/admission"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/limits/admission"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 // heartbeatsOnly is a connection that fails at each Raft append other than a heartbeat, while on is set.

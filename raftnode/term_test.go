@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 func TestWaitFor_APauseOfTheProcessDoesNotCount(t *testing.T) {

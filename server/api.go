@@ -15,8 +15,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/diagnose"
 	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/signin"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/signin"
 )
 
 // newAPI builds the HTTP face.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi/audit"
-	"github.com/rollcall-io/rollcall/internal/note"
+	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/wait"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/schedule"
-	"github.com/rollcall-io/rollcall/internal/memlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 )
 
 // newBackups builds what takes and restores backups, and the leader's schedule of them.

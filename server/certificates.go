@@ -3,7 +3,7 @@ package server
 import (
 	"cmp"
 
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/server/internal/certwatch"
 )
 

@@ -4,7 +4,7 @@ import (
 	"net"
 	"strconv"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/diagnostics"
 )

@@ -8,10 +8,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/console"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
-	"github.com/rollcall-io/rollcall/internal/quickio"
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/internal/quickio"
 )
 
 // probePaths are answered also when all connections are taken, and without TLS.

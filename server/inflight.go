@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/inflight"
-	"github.com/rollcall-io/rollcall/internal/memlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // allowance is what clients may make this node hold beside the state. The options are valid.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/admission"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/memlimit"
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/admission"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // A cache takes at most one part in so many of the memory limit.

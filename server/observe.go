@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/rollcall-io/rollcall/internal/memlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 )
 

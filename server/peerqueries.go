@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/backup"
-	"github.com/rollcall-io/rollcall/internal/quotaedit"
+	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/liveness"

@@ -2,7 +2,7 @@ package server
 
 import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry/report"
 	"github.com/rollcall-io/rollcall/server/gather"
 )

@@ -13,8 +13,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/health/session"
-	"github.com/rollcall-io/rollcall/internal/contextpath"
-	"github.com/rollcall-io/rollcall/internal/memlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 )
 

@@ -3,7 +3,7 @@ package archive
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 )
 
 // LoadedBytes estimates the memory that the backup's state takes, as the state budget counts it. It

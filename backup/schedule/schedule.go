@@ -18,9 +18,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/rollcall-io/rollcall/backup/archive"
-	"github.com/rollcall-io/rollcall/internal/agefile"
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 const (

@@ -21,7 +21,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
 // Instance is what a fake server keeps. Nothing has a default but Service and Cluster: for

@@ -14,7 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/console"
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )

@@ -15,7 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 const healthTimeout = 3 * time.Second

@@ -16,8 +16,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/systemd"
-	"github.com/rollcall-io/rollcall/internal/agefile"
-	"github.com/rollcall-io/rollcall/internal/memlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 	"github.com/rollcall-io/rollcall/server"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/input"
-	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
+	"github.com/rollcall-io/rollcall/internal/text/input"
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 )
 
 // The limits of the settings file and of one list in it, with aliases expanded, in bytes.

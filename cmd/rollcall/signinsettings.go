@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/rollcall-io/rollcall/internal/input"
-	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
-	"github.com/rollcall-io/rollcall/internal/signin"
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/security/signin"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/text/input"
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 	"github.com/rollcall-io/rollcall/server"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/server"
 )

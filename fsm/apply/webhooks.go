@@ -3,7 +3,7 @@ package apply
 import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/outbox"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 

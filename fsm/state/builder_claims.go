@@ -3,7 +3,7 @@ package state
 import (
 	"fmt"
 
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -2,7 +2,7 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

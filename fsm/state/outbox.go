@@ -2,7 +2,7 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/internal/outbox"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
 // OutboxDigest keeps the digest in step with Outbox.

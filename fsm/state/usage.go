@@ -2,7 +2,7 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/fsm/table"
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -3,7 +3,7 @@ package txn
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/outbox"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/coalesce"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

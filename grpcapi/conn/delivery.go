@@ -4,8 +4,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/fairshare"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/fairshare"
 )
 
 // source is anything of which a client must hold the newest state.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/coalesce"
+	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 )
 
 // headStart is how long the response to a subscription has before a push may follow it. The Go SDK

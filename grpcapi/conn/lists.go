@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

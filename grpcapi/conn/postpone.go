@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/coalesce"
+	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 )
 
 const (

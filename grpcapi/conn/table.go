@@ -11,11 +11,11 @@ import (
 
 	"google.golang.org/grpc/stats"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/fairshare"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
-	"github.com/rollcall-io/rollcall/internal/fairshare"
-	"github.com/rollcall-io/rollcall/internal/inflight"
-	"github.com/rollcall-io/rollcall/internal/pause"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/system/pause"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // stage says whether a watch may be told anything. A node that is behind would report keys as

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/rollcall-io/rollcall/internal/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 )
 
 // direct is a frequent message, which is read without reflection. Whatever is unusual about a body,

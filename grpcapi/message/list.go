@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/jsonwrite"
-	"github.com/rollcall-io/rollcall/internal/listsize"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
+	"github.com/rollcall-io/rollcall/internal/protocol/listsize"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -3,7 +3,7 @@ package publish
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/usage"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

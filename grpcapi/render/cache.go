@@ -13,8 +13,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/listcache"
-	"github.com/rollcall-io/rollcall/internal/listsize"
+	"github.com/rollcall-io/rollcall/internal/protocol/listcache"
+	"github.com/rollcall-io/rollcall/internal/protocol/listsize"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

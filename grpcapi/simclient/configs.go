@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 )
 
 // forwardingHeaders are added by proxies that read HTTP/2, and by no SDK.

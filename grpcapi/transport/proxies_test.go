@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 func TestHandshake_HintsAtTheProxyProtocol(t *testing.T) {

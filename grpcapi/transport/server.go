@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 const (

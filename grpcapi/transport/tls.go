@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/grpc/credentials"
 
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 // sniffing is gRPC's view of a port on which TLS and plain text meet. Without certificates

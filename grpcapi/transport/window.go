@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"sync/atomic"
 
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 )
 
 // Framing of HTTP/2 (RFC 9113, sections 3.4, 4.1 and 6.9).

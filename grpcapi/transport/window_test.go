@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 )
 
 func frame(kind, stream byte, body []byte) []byte {

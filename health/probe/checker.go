@@ -3,7 +3,7 @@ package probe
 import (
 	"context"
 
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/DeRuina/timberjack"
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/printable"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/text/printable"
 )
 
 // recentBytes bounds the records that stay in memory for queries, by their length in the file.

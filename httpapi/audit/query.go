@@ -3,7 +3,7 @@ package audit
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // Filter selects records; an empty field matches all.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/wildcard"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/wildcard"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

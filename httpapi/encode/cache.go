@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
-	"github.com/rollcall-io/rollcall/internal/listcache"
+	"github.com/rollcall-io/rollcall/internal/protocol/listcache"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

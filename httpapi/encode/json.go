@@ -7,7 +7,7 @@ package encode
 import (
 	"strconv"
 
-	"github.com/rollcall-io/rollcall/internal/jsonwrite"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -3,7 +3,7 @@ package encode
 import (
 	"cmp"
 
-	"github.com/rollcall-io/rollcall/internal/jsonwrite"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )

@@ -1,8 +1,8 @@
 // Package jsonscan reads JSON texts member by member and without copying. The code is in
-// internal/jsonscan; this package keeps its exported names.
+// internal/protocol/jsonscan; this package keeps its exported names.
 package jsonscan
 
-import "github.com/rollcall-io/rollcall/internal/jsonscan"
+import "github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 
 // Value is one value inside a JSON text, not decoded yet.
 type Value jsonscan.Value

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/explain"

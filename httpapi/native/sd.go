@@ -7,7 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
-	"github.com/rollcall-io/rollcall/internal/inflight"
-	"github.com/rollcall-io/rollcall/internal/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

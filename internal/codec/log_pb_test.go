@@ -5284,7 +5284,7 @@ func (x *PersonSet) GetRole() string {
 type WebhookSubscribe struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Kinds         uint32                 `protobuf:"varint,2,opt,name=kinds,proto3" json:"kinds,omitempty"` // bit 1<<k for each kind k of internal/outbox
+	Kinds         uint32                 `protobuf:"varint,2,opt,name=kinds,proto3" json:"kinds,omitempty"` // bit 1<<k for each kind k of internal/webhook/outbox
 	Namespaces    []*Text                `protobuf:"bytes,3,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/wildcard"
+	"github.com/rollcall-io/rollcall/internal/security/wildcard"
 )
 
 // Query selects formal contents in one namespace. Fields that are empty select everything.

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
 )
 

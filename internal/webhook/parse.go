@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/input"
-	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
+	"github.com/rollcall-io/rollcall/internal/text/input"
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 )
 
 const keys = "name, format, url-file, secret-file, events and namespaces"

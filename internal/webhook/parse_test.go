@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/input/yamldoc"
-	"github.com/rollcall-io/rollcall/internal/outbox"
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
 func parse(t *testing.T, text string) (Settings, error) {

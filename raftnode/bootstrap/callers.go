@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 

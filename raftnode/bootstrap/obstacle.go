@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 )
 
 // obstacles are the reasons why other nodes turned this one away at its last attempt, by address.

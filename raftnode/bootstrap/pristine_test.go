@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 )
 

@@ -14,7 +14,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // Format is the newest format of a data directory that this build reads and the one

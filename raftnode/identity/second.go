@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 

@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/admission"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
-	"github.com/rollcall-io/rollcall/internal/peerpb"
-	"github.com/rollcall-io/rollcall/internal/tracing"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/limits/admission"
+	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

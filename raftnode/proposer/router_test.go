@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 )
 
 // second is one second as a node sees it. A peer responds with its applied index unless that is 0.

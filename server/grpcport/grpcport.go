@@ -7,7 +7,7 @@ import (
 	"net"
 	"strconv"
 
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 const (

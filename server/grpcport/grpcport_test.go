@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 func TestSettings_TheAddressIs1000AboveHTTP(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 // Settings are the TLS settings of the HTTP port. The zero value serves plain HTTP only.

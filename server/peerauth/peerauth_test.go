@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/input"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 

@@ -39,7 +39,7 @@ func upward(pkgs []pkg) []string {
 		for _, imp := range p.imports {
 			inside, ours := strings.CutPrefix(imp, module+"/")
 			// These kits are test code, but Go's rule on internal keeps them out of test.
-			kit := p.path == cliTree+"clitest" || p.path == "internal/signin/signintest"
+			kit := p.path == cliTree+"clitest" || p.path == "internal/security/signin/signintest"
 			if !ours || kit && strings.HasPrefix(inside, "test/") {
 				continue
 			}

@@ -15,8 +15,8 @@ import (
 
 // unchecked are the names, by package, through which configurations are reached without a caller's permissions.
 var unchecked = map[string][]string{
-	module + "/internal/configservice": {"Service", "New", "Gate", "Principal"},
-	module + "/internal/config":        {"View"},
+	module + "/internal/config/configservice": {"Service", "New", "Gate", "Principal"},
+	module + "/internal/config":               {"View"},
 }
 
 // mayGoUnchecked are the files of the protocols that may use them, and why.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net/url"
 
-	"github.com/rollcall-io/rollcall/internal/longform"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 )
 
 // Timeouts are an instance's metadata parameter with its heartbeat settings in milliseconds:

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/sdkmodel/light"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
 )
 
 var (

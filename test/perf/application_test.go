@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/sdkmodel"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/internal/sdkmodel"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
 // modelEnv holds the name of an SDK, and makes the test binary an agent with models of it. In the fleet's

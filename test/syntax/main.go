@@ -19,7 +19,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/rollcall-io/rollcall/internal/configsyntax"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 )
 
 //go:embed samples

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/rollcall-io/rollcall/client/internal/snapshot"
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // Cache is the cache directory of one namespace. It is safe for concurrent use.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client/internal/naming"
 	"github.com/rollcall-io/rollcall/client/internal/snapshot"
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // Configs keeps the configurations of one namespace, a file for each. It is safe for concurrent use.

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
 // Options say whom to ask and as whom. Credentials and one of Servers and Endpoint may be empty; they

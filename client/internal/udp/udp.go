@@ -16,7 +16,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client/internal/backoff"
 	"github.com/rollcall-io/rollcall/client/internal/naming"
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
 // maxPush bounds what a compressed push unpacks to.

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/internal/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

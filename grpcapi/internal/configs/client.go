@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 const (

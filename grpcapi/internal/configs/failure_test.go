@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 func TestFailure_WhatCanNeverFitIsRefusedAsInvalid(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // noticeCost is what a push and the three calls that follow it are charged besides the content, in bytes.

@@ -2,7 +2,7 @@ package configs
 
 import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // sharedFrom is the size from which responses share a content's JSON. quotedBytes bounds what is kept.

@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/note"
+	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )

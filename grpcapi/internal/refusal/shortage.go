@@ -3,7 +3,7 @@ package refusal
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 const (

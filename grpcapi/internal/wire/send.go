@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/mem"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // outgoing is a message that gRPC has. It stands in for the message's last buffer, and returns the loan

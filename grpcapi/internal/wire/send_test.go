@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // gRPC frees no message of a closed connection, and the seats belong to the whole port.

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/encoding"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/inflight"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // Handler serves what clients send. Its methods are called by many goroutines.

@@ -14,7 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/jsonwrite"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 )
 
 // Header values that all responses share.

@@ -8,8 +8,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/internal/configzip"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

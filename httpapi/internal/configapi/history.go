@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // maxHistoryPage is where Nacos caps pageSize.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // The separators of a long poll's lists.

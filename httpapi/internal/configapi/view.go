@@ -5,7 +5,7 @@ import (
 	"iter"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // state is the newest view that this node can get.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/internal/jsonwrite"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configzip"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 const zipType = "application/octet-stream"

@@ -8,8 +8,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 type changeListInput struct {

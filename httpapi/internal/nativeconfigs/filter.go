@@ -6,8 +6,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/internal/wildcard"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/security/wildcard"
 )
 
 // Filter selects among the configurations that the caller may read.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configplan"
-	"github.com/rollcall-io/rollcall/internal/configzip"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -5,11 +5,11 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configplan"
-	"github.com/rollcall-io/rollcall/internal/configservice"
-	"github.com/rollcall-io/rollcall/internal/configsyntax"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // What a step and a warning take in memory, with their part of the response, in bytes.

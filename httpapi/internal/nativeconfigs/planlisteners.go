@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // countTime bounds the counting of listeners for one plan. Each key takes a round trip to all members, or a

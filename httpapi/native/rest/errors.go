@@ -10,8 +10,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -3,7 +3,7 @@ package body
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/internal/outbox"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
 func writeAdvance(e *wire.Encoder, c outbox.Advance) {

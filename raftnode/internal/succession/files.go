@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // Files in the data directory. Each names the cluster that it is about, so a recovery voids older ones.

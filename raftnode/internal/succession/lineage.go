@@ -4,7 +4,7 @@
 package succession
 
 import (
-	"github.com/rollcall-io/rollcall/internal/lineage"
+	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 )
 

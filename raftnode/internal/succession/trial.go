@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/clock"
-	"github.com/rollcall-io/rollcall/internal/peerpb"
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 const (

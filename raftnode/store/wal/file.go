@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // manifest says which files make the log. A file is durable before the manifest lists it

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/admission"
+	"github.com/rollcall-io/rollcall/internal/limits/admission"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 

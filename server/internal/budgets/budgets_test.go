@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/internal/admission"
+	"github.com/rollcall-io/rollcall/internal/limits/admission"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/clock"
-	"github.com/rollcall-io/rollcall/internal/pause"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/system/pause"
 )
 
 const (

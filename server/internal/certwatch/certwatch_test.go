@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rollcall-io/rollcall/internal/pki"
-	"github.com/rollcall-io/rollcall/internal/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/security/pki"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 func TestRun_LogsOnceWithoutAnyHandshake(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/probe"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -6,7 +6,7 @@ import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
 import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
 
-const read = (name) => readFileSync(new URL(`../../../internal/secrets/${name}`, import.meta.url), 'utf8');
+const read = (name) => readFileSync(new URL(`../../../internal/config/secrets/${name}`, import.meta.url), 'utf8');
 
 function onScreen(text) {
   const lines = text.split('\n');

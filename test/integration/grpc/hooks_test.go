@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 

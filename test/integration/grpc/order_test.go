@@ -7,7 +7,7 @@ import (
 	"time"
 
 	publishing "github.com/rollcall-io/rollcall/grpcapi/publish"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"

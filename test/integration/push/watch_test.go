@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/longform"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 

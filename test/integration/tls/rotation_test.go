@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
-	"github.com/rollcall-io/rollcall/internal/pki"
+	"github.com/rollcall-io/rollcall/internal/security/pki"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"

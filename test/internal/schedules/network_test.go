@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 // inTransit is the number of reads that one direction of a connection holds before its sender blocks.

@@ -16,9 +16,9 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/input"
-	"github.com/rollcall-io/rollcall/internal/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 const defaultContext = "default"

@@ -16,8 +16,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/rollcall-io/rollcall/internal/input"
-	"github.com/rollcall-io/rollcall/internal/sockets"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 const defaultPort = "8848"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // Outside reports whether the cluster goes on without a node, whose view of it is then misleading.

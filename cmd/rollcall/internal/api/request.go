@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // maxAnswer bounds a JSON answer, in bytes.

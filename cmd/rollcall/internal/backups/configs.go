@@ -11,8 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/fsm/state"
-	"github.com/rollcall-io/rollcall/internal/agefile"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/agefile"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

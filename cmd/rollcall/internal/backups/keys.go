@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/agefile"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 )
 
 const (

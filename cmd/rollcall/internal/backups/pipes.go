@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/agefile"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 )
 
 // standard names the standard input or output in place of a file.

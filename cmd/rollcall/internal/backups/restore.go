@@ -20,8 +20,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/agefile"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 func TestCommands_FindAnInstanceThatRegisteredInBrackets(t *testing.T) {

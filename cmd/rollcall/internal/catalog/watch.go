@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // pollWait is how long a node holds one poll. A watch polls rather than streams, so that it

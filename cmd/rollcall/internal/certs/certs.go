@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/pki"
+	"github.com/rollcall-io/rollcall/internal/security/pki"
 )
 
 const maxDays = 3650

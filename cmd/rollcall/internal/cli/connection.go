@@ -14,7 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 const (

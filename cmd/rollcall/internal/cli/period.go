@@ -3,7 +3,7 @@ package cli
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 // Period turns the values of --since and --until into times, so that they stay the same from page to page.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 // AddYes gives cmd the flag --yes, which answers Confirm and ConfirmName.

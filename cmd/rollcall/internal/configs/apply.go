@@ -14,9 +14,9 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configplan"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // applied is what apply prints. Applied counts the changes made, from the first.

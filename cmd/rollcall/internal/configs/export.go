@@ -13,9 +13,9 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
-	"github.com/rollcall-io/rollcall/internal/configzip"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // archiveTimeout is the least that an export is given.

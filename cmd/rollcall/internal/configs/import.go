@@ -11,10 +11,10 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configplan"
-	"github.com/rollcall-io/rollcall/internal/configzip"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // Beyond largeSource bytes the garbage collector runs when the heap has grown by largeSourceGC percent.

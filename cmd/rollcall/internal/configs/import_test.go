@@ -11,7 +11,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // pack makes a zip of names, each followed by its content.
@@ -71,7 +71,7 @@ func importingDumps(s shell) {
 	s.Stdin = into + "(1, 'a', 'G', 'x', 'Twin', NULL), (2, 'a', 'G', 'x', 'twin', NULL)"
 	s.prints("configs import - -A --dry-run", 0, "Twin and twin are both new and differ only in case")
 
-	const dump = "../../../../internal/nacosdump/testdata/mariadb.sql"
+	const dump = "../nacosdump/testdata/mariadb.sql"
 	s.prints("configs import "+dump+" -n 开发", cli.ExitUsage, "namespace")
 	s.prints("configs import "+dump+" --from-namespace 开发", cli.ExitNotFound, "use its id, dev")
 	s.prints("configs import "+dump+" -A --dry-run", 0, `dev (1, named "开发"), public (1)`, "Planned: 5 created")

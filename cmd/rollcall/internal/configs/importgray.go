@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // formalKeys are the targets for which the file has a formal content, also one that cannot be taken.

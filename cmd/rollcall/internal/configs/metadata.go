@@ -12,9 +12,9 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configzip"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 var metadataLimits = configzip.Limits{Items: configzip.MaxItems, SkipBad: true}

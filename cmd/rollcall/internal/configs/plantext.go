@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // namespaceText names a namespace, and says if it is new.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

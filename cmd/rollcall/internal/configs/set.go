@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 func newSet() *cobra.Command {

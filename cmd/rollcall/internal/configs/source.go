@@ -15,10 +15,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/nacosdump"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configzip"
-	"github.com/rollcall-io/rollcall/internal/nacosdump"
+	"github.com/rollcall-io/rollcall/internal/config/configzip"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

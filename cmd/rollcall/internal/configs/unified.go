@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/secrets"
+	"github.com/rollcall-io/rollcall/internal/config/secrets"
 )
 
 func addDiffFlags(cmd *cobra.Command) {

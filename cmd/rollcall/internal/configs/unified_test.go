@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/secrets"
+	"github.com/rollcall-io/rollcall/internal/config/secrets"
 )
 
 func maskingSecrets(s shell) {

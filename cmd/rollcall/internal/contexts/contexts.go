@@ -15,8 +15,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/atomicfile"
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 // EnvFile is the environment variable that moves the file.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // warnPercent is the share of a budget or a quota from which doctor warns, as the alerts do.

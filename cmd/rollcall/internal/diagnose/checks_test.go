@@ -3,7 +3,7 @@ package diagnose
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 func TestExamine_EachFaultGivesOneFindingWithAdvice(t *testing.T) {

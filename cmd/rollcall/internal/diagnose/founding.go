@@ -1,6 +1,6 @@
 package diagnose
 
-import "github.com/rollcall-io/rollcall/internal/apiv1"
+import "github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 
 // checkFounding warns of members whose flags would found a second cluster after the loss of a disk.
 func checkFounding(nodes []apiv1.NodeDiagnostics) (findings []finding) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 func TestStatus_ShowsGRPCClientsByVersion(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // checkLists warns of services whose gRPC subscribers are no longer sent changes.

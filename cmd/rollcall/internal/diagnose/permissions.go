@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/permcheck"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/permcheck"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

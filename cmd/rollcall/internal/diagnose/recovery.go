@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/lineage"
+	"github.com/rollcall-io/rollcall/internal/codec/lineage"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // checkOldMembers fails for nodes that still run with the data of the cluster that a recovery replaced.

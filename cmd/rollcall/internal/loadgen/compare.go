@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // OpCompare puts the same loads on rollcall and on another server that speaks Nacos, in turns.

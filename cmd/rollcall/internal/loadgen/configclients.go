@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	domain "github.com/rollcall-io/rollcall/registry"
 )
 

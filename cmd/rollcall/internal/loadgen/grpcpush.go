@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // changeKey is the metadata entry that numbers the changes of a run.

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	"github.com/rollcall-io/rollcall/internal/clock"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

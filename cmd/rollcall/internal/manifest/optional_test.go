@@ -1,6 +1,6 @@
 package manifest
 
-import "github.com/rollcall-io/rollcall/internal/input/yamldoc"
+import "github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 
 // These are found by type assertion, which falls back silently when a signature changes.
 var (

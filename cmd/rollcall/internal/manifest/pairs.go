@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // Pair is a namespace, service, cluster or persistent instance as an inventory and the cluster have it.

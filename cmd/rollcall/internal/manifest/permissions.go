@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/permcheck"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/permcheck"
 )
 
 // notes takes remarks for the user, which change no outcome.

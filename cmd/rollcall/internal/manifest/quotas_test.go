@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 const header = "apiVersion: rollcall/v1\n"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/accountsync"
-	"github.com/rollcall-io/rollcall/internal/nacosdump"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/nacosdump"
 )
 
 // isFile reports whether a source is meant as one. A mistyped address is not, and may hold a password.

@@ -16,7 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // endImportWait tells a cluster that waits for Nacos' configurations that a copy has brought them.

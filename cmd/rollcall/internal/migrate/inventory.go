@@ -9,7 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // inventory is one reading of the source, without its configurations.

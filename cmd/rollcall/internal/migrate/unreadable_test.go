@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 // withGrayHistory is a Nacos 2.5 whose history names the gray contents in names, separated by spaces.

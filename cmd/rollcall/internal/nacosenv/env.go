@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/input"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 // Env is the value of a variable, or "" if it is not set, like os.Getenv.

@@ -11,7 +11,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/printable"
+	"github.com/rollcall-io/rollcall/internal/text/printable"
 )
 
 // Format is the value of the -o flag. It implements pflag.Value.

@@ -1,6 +1,6 @@
 // Finds the values that are masked on screen. It reads lines, not a syntax, so it also works on a broken text.
 
-/** The keys whose values the audit log redacts (internal/secrets). */
+/** The keys whose values the audit log redacts (internal/config/secrets). */
 const secretKey = /pass|pwd|secret|token|credential|authorization|key$|密码|密钥|口令/i;
 
 /** A line without any of these has no secret of its own. */

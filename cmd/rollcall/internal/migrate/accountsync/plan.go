@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
-	"github.com/rollcall-io/rollcall/internal/pwhash"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/pwhash"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/internal/pwhash"
+	"github.com/rollcall-io/rollcall/internal/security/pwhash"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // LedgerNamespace holds one configuration for each source (its group) and namespace (its dataId), with the

@@ -9,9 +9,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
-	"github.com/rollcall-io/rollcall/internal/apiv1"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/configplan"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // namespace is one pass over one namespace.

@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // recordGroup cannot be the name of a source, and so is the group of no namespace's ledger.

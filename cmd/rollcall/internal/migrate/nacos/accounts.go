@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/internal/pwhash"
+	"github.com/rollcall-io/rollcall/internal/security/pwhash"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 

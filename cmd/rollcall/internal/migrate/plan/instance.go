@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 

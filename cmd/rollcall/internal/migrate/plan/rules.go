@@ -3,7 +3,7 @@ package plan
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // Policy holds the operator's choices for one direction of a bridge.

@@ -1,0 +1,28 @@
+package admission
+
+import (
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// Upkeep reports whether a command only keeps the lists true: it registers instances that are listed
+// or have just departed, or it removes some. A leader that is low on disk still takes such commands,
+// or it would evict clients that reconnect and go on listing those that have left. A nil Gate knows no
+// state, so it counts no registration.
+func (g *Gate) Upkeep(c command.Command) (upkeep bool) {
+	switch opened := command.Open(c).Command.(type) {
+	case command.Deregister, command.SessionClose, command.SessionCloseEpochs, command.HeartbeatRenew:
+		return true
+	case command.SessionPublish:
+		if len(opened.Specs) == 0 {
+			return true
+		}
+	case command.Register:
+	default:
+		return false
+	}
+	if g != nil {
+		g.state.Inspect(func(v usage.View) { upkeep = v.Demand(c).Returns })
+	}
+	return upkeep
+}

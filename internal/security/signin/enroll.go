@@ -1,0 +1,123 @@
+package signin
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// errBelowLevel keeps the code of ErrUnsupported, so that clients try again.
+var errBelowLevel = registry.ErrUnsupported.Because(
+	fmt.Sprintf("company sign-in needs feature level %d: upgrade all members and remove --max-feature-level", command.LevelSignIn))
+
+// enroll brings the account of a proven person up to date, and returns its name. It writes only a change.
+func (s *Service) enroll(ctx context.Context, p outside.Profile) (user string, err error) {
+	s.store.CatchUp(ctx) // or a node that is behind could miss that a role must go
+	accounts := s.store.Accounts()
+	want := s.personOf(accounts, p)
+	known := accounts.PersonOf(p.Issuer, p.Subject)
+	if known == nil && p.Issuer == account.IssuerLDAP && isLocal(accounts, want.User) {
+		return "", nameTaken(want.User)
+	}
+	hasBinding := slices.ContainsFunc(accounts.Bindings, func(b account.RoleBinding) bool { return b.User == want.User })
+	belongs := len(want.Roles) > 0 || hasBinding
+	if belongs != (known != nil) || known != nil && !slices.Equal(known.Roles, want.Roles) {
+		switch err := s.store.Enroll(ctx, command.PersonSet{Person: want}); {
+		case errors.Is(err, registry.ErrUnsupported):
+			return "", errBelowLevel
+		case errors.Is(err, registry.ErrUserExists):
+			return "", nameTaken(want.User)
+		case errors.Is(err, registry.ErrInvalid), errors.Is(err, registry.ErrTooManyInstances):
+			return "", &outside.Refusal{User: want.User, Reason: "the account cannot be stored: " + err.Error()}
+		case err != nil:
+			return "", err
+		}
+		accounts = s.store.Accounts()
+	}
+	if stored := accounts.PersonOf(p.Issuer, p.Subject); stored != nil && len(accounts.RolesOf(stored.User)) > 0 {
+		return stored.User, nil
+	}
+	return "", noRole(want.User, p)
+}
+
+// personOf is the record that a profile would get.
+func (s *Service) personOf(accounts *account.Accounts, p outside.Profile) account.Person {
+	return account.Person{User: userOf(accounts, p), Issuer: p.Issuer, Subject: p.Subject, Stamp: rand.Text(),
+		Roles: slices.Sorted(maps.Keys(s.grants(p)))}
+}
+
+func (s *Service) grants(p outside.Profile) map[string][]string {
+	return s.roles[outside.Source(p.Issuer)].Grants(p.Groups)
+}
+
+// maxName leaves room in an account name for its prefix and suffix, in bytes.
+const maxName = 100
+
+// userOf is a person's account name. People can often choose their name at a provider, so one that is taken gets a suffix
+// from the identity.
+func userOf(accounts *account.Accounts, p outside.Profile) string {
+	if p.Issuer == account.IssuerLDAP {
+		return cmp.Or(outside.DirectoryUser(accounts, p.Name), outside.PrefixLDAP+p.Subject)
+	}
+	if known := accounts.PersonOf(p.Issuer, p.Subject); known != nil {
+		return known.User
+	}
+	name := strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || !unicode.IsPrint(r) {
+			return '_'
+		}
+		return r
+	}, p.Name)
+	name = outside.PrefixOIDC + strings.ToValidUTF8(name[:min(len(name), maxName)], "")
+	if slices.ContainsFunc(accounts.Users, func(u account.User) bool { return strings.EqualFold(u.Name, name) }) {
+		sum := sha256.Sum256([]byte(p.Issuer + " " + p.Subject))
+		name += fmt.Sprintf("_%x", sum[:4])
+	}
+	return name
+}
+
+func isLocal(accounts *account.Accounts, user string) bool {
+	u, found := accounts.User(user)
+	return found && u.Hash != account.NoPassword
+}
+
+func nameTaken(user string) error {
+	return &outside.Refusal{User: user,
+		Reason: "another account is named " + user + ": sign in again, and if that does not help, ask an administrator to delete it"}
+}
+
+// shownGroups bounds the groups in a refusal.
+const shownGroups = 20
+
+// noRole tells people what an administrator needs to know. A provider cannot be asked for that, unlike a directory.
+func noRole(user string, p outside.Profile) error {
+	reason := user + " has no role here: ask an administrator"
+	if p.Issuer != account.IssuerLDAP {
+		groups := groupNames(p)
+		reason += fmt.Sprintf(" (subject %q, groups %.100q)", p.Subject, groups[:min(len(groups), shownGroups)])
+		if len(groups) == 0 {
+			reason += "; if the provider should name groups, oidc-scopes or oidc-groups-claim may be wrong"
+		}
+	}
+	return &outside.Refusal{User: user, Reason: reason}
+}
+
+func groupNames(p outside.Profile) []string {
+	names := make([]string, len(p.Groups))
+	for i, g := range p.Groups {
+		names[i] = g.Name
+	}
+	return names
+}

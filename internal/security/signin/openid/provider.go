@@ -1,0 +1,141 @@
+// Package openid proves people by the authorization code flow of OpenID Connect, with PKCE, state and nonce. It
+// connects to the provider only during a call.
+package openid
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+	"golang.org/x/sync/semaphore"
+	"golang.org/x/sync/singleflight"
+
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
+)
+
+const (
+	// exchangesAtOnce bounds the requests that anonymous callers can make a node send.
+	exchangesAtOnce = 8
+	// finishTimeout bounds Finish, with the wait for its turn.
+	finishTimeout = 3 * requestTimeout
+)
+
+// Provider is safe for concurrent use. The key that its methods take is the cluster's. Their errors are an
+// *outside.Refusal or an *outside.Unavailable.
+type Provider struct {
+	settings    Settings
+	callback    string
+	known       atomic.Pointer[client]
+	discoveries singleflight.Group
+	exchanges   *semaphore.Weighted
+}
+
+// Open checks the files of valid settings, and connects to nothing. callback is the URL to which browsers return.
+func Open(s Settings, callback string) (*Provider, error) {
+	p := &Provider{settings: s, callback: callback, exchanges: semaphore.NewWeighted(exchangesAtOnce)}
+	_, _, err := p.readFiles()
+	return p, err
+}
+
+// Start returns the provider's page for a new sign-in, and the secret that finishes it. Port is handed back by PortOf.
+func (p *Provider) Start(ctx context.Context, key string, port int) (page, secret string, err error) {
+	c, err := p.client(ctx)
+	if err != nil {
+		return "", "", err
+	}
+	f := newFlow(key)
+	return c.oauth.AuthCodeURL(f.state(port, time.Now()), oidc.Nonce(f.nonce()), oauth2.S256ChallengeOption(f.verifier())), f.secret, nil
+}
+
+// PortOf returns the port that a sign-in was started with; ok is false for a state that this cluster did not make.
+func PortOf(key, state string) (port int, ok bool) {
+	s, ok := openState(key, state, time.Now())
+	return s.port, ok
+}
+
+// Finish exchanges the code that a browser brought back. The provider takes each code once.
+func (p *Provider) Finish(ctx context.Context, key, secret, state, code string) (outside.Profile, error) {
+	f := flow{key, secret}
+	switch s, ok := openState(key, state, time.Now()); {
+	case !ok || s.id != f.id():
+		return outside.Profile{}, refuse("this sign-in was begun elsewhere")
+	case s.expired:
+		return outside.Profile{}, refuse("this sign-in took longer than %s", flowTTL)
+	}
+	ctx, cancel := context.WithTimeout(ctx, finishTimeout)
+	defer cancel()
+	if err := p.exchanges.Acquire(ctx, 1); err != nil {
+		return outside.Profile{}, unavailable(fmt.Errorf("other sign-ins are waiting for it: %w", err))
+	}
+	defer p.exchanges.Release(1)
+	c, err := p.client(ctx)
+	if err != nil {
+		return outside.Profile{}, err
+	}
+	return p.exchange(oidc.ClientContext(ctx, c.http), c, f, code)
+}
+
+func (p *Provider) exchange(ctx context.Context, c *client, f flow, code string) (none outside.Profile, err error) {
+	tokens, err := c.redeem(ctx, code, f.verifier())
+	if codeRefused(err) {
+		return none, refuse("the provider refuses the code, which may be used or expired")
+	} else if err != nil {
+		return none, unavailable(exchangeFault(err))
+	}
+	raw, _ := tokens.Extra("id_token").(string)
+	id, err := c.Verifier(&oidc.Config{ClientID: p.settings.ClientID}).Verify(ctx, raw)
+	if err != nil && strings.Contains(err.Error(), "fetching keys") { // go-oidc has no type for it
+		return none, unavailable(err)
+	} else if err != nil {
+		return none, refuse("the provider's ID token is not valid (%.200v)", err)
+	}
+	var all claims
+	if err := id.Claims(&all); err != nil {
+		return none, refuse("the provider's ID token is not valid (%.200v)", err)
+	}
+	switch party, named := all["azp"]; {
+	case id.Nonce != f.nonce():
+		return none, refuse("the provider's ID token has the nonce of another sign-in")
+	case named && party != p.settings.ClientID:
+		return none, refuse("the provider's ID token was issued to another client")
+	case id.Subject == "":
+		return none, refuse("the provider's ID token has no subject")
+	}
+	if err := p.complete(ctx, c, tokens, id.Subject, all); err != nil {
+		return none, err
+	}
+	return all.profile(p.settings, id.Subject)
+}
+
+// complete adds the claims of the UserInfo endpoint if the ID token lacks one that is needed.
+func (p *Provider) complete(ctx context.Context, c *client, tokens *oauth2.Token, subject string, all claims) error {
+	needsGroups := len(p.settings.Roles) > 0 && all.find(p.settings.GroupsClaim) == nil
+	if c.UserInfoEndpoint() == "" || !needsGroups && all.find(p.settings.NameClaim) != nil {
+		return nil
+	}
+	var more claims
+	info, err := c.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
+	if err == nil {
+		err = info.Claims(&more)
+	}
+	if err != nil { // going on would take the person's roles away
+		return unavailable(fmt.Errorf("UserInfo endpoint: %.200w", err))
+	}
+	if info.Subject != subject {
+		return refuse("the provider's UserInfo describes another person")
+	}
+	for name, value := range more {
+		if all[name] == nil {
+			all[name] = value
+		}
+	}
+	return nil
+}
+
+func refuse(format string, args ...any) error {
+	return &outside.Refusal{Reason: fmt.Sprintf(format, args...) + ": sign in again"}
+}

@@ -1,0 +1,98 @@
+package sdkmodel
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+)
+
+// The addresses of three nodes. One that is not served refuses connections.
+var addrs = []string{"127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"}
+
+// journal is what nodes and a client saw, with the time of each event.
+type journal struct {
+	began time.Time
+
+	mu     sync.Mutex
+	events []string
+}
+
+func newJournal() *journal { return &journal{began: time.Now()} }
+
+func (j *journal) note(event string) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.events = append(j.events, fmt.Sprintf("%s %s", time.Since(j.began), event))
+}
+
+// expect compares the events since it was last called.
+func (j *journal) expect(t *testing.T, want string) {
+	t.Helper()
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if got := strings.Join(j.events, ", "); got != want {
+		t.Errorf("\n got %s\nwant %s", got, want)
+	}
+	j.events = nil
+}
+
+func (j *journal) Listed(string, []byte) { j.note("list") }
+
+func (j *journal) Failed(step Step, _ error) {
+	if step == Connecting {
+		j.note("attempt")
+	}
+}
+
+// node notes the calls that it gets, but for server checks.
+type node struct {
+	*grpc.Server
+	journal *journal
+	// responses replace the successful one, by the type of call. Nil is no response.
+	responses sync.Map
+}
+
+func serve(t *testing.T, addr string, j *journal) *node {
+	l, err := sockets.Listen("tcp", addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := &node{Server: grpc.NewServer(grpc.ForceServerCodecV2(payload.Codec{})), journal: j}
+	payload.Register(n, n)
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = n.Serve(l) })
+	t.Cleanup(func() { n.Stop(); serving.Wait() })
+	return n
+}
+
+func (n *node) respond(kind string, p *payload.Payload) { n.responses.Store(kind+"Request", p) }
+
+func (n *node) Request(ctx context.Context, p *payload.Payload) *payload.Payload {
+	if p.Type != "ServerCheckRequest" {
+		n.journal.note(strings.TrimSuffix(p.Type, "Request"))
+	}
+	if set, found := n.responses.Load(p.Type); found {
+		if response := set.(*payload.Payload); response != nil {
+			return response
+		}
+		<-ctx.Done()
+	}
+	return &payload.Payload{Type: "Response", Body: []byte(`{"resultCode":200,"content":"a=1"}`)}
+}
+
+func (n *node) Stream(s payload.Stream) error {
+	<-s.Context().Done()
+	return nil
+}
+
+func failure(kind string, code int) *payload.Payload {
+	return &payload.Payload{Type: kind, Body: fmt.Appendf(nil, `{"resultCode":500,"errorCode":%d}`, code)}
+}

@@ -1,0 +1,165 @@
+package sdkmodel
+
+import (
+	"errors"
+	"math/rand/v2"
+	"net"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
+)
+
+// nodeOrder yields the node of each attempt.
+type nodeOrder struct {
+	count, next int
+	random      *rand.Rand // nil takes the nodes in turn
+	round       []int
+}
+
+func newNodeOrder(count, seed int, shuffled bool) nodeOrder {
+	o := nodeOrder{count: count, next: seed % count}
+	if shuffled {
+		o.next, o.random = 0, rand.New(rand.NewPCG(uint64(seed), 0))
+	}
+	return o
+}
+
+func (o *nodeOrder) take() int {
+	at := o.next
+	o.next = (at + 1) % o.count
+	if o.random == nil {
+		return at
+	}
+	if at == 0 {
+		o.round = o.random.Perm(o.count)
+	}
+	return o.round[at]
+}
+
+// connect makes one attempt at the next node. The last connection is closed only once there is a new one.
+func (c *client) connect() bool {
+	node := c.order.take()
+	conn, err := c.dial(c.Nodes[node])
+	if err != nil {
+		c.Observer.Failed(Connecting, err)
+		return false
+	}
+	clock.Sleep(c.ctx, c.SDK.setupPause)
+	if last, _ := c.current(); last != nil {
+		last.Close()
+	}
+	c.use(&link{conn, node})
+	return true
+}
+
+func (c *client) dial(addr string) (*light.Light, error) {
+	for end := time.Now().Add(connectTimeout); ; {
+		conn, err := light.Dial(c.ctx, light.LightOptions{
+			Addr: addr, Module: c.module, Version: c.SDK.version, Source: c.Source, Timeout: time.Until(end), Pushed: c.pushed,
+		})
+		if err == nil || c.SDK.redialAfter == 0 || errors.Is(err, light.ErrRefused) ||
+			!clock.Sleep(c.ctx, min(c.SDK.redialAfter, time.Until(end))) || !time.Now().Before(end) {
+			return conn, err
+		}
+	}
+}
+
+func (c *client) pushed(kind string, body []byte) {
+	if c.touch(); kind == "NotifySubscriberRequest" {
+		c.Observer.Listed(string(light.Field(body, "serviceName")), body)
+	}
+}
+
+func (c *client) use(l *link) {
+	c.mu.Lock()
+	c.link, c.usable = l, true
+	c.mu.Unlock()
+	c.wakeRedo()
+}
+
+func (c *client) wakeRedo() {
+	select {
+	case c.renewed <- struct{}{}:
+	default:
+	}
+}
+
+// doubt stops calls on a usable connection, and has keep replace it: at once, or only after a failed health check.
+func (c *client) doubt(checkFirst bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.usable {
+		c.usable = false
+		c.doubts <- checkFirst // empty, since keep has taken the last one before it set usable
+	}
+}
+
+// keep checks and replaces the connection until Close.
+func (c *client) keep() {
+	timer := time.NewTimer(keepAlive)
+	defer timer.Stop()
+	for ; ; timer.Reset(keepAlive) {
+		l, _ := c.current()
+		var ended <-chan struct{}
+		if l != nil {
+			ended = l.Done()
+		}
+		if c.ctx.Err() != nil {
+			if l != nil {
+				l.Close()
+			}
+			return
+		}
+		select {
+		case <-c.ctx.Done():
+		case <-ended:
+			c.doubt(false)
+			c.recover(l, <-c.doubts)
+		case checkFirst := <-c.doubts:
+			c.recover(l, checkFirst)
+		case <-timer.C:
+			if l != nil && c.idle() && !c.healthy(l) {
+				c.doubt(false)
+			}
+		}
+	}
+}
+
+// recover ends a doubt about l, which is nil after a failed start.
+func (c *client) recover(l *link, checkFirst bool) {
+	if checkFirst && c.healthy(l) {
+		if c.SDK.redoEvery == 0 {
+			l = &link{l.Light, l.node}
+		}
+		c.use(l)
+		return
+	}
+	if l != nil && c.ctx.Err() == nil {
+		c.Observer.Failed(Keeping, net.ErrClosed)
+	}
+	for attempt := 0; c.ctx.Err() == nil && !c.connect(); attempt++ {
+		clock.Sleep(c.ctx, c.SDK.backOff(attempt, len(c.Nodes)))
+	}
+}
+
+func (c *client) idle() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return time.Since(c.active) >= keepAlive
+}
+
+// healthy makes a health check. Java's random pause of up to 0.5 s before it is left out.
+func (c *client) healthy(l *link) bool {
+	for range c.SDK.healthTries {
+		_, err := c.call(l, healthTimeout, "HealthCheckRequest", []byte(`{"module":"internal"}`))
+		if err == nil {
+			return true
+		}
+		c.Observer.Failed(Checking, err)
+		if refusal, is := errors.AsType[*light.Refusal](err); is {
+			return c.SDK.healthyDespite3xx && refusal.Code/100 == 3
+		}
+	}
+	return false
+}

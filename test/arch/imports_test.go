@@ -26,7 +26,7 @@ var allowed = map[string][]string{
 	"internal/protocol/listcache":     {"registry"},
 	"internal/protocol/listsize":      {"registry"},
 	"internal/system/coalesce":        {},
-	"internal/testkit/sdkmodel":       {"internal/system/clock", "internal/testkit/sdkmodel/light"},
+	"internal/testkit/sdkmodel":       {"internal/system/clock", "internal/system/sockets", "internal/testkit/sdkmodel/light"},
 	"internal/testkit/sdkmodel/light": {"internal/system/sockets"},
 	"grpcapi/internal/busy":           {},
 	"grpcapi/internal/fairshare":      {"internal/system/coalesce"},

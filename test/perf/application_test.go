@@ -45,7 +45,7 @@ func (a *application) service(k int) int {
 func (a *application) start() {
 	f := a.fleet
 	c := sdkmodel.StartNaming(sdkmodel.Options{SDK: sdkmodel.Java, Nodes: f.addrs, Seed: a.number, Source: source(a.number), Observer: a})
-	err := c.Register(strconv.Itoa(a.number/replicas), loopback(a.number), firstPort+a.number%replicas)
+	err := c.Register(strconv.Itoa(a.number/replicas), sdkmodel.Instance{IP: loopback(a.number), Port: firstPort + a.number%replicas})
 	for k := range subscriptions {
 		err = errors.Join(err, c.Subscribe(strconv.Itoa(a.service(k))))
 	}

@@ -62,11 +62,11 @@ func (a *modelAgent) do(r modelRequest) (content string, err error) {
 	case "config-open":
 		a.configs.Store(r.Client, sdkmodel.StartConfigs(a.options(r, 1)))
 	case "config-read":
-		return configs.(sdkmodel.Configs).Read(r.Group, r.DataID)
+		return configs.(*sdkmodel.Configs).Read(r.Group, r.DataID)
 	case "open":
 		a.naming.Store(r.Client, sdkmodel.StartNaming(a.options(r, 3)))
 	case "register":
-		return "", naming.(*sdkmodel.Naming).Register(r.Service, r.Hosts[0].IP, r.Hosts[0].Port)
+		return "", naming.(*sdkmodel.Naming).Register(r.Service, sdkmodel.Instance{IP: r.Hosts[0].IP, Port: r.Hosts[0].Port})
 	case "close":
 		naming.(*sdkmodel.Naming).Close()
 	}

@@ -54,7 +54,7 @@ func TestStart_ADeadNodeCostsOnlyPythonItsTimeout(t *testing.T) {
 		serve(t, addrs[1], j)
 		c := StartNaming(o)
 		defer c.Close()
-		if err := c.Register("s", "127.0.0.1", 80); err != nil {
+		if err := c.Register("s", instance); err != nil {
 			t.Error(err)
 		}
 	})
@@ -84,7 +84,7 @@ func TestReconnect_RedoesOnTheNextNodeInTheSDKsOrder(t *testing.T) {
 		serve(t, addrs[1], j)
 		c := StartNaming(o)
 		t.Cleanup(c.Close)
-		if err := errors.Join(c.Register("s", "127.0.0.1", 80), c.Subscribe("s")); err != nil {
+		if err := errors.Join(c.Register("s", instance), c.Subscribe("s")); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
@@ -109,7 +109,7 @@ func TestRequest_RetriesAnErrorResponseThenChecksTheConnection(t *testing.T) {
 		n.respond("Instance", failure("ErrorResponse", 500))
 		c := StartNaming(o)
 		t.Cleanup(c.Close)
-		if err := c.Register("s", "127.0.0.1", 80); !errors.Is(err, light.ErrRefused) {
+		if err := c.Register("s", instance); !errors.Is(err, light.ErrRefused) {
 			t.Errorf("register: %v", err)
 		}
 		n.responses.Clear()
@@ -117,22 +117,22 @@ func TestRequest_RetriesAnErrorResponseThenChecksTheConnection(t *testing.T) {
 	})
 }
 
-// The first health check is that of an idle connection, which has waited behind the call.
+// The first two health checks are those of an idle connection.
 func TestRequest_GoRedoesAfterATimeoutButNotAfterATypedFailure(t *testing.T) {
 	forSDKs(t, map[*SDK]string{
-		&Go: "100ms Instance, 1.1s Instance, 11.1s HealthCheck, 11.2s HealthCheck, 11.2s Instance",
+		&Go: "100ms Instance, 1.1s Instance, 5.1s HealthCheck, 10.1s HealthCheck, 11.2s HealthCheck, 11.2s Instance",
 	}, func(t *testing.T, o Options, j *journal) {
 		n := serve(t, addrs[0], j)
 		n.respond("Instance", failure("InstanceResponse", 403))
 		c := StartNaming(o)
 		t.Cleanup(c.Close)
-		if err := c.Register("s", "127.0.0.1", 80); !errors.Is(err, light.ErrRefused) {
+		if err := c.Register("s", instance); !errors.Is(err, light.ErrRefused) {
 			t.Errorf("first call: %v", err)
 		}
 		time.Sleep(time.Second)
 		n.respond("Instance", nil)
 		time.AfterFunc(time.Second, n.responses.Clear)
-		if err := c.Register("s", "127.0.0.1", 80); !errors.Is(err, light.ErrTimeout) {
+		if err := c.Register("s", instance); !errors.Is(err, light.ErrTimeout) {
 			t.Errorf("second call: %v", err)
 		}
 		time.Sleep(time.Second)

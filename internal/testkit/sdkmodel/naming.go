@@ -6,28 +6,40 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
 )
 
-// Naming is a discovery client for the default namespace and group. Its methods are safe for concurrent use.
+// Naming is the Discovery of the gRPC SDKs.
 type Naming struct {
 	*client
+	lists listCache
 	// These are guarded by mu.
 	wishes    []*wish
 	confirmed time.Time // when a wish last was
 }
 
-// wish is a registration or subscription that the client keeps for the redo.
+// wish is a registration or subscription that the client keeps for the redo: Java's RedoData.
 type wish struct {
 	service    string
 	subscribes bool
-	body       []byte
-	on         *link // where it was last confirmed; guarded by mu
+	instance   []byte // as JSON
+
+	// These are guarded by mu.
+	on            *link // where it was last confirmed
+	unwanted      bool  // the application has deregistered it
+	unregistering bool  // and no registration was confirmed since
+}
+
+func (w *wish) same(other *wish) bool {
+	return w.service == other.service && w.subscribes == other.subscribes
 }
 
 // StartNaming blocks for the attempts of a start, as the SDK's constructor does. The caller closes the result.
 func StartNaming(o Options) *Naming {
 	began := time.Now()
-	n := &Naming{client: start(o, "naming")}
+	n := new(Naming)
+	n.client = newClient(o, "naming", n.notified)
+	n.start()
 	if o.SDK.redoEvery > 0 {
 		n.running.Go(func() { n.redoInRounds(began) })
 		return n
@@ -43,19 +55,48 @@ func StartNaming(o Options) *Naming {
 	return n
 }
 
-// Register makes an instance the client's only one in a service. After an error it is left to the redo.
-func (n *Naming) Register(service, ip string, port int) error {
-	return n.add(&wish{service: service, body: about(service, fmt.Sprintf(`"type":"registerInstance","instance":{"ip":%q,"port":%d,`+
-		`"weight":1.0,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"DEFAULT","metadata":{}}`, ip, port))})
+// Register implements Discovery. A client has one instance in a service. After an error it is left to the redo.
+func (n *Naming) Register(service string, in Instance) error {
+	defer n.leaveToRedo()
+	w := &wish{service: service, instance: in.json()}
+	n.remember(w)
+	return n.send(w, false)
 }
 
-// Subscribe has the lists of a service given to the Observer. After an error it is left to the redo.
+// Deregister implements Discovery. After an error, Java and Python repeat it while the connection that confirmed
+// the registration lasts. Go does not repeat it, and forgets the registration only when the call has ended.
+func (n *Naming) Deregister(service string, in Instance) error {
+	w := &wish{service: service, instance: in.json()}
+	if n.SDK.redoEvery == 0 {
+		defer n.forget(w.same)
+	} else {
+		defer n.leaveToRedo()
+		n.update(w, func(kept *wish) { kept.unwanted, kept.unregistering = true, true })
+	}
+	return n.withdraw(w)
+}
+
+// Subscribe implements Discovery. After an error it is left to the redo. A further call is a lookup: it
+// subscribes again if there is no list or, except in Go, if the present connection has not confirmed the subscription.
 func (n *Naming) Subscribe(service string) error {
-	return n.add(&wish{service: service, subscribes: true, body: about(service, `"subscribe":true,"clusters":""`)})
+	w, subscribed := &wish{service: service, subscribes: true}, false
+	n.update(w, func(kept *wish) { subscribed = kept.on == n.link || n.SDK.redoEvery == 0 })
+	if subscribed && n.lists.has(service) {
+		return nil
+	}
+	defer n.leaveToRedo()
+	n.remember(w)
+	return n.send(w, true)
+}
+
+func (n *Naming) notified(kind string, body []byte) {
+	if kind == "NotifySubscriberRequest" {
+		n.lists.offer(&n.Options, string(light.Field(body, "serviceName")), body)
+	}
 }
 
 func about(service, fields string) []byte {
-	return fmt.Appendf(nil, `{"module":"naming","namespace":"public","groupName":"DEFAULT_GROUP","serviceName":%q,%s}`, service, fields)
+	return fmt.Appendf(nil, `{"module":"naming","namespace":"public","groupName":"DEFAULT_GROUP","serviceName":%s,%s}`, jsonOf(service), fields)
 }
 
 // Settled reports whether the client is connected and a node has confirmed all its registrations and
@@ -63,62 +104,106 @@ func about(service, fields string) []byte {
 func (n *Naming) Settled() (node int, since time.Time, ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if !n.usable || slices.ContainsFunc(n.wishes, func(w *wish) bool { return w.on != n.link }) {
+	if !n.usable || slices.ContainsFunc(n.wishes, n.isOpen) {
 		return 0, time.Time{}, false
 	}
 	return n.link.node, n.confirmed, true
 }
 
-func (n *Naming) add(w *wish) error {
+func (n *Naming) remember(w *wish) {
 	n.mu.Lock()
-	n.wishes = append(slices.DeleteFunc(n.wishes, func(old *wish) bool { return old.service == w.service && old.subscribes == w.subscribes }), w)
-	n.mu.Unlock()
-	err := n.send(w, true)
-	if n.SDK.redoEvery > 0 && len(n.open()) > 0 {
-		n.wakeRedo()
+	defer n.mu.Unlock()
+	n.wishes = append(slices.DeleteFunc(n.wishes, w.same), w)
+}
+
+func (n *Naming) forget(which func(*wish) bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.wishes = slices.DeleteFunc(n.wishes, which)
+}
+
+// update calls f, under mu, with the wish that now has the place of w. As in the SDKs, that may be a later one.
+func (n *Naming) update(w *wish, f func(kept *wish)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if i := slices.IndexFunc(n.wishes, w.same); i >= 0 {
+		f(n.wishes[i])
 	}
-	return err
+}
+
+func (n *Naming) leaveToRedo() {
+	if n.SDK.redoEvery > 0 && len(n.open()) > 0 {
+		n.wake()
+	}
 }
 
 func (n *Naming) send(w *wish, takeList bool) error {
-	kind := "InstanceRequest"
-	if w.subscribes {
-		kind = "SubscribeServiceRequest"
+	kind, fields := "SubscribeServiceRequest", `"subscribe":true,"clusters":""`
+	if !w.subscribes {
+		kind, fields = "InstanceRequest", `"type":"registerInstance","instance":`+string(w.instance)
 	}
-	response, on, err := n.request(kind, w.body)
+	response, on, err := n.request(n.SDK.callTimeout, kind, about(w.service, fields))
 	if err != nil {
 		return err
 	}
 	if w.subscribes && takeList {
-		n.Observer.Listed(w.service, response)
+		n.lists.offer(&n.Options, w.service, response)
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	w.on, n.confirmed = on, time.Now()
+	n.update(w, func(kept *wish) { kept.on, kept.unregistering, n.confirmed = on, false, time.Now() })
 	return nil
 }
 
-// open returns the wishes that the present link has not confirmed.
+func (n *Naming) withdraw(w *wish) error {
+	_, _, err := n.request(n.SDK.callTimeout, "InstanceRequest", about(w.service, `"type":"deregisterInstance","instance":`+string(w.instance)))
+	if err == nil {
+		n.update(w, func(kept *wish) { kept.on, kept.unregistering = nil, true })
+		n.forget(func(kept *wish) bool { return kept.same(w) && kept.unwanted })
+	}
+	return err
+}
+
+// isOpen reports whether the redo has work with a wish. The caller holds mu.
+func (n *Naming) isOpen(w *wish) bool { return w.on == nil || w.on != n.link || w.unwanted }
+
 func (n *Naming) open() (open []*wish) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, w := range n.wishes {
-		if w.on != n.link {
+		if n.isOpen(w) {
 			open = append(open, w)
 		}
 	}
 	return open
 }
 
-// redo sends each open wish once, in the SDK's order.
+// redo handles each open wish once, in the SDK's order.
 func (n *Naming) redo() {
-	open := n.open()
 	for _, subscribes := range []bool{n.SDK.subscribesFirst, !n.SDK.subscribesFirst} {
-		for _, w := range open {
+		for _, w := range n.open() {
 			if w.subscribes == subscribes && n.ctx.Err() == nil {
-				_ = n.send(w, !n.SDK.dropsRedoneLists) // the Observer has heard of a failure, and the wish stays open
+				n.repeat(w)
 			}
 		}
+	}
+}
+
+// repeat ignores errors: the Observer has heard of them, and the wish stays open.
+func (n *Naming) repeat(w *wish) {
+	n.mu.Lock()
+	registered, unwanted, unregistering := w.on != nil && w.on == n.link, w.unwanted, w.unregistering
+	waits := !n.usable && n.SDK.redoEvery > 0
+	n.mu.Unlock()
+	switch {
+	case !registered && unwanted && unregistering:
+		n.forget(func(kept *wish) bool { return kept.same(w) && kept.unwanted })
+	case waits:
+	case registered && unwanted:
+		_ = n.withdraw(w)
+	case !registered:
+		if n.SDK.redoRestoresWish && !w.subscribes {
+			n.remember(&wish{service: w.service, instance: w.instance})
+		}
+		_ = n.send(w, !n.SDK.dropsRedoneLists)
 	}
 }
 

@@ -17,6 +17,8 @@ import (
 // The addresses of three nodes. One that is not served refuses connections.
 var addrs = []string{"127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"}
 
+var instance = Instance{IP: "127.0.0.1", Port: 80}
+
 // journal is what nodes and a client saw, with the time of each event.
 type journal struct {
 	began time.Time
@@ -85,7 +87,7 @@ func (n *node) Request(ctx context.Context, p *payload.Payload) *payload.Payload
 		}
 		<-ctx.Done()
 	}
-	return &payload.Payload{Type: "Response", Body: []byte(`{"resultCode":200,"content":"a=1"}`)}
+	return &payload.Payload{Type: "Response", Body: fmt.Appendf(nil, `{"resultCode":200,"content":"a=1","serviceInfo":{"hosts":[],"lastRefTime":%d}}`, time.Now().UnixMilli())}
 }
 
 func (n *node) Stream(s payload.Stream) error {

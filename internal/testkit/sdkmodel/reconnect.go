@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -37,9 +38,8 @@ func (o *nodeOrder) take() int {
 	return o.round[at]
 }
 
-// connect makes one attempt at the next node. The last connection is closed only once there is a new one.
-func (c *client) connect() bool {
-	node := c.order.take()
+// connect makes one attempt at a node. The last connection is closed only once there is a new one.
+func (c *client) connect(node int) bool {
 	conn, err := c.dial(c.Nodes[node])
 	if err != nil {
 		c.Observer.Failed(Connecting, err)
@@ -56,7 +56,7 @@ func (c *client) connect() bool {
 func (c *client) dial(addr string) (*light.Light, error) {
 	for end := time.Now().Add(connectTimeout); ; {
 		conn, err := light.Dial(c.ctx, light.LightOptions{
-			Addr: addr, Module: c.module, Version: c.SDK.version, Source: c.Source, Timeout: time.Until(end), Pushed: c.pushed,
+			Addr: addr, Module: c.module, Version: c.SDK.version, Source: c.Source, Timeout: time.Until(end), Pushed: c.pushed, Ack: c.SDK.ack,
 		})
 		if err == nil || c.SDK.redialAfter == 0 || errors.Is(err, light.ErrRefused) ||
 			!clock.Sleep(c.ctx, min(c.SDK.redialAfter, time.Until(end))) || !time.Now().Before(end) {
@@ -66,8 +66,37 @@ func (c *client) dial(addr string) (*light.Light, error) {
 }
 
 func (c *client) pushed(kind string, body []byte) {
-	if c.touch(); kind == "NotifySubscriberRequest" {
-		c.Observer.Listed(string(light.Field(body, "serviceName")), body)
+	if c.SDK.pushesDelayChecks {
+		c.touch()
+	}
+	if kind != resetRequest {
+		c.pushes(kind, body)
+	} else if _, usable := c.current(); usable && !c.SDK.ignoresMoves {
+		c.ask(c.moveTo(string(light.Field(body, "serverIp"))))
+	}
+}
+
+const anyNode = -1
+
+// change asks keep for another connection.
+type change struct {
+	// checkFirst keeps the present one if it passes a health check.
+	checkFirst bool
+	node       int
+}
+
+// moveTo ignores the port of a request to move, as the SDKs do: it takes the first node on that host.
+func (c *client) moveTo(host string) change {
+	return change{checkFirst: host == "" && c.SDK.movesOnlyToTarget, node: slices.IndexFunc(c.Nodes, func(addr string) bool {
+		h, _, _ := net.SplitHostPort(addr) // an address without a port matches nothing
+		return h == host && h != ""
+	})}
+}
+
+func (c *client) ask(ch change) {
+	select {
+	case c.switches <- ch:
+	default:
 	}
 }
 
@@ -75,10 +104,10 @@ func (c *client) use(l *link) {
 	c.mu.Lock()
 	c.link, c.usable = l, true
 	c.mu.Unlock()
-	c.wakeRedo()
+	c.wake()
 }
 
-func (c *client) wakeRedo() {
+func (c *client) wake() {
 	select {
 	case c.renewed <- struct{}{}:
 	default:
@@ -91,7 +120,7 @@ func (c *client) doubt(checkFirst bool) {
 	defer c.mu.Unlock()
 	if c.usable {
 		c.usable = false
-		c.doubts <- checkFirst // empty, since keep has taken the last one before it set usable
+		c.ask(change{checkFirst, anyNode})
 	}
 }
 
@@ -115,9 +144,9 @@ func (c *client) keep() {
 		case <-c.ctx.Done():
 		case <-ended:
 			c.doubt(false)
-			c.recover(l, <-c.doubts)
-		case checkFirst := <-c.doubts:
-			c.recover(l, checkFirst)
+			c.recover(l, <-c.switches) // holds one while the connection is not usable
+		case ch := <-c.switches:
+			c.recover(l, ch)
 		case <-timer.C:
 			if l != nil && c.idle() && !c.healthy(l) {
 				c.doubt(false)
@@ -126,20 +155,46 @@ func (c *client) keep() {
 	}
 }
 
-// recover ends a doubt about l, which is nil after a failed start.
-func (c *client) recover(l *link, checkFirst bool) {
-	if checkFirst && c.healthy(l) {
+// recover ends a doubt about l, which is nil after a failed start, or follows a request to move.
+func (c *client) recover(l *link, ch change) {
+	if ch.checkFirst && c.healthy(l) {
 		if c.SDK.redoEvery == 0 {
 			l = &link{l.Light, l.node}
 		}
 		c.use(l)
 		return
 	}
-	if l != nil && c.ctx.Err() == nil {
+	if _, moving := c.current(); l != nil && !moving && c.ctx.Err() == nil {
 		c.Observer.Failed(Keeping, net.ErrClosed)
 	}
-	for attempt := 0; c.ctx.Err() == nil && !c.connect(); attempt++ {
-		clock.Sleep(c.ctx, c.SDK.backOff(attempt, len(c.Nodes)))
+	for attempt := 0; c.ctx.Err() == nil; attempt++ {
+		node := ch.node
+		if node == anyNode || attempt > 0 && !c.SDK.movesOnlyToTarget {
+			node = c.order.take()
+		}
+		if c.connect(node) {
+			return
+		}
+		pause := c.SDK.backOff(attempt, len(c.Nodes))
+		if c.stillUsable() {
+			pause = roundTrip
+		}
+		clock.Sleep(c.ctx, pause)
+	}
+}
+
+// stillUsable is for a client that moves: it uses its connection until it has the next, unless that one ends.
+func (c *client) stillUsable() bool {
+	l, usable := c.current()
+	if !usable {
+		return false
+	}
+	select {
+	case <-l.Done():
+		c.doubt(false)
+		return false
+	default:
+		return true
 	}
 }
 
@@ -152,7 +207,7 @@ func (c *client) idle() bool {
 // healthy makes a health check. Java's random pause of up to 0.5 s before it is left out.
 func (c *client) healthy(l *link) bool {
 	for range c.SDK.healthTries {
-		_, err := c.call(l, healthTimeout, "HealthCheckRequest", []byte(`{"module":"internal"}`))
+		_, err := l.CallWithin(healthTimeout, "HealthCheckRequest", []byte(`{"module":"internal"}`))
 		if err == nil {
 			return true
 		}

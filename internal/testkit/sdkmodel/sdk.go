@@ -1,17 +1,37 @@
-// Package sdkmodel is a client of the gRPC port that fails where a Nacos SDK would: it has the SDKs' attempts,
-// pauses, timeouts, order of nodes and redo. Thousands fit in a process, and they also run in virtual time.
+// Package sdkmodel is a client that fails where a Nacos SDK would: it has the attempts, pauses, timeouts, order of
+// nodes, redo and caches of Java 2.5.1, Go 2.3.5 and Python 3.2.0 over gRPC, and of Java 1.4.7 over HTTP.
+// Thousands fit in a process, and they also run in virtual time.
 //
-// It leaves out accounts, TLS, deregistration, listening to configurations, requests to move, lookups that
-// subscribe again, Python's concurrent reconnects, and the deadlock of Go's event queue after many failed calls.
-// A client makes one call at a time, so a health check waits behind a slow call.
+// Settings are the defaults, so no gRPC client queries its lists again. The exception is that Go has
+// UpdateCacheWhenEmpty and Python update_cache_when_empty set, as in an application that wants to see empty lists.
+// A call that a node refuses returns an error, also where the SDK only logs it or returns false.
 //
-// Goroutines: a Client has one that keeps it connected, one for the redo and one for its connection.
+// It leaves out:
+//   - accounts, TLS, namespaces, groups of services, batches, persistent instances and the end of a subscription or listener
+//   - files: there is no snapshot of a list or content, as in a new container
+//   - gRPC requests of more than 16 KiB, gRPC's pings, and the deadline that Go and Python send with a call
+//   - the late start of a Java or Go configuration client, which connects only for its first call
+//   - Java's random pauses before health checks, Python's concurrent reconnects, and the deadlock of Go's
+//     event queue after many failed calls
+//   - the goroutine that Go starts for each call of a listener, and the size of Java 1.4's thread pools
+//
+// Goroutines: a gRPC client has one that keeps it connected, one for the redo or the listeners, and one for its
+// connection. Java 1.4 has one for pushes, one for each instance and subscription, and one for the listeners.
 // Close waits for them.
 package sdkmodel
 
-import "time"
+import (
+	"time"
 
-// All SDKs agree on these.
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
+)
+
+const resetRequest, configChangeRequest = "ConnectResetRequest", "ConfigChangeNotifyRequest"
+
+// roundTrip is the pause in a loop in which an SDK has none. Without it, virtual time would stand still.
+const roundTrip = time.Millisecond
+
+// All gRPC SDKs agree on these.
 const (
 	// connectTimeout bounds an attempt to connect, up to the response to the server check.
 	connectTimeout = 3 * time.Second
@@ -19,7 +39,7 @@ const (
 	backOffStep, maxBackOff = 100 * time.Millisecond, 5 * time.Second
 	// retryPause is how long one try of a call waits for a connection.
 	retryPause = 100 * time.Millisecond
-	// A connection gets a health check after keepAlive without a response or a push.
+	// A connection gets a health check after keepAlive without a response.
 	keepAlive, healthTimeout = 5 * time.Second, 3 * time.Second
 )
 
@@ -28,6 +48,7 @@ type SDK struct {
 	// Name is the language.
 	Name    string
 	version string
+	http    bool
 
 	// tries is the number of attempts at a start, between which there is no pause, and of tries of a call.
 	tries int
@@ -48,6 +69,13 @@ type SDK struct {
 	healthTries int
 	// healthyDespite3xx takes an error code from 300 to 399 for a passed health check.
 	healthyDespite3xx bool
+	// pushesDelayChecks lets a push count as a response for keepAlive.
+	pushesDelayChecks bool
+
+	// ignoresMoves neither follows nor acknowledges a request to move.
+	ignoresMoves bool
+	// movesOnlyToTarget tries the named node until it accepts, and stays on a healthy node if none is named.
+	movesOnlyToTarget bool
 
 	// redoEvery is the pause of the loop that repeats what is not confirmed. With 0 there is no loop: all is
 	// repeated once after each connect, and after a health check that ends a suspicion.
@@ -56,27 +84,58 @@ type SDK struct {
 	subscribesFirst bool
 	// dropsRedoneLists ignores the response to a repeated subscription, so that only a push updates the list.
 	dropsRedoneLists bool
+	// redoRestoresWish makes a repeated registration the client's wish again, also if that has changed meanwhile.
+	redoRestoresWish bool
+	// takesOnlyNewerLists ignores a list unless its lastRefTime is above that of the cached one.
+	takesOnlyNewerLists bool
+
+	// listening is the SDK's way to keep listeners up to date.
+	listening listenStyle
+	// listenAllEvery is how often a listen includes the configurations that count as up to date.
+	listenAllEvery time.Duration
 }
 
 var (
-	// Java is nacos-client 2.5.1: RpcClient, GrpcClient, DefaultGrpcClientConfig, ConfigServerListManager and
-	// RedoScheduledTask. It waits for the acknowledgement of its set-up; the model's first call waits at the node instead.
+	// Java is nacos-client 2.5.1: RpcClient, GrpcClient, DefaultGrpcClientConfig, ConfigServerListManager,
+	// RedoScheduledTask, ServiceInfoHolder and ClientWorker. Its cache takes an older list, but does not tell the
+	// application's listener. It waits for the acknowledgement of its set-up;
+	// the model's first call waits at the node instead.
 	Java = SDK{
 		Name: "Java", version: "Nacos-Java-Client:v2.5.1", tries: 4, callTimeout: 3 * time.Second,
 		firstBackOff: backOffStep, shufflesConfigNodes: true, healthTries: 4, redoEvery: 3 * time.Second, dropsRedoneLists: true,
+		pushesDelayChecks: true, listening: javaListening, listenAllEvery: 3 * time.Minute,
 	}
-	// Go is nacos-sdk-go 2.3.5: rpc_client.go, grpc_client.go and connection_event_listener.go.
+	// Go is nacos-sdk-go 2.3.5: rpc_client.go, grpc_client.go, connection_event_listener.go,
+	// service_info_holder.go and config_client.go.
 	Go = SDK{
 		Name: "Go", version: "Nacos-Go-Client:v2.3.5", tries: 3, callTimeout: 10 * time.Second, setupPause: 100 * time.Millisecond,
-		pausesAfterErrors: true, healthTries: 1, healthyDespite3xx: true, subscribesFirst: true,
+		pausesAfterErrors: true, healthTries: 1, healthyDespite3xx: true, subscribesFirst: true, movesOnlyToTarget: true,
+		redoRestoresWish: true, takesOnlyNewerLists: true, listening: goListening, listenAllEvery: 5 * time.Minute,
 	}
-	// Python is nacos-sdk-python 3.2.0: rpc_client.py, grpc_client.py and abstract_redo_service.py.
-	// redialAfter is the first pause in gRPC's own backoff.
+	// Python is nacos-sdk-python 3.2.0: rpc_client.py, grpc_client.py, abstract_redo_service.py, service_info_cache.py
+	// and config_grpc_client_proxy.py. redialAfter is the first pause in gRPC's own backoff.
 	Python = SDK{
 		Name: "Python", version: "Nacos-Python-Client:v3.2.0", tries: 3, callTimeout: 3 * time.Second, setupPause: 100 * time.Millisecond,
 		firstBackOff: backOffStep, redialAfter: time.Second, healthTries: 1, healthyDespite3xx: true, redoEvery: 30 * time.Second,
+		ignoresMoves: true, redoRestoresWish: true, takesOnlyNewerLists: true, listening: pythonListening, listenAllEvery: 5 * time.Minute,
 	}
+	// Java1 is nacos-client 1.4.7: NamingProxy, BeatReactor, HostReactor, PushReceiver, ServerHttpAgent and ClientWorker.
+	Java1 = SDK{Name: "Java1", version: "Nacos-Java-Client:v1.4.7", http: true}
 )
+
+// HTTP reports whether the SDK uses a node's HTTP port instead of its gRPC port.
+func (s SDK) HTTP() bool { return s.http }
+
+// ack is the type of the response to a push, "" for none.
+func (s *SDK) ack(kind string) string {
+	switch {
+	case kind == resetRequest && s.ignoresMoves:
+		return ""
+	case kind == configChangeRequest && s.listening != javaListening:
+		return "NotifySubscriberResponse"
+	}
+	return light.AckOf(kind)
+}
 
 // backOff is the pause after a failed attempt of a reconnect, which count from 0.
 func (s *SDK) backOff(attempt, nodes int) time.Duration {

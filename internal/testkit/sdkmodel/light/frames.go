@@ -169,8 +169,12 @@ func (in *inbox) deliver(stream uint32, message []byte) error {
 	if in.opts.Pushed != nil {
 		in.opts.Pushed(p.Type, p.Body)
 	}
+	kind := in.opts.Ack(p.Type)
+	if kind == "" {
+		return nil
+	}
 	ack := fmt.Appendf(nil, `{"requestId":"%s","resultCode":200,"errorCode":0,"success":true}`, Field(p.Body, "requestId"))
-	return in.write(func() error { return in.message(stream, AckOf(p.Type), ack) })
+	return in.write(func() error { return in.message(stream, kind, ack) })
 }
 
 // AckOf is the type of the response to a push.
@@ -192,9 +196,9 @@ func (in *inbox) ended(stream uint32) error {
 func (in *inbox) respond(stream uint32, message []byte, err error) (pushes bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if stream == in.awaited {
-		in.awaited = 0
-		in.replies <- reply{bytes.Clone(message), err}
+	if replies, found := in.awaited[stream]; found {
+		delete(in.awaited, stream)
+		replies <- reply{bytes.Clone(message), err}
 	}
 	return stream == in.pushID
 }

@@ -12,7 +12,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"sync"
 	"time"
 
 	"golang.org/x/net/http2"
@@ -53,27 +52,34 @@ type LightOptions struct {
 	Timeout time.Duration
 	// Pushed, unless nil, is called with each push before its acknowledgement. It must not keep body.
 	Pushed func(kind string, body []byte)
+	// Ack replaces AckOf unless it is nil. A push for which it returns "" is not acknowledged.
+	Ack func(kind string) string
 }
 
 // Light is a connection for fleets that share their cores with the nodes. It writes HTTP/2 frames
 // itself, has one goroutine and parses no JSON but that of errors. Like the Java SDK it sends no deadline and does not
-// cancel a call that timed out. It makes one call at a time, in plain text and of at most 16 KiB.
+// cancel a call that timed out. Its calls may overlap. They are in plain text and of at most 16 KiB.
 type Light struct {
 	opts     LightOptions
 	clientIP string
 	conn     net.Conn
 	framer   *http2.Framer
 	done     chan struct{}
-	replies  chan reply // holds one; only the awaited call sends
 
-	mu       sync.Mutex // guards writing and what follows
+	mu       lock // guards writing and what follows
 	out      bytes.Buffer
 	lastID   uint32
-	awaited  uint32 // the stream of the present call, or 0
-	pushID   uint32 // the stream of pushes
-	room     int    // what the connection's window lets us send
-	pushRoom int    // the same for the stream of pushes
+	awaited  map[uint32]chan reply // the calls that wait, by stream; each channel holds one
+	pushID   uint32                // the stream of pushes
+	room     int                   // what the connection's window lets us send
+	pushRoom int                   // the same for the stream of pushes
 }
+
+// lock is a mutex that may be held across a write: waiting for it does not stop virtual time.
+type lock chan struct{}
+
+func (l lock) Lock()   { l <- struct{}{} }
+func (l lock) Unlock() { <-l }
 
 type reply struct {
 	message []byte
@@ -83,6 +89,9 @@ type reply struct {
 // Dial connects, checks the server and sends the set-up, unless ctx ends first. It does not retry.
 // The caller closes the result.
 func Dial(ctx context.Context, o LightOptions) (*Light, error) {
+	if o.Ack == nil {
+		o.Ack = AckOf
+	}
 	deadline, dialer := time.Now().Add(o.Timeout), sockets.Dialer{Timeout: o.Timeout, KeepAlive: -1}
 	var clientIP string
 	if o.Source.IsValid() {
@@ -95,7 +104,8 @@ func Dial(ctx context.Context, o LightOptions) (*Light, error) {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // the server check then fails
-	c := &Light{opts: o, clientIP: clientIP, conn: conn, done: make(chan struct{}), replies: make(chan reply, 1), room: firstWindow, pushRoom: firstWindow}
+	c := &Light{opts: o, clientIP: clientIP, conn: conn, done: make(chan struct{}), mu: make(lock, 1),
+		awaited: map[uint32]chan reply{}, room: firstWindow, pushRoom: firstWindow}
 	c.framer = http2.NewFramer(&c.out, bufio.NewReaderSize(conn, readBuffer))
 	c.framer.SetReuseFrames()
 	c.greet()
@@ -128,22 +138,26 @@ func (c *Light) Call(kind string, body []byte) ([]byte, error) {
 func (c *Light) CallWithin(d time.Duration, kind string, body []byte) ([]byte, error) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
+	var stream uint32
+	replies := make(chan reply, 1)
 	r := reply{err: c.write(func() error {
-		select {
-		case <-c.replies: // came after its call had timed out
-		default:
-		}
-		c.awaited = c.open(callHeaders)
-		return c.message(c.awaited, kind, body)
+		stream = c.open(callHeaders)
+		c.awaited[stream] = replies
+		return c.message(stream, kind, body)
 	})}
 	if r.err == nil {
 		select {
-		case r = <-c.replies:
+		case r = <-replies:
 		case <-c.done:
 			r.err = net.ErrClosed
 		case <-timer.C:
 			r.err = ErrTimeout
 		}
+	}
+	if r.err != nil {
+		c.mu.Lock()
+		delete(c.awaited, stream)
+		c.mu.Unlock()
 	}
 	response, err := r.body()
 	if err != nil {

@@ -26,7 +26,7 @@ type LightOptions struct {
 	Pushed func(kind string, body []byte)
 }
 
-// Light is a connection for fleets that share their cores with the nodes. It makes one call at a time.
+// Light is a connection for fleets that share their cores with the nodes. Its calls may overlap.
 type Light struct{ conn *light.Light }
 
 // DialLight connects, checks the server and sends the set-up. It does not retry. The caller closes the result.

@@ -33,7 +33,7 @@ func canaryService(n int) serviceRef { return publicService(canaryPrefix + strco
 type canary struct {
 	publishers []*grpcclient.Light // of additions, one on each node
 	owners     [canaryOwners]struct {
-		sync.Mutex // a Light makes one call at a time
+		sync.Mutex // an owner makes one call at a time
 		conn       *grpcclient.Light
 	}
 	removed int // instances of the owners

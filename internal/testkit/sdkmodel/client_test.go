@@ -88,15 +88,13 @@ func TestReconnect_RedoesOnTheNextNodeInTheSDKsOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
-		j.events = nil
+		j.drop("")
 		first.Stop()
 		time.Sleep(31 * time.Second)
 		if node, _, ok := c.Settled(); node != 1 || !ok {
 			t.Errorf("settled %v on node %d", ok, node)
 		}
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		j.events = slices.DeleteFunc(j.events, func(e string) bool { return e[len(e)-5:] == "Check" })
+		j.drop("Check")
 	})
 }
 

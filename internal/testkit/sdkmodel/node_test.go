@@ -1,11 +1,15 @@
 package sdkmodel
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -35,6 +39,16 @@ func (j *journal) note(event string) {
 	j.events = append(j.events, fmt.Sprintf("%s %s", time.Since(j.began), event))
 }
 
+// drop forgets the events that contain one of the words; "" is in all.
+func (j *journal) drop(words ...string) {
+	synctest.Wait() // for the events of this instant
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.events = slices.DeleteFunc(j.events, func(e string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(e, word) })
+	})
+}
+
 // expect compares the events since it was last called.
 func (j *journal) expect(t *testing.T, want string) {
 	t.Helper()
@@ -60,6 +74,10 @@ type node struct {
 	journal *journal
 	// responses replace the successful one, by the type of call. Nil is no response.
 	responses sync.Map
+	// delays hold a response back, by the type of call.
+	delays sync.Map
+	// stream is that of the last connection. Acknowledgements on it are noted.
+	stream atomic.Pointer[payload.Stream]
 }
 
 func serve(t *testing.T, addr string, j *journal) *node {
@@ -79,7 +97,14 @@ func (n *node) respond(kind string, p *payload.Payload) { n.responses.Store(kind
 
 func (n *node) Request(ctx context.Context, p *payload.Payload) *payload.Payload {
 	if p.Type != "ServerCheckRequest" {
-		n.journal.note(strings.TrimSuffix(p.Type, "Request"))
+		event := strings.TrimSuffix(p.Type, "Request")
+		if bytes.Contains(p.Body, []byte("deregisterInstance")) {
+			event = "Deregister"
+		}
+		n.journal.note(event)
+	}
+	if d, found := n.delays.Load(p.Type); found {
+		time.Sleep(d.(time.Duration))
 	}
 	if set, found := n.responses.Load(p.Type); found {
 		if response := set.(*payload.Payload); response != nil {
@@ -91,8 +116,27 @@ func (n *node) Request(ctx context.Context, p *payload.Payload) *payload.Payload
 }
 
 func (n *node) Stream(s payload.Stream) error {
-	<-s.Context().Done()
-	return nil
+	n.stream.Store(&s)
+	for {
+		p, err := s.Recv()
+		if err != nil {
+			return nil
+		}
+		if strings.HasSuffix(p.Type, "Response") {
+			n.journal.note(p.Type)
+		}
+	}
+}
+
+// push waits for the client's set-up, and afterwards for all that the client does at once.
+func (n *node) push(kind, body string) {
+	synctest.Wait()
+	_ = (*n.stream.Load()).Send(&payload.Payload{Type: kind + "Request", Body: []byte(body)}) // the journal shows a failure
+	synctest.Wait()
+}
+
+func success(fields string) *payload.Payload {
+	return &payload.Payload{Type: "Response", Body: fmt.Appendf(nil, `{"resultCode":200,%s}`, fields)}
 }
 
 func failure(kind string, code int) *payload.Payload {

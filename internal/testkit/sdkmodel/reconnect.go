@@ -149,7 +149,10 @@ func (c *client) keep() {
 			c.recover(l, ch)
 		case <-timer.C:
 			if l != nil && c.idle() && !c.healthy(l) {
-				c.doubt(false)
+				c.mu.Lock()
+				c.usable = false
+				c.mu.Unlock()
+				c.recover(l, change{node: anyNode}) // a doubt that a call has raised meanwhile waits for the new connection
 			}
 		}
 	}

@@ -1,8 +1,9 @@
 // Package arch holds no code, only tests: which package may import which, that no import
-// runs up, that the tests which documents name exist, and that the code every replica must
-// run alike reads no clock, draws no random number, starts no goroutine and does not depend
-// on the order of a map.
+// runs up, that the tests, commands, functions and files which documents name exist, and that
+// the code every replica must run alike reads no clock, draws no random number, starts no
+// goroutine and does not depend on the order of a map.
 //
-// A new package is a failure until it has a row in the table of imports_test.go, a new
-// folder at the root until it has a floor in floors_test.go.
+// A new package is a failure until it has a row in the table of imports_test.go, and
+// under internal one in docs/architecture.md; a new folder at the root until it has a floor
+// in floors_test.go.
 package arch

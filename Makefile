@@ -3,13 +3,17 @@
 # Otherwise each node that runs inside a test lists its routes, which buries the result.
 export GIN_MODE = release
 
-.PHONY: build test ci up down status bench bench-guard bench-scale generate upgrade-test faults faults-long faults-planted
+.PHONY: build test check ci up down status bench bench-guard bench-scale generate upgrade-test faults faults-long faults-planted
 
 build:
 	scripts/build.sh
 
 test:
 	scripts/test.sh
+
+# Before each commit; needs only Go. FLAGS go to go test, as in FLAGS=-count=1.
+check:
+	scripts/check.sh $(FLAGS)
 
 ci:
 	.ci/run
@@ -243,11 +247,11 @@ robustness-ci:
 power-cuts:
 	test/powercut/run
 
-# Seeded faults against three nodes in virtual time; FLAGS='-first-seed 101'. See docs/faults.md.
-.PHONY: schedules
-schedules: SCHEDULES ?= 100
-schedules:
-	scripts/test.sh ./test/internal/schedules -count 1 -v -parallel 4 -timeout 0 -schedules $(SCHEDULES) $(FLAGS)
+# Whole nodes and their clients under seeded faults, in virtual time; FLAGS='-first-seed 1001' plays new seeds. See docs/faults.md.
+.PHONY: simulate
+simulate: SEEDS ?= 1000
+simulate:
+	scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestSimulation -seeds $(SEEDS) $(FLAGS)
 
 # Every HTTP route with the costliest bodies at its full size limit.
 .PHONY: route-memory

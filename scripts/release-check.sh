@@ -13,7 +13,7 @@ cd "$(dirname "$0")/.."
 # A new target is checked unless it is named here.
 no_checks=(build up down status generate release-check)
 needs_peer=(rnacos-test bench-compare)
-within_others=(test test-race bench-guard apidiff lint tls-scan robustness-ci kubernetes-test faults)
+within_others=(test check test-race bench-guard apidiff lint tls-scan robustness-ci kubernetes-test faults)
 
 all_targets() { sed -nE 's/^([a-z][a-z0-9 -]*):.*/\1/p' Makefile | tr ' ' '\n' | awk '!seen[$0]++'; }
 checks() { all_targets | grep -vxFf <(printf '%s\n' "${no_checks[@]}" "${needs_peer[@]}" "${within_others[@]}"); }

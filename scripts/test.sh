@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs the tests with nothing but Go installed. Arguments go to `go test`; without any: all packages but test/e2e,
-# which kills, pauses and partitions real processes and takes as long as the rest. --all adds it.
+# Runs the tests with nothing but Go installed. Arguments go to `go test`. If they name no package: all but test/e2e,
+# which kills, pauses and partitions real processes and takes as long as the rest. --all, as the first, adds it.
 #
 #   ROLLCALL_RACE=1            adds the race detector, which needs a C compiler
-#   ROLLCALL_RACE=core         without arguments, adds it only for core_packages below, as CI does
+#   ROLLCALL_RACE=core         if no package is named, adds it only for core_packages below, as CI does
 #   ROLLCALL_E2E=long          asks for full sizes
 #   ROLLCALL_TEST_PACKAGES=N   runs N packages at once; the default is at least 5, because some tests mostly wait
 set -euo pipefail
@@ -44,21 +44,20 @@ core_packages() {
 
 run=plain
 [ "$race" = 0 ] || run=with_detector
-if [ $# -gt 0 ]; then
-  $run "$@"
-  exit
-fi
+for argument; do
+  case $argument in . | ./* | ../* | "$PWD"* | all | github.com/*) $run "$@"; exit ;; esac
+done
 
 # The longest come first, so that the others are compiled while those wait.
-packages=$(go list ./test/e2e ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
+packages=$(go list ./test/e2e ./cmd/rollcall/internal/simul... ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
 $all || packages=$(grep -v '/test/e2e$' <<<"$packages")
 status=0
 # shellcheck disable=SC2046,SC2086 # one word per package
 if [ "$race" = core ]; then
   core=$(core_packages)
-  plain $(grep -vxF "$core" <<<"$packages") || status=1
-  with_detector $(grep -xF "$core" <<<"$packages") || status=1
+  plain $(grep -vxF "$core" <<<"$packages") "$@" || status=1
+  with_detector $(grep -xF "$core" <<<"$packages") "$@" || status=1
 else
-  $run $packages || status=1
+  $run $packages "$@" || status=1
 fi
 exit $status

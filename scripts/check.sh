@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# What to run before each commit, also as `make check`. It needs only Go, and for the API check the commits in
+# .ci/releases. It goes on after a failure, and ends with the names of the steps that failed.
+#
+#   scripts/check.sh                   all of: format vet staticcheck arch api tests
+#   scripts/check.sh PART...           only these
+#   scripts/check.sh [PART...] ARG...  the rest goes to scripts/test.sh, as in -count=1 or ./fsm -run NAME
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit
+usage() { sed -n '2,7p' scripts/check.sh | cut -c3- >&2; exit 2; }
+parts=
+while [ $# -gt 0 ]; do
+  case $1 in
+    format | vet | staticcheck | arch | api | tests) parts+=" $1" && shift ;;
+    -h | -help | --help) usage ;;
+    -* | ./*) break ;;
+    *) echo "check.sh: there is no part '$1'" >&2; usage ;;
+  esac
+done
+command -v go >/dev/null || { echo "check.sh: Go is not in the PATH" >&2; exit 2; }
+. scripts/goflags.sh
+. scripts/steps.sh
+. scripts/static.sh
+
+for part in ${parts:-format vet staticcheck arch api tests}; do
+  case $part in
+    # The tests include these, but report only after minutes.
+    arch) step "import rules and what the docs quote (test/arch)" scripts/test.sh ./test/arch ;;
+    tests) echo "      the tests are running"; step "tests (scripts/test.sh${*:+ $*})" scripts/test.sh "$@" ;;
+    *) "check_$part" ;;
+  esac
+done
+summary

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
@@ -293,10 +294,14 @@ func permits(may []string, inside string) bool {
 	})
 }
 
+var listPackages = sync.OnceValues(func() ([]*packages.Package, error) {
+	return packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedImports, Dir: "../.."}, "./...")
+})
+
 // loadAll lists the packages of the module with the imports of their code, tests apart.
 func loadAll(t *testing.T) []pkg {
 	t.Helper()
-	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedImports, Dir: "../.."}, "./...")
+	loaded, err := listPackages()
 	if err != nil {
 		t.Fatal(err)
 	}

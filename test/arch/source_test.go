@@ -36,8 +36,11 @@ func thisTree(t *testing.T) *source {
 	return s
 }
 
-// madeByTools are the folders that builds and package managers fill.
-var madeByTools = []string{".git", ".cluster", ".venv", "bin", "node_modules", "rollcall-data", "target"}
+// madeByTools reports whether git, a build, a package manager or a node fills a folder.
+func madeByTools(folder string) bool {
+	return slices.Contains([]string{".git", ".cluster", "bin", "rollcall-data"}, folder) ||
+		slices.Contains([]string{".venv", "node_modules"}, path.Base(folder))
+}
 
 func parseSource(tree fs.FS) (*source, error) {
 	s := &source{declared: map[string][]string{}, packages: map[string]bool{}, imported: map[string]bool{}, literals: map[string]bool{}}
@@ -45,7 +48,7 @@ func parseSource(tree fs.FS) (*source, error) {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() && slices.Contains(madeByTools, entry.Name()) {
+		if entry.IsDir() && madeByTools(name) {
 			return fs.SkipDir
 		}
 		s.paths = append(s.paths, name)
@@ -151,6 +154,9 @@ func typeName(typ ast.Expr) string {
 
 // matches reports whether a pattern of path.Match names a file or folder, from the root or from any folder.
 func (s *source) matches(pattern string) bool {
+	if slices.Contains(s.paths, pattern) {
+		return true
+	}
 	slashes := strings.Count(pattern, "/")
 	return slices.ContainsFunc(s.paths, func(name string) bool {
 		for strings.Count(name, "/") > slashes {

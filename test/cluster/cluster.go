@@ -4,6 +4,7 @@
 //
 // Inside memnet.Test a cluster runs in virtual time: its connections are in memory, its disks are real, and
 // its election timeout is the default. Work takes no time there, except that a link takes a millisecond.
+// Each node has its peer port on a host of its own, 127.0.1.N, and can be killed.
 package cluster
 
 import (
@@ -35,11 +36,12 @@ type Cluster struct {
 	t     testing.TB
 	dir   string
 	nodes []*Member
-	links [][]*link // [from][to]
-	carry sync.WaitGroup
-	// indexes maps peer addresses to indexes of nodes, for the goroutines that dial.
-	indexes sync.Map
-	faults  atomic.Uint64 // starts, stops and link changes so far
+	size  int // of the cluster when it formed
+	wires wires
+	// broken has the links with a fault, as pairs of indexes.
+	broken sync.Map
+	killed sync.WaitGroup // what is left of killed nodes
+	faults atomic.Uint64  // starts, stops and link changes so far
 
 	election  time.Duration   // the election timeout of its nodes
 	transport *http.Transport // of the test's own requests
@@ -56,6 +58,8 @@ type Member struct {
 	HTTP  string // base URL while running
 	tweak func(*server.Options)
 	held  bool // its feature level is held
+	// unplug keeps the present start from dialling.
+	unplug context.CancelFunc
 
 	raft    atomic.Pointer[raftnode.Node] // of the last start, for other goroutines than the test's
 	retries *retry.Policy
@@ -68,12 +72,8 @@ func start(t testing.TB, n int, election time.Duration, tweak func(*server.Optio
 		election = server.DefaultOptions().ElectionTimeout
 	}
 	c := &Cluster{t: t, dir: t.TempDir(), election: election, transport: &http.Transport{DialContext: sockets.Dial, MaxIdleConnsPerHost: 64}}
-	c.links = make([][]*link, n)
-	for i := range n {
-		c.links[i] = make([]*link, n)
-		for j := range n {
-			c.links[i][j] = newLink()
-		}
+	c.size, c.wires = n, newWires(n)
+	for range n {
 		c.newMember(tweak)
 	}
 	if err := os.WriteFile(filepath.Join(c.dir, "secret"), []byte("a secret for tests only"), 0o600); err != nil {
@@ -95,8 +95,8 @@ func start(t testing.TB, n int, election time.Duration, tweak func(*server.Optio
 	return c
 }
 
-// Add starts one more node, which joins the cluster. It does not wait for that. Links to and
-// from the node cannot have faults.
+// Add starts one more node, which joins the cluster. It does not wait for that. In real time, links
+// to and from the node cannot have faults.
 func (c *Cluster) Add() *Member {
 	c.t.Helper()
 	m := c.newMember(c.nodes[0].tweak)
@@ -115,8 +115,7 @@ func (c *Cluster) newMember(tweak func(*server.Options)) *Member {
 
 // Move gives a stopped node a new peer address.
 func (m *Member) Move() {
-	m.Peer = freeport.FreeAddress(m.c.t)
-	m.c.indexes.Store(m.Peer, m.index)
+	m.Peer = m.c.wires.place(m.index, freeport.FreeAddress(m.c.t))
 }
 
 // Members are all nodes.
@@ -170,7 +169,12 @@ func (c *Cluster) dump() string {
 // Link sets the fault of the direction from one node to another.
 func (c *Cluster) Link(from, to *Member, f Fault) {
 	c.faults.Add(1)
-	c.links[from.index][to.index].set(f)
+	if pair := [2]int{from.index, to.index}; f == (Fault{}) {
+		c.broken.Delete(pair)
+	} else {
+		c.broken.Store(pair, f)
+	}
+	c.wires.set(from.index, to.index, f)
 }
 
 // Isolate sets the same fault on every link to and from a node.
@@ -196,11 +200,8 @@ func (c *Cluster) Stop() {
 	for _, m := range c.Running() {
 		m.Stop()
 	}
-	// A connection that holds dropped bytes in both directions does not see its ends close.
-	for _, l := range slices.Concat(c.links...) {
-		l.closeAll()
-	}
-	c.carry.Wait()
+	c.killed.Wait()
+	c.wires.close()
 	c.transport.CloseIdleConnections()
 }
 
@@ -213,19 +214,27 @@ func (m *Member) Start() {
 	o.ElectionTimeout = m.c.election
 	o.Logger = hclog.New(&hclog.LoggerOptions{Name: m.ID, Level: hclog.Warn, Output: testWriter{m.c.t}})
 	if len(m.c.nodes) > 1 {
-		o.BootstrapExpect = len(m.c.links)
+		o.BootstrapExpect = m.c.size
 		for _, other := range m.c.nodes {
 			o.Join = append(o.Join, other.Peer)
 		}
 		o.ClusterSecretFile = filepath.Join(m.c.dir, "secret")
 	}
 	o.ListenPeer = func(address string) (net.Listener, error) { return sockets.Listen("tcp", address) }
-	o.DialPeer = m.dial
+	unplugged, unplug := context.WithCancel(context.Background())
+	m.unplug = unplug
+	o.DialPeer = func(ctx context.Context, address string) (net.Conn, error) { return m.dial(ctx, unplugged, address) }
 	o.Fatal = func(code int) { m.c.t.Errorf("%s wanted to exit with %d", m.ID, code) }
 	if m.tweak != nil {
 		m.tweak(&o)
 	}
 	m.held = o.MaxFeatureLevel != 0
+	fatal := o.Fatal
+	o.Fatal = func(code int) {
+		if unplugged.Err() == nil {
+			fatal(code)
+		}
+	}
 	node, err := server.New(o)
 	if err != nil {
 		m.c.t.Fatalf("%s: %v", m.ID, err)
@@ -261,17 +270,14 @@ func (m *Member) Wipe() {
 	}
 }
 
-// dial goes through the links to the node that the address belongs to.
-func (m *Member) dial(ctx context.Context, address string) (net.Conn, error) {
-	index, known := m.c.indexes.Load(address)
-	if !known {
-		return nil, fmt.Errorf("no node at %s", address)
+// dial goes through the links to the node that the address belongs to, unless this node has been killed.
+func (m *Member) dial(ctx, unplugged context.Context, address string) (net.Conn, error) {
+	conn, err := m.c.wires.dial(ctx, m.index, address)
+	if err == nil && unplugged.Err() != nil {
+		conn.Close()
+		return nil, net.ErrClosed
 	}
-	to := index.(int)
-	if max(m.index, to) >= len(m.c.links) {
-		return sockets.Dial(ctx, "tcp", address)
-	}
-	return dialThrough(ctx, address, m.c.links[m.index][to], m.c.links[to][m.index], &m.c.carry)
+	return conn, err
 }
 
 // testWriter hands log lines to the test.

@@ -31,10 +31,6 @@ type Fault struct {
 	OneByOne bool
 }
 
-// virtualLatency is the least delay of a link in virtual time. Without any, no fault could meet a write
-// in flight, and a client that writes without a pause would stop the clock.
-const virtualLatency = time.Millisecond
-
 var errReset = errors.New("link is reset")
 
 // link is one direction between two nodes. A change of its fault acts on connections
@@ -75,12 +71,6 @@ func (l *link) closeAll() {
 	}
 }
 
-func (l *link) faulty() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.fault != Fault{}
-}
-
 // passable waits until the link lets bytes through and returns its fault then; false when
 // done ends first.
 func (l *link) passable(done <-chan struct{}) (Fault, bool) {
@@ -117,7 +107,6 @@ func (l *link) remove(p *proxied) {
 type proxied struct {
 	near, far net.Conn
 	out, back *link
-	latency   time.Duration // the least delay
 	once      sync.Once
 	done      chan struct{}
 }
@@ -135,9 +124,6 @@ func dialThrough(ctx context.Context, addr string, out, back *link, wg *sync.Wai
 		return nil, errors.Join(err, far.Close())
 	}
 	p := &proxied{near: near, far: far, out: out, back: back, done: make(chan struct{})}
-	if virtual() {
-		p.latency = virtualLatency
-	}
 	if open := out.add(p); !back.add(p) || !open {
 		p.close()
 		mine.Close()
@@ -192,7 +178,7 @@ func (p *proxied) carry(dst, src net.Conn, l *link) {
 }
 
 func (p *proxied) pass(dst net.Conn, b []byte, f Fault) bool {
-	wait := max(f.Delay, p.latency)
+	wait := f.Delay
 	if f.Jitter > 0 {
 		wait += rand.N(f.Jitter)
 	}

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"slices"
 
 	"github.com/rollcall-io/rollcall/test/internal/retry"
 )
@@ -30,7 +29,10 @@ func (o observed) Epoch() retry.Epoch {
 }
 
 func (o observed) Faulty() bool {
-	return slices.ContainsFunc(o.m.c.links, func(from []*link) bool { return slices.ContainsFunc(from, (*link).faulty) })
+	for range o.m.c.broken.Range {
+		return true
+	}
+	return false
 }
 
 func (o observed) HasLeader(ctx context.Context) bool {

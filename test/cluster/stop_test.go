@@ -16,8 +16,9 @@ func TestStop_EndsConnectionsThatHoldDroppedBytesBothWays(t *testing.T) {
 	defer peer.Close()
 	dropping := newLink()
 	dropping.set(Fault{Drop: true})
-	c := &Cluster{links: [][]*link{{dropping}}, transport: &http.Transport{}}
-	near, err := dialThrough(t.Context(), peer.Addr().String(), dropping, dropping, &c.carry)
+	r := &relays{links: [][]*link{{dropping}}}
+	c := &Cluster{wires: r, transport: &http.Transport{}}
+	near, err := dialThrough(t.Context(), peer.Addr().String(), dropping, dropping, &r.carry)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,8 @@ import (
 type Network interface {
 	Listen(address string) (net.Listener, error)
 	Dial(ctx context.Context, address string) (net.Conn, error)
+	// DialFrom is Dial from a source address, if that is valid.
+	DialFrom(ctx context.Context, source netip.Addr, address string) (net.Conn, error)
 	ListenUDP(address string) (UDPConn, error)
 }
 
@@ -71,7 +73,11 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 		ctx, cancel = context.WithTimeout(ctx, d.Timeout)
 		defer cancel()
 	}
-	return n.Dial(ctx, address)
+	var source netip.Addr
+	if local, ok := d.LocalAddr.(*net.TCPAddr); ok {
+		source = local.AddrPort().Addr().Unmap()
+	}
+	return n.DialFrom(ctx, source, address)
 }
 
 // Dial is DialContext of a Dialer without settings.

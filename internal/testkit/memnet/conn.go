@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"os"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -18,11 +17,18 @@ const window = 256 << 10
 
 // stream is one direction of a connection.
 type stream struct {
-	mu             sync.Mutex
+	mu             *sync.Mutex // shared with back
 	changed        sync.Cond
 	unread         bytes.Buffer
 	reader, writer end
 	lost           time.Time // of the first write after the reader closed
+
+	route   *route
+	transit transit
+	back    *stream // the other direction
+	// ended tells the reader that the writer has closed, and abandoned the writer that the reader has.
+	ended, abandoned bool
+	broken           bool // by a link that resets
 }
 
 // end is the reading or the writing side of a stream.
@@ -43,9 +49,9 @@ func (e *end) err() error {
 	return nil
 }
 
-func newStream() *stream {
-	s := &stream{}
-	s.changed.L = &s.mu
+func newStream(mu *sync.Mutex, r *route) *stream {
+	s := &stream{mu: mu, route: r}
+	s.changed.L = mu
 	return s
 }
 
@@ -84,17 +90,25 @@ func (s *stream) close(e *end) {
 }
 
 type conn struct {
+	network       *Network
 	in, out       *stream
 	local, remote netip.AddrPort
-	uncount       func()
+	once          sync.Once
 }
 
-// pair makes the ends of a connection, which count in open until they are closed.
-func pair(a, b netip.AddrPort, open *atomic.Int64) (net.Conn, net.Conn) {
-	there, back := newStream(), newStream()
-	open.Add(2)
-	uncount := func() { open.Add(-1) }
-	return &conn{back, there, a, b, sync.OnceFunc(uncount)}, &conn{there, back, b, a, sync.OnceFunc(uncount)}
+// pair makes the ends of a connection, which are open until they are closed.
+func (n *Network) pair(a, b netip.AddrPort) (net.Conn, net.Conn) {
+	mu := new(sync.Mutex)
+	there, back := newStream(mu, n.route(a.Addr(), b.Addr())), newStream(mu, n.route(b.Addr(), a.Addr()))
+	there.back, back.back = back, there
+	ours, theirs := &conn{network: n, in: back, out: there, local: a, remote: b}, &conn{network: n, in: there, out: back, local: b, remote: a}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.open == nil {
+		n.open = map[*conn]struct{}{}
+	}
+	n.open[ours], n.open[theirs] = struct{}{}, struct{}{}
+	return ours, theirs
 }
 
 func (c *conn) Read(b []byte) (int, error) {
@@ -105,10 +119,15 @@ func (c *conn) Read(b []byte) (int, error) {
 		switch err := s.reader.err(); {
 		case err != nil:
 			return 0, failure("read", err)
+		case s.broken:
+			return 0, failure("read", syscall.ECONNRESET)
 		case s.unread.Len() > 0 || len(b) == 0:
+			if s.route.get().OneByOne {
+				b = b[:min(1, len(b))]
+			}
 			s.changed.Broadcast()
 			return s.unread.Read(b)
-		case s.writer.closed:
+		case s.ended:
 			return 0, io.EOF
 		}
 	}
@@ -123,19 +142,26 @@ func (c *conn) Write(b []byte) (int, error) {
 		switch err := s.writer.err(); {
 		case err != nil:
 			return 0, failure("write", err)
-		case s.reader.closed && s.reset():
+		case s.broken || s.abandoned && s.reset():
 			return 0, failure("write", syscall.EPIPE)
-		case s.unread.Len() < window:
-			s.changed.Broadcast()
-			return s.unread.Write(b)
+		case len(b) == 0:
+			return 0, nil
+		case s.unread.Len()+s.transit.bytes < window:
+			s.send(b)
+			return len(b), nil
 		}
 	}
 }
 
 func (c *conn) Close() error {
-	c.uncount()
-	c.in.close(&c.in.reader)
-	c.out.close(&c.out.writer)
+	c.once.Do(func() {
+		c.network.mu.Lock()
+		delete(c.network.open, c)
+		c.network.mu.Unlock()
+		c.in.close(&c.in.reader)
+		c.out.close(&c.out.writer)
+		c.out.change(c.out.end)
+	})
 	return nil
 }
 

@@ -1,5 +1,6 @@
 // Package memnet is a network in memory, for tests in virtual time: a goroutine that waits on a real
 // socket keeps the clock of testing/synctest from advancing. Its errors are those of TCP.
+// Each IP address is a host, and the links between hosts can have faults.
 // Test runs a test on one. Only NewServer starts goroutines. It is for tests only.
 package memnet
 
@@ -23,9 +24,10 @@ type Network struct {
 	given     int // ports so far
 	listeners ports[listener]
 	udp       ports[udpConn]
+	open      map[*conn]struct{} // ends of connections
+	routes    map[[2]netip.Addr]*route
 
 	dialed atomic.Uint32 // connections so far
-	open   atomic.Int64  // ends of connections
 }
 
 // FreeAddress returns a loopback address that the network has not handed out among the last 45,000.
@@ -42,7 +44,7 @@ func (n *Network) next() netip.AddrPort {
 func (n *Network) Sockets() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return len(n.listeners) + len(n.udp) + int(n.open.Load())
+	return len(n.listeners) + len(n.udp) + len(n.open)
 }
 
 // Listen takes an address of the form IP:port, which must be free. An empty host is all loopback
@@ -57,6 +59,11 @@ func (n *Network) Listen(address string) (net.Listener, error) {
 
 // Dial connects to a listener, or fails with syscall.ECONNREFUSED. It blocks while the backlog is full.
 func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
+	return n.DialFrom(ctx, netip.Addr{}, address)
+}
+
+// DialFrom is Dial from a host. Without a valid source, the dialer is on the host of the listener.
+func (n *Network) DialFrom(ctx context.Context, source netip.Addr, address string) (net.Conn, error) {
 	to, err := parse(address)
 	if err != nil {
 		return nil, failure("dial", err)
@@ -65,12 +72,18 @@ func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
 		return &net.OpError{Op: "dial", Net: "tcp", Addr: net.TCPAddrFromAddrPort(to), Err: err}
 	}
 	refused := failed(os.NewSyscallError("connect", syscall.ECONNREFUSED))
+	if !source.IsValid() {
+		source = to.Addr()
+	}
+	if err := handshake(ctx, n.route(source, to.Addr()), n.route(to.Addr(), source)); err != nil {
+		return nil, failed(err)
+	}
 	l := find(n, &n.listeners, to)
 	if l == nil {
 		return nil, refused
 	}
 	// Servers tell their clients apart by port.
-	ours, theirs := pair(netip.AddrPortFrom(to.Addr(), uint16(1+n.dialed.Add(1)%(1<<16-1))), to, &n.open)
+	ours, theirs := n.pair(netip.AddrPortFrom(source, uint16(1+n.dialed.Add(1)%(firstPort-1))), to)
 	select {
 	case l.waiting <- theirs:
 	case <-l.closed:

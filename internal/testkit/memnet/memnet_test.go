@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"os"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -20,7 +19,7 @@ import (
 
 func TestConn_IsANetConn(t *testing.T) {
 	nettest.TestConn(t, func() (net.Conn, net.Conn, func(), error) {
-		a, b := pair(netip.AddrPort{}, netip.AddrPort{}, new(atomic.Int64))
+		a, b := new(Network).pair(netip.AddrPort{}, netip.AddrPort{})
 		return a, b, func() { a.Close(); b.Close() }, nil
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net"
 	"net/netip"
+	"sync"
 	"syscall"
 	"time"
 
@@ -30,9 +31,9 @@ type udpConn struct {
 	queue   []datagram
 }
 
-// ListenUDP takes an address as Listen does. Datagrams arrive in order; those for nobody are dropped.
+// ListenUDP takes an address as Listen does. Datagrams for nobody are dropped, and only a link can change their order.
 func (n *Network) ListenUDP(address string) (sockets.UDPConn, error) {
-	c := &udpConn{network: n, state: newStream()}
+	c := &udpConn{network: n, state: newStream(new(sync.Mutex), nil)}
 	if err := bind(n, &n.udp, address, c, &c.at); err != nil {
 		return nil, udpFailure("listen", err)
 	}
@@ -71,14 +72,23 @@ func (c *udpConn) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
 	if c.at.Addr().IsUnspecified() {
 		d.from = netip.AddrPortFrom(loopback, c.at.Port())
 	}
-	if peer := find(c.network, &c.network.udp, to); peer != nil {
+	switch l := c.network.route(d.from.Addr(), to.Addr()).get(); {
+	case l == Link{}:
+		c.network.receive(d, to)
+	case !l.Drop && !l.Reset:
+		time.AfterFunc(l.travel(), func() { c.network.receive(d, to) })
+	}
+	return len(b), nil
+}
+
+func (n *Network) receive(d datagram, to netip.AddrPort) {
+	if peer := find(n, &n.udp, to); peer != nil {
 		peer.state.change(func() {
 			if len(peer.queue) < maxQueued {
 				peer.queue = append(peer.queue, d)
 			}
 		})
 	}
-	return len(b), nil
 }
 
 func (c *udpConn) ReadFrom(b []byte) (int, net.Addr, error) {

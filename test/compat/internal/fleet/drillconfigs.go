@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/versions"
 )
 
 // hearWithin is how long a listener may take to reconnect and to hear of a restore.

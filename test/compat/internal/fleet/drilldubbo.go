@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 const (

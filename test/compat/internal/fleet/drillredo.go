@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/evidence"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 const (

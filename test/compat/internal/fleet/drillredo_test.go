@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/evidence"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 func TestSelfCloses_ExplainOnlyAShortAbsenceAfterTheClientsOwnClose(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/census"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 // resultFile is how a drill's process hands its result to the runner.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/census"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/runbook"
 )
 

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
 )
 

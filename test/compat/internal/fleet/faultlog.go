@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/evidence"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 // faultLog records what the test did to nodes and clients, and when. It is safe for concurrent use.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 // notebook collects the lists that one consumer held. It is safe for concurrent use.

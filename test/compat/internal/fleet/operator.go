@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"sync/atomic"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
 )
 

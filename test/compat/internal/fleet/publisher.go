@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/versions"
 )
 
 // publisher is an operator who writes ever higher versions, one call at a time.

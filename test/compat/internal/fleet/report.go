@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 // shownInstances is how many wrong instances are printed. findings.txt has them all.

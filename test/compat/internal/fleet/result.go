@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 // result is the outcome of one seed.

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/versions"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 // sdkFault is a kind of fault on the client's side, with the share above which a seed fails. A server

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 func TestExcessive_CapsTimedOutSubscriptionsAndExpiredEdits(t *testing.T) {

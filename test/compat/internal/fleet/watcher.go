@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 // watcher follows all services by server-sent events, and resumes at the next node when its stream ends.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
 )
 
 // callTimeout is a little less than the 3 s after which SDKs cancel a call.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 const (

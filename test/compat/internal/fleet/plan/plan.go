@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 // Nodes is the size of the cluster. A plan numbers the nodes from the first leader.

@@ -12,21 +12,24 @@ type state struct {
 	claim    *Values // nil when not registered
 	edit     Values
 	disabled bool
+	drained  bool // by an override
 	expired  bool // an edit was lost by expire
 }
 
 func (s state) apply(c Change, heartbeats bool) state {
 	switch {
 	case c.Op == Register && heartbeats:
-		return state{claim: &Values{c.Weight, c.Metadata}}
+		return state{claim: &Values{c.Weight, c.Metadata}, drained: s.drained}
+	case c.Op == Drain || c.Op == Undrain:
+		s.drained = c.Op == Drain
 	case c.Op == Register:
 		s.claim = &Values{c.Weight, c.Metadata}
 	case c.Op == expire:
-		return state{claim: s.claim, expired: true}
+		return state{claim: s.claim, drained: s.drained, expired: true}
 	case c.Op != Edit:
 		return state{}
 	case heartbeats:
-		return state{claim: &Values{cmp.Or(c.Weight, 1), c.Metadata}, disabled: c.Enabled != nil && !*c.Enabled}
+		return state{claim: &Values{cmp.Or(c.Weight, 1), c.Metadata}, disabled: c.Enabled != nil && !*c.Enabled, drained: s.drained}
 	default:
 		s.edit = overlay(s.edit, Values{c.Weight, c.Metadata})
 		if s.claim != nil && c.Weight == s.claim.Weight { // no edit, and an earlier one ends
@@ -41,7 +44,7 @@ func (s state) apply(c Change, heartbeats bool) state {
 
 // listed returns what consumers should see, or nil for an instance that should not be listed.
 func (s state) listed() *Values {
-	if s.claim == nil || s.disabled {
+	if s.claim == nil || s.disabled || s.drained {
 		return nil
 	}
 	v := overlay(*s.claim, s.edit)
@@ -76,7 +79,7 @@ func (in Instance) options() []option {
 			if c.Acked {
 				all[i].endedBy, all[i].To = n+1, c.To
 				if c.Op == Die {
-					all[i].To = c.To.Add(DeadHostLimit)
+					all[i].To = cmp.Or(c.GoneBy, c.To.Add(DeadHostLimit))
 				}
 			}
 			next := all[i].apply(c.Change, in.Heartbeats)

@@ -1,5 +1,5 @@
-// Package judge compares the lists that consumers held with the calls that providers and
-// operators made. It is pure, and none of its input comes from a server's state or log.
+// Package judge compares what clients held with the calls that providers and operators made, by the rules in rules.go.
+// The simulation and the fleet test share it. It is pure, and only a Probe comes from a server's own state.
 package judge
 
 import (
@@ -25,11 +25,14 @@ const (
 type Op string
 
 // Register and Deregister are calls of the provider's SDK, and Edit is an operator's v1 PUT.
+// Drain and Undrain set and end an override, which outlasts everything but a deregistration.
 // Die is no call: the provider's host stops responding and closes nothing.
 const (
 	Register   Op = "register"
 	Deregister Op = "deregister"
 	Edit       Op = "edit"
+	Drain      Op = "drain"
+	Undrain    Op = "undrain"
 	Die        Op = "die"
 
 	expire Op = "expire" // see withExpiries
@@ -61,6 +64,8 @@ type Call struct {
 	Span
 	Acked bool
 	Error string `json:",omitempty"`
+	// GoneBy, if set, replaces DeadHostLimit for Die.
+	GoneBy time.Time `json:",omitzero"`
 }
 
 // Reason is why no server could have kept a list right.

@@ -11,6 +11,14 @@ type Sighting struct {
 	Hosts map[string]Values // the healthy, enabled instances, by IP
 }
 
+// held is what the list says of an instance, nil if it lacks it.
+func (s Sighting) held(ip string) *Values {
+	if v, listed := s.Hosts[ip]; listed {
+		return &v
+	}
+	return nil
+}
+
 // Consumer is everything that one consumer held.
 type Consumer struct {
 	Name string
@@ -24,6 +32,11 @@ type Consumer struct {
 	Rewinds []time.Time
 	// Paused is when its process did not run. It reads the lists of that time afterwards.
 	Paused []Span
+	// Behind are the spans in which it could ask a node that was cut off from the majority, and so had the
+	// state of the span's start. That allows a rewind which goes back no further.
+	Behind []Span
+	// Left is set if it ended before the faults did, so that its last list need not be exact.
+	Left bool
 	// AddressesOnly is set when the lists carry no weights or metadata.
 	AddressesOnly bool
 	// Lists has the sightings of each service, in order. The last one must be exact: neither lag
@@ -57,6 +70,7 @@ const (
 type Finding struct {
 	Span
 	Fault                 Fault
+	Rule                  Rule
 	Consumer, Service, IP string
 	Held                  *Values // nil when the instance was absent
 	Final                 bool    // the series includes the consumer's last list
@@ -68,6 +82,8 @@ type Verdict struct {
 	// Excused has the IPs of the instances that were wrong in some list for a reason on the client's side.
 	Excused map[Reason]map[string]bool
 	Lists   int // how many sightings were checked
+	// Judged is that of a Report.
+	Judged map[Rule]int
 }
 
 // Count returns the number of lists that were stale, or of instances that were missing or returned.
@@ -87,7 +103,7 @@ func (v Verdict) Count(fault Fault) int {
 
 // Judge checks every list of every consumer.
 func Judge(instances []Instance, consumers []Consumer) Verdict {
-	v := Verdict{Excused: map[Reason]map[string]bool{Cut: {}, SelfClosed: {}, LateRedo: {}, Rewound: {}, Expired: {}}}
+	v := Verdict{Excused: map[Reason]map[string]bool{Cut: {}, SelfClosed: {}, LateRedo: {}, Rewound: {}, Expired: {}}, Judged: map[Rule]int{}}
 	for _, in := range slices.Concat(instances, unknown(instances, consumers)) {
 		in = in.withExpiries()
 		options := in.options()
@@ -95,7 +111,7 @@ func Judge(instances []Instance, consumers []Consumer) Verdict {
 			c.Served = Without(c.Served, c.Unsubscribed[in.Service]...)
 			t := trail{verdict: &v, instance: in, options: options, consumer: c}
 			for i, s := range c.Lists[in.Service] {
-				t.follow(s, i == len(c.Lists[in.Service])-1)
+				t.follow(s, !c.Left && i == len(c.Lists[in.Service])-1)
 			}
 		}
 	}

@@ -89,7 +89,11 @@ func (h History) SentBack(start time.Time) (problems []string) {
 
 // Problems has the first fault of each kind for each client, with times since start.
 func (h History) Problems(start time.Time) []string {
-	problems := append(h.Behind(), h.SentBack(start)...)
+	return slices.Concat(h.Behind(), h.SentBack(start), h.Lost(start))
+}
+
+// Lost has a line for each client that found a configuration absent which exists, or could never read it.
+func (h History) Lost(start time.Time) (problems []string) {
 	for _, c := range h.Clients {
 		add := func(at time.Time, format string, args ...any) {
 			problems = append(problems, fmt.Sprintf("%s at %.2f s: %s", c.Name, at.Sub(start).Seconds(), fmt.Sprintf(format, args...)))

@@ -24,10 +24,8 @@ type trail struct {
 }
 
 func (t *trail) follow(s Sighting, final bool) {
-	var held *Values
-	if v, listed := s.Hosts[t.instance.IP]; listed {
-		held = &v
-	}
+	held := s.held(t.instance.IP)
+	t.count(s, final)
 	option, allowed := t.match(s, held, final)
 	reason, excused := t.excuse(s, held)
 	excused = excused && !final
@@ -56,11 +54,26 @@ func (t *trail) follow(s Sighting, final bool) {
 // report, just after that end. No server learns of that, so the correction is due like any other change.
 func (t *trail) rewound(s Sighting, held *Values) bool {
 	return slices.ContainsFunc(t.options, func(o option) bool {
-		if o.endedBy == 0 || !t.shows(held, o.shown) || !t.current(o.Span, s) {
+		if o.endedBy == 0 || !t.shows(held, o.shown) {
+			return false
+		}
+		if t.fromBehind(o, s) {
+			return true
+		}
+		if !t.current(o.Span, s) {
 			return false
 		}
 		justAfter := Span{t.instance.Calls[o.endedBy-1].From, Earlier(s.To, t.lastRewind(o.To))}
 		return slices.ContainsFunc(t.consumer.Rewinds, justAfter.Contains)
+	})
+}
+
+// fromBehind reports whether the SDK took an older list while a node that it could ask may have been in that state.
+func (t *trail) fromBehind(o option, s Sighting) bool {
+	return slices.ContainsFunc(t.consumer.Rewinds, func(at time.Time) bool {
+		return t.current(Span{at, at}, s) && slices.ContainsFunc(t.consumer.Behind, func(b Span) bool {
+			return b.Contains(at) && o.From.Before(at) && o.To.Add(rewindLimit).After(b.From)
+		})
 	})
 }
 
@@ -79,12 +92,68 @@ func (t *trail) lastRewind(change time.Time) time.Time {
 // match returns the oldest state that explains what the consumer held.
 func (t *trail) match(s Sighting, held *Values, final bool) (option, bool) {
 	for _, o := range t.options {
-		ended := o.endedBy != 0 && (final || o.endedBy <= t.reached)
-		if !ended && t.shows(held, o.shown) && t.current(o.Span, s) {
+		if t.possible(o, s, final) && t.shows(held, o.shown) {
 			return o, true
 		}
 	}
 	return option{}, false
+}
+
+// possible reports whether the consumer may hold a state.
+func (t *trail) possible(o option, s Sighting, final bool) bool {
+	ended := o.endedBy != 0 && (final || o.endedBy <= t.reached)
+	return !ended && t.current(o.Span, s)
+}
+
+// demanded returns the rule that says whether a list must have the instance, and false if both are allowed.
+func (t *trail) demanded(s Sighting, final bool) (rule Rule, demands bool) {
+	for _, o := range t.options {
+		if !t.possible(o, s, final) {
+			continue
+		}
+		says := Stays
+		switch {
+		case o.madeBy == 0:
+			return "", false
+		case o.claim == nil:
+			says = Leaves
+		case o.shown == nil:
+			says = Drained
+		}
+		if rule != "" && (rule == Stays) != (says == Stays) {
+			return "", false
+		}
+		rule = says
+	}
+	return rule, rule != ""
+}
+
+// count notes the rules that a sighting could break.
+func (t *trail) count(s Sighting, final bool) {
+	rule, demands := t.demanded(s, final)
+	if _, excused := t.excuse(s, nil); demands && (rule != Stays || !excused) {
+		t.verdict.Judged[rule]++
+	}
+	if t.reached > 0 {
+		t.verdict.Judged[Forward]++
+	}
+	if final {
+		t.verdict.Judged[Current]++
+	}
+}
+
+// broken returns the rule that a wrong sighting breaks.
+func (t *trail) broken(s Sighting, held *Values, final bool, fault Fault) Rule {
+	rule, demands := t.demanded(s, final)
+	switch {
+	case fault == Missing:
+		return Stays
+	case held != nil && demands && rule != Stays:
+		return rule
+	case slices.ContainsFunc(t.options, func(o option) bool { return o.endedBy != 0 && o.endedBy <= t.reached && t.shows(held, o.shown) }):
+		return Forward
+	}
+	return Current
 }
 
 func (t *trail) excuse(s Sighting, held *Values) (Reason, bool) {
@@ -120,7 +189,7 @@ func (t *trail) report(s Sighting, held *Values, final bool) {
 	}
 	findings := &t.verdict.Findings
 	if !t.wrong || (*findings)[len(*findings)-1].Fault != fault {
-		*findings = append(*findings, Finding{Span: s.Span, Fault: fault, Consumer: t.consumer.Name,
+		*findings = append(*findings, Finding{Span: s.Span, Fault: fault, Rule: t.broken(s, held, final, fault), Consumer: t.consumer.Name,
 			Service: t.instance.Service, IP: t.instance.IP, Held: held})
 	}
 	last := &(*findings)[len(*findings)-1]

@@ -1,0 +1,122 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func broken(r Report) (rules []Rule) {
+	for _, v := range r.Violations {
+		rules = append(rules, v.Rule)
+	}
+	return rules
+}
+
+func TestLists_EachFindingNamesItsRule(t *testing.T) {
+	override, die := Change{Op: Drain}, acked(10, Change{Op: Die})
+	lateDeath := die
+	lateDeath.GoneBy = at(100)
+	for name, c := range map[string]struct {
+		calls []Call
+		lists []saw
+		want  []Rule
+	}{
+		"absent":                  {nil, []saw{{2, v1}, {20, nil}, {21, v1}}, []Rule{Stays}},
+		"deregistered":            {[]Call{acked(10, deregister)}, []saw{{2, v1}, {20, v1}}, []Rule{Leaves}},
+		"dead":                    {[]Call{die}, []saw{{2, v1}, {60, v1}, {61, nil}}, []Rule{Leaves}},
+		"dead, with more time":    {[]Call{lateDeath}, []saw{{2, v1}, {60, v1}, {61, nil}}, nil},
+		"drained":                 {[]Call{acked(10, override), acked(15, register2)}, []saw{{11, nil}, {16, v2}}, []Rule{Drained}},
+		"drained and back":        {[]Call{acked(10, override), acked(15, Change{Op: Undrain})}, []saw{{11, nil}, {16, v1}}, nil},
+		"older than one seen":     {[]Call{acked(10, register2)}, []saw{{11, v2}, {12, v1}, {13, v2}}, []Rule{Forward}},
+		"a change that is missed": {[]Call{acked(10, register2)}, []saw{{2, v1}, {20, v1}}, []Rule{Current}},
+	} {
+		var got []Rule
+		for _, f := range (example{calls: append([]Call{acked(1, register1)}, c.calls...), lists: c.lists}).judge().Findings {
+			got = append(got, f.Rule)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: broke %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestLists_AnOlderListNeedsANodeThatWasBehindSinceThen(t *testing.T) {
+	in := Instance{Service: "s", IP: "a", Calls: []Call{acked(1, register1), acked(20, register2)}}
+	for name, c := range map[string]struct {
+		behind  Span
+		rewinds []time.Time
+		want    []Rule
+	}{
+		"cut off before the change":   {span(15, 40), []time.Time{at(30)}, nil},
+		"cut off long after it":       {span(25, 40), []time.Time{at(30)}, []Rule{Forward}},
+		"back before the list":        {span(15, 25), []time.Time{at(30)}, []Rule{Forward}},
+		"the list did not look older": {span(15, 40), nil, []Rule{Forward}},
+	} {
+		consumer := Consumer{Name: "c", Served: []Span{{To: Never}}, Lag: 5 * time.Second, Behind: []Span{c.behind}, Rewinds: c.rewinds, Lists: map[string][]Sighting{"s": {
+			{span(21, 21), map[string]Values{"a": *v2}}, {span(30, 30), map[string]Values{"a": *v1}}, {span(33, 33), map[string]Values{"a": *v2}},
+		}}}
+		var r Report
+		if r.Lists([]Instance{in}, []Consumer{consumer}); !slices.Equal(broken(r), c.want) {
+			t.Errorf("%s: %v, want %v", name, r.Violations, c.want)
+		} else if c.want != nil && strings.Count(r.Violations[0].Text, "register") != 2 {
+			t.Errorf("%s: no history in %s", name, r.Violations[0].Text)
+		}
+	}
+}
+
+func TestLists_ARuleCountsOnlyWhatCouldBreakIt(t *testing.T) {
+	e := example{calls: []Call{acked(1, register1)}, lists: []saw{{2, v1}, {10, v1}, {20, v1}, {40, v1}}, excuses: []Excuse{{Span: span(15, 25), Reason: Cut}}}
+	if got := e.judge().Judged; got[Stays] != 2 || got[Leaves] != 0 || got[Drained] != 0 || got[Current] != 1 {
+		t.Errorf("judged %v", got)
+	}
+}
+
+func TestWrites_AreJudgedByWhatTheirWriterWasTold(t *testing.T) {
+	everywhere, nowhere, split := []Read{{"n1", true}, {"n2", true}}, []Read{{"n1", false}, {"n2", false}}, []Read{{"n1", true}, {"n2", false}}
+	for _, c := range []struct {
+		Write
+		want []Rule
+	}{
+		{Write{Outcome: Acknowledged, Owed: true, Reads: everywhere, Final: everywhere}, nil},
+		{Write{Outcome: Acknowledged, Final: split}, []Rule{Durable}},
+		{Write{Outcome: Acknowledged, Reads: split, Final: everywhere}, []Rule{Durable}},
+		{Write{Outcome: Acknowledged, Replaced: true, Final: nowhere}, nil},
+		{Write{Outcome: Refused, Final: nowhere}, nil},
+		{Write{Outcome: Refused, Final: everywhere}, []Rule{Harmless}},
+		{Write{Outcome: Refused, Owed: true, Final: nowhere}, []Rule{Available}},
+		{Write{Outcome: Unknown, Final: everywhere}, nil},
+		{Write{Outcome: Unknown, Final: split}, []Rule{Replicas}},
+		{Write{Outcome: Refused, BadInput: "weight", Owed: true, Response: "400 weight is no number", Final: nowhere}, nil},
+		{Write{Outcome: Refused, BadInput: "weight", Owed: true, Response: "500", Final: nowhere}, []Rule{Harmless}},
+	} {
+		var r Report
+		if r.Writes([]Write{c.Write}); !slices.Equal(broken(r), c.want) {
+			t.Errorf("%v broke %v, want %v", c.Write, broken(r), c.want)
+		}
+	}
+}
+
+func TestNodes_AgreeUntilARecovery(t *testing.T) {
+	first := Probe{At: at(1), Node: "n1", Cluster: "old", Leader: "n1", Term: 2, Index: 7, Digest: "d"}
+	for _, c := range []struct {
+		change func(*Probe)
+		want   []Rule
+	}{
+		{func(*Probe) {}, nil},
+		{func(p *Probe) { p.Digest = "other" }, []Rule{Replicas}},
+		{func(p *Probe) { p.Leader = "n2" }, []Rule{OneCluster}},
+		{func(p *Probe) { p.Cluster = "new" }, []Rule{OneCluster}},
+		{func(p *Probe) { p.At = at(11) }, []Rule{OneCluster}},
+		{func(p *Probe) { p.At, p.Cluster, p.Leader, p.Digest = at(11), "new", "n2", "other" }, nil},
+	} {
+		second := first
+		second.Node = "n2"
+		c.change(&second)
+		var r Report
+		if r.Nodes([]Probe{first, second}, []time.Time{at(10)}); !slices.Equal(broken(r), c.want) {
+			t.Errorf("%v broke %v, want %v", second, broken(r), c.want)
+		}
+	}
+}

@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/signin/directory"
 	"github.com/rollcall-io/rollcall/internal/security/signin/openid"
 	"github.com/rollcall-io/rollcall/internal/webhook"
+	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server/https"
 	"github.com/rollcall-io/rollcall/server/peerauth"
@@ -167,6 +168,7 @@ type Options struct {
 	// the operating system's network on the peer port. CommitTimeout other than 0 replaces
 	// Raft's. WallClock replaces time.Now where wall time matters, in
 	// the stamps of log entries and what is compared with them; leases never go by it.
+	// AdjustRaft may change the options of the Raft node last, for example to put a faulty disk under it.
 	Logger        hclog.Logger
 	Stdout        io.Writer
 	Fatal         func(code int)
@@ -174,6 +176,7 @@ type Options struct {
 	DialPeer      func(ctx context.Context, address string) (net.Conn, error)
 	CommitTimeout time.Duration
 	WallClock     func() time.Time
+	AdjustRaft    func(*raftnode.Options)
 
 	// Version is shown in the log line at start and in the metrics.
 	Version string

@@ -54,6 +54,9 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		return o, err
 	}
 	o.Secret, o.TLS, o.Reload = own.Get().Secret, own.Get().TLS, own.Get
+	if n.opts.AdjustRaft != nil {
+		n.opts.AdjustRaft(&o)
+	}
 	return o, nil
 }
 

@@ -181,7 +181,6 @@ var allowed = map[string][]string{
 
 	"test/internal/flood":            {},
 	"test/internal/linear":           {},
-	"test/internal/schedules":        {},
 	"test/internal/robustness":       {"internal/protocol/apiv1", "internal/security/pki", "test/e2e/netns", "test/e2e/nodes", "test/internal/linear", "test/internal/robustness/...", "test/wait"},
 	"test/internal/robustness/judge": {"test/internal/linear"},
 	"test/internal/robustness/plan":  {},
@@ -197,6 +196,10 @@ var allowed = map[string][]string{
 	cliTree + "backups":  commandsMay("internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
 
 	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/config"},
+
+	cliTree + "simulation":            {},
+	"internal/testkit/judge":          {"internal/testkit/judge/versions"},
+	"internal/testkit/judge/versions": {},
 
 	cliTree + "devnode":  {"fsm", "raftnode", "server", "server/grpcport"},
 	cliTree + "nacosenv": {"internal/system/atomicfile", "internal/text/input"},

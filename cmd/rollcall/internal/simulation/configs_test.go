@@ -1,0 +1,86 @@
+package simulation
+
+import (
+	"context"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+)
+
+// The configuration that changes, and one that never does.
+const group, changing, constant = "DEFAULT_GROUP", "changing", "constant"
+
+// publisher publishes ever higher versions, each until it is acknowledged.
+type publisher struct {
+	client sdkmodel.Configuration
+	turn   chan struct{} // its holder may use what follows
+	next   int
+	// history lacks the clients.
+	history versions.History
+}
+
+func startPublisher(ctx context.Context, o sdkmodel.Options) *publisher {
+	p := &publisher{client: sdkmodel.StartConfiguration(o), turn: make(chan struct{}, 1), next: 1}
+	p.insist(ctx, constant, 1)
+	p.publish(ctx)
+	return p
+}
+
+// run publishes until changes ends. The last publish may go on until ctx ends.
+func (p *publisher) run(ctx, changes context.Context, r *rand.Rand) {
+	for clock.Sleep(changes, between(r, 0, 8*time.Second)) {
+		p.publish(ctx)
+	}
+}
+
+func (p *publisher) publish(ctx context.Context) {
+	p.pause()
+	defer p.resume()
+	p.insist(ctx, changing, p.next)
+	p.history.Acknowledged, p.history.Last, p.next = p.history.Acknowledged+1, p.next, p.next+1
+}
+
+func (p *publisher) insist(ctx context.Context, dataID string, version int) {
+	for p.client.Publish(group, dataID, versions.Content(version)) != nil && clock.Sleep(ctx, time.Second) {
+	}
+}
+
+func (p *publisher) pause()  { p.turn <- struct{}{} }
+func (p *publisher) resume() { <-p.turn }
+
+// restored notes, during a pause, that a version is being put back.
+func (p *publisher) restored(version int) {
+	p.history.Restores, p.history.Last = append(p.history.Restores, versions.Restore{At: time.Now(), Version: version}), version
+}
+
+// listener follows the changing configuration, and reads the constant one now and then.
+type listener struct {
+	client sdkmodel.Configuration
+
+	mu     sync.Mutex
+	record versions.Client
+}
+
+func startListener(name string, o sdkmodel.Options) *listener {
+	l := &listener{client: sdkmodel.StartConfiguration(o), record: versions.Client{Name: name}}
+	l.client.Listen(group, changing, func(content string) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.record.Callbacks, l.record.Snapshot = append(l.record.Callbacks, versions.Sighting{At: time.Now(), Content: content}), content
+	})
+	return l
+}
+
+func (l *listener) run(ctx context.Context, r *rand.Rand) {
+	for clock.Sleep(ctx, between(r, 0, 10*time.Second)) {
+		if content, err := l.client.Read(group, constant); err == nil {
+			l.mu.Lock()
+			l.record.Reads = append(l.record.Reads, versions.Sighting{At: time.Now(), Content: content})
+			l.mu.Unlock()
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// appointment is the start or the repair of a fault.
+type appointment struct {
+	at time.Time
+	do func()
+}
+
+// director injects the faults and carries out the operations, on the test's goroutine. While an operation waits,
+// the appointments go on, so faults strike in the middle of it.
+type director struct {
+	*world
+	rand   *rand.Rand
+	agenda []appointment // by time
+}
+
+// direct plays rounds of up to three overlapping faults and at most one operation, until end.
+func (d *director) direct(end time.Time) {
+	for d.wait(between(d.rand, time.Second, 12*time.Second)); time.Until(end) > 5*time.Second; d.wait(between(d.rand, 500*time.Millisecond, 15*time.Second)) {
+		var op *operation
+		count := pick(d.rand, 1, 1, 1, 2, 2, 3)
+		if len(d.setup.operations) > 0 && d.rand.IntN(2) == 0 && time.Until(end) > 25*time.Second {
+			op, count = &d.setup.operations[d.rand.IntN(len(d.setup.operations))], count-1
+			if op.needsCalm {
+				count = 0
+			}
+		}
+		at := time.Now()
+		for range count {
+			d.plan(pick(d.rand, d.setup.faults...), at, end)
+			at = at.Add(between(d.rand, 0, pick(d.rand, 100*time.Millisecond, 3*time.Second, 10*time.Second)))
+		}
+		if op != nil {
+			d.wait(between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second)))
+			d.operate(*op)
+		}
+		for len(d.agenda) > 0 {
+			d.wait(time.Until(d.agenda[0].at))
+		}
+	}
+}
+
+// plan has a fault begin at a time, in the middle of a burst of writes, and be repaired by end.
+func (d *director) plan(f fault, at, end time.Time) {
+	lasts := between(d.rand, 200*time.Millisecond, pick(d.rand, 3*time.Second, 15*time.Second, 45*time.Second))
+	if lasts = min(lasts, end.Sub(at)); lasts <= 0 {
+		return
+	}
+	r := branch(d.rand) // what the fault chooses does not shift the rest of the seed
+	d.appoint(at, func() { d.writers.burst(r) })
+	d.appoint(at.Add(between(d.rand, 0, 6*d.setup.latency)), func() {
+		target := d.aim(r, lasts)
+		d.story.tell("%s (%s) for %v", f.name, target.describe(f), lasts.Round(time.Millisecond))
+		d.story.count(f.name)
+		repair := f.inject(d.world, target)
+		d.appoint(time.Now().Add(lasts), func() {
+			d.story.tell("end of: %s", f.name)
+			repair()
+		})
+	})
+}
+
+func (d *director) appoint(at time.Time, do func()) {
+	d.agenda = append(d.agenda, appointment{at, do})
+	slices.SortStableFunc(d.agenda, func(a, b appointment) int { return a.at.Compare(b.at) })
+}
+
+// wait keeps the appointments of the next span of time.
+func (d *director) wait(span time.Duration) {
+	end := time.Now().Add(span)
+	for len(d.agenda) > 0 && !d.agenda[0].at.After(end) {
+		d.keepNext()
+	}
+	time.Sleep(time.Until(end))
+}
+
+// await keeps the appointments while another goroutine does some work.
+func (d *director) await(work func()) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		work()
+	}()
+	for len(d.agenda) > 0 {
+		select {
+		case <-done:
+			return
+		case <-time.After(time.Until(d.agenda[0].at)):
+			d.keepNext()
+		}
+	}
+	<-done
+}
+
+func (d *director) keepNext() {
+	next := d.agenda[0]
+	d.agenda = d.agenda[1:]
+	time.Sleep(time.Until(next.at))
+	next.do()
+}

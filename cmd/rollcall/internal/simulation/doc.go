@@ -1,0 +1,4 @@
+// Package simulation runs whole nodes, model clients and an operator in virtual time, under faults that a seed
+// chooses, and has package judge check what the clients held. It has only tests; docs/faults.md describes them.
+// It is in this folder because the operator uses the real commands.
+package simulation

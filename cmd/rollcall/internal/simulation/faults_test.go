@@ -1,0 +1,175 @@
+package simulation
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"sync/atomic"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+)
+
+// fault is something that goes wrong for a while.
+type fault struct {
+	name   string
+	inject func(w *world, t target) (repair func())
+
+	betweenNodes, hitsClient, fillsShare bool
+}
+
+// target is whom a fault may hit.
+type target struct {
+	victim, other *node // other is the victim in a cluster of one
+	leads         bool
+	client        *app
+	lasts         time.Duration
+}
+
+// aim prefers the leader, and for a client's fault the node that it is connected to.
+func (w *world) aim(r *rand.Rand, lasts time.Duration) target {
+	members, leader := w.nodes.members(), w.nodes.leader()
+	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r), lasts: lasts}
+	t.other, t.leads = t.victim, t.victim == leader
+	if others := without(members, t.victim); len(others) > 0 {
+		t.other = pick(r, others...)
+	}
+	return t
+}
+
+func (t target) describe(f fault) string {
+	if f.hitsClient {
+		return fmt.Sprintf("%s, whose node is %s", t.client.name, nodeID(t.clientsNode()))
+	}
+	return fmt.Sprintf("%s, leader %t, other %s", t.victim.ID, t.leads, t.other.ID)
+}
+
+func (t target) clientsNode() int {
+	if node := t.client.node(); node != nowhere {
+		return node
+	}
+	return t.victim.index
+}
+
+var (
+	dropping  = memnet.Link{Drop: true}
+	resetting = memnet.Link{Reset: true}
+	distant   = memnet.Link{Delay: 100 * time.Millisecond, Jitter: 100 * time.Millisecond}
+	congested = memnet.Link{Delay: 800 * time.Millisecond}
+)
+
+// direction says which packets of a host a fault hits.
+type direction int
+
+const (
+	outgoing direction = 1 << iota
+	incoming
+	both = outgoing | incoming
+)
+
+func (d direction) damages(l memnet.Link, host netip.Addr, others []int) (damages []*damage) {
+	one, many := []netip.Addr{host}, []netip.Addr{}
+	for _, n := range others {
+		many = append(many, nodeHost(n))
+	}
+	if d&outgoing != 0 {
+		damages = append(damages, &damage{one, many, l})
+	}
+	if d&incoming != 0 {
+		damages = append(damages, &damage{many, one, l})
+	}
+	return damages
+}
+
+var faults = []fault{
+	{name: "kill a node", inject: func(w *world, t target) func() { return w.takeDown(w.nodes.kill, t.victim) }},
+	{name: "stop a node", inject: func(w *world, t target) func() { return w.takeDown(w.nodes.stop, t.victim) }},
+	{name: "kill all nodes", inject: func(w *world, _ target) func() { return w.takeDown(w.nodes.kill, w.nodes.members()...) }},
+	{name: "a node's host dies", inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
+	{name: "a node's host is cut off", inject: func(w *world, t target) func() {
+		return inOrder(w.network.harm(silence(nodeHost(t.victim.index))...), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, silent: true}))
+	}},
+	{name: "partition a node from its peers", betweenNodes: true, inject: toPeers(dropping, both)},
+	{name: "drop what a node sends to peers", betweenNodes: true, inject: toPeers(dropping, outgoing)},
+	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
+	{name: "reset a node's peer connections", betweenNodes: true, inject: toPeers(resetting, both)},
+	{name: "delay a node by 100 to 200 ms", betweenNodes: true, inject: toPeers(distant, both)},
+	{name: "delay what a node sends by 800 ms", betweenNodes: true, inject: toPeers(congested, outgoing)},
+	{name: "cut one link between nodes", betweenNodes: true, inject: toOther(both)},
+	{name: "cut one direction between nodes", betweenNodes: true, inject: toOther(outgoing)},
+	{name: "partition a client from all nodes", hitsClient: true, inject: toClient(dropping, both, true)},
+	{name: "partition a client from its node", hitsClient: true, inject: toClient(dropping, both, false)},
+	{name: "drop what a client sends", hitsClient: true, inject: toClient(dropping, outgoing, true)},
+	{name: "drop what a client's node sends to it", hitsClient: true, inject: toClient(dropping, incoming, false)},
+	{name: "reset a client's connections", hitsClient: true, inject: toClient(resetting, both, false)},
+	{name: "delay a client by 100 to 200 ms", hitsClient: true, inject: toClient(distant, both, true)},
+	{name: "nearly full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.low }, 3*time.Second)},
+	{name: "full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.full }, 3*time.Second)},
+	{name: "failing disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.failing }, 3*time.Second)},
+	{name: "slow disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.slow }, 0)},
+	{name: "hanging disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.hanging }, 6*time.Second)},
+	{name: "fill the request memory", fillsShare: true, inject: crowd(holdBodies)},
+	{name: "fill the subscription memory", fillsShare: true, inject: crowd(holdSubscriptions)},
+}
+
+func inOrder(steps ...func()) func() {
+	return func() {
+		for _, step := range steps {
+			step()
+		}
+	}
+}
+
+// takeDown ends nodes until they are released.
+func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
+	over := w.timeline.begin(trouble{nodes: indexes(victims...)})
+	for _, n := range victims {
+		end(n)
+	}
+	return func() {
+		for _, n := range victims {
+			w.nodes.release(n)
+		}
+		over()
+	}
+}
+
+// powerOff kills a node without a word to those who are connected to it.
+func (w *world) powerOff(n *node) (powerOn func()) {
+	return inOrder(w.network.harm(silence(nodeHost(n.index))...), w.timeline.begin(trouble{nodes: indexes(n), silent: true}), w.takeDown(w.nodes.kill, n))
+}
+
+func toPeers(l memnet.Link, d direction) func(*world, target) func() {
+	return func(w *world, t target) func() {
+		return inOrder(w.network.harm(d.damages(l, nodeHost(t.victim.index), w.everyNode())...), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true}))
+	}
+}
+
+func toOther(d direction) func(*world, target) func() {
+	return func(w *world, t target) func() {
+		return inOrder(w.network.harm(d.damages(dropping, nodeHost(t.victim.index), indexes(t.other))...),
+			w.timeline.begin(trouble{nodes: indexes(t.victim, t.other), behind: true}))
+	}
+}
+
+func toClient(l memnet.Link, d direction, allNodes bool) func(*world, target) func() {
+	return func(w *world, t target) func() {
+		c := &cut{host: t.client.host, nodes: []int{t.clientsNode()}, Span: judge.Span{From: time.Now(), To: judge.Never}}
+		if allNodes {
+			c.nodes = w.everyNode()
+		}
+		if l.Drop || l.Reset { // a delay excuses nothing
+			w.timeline.cuts = append(w.timeline.cuts, c)
+		}
+		return inOrder(w.network.harm(d.damages(l, c.host, c.nodes)...), func() { c.To = time.Now() })
+	}
+}
+
+func onDisk(counter func(*disk) *atomic.Int32, unnoticed time.Duration) func(*world, target) func() {
+	return func(w *world, t target) func() {
+		inForce := counter(t.victim.disk)
+		inForce.Add(1)
+		return inOrder(func() { inForce.Add(-1) }, w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, unnoticed: unnoticed}))
+	}
+}

@@ -1,0 +1,101 @@
+package simulation
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+)
+
+// services are those that applications provide and consume.
+var services = []string{"orders", "stock"}
+
+// list is a service's instances, as a response or a push has them.
+type list struct {
+	LastRefTime int64
+	Hosts       []struct {
+		IP               string
+		Weight           float64
+		Healthy, Enabled bool
+		Metadata         map[string]string
+	}
+	ServiceInfo *list
+}
+
+// lists records what one consumer holds. It is safe for concurrent use.
+type lists struct {
+	story *story
+
+	mu      sync.Mutex
+	seen    map[string][]judge.Sighting
+	stamps  map[string]int64
+	rewinds []time.Time
+	closed  bool
+}
+
+func newLists(story *story) *lists {
+	return &lists{story: story, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{}}
+}
+
+// take records a list as the consumer gets it.
+func (ls *lists) take(service string, body []byte) {
+	if service = strings.TrimPrefix(service, "DEFAULT_GROUP@@"); !slices.Contains(services, service) {
+		return
+	}
+	l := new(list)
+	if err := json.Unmarshal(body, l); err != nil {
+		ls.story.check(judge.Current, false, "a list of %s is no JSON: %v", service, err)
+	}
+	if l.ServiceInfo != nil {
+		l = l.ServiceInfo
+	}
+	s := judge.Sighting{Span: after(time.Now(), 0), Hosts: map[string]judge.Values{}}
+	for _, h := range l.Hosts {
+		if h.Healthy && h.Enabled {
+			s.Hosts[h.IP] = judge.Values{Weight: h.Weight, Metadata: h.Metadata}
+		}
+	}
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	if ls.closed {
+		return
+	}
+	if l.LastRefTime < ls.stamps[service] {
+		ls.rewinds = append(ls.rewinds, s.From)
+	}
+	ls.seen[service], ls.stamps[service] = append(ls.seen[service], s), l.LastRefTime
+}
+
+// stillHeld records that a cache has its last lists now.
+func (ls *lists) stillHeld() {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	if ls.closed {
+		return
+	}
+	for service, seen := range ls.seen {
+		ls.seen[service] = append(seen, judge.Sighting{Span: after(time.Now(), 0), Hosts: seen[len(seen)-1].Hosts})
+	}
+}
+
+// close records a cache's lists for the last time.
+func (ls *lists) close() {
+	ls.stillHeld()
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	ls.closed = true
+}
+
+func (ls *lists) has(service, ip string) bool {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	seen := ls.seen[service]
+	if len(seen) == 0 {
+		return false
+	}
+	_, listed := seen[len(seen)-1].Hosts[ip]
+	return listed
+}

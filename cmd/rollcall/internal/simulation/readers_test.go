@@ -1,0 +1,91 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/server"
+)
+
+// reader asks one start of a node for its lists every second, from the node's own host. It has none of an
+// SDK's delays, so it shows exactly what that node would tell a client.
+type reader struct {
+	node  int
+	began time.Time
+	lists *lists
+	stop  func() // waits for its goroutine
+	left  bool   // before the run's end
+}
+
+// readers starts and remembers readers. Only the director may call its methods.
+type readers struct {
+	story *story
+	all   []*reader
+
+	mu     sync.Mutex
+	probes []judge.Probe
+}
+
+func (rs *readers) start(index int, node *server.Node) *reader {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	r := &reader{node: index, began: time.Now(), lists: newLists(rs.story)}
+	r.stop = func() {
+		cancel()
+		running.Wait()
+		r.left = true
+	}
+	rs.all = append(rs.all, r)
+	running.Go(func() {
+		client := httpFrom(nodeHost(index), 5*time.Second)
+		defer client.CloseIdleConnections()
+		for pause := time.Millisecond; clock.Sleep(ctx, pause); pause = min(2*pause, time.Second) { // often at first, while it catches up
+			if r.read(ctx, client) {
+				rs.probe(index, node)
+			}
+		}
+	})
+	return r
+}
+
+func (r *reader) read(ctx context.Context, client *http.Client) (served bool) {
+	for _, service := range services {
+		status, body, err := request(ctx, client, http.MethodGet, r.node, "/nacos/v1/ns/instance/list?serviceName="+service)
+		if served = err == nil && status == http.StatusOK; !served {
+			return false
+		}
+		r.lists.take(service, []byte(body))
+	}
+	return served
+}
+
+func (rs *readers) probe(index int, node *server.Node) {
+	p := judge.Probe{At: time.Now(), Node: nodeID(index), Cluster: node.Raft().Status().ClusterID}
+	p.Leader, p.Term, _ = node.Raft().Leader()
+	applied, digest := node.State().Digest()
+	p.Index, p.Digest = applied, fmt.Sprint(digest)
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	rs.probes = append(rs.probes, p)
+}
+
+func request(ctx context.Context, client *http.Client, method string, node int, target string) (status int, body string, err error) {
+	req, err := http.NewRequestWithContext(ctx, method, "http://"+httpAddr(node)+target, nil)
+	if err != nil {
+		return 0, "", err
+	}
+	response, err := client.Do(req)
+	if err != nil {
+		return 0, "", err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	return response.StatusCode, strings.TrimSpace(string(text)), err
+}

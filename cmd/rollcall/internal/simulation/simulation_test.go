@@ -1,0 +1,111 @@
+package simulation
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+)
+
+var (
+	seedCount = flag.Uint64("seeds", 0, "how many consecutive seeds to play instead of the fixed ones")
+	firstSeed = flag.Uint64("first-seed", 1, "the first of -seeds")
+	oneSeed   = flag.Uint64("seed", 0, "play only this seed, in this process")
+	nodeLogs  = flag.String("node-logs", "", "add the nodes' logs from this level on, such as info, and the clients' errors to the story of a seed")
+	result    = flag.String("result", "", "the file in which -seed leaves its figures")
+)
+
+// fixedSeeds are those of every test run.
+var fixedSeeds = []uint64{1, 2, 3, 4, 5, 6}
+
+// hung is the real time after which a seed is taken for a deadlock.
+const hung = 5 * time.Minute
+
+// TestSimulation plays each seed in a process of its own, so that a panic, a leak or a deadlock names its seed.
+func TestSimulation(t *testing.T) {
+	if *oneSeed != 0 {
+		playSeed(t, *oneSeed)
+		return
+	}
+	seeds := make(chan uint64)
+	var total tally
+	var workers sync.WaitGroup
+	for range runtime.GOMAXPROCS(0) {
+		workers.Go(func() {
+			for seed := range seeds {
+				t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { total.add(spawn(t, seed)) })
+			}
+		})
+	}
+	for i := range *seedCount {
+		seeds <- *firstSeed + i
+	}
+	for i := 0; *seedCount == 0 && i < len(fixedSeeds); i++ {
+		seeds <- fixedSeeds[i]
+	}
+	close(seeds)
+	workers.Wait()
+	t.Log("\n" + total.String())
+	if !t.Failed() {
+		for _, gap := range total.gaps() {
+			t.Error(gap)
+		}
+	}
+}
+
+func spawn(t *testing.T, seed uint64) (f figures) {
+	ctx, cancel := context.WithTimeout(t.Context(), hung+time.Minute)
+	defer cancel()
+	dir := t.TempDir()
+	file := filepath.Join(dir, "result")
+	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+hung.String(),
+		"-seed="+strconv.FormatUint(seed, 10), "-node-logs="+*nodeLogs, "-result="+file)
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "TMPDIR="+dir) // a second thread would mostly look for work
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Errorf("%v\n%s\nA seed fixes the faults and the calls, but neither Raft's timeouts nor the order of goroutines, so it does not replay exactly. "+
+			"To try until it fails again:\n  scripts/test.sh ./cmd/rollcall/internal/simulation -seed %d -count 20 -failfast -node-logs info", err, out, seed)
+	}
+	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &f) != nil {
+		t.Errorf("the seed left no figures: %v", err)
+	}
+	if cmd.ProcessState != nil {
+		f.cpu = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	}
+	f.seed, f.failed = seed, t.Failed()
+	return f
+}
+
+func playSeed(t *testing.T, seed uint64) {
+	gin.SetMode(gin.ReleaseMode)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // each start of a node allocates megabytes, and little stays
+	s := &story{occurred: map[string]int{}}
+	defer func() {
+		for _, v := range s.report.Violations {
+			t.Errorf("seed %d breaks the rule %q: %s", seed, v.Rule, v.Text)
+		}
+		if t.Failed() || testing.Verbose() {
+			t.Logf("the story of seed %d:\n%v", seed, s)
+		}
+		if *result != "" {
+			text, _ := json.Marshal(figures{Occurred: s.occurred, Judged: s.report.Judged})
+			if err := os.WriteFile(*result, text, 0o600); err != nil {
+				t.Error(err)
+			}
+		}
+	}()
+	memnet.Test(t, func(t *testing.T) { play(t, seed, s) })
+}

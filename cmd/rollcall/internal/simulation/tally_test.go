@@ -1,0 +1,106 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"text/tabwriter"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+)
+
+// manySeeds are enough for every kind of fault, operation and event to occur.
+const manySeeds = 100
+
+// figures are what one seed reports.
+type figures struct {
+	Occurred map[string]int
+	Judged   map[judge.Rule]int
+
+	seed   uint64
+	failed bool
+	cpu    time.Duration
+}
+
+// tally sums up seeds. add is safe for concurrent use.
+type tally struct {
+	mu    sync.Mutex
+	seeds []figures
+}
+
+func (t *tally) add(f figures) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.seeds = append(t.seeds, f)
+}
+
+// row is how often something came up, and in how many seeds.
+type row struct {
+	kind, name   string
+	times, seeds int
+}
+
+func (t *tally) rows() (rows []row) {
+	add := func(kind, name string, of func(figures) int) {
+		r := row{kind: kind, name: name}
+		for _, f := range t.seeds {
+			r.times, r.seeds = r.times+of(f), r.seeds+min(of(f), 1)
+		}
+		rows = append(rows, r)
+	}
+	occurred := func(kind, name string) { add(kind, name, func(f figures) int { return f.Occurred[name] }) }
+	for _, f := range faults {
+		occurred("fault", f.name)
+	}
+	for _, o := range operations {
+		occurred("operation", o.name)
+	}
+	for _, event := range slices.Concat(lastingEvents, finalEvents, []string{shareRefused, unknownApplied, unknownAbsent}) {
+		occurred("event", event)
+	}
+	for _, rule := range judge.Rules {
+		add("rule", string(rule), func(f figures) int { return f.Judged[rule] })
+	}
+	return rows
+}
+
+// gaps names what the seeds should have had and did not. A single seed need not have everything.
+func (t *tally) gaps() (gaps []string) {
+	for _, r := range t.rows() {
+		switch {
+		case r.times > 0:
+		case r.kind == "rule" && len(t.seeds) >= len(fixedSeeds):
+			gaps = append(gaps, fmt.Sprintf("the rule %q had nothing to judge in %d seeds", r.name, len(t.seeds)))
+		case len(t.seeds) >= manySeeds:
+			gaps = append(gaps, fmt.Sprintf("the %s %q did not occur in %d seeds", r.kind, r.name, len(t.seeds)))
+		}
+	}
+	return gaps
+}
+
+func (t *tally) String() string {
+	if len(t.seeds) == 0 {
+		return "no seed was played"
+	}
+	var text strings.Builder
+	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "\t\ttimes\tin seeds")
+	for _, r := range t.rows() {
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\n", r.kind, r.name, r.times, r.seeds)
+	}
+	w.Flush()
+	var cpu []time.Duration
+	var failed []uint64
+	for _, f := range t.seeds {
+		if cpu = append(cpu, f.cpu); f.failed {
+			failed = append(failed, f.seed)
+		}
+	}
+	slices.Sort(cpu)
+	slices.Sort(failed)
+	fmt.Fprintf(&text, "%d seeds, %d failed %v; CPU time of a seed: median %.1f s, at most %.1f s",
+		len(cpu), len(failed), failed, cpu[len(cpu)/2].Seconds(), cpu[len(cpu)-1].Seconds())
+	return text.String()
+}

@@ -1,0 +1,133 @@
+package simulation
+
+import (
+	"context"
+	"math/rand/v2"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+)
+
+// replaceable is the number of applications that are killed and rolled out. Each SDK has a steady one besides.
+const replaceable = 4
+
+// world is everything of one run.
+type world struct {
+	t        *testing.T
+	setup    setup
+	story    *story
+	timeline *timeline
+	network  *network
+	nodes    *nodes
+
+	readers   *readers
+	writers   *writers
+	fleet     *fleet
+	publisher *publisher
+	listeners []*listener
+	running   sync.WaitGroup
+
+	restores []judge.Span // from a backup's save to the end of its restore
+	removed  map[int]time.Time
+	ended    time.Time
+}
+
+// play runs a seed inside memnet.Test, and leaves the verdict in the story.
+func play(t *testing.T, seed uint64, story *story) {
+	r := rand.New(rand.NewPCG(seed, 0))
+	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story}, removed: map[int]time.Time{}}
+	story.tell("%v", w.setup)
+	clitest.New(t, commands) // hides the settings of whoever runs the test
+	t.Setenv(cli.EnvName("timeout"), "")
+	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)
+	w.nodes = startNodes(t, w.setup, story, w.network, w.readers)
+	w.timeline = &timeline{began: time.Now()}
+	w.timeline.setVoters(w.setup.size)
+
+	ctx, cancel := context.WithCancel(context.Background())
+	end := time.Now().Add(active)
+	changes, endChanges := context.WithDeadline(ctx, end)
+	stop := sync.OnceFunc(inOrder(endChanges, cancel, w.stopClients))
+	defer stop()
+	w.startClients(ctx, changes, r)
+	d := &director{world: w, rand: branch(r)}
+	defer d.repairAll()
+	d.direct(end)
+	time.Sleep(max(rest, time.Until(end.Add(rest))))
+	w.awaitTheDead()
+	story.tell("the end")
+	w.ended = time.Now()
+	stop()
+	w.writers.audit(story, indexes(w.nodes.members()...))
+	w.judge()
+}
+
+// repairAll lets the nodes and clients of a run that was given up end.
+func (d *director) repairAll() {
+	for len(d.agenda) > 0 {
+		d.keepNext()
+	}
+}
+
+func (w *world) everyNode() (all []int) {
+	for i := range w.network.nodes {
+		all = append(all, i)
+	}
+	return all
+}
+
+func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
+	w.writers = &writers{client: httpFrom(w.network.newHost(), 20*time.Second), nodes: len(w.network.nodes)}
+	w.fleet = &fleet{ctx: ctx, changes: changes, story: w.story, network: w.network, nodes: w.everyNode(), hooks: httpFrom(w.network.newHost(), 10*time.Second)}
+	w.publisher = startPublisher(ctx, w.fleet.options(r, pick(r, sdkmodel.Java, sdkmodel.Go), w.network.newHost()))
+	gateway := r.IntN(len(sdks))
+	for slot := range len(sdks) + replaceable {
+		sdk, steady, own := pick(r, sdks...), slot < len(sdks), branch(r)
+		if steady {
+			sdk = sdks[slot]
+		}
+		a := w.fleet.launch(own, slot, sdk, slot == gateway && w.setup.smallShare && !sdk.HTTP())
+		w.running.Go(func() { w.fleet.live(own, slot, a, steady) })
+		if steady {
+			l, own := startListener(a.name, w.fleet.options(r, sdk, a.host)), branch(r)
+			w.listeners = append(w.listeners, l)
+			w.running.Go(func() { l.run(ctx, own) })
+		}
+	}
+	forWriters, forPublisher := branch(r), branch(r)
+	w.running.Go(func() { w.writers.run(changes, forWriters) })
+	w.running.Go(func() { w.publisher.run(ctx, changes, forPublisher) })
+}
+
+// stopClients ends the records of all lists first, since the applications' instances leave with them.
+func (w *world) stopClients() {
+	for _, n := range w.nodes.all {
+		if n.reader != nil {
+			n.reader.stop()
+			n.reader.left = false
+		}
+	}
+	w.running.Wait()
+	w.writers.running.Wait()
+	for _, a := range w.fleet.apps {
+		if a.left.IsZero() {
+			a.lists.close()
+		}
+	}
+	for _, a := range w.fleet.apps {
+		if a.left.IsZero() {
+			a.close()
+		}
+	}
+	for _, l := range w.listeners {
+		l.client.Close()
+	}
+	w.publisher.client.Close()
+	w.writers.client.CloseIdleConnections()
+	w.fleet.hooks.CloseIdleConnections()
+}

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"os"
 	"testing/synctest"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
@@ -39,8 +40,8 @@ func (m *Member) Kill() {
 		return local.Addr() == hostOf(m.index) || local.String() == node.HTTPAddr() || local.String() == grpcAddr
 	})
 	m.c.killed.Go(func() {
-		ctx, cancel := context.WithCancel(context.Background())
-		cancel()
-		_ = node.Stop(ctx) // it complains of its sockets and of the haste
+		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+		defer cancel()
+		_ = node.Stop(ctx) // it complains of its sockets
 	})
 }

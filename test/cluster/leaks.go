@@ -30,7 +30,7 @@ func watchLeaks(t testing.TB) {
 			return // what a test left that gave up says nothing
 		}
 		deadline := time.Now().Add(wait.Patience)
-		for {
+		for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 			err := goleak.Find(goroutines)
 			if err == nil {
 				err = grown(before, openDescriptors())
@@ -42,7 +42,7 @@ func watchLeaks(t testing.TB) {
 				t.Errorf("left behind: %v", err)
 				return
 			}
-			time.Sleep(20 * time.Millisecond)
+			time.Sleep(pause)
 		}
 	})
 }

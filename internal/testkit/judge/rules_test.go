@@ -88,8 +88,8 @@ func TestWrites_AreJudgedByWhatTheirWriterWasTold(t *testing.T) {
 		{Write{Outcome: Refused, Owed: true, Final: nowhere}, []Rule{Available}},
 		{Write{Outcome: Unknown, Final: everywhere}, nil},
 		{Write{Outcome: Unknown, Final: split}, []Rule{Replicas}},
-		{Write{Outcome: Refused, BadInput: "weight", Owed: true, Response: "400 weight is no number", Final: nowhere}, nil},
-		{Write{Outcome: Refused, BadInput: "weight", Owed: true, Response: "500", Final: nowhere}, []Rule{Harmless}},
+		{Write{Outcome: Refused, BadInput: "heavy", Owed: true, Response: "400 heavy is no number", Final: nowhere}, nil},
+		{Write{Outcome: Refused, BadInput: "heavy", Owed: true, Response: "500", Final: nowhere}, []Rule{Harmless}},
 	} {
 		var r Report
 		if r.Writes([]Write{c.Write}); !slices.Equal(broken(r), c.want) {

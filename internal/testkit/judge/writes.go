@@ -22,7 +22,7 @@ type Write struct {
 	Name, Node string
 	Outcome    Outcome
 	Response   string
-	// BadInput, if set, is the parameter that is invalid.
+	// BadInput, if set, is the invalid value, which the error must quote.
 	BadInput string
 	// Owed is set if the node belonged to a working majority throughout.
 	Owed bool
@@ -50,7 +50,7 @@ func (r *Report) Writes(writes []Write) {
 		switch {
 		case w.BadInput != "":
 			named := !w.Owed || strings.Contains(w.Response, w.BadInput)
-			r.Check(Harmless, w.Outcome != Acknowledged && !shown && named, "bad input in %s: %v", w.BadInput, w)
+			r.Check(Harmless, w.Outcome != Acknowledged && !shown && named, "the bad value %q: %v", w.BadInput, w)
 			continue
 		case w.Outcome == Refused:
 			r.Check(Harmless, !shown, "a refused write took effect: %v", w)

@@ -57,6 +57,7 @@ func (w *world) awaitTheDead() {
 			time.Sleep(pushLag)
 		}
 	}
+	time.Sleep(pushLag) // for the readers
 }
 
 // history is an application's instance, with what the cuts of its links excuse.

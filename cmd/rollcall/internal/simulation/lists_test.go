@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -13,16 +14,42 @@ import (
 // services are those that applications provide and consume.
 var services = []string{"orders", "stock"}
 
-// list is a service's instances, as a response or a push has them.
+// list is what a response or a push says of a service.
 type list struct {
-	LastRefTime int64
-	Hosts       []struct {
-		IP               string
-		Weight           float64
-		Healthy, Enabled bool
-		Metadata         map[string]string
+	stamp  int64
+	usable map[string]judge.Values
+}
+
+// parsed has the lists by their JSON, since most are seen many times.
+var parsed sync.Map
+
+func parse(body []byte) (list, error) {
+	if i := bytes.Index(body, []byte(`"serviceInfo":`)); i >= 0 {
+		body = body[i+len(`"serviceInfo":`):]
 	}
-	ServiceInfo *list
+	if l, known := parsed.Load(string(body)); known {
+		return l.(list), nil
+	}
+	var sent struct {
+		LastRefTime int64
+		Hosts       []struct {
+			IP               string
+			Weight           float64
+			Healthy, Enabled bool
+			Metadata         map[string]string
+		}
+	}
+	if err := json.NewDecoder(bytes.NewReader(body)).Decode(&sent); err != nil {
+		return list{}, err
+	}
+	l := list{sent.LastRefTime, map[string]judge.Values{}}
+	for _, h := range sent.Hosts {
+		if h.Healthy && h.Enabled {
+			l.usable[h.IP] = judge.Values{Weight: h.Weight, Metadata: h.Metadata}
+		}
+	}
+	parsed.Store(string(body), l)
+	return l, nil
 }
 
 // lists records what one consumer holds. It is safe for concurrent use.
@@ -45,28 +72,19 @@ func (ls *lists) take(service string, body []byte) {
 	if service = strings.TrimPrefix(service, "DEFAULT_GROUP@@"); !slices.Contains(services, service) {
 		return
 	}
-	l := new(list)
-	if err := json.Unmarshal(body, l); err != nil {
+	l, err := parse(body)
+	if err != nil {
 		ls.story.check(judge.Current, false, "a list of %s is no JSON: %v", service, err)
-	}
-	if l.ServiceInfo != nil {
-		l = l.ServiceInfo
-	}
-	s := judge.Sighting{Span: after(time.Now(), 0), Hosts: map[string]judge.Values{}}
-	for _, h := range l.Hosts {
-		if h.Healthy && h.Enabled {
-			s.Hosts[h.IP] = judge.Values{Weight: h.Weight, Metadata: h.Metadata}
-		}
 	}
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if ls.closed {
 		return
 	}
-	if l.LastRefTime < ls.stamps[service] {
-		ls.rewinds = append(ls.rewinds, s.From)
+	if l.stamp < ls.stamps[service] {
+		ls.rewinds = append(ls.rewinds, time.Now())
 	}
-	ls.seen[service], ls.stamps[service] = append(ls.seen[service], s), l.LastRefTime
+	ls.seen[service], ls.stamps[service] = append(ls.seen[service], judge.Sighting{Span: after(time.Now(), 0), Hosts: l.usable}), l.stamp
 }
 
 // stillHeld records that a cache has its last lists now.

@@ -69,7 +69,7 @@ func TestSimulation(t *testing.T) {
 func spawn(t *testing.T, seed uint64) (f figures) {
 	ctx, cancel := context.WithTimeout(t.Context(), hung+time.Minute)
 	defer cancel()
-	dir := t.TempDir()
+	dir := scratch(t)
 	file := filepath.Join(dir, "result")
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+hung.String(),
 		"-seed="+strconv.FormatUint(seed, 10), "-node-logs="+*nodeLogs, "-result="+file)
@@ -87,6 +87,16 @@ func spawn(t *testing.T, seed uint64) (f figures) {
 	}
 	f.seed, f.failed = seed, t.Failed()
 	return f
+}
+
+// scratch is a folder in memory where the system has one. A kill loses no unsynced write, so syncs only cost time.
+func scratch(t *testing.T) string {
+	dir, err := os.MkdirTemp("/dev/shm", "rollcall-simulation-")
+	if err != nil {
+		return t.TempDir()
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
 }
 
 func playSeed(t *testing.T, seed uint64) {

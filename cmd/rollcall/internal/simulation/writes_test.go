@@ -62,7 +62,7 @@ func (ws *writers) begin(r *rand.Rand, node int) {
 		w.Name = fmt.Sprintf("127.1.%d.%d", number/250, 1+number%250)
 		w.target, more = "/nacos/v1/ns/instance?serviceName=ledger&port=80&ip="+w.Name, "&"+cluster.Lasting
 		if r.IntN(10) == 0 {
-			w.BadInput, more = "weight", more+"&weight=heavy"
+			w.BadInput, more = "heavy", more+"&weight=heavy"
 		}
 	}
 	witness := r.IntN(ws.nodes)

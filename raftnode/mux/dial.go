@@ -11,7 +11,7 @@ import (
 
 // Dial connects to a peer and runs the handshake, in the time of ctx, or within two
 // seconds for each secret if that is less. target, unless empty, is the node (and incarnation) that
-// must answer there. The error of a peer that refuses is a *RefusedError.
+// must answer there. The error of a peer that refuses is a *RefusedError. Close ends all dials.
 func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identity) (*Conn, error) {
 	own := m.opts.credentials()
 	conn, err := m.dialWith(ctx, own, kind, address, target)
@@ -25,6 +25,7 @@ func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identi
 func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address string, target Identity) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
+	defer context.AfterFunc(m.life, cancel)()
 	raw, err := m.opts.Dial(ctx, address)
 	if err != nil {
 		return nil, fmt.Errorf("dial peer %s: %w", address, err)

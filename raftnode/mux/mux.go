@@ -2,6 +2,7 @@ package mux
 
 import (
 	"container/list"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -23,7 +24,8 @@ type Mux struct {
 	seen *sieve
 
 	group sync.WaitGroup
-	ended chan struct{} // closed by Close
+	life  context.Context // ends with Close
+	end   context.CancelFunc
 
 	mu     sync.Mutex
 	conns  map[*Conn]bool // true for accepted ones
@@ -41,6 +43,7 @@ func New(opts Options) *Mux {
 	if opts.Dial == nil {
 		opts.Dial = tcp.dial
 	}
+	life, end := context.WithCancel(context.Background())
 	m := &Mux{
 		opts:  opts,
 		tcp:   tcp,
@@ -49,7 +52,7 @@ func New(opts Options) *Mux {
 		seen:  newSieve(time.Minute, 256),
 		conns: make(map[*Conn]bool),
 		raw:   list.New(),
-		ended: make(chan struct{}),
+		life:  life, end: end,
 	}
 	if m.opts.Addresses == nil {
 		m.opts.Addresses = net.InterfaceAddrs
@@ -72,10 +75,8 @@ func (m *Mux) RPC() net.Listener { return m.rpc }
 // Close closes the port and every connection, accepted and dialled, and waits for the
 // mux's own goroutines. It may be called more than once.
 func (m *Mux) Close() error {
+	m.end()
 	m.mu.Lock()
-	if !m.closed {
-		close(m.ended)
-	}
 	m.closed = true
 	conns := make([]net.Conn, 0, len(m.conns)+m.raw.Len())
 	for c := range m.conns {

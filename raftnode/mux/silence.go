@@ -38,7 +38,7 @@ func (m *Mux) watchAddresses() {
 	defer tick.Stop()
 	for {
 		select {
-		case <-m.ended:
+		case <-m.life.Done():
 			return
 		case <-tick.C:
 		}

@@ -143,3 +143,18 @@ func TestNodeThatHasNotMetALeaderYet_HoldsBeatsOfKnownInstances(t *testing.T) {
 		}
 	})
 }
+
+func TestCollector_AnOldBeatDoesNotReviveADeadInstance(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		key := w.register(specOf(address(1)))
+		time.Sleep(5 * time.Second)
+		w.with(func() { w.sendErr = func(string) error { return registry.ErrNoLeader } })
+		n2.beat(key) // its last
+		time.Sleep(12 * time.Second)
+		w.with(func() { w.sendErr = nil })
+		time.Sleep(time.Second)
+		if got, kept := w.health(key), n2.monitor.Status().BufferedBeats; got != "down" || kept != 0 {
+			t.Errorf("after the partition the instance is %s, and %d beats are kept", got, kept)
+		}
+	})
+}

@@ -19,12 +19,14 @@ type batch struct {
 	// them with buffered beats, on which nobody waits.
 	byLease []*waiter
 	byKey   []*waiter
+	// buffered are those beats, to be kept if the exchange fails.
+	buffered []bufferedBeat
 }
 
 func (o *batch) reset() {
 	clear(o.byLease)
 	clear(o.byKey)
-	o.leases, o.keys = o.leases[:0], o.keys[:0]
+	o.leases, o.keys, o.buffered = o.leases[:0], o.keys[:0], o.buffered[:0]
 	o.byLease, o.byKey = o.byLease[:0], o.byKey[:0]
 }
 
@@ -59,7 +61,7 @@ func (c *Collector) flush(ctx context.Context) bool {
 
 // drain moves what waits, and some of what is buffered, into the batch in hand.
 func (c *Collector) drain() {
-	o := &c.out
+	o, now := &c.out, c.opts.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queue, o.queue = o.queue[:0], c.queue
@@ -73,11 +75,13 @@ func (c *Collector) drain() {
 		}
 	}
 	clear(o.queue)
-	for number, grant := range c.buffered {
-		if len(o.leases)-len(o.byLease) >= maxBufferedSent {
+	for number, beat := range c.buffered {
+		if len(o.buffered) >= maxBufferedSent {
 			break
 		}
-		o.leases = append(o.leases, registry.LeaseRef{Number: number, Grant: grant})
+		if now-beat.since <= keepBuffered {
+			o.leases, o.buffered = append(o.leases, registry.LeaseRef{Number: number, Grant: beat.grant}), append(o.buffered, beat)
+		}
 		delete(c.buffered, number)
 	}
 }
@@ -133,9 +137,9 @@ func (c *Collector) failed() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.disconnected = true
-	for _, ref := range o.leases[len(o.byLease):] {
+	for i, ref := range o.leases[len(o.byLease):] {
 		if _, newer := c.buffered[ref.Number]; !newer {
-			c.buffered[ref.Number] = ref.Grant // buffered and counted before
+			c.buffered[ref.Number] = o.buffered[i] // buffered and counted before
 		}
 	}
 	waiting := append(append(o.byLease, o.byKey...), c.queue...)
@@ -151,11 +155,11 @@ func (c *Collector) completeLocked(w *waiter, now time.Duration) {
 	known := w.Known.Number != 0
 	switch {
 	case known && c.acceptsLocked(now):
-		c.bufferLocked(w.Known)
+		c.bufferLocked(w.Known, w.since)
 		w.answer(liveness.BeatRenewed, nil)
 	case known && c.hadContact, now-w.since >= Patience:
 		if known {
-			c.bufferLocked(w.Known) // refused, and yet a sign of life
+			c.bufferLocked(w.Known, w.since) // refused, and yet a sign of life
 		}
 		w.answer(0, registry.ErrNoLeader)
 	default:

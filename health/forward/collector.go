@@ -20,6 +20,9 @@ const (
 	// instances are still taken. An ordinary change of leaders is over by then; longer, and
 	// clients would hang on to a node that is cut off.
 	AcceptWithoutLeader = 3 * time.Second
+	// keepBuffered is how long a beat waits for a leader. The leader counts it as new, so a much older one would
+	// make an instance healthy again that has died since.
+	keepBuffered = 8 * time.Second
 	// SendTimeout bounds one exchange with the leader.
 	SendTimeout = time.Second
 	// IdleEvery is how often an empty batch goes out when there are no beats: it brings
@@ -102,7 +105,12 @@ type Collector struct {
 	// disputed holds the leases for which the leader refused a deferred beat, one per number.
 	disputed map[uint32]registry.Position
 	// buffered holds beats for the next leader, one for each lease.
-	buffered map[uint32]registry.Position
+	buffered map[uint32]bufferedBeat
+}
+
+type bufferedBeat struct {
+	grant registry.Position
+	since time.Duration
 }
 
 type state uint8
@@ -134,7 +142,7 @@ func (w *waiter) answer(v liveness.Verdict, err error) {
 
 // New makes a Collector.
 func New(o Options) *Collector {
-	c := &Collector{opts: o, wake: make(chan struct{}, 1), disconnected: true, buffered: make(map[uint32]registry.Position)}
+	c := &Collector{opts: o, wake: make(chan struct{}, 1), disconnected: true, buffered: make(map[uint32]bufferedBeat)}
 	c.disputed = make(map[uint32]registry.Position)
 	c.linger = time.NewTimer(Linger)
 	c.linger.Stop()
@@ -179,7 +187,7 @@ func (c *Collector) enqueue(b Beat) (*waiter, liveness.Verdict, error) {
 			c.opts.Notes.Forget(b.Known) // refused, and yet a sign of life
 			return nil, 0, registry.ErrNoLeader
 		}
-		c.bufferLocked(b.Known)
+		c.bufferLocked(b.Known, now)
 		return nil, liveness.BeatRenewed, nil
 	case len(c.queue) >= maxQueue:
 		return nil, 0, registry.ErrOverloaded
@@ -199,8 +207,8 @@ func (c *Collector) acceptsLocked(now time.Duration) bool {
 	return c.hadContact && now-c.lastContact <= AcceptWithoutLeader
 }
 
-func (c *Collector) bufferLocked(ref registry.LeaseRef) {
-	c.buffered[ref.Number] = ref.Grant
+func (c *Collector) bufferLocked(ref registry.LeaseRef, since time.Duration) {
+	c.buffered[ref.Number] = bufferedBeat{ref.Grant, since}
 	c.opts.Notes.Forget(ref) // whoever takes over and asks is told at once
 	c.opts.Metrics.Buffered.Inc()
 }

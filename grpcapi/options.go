@@ -52,6 +52,8 @@ type Options struct {
 	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)
+	// CutOff, unless nil, is when this node was last out of touch with the cluster. Its clients may have lost it too.
+	CutOff func() time.Time
 	// Access is nil when everybody may do everything. See also ConfigAccess.
 	Access Access
 	// Configs serves configurations, and writes them through Writer. If it is nil their requests are

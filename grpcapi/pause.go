@@ -12,7 +12,7 @@ const DefaultClientPause = 10 * time.Second
 const (
 	// responseTime is what a client gets to respond to a ping once it runs again.
 	responseTime = 2 * time.Second
-	// reconnectWindow is for how long after a pause of this node a connection that ends is taken
+	// reconnectWindow is for how long after a pause or a partition of this node a connection that ends is taken
 	// for a reconnect. Clients that gave up on the node close their old connections in that time.
 	reconnectWindow = 10 * time.Second
 )
@@ -25,7 +25,16 @@ func (o *Options) TolerateClientPause(d time.Duration) {
 }
 
 // keepsInstances reports whether the client of a connection that ended is expected back. SDKs close
-// their connection to a node that has paused or does not serve, and then register through another.
-func (s *Server) keepsInstances(why conn.Reason) bool {
-	return why.Keeps() || why == conn.ClientGone && (time.Since(s.conns.Resumed()) < reconnectWindow || !s.ready())
+// their connection to a node that has paused, is cut off or does not serve, and then register through another.
+func (s *Server) keepsInstances(c *conn.Conn, why conn.Reason) bool {
+	return why.Keeps() || why == conn.ClientGone && (time.Since(s.conns.Resumed()) < reconnectWindow || s.wasCutOff(c) || !s.ready())
+}
+
+// wasCutOff reports whether this node has just been out of touch while a connection was open.
+func (s *Server) wasCutOff(c *conn.Conn) bool {
+	if s.opts.CutOff == nil {
+		return false
+	}
+	last := s.opts.CutOff()
+	return last.After(c.Opened()) && time.Since(last) < reconnectWindow
 }

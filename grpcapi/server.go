@@ -127,7 +127,7 @@ func (s *Server) assemble() {
 	}
 	c.Ended = func(c *conn.Conn, why conn.Reason) {
 		s.sessions.LogEnd(c.ID(), string(why))
-		s.sessions.Close(c.ID(), s.keepsInstances(why) || isMoving(c, why))
+		s.sessions.Close(c.ID(), s.keepsInstances(c, why) || isMoving(c, why))
 		s.watches.Leave(c)
 	}
 	s.conns = conn.New(c)

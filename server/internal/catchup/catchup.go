@@ -62,6 +62,9 @@ func (g *Gate) Current() bool {
 // Resumed is when the process went on after its last pause, the zero time if it had none.
 func (g *Gate) Resumed() time.Time { return g.pauses.Resumed(time.Now()) }
 
+// Silent is when the node was last without word from a leader for over 2 s, the zero time if it never was.
+func (g *Gate) Silent() time.Time { return *g.silent.Load() }
+
 // Await holds a read back right after a pause until the node has caught up, for MaxHold at most.
 func (g *Gate) Await(ctx context.Context) {
 	for {

@@ -63,7 +63,10 @@ func describe(held *Values) string {
 
 func (in Instance) tell(to *strings.Builder) {
 	fmt.Fprintf(to, "\n  calls for the instance of %s:", in.Provider)
-	for _, c := range in.Calls {
+	for i, c := range in.Calls {
+		if i > 0 && i+1 < len(in.Calls) && !in.Calls[i-1].Acked && !c.Acked && !in.Calls[i+1].Acked {
+			continue // of a series of failures, the first and the last say enough
+		}
 		fmt.Fprintf(to, "\n    %v", c)
 	}
 	for _, e := range in.Excuses {

@@ -149,7 +149,8 @@ func (a *app) override(op judge.Op) {
 	})
 }
 
-// edit is a deployment hook's v1 PUT, through each node in turn.
+// edit is a deployment hook's v1 PUT, through each node in turn. With any other agent than Java's, it would register
+// an instance that is absent.
 func (a *app) edit(enabled bool) {
 	attempt := a.version
 	a.insist(judge.Change{Op: judge.Edit, Enabled: &enabled}, func() error {

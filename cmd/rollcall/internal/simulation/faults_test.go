@@ -87,7 +87,7 @@ var faults = []fault{
 	{name: "stop a node", inject: func(w *world, t target) func() { return w.takeDown(w.nodes.stop, t.victim) }},
 	{name: "kill all nodes", inject: func(w *world, _ target) func() { return w.takeDown(w.nodes.kill, w.nodes.members()...) }},
 	{name: "a node's host dies", inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
-	{name: "a node's host is cut off", inject: func(w *world, t target) func() {
+	{name: "a node's host is cut off", betweenNodes: true, inject: func(w *world, t target) func() {
 		return inOrder(w.network.harm(silence(nodeHost(t.victim.index))...), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, silent: true}))
 	}},
 	{name: "partition a node from its peers", betweenNodes: true, inject: toPeers(dropping, both)},

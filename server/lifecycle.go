@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -104,7 +105,7 @@ func (n *Node) stop(ctx context.Context) error {
 	if n.server != nil { // it was started
 		errs = append(errs, n.drainGRPC(ctx), n.raft.PrepareStop(ctx))
 		n.watches.Close()
-		errs = append(errs, n.server.Shutdown(ctx), n.server.Close(), n.listener.Close())
+		errs = append(errs, n.drainHTTP(ctx), n.server.Close(), n.listener.Close())
 		if n.debug != nil {
 			errs = append(errs, n.debug.Close())
 		}
@@ -121,6 +122,25 @@ func (n *Node) stop(ctx context.Context) error {
 	n.state.Close()
 	n.log.Info("stopped")
 	return joinStop(errs)
+}
+
+// stopReserve is the time that the steps after drainHTTP keep, or a third of what is left if that is less.
+const stopReserve = 3 * time.Second
+
+// drainHTTP waits for running requests. One that a client never finishes must not keep Raft and the stores from closing.
+func (n *Node) drainHTTP(ctx context.Context) error {
+	draining := ctx
+	if deadline, bounded := ctx.Deadline(); bounded {
+		var cancel context.CancelFunc
+		draining, cancel = context.WithDeadline(ctx, deadline.Add(-min(stopReserve, time.Until(deadline)/3)))
+		defer cancel()
+	}
+	err := n.server.Shutdown(draining)
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		n.log.Warn("HTTP requests did not end in time and are aborted")
+		return nil
+	}
+	return err
 }
 
 // discard ends what a failed New had built.

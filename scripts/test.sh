@@ -49,7 +49,7 @@ for argument; do
 done
 
 # The longest come first, so that the others are compiled while those wait.
-packages=$(go list ./test/e2e ./cmd/rollcall/internal/simul... ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
+packages=$(go list ./test/e2e ./cmd/rollcall/internal/simulation ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
 $all || packages=$(grep -v '/test/e2e$' <<<"$packages")
 status=0
 # shellcheck disable=SC2046,SC2086 # one word per package

@@ -29,17 +29,18 @@ type response struct {
 	date       []byte // the Date field
 	dateSecond int64
 
-	out      *buffer // nil before WriteHeader
-	declared int     // the handler's Content-Length, -1 without one
-	written  int     // bytes of the body so far
-	flushed  bool
-	closing  bool
-	err      error // of the connection
+	out       *buffer // nil before WriteHeader
+	declared  int     // the handler's Content-Length, -1 without one
+	written   int     // bytes of the body so far
+	flushed   bool
+	closing   bool
+	keepAlive bool  // the handler says so
+	err       error // of the connection
 }
 
 func (r *response) begin(now time.Time, closing bool) {
 	clear(r.header)
-	r.declared, r.written, r.flushed, r.closing = -1, 0, false, closing
+	r.declared, r.written, r.flushed, r.closing, r.keepAlive = -1, 0, false, closing, false
 	if second := now.Unix(); second != r.dateSecond {
 		r.dateSecond = second
 		r.date = appendField(r.date[:0], "Date", now.UTC().Format(http.TimeFormat))
@@ -60,6 +61,7 @@ func (r *response) WriteHeader(status int) {
 			switch name {
 			case "Connection":
 				r.closing = r.closing || value == "close"
+				r.keepAlive = r.keepAlive || value == "keep-alive"
 			case "Content-Length":
 				if length, err := strconv.Atoi(value); err == nil {
 					r.declared = length
@@ -105,6 +107,8 @@ func (r *response) flush() {
 	b := r.out.head
 	if r.closing = r.closing || r.draining.Err() != nil; r.closing {
 		b = append(b, "Connection: close\r\n"...)
+	} else if r.keepAlive {
+		b = append(b, "Connection: keep-alive\r\n"...)
 	}
 	b = strconv.AppendInt(append(b, "Content-Length: "...), int64(max(r.declared, r.written)), 10)
 	r.out.head = append(append(b, "\r\n\r\n"...), r.out.body...)

@@ -173,7 +173,7 @@ func (c *httpClient) exchange(conn *keptConn, node string, r httpRequest) (body 
 	if body, err = io.ReadAll(response.Body); err != nil {
 		return nil, true, err
 	}
-	reusable = !response.Close
+	reusable = !response.Close && (response.Header.Get("Connection") != "keep-alive" || response.Header.Get("Keep-Alive") != "max=1")
 	if response.Header.Get("Content-Encoding") == "gzip" {
 		body, err = gunzip(body)
 	}

@@ -96,6 +96,11 @@ func (n *Network) CloseAll(selected func(local netip.AddrPort) bool) {
 	}
 }
 
+// Connected reports whether a host has a connection to another open.
+func (n *Network) Connected(from, to netip.Addr) bool {
+	return slices.ContainsFunc(n.ends(), func(c *conn) bool { return c.local.Addr() == from && c.remote.Addr() == to })
+}
+
 func (n *Network) ends() []*conn {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -32,24 +32,26 @@ func (w *world) goneBy(a *app) time.Time {
 	case a.hostDied:
 		limit += w.setup.pauseLimit + deadHostDelay
 	}
-	if w.timeline.calm(a.host, judge.Span{From: a.died.Add(-w.setup.sessionTTL), To: a.died.Add(limit)}) && a.sdk.Name != sdkmodel.Python.Name {
+	if w.timeline.calm(a.host, judge.Span{From: a.died.Add(-w.oldClaims(a)), To: a.died.Add(limit)}) && a.seatedBefore(a.died) {
 		return a.died.Add(limit)
 	}
 	if a.sdk.HTTP() {
-		return w.timeline.workedFor(a.died, 2*heartbeatTimeout)
+		return w.timeline.overdueFor(a.died, 2*heartbeatTimeout)
 	}
-	limit = w.setup.pauseLimit + w.setup.sessionTTL + 2*deadHostDelay
+	return w.timeline.overdueFor(a.died, w.setup.pauseLimit+2*deadHostDelay+w.oldClaims(a))
+}
+
+// oldClaims is how long a session outlasts its connection if the fault may be the node's.
+func (w *world) oldClaims(a *app) time.Duration {
 	if a.sdk.Name == sdkmodel.Python.Name {
-		limit += pythonGrace
+		return w.setup.sessionTTL + pythonGrace
 	}
-	return w.timeline.workedFor(a.died, limit)
+	return w.setup.sessionTTL
 }
 
 // awaitTheDead prolongs the run while an instance of a dead application is listed and still has time to leave.
 func (w *world) awaitTheDead() {
-	w.fleet.mu.Lock()
-	apps := slices.Clone(w.fleet.apps)
-	w.fleet.mu.Unlock()
+	apps := w.fleet.everyApp()
 	for _, dead := range apps {
 		for !dead.died.IsZero() && time.Now().Before(w.goneBy(dead).Add(pollLag)) && slices.ContainsFunc(apps, func(a *app) bool {
 			return a.left.IsZero() && a.lists.has(dead.instance.Service, dead.instance.IP)
@@ -88,6 +90,12 @@ func (a *app) touchedBy(c *cut) bool {
 	return slices.ContainsFunc(a.seats, func(s seat) bool {
 		return around.Contains(s.at) && (s.node == nowhere || slices.Contains(c.nodes, s.node))
 	})
+}
+
+// seatedBefore reports whether a gRPC client had nothing left to register again just before a time.
+func (a *app) seatedBefore(t time.Time) bool {
+	i, _ := slices.BinarySearchFunc(a.seats, t, func(s seat, t time.Time) int { return s.at.Compare(t) })
+	return a.sdk.HTTP() || i > 0 && a.seats[i-1].node != nowhere
 }
 
 func (a *app) seatedAfter(t time.Time) time.Time {
@@ -160,7 +168,7 @@ func (w *world) consumer(a *app) judge.Consumer {
 // member are the times in which a node was a sound member.
 func (w *world) member(node int) []judge.Span {
 	spans := w.timeline.sound(node)
-	if at, removed := w.removed[node]; removed {
+	if at, removed := w.timeline.removed[node]; removed {
 		spans = judge.Without(spans, judge.Span{From: at, To: judge.Never})
 	}
 	if node >= w.setup.size {

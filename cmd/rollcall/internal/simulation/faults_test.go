@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
@@ -87,9 +86,7 @@ var faults = []fault{
 	{name: "stop a node", inject: func(w *world, t target) func() { return w.takeDown(w.nodes.stop, t.victim) }},
 	{name: "kill all nodes", inject: func(w *world, _ target) func() { return w.takeDown(w.nodes.kill, w.nodes.members()...) }},
 	{name: "a node's host dies", inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
-	{name: "a node's host is cut off", betweenNodes: true, inject: func(w *world, t target) func() {
-		return inOrder(w.network.harm(silence(nodeHost(t.victim.index))...), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, silent: true}))
-	}},
+	{name: "a node's host is cut off", betweenNodes: true, inject: func(w *world, t target) func() { return w.unplug(t.victim, true) }},
 	{name: "partition a node from its peers", betweenNodes: true, inject: toPeers(dropping, both)},
 	{name: "drop what a node sends to peers", betweenNodes: true, inject: toPeers(dropping, outgoing)},
 	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
@@ -135,9 +132,21 @@ func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
 	}
 }
 
+// unplug makes a node's host silent.
+func (w *world) unplug(n *node, runsOn bool) (plugIn func()) {
+	steps := []func(){w.network.harm(silence(nodeHost(n.index))...), w.timeline.begin(trouble{nodes: indexes(n), behind: runsOn, silent: true})}
+	for _, a := range w.fleet.everyApp() {
+		// docs/ownership.md: Java 1.4 waits 50 s for a request that is under way, and sends no heartbeat meanwhile.
+		if a.sdk.HTTP() && w.network.wires.Connected(a.host, nodeHost(n.index)) {
+			steps = append(steps, w.timeline.beginCut(a.host, indexes(n)))
+		}
+	}
+	return inOrder(steps...)
+}
+
 // powerOff kills a node without a word to those who are connected to it.
 func (w *world) powerOff(n *node) (powerOn func()) {
-	return inOrder(w.network.harm(silence(nodeHost(n.index))...), w.timeline.begin(trouble{nodes: indexes(n), silent: true}), w.takeDown(w.nodes.kill, n))
+	return inOrder(w.unplug(n, false), w.takeDown(w.nodes.kill, n))
 }
 
 func toPeers(l memnet.Link, d direction) func(*world, target) func() {
@@ -155,14 +164,15 @@ func toOther(d direction) func(*world, target) func() {
 
 func toClient(l memnet.Link, d direction, allNodes bool) func(*world, target) func() {
 	return func(w *world, t target) func() {
-		c := &cut{host: t.client.host, nodes: []int{t.clientsNode()}, Span: judge.Span{From: time.Now(), To: judge.Never}}
+		nodes := []int{t.clientsNode()}
 		if allNodes {
-			c.nodes = w.everyNode()
+			nodes = w.everyNode()
 		}
-		if l.Drop || l.Reset { // a delay excuses nothing
-			w.timeline.cuts = append(w.timeline.cuts, c)
+		repair := w.network.harm(d.damages(l, t.client.host, nodes)...)
+		if !l.Drop && !l.Reset { // a delay excuses nothing
+			return repair
 		}
-		return inOrder(w.network.harm(d.damages(l, c.host, c.nodes)...), func() { c.To = time.Now() })
+		return inOrder(repair, w.timeline.beginCut(t.client.host, nodes))
 	}
 }
 

@@ -78,6 +78,12 @@ func (f *fleet) launch(r *rand.Rand, slot int, sdk sdkmodel.SDK, gateway bool) *
 	return a
 }
 
+func (f *fleet) everyApp() []*app {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.apps)
+}
+
 func (f *fleet) anyApp(r *rand.Rand) *app {
 	f.mu.Lock()
 	defer f.mu.Unlock()

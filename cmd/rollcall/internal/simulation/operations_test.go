@@ -139,7 +139,7 @@ func (d *director) remove(n *node) {
 	d.timeline.setVoters(len(d.nodes.members()) - 1)
 	d.must("members", "remove", n.ID)
 	n.removed = true
-	d.removed[n.index] = time.Now()
+	d.timeline.removed[n.index] = time.Now()
 }
 
 func (d *director) replaceDisk() bool {
@@ -190,7 +190,7 @@ func (d *director) restore() bool {
 	defer d.timeline.begin(trouble{})()
 	d.publisher.restored(version)
 	d.must("backup", "restore", file, "--yes", "--undo-file", filepath.Join(dir, "undo"))
-	d.restores = append(d.restores, judge.Span{From: began, To: time.Now()})
+	d.timeline.restores = append(d.timeline.restores, judge.Span{From: began, To: time.Now()})
 	return true
 }
 

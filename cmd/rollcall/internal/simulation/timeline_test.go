@@ -43,7 +43,10 @@ type timeline struct {
 	voters   []voters
 	// crowded is when a share of memory was filled, and moves when clients were asked to move.
 	crowded, moves []judge.Span
-	recoveries     []time.Time
+	// restores reach from a backup's save to the end of its restore.
+	restores   []judge.Span
+	recoveries []time.Time
+	removed    map[int]time.Time // by node
 }
 
 // begin records a trouble that lasts until end is called.
@@ -51,6 +54,13 @@ func (l *timeline) begin(t trouble) (end func()) {
 	t.Span = judge.Span{From: time.Now(), To: judge.Never}
 	l.troubles = append(l.troubles, &t)
 	return func() { t.To = time.Now() }
+}
+
+// beginCut is begin for a cut.
+func (l *timeline) beginCut(host netip.Addr, nodes []int) (end func()) {
+	c := &cut{judge.Span{From: time.Now(), To: judge.Never}, host, nodes}
+	l.cuts = append(l.cuts, c)
+	return func() { c.To = time.Now() }
 }
 
 func (l *timeline) setVoters(count int) { l.voters = append(l.voters, voters{time.Now(), count}) }
@@ -140,6 +150,19 @@ func (l *timeline) workedFor(from time.Time, d time.Duration) time.Time {
 		d -= s.To.Sub(s.From)
 	}
 	return judge.Never
+}
+
+// overdueFor is workedFor for a timeout of the leader's. Only the nodes' memory knows how long something has been
+// overdue, so the time starts again after an outage or a restore.
+func (l *timeline) overdueFor(from time.Time, d time.Duration) time.Time {
+	restarts := slices.Concat(l.outages(), l.restores)
+	slices.SortFunc(restarts, func(a, b judge.Span) int { return a.From.Compare(b.From) })
+	for _, s := range restarts {
+		if s.To.After(from) && s.From.Before(l.workedFor(from, d)) {
+			from = s.To
+		}
+	}
+	return l.workedFor(from, d)
 }
 
 func (l *timeline) cutsOf(host netip.Addr) []*cut {

@@ -52,7 +52,7 @@ func (w *world) judgeWrites(report *judge.Report) {
 	var writes []judge.Write
 	for _, write := range w.writers.writes {
 		write.Owed = within(sound[write.node], write.Span)
-		write.Replaced = write.isConfig && slices.ContainsFunc(w.restores, func(s judge.Span) bool { return overlap(s, write.Span) })
+		write.Replaced = write.isConfig && slices.ContainsFunc(w.timeline.restores, func(s judge.Span) bool { return overlap(s, write.Span) })
 		writes = append(writes, write.Write)
 		if write.Outcome == judge.Unknown && len(write.Final) > 0 {
 			w.story.count(map[bool]string{true: unknownApplied, false: unknownAbsent}[write.Final[0].Shown])

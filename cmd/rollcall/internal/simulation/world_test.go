@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
@@ -32,21 +31,19 @@ type world struct {
 	listeners []*listener
 	running   sync.WaitGroup
 
-	restores []judge.Span // from a backup's save to the end of its restore
-	removed  map[int]time.Time
-	ended    time.Time
+	ended time.Time
 }
 
 // play runs a seed inside memnet.Test, and leaves the verdict in the story.
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story}, removed: map[int]time.Time{}}
+	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story}}
 	story.tell("%v", w.setup)
 	clitest.New(t, commands) // hides the settings of whoever runs the test
 	t.Setenv(cli.EnvName("timeout"), "")
 	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)
 	w.nodes = startNodes(t, w.setup, story, w.network, w.readers)
-	w.timeline = &timeline{began: time.Now()}
+	w.timeline = &timeline{began: time.Now(), removed: map[int]time.Time{}}
 	w.timeline.setVoters(w.setup.size)
 
 	ctx, cancel := context.WithCancel(context.Background())
@@ -94,7 +91,11 @@ func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 		a := w.fleet.launch(own, slot, sdk, slot == gateway && w.setup.smallShare && !sdk.HTTP())
 		w.running.Go(func() { w.fleet.live(own, slot, a, steady) })
 		if steady {
-			l, own := startListener(a.name, w.fleet.options(r, sdk, a.host)), branch(r)
+			host := a.host
+			if sdk.HTTP() { // or its long poll would count as a request under way; see unplug
+				host = w.network.newHost()
+			}
+			l, own := startListener(a.name, w.fleet.options(r, sdk, host)), branch(r)
 			w.listeners = append(w.listeners, l)
 			w.running.Go(func() { l.run(ctx, own) })
 		}

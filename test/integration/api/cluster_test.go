@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -27,29 +28,29 @@ func get(target string) call { return call{method: "GET", target: target} }
 
 // TestCluster covers what a node must ask the others for.
 func TestCluster(t *testing.T) {
-	nodes := cluster.Start(t, 3, nil)
-	all := nodes.Members()
-	first := newClient(t, all[0])
-	seed(first)
-	for _, m := range all {
-		c := newClient(t, m)
-		c.await(call{method: "POST", target: "/instance/beat?service=orders&ip=10.0.0.1&port=8080"}, 200, "")
-		c.await(get("/instances"), 200, `{"items":[{"weight":2,"lease":{"lastBeat":"*","timeLeft":"*"}}]}`)
-		c.await(get("/subscribers?service=orders"), 200, `{"items":[{"protocol":"udp","address":"127.0.0.1:9"}]}`)
-		c.await(get("/leases"), 200, `{"leading":true,"total":1}`)
-		c.await(get("/cluster"), 200, `{"nodes":[{"id":"n1"},{"id":"n2"},{"id":"n3"}],"unreachable":[]}`)
-		c.await(get("/audit?limit=1"), 200, `{"items":[{"node":"n1","action":"override.set"}],"unanswered":null}`)
-	}
-	t.Run("gRPC clients of another node", func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.Start(t, 3, nil)
+		all := nodes.Members()
 		c := newClient(t, all[0])
+		seed(c)
+		for _, m := range all {
+			c := newClient(t, m)
+			c.await(call{method: "POST", target: "/instance/beat?service=orders&ip=10.0.0.1&port=8080"}, 200, "")
+			c.await(get("/instances"), 200, `{"items":[{"weight":2,"lease":{"lastBeat":"*","timeLeft":"*"}}]}`)
+			c.await(get("/subscribers?service=orders"), 200, `{"items":[{"protocol":"udp","address":"127.0.0.1:9"}]}`)
+			c.await(get("/leases"), 200, `{"leading":true,"total":1}`)
+			c.await(get("/cluster"), 200, `{"nodes":[{"id":"n1"},{"id":"n2"},{"id":"n3"}],"unreachable":[]}`)
+			c.await(get("/audit?limit=1"), 200, `{"items":[{"node":"n1","action":"override.set"}],"unanswered":null}`)
+		}
+
+		t.Log("gRPC clients of another node")
 		grpcclient.Dial(t, all[1].Node.GRPC().Addr().String()).Subscribe("carts", "")
 		a := c.await(get("/clients?node=n2"), 200, `{"items":[{"subscriptions":1}]}`)
 		id := decode[apiv1.Page[apiv1.Client]](a).Items[0].ID
 		c.await(get("/subscribers?client="+url.QueryEscape(id)), 200, `{"items":[{"protocol":"grpc","service":"carts"}]}`)
 		c.await(get("/clients?node=n1"), 200, `{"items":[]}`)
-	})
-	t.Run("members", func(t *testing.T) {
-		c := newClient(t, all[0])
+
+		t.Log("members")
 		for _, op := range operations() {
 			if strings.HasPrefix(op.path, "/members/") {
 				var a cluster.Answer
@@ -59,9 +60,8 @@ func TestCluster(t *testing.T) {
 				}, func() string { return a.Body })
 			}
 		}
-	})
-	t.Run("without a leader", func(t *testing.T) {
-		c := newClient(t, all[0])
+
+		t.Log("without a leader")
 		all[1].Stop()
 		all[2].Stop()
 		c.await(get("/cluster"), 200, `{"leader":"","unreachable":["*","*"],"leases":{"leading":false}}`)
@@ -102,14 +102,16 @@ func BenchmarkLists(b *testing.B) {
 }
 
 func TestImportUser_AFollowerThatIsBehindDoesNotJudgeByItsOldPassword(t *testing.T) {
-	nodes := cluster.StartCalm(t, 3, nil)
-	leader, behind := nodes.Leader(), nodes.Followers()[0]
-	importOld := call{method: "POST", target: "/users/import", body: `{"user":"ann","hash":"$2a$04$` + strings.Repeat("a", 53) + `"}`}
-	newClient(t, leader).await(importOld, 200, "")
-	nodes.Sync()
-	nodes.Link(leader, behind, cluster.Fault{Drop: true})
-	newClient(t, leader).await(call{method: "PUT", target: "/user?user=ann", body: `{"password":"newer"}`}, 200, "")
-	if a := newClient(t, behind).send(importOld); a.Status == http.StatusOK {
-		t.Errorf("ann has another password, but the import is done: %s", a.Body)
-	}
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.Start(t, 3, nil)
+		leader, behind := nodes.Leader(), nodes.Followers()[0]
+		importOld := call{method: "POST", target: "/users/import", body: `{"user":"ann","hash":"$2a$04$` + strings.Repeat("a", 53) + `"}`}
+		newClient(t, leader).await(importOld, 200, "")
+		nodes.Sync()
+		nodes.Link(leader, behind, cluster.Fault{Drop: true})
+		newClient(t, leader).await(call{method: "PUT", target: "/user?user=ann", body: `{"password":"newer"}`}, 200, "")
+		if a := newClient(t, behind).send(importOld); a.Status == http.StatusOK {
+			t.Errorf("ann has another password, but the import is done: %s", a.Body)
+		}
+	})
 }

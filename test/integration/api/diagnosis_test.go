@@ -8,22 +8,25 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 const lasting = `{"metadata":{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"900000"}}`
 
 func TestDiagnosis(t *testing.T) {
-	nodes := cluster.StartCalm(t, 3, nil)
-	c := newClient(t, nodes.Leader())
-	for _, key := range []string{"a&ip=127.20.0.10&port=8080", "b&ip=127.20.0.10&port=80", "c&ip=fd00::1&port=80", "d&ip=[fd00::2]&port=80"} {
-		c.await(call{method: "PUT", target: "/instance?service=" + key, body: lasting}, 200, "")
-	}
-	c.await(call{method: "PUT", target: "/instance?service=db&ip=127.20.9.1&port=1", body: `{"ephemeral":false}`}, 200, "")
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.Start(t, 3, nil)
+		c := newClient(t, nodes.Leader())
+		for _, key := range []string{"a&ip=127.20.0.10&port=8080", "b&ip=127.20.0.10&port=80", "c&ip=fd00::1&port=80", "d&ip=[fd00::2]&port=80"} {
+			c.await(call{method: "PUT", target: "/instance?service=" + key, body: lasting}, 200, "")
+		}
+		c.await(call{method: "PUT", target: "/instance?service=db&ip=127.20.9.1&port=1", body: `{"ephemeral":false}`}, 200, "")
 
-	t.Run("an address is found as it is printed", func(t *testing.T) { findsAddresses(newClient(t, nodes.Leader())) })
-	t.Run("every node names the probe and its error", func(t *testing.T) {
+		t.Log("an address is found as it is printed")
+		findsAddresses(c)
+
+		t.Log("every node names the probe and its error")
 		for _, m := range nodes.Members() {
 			a := newClient(t, m).await(get("/explain?service=db&ip=127.20.9.1:1"), 200,
 				`{"instance":{"healthy":false,"probe":{"type":"TCP","target":"127.20.9.1:1","at":"*","error":"connection refused"}}}`)
@@ -31,13 +34,11 @@ func TestDiagnosis(t *testing.T) {
 				t.Errorf("%s: %s", m.ID, s)
 			}
 		}
-	})
-	t.Run("a lease from a new leader is no heartbeat", func(t *testing.T) {
+
+		t.Log("a lease from a new leader is no heartbeat")
 		const instance = "?service=a&ip=127.20.0.10&port=8080"
-		c, old := newClient(t, nodes.Leader()), nodes.Leader()
-		wait.Until(t, "the registration is not recent", func() bool {
-			return time.Duration(decode[apiv1.Instance](c.await(get("/instance"+instance), 200, "")).Age) > 1100*time.Millisecond
-		})
+		old := nodes.Leader()
+		time.Sleep(1100 * time.Millisecond) // the registration is no longer recent
 		c.await(call{method: "POST", target: "/members/transfer-leader?id=" + nodes.Followers()[0].ID}, 200, "")
 		nodes.AwaitOther(old)
 		for _, m := range nodes.Members() {

@@ -15,6 +15,7 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -87,26 +88,28 @@ func (f fuzzer) call(op operation) call {
 
 // A 500 fails at once, a 503 or 504 unless an election explains it.
 func TestFuzzedRequests_NeverGive5xx(t *testing.T) {
-	requests := longform.Either(3000, 200_000)
-	c := newClient(t, cluster.Start(t, 1, nil).Leader())
-	seed(c)
-	f, ops, statuses := fuzzer{rand.New(rand.NewPCG(1, 1))}, operations(), map[int]int{}
-	costly := []string{"/openapi.json", "/backup", "/backup/manifest", "/diagnostics", "/verification"}
-	for sent := 0; sent < requests; {
-		op := ops[f.IntN(len(ops))]
-		if slices.Contains(costly, op.path) && !f.oneIn(40) {
-			continue
+	memnet.Test(t, func(t *testing.T) {
+		requests := longform.Either(3000, 200_000)
+		c := newClient(t, cluster.Start(t, 1, nil).Leader())
+		seed(c)
+		f, ops, statuses := fuzzer{rand.New(rand.NewPCG(1, 1))}, operations(), map[int]int{}
+		costly := []string{"/openapi.json", "/backup", "/backup/manifest", "/diagnostics", "/verification"}
+		for sent := 0; sent < requests; {
+			op := ops[f.IntN(len(ops))]
+			if slices.Contains(costly, op.path) && !f.oneIn(40) {
+				continue
+			}
+			r := f.call(op)
+			a := c.insist(r)
+			if a.Status >= http.StatusInternalServerError {
+				t.Fatalf("%.500v: %d %s", r, a.Status, a.Body)
+			}
+			statuses[a.Status]++
+			sent++
 		}
-		r := f.call(op)
-		a := c.insist(r)
-		if a.Status >= http.StatusInternalServerError {
-			t.Fatalf("%.500v: %d %s", r, a.Status, a.Body)
+		t.Log("answers by status:", statuses)
+		if statuses[http.StatusOK] < requests/5 || statuses[http.StatusBadRequest] < requests/5 {
+			t.Error("the requests are too uniform to prove anything")
 		}
-		statuses[a.Status]++
-		sent++
-	}
-	t.Log("answers by status:", statuses)
-	if statuses[http.StatusOK] < requests/5 || statuses[http.StatusBadRequest] < requests/5 {
-		t.Error("the requests are too uniform to prove anything")
-	}
+	})
 }

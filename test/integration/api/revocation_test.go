@@ -15,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -23,50 +24,52 @@ import (
 
 // Credentials are revoked at the first node while their streams are open at the last.
 func TestRevocation_ReachesEveryNodeAndEndsStreams(t *testing.T) {
-	nodes := cluster.StartCalm(t, 3, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
-	c, last := newClient(t, nodes.Members()[0]), nodes.Members()[2]
-	accounts := c.node.Node.State().Accounts
-	nodes.Until("the first account", func() bool { return accounts().Key != "" })
-	admin, _ := accounts().User("admin")
-	issuer := auth.New(auth.Options{Accounts: accounts})
-	c.tokens["admin"], c.tokens["second"] = issuer.Token(admin), issuer.Token(admin)
-	token, key := c.createToken(apiv1.KindBearer), c.createToken(apiv1.KindAccessKey)
+	memnet.Test(t, func(t *testing.T) {
+		nodes := cluster.Start(t, 3, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
+		c, last := newClient(t, nodes.Members()[0]), nodes.Members()[2]
+		accounts := c.node.Node.State().Accounts
+		nodes.Until("the first account", func() bool { return accounts().Key != "" })
+		admin, _ := accounts().User("admin")
+		issuer := auth.New(auth.Options{Accounts: accounts})
+		c.tokens["admin"], c.tokens["second"] = issuer.Token(admin), issuer.Token(admin)
+		token, key := c.createToken(apiv1.KindBearer), c.createToken(apiv1.KindAccessKey)
 
-	for i, tc := range []struct {
-		name   string
-		shown  map[string]string
-		revoke call
-	}{
-		{"log-out", map[string]string{"accessToken": c.tokens["second"]}, call{"second", "POST", "/logout", "", nil}},
-		{"API token", map[string]string{"accessToken": token.Secret}, revocationOf(token)},
-		{"access key", signOrders(key), revocationOf(key)},
-	} {
-		query := url.Values{}
-		for name, value := range tc.shown {
-			query.Set(name, value)
-		}
-		everywhere := func(status int) {
-			for _, m := range nodes.Members() {
-				newClient(t, m).await(get("/nacos/v1/ns/instance/list?serviceName=orders&"+query.Encode()), status, "")
+		for i, tc := range []struct {
+			name   string
+			shown  map[string]string
+			revoke call
+		}{
+			{"log-out", map[string]string{"accessToken": c.tokens["second"]}, call{"second", "POST", "/logout", "", nil}},
+			{"API token", map[string]string{"accessToken": token.Secret}, revocationOf(token)},
+			{"access key", signOrders(key), revocationOf(key)},
+		} {
+			query := url.Values{}
+			for name, value := range tc.shown {
+				query.Set(name, value)
+			}
+			everywhere := func(status int) {
+				for _, m := range nodes.Members() {
+					newClient(t, m).await(get("/nacos/v1/ns/instance/list?serviceName=orders&"+query.Encode()), status, "")
+				}
+			}
+			everywhere(http.StatusOK)
+			subscriber := dialAs(t, last, tc.shown)
+			subscriber.Subscribe("orders", "")
+			watchEnded := openWatch(t, last.HTTP+apiv1.Prefix+"/watch?service=orders&"+query.Encode())
+
+			c.insist(tc.revoke) // a repeated revocation is refused; the nodes tell the outcome
+			everywhere(http.StatusForbidden)
+			c.await(call{"admin", "PUT", fmt.Sprint("/instance?service=orders&ip=10.0.0.1&port=", i+1), "", nil}, 200, "")
+			wait.Until(t, tc.name+": the end of the watch", watchEnded.Load)
+			wait.Until(t, tc.name+": the end of the subscription", subscriber.Gone)
+			_, got := dialAs(t, last, tc.shown).Call("ServiceQueryRequest", `{"serviceName":"orders"}`)
+			if got["errorCode"] != 403.0 {
+				t.Errorf("%s: a new connection is answered %v", tc.name, got)
 			}
 		}
-		everywhere(http.StatusOK)
-		subscriber := dialAs(t, last, tc.shown)
-		subscriber.Subscribe("orders", "")
-		watchEnded := openWatch(t, last.HTTP+apiv1.Prefix+"/watch?service=orders&"+query.Encode())
-
-		c.insist(tc.revoke) // a repeated revocation is refused; the nodes tell the outcome
-		everywhere(http.StatusForbidden)
-		c.await(call{"admin", "PUT", fmt.Sprint("/instance?service=orders&ip=10.0.0.1&port=", i+1), "", nil}, 200, "")
-		wait.Until(t, tc.name+": the end of the watch", watchEnded.Load)
-		wait.Until(t, tc.name+": the end of the subscription", subscriber.Gone)
-		_, got := dialAs(t, last, tc.shown).Call("ServiceQueryRequest", `{"serviceName":"orders"}`)
-		if got["errorCode"] != 403.0 {
-			t.Errorf("%s: a new connection is answered %v", tc.name, got)
-		}
-	}
-	c.await(call{"admin", "GET", "/audit?action=auth.refused&q=admin&limit=1", "", nil}, 200,
-		`{"items":[{"node":"n3","request":"gRPC","error":"token invalid!"}]}`)
+		c.await(call{"admin", "GET", "/audit?action=auth.refused&q=admin&limit=1", "", nil}, 200,
+			`{"items":[{"node":"n3","request":"gRPC","error":"token invalid!"}]}`)
+	})
 }
 
 // createToken takes a new name for each attempt: an unknown outcome loses the secret.
@@ -108,8 +111,7 @@ func dialAs(t *testing.T, m *cluster.Member, headers map[string]string) *grpccli
 
 func openWatch(t *testing.T, target string) (ended *atomic.Bool) {
 	request := must(http.NewRequestWithContext(t.Context(), http.MethodGet, target, nil))
-	request.Close = true
-	response := must(http.DefaultClient.Do(request))
+	response := must(memnet.Client().Do(request))
 	if response.StatusCode != http.StatusOK {
 		t.Fatalf("watch: %s", response.Status)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/getkin/kin-openapi/openapi3"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -91,68 +92,72 @@ var (
 )
 
 func TestEveryRoute_ChecksPermissions(t *testing.T) {
-	c := withAccounts(t)
-	seed(c)
-	c.tokens["forger"] = "x.y.z"
-	for _, op := range operations() {
-		if op.method == "GET" && op.path != "/oidc/callback" { // which needs a provider, see test/integration/signin
-			c.await(example(op, "admin"), 200, "")
-		}
-		if op.path == "/backup/restore" {
-			file := c.await(call{user: "admin", method: "GET", target: "/backup"}, 200, "").Body
-			c.await(call{"admin", op.method, op.path, file, []string{"Content-Type: application/octet-stream"}}, 200, "")
-		}
-		if slices.Contains(openToAnybody, op.String()) {
-			continue
-		}
-		want := map[string]int{"": 401, "forger": 401, "bob": 403}
-		if op.method == "GET" && slices.Contains(openToUsers, op.path) {
-			want["bob"] = 200
-		}
-		switch op.path {
-		case "/configs/export":
-			want["bob"] = 404 // he may read none
-		case "/configs/import":
-			want["bob"] = 415 // permissions go by what the zip holds, see TestNativeImport
-		}
-		if op.path == "/logout" {
-			delete(want, "bob") // every user may, and he needs his token
-		}
-		for user, status := range want {
-			r := example(op, user)
-			a := c.insist(r)
-			if a.Status != status {
-				t.Errorf("%s as %q: %d %s, want %d", op, user, a.Status, a.Body, status)
+	memnet.Test(t, func(t *testing.T) {
+		c := withAccounts(t)
+		seed(c)
+		c.tokens["forger"] = "x.y.z"
+		for _, op := range operations() {
+			if op.method == "GET" && op.path != "/oidc/callback" { // which needs a provider, see test/integration/signin
+				c.await(example(op, "admin"), 200, "")
 			}
-			for _, hidden := range []string{"orders", "10.0.0.1"} {
-				if strings.Contains(a.Body, hidden) && !strings.Contains(r.target, hidden) {
-					t.Errorf("%s shows %s to %q: %s", op, hidden, user, a.Body)
+			if op.path == "/backup/restore" {
+				file := c.await(call{user: "admin", method: "GET", target: "/backup"}, 200, "").Body
+				c.await(call{"admin", op.method, op.path, file, []string{"Content-Type: application/octet-stream"}}, 200, "")
+			}
+			if slices.Contains(openToAnybody, op.String()) {
+				continue
+			}
+			want := map[string]int{"": 401, "forger": 401, "bob": 403}
+			if op.method == "GET" && slices.Contains(openToUsers, op.path) {
+				want["bob"] = 200
+			}
+			switch op.path {
+			case "/configs/export":
+				want["bob"] = 404 // he may read none
+			case "/configs/import":
+				want["bob"] = 415 // permissions go by what the zip holds, see TestNativeImport
+			}
+			if op.path == "/logout" {
+				delete(want, "bob") // every user may, and he needs his token
+			}
+			for user, status := range want {
+				r := example(op, user)
+				a := c.insist(r)
+				if a.Status != status {
+					t.Errorf("%s as %q: %d %s, want %d", op, user, a.Status, a.Body, status)
+				}
+				for _, hidden := range []string{"orders", "10.0.0.1"} {
+					if strings.Contains(a.Body, hidden) && !strings.Contains(r.target, hidden) {
+						t.Errorf("%s shows %s to %q: %s", op, hidden, user, a.Body)
+					}
 				}
 			}
 		}
-	}
+	})
 }
 
 func TestCrossSiteChanges_AreRefusedWithAccountsOff(t *testing.T) {
-	c := newClient(t, cluster.Start(t, 1, nil).Leader())
-	changes := []call{{method: "POST", target: "/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=80"}}
-	for _, op := range operations() {
-		if op.method != "GET" {
-			changes = append(changes, example(op, ""))
-		}
-	}
-	for _, r := range changes {
-		for _, header := range []string{"Origin: http://evil.example", "Origin: null", "Sec-Fetch-Site: same-site"} {
-			r.headers = []string{header}
-			if a := c.insist(r); a.Status != http.StatusForbidden {
-				t.Errorf("%v: %d %s", r, a.Status, a.Body)
+	memnet.Test(t, func(t *testing.T) {
+		c := newClient(t, cluster.Start(t, 1, nil).Leader())
+		changes := []call{{method: "POST", target: "/nacos/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=80"}}
+		for _, op := range operations() {
+			if op.method != "GET" {
+				changes = append(changes, example(op, ""))
 			}
 		}
-	}
-	c.await(call{method: "GET", target: "/services"}, 200, `{"total":0}`)
-	c.await(call{method: "GET", target: "/whoami"}, 200, `{"auth":false,"admin":true}`)
-	own := call{method: "PUT", target: "/service?service=a", body: "{}", headers: []string{"Origin: " + c.node.HTTP}}
-	c.await(own, 200, "")
-	own.body = strings.Repeat(" ", 1<<20) + "{}"
-	c.await(own, 413, `{"error":{"code":"too_large"}}`)
+		for _, r := range changes {
+			for _, header := range []string{"Origin: http://evil.example", "Origin: null", "Sec-Fetch-Site: same-site"} {
+				r.headers = []string{header}
+				if a := c.insist(r); a.Status != http.StatusForbidden {
+					t.Errorf("%v: %d %s", r, a.Status, a.Body)
+				}
+			}
+		}
+		c.await(call{method: "GET", target: "/services"}, 200, `{"total":0}`)
+		c.await(call{method: "GET", target: "/whoami"}, 200, `{"auth":false,"admin":true}`)
+		own := call{method: "PUT", target: "/service?service=a", body: "{}", headers: []string{"Origin: " + c.node.HTTP}}
+		c.await(own, 200, "")
+		own.body = strings.Repeat(" ", 1<<20) + "{}"
+		c.await(own, 413, `{"error":{"code":"too_large"}}`)
+	})
 }

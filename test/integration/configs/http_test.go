@@ -1,4 +1,4 @@
-// Package configs tests the configuration service over HTTP against whole nodes in one process.
+// Package configs tests the configuration service over HTTP against whole nodes in virtual time.
 package configs
 
 import (
@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -41,14 +42,14 @@ const (
 // start returns a cluster that has reached the feature level of configurations.
 func start(t *testing.T, nodes int, tweak func(*server.Options)) *cluster.Cluster {
 	t.Helper()
-	c := cluster.StartCalm(t, nodes, tweak)
+	c := cluster.Start(t, nodes, tweak)
 	for _, m := range c.Members() {
 		c.Until("the feature level of configurations", func() bool { return m.Node.State().Configs() != nil })
 	}
 	return c
 }
 
-// client talks to one node. Its group is its test's own, so tests can share a cluster.
+// client talks to one node. Its group is its test's own.
 type client struct {
 	t       *testing.T
 	node    *cluster.Member
@@ -273,9 +274,12 @@ func (r response) lists(names ...string) response {
 	return r
 }
 
-// scenarios runs tests that share a node.
-func scenarios(t *testing.T, m *cluster.Member, all map[string]func(client)) {
+// scenarios runs each test with what setUp makes for it.
+func scenarios[T any](t *testing.T, setUp func(*testing.T) T, all map[string]func(T)) {
 	for name, run := range all {
-		t.Run(name, func(t *testing.T) { run(newClient(t, m)) })
+		t.Run(name, func(t *testing.T) { memnet.Test(t, func(t *testing.T) { run(setUp(t)) }) })
 	}
 }
+
+// oneNode is the client of a new cluster of one node.
+func oneNode(t *testing.T) client { return newClient(t, start(t, 1, nil).Leader()) }

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -68,7 +69,7 @@ func (c client) native(method, target, body string) response {
 	return response{answer, c.t, target}
 }
 
-func TestHTTP_Accounts(t *testing.T) {
+func withAccounts(t *testing.T) accounts {
 	out, log := new(output), new(output)
 	nodes := start(t, 1, func(o *server.Options) {
 		o.Auth, o.Stdout, o.Logger = true, out, hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: log})
@@ -84,22 +85,27 @@ func TestHTTP_Accounts(t *testing.T) {
 	a.admin.put("a", secret)
 	a.admin.with("betaIps: 10.0.0.1").put("a", secret)
 	a.alice.put("a", "hers")
-	for name, run := range map[string]func(accounts){
-		"every route checks its key":              everyRouteChecks,
-		"lists leave out what may not be read":    listsAreFiltered,
-		"batches check each key":                  batchesCheckEachKey,
-		"a poll ends with its permission":         revokedPoll,
-		"history and audit name the account":      writesNameTheAccount,
-		"tokens need an action on configurations": tokens,
-		"signatures":          signatures,
-		"no secret is logged": noSecretIsLogged,
-	} {
-		t.Run(name, func(t *testing.T) {
-			a := a
-			a.admin.t, a.alice.t = t, t
+	return a
+}
+
+// The scenarios share a node, because its accounts cost four password hashes.
+func TestHTTP_Accounts(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		a := withAccounts(t)
+		for name, run := range map[string]func(accounts){
+			"every route checks its key":              everyRouteChecks,
+			"lists leave out what may not be read":    listsAreFiltered,
+			"batches check each key":                  batchesCheckEachKey,
+			"a poll ends with its permission":         revokedPoll,
+			"history and audit name the account":      writesNameTheAccount,
+			"tokens need an action on configurations": tokens,
+			"signatures":          signatures,
+			"no secret is logged": noSecretIsLogged,
+		} {
+			t.Log(name)
 			run(a)
-		})
-	}
+		}
+	})
 }
 
 func (c client) anonymous() client { c.headers = nil; return c }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestHTTP_HistoryAndBatches(t *testing.T) {
-	scenarios(t, start(t, 1, nil).Leader(), map[string]func(client){
+	scenarios(t, oneNode, map[string]func(client){
 		"an entry has what a rollback needs":         rollBack,
 		"the newest content is in the history":       bothSides,
 		"an entry of another key":                    otherKeysEntry,

@@ -8,19 +8,27 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
+// threeNodes is a cluster with a client at each follower.
+type threeNodes struct {
+	*cluster.Cluster
+	first, second client
+}
+
 func TestHTTP_ThreeNodes(t *testing.T) {
-	nodes := start(t, 3, nil)
-	first, second := nodes.Followers()[0], nodes.Followers()[1]
-	scenarios(t, first, map[string]func(client){
-		"pages of different nodes fit together": func(c client) { pagesFit(c, nodes.Members()) },
-		"batches wake polls on another node":    func(c client) { batchesWake(c, c.on(second), nodes) },
-		"a promoted beta does not go back":      func(c client) { promoteBeta(c, c.on(second), c.on(nodes.Leader())) },
-		"listeners of all nodes are listed":     func(c client) { listenersAreListed(c, c.on(second)) },
+	scenarios(t, func(t *testing.T) threeNodes {
+		nodes := start(t, 3, nil)
+		return threeNodes{nodes, newClient(t, nodes.Followers()[0]), newClient(t, nodes.Followers()[1])}
+	}, map[string]func(threeNodes){
+		"pages of different nodes fit together": func(n threeNodes) { pagesFit(n.first, n.Members()) },
+		"batches wake polls on another node":    func(n threeNodes) { batchesWake(n.first, n.second, n.Cluster) },
+		"a promoted beta does not go back":      func(n threeNodes) { promoteBeta(n.first, n.second, n.first.on(n.Leader())) },
+		"listeners of all nodes are listed":     func(n threeNodes) { listenersAreListed(n.first, n.second) },
 	})
 }
 
@@ -111,58 +119,62 @@ func (c client) saysNothingOf(dataID string) {
 }
 
 func TestHTTP_AFollowerThatIsBehindSaysNeitherAbsentNorChanged(t *testing.T) {
-	nodes := start(t, 3, nil)
-	leader := newClient(t, nodes.Leader())
-	behind := leader.on(nodes.Followers()[0])
-	leader.put("a", "old")
-	nodes.Sync()
-	nodes.Link(leader.node, behind.node, cluster.Fault{Drop: true})
-	leader.put("a", "new")
-	leader.put("created", "x")
-	polled := make(chan response, 1)
-	go func() { polled <- behind.with(noWait).poll(behind.line("a", "new")) }()
-	behind.saysNothingOf("created")
-	if r := <-polled; r.Status != 503 { // that of a node which has noticed that it is left behind
-		r.is(200, "")
-	}
-	nodes.Heal()
-	nodes.Until("the follower has caught up", func() bool { return behind.read("created").Body == "x" })
-	behind.holds("a", "new")
+	memnet.Test(t, func(t *testing.T) {
+		nodes := start(t, 3, nil)
+		leader := newClient(t, nodes.Leader())
+		behind := leader.on(nodes.Followers()[0])
+		leader.put("a", "old")
+		nodes.Sync()
+		nodes.Link(leader.node, behind.node, cluster.Fault{Drop: true})
+		leader.put("a", "new")
+		leader.put("created", "x")
+		polled := make(chan response, 1)
+		go func() { polled <- behind.with(noWait).poll(behind.line("a", "new")) }()
+		behind.saysNothingOf("created")
+		if r := <-polled; r.Status != 503 { // that of a node which has noticed that it is left behind
+			r.is(200, "")
+		}
+		nodes.Heal()
+		nodes.Until("the follower has caught up", func() bool { return behind.read("created").Body == "x" })
+		behind.holds("a", "new")
+	})
 }
 
 func TestHTTP_WithoutAMajorityAndAfterARestart(t *testing.T) {
-	nodes := start(t, 3, nil)
-	c := newClient(t, nodes.Leader())
-	c.put("a", "one")
-	c.put("a", "two")
-	before := c.history("a")
-	others := nodes.Others(c.node)
-	for _, m := range others {
-		m.Stop()
-	}
-	c.holds("a", "two")
-	stale := make(chan response, 2)
-	go func() { stale <- c.search("") }()
-	go func() { stale <- c.history("a") }()
-	result := c.park(c.line("a", "one"))
-	c.saysNothingOf("absent")
-	(<-stale).has(200, `"dataId":"a"`)
-	(<-stale).has(200, `"dataId":"a"`)
-	c.node.Stop()
-	result().is(200, "")
+	memnet.Test(t, func(t *testing.T) {
+		nodes := start(t, 3, nil)
+		c := newClient(t, nodes.Leader())
+		c.put("a", "one")
+		c.put("a", "two")
+		before := c.history("a")
+		others := nodes.Others(c.node)
+		for _, m := range others {
+			m.Stop()
+		}
+		c.holds("a", "two")
+		stale := make(chan response, 2)
+		go func() { stale <- c.search("") }()
+		go func() { stale <- c.history("a") }()
+		result := c.park(c.line("a", "one"))
+		c.saysNothingOf("absent")
+		(<-stale).has(200, `"dataId":"a"`)
+		(<-stale).has(200, `"dataId":"a"`)
+		c.node.Stop()
+		result().is(200, "")
 
-	for _, m := range nodes.Members() {
-		m.Start()
-	}
-	nodes.WaitReady()
-	c = c.on(nodes.Agreed())
-	c.history("a").is(200, before.Body)
-	c.put("a", "three")
-	ids := strings.Fields(c.history("a").shows("totalCount", "3").at("pageItems.*.id"))
-	newest, _ := strconv.Atoi(ids[0])
-	if older, _ := strconv.Atoi(ids[1]); newest <= older {
-		t.Errorf("ids %v", ids)
-	}
+		for _, m := range nodes.Members() {
+			m.Start()
+		}
+		nodes.WaitReady()
+		c = c.on(nodes.Agreed())
+		c.history("a").is(200, before.Body)
+		c.put("a", "three")
+		ids := strings.Fields(c.history("a").shows("totalCount", "3").at("pageItems.*.id"))
+		newest, _ := strconv.Atoi(ids[0])
+		if older, _ := strconv.Atoi(ids[1]); newest <= older {
+			t.Errorf("ids %v", ids)
+		}
+	})
 }
 
 func TestHTTP_WithoutTheServiceClientsKeepTheirSnapshots(t *testing.T) {
@@ -171,17 +183,19 @@ func TestHTTP_WithoutTheServiceClientsKeepTheirSnapshots(t *testing.T) {
 		"feature level":          func(o *server.Options) { o.MaxFeatureLevel = command.LevelConfigs - 1 },
 	} {
 		t.Run(reason, func(t *testing.T) {
-			c := newClient(t, cluster.StartCalm(t, 1, tweak).Leader())
-			c.saysNothingOf("a")
-			c.read("a").has(503, reason)
-			c.publish("a", "x").has(503, reason)
-			c.delete(v1+c.key("a")).has(503, reason)
-			c.upload(v1+"?import=true", pack("g/a", "x")).has(503, reason)
-			c.get("/v1/cs/health").has(503, "DOWN")
-			c.get("/v1/console/namespaces").shows("data.0.configCount", "0")
-			result := c.park(c.line("a", "held"))
-			c.node.Stop()
-			result().is(200, "")
+			memnet.Test(t, func(t *testing.T) {
+				c := newClient(t, cluster.Start(t, 1, tweak).Leader())
+				c.saysNothingOf("a")
+				c.read("a").has(503, reason)
+				c.publish("a", "x").has(503, reason)
+				c.delete(v1+c.key("a")).has(503, reason)
+				c.upload(v1+"?import=true", pack("g/a", "x")).has(503, reason)
+				c.get("/v1/cs/health").has(503, "DOWN")
+				c.get("/v1/console/namespaces").shows("data.0.configCount", "0")
+				result := c.park(c.line("a", "held"))
+				c.node.Stop()
+				result().is(200, "")
+			})
 		})
 	}
 }

@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 )
 
 func TestHTTP_Contents(t *testing.T) {
-	scenarios(t, start(t, 1, nil).Leader(), map[string]func(client){
+	scenarios(t, oneNode, map[string]func(client){
 		"bytes are kept and match their md5":       bytesAreKept,
 		"content and headers stay text":            staysText,
 		"omitted attributes":                       omittedAttributes,
@@ -258,13 +259,15 @@ func version3(c client) {
 }
 
 func TestHTTP_BelievesATrustedProxy(t *testing.T) {
-	const address = "2001:db8:1234:5678:9abc:def0:1234:5678"
-	direct := newClient(t, start(t, 1, func(o *server.Options) { o.TrustedProxies = []string{"127.0.0.1"} }).Leader())
-	behind := direct.with("X-Forwarded-For: " + address)
-	behind.put("a", "formal")
-	direct.history("a").shows("pageItems.0.srcIp", address)
-	direct.with("betaIps: "+address).put("a", "beta")
-	behind.holds("a", "beta")
-	behind.with(noWait).poll(behind.line("a", "beta")).is(200, "")
-	direct.holds("a", "formal")
+	memnet.Test(t, func(t *testing.T) {
+		const address = "2001:db8:1234:5678:9abc:def0:1234:5678"
+		direct := newClient(t, start(t, 1, func(o *server.Options) { o.TrustedProxies = []string{"127.0.0.1"} }).Leader())
+		behind := direct.with("X-Forwarded-For: " + address)
+		behind.put("a", "formal")
+		direct.history("a").shows("pageItems.0.srcIp", address)
+		direct.with("betaIps: "+address).put("a", "beta")
+		behind.holds("a", "beta")
+		behind.with(noWait).poll(behind.line("a", "beta")).is(200, "")
+		direct.holds("a", "formal")
+	})
 }

@@ -9,11 +9,12 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 )
 
 func TestHTTP_LongPolls(t *testing.T) {
-	scenarios(t, start(t, 1, nil).Leader(), map[string]func(client){
+	scenarios(t, oneNode, map[string]func(client){
 		"creation and deletion wake, equal content does not": whatWakes,
 		"a listener hears its own spelling":                  ownSpelling,
 		"no change falls between comparing and waiting":      noChangeIsMissed,
@@ -94,7 +95,7 @@ func clientLeaves(c client) {
 	req.Header.Set("Long-Pulling-Timeout", "120000")
 	left := make(chan error, 1)
 	go func() {
-		_, err := new(http.Transport).RoundTrip(req)
+		_, err := memnet.Client().Do(req)
 		left <- err
 	}()
 	c.awaitListeners(1)
@@ -106,22 +107,24 @@ func clientLeaves(c client) {
 }
 
 func TestHTTP_LongPollsLeaveConnectionsAndEndWithTheNode(t *testing.T) {
-	m := start(t, 1, func(o *server.Options) { o.MaxConnections = 20 }).Leader()
-	c := newClient(t, m)
-	c.put("a", "1")
-	m.MustRegister("shop", "10.0.0.1", 80)
-	results := make(chan response, 11)
-	for range cap(results) {
-		go func() { results <- c.poll(c.line("a", "1")) }()
-	}
-	(<-results).has(503, "limit of 10 long polls")
-	if beat, err := m.Beat("shop", "10.0.0.1", 80); err != nil || !strings.Contains(beat.Body, "10200") {
-		t.Fatalf("heartbeat: %v, %v", beat, err)
-	}
-	c.poll(c.line("a", "old")).is(200, c.changed("a"))
-	c.get(v1+"/listener"+c.key("a")).has(200, config.MD5("1"))
-	m.Stop()
-	for range 10 {
-		(<-results).is(200, "")
-	}
+	memnet.Test(t, func(t *testing.T) {
+		m := start(t, 1, func(o *server.Options) { o.MaxConnections = 20 }).Leader()
+		c := newClient(t, m)
+		c.put("a", "1")
+		m.MustRegister("shop", "10.0.0.1", 80)
+		results := make(chan response, 11)
+		for range cap(results) {
+			go func() { results <- c.poll(c.line("a", "1")) }()
+		}
+		(<-results).has(503, "limit of 10 long polls")
+		if beat, err := m.Beat("shop", "10.0.0.1", 80); err != nil || !strings.Contains(beat.Body, "10200") {
+			t.Fatalf("heartbeat: %v, %v", beat, err)
+		}
+		c.poll(c.line("a", "old")).is(200, c.changed("a"))
+		c.get(v1+"/listener"+c.key("a")).has(200, config.MD5("1"))
+		m.Stop()
+		for range 10 {
+			(<-results).is(200, "")
+		}
+	})
 }

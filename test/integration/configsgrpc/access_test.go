@@ -15,6 +15,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
@@ -74,98 +75,108 @@ func codeOf(c *grpcclient.Client, kind string, body object) int {
 }
 
 func TestAccess_IsCheckedForEachKey(t *testing.T) {
-	s := startSecured(t)
-	admin, ann, nobody := s.as("admin"), s.as("ann"), dial(t, s.Member, nil)
-	admin.PublishConfig(shop, "v1", nil)
-	admin.PublishConfig(secrets, "v1", nil)
-	expect(t, "anonymous", nobody.QueryConfig(shop), forbidden)
-	expect(t, "allowed", ann.QueryConfig(shop), "v1")
-	expect(t, "forbidden", ann.QueryConfig(secrets), forbidden)
-	expect(t, "forbidden and absent", ann.QueryConfig(name{Group: "G", DataID: "none"}), forbidden)
-	expect(t, "publish", codeOf(ann, publish, shop.With(object{"content": "v2"})), 403)
-	expect(t, "remove", codeOf(ann, remove, shop.With(nil)), 403)
-	expect(t, "a forbidden listen", codeOf(ann, listen, object{"configListenContexts": []object{secrets.Holding("")}}), 403)
+	memnet.Test(t, func(t *testing.T) {
+		s := startSecured(t)
+		admin, ann, nobody := s.as("admin"), s.as("ann"), dial(t, s.Member, nil)
+		admin.PublishConfig(shop, "v1", nil)
+		admin.PublishConfig(secrets, "v1", nil)
+		expect(t, "anonymous", nobody.QueryConfig(shop), forbidden)
+		expect(t, "allowed", ann.QueryConfig(shop), "v1")
+		expect(t, "forbidden", ann.QueryConfig(secrets), forbidden)
+		expect(t, "forbidden and absent", ann.QueryConfig(name{Group: "G", DataID: "none"}), forbidden)
+		expect(t, "publish", codeOf(ann, publish, shop.With(object{"content": "v2"})), 403)
+		expect(t, "remove", codeOf(ann, remove, shop.With(nil)), 403)
+		expect(t, "a forbidden listen", codeOf(ann, listen, object{"configListenContexts": []object{secrets.Holding("")}}), 403)
 
-	malformed := name{Tenant: "dev", Group: "SHOP", DataID: "shop/1"}
-	expect(t, "a mixed listen", fmt.Sprint(ann.ListenConfigs(secrets.Holding(""), malformed.Holding(""), shop.Holding(""))), fmt.Sprint([]name{shop}))
-	admin.PublishConfig(secrets, "v2", nil)
-	admin.PublishConfig(shop, "v2", nil)
-	expect(t, "pushed", ann.ConfigChanged(), shop)
+		malformed := name{Tenant: "dev", Group: "SHOP", DataID: "shop/1"}
+		expect(t, "a mixed listen", fmt.Sprint(ann.ListenConfigs(secrets.Holding(""), malformed.Holding(""), shop.Holding(""))), fmt.Sprint([]name{shop}))
+		admin.PublishConfig(secrets, "v2", nil)
+		admin.PublishConfig(shop, "v2", nil)
+		expect(t, "pushed", ann.ConfigChanged(), shop)
 
-	s.commit(command.PermissionRemove{Permission: readsShop})
-	wait.Until(t, "the end of the listener's connection", ann.Gone)
+		s.commit(command.PermissionRemove{Permission: readsShop})
+		wait.Until(t, "the end of the listener's connection", ann.Gone)
+	})
 }
 
 func TestAccess_FiltersAFuzzyWatch(t *testing.T) {
-	s := startSecured(t)
-	admin, ann := s.as("admin"), s.as("ann")
-	admin.PublishConfig(shop, "v1", nil)
-	admin.PublishConfig(secrets, "v1", nil)
-	admin.PublishConfig(name{Tenant: "dev", Group: "SHOP", DataID: "keys"}, "v1", nil)
-	watch := object{"groupKeyPattern": "dev>>*>>*", "watchType": "WATCH", "initializing": true, "receivedGroupKeys": []string{"secrets+SHOP+dev"}}
-	expect(t, "anonymous", codeOf(dial(t, s.Member, nil), "ConfigFuzzyWatchRequest", watch), 403)
-	ann.OK("ConfigFuzzyWatchRequest", watch)
-	// A guessed key gets the same response whether it exists or not.
-	expect(t, "guessed", ann.Push("ConfigFuzzyWatchChangeNotifyRequest")["changeType"], any("DELETE_CONFIG"))
-	expect(t, "listed", fmt.Sprint(ann.Push("ConfigFuzzyWatchSyncRequest")["contexts"]), "[map[changedType:ADD_CONFIG groupKey:shop.yaml+SHOP+dev]]")
-	s.commit(command.PermissionRemove{Permission: readsShop})
-	wait.Until(t, "the end of the watcher's connection", ann.Gone)
+	memnet.Test(t, func(t *testing.T) {
+		s := startSecured(t)
+		admin, ann := s.as("admin"), s.as("ann")
+		admin.PublishConfig(shop, "v1", nil)
+		admin.PublishConfig(secrets, "v1", nil)
+		admin.PublishConfig(name{Tenant: "dev", Group: "SHOP", DataID: "keys"}, "v1", nil)
+		watch := object{"groupKeyPattern": "dev>>*>>*", "watchType": "WATCH", "initializing": true, "receivedGroupKeys": []string{"secrets+SHOP+dev"}}
+		expect(t, "anonymous", codeOf(dial(t, s.Member, nil), "ConfigFuzzyWatchRequest", watch), 403)
+		ann.OK("ConfigFuzzyWatchRequest", watch)
+		// A guessed key gets the same response whether it exists or not.
+		expect(t, "guessed", ann.Push("ConfigFuzzyWatchChangeNotifyRequest")["changeType"], any("DELETE_CONFIG"))
+		expect(t, "listed", fmt.Sprint(ann.Push("ConfigFuzzyWatchSyncRequest")["contexts"]), "[map[changedType:ADD_CONFIG groupKey:shop.yaml+SHOP+dev]]")
+		s.commit(command.PermissionRemove{Permission: readsShop})
+		wait.Until(t, "the end of the watcher's connection", ann.Gone)
+	})
 }
 
 func TestAccess_HistoryAndAuditNameTheAccount(t *testing.T) {
-	s := startSecured(t)
-	admin := s.as("admin")
-	admin.PublishConfig(shop, "hunter2", nil)
-	admin.PublishConfig(shop, "hunter2 too", object{"betaIps": "10.0.0.1", "src_user": "ann"})
-	admin.RemoveConfig(shop)
-	versions := stored(s.Member, shop).Versions
-	expect(t, "versions", len(versions), 4)
-	for _, v := range versions {
-		expect(t, "author", v.Author.User, "admin")
-	}
-	var log []byte
-	wait.Until(t, "the audit records", func() bool {
-		log, _ = os.ReadFile(filepath.Join(s.Dir, "audit", "audit.log"))
-		return strings.Count(string(log), `"config.`) == 3
-	}, func() string { return string(log) })
-	for line := range strings.Lines(string(log)) {
-		if strings.Contains(line, `"config.`) && (!strings.Contains(line, `"admin"`) || !strings.Contains(line, "127.0.0.1")) {
-			t.Errorf("no account or address in %s", line)
+	memnet.Test(t, func(t *testing.T) {
+		s := startSecured(t)
+		admin := s.as("admin")
+		admin.PublishConfig(shop, "hunter2", nil)
+		admin.PublishConfig(shop, "hunter2 too", object{"betaIps": "10.0.0.1", "src_user": "ann"})
+		admin.RemoveConfig(shop)
+		versions := stored(s.Member, shop).Versions
+		expect(t, "versions", len(versions), 4)
+		for _, v := range versions {
+			expect(t, "author", v.Author.User, "admin")
 		}
-	}
-	expect(t, "content is in the audit log", strings.Contains(string(log), "hunter2"), false)
+		var log []byte
+		wait.Until(t, "the audit records", func() bool {
+			log, _ = os.ReadFile(filepath.Join(s.Dir, "audit", "audit.log"))
+			return strings.Count(string(log), `"config.`) == 3
+		}, func() string { return string(log) })
+		for line := range strings.Lines(string(log)) {
+			if strings.Contains(line, `"config.`) && (!strings.Contains(line, `"admin"`) || !strings.Contains(line, "127.0.0.1")) {
+				t.Errorf("no account or address in %s", line)
+			}
+		}
+		expect(t, "content is in the audit log", strings.Contains(string(log), "hunter2"), false)
+	})
 }
 
 func TestAccess_ByAccessKey(t *testing.T) {
-	s := startSecured(t)
-	c := dial(t, s.Member, nil)
-	keys := map[string]string{}
-	for ak, action := range map[string]string{"services": "", "configs": "rw"} {
-		token := account.APIToken{Name: ak, Signs: true, Namespaces: []string{"dev"}, Action: "rw", ConfigAction: action,
-			Expires: time.Now().Add(time.Hour).UnixMilli()}
-		keys[ak] = s.issuer.Mint(&token)
-		s.commit(command.TokenCreate{Token: token})
-	}
-	sign := func(ak, prefix string) {
-		stamp, mac := fmt.Sprint(time.Now().UnixMilli()), hmac.New(sha1.New, []byte(keys[ak]))
-		mac.Write([]byte(prefix + stamp))
-		c.Headers = map[string]string{"Spas-AccessKey": ak, "Timestamp": stamp, "Spas-Signature": base64.StdEncoding.EncodeToString(mac.Sum(nil))}
-	}
-	sign("services", "dev+SHOP+")
-	expect(t, "a key for services", c.QueryConfig(shop), forbidden)
-	sign("configs", "dev+SHOP+")
-	c.PublishConfig(shop, "v1", nil)
-	expect(t, "content", c.QueryConfig(shop), "v1")
-	expect(t, "author", stored(s.Member, shop).Formal.Author.User, "token:configs")
-	sign("configs", "")
-	expect(t, "changed", len(c.ListenConfigs(shop.Holding(""))), 1)
-	expect(t, "a query with the signature of a listen", c.QueryConfig(shop), forbidden)
-	s.commit(command.TokenRevoke{Name: "configs"})
-	wait.Until(t, "the end of the connection", c.Gone)
+	memnet.Test(t, func(t *testing.T) {
+		s := startSecured(t)
+		c := dial(t, s.Member, nil)
+		keys := map[string]string{}
+		for ak, action := range map[string]string{"services": "", "configs": "rw"} {
+			token := account.APIToken{Name: ak, Signs: true, Namespaces: []string{"dev"}, Action: "rw", ConfigAction: action,
+				Expires: time.Now().Add(time.Hour).UnixMilli()}
+			keys[ak] = s.issuer.Mint(&token)
+			s.commit(command.TokenCreate{Token: token})
+		}
+		sign := func(ak, prefix string) {
+			stamp, mac := fmt.Sprint(time.Now().UnixMilli()), hmac.New(sha1.New, []byte(keys[ak]))
+			mac.Write([]byte(prefix + stamp))
+			c.Headers = map[string]string{"Spas-AccessKey": ak, "Timestamp": stamp, "Spas-Signature": base64.StdEncoding.EncodeToString(mac.Sum(nil))}
+		}
+		sign("services", "dev+SHOP+")
+		expect(t, "a key for services", c.QueryConfig(shop), forbidden)
+		sign("configs", "dev+SHOP+")
+		c.PublishConfig(shop, "v1", nil)
+		expect(t, "content", c.QueryConfig(shop), "v1")
+		expect(t, "author", stored(s.Member, shop).Formal.Author.User, "token:configs")
+		sign("configs", "")
+		expect(t, "changed", len(c.ListenConfigs(shop.Holding(""))), 1)
+		expect(t, "a query with the signature of a listen", c.QueryConfig(shop), forbidden)
+		s.commit(command.TokenRevoke{Name: "configs"})
+		wait.Until(t, "the end of the connection", c.Gone)
+	})
 }
 
 // A cluster that waits for its restore knows no account of its clients, and after a 403 they use no snapshot.
 func TestAccess_WhileOffUnknownCallersAreSentToTheirSnapshots(t *testing.T) {
-	m := start(t, 1, func(o *server.Options) { o.NoConfigService, o.Auth, o.Stdout = true, true, io.Discard }).Leader()
-	expect(t, "query", dial(t, m, nil).QueryConfig(shop), "error 400")
+	memnet.Test(t, func(t *testing.T) {
+		m := start(t, 1, func(o *server.Options) { o.NoConfigService, o.Auth, o.Stdout = true, true, io.Discard }).Leader()
+		expect(t, "query", dial(t, m, nil).QueryConfig(shop), "error 400")
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -49,46 +50,50 @@ func appendName(c *grpcclient.Client, list name, app string) error {
 }
 
 func TestSwap_ConcurrentCreatorsOnThreeNodesLoseNoName(t *testing.T) {
-	c := start(t, 3, nil)
-	apps := []string{"a", "b", "c", "d", "e", "f"}
-	var providers sync.WaitGroup
-	for i, app := range apps {
-		client := dial(t, c.Members()[i%3], nil)
-		providers.Go(func() {
-			if err := appendName(client, shop, app); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	providers.Wait()
-	c.Sync()
-	for _, m := range c.Members() {
-		names := strings.Fields(dial(t, m, nil).QueryConfig(shop))
-		slices.Sort(names)
-		expect(t, "names on "+m.ID, fmt.Sprint(names), fmt.Sprint(apps))
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c := start(t, 3, nil)
+		apps := []string{"a", "b", "c", "d", "e", "f"}
+		var providers sync.WaitGroup
+		for i, app := range apps {
+			client := dial(t, c.Members()[i%3], nil)
+			providers.Go(func() {
+				if err := appendName(client, shop, app); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		providers.Wait()
+		c.Sync()
+		for _, m := range c.Members() {
+			names := strings.Fields(dial(t, m, nil).QueryConfig(shop))
+			slices.Sort(names)
+			expect(t, "names on "+m.ID, fmt.Sprint(names), fmt.Sprint(apps))
+		}
+	})
 }
 
 func TestCutOffFollower_KeepsSnapshotsAndCatchesUp(t *testing.T) {
-	c := start(t, 3, nil)
-	follower := c.Followers()[0]
-	writer, reader := dial(t, c.Leader(), nil), dial(t, follower, nil)
-	created := name{Group: "G", DataID: "created"}
-	writer.PublishConfig(shop, "v1", nil)
-	c.Sync()
+	memnet.Test(t, func(t *testing.T) {
+		c := start(t, 3, nil)
+		follower := c.Followers()[0]
+		writer, reader := dial(t, c.Leader(), nil), dial(t, follower, nil)
+		created := name{Group: "G", DataID: "created"}
+		writer.PublishConfig(shop, "v1", nil)
+		c.Sync()
 
-	c.Isolate(follower, cluster.Fault{Drop: true})
-	writer.PublishConfig(created, "v1", nil)
-	expect(t, "present", reader.QueryConfig(shop), "v1")
-	expect(t, "not known here", reader.QueryConfig(created), useSnapshot)
-	c.Heal()
+		c.Isolate(follower, cluster.Fault{Drop: true})
+		writer.PublishConfig(created, "v1", nil)
+		expect(t, "present", reader.QueryConfig(shop), "v1")
+		expect(t, "not known here", reader.QueryConfig(created), useSnapshot)
+		c.Heal()
 
-	c.Until("the follower has caught up", func() bool { return stored(follower, created) != nil })
-	reader = dial(t, follower, nil) // a node that is cut off for long sends its clients away
-	expect(t, "changed", len(reader.ListenConfigs(created.Holding("v1"))), 0)
-	writer.RemoveConfig(created)
-	expect(t, "pushed", reader.ConfigChanged(), created)
-	expect(t, "removed", reader.QueryConfig(created), absent)
+		c.Until("the follower has caught up", func() bool { return stored(follower, created) != nil })
+		reader = dial(t, follower, nil) // a node that is cut off for long sends its clients away
+		expect(t, "changed", len(reader.ListenConfigs(created.Holding("v1"))), 0)
+		writer.RemoveConfig(created)
+		expect(t, "pushed", reader.ConfigChanged(), created)
+		expect(t, "removed", reader.QueryConfig(created), absent)
+	})
 }
 
 func TestWithoutTheService_ClientsKeepTheirSnapshots(t *testing.T) {
@@ -97,15 +102,17 @@ func TestWithoutTheService_ClientsKeepTheirSnapshots(t *testing.T) {
 		"feature level":          func(o *server.Options) { o.MaxFeatureLevel = command.LevelConfigs - 1 },
 	} {
 		t.Run(cause, func(t *testing.T) {
-			c := dial(t, cluster.StartCalm(t, 1, tweak).Leader(), nil)
-			for kind, want := range map[string]int{query: 400, publish: 500, remove: 500} {
-				code, got := c.Code(kind, shop.With(object{"content": "v1"}))
-				if code != want || !strings.Contains(got["message"].(string), cause) {
-					t.Errorf("%s: %v", kind, got)
+			memnet.Test(t, func(t *testing.T) {
+				c := dial(t, cluster.Start(t, 1, tweak).Leader(), nil)
+				for kind, want := range map[string]int{query: 400, publish: 500, remove: 500} {
+					code, got := c.Code(kind, shop.With(object{"content": "v1"}))
+					if code != want || !strings.Contains(got["message"].(string), cause) {
+						t.Errorf("%s: %v", kind, got)
+					}
 				}
-			}
-			expect(t, "changed", len(c.ListenConfigs(shop.Holding("v1"))), 0)
-			c.OK("ConfigFuzzyWatchRequest", object{"groupKeyPattern": "dev>>*>>*", "watchType": "WATCH"})
+				expect(t, "changed", len(c.ListenConfigs(shop.Holding("v1"))), 0)
+				c.OK("ConfigFuzzyWatchRequest", object{"groupKeyPattern": "dev>>*>>*", "watchType": "WATCH"})
+			})
 		})
 	}
 }

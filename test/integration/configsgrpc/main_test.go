@@ -1,4 +1,4 @@
-// Package configsgrpc tests the configuration service over gRPC against whole nodes in one process.
+// Package configsgrpc tests the configuration service over gRPC against whole nodes in virtual time.
 package configsgrpc
 
 import (
@@ -36,7 +36,7 @@ var shop = name{Tenant: "dev", Group: "SHOP", DataID: "shop.yaml"}
 // start returns a cluster that has reached the feature level of configurations.
 func start(t *testing.T, nodes int, tweak func(*server.Options)) *cluster.Cluster {
 	t.Helper()
-	c := cluster.StartCalm(t, nodes, tweak)
+	c := cluster.Start(t, nodes, tweak)
 	for _, m := range c.Members() {
 		c.Until("the feature level of configurations", func() bool { return m.Node.State().Configs() != nil })
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -54,32 +55,34 @@ type past struct {
 }
 
 func TestPlans_PredictWhatListenersHoldAndUndoNothingSilently(t *testing.T) {
-	node, seen := start(t, 1, nil).Leader(), map[string]int{}
-	var subscribers []*subscriber
-	for _, labels := range [][]string{{"zone=east", "v=2"}, {"zone=east", "v=1"}, {"zone=west", "v=2"}, {"zone=west", "v=1"}, {}} {
-		setup := object{}
-		for _, label := range labels {
-			key, value, _ := strings.Cut(label, "=")
-			setup["app_"+key] = value
+	memnet.Test(t, func(t *testing.T) {
+		node, seen := start(t, 1, nil).Leader(), map[string]int{}
+		var subscribers []*subscriber
+		for _, labels := range [][]string{{"zone=east", "v=2"}, {"zone=east", "v=1"}, {"zone=west", "v=2"}, {"zone=west", "v=1"}, {}} {
+			setup := object{}
+			for _, label := range labels {
+				key, value, _ := strings.Cut(label, "=")
+				setup["app_"+key] = value
+			}
+			subscribers = append(subscribers, &subscriber{Client: dial(t, node, setup), labels: labels})
 		}
-		subscribers = append(subscribers, &subscriber{Client: dial(t, node, setup), labels: labels})
-	}
-	for seed := range *planSeeds {
-		m := &planModel{t: t, node: node, random: rand.New(rand.NewPCG(uint64(seed), 1)), subscribers: subscribers, seen: seen,
-			key: name{Tenant: "model", Group: "G", DataID: fmt.Sprint("seed-", seed)}, present: map[string]text{}, versions: map[uint64]past{}}
-		for _, s := range subscribers {
-			s.holds = ""
+		for seed := range *planSeeds {
+			m := &planModel{t: t, node: node, random: rand.New(rand.NewPCG(uint64(seed), 1)), subscribers: subscribers, seen: seen,
+				key: name{Tenant: "model", Group: "G", DataID: fmt.Sprint("seed-", seed)}, present: map[string]text{}, versions: map[uint64]past{}}
+			for _, s := range subscribers {
+				s.holds = ""
+			}
+			m.catchUp()
+			for step := range 40 {
+				m.play(fmt.Sprint("text ", step))
+			}
 		}
-		m.catchUp()
-		for step := range 40 {
-			m.play(fmt.Sprint("text ", step))
+		for _, kind := range []string{"stopped promotion", "plain promotion", "overtaken", "kept from some", "reaches none", "rollback", "repeat"} {
+			if seen[kind] == 0 {
+				t.Errorf("the seeds never led to the case %q: %v", kind, seen)
+			}
 		}
-	}
-	for _, kind := range []string{"stopped promotion", "plain promotion", "overtaken", "kept from some", "reaches none", "rollback", "repeat"} {
-		if seen[kind] == 0 {
-			t.Errorf("the seeds never led to the case %q: %v", kind, seen)
-		}
-	}
+	})
 }
 
 func (m *planModel) post(path, author string, body apiv1.ConfigChanges, result any) int {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/crypto/bcrypt"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -37,7 +39,14 @@ type fake struct {
 const fakeTime = 1_700_000_000_000
 
 func newFake() *fake {
-	return &fake{state: registry.NewState(), index: 7, switches: registry.DefaultSwitches(), leader: "n1",
+	f := new(fake)
+	f.reset()
+	return f
+}
+
+// reset makes the fake as new. No request may be under way.
+func (f *fake) reset() {
+	*f = fake{state: registry.NewState(), index: 7, switches: registry.DefaultSwitches(), leader: "n1",
 		settings: fakeSettings{accounts: new(account.Accounts)}}
 }
 
@@ -51,6 +60,9 @@ func newTestServer(t testing.TB, change func(*Options)) (*Server, *fake) {
 	opts.Metrics = prometheus.NewRegistry()
 	if change != nil {
 		change(&opts)
+	}
+	if opts.Auth == nil {
+		opts.Auth = auth.New(auth.Options{Accounts: opts.Reader.Accounts, Cost: bcrypt.MinCost})
 	}
 	s, err := New(opts)
 	if err != nil {

@@ -56,8 +56,9 @@ func TestNames_EveryRouteHandlesAServiceThatExists(t *testing.T) {
 			v2 = grouped
 		}
 		fill := strings.NewReplacer("PLAIN", plain, "GROUPED", grouped, "V2", v2, "KEY", url.PathEscape(n.namespace+"##"+key.Grouped))
+		s, f := newTestServer(t, nil)
 		for _, line := range requests {
-			s, f := newTestServer(t, nil)
+			f.reset()
 			seed(f, key)
 			for words := strings.Fields(fill.Replace(line)); len(words) > 0; words = words[2:] {
 				w := do(s, words[0], "/nacos"+words[1])

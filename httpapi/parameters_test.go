@@ -54,12 +54,25 @@ func readParameters(t *testing.T) (cases []routeCase) {
 	return cases
 }
 
-// parameterServer has a service with instances of several kinds, one without any, a
-// namespace and an account.
-func parameterServer(t *testing.T) (*Server, *fake, *fakePusher) {
-	t.Helper()
+// parameterServer takes the requests of one route. Its routing table costs far more than a request.
+type parameterServer struct {
+	*Server
+	fake   *fake
+	pusher *fakePusher
+}
+
+func newParameterServer(t *testing.T) parameterServer {
 	p := new(fakePusher)
 	s, f := newTestServer(t, func(o *Options) { o.Pusher = p })
+	return parameterServer{s, f, p}
+}
+
+// renew leaves a service with instances of several kinds, one without any, a namespace and an account.
+func (s parameterServer) renew(t *testing.T) {
+	t.Helper()
+	f := s.fake
+	f.reset()
+	*s.pusher = fakePusher{}
 	for _, c := range []command.Command{
 		put("svc", "10.0.0.1", "DEFAULT", true), put("svc", "10.0.0.2", "c1", false), put("svc", "10.0.0.3", "none", true),
 		command.ClusterUpdate{Key: registry.NewServiceKey("", "", "svc"), Cluster: registry.Cluster{Name: "none", Checker: registry.Checker{Type: registry.CheckNone}}},
@@ -74,7 +87,6 @@ func parameterServer(t *testing.T) (*Server, *fake, *fakePusher) {
 		}
 	}
 	f.proposed = nil
-	return s, f, p
 }
 
 func put(service, ip, cluster string, healthy bool) command.Register {
@@ -86,11 +98,12 @@ func put(service, ip, cluster string, healthy bool) command.Register {
 // hashes are those of passwords, new with each.
 var hashes = regexp.MustCompile(`Hash:[^ }]*`)
 
-// outcomeOf is what a request does to a server of its own: the answer, what it asks the
+// outcomeOf is what a request does to a fresh state: the answer, what it asks the
 // pusher, and the commands.
-func outcomeOf(t *testing.T, c routeCase, extra, form string) string {
+func (s parameterServer) outcomeOf(t *testing.T, c routeCase, extra, form string) string {
 	t.Helper()
-	s, f, p := parameterServer(t)
+	s.renew(t)
+	f, p := s.fake, s.pusher
 	target := c.target
 	if extra != "" {
 		sep := "?"
@@ -154,40 +167,41 @@ func TestParameters_AbsentEmptyWrongDoubled(t *testing.T) {
 	for _, c := range readParameters(t) {
 		t.Run(c.method+" "+c.target, func(t *testing.T) {
 			t.Parallel()
-			absent := outcomeOf(t, c, "", "")
+			s := newParameterServer(t)
+			absent := s.outcomeOf(t, c, "", "")
 			if !strings.HasPrefix(absent, "200 ") {
 				t.Fatalf("the request itself is answered %s", absent)
 			}
 			for _, p := range c.params {
-				p.check(t, c, absent)
+				p.check(t, s, c, absent)
 			}
 		})
 	}
 }
 
-func (p paramCase) check(t *testing.T, c routeCase, absent string) {
+func (p paramCase) check(t *testing.T, s parameterServer, c routeCase, absent string) {
 	t.Helper()
-	if got := outcomeOf(t, c, p.name+"=", ""); got != absent {
+	if got := s.outcomeOf(t, c, p.name+"=", ""); got != absent {
 		t.Errorf("%s empty:\n got %s\nwant %s", p.name, got, absent)
 	}
-	valid := outcomeOf(t, c, pair(p.name, p.valid), "")
+	valid := s.outcomeOf(t, c, pair(p.name, p.valid), "")
 	if !strings.HasPrefix(valid, "200 ") {
 		t.Errorf("%s=%s: %s", p.name, p.valid, valid)
 	}
 	if p.outcome == "" {
 		return
 	}
-	if got := outcomeOf(t, c, pair(p.name, p.valid)+"&"+pair(p.name, p.wrong), ""); got != valid {
+	if got := s.outcomeOf(t, c, pair(p.name, p.valid)+"&"+pair(p.name, p.wrong), ""); got != valid {
 		t.Errorf("%s doubled:\n got %s\nwant %s", p.name, got, valid)
 	}
-	if got := outcomeOf(t, c, pair(p.name, p.valid), pair(p.name, p.wrong)); got != valid {
+	if got := s.outcomeOf(t, c, pair(p.name, p.valid), pair(p.name, p.wrong)); got != valid {
 		t.Errorf("%s in the form once more:\n got %s\nwant %s", p.name, got, valid)
 	}
-	wrong := outcomeOf(t, c, pair(p.name, p.wrong), "")
+	wrong := s.outcomeOf(t, c, pair(p.name, p.wrong), "")
 	if other, same := strings.CutPrefix(p.outcome, "as "); same {
 		want := absent
 		if other != "-" {
-			want = outcomeOf(t, c, pair(p.name, other), "")
+			want = s.outcomeOf(t, c, pair(p.name, other), "")
 		}
 		if wrong != want {
 			t.Errorf("%s=%s:\n got %s\nwant %s", p.name, p.wrong, wrong, want)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -73,38 +74,40 @@ func TestAbandonedRequests_LeakNothing(t *testing.T) {
 // its own, and thousands that were closed used up the ports (alibaba/nacos #3651, #11936;
 // nacos-sdk-nodejs #61).
 func TestForwardedBeats_OpenNoConnections(t *testing.T) {
-	var dials atomic.Int64
-	c := cluster.StartCalm(t, 3, func(o *server.Options) {
-		dial := o.DialPeer
-		o.DialPeer = func(ctx context.Context, address string) (net.Conn, error) {
-			dials.Add(1)
-			return dial(ctx, address)
+	memnet.Test(t, func(t *testing.T) {
+		var dials atomic.Int64
+		c := cluster.Start(t, 3, func(o *server.Options) {
+			dial := o.DialPeer
+			o.DialPeer = func(ctx context.Context, address string) (net.Conn, error) {
+				dials.Add(1)
+				return dial(ctx, address)
+			}
+		})
+		f := c.Followers()[0]
+		c.Fill(t, "svc", 0, 200, cluster.Lasting)
+		calls := func(each int) (taken int64) {
+			var ok atomic.Int64
+			var wg sync.WaitGroup
+			for k := range 10 {
+				wg.Go(func() {
+					for i := range each {
+						if a, err := f.Beat("svc", "10.1.0.1", (k*each+i)%200); err == nil && a.Status == http.StatusOK {
+							ok.Add(1)
+						}
+						if i%10 == 0 {
+							_, _ = f.Register("svc", "10.1.0.1", (k*each+i)%200, cluster.Lasting, fmt.Sprintf("weight=%d", i))
+						}
+					}
+				})
+			}
+			wg.Wait()
+			return ok.Load()
+		}
+		calls(20)
+		before := dials.Load()
+		taken := calls(longform.Either(60, 200))
+		if opened := dials.Load() - before; opened > 10 || taken == 0 {
+			t.Errorf("%d connections between nodes for %d beats, %d before them", opened, taken, before)
 		}
 	})
-	f := c.Followers()[0]
-	c.Fill(t, "svc", 0, 200, cluster.Lasting)
-	calls := func(each int) (taken int64) {
-		var ok atomic.Int64
-		var wg sync.WaitGroup
-		for k := range 10 {
-			wg.Go(func() {
-				for i := range each {
-					if a, err := f.Beat("svc", "10.1.0.1", (k*each+i)%200); err == nil && a.Status == http.StatusOK {
-						ok.Add(1)
-					}
-					if i%10 == 0 {
-						_, _ = f.Register("svc", "10.1.0.1", (k*each+i)%200, cluster.Lasting, fmt.Sprintf("weight=%d", i))
-					}
-				}
-			})
-		}
-		wg.Wait()
-		return ok.Load()
-	}
-	calls(20)
-	before := dials.Load()
-	taken := calls(longform.Either(60, 200))
-	if opened := dials.Load() - before; opened > 10 || taken == 0 {
-		t.Errorf("%d connections between nodes for %d beats, %d before them", opened, taken, before)
-	}
 }

@@ -14,7 +14,7 @@ import (
 // TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone asks with the resolver of the standard library.
 func TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone(t *testing.T) {
 	addrs := map[string]string{}
-	c := cluster.Start(t, 3, func(o *server.Options) {
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.DNS.Addr = freeport.FreeAddress(t)
 		addrs[o.NodeID] = o.DNS.Addr
 	})

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -52,31 +53,33 @@ func split(c call, how string) (query, body string) {
 // leader and through a follower: the answers and the effect are the same
 // (alibaba/nacos #2537: a body was gone once a filter had read it; rqlite/rqlite #329).
 func TestForwarding_LosesNeitherBodyNorQuery(t *testing.T) {
-	c := cluster.StartCalm(t, 3, nil)
-	through := map[string]*cluster.Member{"leader": c.Leader(), "follower": c.Followers()[0]}
-	want := map[string]string{}
-	for _, how := range []string{"query", "body", "both"} {
-		for _, framing := range []string{"length", "chunked"} {
-			for name, node := range through {
-				service := fmt.Sprintf("fw-%s-%s-%s", how, framing, name)
-				for _, w := range writes(service) {
-					query, body := split(w, how)
-					a := insist(t, node, step{method: w.method, target: prefix + w.path + "?" + query, body: body, chunked: framing == "chunked"})
-					got := fmt.Sprintf("%d %s", a.status, a.body)
-					if first, seen := want[w.name]; seen && got != first {
-						t.Errorf("%s, %s, %s, through the %s: %s, elsewhere %s", w.name, how, framing, name, got, first)
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 3, nil)
+		through := map[string]*cluster.Member{"leader": c.Leader(), "follower": c.Followers()[0]}
+		want := map[string]string{}
+		for _, how := range []string{"query", "body", "both"} {
+			for _, framing := range []string{"length", "chunked"} {
+				for name, node := range through {
+					service := fmt.Sprintf("fw-%s-%s-%s", how, framing, name)
+					for _, w := range writes(service) {
+						query, body := split(w, how)
+						a := insist(t, node, step{method: w.method, target: prefix + w.path + "?" + query, body: body, chunked: framing == "chunked"})
+						got := fmt.Sprintf("%d %s", a.status, a.body)
+						if first, seen := want[w.name]; seen && got != first {
+							t.Errorf("%s, %s, %s, through the %s: %s, elsewhere %s", w.name, how, framing, name, got, first)
+						}
+						want[w.name] = got
+						checkEffect(t, node, w.name, service)
 					}
-					want[w.name] = got
-					checkEffect(t, node, w.name, service)
 				}
 			}
 		}
-	}
-	for name, got := range want {
-		if !strings.HasPrefix(got, "200 ") {
-			t.Errorf("%s: %s", name, got)
+		for name, got := range want {
+			if !strings.HasPrefix(got, "200 ") {
+				t.Errorf("%s: %s", name, got)
+			}
 		}
-	}
+	})
 }
 
 // checkEffect looks at the service on the node that answered, at once.

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -13,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -30,7 +30,7 @@ type reply struct {
 func raw(t *testing.T, n *cluster.Member, s step) reply {
 	t.Helper()
 	address := strings.TrimPrefix(n.HTTP, "http://")
-	conn, err := net.DialTimeout("tcp", address, 5*time.Second)
+	conn, err := sockets.Dial(t.Context(), "tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}

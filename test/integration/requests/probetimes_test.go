@@ -4,30 +4,32 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // TestProbeTimes_AreMeasuredAndShownByEveryNode: the catalog always showed the values of a
 // service that nobody had probed, whose best time is above its worst.
 func TestProbeTimes_AreMeasuredAndShownByEveryNode(t *testing.T) {
-	c := cluster.StartCalm(t, 3, nil)
-	instance := httptest.NewServer(http.NotFoundHandler())
-	defer instance.Close()
-	c.Leader().MustRegister("db", "127.0.0.1", instance.Listener.Addr().(*net.TCPAddr).Port, "ephemeral=false")
-	for _, m := range c.Members() {
-		c.Until("measured times on "+m.ID, func() bool {
-			var times struct {
-				Clusters []struct{ CheckRTBest, CheckRTNormalized, CheckRTWorst int64 }
-			}
-			_, text := request(t, m, http.MethodGet, prefix+"/catalog/rt/service?serviceName=db", "")
-			if json.Unmarshal([]byte(text), &times) != nil || len(times.Clusters) != 1 {
-				return false
-			}
-			got := times.Clusters[0]
-			return got.CheckRTBest <= got.CheckRTNormalized && got.CheckRTNormalized <= got.CheckRTWorst
-		})
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 3, nil)
+		instance := memnet.NewServer(http.NotFoundHandler())
+		defer instance.Close()
+		c.Leader().MustRegister("db", "127.0.0.1", instance.Listener.Addr().(*net.TCPAddr).Port, "ephemeral=false")
+		for _, m := range c.Members() {
+			c.Until("measured times on "+m.ID, func() bool {
+				var times struct {
+					Clusters []struct{ CheckRTBest, CheckRTNormalized, CheckRTWorst int64 }
+				}
+				_, text := request(t, m, http.MethodGet, prefix+"/catalog/rt/service?serviceName=db", "")
+				if json.Unmarshal([]byte(text), &times) != nil || len(times.Clusters) != 1 {
+					return false
+				}
+				got := times.Clusters[0]
+				return got.CheckRTBest <= got.CheckRTNormalized && got.CheckRTNormalized <= got.CheckRTWorst
+			})
+		}
+	})
 }

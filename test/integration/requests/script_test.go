@@ -12,10 +12,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // step is one request of a script and what its answer must be.
@@ -26,7 +25,7 @@ type step struct {
 	headers  []string
 	body     string
 	chunked  bool
-	everyone bool // LIST: asked of all nodes until it fits
+	everyone bool // LIST: asked of all nodes, once they have caught up
 	status   string
 	text     string // exact, when exact is set
 	exact    bool
@@ -39,7 +38,7 @@ type step struct {
 // parseScript reads a script: steps between blank lines, each of
 //
 //	POST /instance?serviceName={svc}     a request; /nacos/v1/ns is put before most paths
-//	LIST serviceName={svc}               or: the list of a service, asked of every node until it fits
+//	LIST serviceName={svc}               or: the list of a service, asked of every node after a Sync
 //	> Header: value                      a header
 //	< a=b                                its body, called a form unless a header says otherwise
 //	= 200 ok                             its status (4xx is a class) and, if given, its whole text
@@ -195,7 +194,6 @@ func judgeHost(host map[string]any, fields string) string {
 
 // TestScripts plays every script of testdata through the leader and through a follower.
 func TestScripts(t *testing.T) {
-	c := cluster.StartCalm(t, 3, nil)
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
@@ -204,13 +202,15 @@ func TestScripts(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
 		t.Run(name, func(t *testing.T) {
-			for through, node := range throughBoth(c) {
-				t.Run(through, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				c := cluster.Start(t, 3, nil)
+				for through, node := range throughBoth(c) {
+					t.Log("through the", through)
 					for _, s := range parseScript(t, file, name[:min(len(name), 40)]+"."+through) {
 						play(t, c, node, file, s)
 					}
-				})
-			}
+				}
+			})
 		})
 	}
 }
@@ -219,13 +219,11 @@ func play(t *testing.T, c *cluster.Cluster, node *cluster.Member, file string, s
 	t.Helper()
 	nodes := []*cluster.Member{node}
 	if s.everyone {
+		c.Sync()
 		nodes = c.Members()
 	}
 	for _, n := range nodes {
 		a := insist(t, n, s)
-		for end := time.Now().Add(wait.Patience); s.everyone && s.judge(a) != "" && time.Now().Before(end); {
-			a = raw(t, n, s)
-		}
 		if bad := s.judge(a); bad != "" {
 			t.Errorf("%s:%d: %.120s %.200s on %s: %s in %d %.400q", file, s.line, s.method, s.target, n.ID, bad, a.status, a.body)
 		}

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -102,7 +104,7 @@ func loginUntil(ctx context.Context, m *cluster.Member, from, user, password str
 // sendFrom sends a request from an address of the loopback network. No answer is status 0
 // with the reason as text.
 func sendFrom(from string, req *http.Request) (status int, text string) {
-	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
+	dialer := sockets.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 	transport := &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true}
 	defer transport.CloseIdleConnections()
 	resp, err := (&http.Client{Transport: transport, Timeout: 30 * time.Second}).Do(req)
@@ -148,24 +150,26 @@ func (g *guarded) forgeries(t *testing.T) map[string]string {
 // TestAccounts_NoBackDoorThroughAnyNode looks at a cluster that asks for accounts, through
 // the leader and through a follower.
 func TestAccounts_NoBackDoorThroughAnyNode(t *testing.T) {
-	if address := server.DefaultOptions().DebugAddr; address != "" {
-		t.Errorf("the profiler is on at %q unless it is turned off", address)
-	}
-	g := startGuarded(t)
-	for _, made := range []string{"users?username=alice&password=secret", "roles?role=dev&username=alice", "permissions?role=dev&resource=*:*:*&action=rw"} {
-		path, params, _ := strings.Cut(made, "?")
-		g.Leader().Must(t, http.MethodPost, "/nacos/v1/auth/"+path, params+"&accessToken="+g.token(t, "admin", time.Now()))
-	}
-	for _, m := range g.Members() {
-		g.Until("alice's permission on "+m.ID, func() bool {
-			a := raw(t, m, step{method: http.MethodGet, target: prefix + "/service/list?pageNo=1&pageSize=1&accessToken=" + g.token(t, "alice", time.Now())})
-			return a.status == http.StatusOK
-		})
-	}
-	t.Run("MagicUserAgent", g.magicUserAgent)
-	t.Run("ForgedToken", g.forgedToken)
-	t.Run("LeftoverAdminEndpoints", g.leftovers)
-	t.Run("PasswordGuessing", g.guessing)
+	memnet.Test(t, func(t *testing.T) {
+		if address := server.DefaultOptions().DebugAddr; address != "" {
+			t.Errorf("the profiler is on at %q unless it is turned off", address)
+		}
+		g := startGuarded(t)
+		for _, made := range []string{"users?username=alice&password=secret", "roles?role=dev&username=alice", "permissions?role=dev&resource=*:*:*&action=rw"} {
+			path, params, _ := strings.Cut(made, "?")
+			g.Leader().Must(t, http.MethodPost, "/nacos/v1/auth/"+path, params+"&accessToken="+g.token(t, "admin", time.Now()))
+		}
+		for _, m := range g.Members() {
+			g.Until("alice's permission on "+m.ID, func() bool {
+				a := raw(t, m, step{method: http.MethodGet, target: prefix + "/service/list?pageNo=1&pageSize=1&accessToken=" + g.token(t, "alice", time.Now())})
+				return a.status == http.StatusOK
+			})
+		}
+		g.magicUserAgent(t)
+		g.forgedToken(t)
+		g.leftovers(t)
+		g.guessing(t)
+	})
 }
 
 // refused sends a request that must be answered with one of the statuses everywhere, and
@@ -206,10 +210,11 @@ func (g *guarded) magicUserAgent(t *testing.T) {
 // administrator (alibaba/nacos #10060, #7127, #13697, #1382). Here there is no key to set:
 // each cluster makes its own.
 func (g *guarded) forgedToken(t *testing.T) {
+	failed := t.Failed()
 	for name, token := range g.forgeries(t) {
 		g.refused(t, step{method: http.MethodPost, target: prefix + "/instance?serviceName=svc&ip=10.1.0.1&port=80&accessToken=" + token}, http.StatusForbidden)
 		g.refused(t, step{method: http.MethodGet, target: "/nacos/v1/auth/users?pageNo=1&pageSize=9", headers: []string{"Authorization: Bearer " + token}}, http.StatusForbidden)
-		if t.Failed() {
+		if t.Failed() && !failed {
 			t.Fatalf("with the token %q", name)
 		}
 	}
@@ -246,7 +251,9 @@ func (g *guarded) guessing(t *testing.T) {
 			for time.Now().Before(end) {
 				switch status, text, _ := login(g.Followers()[i%2], "127.0.0.1", "alice", "guess"); status {
 				case http.StatusForbidden:
-					wrong.Add(1)
+					if time.Now().Before(end) {
+						wrong.Add(1)
+					}
 				case http.StatusServiceUnavailable: // its turn did not come
 				default:
 					t.Errorf("a wrong password: %d %s", status, text)
@@ -255,9 +262,8 @@ func (g *guarded) guessing(t *testing.T) {
 		})
 	}
 	guessers.Wait()
-	// Five free ones, those that come after 250, 500, 1000 and 2000 ms, and what is still to
-	// be answered at the end.
-	if n := wrong.Load(); n > 2*(5+4)+threads {
+	// On each node: five free ones, and those that come after 250, 500, 1000 and 2000 ms.
+	if n := wrong.Load(); n != 2*(5+4) {
 		t.Errorf("%d guesses were tried in %s", n, guessed)
 	}
 	m := g.Followers()[0]

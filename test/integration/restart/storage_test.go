@@ -77,7 +77,7 @@ func TestLogOfChanges_DoesNotGrowForEver(t *testing.T) {
 // time a snapshot takes none, so no stop would meet one.
 func TestShutdown_EndsWhateverGoesOn(t *testing.T) {
 	instances := longform.Either(250, 800)
-	c := cluster.Start(t, 3, func(o *server.Options) {
+	c := cluster.StartCalm(t, 3, func(o *server.Options) {
 		o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 1, 10*time.Millisecond, 10
 	})
 	c.Fill(t, "svc", 0, instances, cluster.Lasting)

@@ -17,7 +17,6 @@ import (
 )
 
 func TestLDAP_GroupsDecideAtEachLogin(t *testing.T) {
-	t.Parallel()
 	directory := signintest.StartSlapd(t)
 	c := start(t, 3, func(o *server.Options) { o.LDAP = directory.Settings() })
 	accounts := c.Leader().Node.State().Accounts
@@ -68,7 +67,6 @@ func TestLDAP_GroupsDecideAtEachLogin(t *testing.T) {
 }
 
 func TestLDAP_LocalAccountsStayApart(t *testing.T) {
-	t.Parallel()
 	directory := signintest.StartSlapd(t)
 	c := start(t, 1, func(o *server.Options) { o.LDAP, o.AuthMinPasswordLength = directory.Settings(), 8 })
 
@@ -107,7 +105,6 @@ func TestLDAP_LocalAccountsStayApart(t *testing.T) {
 }
 
 func TestLDAP_LocalLoginsGoOnWhileTheDirectoryHangs(t *testing.T) {
-	t.Parallel()
 	hung := must(net.Listen("tcp", "127.0.0.1:0"))
 	defer hung.Close()
 	c := start(t, 1, func(o *server.Options) {
@@ -139,14 +136,12 @@ func TestLDAP_LocalLoginsGoOnWhileTheDirectoryHangs(t *testing.T) {
 }
 
 func TestLDAP_BelowItsLevelSaysWhy(t *testing.T) {
-	t.Parallel()
 	directory := signintest.StartSlapd(t)
 	c := start(t, 1, func(o *server.Options) { o.LDAP, o.MaxFeatureLevel = directory.Settings(), command.LevelSignIn-1 })
 	c.expect(c.login(0, "ann", "ann-secret"), 503, "needs feature level 12")
 }
 
 func TestLDAP_AnUnchangedLoginNeedsNoMajority(t *testing.T) {
-	t.Parallel()
 	directory := signintest.StartSlapd(t)
 	c := start(t, 2, func(o *server.Options) { o.LDAP = directory.Settings() })
 	c.token(c.login(0, "ann", "ann-secret"), "LDAP_ann")

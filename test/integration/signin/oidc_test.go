@@ -49,7 +49,6 @@ func (c *company) finish(f apiv1.OIDCFinish) cluster.Answer {
 }
 
 func TestOIDC_IdentityIsIssuerAndSubject(t *testing.T) {
-	t.Parallel()
 	provider := signintest.StartProvider(t)
 	c := start(t, 3, func(o *server.Options) { o.OIDC = provider.Settings() })
 	signIn := func(token, info claims) cluster.Answer {
@@ -84,7 +83,6 @@ func TestOIDC_IdentityIsIssuerAndSubject(t *testing.T) {
 }
 
 func TestOIDC_RefusesWhatIsNotThisSignIn(t *testing.T) {
-	t.Parallel()
 	provider := signintest.StartProvider(t)
 	c := start(t, 1, func(o *server.Options) { o.OIDC = provider.Settings() })
 	for cause, token := range map[string]claims{

@@ -101,7 +101,7 @@ func TestRegistration_IsOneTraceWithItsRaftPart(t *testing.T) {
 	got := &collector{}
 	receiver := httptest.NewServer(got)
 	defer receiver.Close() // before the cluster's leak check: the SDK keeps idle connections
-	c := cluster.Start(t, 3, func(o *server.Options) { o.Trace.Endpoint, o.Trace.Sample = receiver.URL, 0 })
+	c := cluster.StartCalm(t, 3, func(o *server.Options) { o.Trace.Endpoint, o.Trace.Sample = receiver.URL, 0 })
 
 	awaitTrace(t, c, got, 1, func(leader *cluster.Member) *cluster.Member { return c.Others(leader)[0] })
 	awaitTrace(t, c, got, 2, func(leader *cluster.Member) *cluster.Member { return leader })

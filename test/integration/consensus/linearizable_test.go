@@ -19,6 +19,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 	"github.com/rollcall-io/rollcall/test/internal/linear"
 )
@@ -88,12 +89,19 @@ func (h *history) add(key string, op porcupine.Operation) {
 	}
 }
 
+// pace is the time between two operations of a client. A short run has fewer instances for its fewer
+// operations, so that the history of each is as dense.
+var (
+	pace      = longform.Either(16*time.Millisecond, 4*time.Millisecond)
+	instances = longform.Either(2, 8)
+)
+
 // client runs operations on one node until ctx ends.
 func (h *history) client(ctx context.Context, m *cluster.Member, id int, phase func() int) {
-	tick := time.NewTicker(4 * time.Millisecond)
+	tick := time.NewTicker(pace)
 	defer tick.Stop()
 	for ctx.Err() == nil {
-		key := fmt.Sprintf("svc-%d-%d", phase(), rand.N(8))
+		key := fmt.Sprintf("svc-%d-%d", phase(), rand.N(instances))
 		switch n := rand.N(10); {
 		case n < 4:
 			h.mu.Lock()

@@ -61,6 +61,7 @@ func TestCluster_LeaderCutOffRefusesWritesAndEvictsNobody(t *testing.T) {
 				c.Heal()
 				c.WaitReady()
 				wait.Throughout(t, 5*time.Second, "all that beat healthy everywhere, past their timeouts", func() bool {
+					time.Sleep(40 * time.Millisecond) // four looks between two heartbeats
 					for _, m := range c.Running() {
 						if n := m.Healthy("svc"); n != 20 {
 							t.Errorf("%s shows %d healthy of 20 that beat", m.ID, n)

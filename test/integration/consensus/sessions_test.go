@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
 
@@ -81,7 +82,7 @@ func TestCluster_LocalReadsWithMinIndexNeverGoBack(t *testing.T) {
 			s := &session{service: fmt.Sprintf("session-%d", i)}
 			sessions[i] = s
 			clients.Go(func() {
-				tick := time.NewTicker(4 * time.Millisecond)
+				tick := time.NewTicker(longform.Either(40*time.Millisecond, 4*time.Millisecond))
 				defer tick.Stop()
 				for ctx.Err() == nil && s.written < 9900 {
 					s.write(c.Members()[rand.IntN(3)])

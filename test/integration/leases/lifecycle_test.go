@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
@@ -148,6 +149,7 @@ func TestDeadClients_LeaveWhileANodeIsDown(t *testing.T) {
 				victim.Stop()
 				for _, m := range c.Running() {
 					c.Until("only the living on "+m.ID, func() bool {
+						time.Sleep(45 * time.Millisecond) // four looks between two heartbeats
 						hosts, err := m.List("svc")
 						for _, h := range hosts {
 							if h.Port < 1030 && !h.Healthy {

@@ -126,7 +126,7 @@ func TestBigSnapshots_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	var snapshots []uint64
 	start := time.Now()
 	enough := func() bool {
-		return time.Since(start) > 8*time.Second && len(snapshots) > 2 || time.Since(start) > time.Minute
+		return time.Since(start) > longform.Either(3*time.Second, 8*time.Second) && len(snapshots) > 2 || time.Since(start) > time.Minute
 	}
 	for ; !enough() && !t.Failed(); <-time.After(500 * time.Millisecond) {
 		for _, m := range c.Members() {

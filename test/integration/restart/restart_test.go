@@ -104,6 +104,7 @@ func TestWholeClusterDown_TheLivingStayAndTheDeadLeave(t *testing.T) {
 		start := time.Now()
 		for _, m := range c.Members() {
 			c.Until("only the living on "+m.ID, func() bool {
+				time.Sleep(45 * time.Millisecond) // four looks between two heartbeats
 				hosts, err := m.List("svc")
 				living := 0
 				for _, h := range hosts {

@@ -33,7 +33,7 @@ func (g *guarded) setUp(t testing.TB, posts ...string) {
 func TestWrongLoginsFromOneAddress_LockNobodyOut(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		g := startGuarded(t)
-		g.setUp(t, "users?username=alice&password=secret", "users?username=bob&password=secret")
+		g.addUsers(t, "alice", "bob")
 		m, from := g.Followers()[0], "127.0.3.1"
 		if status, text, _ := login(m, from, "alice", "secret"); status != http.StatusOK {
 			t.Fatalf("before: %d %s", status, text)
@@ -67,7 +67,7 @@ func TestWrongLoginsFromOneAddress_LockNobodyOut(t *testing.T) {
 func TestTrustedProxy_ItsClientsAreToldApart(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		g := startGuarded(t, func(o *server.Options) { o.TrustedProxies = []string{"127.0.3.0/24"} })
-		g.setUp(t, "users?username=alice&password=secret")
+		g.addUsers(t, "alice")
 		m := g.Followers()[0]
 		through := func(proxy, forwarded, password string) int {
 			req, err := http.NewRequest(http.MethodPost, m.HTTP+"/nacos/v1/auth/login?username=alice&password="+password, nil)
@@ -148,7 +148,7 @@ func BenchmarkFirstLoginInAFlood(b *testing.B) {
 func TestTokenAfterANewPassword_EndsOnEveryNode(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		g := startGuarded(t)
-		g.setUp(t, "users?username=alice&password=secret", "users?username=bob&password=secret")
+		g.addUsers(t, "alice", "bob")
 		admin := g.token(t, "admin", time.Now())
 		alice, bob := mustLogin(t, g.Members()[0], "alice", "secret"), mustLogin(t, g.Members()[1], "bob", "secret")
 		everywhere := func(token string, want int) {

@@ -17,10 +17,13 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/crypto/bcrypt"
+
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -73,6 +76,21 @@ func (g *guarded) user(t testing.TB, name string) account.User {
 		t.Fatalf("no user %s", name)
 	}
 	return u
+}
+
+// addUsers makes accounts with the password "secret", whose hash costs little to check.
+func (g *guarded) addUsers(t *testing.T, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
+		if err == nil {
+			_, err = g.Leader().Node.Raft().Propose(t.Context(), command.UserCreate{User: account.User{Name: name, Hash: string(hash)}})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	g.Sync()
 }
 
 // token is what a node would give the user at a time.
@@ -155,7 +173,8 @@ func TestAccounts_NoBackDoorThroughAnyNode(t *testing.T) {
 			t.Errorf("the profiler is on at %q unless it is turned off", address)
 		}
 		g := startGuarded(t)
-		for _, made := range []string{"users?username=alice&password=secret", "roles?role=dev&username=alice", "permissions?role=dev&resource=*:*:*&action=rw"} {
+		g.addUsers(t, "alice")
+		for _, made := range []string{"roles?role=dev&username=alice", "permissions?role=dev&resource=*:*:*&action=rw"} {
 			path, params, _ := strings.Cut(made, "?")
 			g.Leader().Must(t, http.MethodPost, "/nacos/v1/auth/"+path, params+"&accessToken="+g.token(t, "admin", time.Now()))
 		}

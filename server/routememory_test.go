@@ -19,10 +19,11 @@ const unreserved = inflight.Free + 448<<10
 // that has grown is garbage. encoding/json comes close to this when a collection has emptied its pool of buffers.
 const garbage = 2.0
 
-// check sends a request and compares what the process allocated with what the request reserved.
-func (w *walk) check(t *testing.T, r probe) (status int) {
-	t.Helper()
-	var m measured
+// sample is by what factor a short run first shrinks a body, and with it what may be allocated without a reservation.
+const sample = 8
+
+// excess says how a request allocated too much, or is empty. Its body was shrunk by a factor.
+func (r probe) excess(m measured, shrunk int64) string {
 	unreserved, garbage := int64(unreserved), garbage
 	if r.shape.name == tinyEntries { // they are written in many log entries, one at a time
 		garbage *= 2.5
@@ -33,24 +34,52 @@ func (w *walk) check(t *testing.T, r probe) (status int) {
 	if r.route.path == "/api/v1/diagnostics" || r.route.path == "/metrics" { // they must work when the memory is used up
 		unreserved += 1 << 20
 	}
-	for range 2 { // the first may fill a cache, which has a bound of its own, or build a route's schema
-		if m = w.measure(r); m.allocated <= unreserved+int64(garbage*float64(m.reserved)) {
-			break
-		}
-	}
+	unreserved /= shrunk
 	if m.allocated > unreserved+int64(garbage*float64(m.reserved)) {
-		t.Errorf("%s: status %d, allocated %d KiB, reserved %d KiB", r, m.status, m.allocated>>10, m.reserved>>10)
+		return fmt.Sprintf("allocated %d KiB, reserved %d KiB", m.allocated>>10, m.reserved>>10)
 	}
 	if size := int64(r.size()); r.caller != writer && r.caller != admin && m.allocated > unreserved+6*size {
-		t.Errorf("%s: status %d, allocated %d KiB for a caller without permissions who sent %d KiB", r, m.status, m.allocated>>10, size>>10)
+		return fmt.Sprintf("allocated %d KiB for a caller without permissions who sent %d KiB", m.allocated>>10, size>>10)
 	}
+	return ""
+}
+
+// check sends a request and compares what the process allocated with what the request reserved.
+func (w *walk) check(t *testing.T, r probe) (status int) {
+	t.Helper()
+	m := w.try(t, r)
+	if r.excess(m, 1) != "" { // the first may fill a cache, which has a bound of its own, or build a route's schema
+		m = w.try(t, r)
+	}
+	if excess := r.excess(m, 1); excess != "" {
+		t.Errorf("%s: status %d, %s", r, m.status, excess)
+	}
+	return m.status
+}
+
+// checkBody is check with a body of a size. A short run needs that only where a sample of it takes more than its share.
+func (w *walk) checkBody(t *testing.T, r probe, size int) {
+	t.Helper()
+	if !long {
+		if r.body = w.body(r.shape, size/sample); r.excess(w.try(t, r), sample) == "" {
+			return
+		}
+	}
+	r.body = w.body(r.shape, size)
+	w.check(t, r)
+}
+
+// try measures a request, which must get its memory and give it back.
+func (w *walk) try(t *testing.T, r probe) measured {
+	t.Helper()
+	m := w.measure(r)
 	if m.status == http.StatusServiceUnavailable && strings.Contains(m.start, "-memory") {
 		t.Errorf("%s: refused on an idle node: %s", r, m.start)
 	}
 	if used := w.node.memory.Requests.Stats().Used; used != 0 {
 		t.Fatalf("%s: %d bytes stay reserved", r, used)
 	}
-	return m.status
+	return m
 }
 
 // TestEveryRoute_ReservesWhatItTakes walks the router's own table, so a new route is in it.
@@ -73,12 +102,11 @@ func TestEveryRoute_ReservesWhatItTakes(t *testing.T) {
 		for n, rt := range w.routes() {
 			limit := w.limitOf(rt)
 			for i, s := range shapesFor(rt) {
-				body := w.body(s, limit)
 				for _, caller := range []string{nobody, noRoles, writer} {
 					if !long && caller != writer && (i+n)%4 != 0 { // a short run gives each route a different quarter
 						continue
 					}
-					w.check(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s, body: body})
+					w.checkBody(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s}, limit)
 				}
 			}
 		}

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 )
 
 const (
@@ -53,9 +52,6 @@ func fill(before, element, after string) func(int) string {
 func upTo(most int, build func(int) string) func(int) string {
 	return func(size int) string { return build(min(size, most)) }
 }
-
-// yamlSize is the most that a YAML shape has. The parser takes a hundred times the size, so a short run needs little.
-var yamlSize = longform.Either(64<<10, config.MaxContent)
 
 func gzipped(s shape) shape {
 	s.name, s.zipped = s.name+", gzip", true
@@ -125,11 +121,11 @@ func nativeShapes() []shape {
 		body("invalid UTF-8", fill(`{"description":"`, "\xff", `"}`)),
 		body("long name", fill(`{"`, `\u0001`, `":0}`)),
 		body("text", publish("a.txt", ``, `%d `, ``)),
-		body("YAML keys", upTo(yamlSize, publish("a.yaml", `{`, `a,`, `}`))),
-		body("YAML list", upTo(yamlSize, publish("a.yaml", ``, `- %d\n`, ``))),
-		body("YAML nesting", upTo(yamlSize, publish("a.yaml", ``, `[`, ``))),
-		body("YAML list after a string", upTo(yamlSize, publish("a.yaml", `''[`, `1,`, ``))),
-		body("YAML strings", upTo(yamlSize, publish("a.yaml", ``, `'' `, ``))),
+		body("YAML keys", publish("a.yaml", `{`, `a,`, `}`)),
+		body("YAML list", publish("a.yaml", ``, `- %d\n`, ``)),
+		body("YAML nesting", publish("a.yaml", ``, `[`, ``)),
+		body("YAML list after a string", publish("a.yaml", `''[`, `1,`, ``)),
+		body("YAML strings", publish("a.yaml", ``, `'' `, ``)),
 		body("YAML tag prefix", upTo(60_000, publish("a.yaml", `%TAG !a! `+strings.Repeat("x", 30_000)+`\n---\n`, `- !a!b\n`, ``))),
 		body("XML nesting", publish("a.xml", ``, `<a>`, ``)),
 		body("XML attributes", publish("a.xml", `<a `, `a='' `, `/>`)),
@@ -170,7 +166,7 @@ func zipShapes() []shape {
 			}
 		}),
 		archive("zip of metadata", func(size int, add func(name, text string)) {
-			add(".metadata.yml", upTo(min(600_000, yamlSize), fill("metadata: {", "a,", "}"))(size))
+			add(".metadata.yml", upTo(600_000, fill("metadata: {", "a,", "}"))(size))
 		}),
 		archive("zip of invalid metadata", func(size int, add func(name, text string)) { add(".meta.yml", strings.Repeat("\xff", 2*size)) }),
 	}

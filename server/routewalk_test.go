@@ -169,7 +169,7 @@ func (w *walk) query(rt route, name, variant string) string {
 
 var limitInError = regexp.MustCompile(`larger than (\d+) bytes`)
 
-// limitOf asks a route for its limit. A short run stops at 256 KiB.
+// limitOf asks a route for its limit. A short run stops at 256 KiB, and on a route of configurations at 1 MiB.
 func (w *walk) limitOf(rt route) int {
 	limit := 0
 	for _, contentType := range []string{typeForm, typeJSON, typeZip} {
@@ -186,6 +186,8 @@ func (w *walk) limitOf(rt route) int {
 		return 256 << 10
 	case long:
 		return limit
+	case limit > 1<<20:
+		return 1 << 20
 	}
 	return min(limit, 256<<10)
 }

@@ -1,16 +1,45 @@
 package httpapi
 
-import "github.com/rollcall-io/rollcall/httpapi/request"
+import (
+	"hash/maphash"
+	"strings"
+
+	"golang.org/x/time/rate"
+
+	"github.com/rollcall-io/rollcall/httpapi/request"
+)
+
+// Each piece of advice costs a new connection. Addresses share these allowances, so that neither a proxy or a client
+// with thousands of instances runs out of ports, nor the node gets more than about 2,000 connections a second.
+const adviceAllowances, advicePerSecond = 64, 32
 
 var keepAlive, useOnce = []string{"keep-alive"}, []string{"max=1"}
 
-// adviseOneUse makes the Java SDK close a connection after this response.
+// oneUse makes the Java SDK close a connection after a response; see decision 070.
 //
 // Java 1.x waits 50 s for a response, but only 3 s for a new connection. A heartbeat on a kept connection to a node
-// whose host has died would so outlast its instance, although the other nodes work. With TLS a new connection for
-// each request would cost too much. Other clients and proxies ignore the advice, and the node closes nothing.
-func adviseOneUse(r *request.Context) {
-	if r.Gin.Request.TLS == nil && !r.Gin.Request.Close && r.Agent().Kind == request.AgentJava {
+// whose host has died would so outlast its instance, although the other nodes work.
+type oneUse struct {
+	seed       maphash.Seed
+	allowances [adviceAllowances]*rate.Limiter
+}
+
+func newOneUse() *oneUse {
+	u := &oneUse{seed: maphash.MakeSeed()}
+	for i := range u.allowances {
+		u.allowances[i] = rate.NewLimiter(advicePerSecond, 2*advicePerSecond)
+	}
+	return u
+}
+
+// advise leaves TLS alone, where a new connection costs a handshake.
+func (u *oneUse) advise(r *request.Context) {
+	req := r.Gin.Request
+	if req.TLS != nil || req.Close || r.Agent().Kind != request.AgentJava {
+		return
+	}
+	host := req.RemoteAddr[:strings.LastIndexByte(req.RemoteAddr, ':')+1]
+	if u.allowances[maphash.String(u.seed, host)%adviceAllowances].AllowN(r.Start, 1) {
 		header := r.Gin.Writer.Header()
 		header["Connection"], header["Keep-Alive"] = keepAlive, useOnce
 	}

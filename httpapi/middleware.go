@@ -30,8 +30,8 @@ func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
 		r.Begin(c, rt.Dialect == request.DialectV2)
 		r.V3, r.Native = rt.Dialect == request.DialectV3, rt.Dialect == request.DialectNative
 		defer s.finish(r, m)
-		if s.opts.HasPeers {
-			adviseOneUse(r)
+		if s.oneUse != nil {
+			s.oneUse.advise(r)
 		}
 		if err := run(r, rt); err != nil && !failAuth(r, err) {
 			s.fail(r, err)

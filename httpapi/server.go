@@ -58,6 +58,7 @@ type Server struct {
 	reads    *consistency
 	auth     *authorizer
 	configs  *configapi.API // nil without a configuration service
+	oneUse   *oneUse        // nil without peers
 	root     contextpath.Path
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes, as declared; not changed after New
@@ -98,6 +99,9 @@ func New(opts Options) (*Server, error) {
 		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
 	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
+	if opts.HasPeers {
+		s.oneUse = newOneUse()
+	}
 	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit, root: root}
 	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)

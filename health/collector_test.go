@@ -158,3 +158,18 @@ func TestCollector_AnOldBeatDoesNotReviveADeadInstance(t *testing.T) {
 		}
 	})
 }
+
+func TestCollector_KeepsTheBeatOfASlowInstanceLonger(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		key := w.register(specOf(address(1), timeouts(20_000, 30_000, 30_000)...))
+		time.Sleep(20 * time.Second)
+		w.with(func() { w.sendErr = func(string) error { return registry.ErrNoLeader } })
+		n2.beat(key)
+		time.Sleep(9 * time.Second)
+		w.with(func() { w.sendErr = nil })
+		time.Sleep(11 * time.Second)
+		if got := w.health(key); got != "up" {
+			t.Errorf("20 s after an acknowledged heartbeat the instance is %s", got)
+		}
+	})
+}

@@ -91,7 +91,7 @@ func (m *Monitor) caughtUp(ctx context.Context, b liveness.Beat) *registry.Insta
 func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registry.Instance) (liveness.Verdict, error) {
 	b := forward.Beat{Key: key}
 	if in != nil {
-		b.Known = in.LeaseRef()
+		b.Known, b.Timeout = in.LeaseRef(), time.Duration(in.Timeouts.Beat)*time.Millisecond
 		b.Deferrable = m.term.Load() == nil && in.Healthy && forward.Tolerates(in.Timeouts, m.reply(in, nil).Interval)
 	}
 	verdict, err := m.askOnce(ctx, b)
@@ -107,7 +107,7 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 		}
 		b = forward.Beat{Key: key, ByKey: true}
 		if in = m.state.Instance(key); in != nil {
-			b.Known = in.LeaseRef()
+			b.Known, b.Timeout = in.LeaseRef(), time.Duration(in.Timeouts.Beat)*time.Millisecond
 		}
 		verdict, err = m.askOnce(ctx, b)
 		if err != nil || decided(verdict) || m.opts.Now() >= deadline {

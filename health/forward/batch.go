@@ -79,7 +79,7 @@ func (c *Collector) drain() {
 		if len(o.buffered) >= maxBufferedSent {
 			break
 		}
-		if now-beat.since <= keepBuffered {
+		if now <= beat.until {
 			o.leases, o.buffered = append(o.leases, registry.LeaseRef{Number: number, Grant: beat.grant}), append(o.buffered, beat)
 		}
 		delete(c.buffered, number)
@@ -155,11 +155,11 @@ func (c *Collector) completeLocked(w *waiter, now time.Duration) {
 	known := w.Known.Number != 0
 	switch {
 	case known && c.acceptsLocked(now):
-		c.bufferLocked(w.Known, w.since)
+		c.bufferLocked(w.Beat, w.since)
 		w.answer(liveness.BeatRenewed, nil)
 	case known && c.hadContact, now-w.since >= Patience:
 		if known {
-			c.bufferLocked(w.Known, w.since) // refused, and yet a sign of life
+			c.bufferLocked(w.Beat, w.since) // refused, and yet a sign of life
 		}
 		w.answer(0, registry.ErrNoLeader)
 	default:

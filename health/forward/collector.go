@@ -20,7 +20,7 @@ const (
 	// instances are still taken. An ordinary change of leaders is over by then; longer, and
 	// clients would hang on to a node that is cut off.
 	AcceptWithoutLeader = 3 * time.Second
-	// keepBuffered is how long a beat waits for a leader. The leader counts it as new, so a much older one would
+	// keepBuffered is how long a beat waits for a leader, or half its Timeout if that is more. The leader counts it as new, so a much older one would
 	// make an instance healthy again that has died since.
 	keepBuffered = 8 * time.Second
 	// SendTimeout bounds one exchange with the leader.
@@ -79,6 +79,8 @@ type Beat struct {
 	// Deferrable says that the instance survives the loss of this beat (see Tolerates), so
 	// the Collector may answer before the leader has it.
 	Deferrable bool
+	// Timeout is the instance's heartbeat timeout, 0 when this node does not know it.
+	Timeout time.Duration
 }
 
 // Collector gathers the beats of a node that does not lead and keeps one batch in
@@ -110,7 +112,7 @@ type Collector struct {
 
 type bufferedBeat struct {
 	grant registry.Position
-	since time.Duration
+	until time.Duration
 }
 
 type state uint8
@@ -187,7 +189,7 @@ func (c *Collector) enqueue(b Beat) (*waiter, liveness.Verdict, error) {
 			c.opts.Notes.Forget(b.Known) // refused, and yet a sign of life
 			return nil, 0, registry.ErrNoLeader
 		}
-		c.bufferLocked(b.Known, now)
+		c.bufferLocked(b, now)
 		return nil, liveness.BeatRenewed, nil
 	case len(c.queue) >= maxQueue:
 		return nil, 0, registry.ErrOverloaded
@@ -207,9 +209,9 @@ func (c *Collector) acceptsLocked(now time.Duration) bool {
 	return c.hadContact && now-c.lastContact <= AcceptWithoutLeader
 }
 
-func (c *Collector) bufferLocked(ref registry.LeaseRef, since time.Duration) {
-	c.buffered[ref.Number] = bufferedBeat{ref.Grant, since}
-	c.opts.Notes.Forget(ref) // whoever takes over and asks is told at once
+func (c *Collector) bufferLocked(b Beat, since time.Duration) {
+	c.buffered[b.Known.Number] = bufferedBeat{b.Known.Grant, since + max(keepBuffered, b.Timeout/2)}
+	c.opts.Notes.Forget(b.Known) // whoever takes over and asks is told at once
 	c.opts.Metrics.Buffered.Inc()
 }
 

@@ -8,7 +8,8 @@ import (
 
 // Probe is what a node said of itself just after it had served a client.
 type Probe struct {
-	At      time.Time
+	At time.Time
+	// Node names one start of a node.
 	Node    string
 	Cluster string
 	// Leader is the node that it took for the leader of Term, or empty.

@@ -66,6 +66,16 @@ func TestLists_AnOlderListNeedsANodeThatWasBehindSinceThen(t *testing.T) {
 	}
 }
 
+func TestLists_AnOldClaimExcusesNoLostDrain(t *testing.T) {
+	lingers := []Excuse{{Span: span(5, 40), Reason: Cut, Version: "1"}}
+	for op, want := range map[Op]int{Deregister: 0, Drain: 1} {
+		e := example{calls: []Call{acked(1, register1), acked(10, Change{Op: op})}, lists: []saw{{20, v1}, {50, nil}}, excuses: lingers}
+		if got := e.judge().Findings; len(got) != want {
+			t.Errorf("after %s: %v", op, got)
+		}
+	}
+}
+
 func TestLists_ARuleCountsOnlyWhatCouldBreakIt(t *testing.T) {
 	e := example{calls: []Call{acked(1, register1)}, lists: []saw{{2, v1}, {10, v1}, {20, v1}, {40, v1}}, excuses: []Excuse{{Span: span(15, 25), Reason: Cut}}}
 	if got := e.judge().Judged; got[Stays] != 2 || got[Leaves] != 0 || got[Drained] != 0 || got[Current] != 1 {
@@ -83,6 +93,7 @@ func TestWrites_AreJudgedByWhatTheirWriterWasTold(t *testing.T) {
 		{Write{Outcome: Acknowledged, Final: split}, []Rule{Durable}},
 		{Write{Outcome: Acknowledged, Reads: split, Final: everywhere}, []Rule{Durable}},
 		{Write{Outcome: Acknowledged, Replaced: true, Final: nowhere}, nil},
+		{Write{Outcome: Acknowledged, Undone: true, Final: everywhere}, []Rule{Durable}},
 		{Write{Outcome: Refused, Final: nowhere}, nil},
 		{Write{Outcome: Refused, Final: everywhere}, []Rule{Harmless}},
 		{Write{Outcome: Refused, Owed: true, Final: nowhere}, []Rule{Available}},

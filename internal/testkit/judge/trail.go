@@ -160,6 +160,10 @@ func (t *trail) excuse(s Sighting, held *Values) (Reason, bool) {
 	for _, e := range t.instance.Excuses {
 		fits := held == nil && e.Version == "" ||
 			held != nil && e.Version != "" && (t.consumer.AddressesOnly || held.Metadata[VersionKey] == e.Version)
+		if fits && held != nil && e.Reason == Cut { // an old claim is drained with the instance
+			rule, _ := t.demanded(s, false)
+			fits = rule != Drained
+		}
 		if fits && t.current(e.Span, s) {
 			return e.Reason, true
 		}

@@ -26,8 +26,8 @@ type Write struct {
 	BadInput string
 	// Owed is set if the node belonged to a working majority throughout.
 	Owed bool
-	// Replaced is set if a restore may have undone the write.
-	Replaced bool
+	// Replaced is set if a restore may have undone the write, and Undone if it must have.
+	Replaced, Undone bool
 	// Reads followed the acknowledgement and had to show it. Final are those of every node at the end.
 	Reads, Final []Read
 }
@@ -54,9 +54,11 @@ func (r *Report) Writes(writes []Write) {
 			continue
 		case w.Outcome == Refused:
 			r.Check(Harmless, !shown, "a refused write took effect: %v", w)
+		case w.Undone:
+			r.Check(Durable, !shown, "a restore left what is newer than its backup: %v", w)
 		case w.Outcome == Acknowledged && !w.Replaced:
 			r.Check(Durable, !slices.ContainsFunc(slices.Concat(w.Reads, w.Final), lacks), "an acknowledged write is missing: %v", w)
-		default:
+		case len(w.Final) > 1:
 			r.Check(Replicas, !shown || !slices.ContainsFunc(w.Final, lacks), "only some nodes have a write: %v", w)
 		}
 		if w.Owed {

@@ -74,6 +74,9 @@ func (n *Network) SetLink(from, to netip.Addr, l Link) {
 	}
 }
 
+// SetOrigin makes a host the source of all connections whose dialer names none.
+func (n *Network) SetOrigin(host netip.Addr) { n.origin.Store(&host) }
+
 // CloseAll closes the sockets whose own address is selected, as the system does for a process that is killed.
 func (n *Network) CloseAll(selected func(local netip.AddrPort) bool) {
 	n.mu.Lock()
@@ -94,11 +97,6 @@ func (n *Network) CloseAll(selected func(local netip.AddrPort) bool) {
 			c.Close()
 		}
 	}
-}
-
-// Connected reports whether a host has a connection to another open.
-func (n *Network) Connected(from, to netip.Addr) bool {
-	return slices.ContainsFunc(n.ends(), func(c *conn) bool { return c.local.Addr() == from && c.remote.Addr() == to })
 }
 
 func (n *Network) ends() []*conn {
@@ -128,7 +126,7 @@ func handshake(ctx context.Context, there, back *route) error {
 				return ctx.Err()
 			}
 		}
-		if !lost {
+		if !lost && there.get() == out && back.get() == in {
 			return nil
 		}
 	}

@@ -27,6 +27,7 @@ type Network struct {
 	open      map[*conn]struct{} // ends of connections
 	routes    map[[2]netip.Addr]*route
 
+	origin atomic.Pointer[netip.Addr]
 	dialed atomic.Uint32 // connections so far
 }
 
@@ -62,7 +63,7 @@ func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return n.DialFrom(ctx, netip.Addr{}, address)
 }
 
-// DialFrom is Dial from a host. Without a valid source, the dialer is on the host of the listener.
+// DialFrom is Dial from a host. Without a valid source, the dialer is on the origin, or else on the listener's host.
 func (n *Network) DialFrom(ctx context.Context, source netip.Addr, address string) (net.Conn, error) {
 	to, err := parse(address)
 	if err != nil {
@@ -72,7 +73,9 @@ func (n *Network) DialFrom(ctx context.Context, source netip.Addr, address strin
 		return &net.OpError{Op: "dial", Net: "tcp", Addr: net.TCPAddrFromAddrPort(to), Err: err}
 	}
 	refused := failed(os.NewSyscallError("connect", syscall.ECONNREFUSED))
-	if !source.IsValid() {
+	if origin := n.origin.Load(); !source.IsValid() && origin != nil {
+		source = *origin
+	} else if !source.IsValid() {
 		source = to.Addr()
 	}
 	if err := handshake(ctx, n.route(source, to.Addr()), n.route(to.Addr(), source)); err != nil {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"time"
 )
 
 // Instance is ephemeral and enabled, and has weight 1.
@@ -32,6 +33,12 @@ type Configuration interface {
 	// one goroutine: the first one, and "" after a deletion. It is not called while there has never been a content.
 	Listen(group, dataID string, changed func(content string))
 	Close()
+}
+
+// Requester is a client of Java1.
+type Requester interface {
+	// Awaits reports whether a request to the node with that index is under way.
+	Awaits(node int) bool
 }
 
 // StartDiscovery blocks for the attempts of a start, of which Java1 makes none. The caller closes the result.
@@ -68,6 +75,18 @@ type Observer interface {
 	Listed(service string, body []byte)
 	// Failed gets each failed attempt and try, also if a later one succeeds.
 	Failed(step Step, err error)
+}
+
+// RedoObserver is an Observer that also hears of the registrations that the SDK repeats by itself.
+type RedoObserver interface {
+	// Repeated is called when one has ended, with any outcome.
+	Repeated(in Instance, began time.Time)
+}
+
+func (o *Options) repeated(in Instance, began time.Time) {
+	if observer, wants := o.Observer.(RedoObserver); wants {
+		observer.Repeated(in, began)
+	}
 }
 
 // Options configure a client.

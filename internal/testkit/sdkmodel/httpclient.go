@@ -38,6 +38,7 @@ type httpClient struct {
 
 	mu   sync.Mutex
 	idle map[string][]*keptConn // by node; the last one is used first
+	busy map[string]int         // requests under way, by node
 }
 
 type keptConn struct {
@@ -73,7 +74,7 @@ func statusOf(err error) int {
 }
 
 func newHTTPClient(o Options) *httpClient {
-	c := &httpClient{Options: o, idle: map[string][]*keptConn{}}
+	c := &httpClient{Options: o, idle: map[string][]*keptConn{}, busy: map[string]int{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -101,6 +102,8 @@ func (c *httpClient) Close() {
 // do returns the body of a 200. If the connection fails before a response, other than by a timeout, it sends
 // the request once more on a new one, whatever its method.
 func (c *httpClient) do(node string, r httpRequest) (body []byte, err error) {
+	c.count(node, 1)
+	defer c.count(node, -1)
 	conn := c.reuse(node)
 	for last := false; ; conn, last = nil, true {
 		if conn == nil {
@@ -124,6 +127,19 @@ func (c *httpClient) do(node string, r httpRequest) (body []byte, err error) {
 			return nil, err
 		}
 	}
+}
+
+func (c *httpClient) count(node string, requests int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.busy[node] += requests
+}
+
+// Awaits implements Requester.
+func (c *httpClient) Awaits(node int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.busy[c.Nodes[node]] > 0
 }
 
 func (c *httpClient) failed(step Step, err error) {

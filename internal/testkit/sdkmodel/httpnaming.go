@@ -137,6 +137,7 @@ func (n *httpNaming) beat(service string, in Instance, light bool, every time.Du
 	n.lightBeats = response.LightBeatEnabled
 	n.state.Unlock()
 	if response.Code == codeNoInstance {
+		defer n.repeated(in, time.Now())
 		_ = n.register(service, in) // also after a deregistration meanwhile; the next heartbeat follows a failure
 	}
 	if *response.ClientBeatInterval > 0 {

@@ -22,7 +22,7 @@ type Naming struct {
 type wish struct {
 	service    string
 	subscribes bool
-	instance   []byte // as JSON
+	instance   Instance
 
 	// These are guarded by mu.
 	on            *link // where it was last confirmed
@@ -58,7 +58,7 @@ func StartNaming(o Options) *Naming {
 // Register implements Discovery. A client has one instance in a service. After an error it is left to the redo.
 func (n *Naming) Register(service string, in Instance) error {
 	defer n.leaveToRedo()
-	w := &wish{service: service, instance: in.json()}
+	w := &wish{service: service, instance: in}
 	n.remember(w)
 	return n.send(w, false)
 }
@@ -66,7 +66,7 @@ func (n *Naming) Register(service string, in Instance) error {
 // Deregister implements Discovery. After an error, Java and Python repeat it while the connection that confirmed
 // the registration lasts. Go does not repeat it, and forgets the registration only when the call has ended.
 func (n *Naming) Deregister(service string, in Instance) error {
-	w := &wish{service: service, instance: in.json()}
+	w := &wish{service: service, instance: in}
 	if n.SDK.redoEvery == 0 {
 		defer n.forget(w.same)
 	} else {
@@ -140,7 +140,7 @@ func (n *Naming) leaveToRedo() {
 func (n *Naming) send(w *wish, takeList bool) error {
 	kind, fields := "SubscribeServiceRequest", `"subscribe":true,"clusters":""`
 	if !w.subscribes {
-		kind, fields = "InstanceRequest", `"type":"registerInstance","instance":`+string(w.instance)
+		kind, fields = "InstanceRequest", `"type":"registerInstance","instance":`+string(w.instance.json())
 	}
 	response, on, err := n.request(n.SDK.callTimeout, kind, about(w.service, fields))
 	if err != nil {
@@ -154,7 +154,7 @@ func (n *Naming) send(w *wish, takeList bool) error {
 }
 
 func (n *Naming) withdraw(w *wish) error {
-	_, _, err := n.request(n.SDK.callTimeout, "InstanceRequest", about(w.service, `"type":"deregisterInstance","instance":`+string(w.instance)))
+	_, _, err := n.request(n.SDK.callTimeout, "InstanceRequest", about(w.service, `"type":"deregisterInstance","instance":`+string(w.instance.json())))
 	if err == nil {
 		n.update(w, func(kept *wish) { kept.on, kept.unregistering = nil, true })
 		n.forget(func(kept *wish) bool { return kept.same(w) && kept.unwanted })
@@ -202,6 +202,9 @@ func (n *Naming) repeat(w *wish) {
 	case !registered:
 		if n.SDK.redoRestoresWish && !w.subscribes {
 			n.remember(&wish{service: w.service, instance: w.instance})
+		}
+		if !w.subscribes {
+			defer n.repeated(w.instance, time.Now())
 		}
 		_ = n.send(w, !n.SDK.dropsRedoneLists)
 	}

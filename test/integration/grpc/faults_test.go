@@ -72,6 +72,7 @@ func TestPartition_PublishersMoveToTheMajorityUnseen(t *testing.T) {
 		c.Heal()
 		everywhere(c, "orders", whole...)
 		row.Wrote(int(fleet.Calls.Load()), int(fleet.Acknowledged.Load()), 0)
+		time.Sleep(15 * time.Second) // soon after an election, a connection that ends is taken for a reconnect
 		fleet.Kill()
 		everywhere(c, "orders")
 		row.Immortals = 0

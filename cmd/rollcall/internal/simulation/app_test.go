@@ -40,17 +40,26 @@ type app struct {
 	instance  judge.Instance
 	version   int
 
+	// repeats are the SDK's own registrations. The fleet's lock guards them.
+	repeats   []judge.Call
 	stopWatch func()
 	seats     []seat
-	// died is when its process was killed or its host died, and left when it ended in any way.
+	// died is when its process was killed or its host died, and left when it ended in any way. The fleet's lock guards left.
 	died, left time.Time
 	hostDied   bool
 }
 
-// Listed and Failed make the app an observer of its SDK.
+// Listed, Repeated and Failed make the app an observer of its SDK.
 func (a *app) Listed(service string, body []byte) {
 	a.lists.stillHeld()
 	a.lists.take(service, body)
+}
+
+func (a *app) Repeated(in sdkmodel.Instance, began time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.repeats = append(a.repeats, judge.Call{Change: judge.Change{Op: judge.Register, Weight: 1, Metadata: in.Metadata},
+		Span: judge.Span{From: began, To: time.Now()}, Error: string(judge.LateRedo)})
 }
 
 func (a *app) Failed(step sdkmodel.Step, err error) {
@@ -66,6 +75,11 @@ func (a *app) node() int {
 		}
 	}
 	return nowhere
+}
+
+func (a *app) awaits(node int) bool {
+	requester, isHTTP := a.discovery.(sdkmodel.Requester)
+	return isHTTP && requester.Awaits(node)
 }
 
 const seatEvery = 250 * time.Millisecond
@@ -174,8 +188,17 @@ func (a *app) die(withHost bool) {
 }
 
 func (a *app) exit() {
-	a.left = time.Now()
 	a.close()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.left = time.Now()
+}
+
+// gone reports whether the application has ended. Its fields then no longer change.
+func (a *app) gone() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return !a.left.IsZero()
 }
 
 func (a *app) close() {

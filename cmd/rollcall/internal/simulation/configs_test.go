@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"math/rand/v2"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -16,9 +17,10 @@ const group, changing, constant = "DEFAULT_GROUP", "changing", "constant"
 
 // publisher publishes ever higher versions, each until it is acknowledged.
 type publisher struct {
-	client sdkmodel.Configuration
-	turn   chan struct{} // its holder may use what follows
-	next   int
+	client       sdkmodel.Configuration
+	turn         chan struct{} // its holder may use what follows
+	next         int
+	acknowledged []versions.Sighting
 	// history lacks the clients.
 	history versions.History
 }
@@ -41,12 +43,20 @@ func (p *publisher) publish(ctx context.Context) {
 	p.pause()
 	defer p.resume()
 	p.insist(ctx, changing, p.next)
+	p.acknowledged = append(p.acknowledged, versions.Sighting{At: time.Now(), Content: versions.Content(p.next)})
 	p.history.Acknowledged, p.history.Last, p.next = p.history.Acknowledged+1, p.next, p.next+1
 }
 
 func (p *publisher) insist(ctx context.Context, dataID string, version int) {
 	for p.client.Publish(group, dataID, versions.Content(version)) != nil && clock.Sleep(ctx, time.Second) {
 	}
+}
+
+// withoutPublisher holds the publisher while a function runs, which may end the goroutine.
+func (d *director) withoutPublisher(f func()) {
+	d.await(d.publisher.pause)
+	defer d.publisher.resume()
+	f()
 }
 
 func (p *publisher) pause()  { p.turn <- struct{}{} }
@@ -60,13 +70,15 @@ func (p *publisher) restored(version int) {
 // listener follows the changing configuration, and reads the constant one now and then.
 type listener struct {
 	client sdkmodel.Configuration
+	host   netip.Addr
+	http   bool
 
 	mu     sync.Mutex
 	record versions.Client
 }
 
 func startListener(name string, o sdkmodel.Options) *listener {
-	l := &listener{client: sdkmodel.StartConfiguration(o), record: versions.Client{Name: name}}
+	l := &listener{client: sdkmodel.StartConfiguration(o), host: o.Source, http: o.SDK.HTTP(), record: versions.Client{Name: name}}
 	l.client.Listen(group, changing, func(content string) {
 		l.mu.Lock()
 		defer l.mu.Unlock()

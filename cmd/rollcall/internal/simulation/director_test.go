@@ -55,7 +55,7 @@ func (d *director) plan(f fault, at, end time.Time) {
 	r := branch(d.rand) // what the fault chooses does not shift the rest of the seed
 	d.appoint(at, func() { d.writers.burst(r) })
 	d.appoint(at.Add(between(d.rand, 0, 6*d.setup.latency)), func() {
-		target := d.aim(r, lasts)
+		target := d.aim(r)
 		d.story.tell("%s (%s) for %v", f.name, target.describe(f), lasts.Round(time.Millisecond))
 		d.story.count(f.name)
 		repair := f.inject(d.world, target)

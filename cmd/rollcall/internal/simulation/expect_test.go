@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -20,7 +21,9 @@ const (
 	heartbeatTimeout, heartbeatSlack = 15 * time.Second, 7 * time.Second
 	// A dead host is noticed within deadHostDelay after the pause limit. Changing leaders add as much to the session TTL.
 	deadHostDelay = 12 * time.Second
-	pythonGrace   = time.Minute
+	// giveUpAfter is the shortest silence after which an SDK leaves its node.
+	giveUpAfter = 2900 * time.Millisecond
+	pythonGrace = time.Minute
 )
 
 // goneBy is when the instance of a dead application must have left.
@@ -32,13 +35,31 @@ func (w *world) goneBy(a *app) time.Time {
 	case a.hostDied:
 		limit += w.setup.pauseLimit + deadHostDelay
 	}
-	if w.timeline.calm(a.host, judge.Span{From: a.died.Add(-w.oldClaims(a)), To: a.died.Add(limit)}) && a.seatedBefore(a.died) {
+	if w.undisturbed(a, limit) {
 		return a.died.Add(limit)
 	}
 	if a.sdk.HTTP() {
 		return w.timeline.overdueFor(a.died, 2*heartbeatTimeout)
 	}
 	return w.timeline.overdueFor(a.died, w.setup.pauseLimit+2*deadHostDelay+w.oldClaims(a))
+}
+
+// undisturbed reports whether nothing may delay the removal of a dead application's instance.
+func (w *world) undisturbed(a *app, limit time.Duration) bool {
+	around := judge.Span{From: a.died.Add(-2 * settle), To: a.died.Add(limit)}
+	if a.sdk.HTTP() {
+		return within(w.timeline.working(), around)
+	}
+	lately, node := judge.Span{From: a.died.Add(-w.oldClaims(a)), To: around.To}, nowhere
+	for _, s := range a.seats {
+		if s.at.After(lately.From) && (s.node == nowhere || node != nowhere && node != s.node) {
+			return false // it may have left a claim behind
+		}
+		if s.at.After(lately.From) {
+			node = s.node
+		}
+	}
+	return node != nowhere && within(w.timeline.working(), around) && w.timeline.spared(a.host, lately, node)
 }
 
 // oldClaims is how long a session outlasts its connection if the fault may be the node's.
@@ -53,8 +74,8 @@ func (w *world) oldClaims(a *app) time.Duration {
 func (w *world) awaitTheDead() {
 	apps := w.fleet.everyApp()
 	for _, dead := range apps {
-		for !dead.died.IsZero() && time.Now().Before(w.goneBy(dead).Add(pollLag)) && slices.ContainsFunc(apps, func(a *app) bool {
-			return a.left.IsZero() && a.lists.has(dead.instance.Service, dead.instance.IP)
+		for dead.gone() && !dead.died.IsZero() && time.Now().Before(w.goneBy(dead).Add(pollLag)) && slices.ContainsFunc(apps, func(a *app) bool {
+			return !a.gone() && a.lists.has(dead.instance.Service, dead.instance.IP)
 		}) {
 			time.Sleep(pushLag)
 		}
@@ -65,15 +86,23 @@ func (w *world) awaitTheDead() {
 // history is an application's instance, with what the cuts of its links excuse.
 func (w *world) history(a *app) judge.Instance {
 	in := a.instance
+	in.Calls = a.callsWithRaces()
 	if !a.died.IsZero() {
 		in.Calls[len(in.Calls)-1].GoneBy = w.goneBy(a)
 	}
 	for _, c := range w.timeline.cutsOf(a.host) {
 		switch {
-		case a.sdk.HTTP() && c.To.Sub(c.From) > heartbeatSlack:
-			in.Excuses = append(in.Excuses, judge.Excuse{Reason: judge.Cut, Span: judge.Span{From: c.From, To: w.timeline.workedFor(c.To, heartbeatTimeout)}})
-		case !a.sdk.HTTP() && a.touchedBy(c):
-			in.Excuses = append(in.Excuses, judge.Excuse{Reason: judge.Cut, Span: judge.Span{From: c.From, To: a.seatedAfter(c.To.Add(time.Second))}})
+		case a.sdk.HTTP():
+			reachesMajority := slices.ContainsFunc(w.everyNode(), func(n int) bool { return !slices.Contains(c.nodes, n) && within(w.member(n), c.Span) })
+			if c.To.Sub(c.From) > heartbeatSlack && (c.hangs || !reachesMajority) {
+				in.Excuses = append(in.Excuses, judge.Excuse{Reason: judge.Cut, Span: judge.Span{From: c.From, To: w.timeline.workedFor(c.To, heartbeatTimeout)}})
+			}
+		case a.touchedBy(c) && (c.resets || c.To.Sub(c.From) > giveUpAfter):
+			absent := judge.Span{From: c.From, To: a.seatedAfter(c.To.Add(time.Second))}
+			if !c.resets {
+				absent.From = c.From.Add(giveUpAfter)
+			}
+			in.Excuses = append(in.Excuses, judge.Excuse{Reason: judge.Cut, Span: absent})
 			// Its node takes the connection for alive, so that claim outlasts the client's calls at another node.
 			lingers := judge.Span{From: c.From, To: w.timeline.workedFor(c.From, w.setup.pauseLimit+deadHostDelay)}
 			for _, version := range a.versionsDuring(c.Span) {
@@ -84,18 +113,27 @@ func (w *world) history(a *app) judge.Instance {
 	return in
 }
 
+// callsWithRaces adds, as calls of unknown outcome, the registrations that the SDK repeated while the application was replacing or
+// withdrawing them. No node can tell which of the two was meant; test/compat/README.md has the same from the real SDKs.
+func (a *app) callsWithRaces() (calls []judge.Call) {
+	for _, c := range a.instance.Calls {
+		calls = append(calls, c)
+		for _, r := range a.repeats {
+			if (c.Op == judge.Register || c.Op == judge.Deregister) && overlap(c.Span, r.Span) && !maps.Equal(c.Metadata, r.Metadata) {
+				r.Span = c.Span
+				calls = append(calls, r)
+			}
+		}
+	}
+	return calls
+}
+
 // touchedBy reports whether a gRPC client did not sit at another node throughout a cut.
-func (a *app) touchedBy(c *cut) bool {
+func (a *app) touchedBy(c cut) bool {
 	around := judge.Span{From: c.From.Add(-seatEvery), To: c.To.Add(seatEvery)}
 	return slices.ContainsFunc(a.seats, func(s seat) bool {
 		return around.Contains(s.at) && (s.node == nowhere || slices.Contains(c.nodes, s.node))
 	})
-}
-
-// seatedBefore reports whether a gRPC client had nothing left to register again just before a time.
-func (a *app) seatedBefore(t time.Time) bool {
-	i, _ := slices.BinarySearchFunc(a.seats, t, func(s seat, t time.Time) int { return s.at.Compare(t) })
-	return a.sdk.HTTP() || i > 0 && a.seats[i-1].node != nowhere
 }
 
 func (a *app) seatedAfter(t time.Time) time.Time {

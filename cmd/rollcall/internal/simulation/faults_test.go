@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -23,13 +24,12 @@ type target struct {
 	victim, other *node // other is the victim in a cluster of one
 	leads         bool
 	client        *app
-	lasts         time.Duration
 }
 
 // aim prefers the leader, and for a client's fault the node that it is connected to.
-func (w *world) aim(r *rand.Rand, lasts time.Duration) target {
+func (w *world) aim(r *rand.Rand) target {
 	members, leader := w.nodes.members(), w.nodes.leader()
-	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r), lasts: lasts}
+	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r)}
 	t.other, t.leads = t.victim, t.victim == leader
 	if others := without(members, t.victim); len(others) > 0 {
 		t.other = pick(r, others...)
@@ -91,7 +91,9 @@ var faults = []fault{
 	{name: "drop what a node sends to peers", betweenNodes: true, inject: toPeers(dropping, outgoing)},
 	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
 	{name: "reset a node's peer connections", betweenNodes: true, inject: toPeers(resetting, both)},
-	{name: "delay a node by 100 to 200 ms", betweenNodes: true, inject: toPeers(distant, both)},
+	{name: "delay a node by 100 to 200 ms", betweenNodes: true, inject: func(w *world, t target) func() {
+		return w.network.harm(both.damages(distant, nodeHost(t.victim.index), w.everyNode())...) // which excuses nothing
+	}},
 	{name: "delay what a node sends by 800 ms", betweenNodes: true, inject: toPeers(congested, outgoing)},
 	{name: "cut one link between nodes", betweenNodes: true, inject: toOther(both)},
 	{name: "cut one direction between nodes", betweenNodes: true, inject: toOther(outgoing)},
@@ -104,7 +106,7 @@ var faults = []fault{
 	{name: "nearly full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.low }, 3*time.Second)},
 	{name: "full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.full }, 3*time.Second)},
 	{name: "failing disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.failing }, 3*time.Second)},
-	{name: "slow disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.slow }, 0)},
+	{name: "slow disk", inject: func(_ *world, t target) func() { return raise(&t.victim.disk.slow) }},
 	{name: "hanging disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.hanging }, 6*time.Second)},
 	{name: "fill the request memory", fillsShare: true, inject: crowd(holdBodies)},
 	{name: "fill the subscription memory", fillsShare: true, inject: crowd(holdSubscriptions)},
@@ -137,8 +139,8 @@ func (w *world) unplug(n *node, runsOn bool) (plugIn func()) {
 	steps := []func(){w.network.harm(silence(nodeHost(n.index))...), w.timeline.begin(trouble{nodes: indexes(n), behind: runsOn, silent: true})}
 	for _, a := range w.fleet.everyApp() {
 		// docs/ownership.md: Java 1.4 waits 50 s for a request that is under way, and sends no heartbeat meanwhile.
-		if a.sdk.HTTP() && w.network.wires.Connected(a.host, nodeHost(n.index)) {
-			steps = append(steps, w.timeline.beginCut(a.host, indexes(n)))
+		if a.awaits(n.index) {
+			steps = append(steps, w.timeline.beginCut(cut{host: a.host, nodes: indexes(n), hangs: true}))
 		}
 	}
 	return inOrder(steps...)
@@ -158,7 +160,7 @@ func toPeers(l memnet.Link, d direction) func(*world, target) func() {
 func toOther(d direction) func(*world, target) func() {
 	return func(w *world, t target) func() {
 		return inOrder(w.network.harm(d.damages(dropping, nodeHost(t.victim.index), indexes(t.other))...),
-			w.timeline.begin(trouble{nodes: indexes(t.victim, t.other), behind: true}))
+			w.timeline.begin(trouble{nodes: indexes(t.victim, t.other), linkOnly: true, behind: true}))
 	}
 }
 
@@ -172,14 +174,17 @@ func toClient(l memnet.Link, d direction, allNodes bool) func(*world, target) fu
 		if !l.Drop && !l.Reset { // a delay excuses nothing
 			return repair
 		}
-		return inOrder(repair, w.timeline.beginCut(t.client.host, nodes))
+		return inOrder(repair, w.timeline.beginCut(cut{host: t.client.host, nodes: nodes, resets: l.Reset, hangs: slices.ContainsFunc(nodes, t.client.awaits)}))
 	}
 }
 
 func onDisk(counter func(*disk) *atomic.Int32, unnoticed time.Duration) func(*world, target) func() {
 	return func(w *world, t target) func() {
-		inForce := counter(t.victim.disk)
-		inForce.Add(1)
-		return inOrder(func() { inForce.Add(-1) }, w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, unnoticed: unnoticed}))
+		return inOrder(raise(counter(t.victim.disk)), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, unnoticed: unnoticed}))
 	}
+}
+
+func raise(counter *atomic.Int32) (lower func()) {
+	counter.Add(1)
+	return func() { counter.Add(-1) }
 }

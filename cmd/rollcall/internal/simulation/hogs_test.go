@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
 )
 
@@ -35,8 +36,8 @@ func crowd(h hog) func(*world, target) func() {
 				}
 			})
 		}
-		w.timeline.crowded = append(w.timeline.crowded, after(time.Now(), t.lasts))
-		return inOrder(cancel, hogs.Wait)
+		began := time.Now()
+		return inOrder(cancel, hogs.Wait, func() { w.timeline.crowded = append(w.timeline.crowded, judge.Span{From: began, To: time.Now()}) })
 	}
 }
 

@@ -16,8 +16,9 @@ var services = []string{"orders", "stock"}
 
 // list is what a response or a push says of a service.
 type list struct {
-	stamp  int64
-	usable map[string]judge.Values
+	stamp     int64
+	usable    map[string]judge.Values
+	unhealthy []string
 }
 
 // parsed has the lists by their JSON, since most are seen many times.
@@ -42,10 +43,12 @@ func parse(body []byte) (list, error) {
 	if err := json.NewDecoder(bytes.NewReader(body)).Decode(&sent); err != nil {
 		return list{}, err
 	}
-	l := list{sent.LastRefTime, map[string]judge.Values{}}
+	l := list{stamp: sent.LastRefTime, usable: map[string]judge.Values{}}
 	for _, h := range sent.Hosts {
 		if h.Healthy && h.Enabled {
 			l.usable[h.IP] = judge.Values{Weight: h.Weight, Metadata: h.Metadata}
+		} else if !h.Healthy {
+			l.unhealthy = append(l.unhealthy, h.IP)
 		}
 	}
 	parsed.Store(string(body), l)
@@ -60,11 +63,13 @@ type lists struct {
 	seen    map[string][]judge.Sighting
 	stamps  map[string]int64
 	rewinds []time.Time
-	closed  bool
+	// unhealthy is when an address was last listed as that.
+	unhealthy map[string]time.Time
+	closed    bool
 }
 
 func newLists(story *story) *lists {
-	return &lists{story: story, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{}}
+	return &lists{story: story, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{}, unhealthy: map[string]time.Time{}}
 }
 
 // take records a list as the consumer gets it.
@@ -80,6 +85,9 @@ func (ls *lists) take(service string, body []byte) {
 	defer ls.mu.Unlock()
 	if ls.closed {
 		return
+	}
+	for _, ip := range l.unhealthy {
+		ls.unhealthy[ip] = time.Now()
 	}
 	if l.stamp < ls.stamps[service] {
 		ls.rewinds = append(ls.rewinds, time.Now())

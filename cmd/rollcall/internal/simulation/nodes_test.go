@@ -1,10 +1,12 @@
 package simulation
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -92,6 +94,9 @@ func (ns *nodes) leader() *node {
 	return leader
 }
 
+// stopTimeout is that of `rollcall serve`.
+const stopTimeout = 10 * time.Second
+
 // kill and stop end a node, and hold it until release.
 func (ns *nodes) kill(n *node) { ns.hold(n, n.Kill) }
 
@@ -100,7 +105,12 @@ func (ns *nodes) stop(n *node) {
 		ns.kill(n)
 		return
 	}
-	ns.hold(n, n.Stop)
+	ns.hold(n, func() {
+		ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+		defer cancel()
+		_ = n.Node.Stop(ctx) // the member's Stop gets the same error, and reports it
+		n.Stop()
+	})
 }
 
 func (ns *nodes) hold(n *node, end func()) {

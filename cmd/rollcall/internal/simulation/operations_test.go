@@ -178,19 +178,23 @@ func (d *director) rebalance() bool {
 
 // restore puts back a backup of some seconds ago. The publisher waits during both commands, so that the version is known.
 func (d *director) restore() bool {
-	dir, began := d.t.TempDir(), time.Now()
+	dir := d.t.TempDir()
 	file := filepath.Join(dir, "backup")
-	d.await(d.publisher.pause)
-	version := d.publisher.history.Last
-	d.must("backup", "save", file, "--yes")
-	d.publisher.resume()
+	timed := func(args ...string) judge.Span {
+		began := time.Now()
+		d.must(args...)
+		return judge.Span{From: began, To: time.Now()}
+	}
+	var r restore
+	var version int
+	d.withoutPublisher(func() { version, r.save = d.publisher.history.Last, timed("backup", "save", file, "--yes") })
 	d.wait(between(d.rand, time.Second, 10*time.Second))
-	d.await(d.publisher.pause)
-	defer d.publisher.resume()
-	defer d.timeline.begin(trouble{})()
-	d.publisher.restored(version)
-	d.must("backup", "restore", file, "--yes", "--undo-file", filepath.Join(dir, "undo"))
-	d.timeline.restores = append(d.timeline.restores, judge.Span{From: began, To: time.Now()})
+	d.withoutPublisher(func() {
+		defer d.timeline.begin(trouble{})()
+		d.publisher.restored(version)
+		r.restore = timed("backup", "restore", file, "--yes", "--undo-file", filepath.Join(dir, "undo"))
+	})
+	d.timeline.restores = append(d.timeline.restores, r)
 	return true
 }
 

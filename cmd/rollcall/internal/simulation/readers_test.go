@@ -48,12 +48,14 @@ func (rs *readers) start(index int, node *server.Node) *reader {
 		defer client.CloseIdleConnections()
 		for pause := time.Millisecond; clock.Sleep(ctx, pause); pause = min(2*pause, time.Second) { // often at first, while it catches up
 			if r.read(ctx, client) {
-				rs.probe(index, node)
+				rs.probe(r, node)
 			}
 		}
 	})
 	return r
 }
+
+func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }
 
 func (r *reader) read(ctx context.Context, client *http.Client) (served bool) {
 	for _, service := range services {
@@ -66,8 +68,8 @@ func (r *reader) read(ctx context.Context, client *http.Client) (served bool) {
 	return served
 }
 
-func (rs *readers) probe(index int, node *server.Node) {
-	p := judge.Probe{At: time.Now(), Node: nodeID(index), Cluster: node.Raft().Status().ClusterID}
+func (rs *readers) probe(r *reader, node *server.Node) {
+	p := judge.Probe{At: time.Now(), Node: r.name(), Cluster: node.Raft().Status().ClusterID}
 	p.Leader, p.Term, _ = node.Raft().Leader()
 	applied, digest := node.State().Digest()
 	p.Index, p.Digest = applied, fmt.Sprint(digest)

@@ -15,6 +15,8 @@ const settle = 5 * time.Second
 type trouble struct {
 	judge.Span
 	nodes []int
+	// linkOnly is set if the nodes only lack each other, which costs the majority one of them.
+	linkOnly bool
 	// unnoticed is how long after its start the cluster may go on as if nothing had happened.
 	unnoticed time.Duration
 	// behind is set if the nodes may serve an old state meanwhile, and silent if their clients get no response.
@@ -26,7 +28,12 @@ type cut struct {
 	judge.Span
 	host  netip.Addr
 	nodes []int
+	// resets is set if it ends connections, and hangs if it met a request that was under way.
+	resets, hangs bool
 }
+
+// restore is the times of a backup and its restore, from the start of each command to its end.
+type restore struct{ save, restore judge.Span }
 
 // voters is the least number of voters from a time on.
 type voters struct {
@@ -43,10 +50,9 @@ type timeline struct {
 	voters   []voters
 	// crowded is when a share of memory was filled, and moves when clients were asked to move.
 	crowded, moves []judge.Span
-	// restores reach from a backup's save to the end of its restore.
-	restores   []judge.Span
-	recoveries []time.Time
-	removed    map[int]time.Time // by node
+	restores       []restore
+	recoveries     []time.Time
+	removed        map[int]time.Time // by node
 }
 
 // begin records a trouble that lasts until end is called.
@@ -57,9 +63,9 @@ func (l *timeline) begin(t trouble) (end func()) {
 }
 
 // beginCut is begin for a cut.
-func (l *timeline) beginCut(host netip.Addr, nodes []int) (end func()) {
-	c := &cut{judge.Span{From: time.Now(), To: judge.Never}, host, nodes}
-	l.cuts = append(l.cuts, c)
+func (l *timeline) beginCut(c cut) (end func()) {
+	c.Span = judge.Span{From: time.Now(), To: judge.Never}
+	l.cuts = append(l.cuts, &c)
 	return func() { c.To = time.Now() }
 }
 
@@ -98,8 +104,10 @@ func (l *timeline) outages() (spans []judge.Span) {
 		}
 		for _, t := range l.troubles {
 			if !t.From.After(from) && t.To.Add(settle).After(from) {
-				for _, n := range t.nodes {
-					troubled[n] = true
+				for i, n := range t.nodes {
+					if i == 0 || !t.linkOnly {
+						troubled[n] = true
+					}
 				}
 			}
 		}
@@ -123,7 +131,7 @@ func (l *timeline) working() []judge.Span {
 func (l *timeline) sound(nodes ...int) []judge.Span {
 	spans := l.working()
 	for _, t := range l.troubles {
-		if slices.ContainsFunc(nodes, func(n int) bool { return slices.Contains(t.nodes, n) }) {
+		if share(nodes, t.nodes) {
 			spans = judge.Without(spans, longer(t.Span, settle))
 		}
 	}
@@ -155,7 +163,10 @@ func (l *timeline) workedFor(from time.Time, d time.Duration) time.Time {
 // overdueFor is workedFor for a timeout of the leader's. Only the nodes' memory knows how long something has been
 // overdue, so the time starts again after an outage or a restore.
 func (l *timeline) overdueFor(from time.Time, d time.Duration) time.Time {
-	restarts := slices.Concat(l.outages(), l.restores)
+	restarts := l.outages()
+	for _, r := range l.restores {
+		restarts = append(restarts, r.restore)
+	}
 	slices.SortFunc(restarts, func(a, b judge.Span) int { return a.From.Compare(b.From) })
 	for _, s := range restarts {
 		if s.To.After(from) && s.From.Before(l.workedFor(from, d)) {
@@ -165,14 +176,30 @@ func (l *timeline) overdueFor(from time.Time, d time.Duration) time.Time {
 	return l.workedFor(from, d)
 }
 
-func (l *timeline) cutsOf(host netip.Addr) []*cut {
-	return slices.DeleteFunc(slices.Clone(l.cuts), func(c *cut) bool { return c.host != host })
+// cutsOf joins those that follow each other within settle.
+func (l *timeline) cutsOf(host netip.Addr) (cuts []cut) {
+	for _, c := range l.cuts {
+		if last := len(cuts) - 1; c.host == host && last >= 0 && overlap(longer(cuts[last].Span, settle), c.Span) {
+			joined := &cuts[last]
+			joined.nodes, joined.resets, joined.hangs = slices.Concat(joined.nodes, c.nodes), joined.resets || c.resets, joined.hangs || c.hangs
+			if c.To.After(joined.To) {
+				joined.To = c.To
+			}
+		} else if c.host == host {
+			cuts = append(cuts, *c)
+		}
+	}
+	return cuts
 }
 
-// calm reports whether nothing at all was done to the nodes or to a host during a span.
-func (l *timeline) calm(host netip.Addr, s judge.Span) bool {
-	meets := func(other judge.Span) bool { return overlap(other, s) }
-	return !slices.ContainsFunc(l.troubles, func(t *trouble) bool { return meets(longer(t.Span, settle)) }) &&
-		!slices.ContainsFunc(l.cutsOf(host), func(c *cut) bool { return meets(longer(c.Span, settle)) }) &&
+// spared reports whether a host and some nodes had no fault during a span, and nobody was asked to move.
+func (l *timeline) spared(host netip.Addr, s judge.Span, nodes ...int) bool {
+	meets := func(other judge.Span) bool { return overlap(longer(other, settle), s) }
+	return !slices.ContainsFunc(l.troubles, func(t *trouble) bool { return meets(t.Span) && share(t.nodes, nodes) }) &&
+		!slices.ContainsFunc(l.cutsOf(host), func(c cut) bool { return meets(c.Span) }) &&
 		!slices.ContainsFunc(slices.Concat(l.crowded, l.moves), func(m judge.Span) bool { return meets(longer(m, time.Minute)) })
+}
+
+func share(a, b []int) bool {
+	return slices.ContainsFunc(a, func(n int) bool { return slices.Contains(b, n) })
 }

@@ -1,18 +1,20 @@
 package simulation
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
 )
 
 // judge applies the rules to a run whose clients have ended.
 func (w *world) judge() {
 	var report judge.Report
 	w.judgeLists(&report)
+	w.judgeEvictions(&report)
 	w.judgeWrites(&report)
+	w.judgeListeners(&report)
 	report.Nodes(w.readers.probes, w.timeline.recoveries)
 	configs := w.publisher.history
 	for _, l := range w.listeners {
@@ -28,8 +30,7 @@ func (w *world) judgeLists(report *judge.Report) {
 	var instances []judge.Instance
 	var consumers []judge.Consumer
 	for _, r := range w.readers.all {
-		name := fmt.Sprintf("the reader of %s since %s", nodeID(r.node), judge.Clock(r.began))
-		consumers = append(consumers, judge.Consumer{Name: name, Lag: pushLag, Served: w.member(r.node), Lists: r.lists.seen, Left: r.left})
+		consumers = append(consumers, judge.Consumer{Name: "the reader of " + r.name(), Lag: pushLag, Served: w.member(r.node), Lists: r.lists.seen, Left: r.left})
 	}
 	for _, a := range w.fleet.apps {
 		instances, consumers = append(instances, w.history(a)), append(consumers, w.consumer(a))
@@ -44,6 +45,44 @@ func (w *world) judgeLists(report *judge.Report) {
 	report.Lists(instances, consumers)
 }
 
+// judgeEvictions checks that dead HTTP instances do not stay as unhealthy ones, which the lists' judge takes for absent.
+func (w *world) judgeEvictions(report *judge.Report) {
+	for _, a := range w.fleet.apps {
+		if !a.sdk.HTTP() || a.died.IsZero() {
+			continue
+		}
+		due := w.timeline.overdueFor(a.died, 3*heartbeatTimeout)
+		if w.undisturbed(a, 2*heartbeatTimeout+time.Second) {
+			due = a.died.Add(2*heartbeatTimeout + time.Second)
+		}
+		for _, r := range w.readers.all {
+			if last, seen := r.lists.unhealthy[a.instance.IP]; seen && within(w.member(r.node), after(last, 0)) {
+				report.Check(judge.Leaves, !last.After(due), "%s died at %s and was to be evicted by %s, but %s listed it at %s",
+					a.name, judge.Clock(a.died), judge.Clock(due), r.name(), judge.Clock(last))
+			}
+		}
+	}
+}
+
+// judgeListeners checks that a version reached the listeners in time if no fault was near.
+func (w *world) judgeListeners(report *judge.Report) {
+	const lag, recovery = 6 * time.Second, 25 * time.Second // Go and Python listen in rounds of 5 s
+	for _, p := range w.publisher.acknowledged {
+		near := after(p.At, lag)
+		for _, l := range w.listeners {
+			if near.From = p.At.Add(-recovery); l.http { // a long poll can hang for twice as long
+				near.From = p.At.Add(-2 * recovery)
+			}
+			if within(w.timeline.working(), after(p.At, lag)) && w.timeline.spared(l.host, near, w.everyNode()...) {
+				heard := slices.ContainsFunc(l.record.Callbacks, func(s versions.Sighting) bool {
+					return (s.Content == p.Content || s.At.After(p.At)) && s.At.Before(near.To)
+				})
+				report.Check(judge.Current, heard, "%s heard nothing of %q, which was published at %s", l.record.Name, p.Content, judge.Clock(p.At))
+			}
+		}
+	}
+}
+
 func (w *world) judgeWrites(report *judge.Report) {
 	sound := map[int][]judge.Span{}
 	for _, node := range w.everyNode() {
@@ -52,8 +91,16 @@ func (w *world) judgeWrites(report *judge.Report) {
 	var writes []judge.Write
 	for _, write := range w.writers.writes {
 		write.Owed = within(sound[write.node], write.Span)
-		write.Replaced = write.isConfig && slices.ContainsFunc(w.timeline.restores, func(s judge.Span) bool { return overlap(s, write.Span) })
-		writes = append(writes, write.Write)
+		for _, r := range w.timeline.restores {
+			write.Replaced = write.Replaced || write.isConfig && overlap(judge.Span{From: r.save.From, To: r.restore.To}, write.Span)
+			write.Undone = write.Undone || write.isConfig && write.Outcome == judge.Acknowledged && write.From.After(r.save.To) && write.To.Before(r.restore.From)
+		}
+		if write.Owed || !write.unsent {
+			writes = append(writes, write.Write)
+		}
+		if within(sound[write.witness], write.unanswered) {
+			report.Check(judge.Available, false, "%s failed a linearizable read at %v", nodeID(write.witness), write.unanswered)
+		}
 		if write.Outcome == judge.Unknown && len(write.Final) > 0 {
 			w.story.count(map[bool]string{true: unknownApplied, false: unknownAbsent}[write.Final[0].Shown])
 		}

@@ -43,10 +43,11 @@ func play(t *testing.T, seed uint64, story *story) {
 	t.Setenv(cli.EnvName("timeout"), "")
 	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)
 	w.nodes = startNodes(t, w.setup, story, w.network, w.readers)
+	w.network.wires.SetOrigin(w.network.newHost()) // the operator's
 	w.timeline = &timeline{began: time.Now(), removed: map[int]time.Time{}}
 	w.timeline.setVoters(w.setup.size)
 
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute) // ends calls that never get through
 	end := time.Now().Add(active)
 	changes, endChanges := context.WithDeadline(ctx, end)
 	stop := sync.OnceFunc(inOrder(endChanges, cancel, w.stopClients))
@@ -91,11 +92,7 @@ func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 		a := w.fleet.launch(own, slot, sdk, slot == gateway && w.setup.smallShare && !sdk.HTTP())
 		w.running.Go(func() { w.fleet.live(own, slot, a, steady) })
 		if steady {
-			host := a.host
-			if sdk.HTTP() { // or its long poll would count as a request under way; see unplug
-				host = w.network.newHost()
-			}
-			l, own := startListener(a.name, w.fleet.options(r, sdk, host)), branch(r)
+			l, own := startListener(a.name, w.fleet.options(r, sdk, a.host)), branch(r)
 			w.listeners = append(w.listeners, l)
 			w.running.Go(func() { l.run(ctx, own) })
 		}
@@ -116,12 +113,12 @@ func (w *world) stopClients() {
 	w.running.Wait()
 	w.writers.running.Wait()
 	for _, a := range w.fleet.apps {
-		if a.left.IsZero() {
+		if !a.gone() {
 			a.lists.close()
 		}
 	}
 	for _, a := range w.fleet.apps {
-		if a.left.IsZero() {
+		if !a.gone() {
 			a.close()
 		}
 	}

@@ -19,9 +19,12 @@ import (
 // write is an instance or a configuration that no other write names.
 type write struct {
 	judge.Write
-	node     int
-	isConfig bool
-	target   string // reads it, and with more parameters creates it
+	node             int
+	isConfig, unsent bool
+	// witness gets a linearizable read. unanswered is the time of that if it failed.
+	witness    int
+	unanswered judge.Span
+	target     string // reads it, and with more parameters creates it
 }
 
 // writers write through all nodes over HTTP, and never repeat a write. They are safe for concurrent use.
@@ -65,18 +68,18 @@ func (ws *writers) begin(r *rand.Rand, node int) {
 			w.BadInput, more = "heavy", more+"&weight=heavy"
 		}
 	}
-	witness := r.IntN(ws.nodes)
-	ws.running.Go(func() { ws.send(w, more, witness) })
+	w.witness = r.IntN(ws.nodes)
+	ws.running.Go(func() { ws.send(w, more) })
 }
 
-func (ws *writers) send(w *write, more string, witness int) {
+func (ws *writers) send(w *write, more string) {
 	w.Node, w.From = nodeID(w.node), time.Now()
 	status, body, err := request(context.Background(), ws.client, http.MethodPost, w.node, w.target+more)
 	w.To, w.Response = time.Now(), fmt.Sprint(status, " ", body)
 	dial, isOp := errors.AsType[*net.OpError](err)
 	switch {
 	case isOp && dial.Op == "dial":
-		w.Outcome, w.Response = judge.Refused, err.Error()
+		w.Outcome, w.Response, w.unsent = judge.Refused, err.Error(), true
 	case err != nil:
 		w.Outcome, w.Response = judge.Unknown, err.Error()
 	case strings.Contains(body, "outcome unknown"):
@@ -85,7 +88,12 @@ func (ws *writers) send(w *write, more string, witness int) {
 		w.Outcome = judge.Refused
 	default:
 		w.Outcome = judge.Acknowledged
-		w.Reads = append(ws.read(w, w.node, ""), ws.read(w, witness, "&consistency=linearizable")...)
+		w.Reads = ws.read(w, w.node, "")
+		asked := time.Now()
+		witnessed := ws.read(w, w.witness, "&consistency=linearizable")
+		if w.Reads = append(w.Reads, witnessed...); witnessed == nil {
+			w.unanswered = judge.Span{From: asked, To: time.Now()}
+		}
 	}
 }
 
@@ -110,10 +118,14 @@ func (ws *writers) audit(story *story, nodes []int) {
 				w.Final = append(w.Final, judge.Read{Node: nodeID(node), Shown: strings.Contains(ledger, `"ip":"`+w.Name+`"`)})
 			}
 		}
-		story.check(judge.Available, err == nil, "%s does not respond at the end: %v", nodeID(node), err)
+		if err != nil {
+			story.check(judge.Available, false, "%s does not respond at the end: %v", nodeID(node), err)
+		}
 		local.client.CloseIdleConnections()
 	}
 	for _, w := range ws.writes {
-		story.check(judge.Available, len(w.Final) == len(nodes), "not every node says at the end whether it has %v", w.Write)
+		if len(w.Final) < len(nodes) {
+			story.check(judge.Available, false, "not every node says at the end whether it has %v", w.Write)
+		}
 	}
 }

@@ -41,7 +41,7 @@ func (w *world) goneBy(a *app) time.Time {
 	if a.sdk.HTTP() {
 		return w.timeline.overdueFor(a.died, 2*heartbeatTimeout)
 	}
-	return w.timeline.overdueFor(a.died, w.setup.pauseLimit+2*deadHostDelay+w.oldClaims(a))
+	return w.timeline.overdueFor(a.died, w.setup.pauseLimit+2*deadHostDelay+w.oldClaims(a), w.readers.elections()...)
 }
 
 // undisturbed reports whether nothing may delay the removal of a dead application's instance.

@@ -98,7 +98,7 @@ func (ns *nodes) leader() *node {
 const stopTimeout = 10 * time.Second
 
 // kill and stop end a node, and hold it until release.
-func (ns *nodes) kill(n *node) { ns.hold(n, n.Kill) }
+func (ns *nodes) kill(n *node) { ns.hold(n, inOrder(n.Kill, func() { n.disk.kills.Add(1) })) }
 
 func (ns *nodes) stop(n *node) {
 	if n.disk.hanging.Load() > 0 { // it would wait for its disk, until a supervisor kills it

@@ -78,6 +78,19 @@ func (rs *readers) probe(r *reader, node *server.Node) {
 	rs.probes = append(rs.probes, p)
 }
 
+// elections are the times at which a new leader was first seen.
+func (rs *readers) elections() (times []judge.Span) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	seen := map[uint64]bool{}
+	for _, p := range rs.probes {
+		if p.Leader != "" && !seen[p.Term] {
+			seen[p.Term], times = true, append(times, after(p.At, 0))
+		}
+	}
+	return times
+}
+
 func request(ctx context.Context, client *http.Client, method string, node int, target string) (status int, body string, err error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+httpAddr(node)+target, nil)
 	if err != nil {

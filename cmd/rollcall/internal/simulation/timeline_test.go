@@ -161,9 +161,9 @@ func (l *timeline) workedFor(from time.Time, d time.Duration) time.Time {
 }
 
 // overdueFor is workedFor for a timeout of the leader's. Only the nodes' memory knows how long something has been
-// overdue, so the time starts again after an outage or a restore.
-func (l *timeline) overdueFor(from time.Time, d time.Duration) time.Time {
-	restarts := l.outages()
+// overdue, so the time starts again after an outage, a restore and the spans in more.
+func (l *timeline) overdueFor(from time.Time, d time.Duration, more ...judge.Span) time.Time {
+	restarts := append(l.outages(), more...)
 	for _, r := range l.restores {
 		restarts = append(restarts, r.restore)
 	}

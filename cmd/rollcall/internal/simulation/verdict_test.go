@@ -67,7 +67,7 @@ func (w *world) judgeEvictions(report *judge.Report) {
 // judgeListeners checks that a version reached the listeners in time if no fault was near.
 func (w *world) judgeListeners(report *judge.Report) {
 	const lag, recovery = 6 * time.Second, 25 * time.Second // Go and Python listen in rounds of 5 s
-	for _, p := range w.publisher.acknowledged {
+	for _, p := range w.publisher.acknowledged[1:] {        // the first precedes the listeners
 		near := after(p.At, lag)
 		for _, l := range w.listeners {
 			if near.From = p.At.Add(-recovery); l.http { // a long poll can hang for twice as long

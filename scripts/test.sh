@@ -6,6 +6,7 @@
 #   ROLLCALL_RACE=core         if no package is named, adds it only for core_packages below, as CI does
 #   ROLLCALL_E2E=long          asks for full sizes
 #   ROLLCALL_TEST_PACKAGES=N   runs N packages at once; the default is at least 5, because some tests mostly wait
+#   ROLLCALL_KEEP_BINARIES=0   keeps no test binaries in the build cache (about 3 GB), and so links each at every run
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export GIN_MODE=release # or every server lists its routes, and buries a failure
@@ -21,7 +22,10 @@ timeout=20m all=false
 if [ "${ROLLCALL_E2E:-}" = long ]; then timeout=2h all=true; else export RAPID_SEED=${RAPID_SEED:-1}; fi
 if [ "${1:-}" = --all ]; then all=true && shift; fi
 
-plain() { go test -shuffle=on -vet=off -timeout "$timeout" -p "$at_once" "$@"; } # CI runs vet as a step of its own
+flags=(-shuffle=on -vet=off -timeout "$timeout" -p "$at_once") # CI runs vet as a step of its own
+[ "${ROLLCALL_KEEP_BINARIES:-1}" = 0 ] || flags+=(-toolexec "\"$PWD/scripts/link-once.sh\" \"$(go env GOCACHE)/rollcall-test-binaries\"")
+
+plain() { go test "${flags[@]}" "$@"; }
 
 # bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented. The detector would sleep
 # for a second at the end of each package. Tests that build a binary do so as for a release.

@@ -71,7 +71,7 @@ func start(t testing.TB, n int, election time.Duration, tweak func(*server.Optio
 	if virtual() {
 		election = server.DefaultOptions().ElectionTimeout
 	}
-	c := &Cluster{t: t, dir: t.TempDir(), election: election, transport: &http.Transport{DialContext: sockets.Dial, MaxIdleConnsPerHost: 64}}
+	c := &Cluster{t: t, dir: scratch(t), election: election, transport: &http.Transport{DialContext: sockets.Dial, MaxIdleConnsPerHost: 64}}
 	c.size, c.wires = n, newWires(n)
 	for range n {
 		c.newMember(tweak)

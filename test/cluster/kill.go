@@ -25,8 +25,11 @@ func (m *Member) Kill() {
 		return
 	}
 	synctest.Wait() // nothing writes to the files now
-	left, image := m.Dir, t.TempDir()
-	if err := os.CopyFS(image, os.DirFS(left)); err != nil {
+	image, err := os.MkdirTemp(m.c.dir, m.ID+"-")
+	if err == nil {
+		err = os.CopyFS(image, os.DirFS(m.Dir))
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	m.Dir, m.Node = image, nil

@@ -3,6 +3,7 @@ package memnet
 import (
 	"bytes"
 	"runtime"
+	"runtime/debug"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -26,10 +27,14 @@ func init() {
 	}
 }
 
+// collectLess lasts for the process. Each start of a node allocates megabytes, of which little stays.
+var collectLess = sync.OnceFunc(func() { debug.SetGCPercent(400) })
+
 // Test is synctest.Test with a new network for the bubble: whatever its goroutines open through package
 // sockets is in memory. Other bubbles and goroutines outside are not affected. Its clock begins in 2026.
 func Test(t *testing.T, f func(t *testing.T)) {
 	t.Helper()
+	collectLess()
 	defer spareRaceDetector()()
 	var id string
 	defer func() { networks.Delete(id) }() // no sooner: goroutines may outlive the test's cleanups

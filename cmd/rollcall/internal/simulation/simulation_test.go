@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"strconv"
 	"sync"
 	"testing"
@@ -69,11 +68,10 @@ func TestSimulation(t *testing.T) {
 func spawn(t *testing.T, seed uint64) (f figures) {
 	ctx, cancel := context.WithTimeout(t.Context(), hung+time.Minute)
 	defer cancel()
-	dir := scratch(t)
-	file := filepath.Join(dir, "result")
+	file := filepath.Join(t.TempDir(), "result")
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+hung.String(),
 		"-seed="+strconv.FormatUint(seed, 10), "-node-logs="+*nodeLogs, "-result="+file)
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "TMPDIR="+dir) // a second thread would mostly look for work
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=1") // a second thread would mostly look for work
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s\nA seed fixes the faults and the calls, but neither Raft's timeouts nor the order of goroutines, so it does not replay exactly. "+
@@ -89,19 +87,8 @@ func spawn(t *testing.T, seed uint64) (f figures) {
 	return f
 }
 
-// scratch is a folder in memory where the system has one. A kill loses no unsynced write, so syncs only cost time.
-func scratch(t *testing.T) string {
-	dir, err := os.MkdirTemp("/dev/shm", "rollcall-simulation-")
-	if err != nil {
-		return t.TempDir()
-	}
-	t.Cleanup(func() { os.RemoveAll(dir) })
-	return dir
-}
-
 func playSeed(t *testing.T, seed uint64) {
 	gin.SetMode(gin.ReleaseMode)
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // each start of a node allocates megabytes, and little stays
 	s := &story{occurred: map[string]int{}}
 	defer func() {
 		for _, v := range s.report.Violations {

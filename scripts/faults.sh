@@ -17,7 +17,7 @@ form=${1:-short}
 case "$form" in
   short) "$bin/faults" "$@" ;;
   long) timeout 3600 "$bin/faults" -long "$@" ;;
-  planted) "$bin/faults" -planted test/faults/planted "$@" ;;
+  planted) "$bin/faults" -planted test/faults/planted:test/compat/planted "$@" ;;
   table) file=${1:?which file of figures?}; shift; "$bin/faults" -from "$file" "$@" ;;
   -*) "$bin/faults" "$form" "$@" ;;
   *) sed -n '2,9p' "$0" | cut -c3- >&2; exit 2 ;;

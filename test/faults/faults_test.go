@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 	"github.com/rollcall-io/rollcall/test/internal/need"
 )
@@ -88,7 +89,7 @@ func TestMatrix_NamesEveryRow(t *testing.T) {
 // TestPlanted_ApplyToTheCodeAsItIs keeps the planted faults up to date: whether tests catch
 // them takes longer and is for scripts/faults.sh planted.
 func TestPlanted_ApplyToTheCodeAsItIs(t *testing.T) {
-	all, err := load("planted")
+	all, err := load("planted" + string(filepath.ListSeparator) + "../compat/planted")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +99,12 @@ func TestPlanted_ApplyToTheCodeAsItIs(t *testing.T) {
 				t.Errorf("%s: no test %s", p.name, test)
 			}
 		}
-		if p.what == "" || len(p.catches) == 0 {
+		for _, rule := range p.rules {
+			if !slices.Contains(judge.Rules, judge.Rule(rule)) {
+				t.Errorf("%s: the judge has no rule %s", p.name, rule)
+			}
+		}
+		if p.what == "" || len(p.catches)+len(p.rules) == 0 && !strings.Contains(p.patch, "compat") {
 			t.Errorf("%s says not what it does, or nothing catches it", p.name)
 		}
 	}

@@ -20,7 +20,7 @@ func main() {
 	only := flag.String("only", "", "only rows whose number or fault contains the text")
 	from := flag.String("from", "", "print the table of a file of figures instead of running anything")
 	first := flag.Bool("first", false, "of each planted fault try only the first test that must catch it")
-	planted := flag.String("planted", "", "directory of planted faults: show that a test catches each")
+	planted := flag.String("planted", "", "directories of planted faults, separated as in PATH: show that a test catches each")
 	flag.Parse()
 	if *planted != "" {
 		os.Exit(catch(*planted, *only, *first))

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +18,7 @@ import (
 //
 //	what: what the fault does
 //	catch: package.TestName that must fail with it
+//	simulation: rules of the judge, of which some seed must break one
 //
 // It is applied to copies of the files, which the compiler is shown in place of them: the
 // tree itself is never changed.
@@ -26,15 +28,23 @@ type plant struct {
 	name    string
 	what    string
 	catches []string
+	rules   []string
 	patch   string
 }
 
-func load(dir string) ([]plant, error) {
-	files, err := filepath.Glob(filepath.Join(dir, "*.patch"))
-	if err != nil || len(files) == 0 {
-		return nil, errors.Join(fmt.Errorf("no planted faults in %s", dir), err)
+// testName tells a test from the findings that the catch lines of the fleet test's faults describe.
+var testName = regexp.MustCompile(`^[\w/]+\.Test\w+$`)
+
+// load reads the faults of directories, which are separated as in PATH.
+func load(dirs string) ([]plant, error) {
+	var files []string
+	for _, dir := range filepath.SplitList(dirs) {
+		found, err := filepath.Glob(filepath.Join(dir, "*.patch"))
+		if err != nil || len(found) == 0 {
+			return nil, errors.Join(fmt.Errorf("no planted faults in %s", dir), err)
+		}
+		files = append(files, found...)
 	}
-	slices.Sort(files)
 	var all []plant
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -51,8 +61,11 @@ func load(dir string) ([]plant, error) {
 			if what, found := strings.CutPrefix(line, "what: "); found {
 				p.what = what
 			}
-			if test, found := strings.CutPrefix(line, "catch: "); found {
+			if test, found := strings.CutPrefix(line, "catch: "); found && testName.MatchString(test) {
 				p.catches = append(p.catches, test)
+			}
+			if rules, found := strings.CutPrefix(line, "simulation: "); found {
+				p.rules = append(p.rules, strings.Fields(rules)...)
 			}
 		}
 		all = append(all, p)
@@ -63,6 +76,9 @@ func load(dir string) ([]plant, error) {
 // atOnce is how many faults are planted at the same time: their tests wait more than they
 // work, and those that fail do so early.
 const atOnce = 2
+
+// The verdicts. That of the simulation goes on after caught.
+const caught, missed = "caught", "MISSED"
 
 // attempt is one test with one fault planted, and how that went.
 type attempt struct {
@@ -106,24 +122,28 @@ func catch(dir, only string, first bool) (code int) {
 		if a.err != nil {
 			a.verdict = "BROKEN: " + a.err.Error()
 		}
-		if a.verdict != "caught" {
+		if !strings.HasPrefix(a.verdict, caught) {
 			code = 1
 		}
-		fmt.Printf("%-28s %-8s %s\n", a.name, a.verdict, a.test)
+		fmt.Printf("%-34s %-30s %s\n", a.name, a.verdict, a.test)
 	}
 	return code
 }
 
-// attemptsOf are the tests to run, of each fault all or only the first.
+// attemptsOf are the tests to run, of each fault all or only the first. The simulation comes last.
 func attemptsOf(all []plant, only string, first bool) (attempts []*attempt) {
 	for _, p := range all {
 		if only != "" && !strings.Contains(p.name, only) {
 			continue
 		}
-		if first {
-			p.catches = p.catches[:min(1, len(p.catches))]
+		tests := p.catches
+		if len(p.rules) > 0 {
+			tests = append(slices.Clone(tests), simulation)
 		}
-		for _, test := range p.catches {
+		if first {
+			tests = tests[:min(1, len(tests))]
+		}
+		for _, test := range tests {
 			attempts = append(attempts, &attempt{plant: p, test: test, done: make(chan struct{})})
 		}
 	}
@@ -141,20 +161,27 @@ func (p plant) try(test string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if test == simulation {
+		return p.simulate(dir, overlay)
+	}
 	at := strings.LastIndex(test, ".")
 	pkg, name := test[:at], test[at+1:]
-	cmd := exec.Command("go", "test", "-count=1", "-v", "-timeout", "5m", "-run", "^"+name+"$", "./"+pkg)
-	// By the environment, so that tests which build the binary plant the fault in it too; one
-	// that was built before has no fault.
-	cmd.Env = append(os.Environ(), "ROLLCALL_BINARY=", "GOFLAGS="+strings.TrimSpace(os.Getenv("GOFLAGS")+" -overlay="+overlay))
-	out, err := cmd.CombinedOutput()
+	out, err := goTest(overlay, "-count=1", "-v", "-timeout", "5m", "-run", "^"+name+"$", "./"+pkg)
 	switch {
 	case err == nil:
-		return "MISSED", nil
+		return missed, nil
 	case bytes.Contains(out, []byte("--- FAIL: "+name)), bytes.Contains(out, []byte("panic: ")):
-		return "caught", nil
+		return caught, nil
 	}
 	return "", fmt.Errorf("%s did not run: %w\n%s", test, err, out)
+}
+
+// goTest runs `go test` with an overlay and the flags of scripts/goflags.sh, which share the build cache.
+func goTest(overlay string, args ...string) ([]byte, error) {
+	// By the environment, so that tests which build the binary plant the fault in it too; one
+	// that was built before has no fault.
+	const script = `. scripts/goflags.sh && GOFLAGS="$GOFLAGS '-overlay=$0'" ROLLCALL_BINARY= exec go test -vet=off "$@"`
+	return exec.Command("sh", append([]string{"-c", script, overlay}, args...)...).CombinedOutput()
 }
 
 // overlay writes the patched copies and the file that names them.

@@ -104,7 +104,7 @@ func TestPlanted_ApplyToTheCodeAsItIs(t *testing.T) {
 				t.Errorf("%s: the judge has no rule %s", p.name, rule)
 			}
 		}
-		if p.what == "" || len(p.catches)+len(p.rules) == 0 && !strings.Contains(p.patch, "compat") {
+		if p.what == "" || len(p.catches)+len(p.rules) == 0 {
 			t.Errorf("%s says not what it does, or nothing catches it", p.name)
 		}
 	}

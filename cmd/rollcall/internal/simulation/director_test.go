@@ -59,6 +59,7 @@ func (d *director) plan(f fault, at, end time.Time) {
 		d.story.tell("%s (%s) for %v", f.name, target.describe(f), lasts.Round(time.Millisecond))
 		d.story.count(f.name)
 		repair := f.inject(d.world, target)
+		d.writers.burst(r) // a leader that has lost its majority still appends these
 		d.appoint(time.Now().Add(lasts), func() {
 			d.story.tell("end of: %s", f.name)
 			repair()

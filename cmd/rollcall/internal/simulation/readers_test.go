@@ -22,6 +22,8 @@ type reader struct {
 	lists *lists
 	stop  func() // waits for its goroutine
 	left  bool   // before the run's end
+	// refused are the reads that got no lists.
+	refused []judge.Span
 }
 
 // readers starts and remembers readers. Only the director may call its methods.
@@ -47,8 +49,10 @@ func (rs *readers) start(index int, node *server.Node) *reader {
 		client := httpFrom(nodeHost(index), 5*time.Second)
 		defer client.CloseIdleConnections()
 		for pause := time.Millisecond; clock.Sleep(ctx, pause); pause = min(2*pause, time.Second) { // often at first, while it catches up
-			if r.read(ctx, client) {
+			if asked := time.Now(); r.read(ctx, client) {
 				rs.probe(r, node)
+			} else if ctx.Err() == nil {
+				r.refused = append(r.refused, judge.Span{From: asked, To: time.Now()})
 			}
 		}
 	})

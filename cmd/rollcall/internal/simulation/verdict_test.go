@@ -31,6 +31,8 @@ func (w *world) judgeLists(report *judge.Report) {
 	var consumers []judge.Consumer
 	for _, r := range w.readers.all {
 		consumers = append(consumers, judge.Consumer{Name: "the reader of " + r.name(), Lag: pushLag, Served: w.member(r.node), Lists: r.lists.seen, Left: r.left})
+		owed := slices.DeleteFunc(r.refused, func(s judge.Span) bool { return !within(w.member(r.node), s) })
+		report.Check(judge.Available, len(owed) == 0, "the reader of %s got no lists from a node of a working majority: %v", r.name(), owed)
 	}
 	for _, a := range w.fleet.apps {
 		instances, consumers = append(instances, w.history(a)), append(consumers, w.consumer(a))

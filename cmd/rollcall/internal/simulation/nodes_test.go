@@ -34,6 +34,8 @@ type nodes struct {
 	settings settings
 	disks    []disk
 	all      []*node
+	// founding makes nodes start as the first node of a cluster that grew from one does.
+	founding bool
 }
 
 func nodeID(index int) string { return fmt.Sprint("n", index+1) }
@@ -53,6 +55,9 @@ func (ns *nodes) configure(o *server.Options) {
 		index++
 	}
 	ns.settings.apply(o)
+	if ns.founding {
+		o.BootstrapExpect, o.Join = 1, nil
+	}
 	id, disk := o.NodeID, &ns.disks[index]
 	o.HTTPAddr, o.PushAddr, o.AdjustRaft = httpAddr(index), nodeHost(index).String()+":0", disk.attach
 	o.Stdout, o.Logger = io.Discard, hclog.NewNullLogger()

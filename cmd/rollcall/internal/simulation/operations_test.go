@@ -148,7 +148,10 @@ func (d *director) replaceDisk() bool {
 	release := d.takeDown(d.nodes.kill, n)
 	n.Wipe()
 	d.wait(between(d.rand, 0, 10*time.Second))
+	// Without --join it depends on a call from a member, which a fault could prevent.
+	d.nodes.founding = len(d.agenda) == 0
 	release()
+	d.nodes.founding = false
 	d.awaitVoters(n)
 	return true
 }

@@ -131,8 +131,8 @@ func (ns *nodes) release(n *node) {
 		return
 	}
 	ns.story.tell("start %s", n.ID)
-	n.Start() // fails the test if the node cannot open its files
-	ns.story.check(judge.Reopens, n.Node != nil, "%s did not start", n.ID)
+	defer func() { ns.story.check(judge.Reopens, n.reader != nil, "%s did not start", n.ID) }()
+	n.Start() // ends the test if the node cannot open its files
 	n.reader = ns.readers.start(n.index, n.Node)
 }
 

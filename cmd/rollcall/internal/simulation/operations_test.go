@@ -55,6 +55,7 @@ func (d *director) persist(step func() (done bool, why string)) {
 		done, why := step()
 		if done || time.Since(healed) > patience {
 			if d.story.check(judge.Available, done, "an operation is stuck: %s", why); !done {
+				d.judgeNodes() // a second cluster, say, is the cause
 				d.t.FailNow()
 			}
 			return

@@ -15,7 +15,7 @@ func (w *world) judge() {
 	w.judgeEvictions(&report)
 	w.judgeWrites(&report)
 	w.judgeListeners(&report)
-	report.Nodes(w.readers.probes, w.timeline.recoveries)
+	w.judgeNodes()
 	configs := w.publisher.history
 	for _, l := range w.listeners {
 		configs.Clients = append(configs.Clients, l.record)
@@ -24,6 +24,15 @@ func (w *world) judge() {
 	w.story.mu.Lock()
 	defer w.story.mu.Unlock()
 	w.story.report.Add(report)
+}
+
+// judgeNodes also works while the readers run.
+func (w *world) judgeNodes() {
+	w.readers.mu.Lock()
+	defer w.readers.mu.Unlock()
+	w.story.mu.Lock()
+	defer w.story.mu.Unlock()
+	w.story.report.Nodes(w.readers.probes, w.timeline.recoveries)
 }
 
 func (w *world) judgeLists(report *judge.Report) {

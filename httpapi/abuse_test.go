@@ -9,6 +9,7 @@ import (
 	"net/textproto"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -106,6 +107,7 @@ var hugeRequests = map[string]struct {
 // TestHugeBodies_AreRefusedAndTakeNoMemory: bodies were read whole, without a limit
 // (CVE-2025-11375; alibaba/nacos #4587; apache/shenyu #6627).
 func TestHugeBodies_AreRefusedAndTakeNoMemory(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // a test in virtual time may have raised it
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	s, f := newTestServer(t, nil)

@@ -20,12 +20,13 @@ var keepAlive, useOnce = []string{"keep-alive"}, []string{"max=1"}
 // Java 1.x waits 50 s for a response, but only 3 s for a new connection. A heartbeat on a kept connection to a node
 // whose host has died would so outlast its instance, although the other nodes work.
 type oneUse struct {
+	hasPeers   func() bool
 	seed       maphash.Seed
 	allowances [adviceAllowances]*rate.Limiter
 }
 
-func newOneUse() *oneUse {
-	u := &oneUse{seed: maphash.MakeSeed()}
+func newOneUse(hasPeers func() bool) *oneUse {
+	u := &oneUse{hasPeers: hasPeers, seed: maphash.MakeSeed()}
 	for i := range u.allowances {
 		u.allowances[i] = rate.NewLimiter(advicePerSecond, 2*advicePerSecond)
 	}
@@ -39,7 +40,7 @@ func (u *oneUse) advise(r *request.Context) {
 		return
 	}
 	host := req.RemoteAddr[:strings.LastIndexByte(req.RemoteAddr, ':')+1]
-	if u.allowances[maphash.String(u.seed, host)%adviceAllowances].AllowN(r.Start, 1) {
+	if u.allowances[maphash.String(u.seed, host)%adviceAllowances].AllowN(r.Start, 1) && u.hasPeers() {
 		header := r.Gin.Writer.Header()
 		header["Connection"], header["Keep-Alive"] = keepAlive, useOnce
 	}

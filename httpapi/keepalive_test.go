@@ -14,7 +14,8 @@ import (
 )
 
 func TestOneUse_IsForJavaWithoutTLSAndBoundedForEachAddress(t *testing.T) {
-	u, now := newOneUse(), time.Now()
+	peers := false
+	u, now := newOneUse(func() bool { return peers }), time.Now()
 	advised := func(change func(*http.Request)) bool {
 		c, _ := gin.CreateTestContext(httptest.NewRecorder())
 		c.Request = httptest.NewRequest(http.MethodPut, "/nacos/v1/ns/instance/beat", nil)
@@ -23,6 +24,10 @@ func TestOneUse_IsForJavaWithoutTLSAndBoundedForEachAddress(t *testing.T) {
 		u.advise(&request.Context{Gin: c, Start: now})
 		return c.Writer.Header().Get("Keep-Alive") == "max=1" && c.Writer.Header().Get("Connection") == "keep-alive"
 	}
+	if advised(func(*http.Request) {}) {
+		t.Error("advice on a lone node")
+	}
+	peers, now = true, now.Add(time.Second)
 	if advised(func(r *http.Request) { r.TLS = new(tls.ConnectionState) }) || advised(func(r *http.Request) { r.Header.Set("User-Agent", "Nacos-Go-Client:v1.1.6") }) {
 		t.Error("advice over TLS, or for Go")
 	}

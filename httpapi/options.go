@@ -136,8 +136,9 @@ type Options struct {
 	// Metrics name a route under /nacos regardless.
 	ContextPath string
 
-	// HasPeers tells that clients can turn to other nodes. Java clients are then advised not to keep connections.
-	HasPeers bool
+	// HasPeers, unless nil, reports whether clients can turn to other nodes. Java clients are then advised not to
+	// keep connections.
+	HasPeers func() bool
 
 	// V1Compat2 makes the v1 routes and UDP pushes behave as those of Nacos 2, not 1.4.
 	V1Compat2 bool

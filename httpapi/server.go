@@ -58,7 +58,7 @@ type Server struct {
 	reads    *consistency
 	auth     *authorizer
 	configs  *configapi.API // nil without a configuration service
-	oneUse   *oneUse        // nil without peers
+	oneUse   *oneUse        // nil without HasPeers
 	root     contextpath.Path
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes, as declared; not changed after New
@@ -99,8 +99,8 @@ func New(opts Options) (*Server, error) {
 		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
 	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
-	if opts.HasPeers {
-		s.oneUse = newOneUse()
+	if opts.HasPeers != nil {
+		s.oneUse = newOneUse(opts.HasPeers)
 	}
 	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit, root: root}

@@ -28,7 +28,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.LastBeats, apiOpts.ProbeTimes = n.lastBeats().Of, n.probes().Times
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
-	apiOpts.HasPeers = n.opts.secured() // also a node that began alone, and has no --join
+	apiOpts.HasPeers = func() bool { return n.opts.clustered() || len(n.state.Members()) > 1 }
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Salvageable = n.raft.Salvageable
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth

@@ -57,10 +57,10 @@ func (w *walk) check(t *testing.T, r probe) (status int) {
 	return m.status
 }
 
-// checkBody is check with a body of a size. A short run needs that only where a sample of it takes more than its share.
-func (w *walk) checkBody(t *testing.T, r probe, size int) {
+// checkBody is check with a body of a size. Unless whole is set, that is sent only if a sample of it takes more than its share.
+func (w *walk) checkBody(t *testing.T, r probe, size int, whole bool) {
 	t.Helper()
-	if !long {
+	if !whole {
 		if r.body = w.body(r.shape, size/sample); r.excess(w.try(t, r), sample) == "" {
 			return
 		}
@@ -106,7 +106,7 @@ func TestEveryRoute_ReservesWhatItTakes(t *testing.T) {
 					if !long && caller != writer && (i+n)%4 != 0 { // a short run gives each route a different quarter
 						continue
 					}
-					w.checkBody(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s}, limit)
+					w.checkBody(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s}, limit, long || (i+n)%8 == 0)
 				}
 			}
 		}

@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
+	"net/netip"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -17,6 +19,9 @@ func TestProbeTimes_AreMeasuredAndShownByEveryNode(t *testing.T) {
 		c := cluster.Start(t, 3, nil)
 		instance := memnet.NewServer(http.NotFoundHandler())
 		defer instance.Close()
+		prober, probed := netip.MustParseAddr("127.0.2.1"), netip.MustParseAddr("127.0.0.1")
+		memnet.Current().SetOrigin(prober)
+		memnet.Current().SetLink(prober, probed, memnet.Link{Delay: 20 * time.Millisecond})
 		c.Leader().MustRegister("db", "127.0.0.1", instance.Listener.Addr().(*net.TCPAddr).Port, "ephemeral=false")
 		for _, m := range c.Members() {
 			c.Until("measured times on "+m.ID, func() bool {
@@ -28,7 +33,7 @@ func TestProbeTimes_AreMeasuredAndShownByEveryNode(t *testing.T) {
 					return false
 				}
 				got := times.Clusters[0]
-				return got.CheckRTBest <= got.CheckRTNormalized && got.CheckRTNormalized <= got.CheckRTWorst
+				return got.CheckRTBest == 20 && got.CheckRTBest <= got.CheckRTNormalized && got.CheckRTNormalized <= got.CheckRTWorst
 			})
 		}
 	})

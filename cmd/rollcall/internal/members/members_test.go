@@ -63,7 +63,7 @@ func TestMembers_Golden(t *testing.T) {
 
 func recoverFrom(s *clitest.Shell, survivor *cluster.Member) {
 	survivor.Stop()
-	if err := os.Rename(survivor.Dir, filepath.Join(s.Dir, "n1")); err != nil {
+	if err := os.CopyFS(filepath.Join(s.Dir, "n1"), os.DirFS(survivor.Dir)); err != nil {
 		s.T.Fatal(err)
 	}
 	s.Mask(`[0-9a-f]{32}`, "<new cluster>")

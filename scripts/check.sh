@@ -2,7 +2,7 @@
 # What to run before each commit, also as `make check`. It needs only Go, and for the API check the commits in
 # .ci/releases. It goes on after a failure, and ends with the names of the steps that failed.
 #
-#   scripts/check.sh                   all of: format vet staticcheck arch api tests
+#   scripts/check.sh                   all of: format vet staticcheck api tests; arch is a part of tests
 #   scripts/check.sh PART...           only these
 #   scripts/check.sh [PART...] ARG...  the rest goes to scripts/test.sh, as in -count=1 or ./fsm -run NAME
 set -uo pipefail
@@ -22,12 +22,24 @@ command -v go >/dev/null || { echo "check.sh: Go is not in the PATH" >&2; exit 2
 . scripts/steps.sh
 . scripts/static.sh
 
-for part in ${parts:-format vet staticcheck arch api tests}; do
-  case $part in
-    # The tests include these, but report only after minutes.
-    arch) step "import rules and what the docs quote (test/arch)" scripts/test.sh ./test/arch ;;
-    tests) echo "      the tests are running"; step "tests (scripts/test.sh${*:+ $*})" scripts/test.sh "$@" ;;
-    *) "check_$part" ;;
-  esac
-done
+parts=${parts:-format vet staticcheck api tests}
+
+static_parts() {
+  for part in $parts; do
+    case $part in
+      arch) step "import rules and what the docs quote (test/arch)" scripts/test.sh ./test/arch ;;
+      tests) ;;
+      *) "check_$part" ;;
+    esac
+  done
+  return 0
+}
+
+# The static parts leave a core idle, so they run beside the tests.
+static_parts &
+if [[ $parts == *tests* ]]; then
+  echo "      the tests are running"
+  step "tests (scripts/test.sh${*:+ $*})" scripts/test.sh "$@"
+fi
+wait $! || step "the static parts ended before their last step" false
 summary

@@ -12,15 +12,26 @@ func genClaimsCommand(t *rapid.T, f *FSM, s *script) command.Command {
 	named := command.Fields(rapid.IntRange(1, int(command.AllFields)).Draw(t, "named"))
 	switch rapid.IntRange(0, 9).Draw(t, "claims command") {
 	case 0:
+		if rapid.Bool().Draw(t, "over gRPC") {
+			return command.Register{Service: genServiceKey(t), Spec: genSpec(t), OverGRPC: true}
+		}
 		return command.Register{Service: genServiceKey(t), Spec: genSpec(t), Named: named}
 	case 1:
 		return command.Update{Service: genServiceKey(t), Spec: genSpec(t), Named: named}
 	case 2:
 		p := genPatch(t)
-		p.Named = named
+		p.Named, p.Lasting = named, rapid.Bool().Draw(t, "lasting")
 		return p
 	case 3:
 		return command.Deregister{Key: genAddress(t).In(genServiceKey(t)), ByClient: true, ClientIP: genSession(t).ClientIP}
+	case 6:
+		if rapid.Bool().Draw(t, "lasting batch") {
+			return command.MetadataBatch{Service: genServiceKey(t), Delete: rapid.Bool().Draw(t, "delete"), Metadata: genSpec(t).Metadata, Lasting: true}
+		}
+		until := func() int64 { return s.time + int64(rapid.IntRange(1, 9).Draw(t, "lasts"))*second }
+		return command.OverrideSet{Override: registry.Override{
+			Key: genAddress(t).In(genServiceKey(t)), Enabled: new(false), Weight: new(2.0), Until: until(), Drain: &registry.Drain{Until: until()},
+		}}
 	case 4:
 		return command.HeartbeatRenew{Key: genAddress(t).In(genServiceKey(t))}
 	case 5:

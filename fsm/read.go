@@ -146,8 +146,12 @@ func (r *Reader) LastTime() int64 {
 // Of an instance that a session owns a registration is a takeover, even an equal one.
 // A PUT may change the instance's edit.
 func (r *Reader) Unchanged(c command.Register) (ref registry.LeaseRef, same bool) {
-	in := r.Instance(c.Spec.Address.In(c.Service)).Registered()
-	if in == nil || in.Session != "" || c.Named != 0 {
+	shown := r.Instance(c.Spec.Address.In(c.Service))
+	in := shown.Registered()
+	if in == nil || in.Session != "" || c.Named != 0 || c.OverGRPC && !in.OverGRPC || in.SetUnhealthy && c.Spec.Healthy {
+		return registry.LeaseRef{}, false
+	}
+	if !c.Spec.Enabled && shown.Edited().Enabled { // it may end an edit
 		return registry.LeaseRef{}, false
 	}
 	if c.Spec.Weight > 0 {

@@ -111,6 +111,9 @@ func (n *Node) Condition() roster.Condition { return n.readiness.Condition() }
 // registry.ErrNotReady or registry.ErrShuttingDown.
 func (n *Node) Ready() error { return n.readiness.Ready() }
 
+// HadState reports whether this node runs Raft or has done so. Before Start that says whether it restarts.
+func (n *Node) HadState() bool { return n.bootstrap.Decided() }
+
 // WouldFoundAlone reports whether this node has fellow members, and flags with which it would ask
 // none of them after the loss of its disk.
 func (n *Node) WouldFoundAlone() bool { return n.bootstrap.WouldFoundAlone() }

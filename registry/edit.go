@@ -5,7 +5,7 @@ import "fmt"
 // EditRetention is how long an edit outlives the last claim on its instance, in milliseconds.
 const EditRetention = 60_000
 
-// InstanceEdit holds what v1 and v2 requests changed on an instance that a gRPC session claims.
+// InstanceEdit holds what requests on Nacos' routes changed on an instance.
 // It is stored apart from the claims, because clients repeat their registration after every
 // reconnect. It is immutable once published. docs/ownership.md has the rules.
 type InstanceEdit struct {

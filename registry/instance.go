@@ -47,6 +47,12 @@ type Instance struct {
 	Modified uint64
 	Origin   *Origin
 
+	// OverGRPC says that a gRPC client has registered a persistent instance, and so repeats that after each reconnect.
+	OverGRPC bool
+	// SetUnhealthy says that the last request about the health of a persistent instance made it unhealthy.
+	// That health returns when its probes are turned off.
+	SetUnhealthy bool
+
 	overlay *overlay // nil without an edit or an override
 }
 

@@ -30,6 +30,8 @@ type Override struct {
 	// Since and Revision are the time and index of the entry that set it. Apply fills them in.
 	Since    int64
 	Revision uint64
+	// Drain is nil unless Enabled is false, and for a drain from below feature level 14.
+	Drain *Drain
 }
 
 // overlay is what an edited or overridden instance was made of.
@@ -91,7 +93,8 @@ func (o *Override) applyTo(in *Instance) {
 // Equal tells whether two overrides say the same; Since and Revision do not count.
 func (o *Override) Equal(p *Override) bool {
 	return o.Key == p.Key && sameOptional(o.Weight, p.Weight) && sameOptional(o.Enabled, p.Enabled) &&
-		o.Metadata.Equal(p.Metadata) && o.Reason == p.Reason && o.Author == p.Author && o.Until == p.Until
+		o.Metadata.Equal(p.Metadata) && o.Reason == p.Reason && o.Author == p.Author && o.Until == p.Until &&
+		sameOptional(o.Drain, p.Drain)
 }
 
 func sameOptional[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
@@ -109,14 +112,18 @@ func ValidateOverride(o Override) error {
 			return err
 		}
 	}
-	if o.Until < 0 || o.Until > maxUntil {
-		return Invalid("until", strconv.FormatInt(o.Until, 10), "must lie between 1970 and 9999")
-	}
 	return cmp.Or(
-		ValidateServiceKey(o.Key.Service), ValidateCluster(o.Key.Cluster), validateLoggedIP(o.Key.IP),
+		validateUntil(o.Until), ValidateServiceKey(o.Key.Service), ValidateCluster(o.Key.Cluster), validateLoggedIP(o.Key.IP),
 		validateOverrideMetadata(o.Metadata),
-		validateText("reason", o.Reason, MaxOverrideReason), validateText("author", o.Author, MaxOriginText),
+		validateText("reason", o.Reason, MaxOverrideReason), validateText("author", o.Author, MaxOriginText), o.validateDrain(),
 	)
+}
+
+func validateUntil(until int64) error {
+	if until < 0 || until > maxUntil {
+		return Invalid("until", strconv.FormatInt(until, 10), "must lie between 1970 and 9999")
+	}
+	return nil
 }
 
 func validateOverrideMetadata(m Metadata) error {
@@ -124,10 +131,15 @@ func validateOverrideMetadata(m Metadata) error {
 		return Invalid("metadata", fmt.Sprintf("%d bytes", n),
 			fmt.Sprintf("keys and values of an override must not exceed %d bytes", MaxOverrideMetadata))
 	}
+	return cmp.Or(ValidateOverlayKeys(m), ValidateMetadata(m))
+}
+
+// ValidateOverlayKeys refuses the metadata keys that act only in a registration. The error is an ErrInvalid.
+func ValidateOverlayKeys(m Metadata) error {
 	for _, key := range []string{KeyBeatInterval, KeyBeatTimeout, KeyDeleteTimeout, KeyIDGenerator} {
 		if _, found := m.Get(key); found {
 			return Invalid("metadata", key, "cannot be overridden: change it in the client's registration")
 		}
 	}
-	return ValidateMetadata(m)
+	return nil
 }

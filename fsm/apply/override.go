@@ -38,7 +38,13 @@ func overrideExpire(t *txn.Tx, c command.OverrideExpire) command.Result {
 		if o == nil {
 			break
 		}
-		changed = t.Overrides.Clear(o.Key, timeline.ByExpiry)
+		if rest, left := o.After(c.Now); left {
+			t.Timeline.Cause = timeline.ByExpiry
+			t.Overrides.Set(rest)
+		} else {
+			t.Overrides.Clear(o.Key, timeline.ByExpiry)
+		}
+		changed = true
 	}
 	return t.Done(changed)
 }

@@ -119,6 +119,9 @@ func clusterUpdate(t *txn.Tx, c command.ClusterUpdate) command.Result {
 		e.Draft.PutCluster(t.Texts.Cluster(c.Cluster))
 		t.Services.SettingsChanged(e)
 	}
+	if before.Checker.Type != registry.CheckNone && c.Cluster.Checker.Type == registry.CheckNone {
+		instances.EndProbes(t, c.Key, c.Cluster.Name)
+	}
 	return t.Done(visible)
 }
 

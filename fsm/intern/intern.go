@@ -137,6 +137,9 @@ func (i Table) Origin(o *registry.Origin) *registry.Origin {
 func (i Table) Override(o registry.Override) *registry.Override {
 	o.Key = i.InstanceKey(o.Key)
 	o.Metadata, o.Reason, o.Author = i.Metadata(o.Metadata), i.Get(o.Reason), i.Get(o.Author)
+	if d := o.Drain; d != nil {
+		o.Drain = &registry.Drain{Host: d.Host, Reason: i.Get(d.Reason), Author: i.Get(d.Author), Until: d.Until}
+	}
 	return &o
 }
 

@@ -21,7 +21,7 @@ func (s *State) Demand(cmd command.Command) usage.Demand {
 		return s.publishDemand(&c)
 	case command.Patch:
 		if c.Metadata != nil {
-			return bytesIn(c.Key.Service, s.metadataGrowth(c.Key, *c.Metadata, c.Merge))
+			return bytesIn(c.Key.Service, s.metadataGrowth(c.Key, *c.Metadata, c.Merge, c.Lasting))
 		}
 	case command.MetadataBatch:
 		return bytesIn(c.Service, s.batchGrowth(&c))
@@ -79,7 +79,7 @@ func (s *State) putDemand(c usage.Client, k registry.ServiceKey, spec registry.S
 		if named&command.FieldMetadata == 0 {
 			return usage.Demand{}
 		}
-		return bytesIn(k, s.metadataGrowth(key, spec.Metadata, true))
+		return bytesIn(k, s.metadataGrowth(key, spec.Metadata, true, false))
 	}
 	return s.instancesDemand(c, k, []registry.Spec{spec})
 }
@@ -167,18 +167,18 @@ func (s *State) Returning(client *registry.SessionInfo, k registry.ServiceKey, s
 func (s *State) takesEdits(k registry.InstanceKey) bool {
 	in := s.Reg.Instance(k)
 	return s.Globals.Level >= command.LevelClaims &&
-		(in != nil && in.Session != "" || len(s.Covered[k]) > 0 || s.Edits.Get(k) != nil)
+		(in != nil && (in.Session != "" || in.OverGRPC) || len(s.Covered[k]) > 0 || s.Edits.Get(k) != nil)
 }
 
 // metadataGrowth is what an instance gains when metadata is merged into its own, or replaces it.
-func (s *State) metadataGrowth(k registry.InstanceKey, given registry.Metadata, merge bool) int64 {
+func (s *State) metadataGrowth(k registry.InstanceKey, given registry.Metadata, merge, lasting bool) int64 {
 	var before registry.Metadata
 	switch in, edit := s.Reg.Instance(k), s.Edits.Get(k); {
 	case edit != nil:
 		before, merge = edit.Metadata, true
 	case in == nil:
 		return 0
-	case s.takesEdits(k):
+	case lasting || s.takesEdits(k):
 		return usage.Metadata(given)
 	default:
 		before = in.Registered().Metadata
@@ -203,14 +203,14 @@ func (s *State) batchGrowth(c *command.MetadataBatch) (bytes int64) {
 	}
 	// A target may be named twice, so what shrinks makes no room.
 	for _, target := range c.Targets {
-		bytes += max(0, s.metadataGrowth(target.In(c.Service), c.Metadata, true))
+		bytes += max(0, s.metadataGrowth(target.In(c.Service), c.Metadata, true, c.Lasting))
 	}
 	if len(c.Targets) > 0 {
 		return bytes
 	}
 	for _, in := range svc.Instances() {
 		if c.Kind == registry.AnyKind || (c.Kind == registry.KindEphemeral) == in.Ephemeral {
-			bytes += s.metadataGrowth(in.In(c.Service), c.Metadata, true)
+			bytes += s.metadataGrowth(in.In(c.Service), c.Metadata, true, c.Lasting)
 		}
 	}
 	return bytes

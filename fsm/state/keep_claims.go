@@ -109,8 +109,12 @@ func (k *keeper) keepMarks() {
 	}
 }
 
-// edit is the present edit of a key, nil if it has none or that has ended.
+// edit is the present edit of a key, nil if it has none or that has ended. That of a persistent instance
+// gives way to the backup, as its instance does.
 func (k *keeper) edit(key registry.InstanceKey) *registry.InstanceEdit {
+	if in := k.live.Reg.Instance(key); in != nil && !in.Ephemeral {
+		return nil
+	}
 	if e := k.live.Edits.Get(key); e != nil && (e.Until == 0 || e.Until > k.live.Globals.LastTime) {
 		return e
 	}
@@ -119,7 +123,8 @@ func (k *keeper) edit(key registry.InstanceKey) *registry.InstanceEdit {
 
 func (k *keeper) mergeEdits() {
 	for _, e := range table.SortEdits(k.next.Edits.List()) {
-		if k.kept(e.Key) || k.edit(e.Key) != nil || e.Until == 0 && k.next.Reg.Instance(e.Key) == nil {
+		in := k.next.Reg.Instance(e.Key)
+		if k.kept(e.Key) || k.edit(e.Key) != nil && (in == nil || in.Ephemeral) || e.Until == 0 && in == nil {
 			k.next.Edits.Drop(e.Key)
 			k.countEdit(e, -1)
 		}

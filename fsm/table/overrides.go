@@ -30,8 +30,8 @@ func (t *Overrides) Len() int { return len(t.byKey) }
 func (t *Overrides) Put(o *registry.Override) {
 	t.Drop(o.Key)
 	t.byKey[o.Key] = o
-	if o.Until != 0 {
-		t.ends.Add(o.Key, o.Until, 0)
+	if end := o.NextEnd(); end != 0 {
+		t.ends.Add(o.Key, end, 0)
 	}
 }
 

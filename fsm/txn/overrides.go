@@ -24,8 +24,8 @@ func (s Overrides) Set(given registry.Override) {
 	s.count(o, 1)
 	t.AddRecord(codec.AppendOverride(t.Scratch(), o))
 	s.republish(o.Key, o)
-	t.Timeline.add(o.Key, timeline.OverrideSet, timeline.ByRequest, timeline.OverrideDetail(o))
-	t.Webhooks.overrideChanged(before, o, timeline.ByRequest)
+	t.Timeline.add(o.Key, timeline.OverrideSet, t.Timeline.Cause, timeline.OverrideDetail(o))
+	t.Webhooks.overrideChanged(before, o, t.Timeline.Cause)
 }
 
 // Clear removes a key's override and tells whether there was one.

@@ -62,7 +62,7 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 		m.log.Debug("sessions not renewed", "err", err)
 	}
 	if now-f.since >= f.shedAfter {
-		f.shedAfter = 2 * (now - f.since)
+		f.shedAfter = now - f.since + min(now-f.since, longestStay)
 		m.shed(err)
 	}
 	if now-f.since >= m.opts.fenceAfter() {
@@ -70,6 +70,9 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	}
 	return false
 }
+
+// longestStay bounds the time between two sheds, and so how long a client that has come to a partitioned node uses its old lists.
+const longestStay = time.Minute
 
 // idle tells whether there is nothing to renew and nobody to hear of: no session in the
 // state and no connection here. A node with only subscribers renews too, to notice that it is cut off.

@@ -24,6 +24,7 @@ var entryFiles = map[uint32]string{
 	command.LevelConfigs: "entry-v1-level8.hex", command.LevelLiveClients: "entry-v1-level9.hex",
 	command.LevelHistory: "entry-v1-level10.hex", command.LevelAdmins: "entry-v1-level11.hex",
 	command.LevelSignIn: "entry-v1-level12.hex", command.LevelPublishBatch: "entry-v1-level13.hex",
+	command.LevelLastingEdits: "entry-v1-level14.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -39,6 +40,9 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 		}
 		if c, is := samples[name].(command.Evolving); is && c.Extended() {
 			needs = command.LevelHistory
+		}
+		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelPublishBatch), samples[name]) {
+			needs = command.LevelLastingEdits
 		}
 		if level == 0 || needs == level {
 			names = append(names, name)

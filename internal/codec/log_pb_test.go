@@ -1359,7 +1359,8 @@ type Register struct {
 	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"` // group@@name
 	Spec          *Spec                  `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`       // always there
 	FromBeat      bool                   `protobuf:"varint,4,opt,name=from_beat,json=fromBeat,proto3" json:"from_beat,omitempty"`
-	Named         uint32                 `protobuf:"varint,5,opt,name=named,proto3" json:"named,omitempty"` // version 2; bits from 0: address, weight, enabled, healthy, app, metadata
+	Named         uint32                 `protobuf:"varint,5,opt,name=named,proto3" json:"named,omitempty"`                       // version 2; bits from 0: address, weight, enabled, healthy, app, metadata
+	OverGrpc      bool                   `protobuf:"varint,6,opt,name=over_grpc,json=overGrpc,proto3" json:"over_grpc,omitempty"` // version 3
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1427,6 +1428,13 @@ func (x *Register) GetNamed() uint32 {
 		return x.Named
 	}
 	return 0
+}
+
+func (x *Register) GetOverGrpc() bool {
+	if x != nil {
+		return x.OverGrpc
+	}
+	return false
 }
 
 // Envelope is a command with a note for the timeline or a condition.
@@ -1573,6 +1581,7 @@ type Override struct {
 	UntilMs       int64                  `protobuf:"varint,11,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	SinceMs       int64                  `protobuf:"varint,12,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"` // ignored in a command
 	Revision      uint64                 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`              // ignored in a command
+	Drain         *Drain                 `protobuf:"bytes,14,opt,name=drain,proto3" json:"drain,omitempty"`                     // version 2
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1698,6 +1707,82 @@ func (x *Override) GetRevision() uint64 {
 	return 0
 }
 
+func (x *Override) GetDrain() *Drain {
+	if x != nil {
+		return x.Drain
+	}
+	return nil
+}
+
+// Drain has the terms of an override's weight and metadata while the override's own are those of a drain.
+type Drain struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Host          bool                   `protobuf:"varint,1,opt,name=host,proto3" json:"host,omitempty"`
+	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Author        string                 `protobuf:"bytes,3,opt,name=author,proto3" json:"author,omitempty"`
+	UntilMs       int64                  `protobuf:"varint,4,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drain) Reset() {
+	*x = Drain{}
+	mi := &file_log_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drain) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drain) ProtoMessage() {}
+
+func (x *Drain) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drain.ProtoReflect.Descriptor instead.
+func (*Drain) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Drain) GetHost() bool {
+	if x != nil {
+		return x.Host
+	}
+	return false
+}
+
+func (x *Drain) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Drain) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
+}
+
+func (x *Drain) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
 type OverrideClear struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
@@ -1711,7 +1796,7 @@ type OverrideClear struct {
 
 func (x *OverrideClear) Reset() {
 	*x = OverrideClear{}
-	mi := &file_log_proto_msgTypes[10]
+	mi := &file_log_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1723,7 +1808,7 @@ func (x *OverrideClear) String() string {
 func (*OverrideClear) ProtoMessage() {}
 
 func (x *OverrideClear) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[10]
+	mi := &file_log_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1736,7 +1821,7 @@ func (x *OverrideClear) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverrideClear.ProtoReflect.Descriptor instead.
 func (*OverrideClear) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{10}
+	return file_log_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *OverrideClear) GetNamespace() string {
@@ -1784,7 +1869,7 @@ type OverrideExpire struct {
 
 func (x *OverrideExpire) Reset() {
 	*x = OverrideExpire{}
-	mi := &file_log_proto_msgTypes[11]
+	mi := &file_log_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1796,7 +1881,7 @@ func (x *OverrideExpire) String() string {
 func (*OverrideExpire) ProtoMessage() {}
 
 func (x *OverrideExpire) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[11]
+	mi := &file_log_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1809,7 +1894,7 @@ func (x *OverrideExpire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverrideExpire.ProtoReflect.Descriptor instead.
 func (*OverrideExpire) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{11}
+	return file_log_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *OverrideExpire) GetTerm() uint64 {
@@ -1842,7 +1927,7 @@ type Deregister struct {
 
 func (x *Deregister) Reset() {
 	*x = Deregister{}
-	mi := &file_log_proto_msgTypes[12]
+	mi := &file_log_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1854,7 +1939,7 @@ func (x *Deregister) String() string {
 func (*Deregister) ProtoMessage() {}
 
 func (x *Deregister) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[12]
+	mi := &file_log_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1867,7 +1952,7 @@ func (x *Deregister) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deregister.ProtoReflect.Descriptor instead.
 func (*Deregister) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{12}
+	return file_log_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Deregister) GetNamespace() string {
@@ -1935,7 +2020,7 @@ type Text struct {
 
 func (x *Text) Reset() {
 	*x = Text{}
-	mi := &file_log_proto_msgTypes[13]
+	mi := &file_log_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1947,7 +2032,7 @@ func (x *Text) String() string {
 func (*Text) ProtoMessage() {}
 
 func (x *Text) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[13]
+	mi := &file_log_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1960,7 +2045,7 @@ func (x *Text) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Text.ProtoReflect.Descriptor instead.
 func (*Text) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{13}
+	return file_log_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Text) GetText() string {
@@ -1979,7 +2064,7 @@ type MetadataSet struct {
 
 func (x *MetadataSet) Reset() {
 	*x = MetadataSet{}
-	mi := &file_log_proto_msgTypes[14]
+	mi := &file_log_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1991,7 +2076,7 @@ func (x *MetadataSet) String() string {
 func (*MetadataSet) ProtoMessage() {}
 
 func (x *MetadataSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[14]
+	mi := &file_log_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2004,7 +2089,7 @@ func (x *MetadataSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetadataSet.ProtoReflect.Descriptor instead.
 func (*MetadataSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{14}
+	return file_log_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *MetadataSet) GetPairs() []*Pair {
@@ -2027,14 +2112,15 @@ type Patch struct {
 	App           *Text                  `protobuf:"bytes,9,opt,name=app,proto3" json:"app,omitempty"`
 	Metadata      *MetadataSet           `protobuf:"bytes,10,opt,name=metadata,proto3" json:"metadata,omitempty"`
 	Merge         bool                   `protobuf:"varint,11,opt,name=merge,proto3" json:"merge,omitempty"`
-	Named         uint32                 `protobuf:"varint,12,opt,name=named,proto3" json:"named,omitempty"` // version 2; as in Register
+	Named         uint32                 `protobuf:"varint,12,opt,name=named,proto3" json:"named,omitempty"`     // version 2; as in Register
+	Lasting       bool                   `protobuf:"varint,13,opt,name=lasting,proto3" json:"lasting,omitempty"` // version 3
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Patch) Reset() {
 	*x = Patch{}
-	mi := &file_log_proto_msgTypes[15]
+	mi := &file_log_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2046,7 +2132,7 @@ func (x *Patch) String() string {
 func (*Patch) ProtoMessage() {}
 
 func (x *Patch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[15]
+	mi := &file_log_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2059,7 +2145,7 @@ func (x *Patch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Patch.ProtoReflect.Descriptor instead.
 func (*Patch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{15}
+	return file_log_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Patch) GetNamespace() string {
@@ -2146,6 +2232,13 @@ func (x *Patch) GetNamed() uint32 {
 	return 0
 }
 
+func (x *Patch) GetLasting() bool {
+	if x != nil {
+		return x.Lasting
+	}
+	return false
+}
+
 type Target struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Cluster       string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
@@ -2158,7 +2251,7 @@ type Target struct {
 
 func (x *Target) Reset() {
 	*x = Target{}
-	mi := &file_log_proto_msgTypes[16]
+	mi := &file_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2170,7 +2263,7 @@ func (x *Target) String() string {
 func (*Target) ProtoMessage() {}
 
 func (x *Target) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[16]
+	mi := &file_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2183,7 +2276,7 @@ func (x *Target) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Target.ProtoReflect.Descriptor instead.
 func (*Target) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{16}
+	return file_log_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Target) GetCluster() string {
@@ -2222,13 +2315,14 @@ type MetadataBatch struct {
 	Kind          uint32                 `protobuf:"varint,4,opt,name=kind,proto3" json:"kind,omitempty"`
 	Targets       []*Target              `protobuf:"bytes,5,rep,name=targets,proto3" json:"targets,omitempty"`
 	Metadata      []*Pair                `protobuf:"bytes,6,rep,name=metadata,proto3" json:"metadata,omitempty"`
+	Lasting       bool                   `protobuf:"varint,7,opt,name=lasting,proto3" json:"lasting,omitempty"` // version 2
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MetadataBatch) Reset() {
 	*x = MetadataBatch{}
-	mi := &file_log_proto_msgTypes[17]
+	mi := &file_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2240,7 +2334,7 @@ func (x *MetadataBatch) String() string {
 func (*MetadataBatch) ProtoMessage() {}
 
 func (x *MetadataBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[17]
+	mi := &file_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2253,7 +2347,7 @@ func (x *MetadataBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MetadataBatch.ProtoReflect.Descriptor instead.
 func (*MetadataBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{17}
+	return file_log_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *MetadataBatch) GetNamespace() string {
@@ -2298,6 +2392,13 @@ func (x *MetadataBatch) GetMetadata() []*Pair {
 	return nil
 }
 
+func (x *MetadataBatch) GetLasting() bool {
+	if x != nil {
+		return x.Lasting
+	}
+	return false
+}
+
 type HealthItem struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Lease         uint32                 `protobuf:"varint,1,opt,name=lease,proto3" json:"lease,omitempty"`
@@ -2310,7 +2411,7 @@ type HealthItem struct {
 
 func (x *HealthItem) Reset() {
 	*x = HealthItem{}
-	mi := &file_log_proto_msgTypes[18]
+	mi := &file_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2322,7 +2423,7 @@ func (x *HealthItem) String() string {
 func (*HealthItem) ProtoMessage() {}
 
 func (x *HealthItem) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[18]
+	mi := &file_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2335,7 +2436,7 @@ func (x *HealthItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthItem.ProtoReflect.Descriptor instead.
 func (*HealthItem) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{18}
+	return file_log_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *HealthItem) GetLease() uint32 {
@@ -2376,7 +2477,7 @@ type HealthBatch struct {
 
 func (x *HealthBatch) Reset() {
 	*x = HealthBatch{}
-	mi := &file_log_proto_msgTypes[19]
+	mi := &file_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2388,7 +2489,7 @@ func (x *HealthBatch) String() string {
 func (*HealthBatch) ProtoMessage() {}
 
 func (x *HealthBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[19]
+	mi := &file_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2401,7 +2502,7 @@ func (x *HealthBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthBatch.ProtoReflect.Descriptor instead.
 func (*HealthBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{19}
+	return file_log_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *HealthBatch) GetTerm() uint64 {
@@ -2434,7 +2535,7 @@ type ProbeItem struct {
 
 func (x *ProbeItem) Reset() {
 	*x = ProbeItem{}
-	mi := &file_log_proto_msgTypes[20]
+	mi := &file_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2446,7 +2547,7 @@ func (x *ProbeItem) String() string {
 func (*ProbeItem) ProtoMessage() {}
 
 func (x *ProbeItem) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[20]
+	mi := &file_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2459,7 +2560,7 @@ func (x *ProbeItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeItem.ProtoReflect.Descriptor instead.
 func (*ProbeItem) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{20}
+	return file_log_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ProbeItem) GetNamespace() string {
@@ -2528,7 +2629,7 @@ type ProbeBatch struct {
 
 func (x *ProbeBatch) Reset() {
 	*x = ProbeBatch{}
-	mi := &file_log_proto_msgTypes[21]
+	mi := &file_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2540,7 +2641,7 @@ func (x *ProbeBatch) String() string {
 func (*ProbeBatch) ProtoMessage() {}
 
 func (x *ProbeBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[21]
+	mi := &file_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2553,7 +2654,7 @@ func (x *ProbeBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeBatch.ProtoReflect.Descriptor instead.
 func (*ProbeBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{21}
+	return file_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ProbeBatch) GetTerm() uint64 {
@@ -2581,7 +2682,7 @@ type LeaseRef struct {
 
 func (x *LeaseRef) Reset() {
 	*x = LeaseRef{}
-	mi := &file_log_proto_msgTypes[22]
+	mi := &file_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2593,7 +2694,7 @@ func (x *LeaseRef) String() string {
 func (*LeaseRef) ProtoMessage() {}
 
 func (x *LeaseRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[22]
+	mi := &file_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2606,7 +2707,7 @@ func (x *LeaseRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRef.ProtoReflect.Descriptor instead.
 func (*LeaseRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{22}
+	return file_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *LeaseRef) GetNumber() uint32 {
@@ -2640,7 +2741,7 @@ type EvictBatch struct {
 
 func (x *EvictBatch) Reset() {
 	*x = EvictBatch{}
-	mi := &file_log_proto_msgTypes[23]
+	mi := &file_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2652,7 +2753,7 @@ func (x *EvictBatch) String() string {
 func (*EvictBatch) ProtoMessage() {}
 
 func (x *EvictBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[23]
+	mi := &file_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2665,7 +2766,7 @@ func (x *EvictBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvictBatch.ProtoReflect.Descriptor instead.
 func (*EvictBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{23}
+	return file_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *EvictBatch) GetTerm() uint64 {
@@ -2697,7 +2798,7 @@ type ServiceSettings struct {
 
 func (x *ServiceSettings) Reset() {
 	*x = ServiceSettings{}
-	mi := &file_log_proto_msgTypes[24]
+	mi := &file_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2709,7 +2810,7 @@ func (x *ServiceSettings) String() string {
 func (*ServiceSettings) ProtoMessage() {}
 
 func (x *ServiceSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[24]
+	mi := &file_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2722,7 +2823,7 @@ func (x *ServiceSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceSettings.ProtoReflect.Descriptor instead.
 func (*ServiceSettings) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{24}
+	return file_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ServiceSettings) GetNamespace() string {
@@ -2785,7 +2886,7 @@ type ServiceDelete struct {
 
 func (x *ServiceDelete) Reset() {
 	*x = ServiceDelete{}
-	mi := &file_log_proto_msgTypes[25]
+	mi := &file_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2797,7 +2898,7 @@ func (x *ServiceDelete) String() string {
 func (*ServiceDelete) ProtoMessage() {}
 
 func (x *ServiceDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[25]
+	mi := &file_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2810,7 +2911,7 @@ func (x *ServiceDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceDelete.ProtoReflect.Descriptor instead.
 func (*ServiceDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{25}
+	return file_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ServiceDelete) GetNamespace() string {
@@ -2853,7 +2954,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_log_proto_msgTypes[26]
+	mi := &file_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2865,7 +2966,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[26]
+	mi := &file_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2878,7 +2979,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{26}
+	return file_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Cluster) GetName() string {
@@ -2969,7 +3070,7 @@ type ClusterUpdate struct {
 
 func (x *ClusterUpdate) Reset() {
 	*x = ClusterUpdate{}
-	mi := &file_log_proto_msgTypes[27]
+	mi := &file_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2981,7 +3082,7 @@ func (x *ClusterUpdate) String() string {
 func (*ClusterUpdate) ProtoMessage() {}
 
 func (x *ClusterUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[27]
+	mi := &file_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2994,7 +3095,7 @@ func (x *ClusterUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterUpdate.ProtoReflect.Descriptor instead.
 func (*ClusterUpdate) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{27}
+	return file_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ClusterUpdate) GetNamespace() string {
@@ -3028,7 +3129,7 @@ type SwitchSet struct {
 
 func (x *SwitchSet) Reset() {
 	*x = SwitchSet{}
-	mi := &file_log_proto_msgTypes[28]
+	mi := &file_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3040,7 +3141,7 @@ func (x *SwitchSet) String() string {
 func (*SwitchSet) ProtoMessage() {}
 
 func (x *SwitchSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[28]
+	mi := &file_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3053,7 +3154,7 @@ func (x *SwitchSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SwitchSet.ProtoReflect.Descriptor instead.
 func (*SwitchSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{28}
+	return file_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SwitchSet) GetEntry() string {
@@ -3081,7 +3182,7 @@ type Namespace struct {
 
 func (x *Namespace) Reset() {
 	*x = Namespace{}
-	mi := &file_log_proto_msgTypes[29]
+	mi := &file_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3093,7 +3194,7 @@ func (x *Namespace) String() string {
 func (*Namespace) ProtoMessage() {}
 
 func (x *Namespace) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[29]
+	mi := &file_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3106,7 +3207,7 @@ func (x *Namespace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Namespace.ProtoReflect.Descriptor instead.
 func (*Namespace) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{29}
+	return file_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Namespace) GetId() string {
@@ -3139,7 +3240,7 @@ type NamespaceDelete struct {
 
 func (x *NamespaceDelete) Reset() {
 	*x = NamespaceDelete{}
-	mi := &file_log_proto_msgTypes[30]
+	mi := &file_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3151,7 +3252,7 @@ func (x *NamespaceDelete) String() string {
 func (*NamespaceDelete) ProtoMessage() {}
 
 func (x *NamespaceDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[30]
+	mi := &file_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3164,7 +3265,7 @@ func (x *NamespaceDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamespaceDelete.ProtoReflect.Descriptor instead.
 func (*NamespaceDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{30}
+	return file_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *NamespaceDelete) GetId() string {
@@ -3183,7 +3284,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_log_proto_msgTypes[31]
+	mi := &file_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3195,7 +3296,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[31]
+	mi := &file_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3208,7 +3309,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{31}
+	return file_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -3229,7 +3330,7 @@ type TermStart struct {
 
 func (x *TermStart) Reset() {
 	*x = TermStart{}
-	mi := &file_log_proto_msgTypes[32]
+	mi := &file_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3241,7 +3342,7 @@ func (x *TermStart) String() string {
 func (*TermStart) ProtoMessage() {}
 
 func (x *TermStart) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[32]
+	mi := &file_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3254,7 +3355,7 @@ func (x *TermStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TermStart.ProtoReflect.Descriptor instead.
 func (*TermStart) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{32}
+	return file_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *TermStart) GetTerm() uint64 {
@@ -3288,7 +3389,7 @@ type DigestCheck struct {
 
 func (x *DigestCheck) Reset() {
 	*x = DigestCheck{}
-	mi := &file_log_proto_msgTypes[33]
+	mi := &file_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3300,7 +3401,7 @@ func (x *DigestCheck) String() string {
 func (*DigestCheck) ProtoMessage() {}
 
 func (x *DigestCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[33]
+	mi := &file_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3313,7 +3414,7 @@ func (x *DigestCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DigestCheck.ProtoReflect.Descriptor instead.
 func (*DigestCheck) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{33}
+	return file_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DigestCheck) GetAt() uint64 {
@@ -3339,7 +3440,7 @@ type FeatureLevel struct {
 
 func (x *FeatureLevel) Reset() {
 	*x = FeatureLevel{}
-	mi := &file_log_proto_msgTypes[34]
+	mi := &file_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3351,7 +3452,7 @@ func (x *FeatureLevel) String() string {
 func (*FeatureLevel) ProtoMessage() {}
 
 func (x *FeatureLevel) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[34]
+	mi := &file_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3364,7 +3465,7 @@ func (x *FeatureLevel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevel.ProtoReflect.Descriptor instead.
 func (*FeatureLevel) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{34}
+	return file_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *FeatureLevel) GetLevel() uint32 {
@@ -3382,7 +3483,7 @@ type NoOp struct {
 
 func (x *NoOp) Reset() {
 	*x = NoOp{}
-	mi := &file_log_proto_msgTypes[35]
+	mi := &file_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3394,7 +3495,7 @@ func (x *NoOp) String() string {
 func (*NoOp) ProtoMessage() {}
 
 func (x *NoOp) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[35]
+	mi := &file_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3407,7 +3508,7 @@ func (x *NoOp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoOp.ProtoReflect.Descriptor instead.
 func (*NoOp) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{35}
+	return file_log_proto_rawDescGZIP(), []int{36}
 }
 
 type AuthInit struct {
@@ -3421,7 +3522,7 @@ type AuthInit struct {
 
 func (x *AuthInit) Reset() {
 	*x = AuthInit{}
-	mi := &file_log_proto_msgTypes[36]
+	mi := &file_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3534,7 @@ func (x *AuthInit) String() string {
 func (*AuthInit) ProtoMessage() {}
 
 func (x *AuthInit) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[36]
+	mi := &file_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3446,7 +3547,7 @@ func (x *AuthInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInit.ProtoReflect.Descriptor instead.
 func (*AuthInit) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{36}
+	return file_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *AuthInit) GetKey() string {
@@ -3480,7 +3581,7 @@ type User struct {
 
 func (x *User) Reset() {
 	*x = User{}
-	mi := &file_log_proto_msgTypes[37]
+	mi := &file_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3492,7 +3593,7 @@ func (x *User) String() string {
 func (*User) ProtoMessage() {}
 
 func (x *User) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[37]
+	mi := &file_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3505,7 +3606,7 @@ func (x *User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use User.ProtoReflect.Descriptor instead.
 func (*User) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{37}
+	return file_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *User) GetName() string {
@@ -3531,7 +3632,7 @@ type UserDelete struct {
 
 func (x *UserDelete) Reset() {
 	*x = UserDelete{}
-	mi := &file_log_proto_msgTypes[38]
+	mi := &file_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3543,7 +3644,7 @@ func (x *UserDelete) String() string {
 func (*UserDelete) ProtoMessage() {}
 
 func (x *UserDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[38]
+	mi := &file_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3556,7 +3657,7 @@ func (x *UserDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserDelete.ProtoReflect.Descriptor instead.
 func (*UserDelete) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{38}
+	return file_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *UserDelete) GetName() string {
@@ -3576,7 +3677,7 @@ type RoleBinding struct {
 
 func (x *RoleBinding) Reset() {
 	*x = RoleBinding{}
-	mi := &file_log_proto_msgTypes[39]
+	mi := &file_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3588,7 +3689,7 @@ func (x *RoleBinding) String() string {
 func (*RoleBinding) ProtoMessage() {}
 
 func (x *RoleBinding) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[39]
+	mi := &file_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3601,7 +3702,7 @@ func (x *RoleBinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleBinding.ProtoReflect.Descriptor instead.
 func (*RoleBinding) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{39}
+	return file_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RoleBinding) GetRole() string {
@@ -3629,7 +3730,7 @@ type Permission struct {
 
 func (x *Permission) Reset() {
 	*x = Permission{}
-	mi := &file_log_proto_msgTypes[40]
+	mi := &file_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3641,7 +3742,7 @@ func (x *Permission) String() string {
 func (*Permission) ProtoMessage() {}
 
 func (x *Permission) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[40]
+	mi := &file_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3654,7 +3755,7 @@ func (x *Permission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permission.ProtoReflect.Descriptor instead.
 func (*Permission) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{40}
+	return file_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Permission) GetRole() string {
@@ -3693,7 +3794,7 @@ type SessionInfo struct {
 
 func (x *SessionInfo) Reset() {
 	*x = SessionInfo{}
-	mi := &file_log_proto_msgTypes[41]
+	mi := &file_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3705,7 +3806,7 @@ func (x *SessionInfo) String() string {
 func (*SessionInfo) ProtoMessage() {}
 
 func (x *SessionInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[41]
+	mi := &file_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3718,7 +3819,7 @@ func (x *SessionInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionInfo.ProtoReflect.Descriptor instead.
 func (*SessionInfo) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{41}
+	return file_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *SessionInfo) GetId() string {
@@ -3779,7 +3880,7 @@ type SessionPublish struct {
 
 func (x *SessionPublish) Reset() {
 	*x = SessionPublish{}
-	mi := &file_log_proto_msgTypes[42]
+	mi := &file_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3791,7 +3892,7 @@ func (x *SessionPublish) String() string {
 func (*SessionPublish) ProtoMessage() {}
 
 func (x *SessionPublish) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[42]
+	mi := &file_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3804,7 +3905,7 @@ func (x *SessionPublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionPublish.ProtoReflect.Descriptor instead.
 func (*SessionPublish) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{42}
+	return file_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *SessionPublish) GetSession() *SessionInfo {
@@ -3874,7 +3975,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_log_proto_msgTypes[43]
+	mi := &file_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3886,7 +3987,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[43]
+	mi := &file_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3899,7 +4000,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{43}
+	return file_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Address) GetCluster() string {
@@ -3936,7 +4037,7 @@ type HeartbeatRenew struct {
 
 func (x *HeartbeatRenew) Reset() {
 	*x = HeartbeatRenew{}
-	mi := &file_log_proto_msgTypes[44]
+	mi := &file_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3948,7 +4049,7 @@ func (x *HeartbeatRenew) String() string {
 func (*HeartbeatRenew) ProtoMessage() {}
 
 func (x *HeartbeatRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[44]
+	mi := &file_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3961,7 +4062,7 @@ func (x *HeartbeatRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeartbeatRenew.ProtoReflect.Descriptor instead.
 func (*HeartbeatRenew) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{44}
+	return file_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *HeartbeatRenew) GetNamespace() string {
@@ -4009,7 +4110,7 @@ type ChallengeBatch struct {
 
 func (x *ChallengeBatch) Reset() {
 	*x = ChallengeBatch{}
-	mi := &file_log_proto_msgTypes[45]
+	mi := &file_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4021,7 +4122,7 @@ func (x *ChallengeBatch) String() string {
 func (*ChallengeBatch) ProtoMessage() {}
 
 func (x *ChallengeBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[45]
+	mi := &file_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4034,7 +4135,7 @@ func (x *ChallengeBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChallengeBatch.ProtoReflect.Descriptor instead.
 func (*ChallengeBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{45}
+	return file_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ChallengeBatch) GetTerm() uint64 {
@@ -4067,7 +4168,7 @@ type ChallengeVerdict struct {
 
 func (x *ChallengeVerdict) Reset() {
 	*x = ChallengeVerdict{}
-	mi := &file_log_proto_msgTypes[46]
+	mi := &file_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4079,7 +4180,7 @@ func (x *ChallengeVerdict) String() string {
 func (*ChallengeVerdict) ProtoMessage() {}
 
 func (x *ChallengeVerdict) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[46]
+	mi := &file_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4092,7 +4193,7 @@ func (x *ChallengeVerdict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChallengeVerdict.ProtoReflect.Descriptor instead.
 func (*ChallengeVerdict) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{46}
+	return file_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ChallengeVerdict) GetNamespace() string {
@@ -4161,7 +4262,7 @@ type SessionRef struct {
 
 func (x *SessionRef) Reset() {
 	*x = SessionRef{}
-	mi := &file_log_proto_msgTypes[47]
+	mi := &file_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4173,7 +4274,7 @@ func (x *SessionRef) String() string {
 func (*SessionRef) ProtoMessage() {}
 
 func (x *SessionRef) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[47]
+	mi := &file_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4186,7 +4287,7 @@ func (x *SessionRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRef.ProtoReflect.Descriptor instead.
 func (*SessionRef) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{47}
+	return file_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *SessionRef) GetId() string {
@@ -4214,7 +4315,7 @@ type SessionClose struct {
 
 func (x *SessionClose) Reset() {
 	*x = SessionClose{}
-	mi := &file_log_proto_msgTypes[48]
+	mi := &file_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4226,7 +4327,7 @@ func (x *SessionClose) String() string {
 func (*SessionClose) ProtoMessage() {}
 
 func (x *SessionClose) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[48]
+	mi := &file_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4239,7 +4340,7 @@ func (x *SessionClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionClose.ProtoReflect.Descriptor instead.
 func (*SessionClose) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{48}
+	return file_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *SessionClose) GetTerm() uint64 {
@@ -4273,7 +4374,7 @@ type SessionCloseEpochs struct {
 
 func (x *SessionCloseEpochs) Reset() {
 	*x = SessionCloseEpochs{}
-	mi := &file_log_proto_msgTypes[49]
+	mi := &file_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4285,7 +4386,7 @@ func (x *SessionCloseEpochs) String() string {
 func (*SessionCloseEpochs) ProtoMessage() {}
 
 func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[49]
+	mi := &file_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4298,7 +4399,7 @@ func (x *SessionCloseEpochs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCloseEpochs.ProtoReflect.Descriptor instead.
 func (*SessionCloseEpochs) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{49}
+	return file_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *SessionCloseEpochs) GetNode() string {
@@ -4332,7 +4433,7 @@ type APIToken struct {
 
 func (x *APIToken) Reset() {
 	*x = APIToken{}
-	mi := &file_log_proto_msgTypes[50]
+	mi := &file_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4344,7 +4445,7 @@ func (x *APIToken) String() string {
 func (*APIToken) ProtoMessage() {}
 
 func (x *APIToken) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[50]
+	mi := &file_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4357,7 +4458,7 @@ func (x *APIToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
 func (*APIToken) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{50}
+	return file_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *APIToken) GetName() string {
@@ -4427,7 +4528,7 @@ type Logout struct {
 
 func (x *Logout) Reset() {
 	*x = Logout{}
-	mi := &file_log_proto_msgTypes[51]
+	mi := &file_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4439,7 +4540,7 @@ func (x *Logout) String() string {
 func (*Logout) ProtoMessage() {}
 
 func (x *Logout) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[51]
+	mi := &file_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4452,7 +4553,7 @@ func (x *Logout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Logout.ProtoReflect.Descriptor instead.
 func (*Logout) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{51}
+	return file_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Logout) GetExpiresS() int64 {
@@ -4487,7 +4588,7 @@ type RestoreChunk struct {
 
 func (x *RestoreChunk) Reset() {
 	*x = RestoreChunk{}
-	mi := &file_log_proto_msgTypes[52]
+	mi := &file_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4499,7 +4600,7 @@ func (x *RestoreChunk) String() string {
 func (*RestoreChunk) ProtoMessage() {}
 
 func (x *RestoreChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[52]
+	mi := &file_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4512,7 +4613,7 @@ func (x *RestoreChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreChunk.ProtoReflect.Descriptor instead.
 func (*RestoreChunk) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{52}
+	return file_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RestoreChunk) GetId() string {
@@ -4549,7 +4650,7 @@ type RestoreSwitch struct {
 
 func (x *RestoreSwitch) Reset() {
 	*x = RestoreSwitch{}
-	mi := &file_log_proto_msgTypes[53]
+	mi := &file_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4561,7 +4662,7 @@ func (x *RestoreSwitch) String() string {
 func (*RestoreSwitch) ProtoMessage() {}
 
 func (x *RestoreSwitch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[53]
+	mi := &file_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4574,7 +4675,7 @@ func (x *RestoreSwitch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreSwitch.ProtoReflect.Descriptor instead.
 func (*RestoreSwitch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{53}
+	return file_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RestoreSwitch) GetId() string {
@@ -4620,7 +4721,7 @@ type Quota struct {
 
 func (x *Quota) Reset() {
 	*x = Quota{}
-	mi := &file_log_proto_msgTypes[54]
+	mi := &file_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4632,7 +4733,7 @@ func (x *Quota) String() string {
 func (*Quota) ProtoMessage() {}
 
 func (x *Quota) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[54]
+	mi := &file_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4645,7 +4746,7 @@ func (x *Quota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quota.ProtoReflect.Descriptor instead.
 func (*Quota) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{54}
+	return file_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Quota) GetNamespace() string {
@@ -4698,7 +4799,7 @@ type ConfigWrite struct {
 
 func (x *ConfigWrite) Reset() {
 	*x = ConfigWrite{}
-	mi := &file_log_proto_msgTypes[55]
+	mi := &file_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4710,7 +4811,7 @@ func (x *ConfigWrite) String() string {
 func (*ConfigWrite) ProtoMessage() {}
 
 func (x *ConfigWrite) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[55]
+	mi := &file_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4723,7 +4824,7 @@ func (x *ConfigWrite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigWrite.ProtoReflect.Descriptor instead.
 func (*ConfigWrite) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{55}
+	return file_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ConfigWrite) GetUser() string {
@@ -4782,7 +4883,7 @@ type ConfigBound struct {
 
 func (x *ConfigBound) Reset() {
 	*x = ConfigBound{}
-	mi := &file_log_proto_msgTypes[56]
+	mi := &file_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4794,7 +4895,7 @@ func (x *ConfigBound) String() string {
 func (*ConfigBound) ProtoMessage() {}
 
 func (x *ConfigBound) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[56]
+	mi := &file_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4807,7 +4908,7 @@ func (x *ConfigBound) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigBound.ProtoReflect.Descriptor instead.
 func (*ConfigBound) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{56}
+	return file_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ConfigBound) GetNamespace() string {
@@ -4847,7 +4948,7 @@ type ConfigHold struct {
 
 func (x *ConfigHold) Reset() {
 	*x = ConfigHold{}
-	mi := &file_log_proto_msgTypes[57]
+	mi := &file_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4859,7 +4960,7 @@ func (x *ConfigHold) String() string {
 func (*ConfigHold) ProtoMessage() {}
 
 func (x *ConfigHold) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[57]
+	mi := &file_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4872,7 +4973,7 @@ func (x *ConfigHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigHold.ProtoReflect.Descriptor instead.
 func (*ConfigHold) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{57}
+	return file_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ConfigHold) GetRelease() bool {
@@ -4915,7 +5016,7 @@ type ConfigOp struct {
 
 func (x *ConfigOp) Reset() {
 	*x = ConfigOp{}
-	mi := &file_log_proto_msgTypes[58]
+	mi := &file_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4927,7 +5028,7 @@ func (x *ConfigOp) String() string {
 func (*ConfigOp) ProtoMessage() {}
 
 func (x *ConfigOp) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[58]
+	mi := &file_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4940,7 +5041,7 @@ func (x *ConfigOp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigOp.ProtoReflect.Descriptor instead.
 func (*ConfigOp) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{58}
+	return file_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ConfigOp) GetNamespace() string {
@@ -5108,7 +5209,7 @@ type AdminSet struct {
 
 func (x *AdminSet) Reset() {
 	*x = AdminSet{}
-	mi := &file_log_proto_msgTypes[59]
+	mi := &file_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5120,7 +5221,7 @@ func (x *AdminSet) String() string {
 func (*AdminSet) ProtoMessage() {}
 
 func (x *AdminSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[59]
+	mi := &file_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5133,7 +5234,7 @@ func (x *AdminSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdminSet.ProtoReflect.Descriptor instead.
 func (*AdminSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{59}
+	return file_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *AdminSet) GetUser() string {
@@ -5164,7 +5265,7 @@ type Person struct {
 
 func (x *Person) Reset() {
 	*x = Person{}
-	mi := &file_log_proto_msgTypes[60]
+	mi := &file_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5176,7 +5277,7 @@ func (x *Person) String() string {
 func (*Person) ProtoMessage() {}
 
 func (x *Person) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[60]
+	mi := &file_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5189,7 +5290,7 @@ func (x *Person) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Person.ProtoReflect.Descriptor instead.
 func (*Person) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{60}
+	return file_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Person) GetUser() string {
@@ -5238,7 +5339,7 @@ type PersonSet struct {
 
 func (x *PersonSet) Reset() {
 	*x = PersonSet{}
-	mi := &file_log_proto_msgTypes[61]
+	mi := &file_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5250,7 +5351,7 @@ func (x *PersonSet) String() string {
 func (*PersonSet) ProtoMessage() {}
 
 func (x *PersonSet) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[61]
+	mi := &file_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5263,7 +5364,7 @@ func (x *PersonSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonSet.ProtoReflect.Descriptor instead.
 func (*PersonSet) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{61}
+	return file_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *PersonSet) GetPerson() *Person {
@@ -5292,7 +5393,7 @@ type WebhookSubscribe struct {
 
 func (x *WebhookSubscribe) Reset() {
 	*x = WebhookSubscribe{}
-	mi := &file_log_proto_msgTypes[62]
+	mi := &file_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5304,7 +5405,7 @@ func (x *WebhookSubscribe) String() string {
 func (*WebhookSubscribe) ProtoMessage() {}
 
 func (x *WebhookSubscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[62]
+	mi := &file_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5317,7 +5418,7 @@ func (x *WebhookSubscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookSubscribe.ProtoReflect.Descriptor instead.
 func (*WebhookSubscribe) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{62}
+	return file_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *WebhookSubscribe) GetName() string {
@@ -5354,7 +5455,7 @@ type WebhookProgress struct {
 
 func (x *WebhookProgress) Reset() {
 	*x = WebhookProgress{}
-	mi := &file_log_proto_msgTypes[63]
+	mi := &file_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5366,7 +5467,7 @@ func (x *WebhookProgress) String() string {
 func (*WebhookProgress) ProtoMessage() {}
 
 func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[63]
+	mi := &file_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5379,7 +5480,7 @@ func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress.ProtoReflect.Descriptor instead.
 func (*WebhookProgress) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{63}
+	return file_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *WebhookProgress) GetPosition() uint64 {
@@ -5421,7 +5522,7 @@ type WebhookAdvance struct {
 
 func (x *WebhookAdvance) Reset() {
 	*x = WebhookAdvance{}
-	mi := &file_log_proto_msgTypes[64]
+	mi := &file_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5433,7 +5534,7 @@ func (x *WebhookAdvance) String() string {
 func (*WebhookAdvance) ProtoMessage() {}
 
 func (x *WebhookAdvance) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[64]
+	mi := &file_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5446,7 +5547,7 @@ func (x *WebhookAdvance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAdvance.ProtoReflect.Descriptor instead.
 func (*WebhookAdvance) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{64}
+	return file_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *WebhookAdvance) GetName() string {
@@ -5474,7 +5575,7 @@ type WebhookSighting struct {
 
 func (x *WebhookSighting) Reset() {
 	*x = WebhookSighting{}
-	mi := &file_log_proto_msgTypes[65]
+	mi := &file_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5486,7 +5587,7 @@ func (x *WebhookSighting) String() string {
 func (*WebhookSighting) ProtoMessage() {}
 
 func (x *WebhookSighting) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[65]
+	mi := &file_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5499,7 +5600,7 @@ func (x *WebhookSighting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookSighting.ProtoReflect.Descriptor instead.
 func (*WebhookSighting) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{65}
+	return file_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *WebhookSighting) GetMember() string {
@@ -5526,7 +5627,7 @@ type PublishBatch struct {
 
 func (x *PublishBatch) Reset() {
 	*x = PublishBatch{}
-	mi := &file_log_proto_msgTypes[66]
+	mi := &file_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5538,7 +5639,7 @@ func (x *PublishBatch) String() string {
 func (*PublishBatch) ProtoMessage() {}
 
 func (x *PublishBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_log_proto_msgTypes[66]
+	mi := &file_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5551,7 +5652,7 @@ func (x *PublishBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatch.ProtoReflect.Descriptor instead.
 func (*PublishBatch) Descriptor() ([]byte, []int) {
-	return file_log_proto_rawDescGZIP(), []int{66}
+	return file_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *PublishBatch) GetPublishes() []*SessionPublish {
@@ -5672,13 +5773,14 @@ const file_log_proto_rawDesc = "" +
 	"\bmetadata\x18\t \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\x12\x1f\n" +
 	"\vinstance_id\x18\n" +
 	" \x01(\tR\n" +
-	"instanceId\"\xa0\x01\n" +
+	"instanceId\"\xbd\x01\n" +
 	"\bRegister\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
 	"\x04spec\x18\x03 \x01(\v2\x15.rollcall.log.v1.SpecR\x04spec\x12\x1b\n" +
 	"\tfrom_beat\x18\x04 \x01(\bR\bfromBeat\x12\x14\n" +
-	"\x05named\x18\x05 \x01(\rR\x05named\"\x93\x02\n" +
+	"\x05named\x18\x05 \x01(\rR\x05named\x12\x1b\n" +
+	"\tover_grpc\x18\x06 \x01(\bR\boverGrpc\"\x93\x02\n" +
 	"\bEnvelope\x122\n" +
 	"\acommand\x18\x01 \x01(\v2\x18.rollcall.log.v1.CommandR\acommand\x12\x1f\n" +
 	"\vorigin_user\x18\x02 \x01(\tR\n" +
@@ -5690,7 +5792,7 @@ const file_log_proto_rawDesc = "" +
 	"\vif_revision\x18\x06 \x01(\v2\x17.rollcall.log.v1.NumberR\n" +
 	"ifRevision\"\x1e\n" +
 	"\x06Number\x12\x14\n" +
-	"\x05value\x18\x01 \x01(\x04R\x05value\"\x88\x03\n" +
+	"\x05value\x18\x01 \x01(\x04R\x05value\"\xb6\x03\n" +
 	"\bOverride\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -5705,10 +5807,16 @@ const file_log_proto_rawDesc = "" +
 	" \x01(\tR\x06author\x12\x19\n" +
 	"\buntil_ms\x18\v \x01(\x03R\auntilMs\x12\x19\n" +
 	"\bsince_ms\x18\f \x01(\x03R\asinceMs\x12\x1a\n" +
-	"\brevision\x18\r \x01(\x04R\brevisionB\t\n" +
+	"\brevision\x18\r \x01(\x04R\brevision\x12,\n" +
+	"\x05drain\x18\x0e \x01(\v2\x16.rollcall.log.v1.DrainR\x05drainB\t\n" +
 	"\a_weightB\n" +
 	"\n" +
-	"\b_enabled\"\x85\x01\n" +
+	"\b_enabled\"f\n" +
+	"\x05Drain\x12\x12\n" +
+	"\x04host\x18\x01 \x01(\bR\x04host\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x16\n" +
+	"\x06author\x18\x03 \x01(\tR\x06author\x12\x19\n" +
+	"\buntil_ms\x18\x04 \x01(\x03R\auntilMs\"\x85\x01\n" +
 	"\rOverrideClear\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -5731,7 +5839,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04Text\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\":\n" +
 	"\vMetadataSet\x12+\n" +
-	"\x05pairs\x18\x01 \x03(\v2\x15.rollcall.log.v1.PairR\x05pairs\"\x8a\x03\n" +
+	"\x05pairs\x18\x01 \x03(\v2\x15.rollcall.log.v1.PairR\x05pairs\"\xa4\x03\n" +
 	"\x05Patch\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -5745,7 +5853,8 @@ const file_log_proto_rawDesc = "" +
 	"\bmetadata\x18\n" +
 	" \x01(\v2\x1c.rollcall.log.v1.MetadataSetR\bmetadata\x12\x14\n" +
 	"\x05merge\x18\v \x01(\bR\x05merge\x12\x14\n" +
-	"\x05named\x18\f \x01(\rR\x05namedB\t\n" +
+	"\x05named\x18\f \x01(\rR\x05named\x12\x18\n" +
+	"\alasting\x18\r \x01(\bR\alastingB\t\n" +
 	"\a_weightB\n" +
 	"\n" +
 	"\b_enabledB\n" +
@@ -5755,14 +5864,15 @@ const file_log_proto_rawDesc = "" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +
 	"\x04port\x18\x03 \x01(\rR\x04port\x12\x1c\n" +
-	"\tephemeral\x18\x04 \x01(\bR\tephemeral\"\xd9\x01\n" +
+	"\tephemeral\x18\x04 \x01(\bR\tephemeral\"\xf3\x01\n" +
 	"\rMetadataBatch\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x16\n" +
 	"\x06delete\x18\x03 \x01(\bR\x06delete\x12\x12\n" +
 	"\x04kind\x18\x04 \x01(\rR\x04kind\x121\n" +
 	"\atargets\x18\x05 \x03(\v2\x17.rollcall.log.v1.TargetR\atargets\x121\n" +
-	"\bmetadata\x18\x06 \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\"z\n" +
+	"\bmetadata\x18\x06 \x03(\v2\x15.rollcall.log.v1.PairR\bmetadata\x12\x18\n" +
+	"\alasting\x18\a \x01(\bR\alasting\"z\n" +
 	"\n" +
 	"HealthItem\x12\x14\n" +
 	"\x05lease\x18\x01 \x01(\rR\x05lease\x12\x1f\n" +
@@ -6035,7 +6145,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6047,120 +6157,121 @@ var file_log_proto_goTypes = []any{
 	(*Envelope)(nil),           // 7: rollcall.log.v1.Envelope
 	(*Number)(nil),             // 8: rollcall.log.v1.Number
 	(*Override)(nil),           // 9: rollcall.log.v1.Override
-	(*OverrideClear)(nil),      // 10: rollcall.log.v1.OverrideClear
-	(*OverrideExpire)(nil),     // 11: rollcall.log.v1.OverrideExpire
-	(*Deregister)(nil),         // 12: rollcall.log.v1.Deregister
-	(*Text)(nil),               // 13: rollcall.log.v1.Text
-	(*MetadataSet)(nil),        // 14: rollcall.log.v1.MetadataSet
-	(*Patch)(nil),              // 15: rollcall.log.v1.Patch
-	(*Target)(nil),             // 16: rollcall.log.v1.Target
-	(*MetadataBatch)(nil),      // 17: rollcall.log.v1.MetadataBatch
-	(*HealthItem)(nil),         // 18: rollcall.log.v1.HealthItem
-	(*HealthBatch)(nil),        // 19: rollcall.log.v1.HealthBatch
-	(*ProbeItem)(nil),          // 20: rollcall.log.v1.ProbeItem
-	(*ProbeBatch)(nil),         // 21: rollcall.log.v1.ProbeBatch
-	(*LeaseRef)(nil),           // 22: rollcall.log.v1.LeaseRef
-	(*EvictBatch)(nil),         // 23: rollcall.log.v1.EvictBatch
-	(*ServiceSettings)(nil),    // 24: rollcall.log.v1.ServiceSettings
-	(*ServiceDelete)(nil),      // 25: rollcall.log.v1.ServiceDelete
-	(*Cluster)(nil),            // 26: rollcall.log.v1.Cluster
-	(*ClusterUpdate)(nil),      // 27: rollcall.log.v1.ClusterUpdate
-	(*SwitchSet)(nil),          // 28: rollcall.log.v1.SwitchSet
-	(*Namespace)(nil),          // 29: rollcall.log.v1.Namespace
-	(*NamespaceDelete)(nil),    // 30: rollcall.log.v1.NamespaceDelete
-	(*ClusterInit)(nil),        // 31: rollcall.log.v1.ClusterInit
-	(*TermStart)(nil),          // 32: rollcall.log.v1.TermStart
-	(*DigestCheck)(nil),        // 33: rollcall.log.v1.DigestCheck
-	(*FeatureLevel)(nil),       // 34: rollcall.log.v1.FeatureLevel
-	(*NoOp)(nil),               // 35: rollcall.log.v1.NoOp
-	(*AuthInit)(nil),           // 36: rollcall.log.v1.AuthInit
-	(*User)(nil),               // 37: rollcall.log.v1.User
-	(*UserDelete)(nil),         // 38: rollcall.log.v1.UserDelete
-	(*RoleBinding)(nil),        // 39: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),         // 40: rollcall.log.v1.Permission
-	(*SessionInfo)(nil),        // 41: rollcall.log.v1.SessionInfo
-	(*SessionPublish)(nil),     // 42: rollcall.log.v1.SessionPublish
-	(*Address)(nil),            // 43: rollcall.log.v1.Address
-	(*HeartbeatRenew)(nil),     // 44: rollcall.log.v1.HeartbeatRenew
-	(*ChallengeBatch)(nil),     // 45: rollcall.log.v1.ChallengeBatch
-	(*ChallengeVerdict)(nil),   // 46: rollcall.log.v1.ChallengeVerdict
-	(*SessionRef)(nil),         // 47: rollcall.log.v1.SessionRef
-	(*SessionClose)(nil),       // 48: rollcall.log.v1.SessionClose
-	(*SessionCloseEpochs)(nil), // 49: rollcall.log.v1.SessionCloseEpochs
-	(*APIToken)(nil),           // 50: rollcall.log.v1.APIToken
-	(*Logout)(nil),             // 51: rollcall.log.v1.Logout
-	(*RestoreChunk)(nil),       // 52: rollcall.log.v1.RestoreChunk
-	(*RestoreSwitch)(nil),      // 53: rollcall.log.v1.RestoreSwitch
-	(*Quota)(nil),              // 54: rollcall.log.v1.Quota
-	(*ConfigWrite)(nil),        // 55: rollcall.log.v1.ConfigWrite
-	(*ConfigBound)(nil),        // 56: rollcall.log.v1.ConfigBound
-	(*ConfigHold)(nil),         // 57: rollcall.log.v1.ConfigHold
-	(*ConfigOp)(nil),           // 58: rollcall.log.v1.ConfigOp
-	(*AdminSet)(nil),           // 59: rollcall.log.v1.AdminSet
-	(*Person)(nil),             // 60: rollcall.log.v1.Person
-	(*PersonSet)(nil),          // 61: rollcall.log.v1.PersonSet
-	(*WebhookSubscribe)(nil),   // 62: rollcall.log.v1.WebhookSubscribe
-	(*WebhookProgress)(nil),    // 63: rollcall.log.v1.WebhookProgress
-	(*WebhookAdvance)(nil),     // 64: rollcall.log.v1.WebhookAdvance
-	(*WebhookSighting)(nil),    // 65: rollcall.log.v1.WebhookSighting
-	(*PublishBatch)(nil),       // 66: rollcall.log.v1.PublishBatch
+	(*Drain)(nil),              // 10: rollcall.log.v1.Drain
+	(*OverrideClear)(nil),      // 11: rollcall.log.v1.OverrideClear
+	(*OverrideExpire)(nil),     // 12: rollcall.log.v1.OverrideExpire
+	(*Deregister)(nil),         // 13: rollcall.log.v1.Deregister
+	(*Text)(nil),               // 14: rollcall.log.v1.Text
+	(*MetadataSet)(nil),        // 15: rollcall.log.v1.MetadataSet
+	(*Patch)(nil),              // 16: rollcall.log.v1.Patch
+	(*Target)(nil),             // 17: rollcall.log.v1.Target
+	(*MetadataBatch)(nil),      // 18: rollcall.log.v1.MetadataBatch
+	(*HealthItem)(nil),         // 19: rollcall.log.v1.HealthItem
+	(*HealthBatch)(nil),        // 20: rollcall.log.v1.HealthBatch
+	(*ProbeItem)(nil),          // 21: rollcall.log.v1.ProbeItem
+	(*ProbeBatch)(nil),         // 22: rollcall.log.v1.ProbeBatch
+	(*LeaseRef)(nil),           // 23: rollcall.log.v1.LeaseRef
+	(*EvictBatch)(nil),         // 24: rollcall.log.v1.EvictBatch
+	(*ServiceSettings)(nil),    // 25: rollcall.log.v1.ServiceSettings
+	(*ServiceDelete)(nil),      // 26: rollcall.log.v1.ServiceDelete
+	(*Cluster)(nil),            // 27: rollcall.log.v1.Cluster
+	(*ClusterUpdate)(nil),      // 28: rollcall.log.v1.ClusterUpdate
+	(*SwitchSet)(nil),          // 29: rollcall.log.v1.SwitchSet
+	(*Namespace)(nil),          // 30: rollcall.log.v1.Namespace
+	(*NamespaceDelete)(nil),    // 31: rollcall.log.v1.NamespaceDelete
+	(*ClusterInit)(nil),        // 32: rollcall.log.v1.ClusterInit
+	(*TermStart)(nil),          // 33: rollcall.log.v1.TermStart
+	(*DigestCheck)(nil),        // 34: rollcall.log.v1.DigestCheck
+	(*FeatureLevel)(nil),       // 35: rollcall.log.v1.FeatureLevel
+	(*NoOp)(nil),               // 36: rollcall.log.v1.NoOp
+	(*AuthInit)(nil),           // 37: rollcall.log.v1.AuthInit
+	(*User)(nil),               // 38: rollcall.log.v1.User
+	(*UserDelete)(nil),         // 39: rollcall.log.v1.UserDelete
+	(*RoleBinding)(nil),        // 40: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),         // 41: rollcall.log.v1.Permission
+	(*SessionInfo)(nil),        // 42: rollcall.log.v1.SessionInfo
+	(*SessionPublish)(nil),     // 43: rollcall.log.v1.SessionPublish
+	(*Address)(nil),            // 44: rollcall.log.v1.Address
+	(*HeartbeatRenew)(nil),     // 45: rollcall.log.v1.HeartbeatRenew
+	(*ChallengeBatch)(nil),     // 46: rollcall.log.v1.ChallengeBatch
+	(*ChallengeVerdict)(nil),   // 47: rollcall.log.v1.ChallengeVerdict
+	(*SessionRef)(nil),         // 48: rollcall.log.v1.SessionRef
+	(*SessionClose)(nil),       // 49: rollcall.log.v1.SessionClose
+	(*SessionCloseEpochs)(nil), // 50: rollcall.log.v1.SessionCloseEpochs
+	(*APIToken)(nil),           // 51: rollcall.log.v1.APIToken
+	(*Logout)(nil),             // 52: rollcall.log.v1.Logout
+	(*RestoreChunk)(nil),       // 53: rollcall.log.v1.RestoreChunk
+	(*RestoreSwitch)(nil),      // 54: rollcall.log.v1.RestoreSwitch
+	(*Quota)(nil),              // 55: rollcall.log.v1.Quota
+	(*ConfigWrite)(nil),        // 56: rollcall.log.v1.ConfigWrite
+	(*ConfigBound)(nil),        // 57: rollcall.log.v1.ConfigBound
+	(*ConfigHold)(nil),         // 58: rollcall.log.v1.ConfigHold
+	(*ConfigOp)(nil),           // 59: rollcall.log.v1.ConfigOp
+	(*AdminSet)(nil),           // 60: rollcall.log.v1.AdminSet
+	(*Person)(nil),             // 61: rollcall.log.v1.Person
+	(*PersonSet)(nil),          // 62: rollcall.log.v1.PersonSet
+	(*WebhookSubscribe)(nil),   // 63: rollcall.log.v1.WebhookSubscribe
+	(*WebhookProgress)(nil),    // 64: rollcall.log.v1.WebhookProgress
+	(*WebhookAdvance)(nil),     // 65: rollcall.log.v1.WebhookAdvance
+	(*WebhookSighting)(nil),    // 66: rollcall.log.v1.WebhookSighting
+	(*PublishBatch)(nil),       // 67: rollcall.log.v1.PublishBatch
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
 	6,  // 1: rollcall.log.v1.Command.register:type_name -> rollcall.log.v1.Register
-	12, // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
+	13, // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
 	6,  // 3: rollcall.log.v1.Command.update:type_name -> rollcall.log.v1.Register
-	15, // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
-	17, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
-	19, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
-	21, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
-	23, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
-	24, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
-	24, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
-	25, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
-	27, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
-	28, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
-	29, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
-	29, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
-	30, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
-	31, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
-	32, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
-	33, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
-	34, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
-	35, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
-	36, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
-	37, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
-	37, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
-	38, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
-	39, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
-	39, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
-	40, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
-	40, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
-	42, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
-	48, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
-	49, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
+	16, // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
+	18, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
+	20, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
+	22, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
+	24, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
+	25, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
+	25, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
+	26, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
+	28, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
+	29, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
+	30, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
+	30, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
+	31, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
+	32, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
+	33, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
+	34, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
+	35, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
+	36, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
+	37, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
+	38, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
+	38, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
+	39, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
+	40, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
+	40, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
+	41, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
+	41, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
+	43, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
+	49, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
+	50, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
 	7,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
 	9,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
-	10, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
-	11, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
+	11, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
+	12, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
 	2,  // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
-	45, // 38: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
-	44, // 39: rollcall.log.v1.Command.heartbeat_renew:type_name -> rollcall.log.v1.HeartbeatRenew
-	50, // 40: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
-	13, // 41: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
-	51, // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
-	52, // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
-	53, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
-	54, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
-	55, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
-	57, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
-	59, // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
-	61, // 49: rollcall.log.v1.Command.person_set:type_name -> rollcall.log.v1.PersonSet
-	40, // 50: rollcall.log.v1.Command.permission_ahead:type_name -> rollcall.log.v1.Permission
-	62, // 51: rollcall.log.v1.Command.webhook_subscribe:type_name -> rollcall.log.v1.WebhookSubscribe
-	64, // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
-	65, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
-	66, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
+	46, // 38: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
+	45, // 39: rollcall.log.v1.Command.heartbeat_renew:type_name -> rollcall.log.v1.HeartbeatRenew
+	51, // 40: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
+	14, // 41: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
+	52, // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
+	53, // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
+	54, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
+	55, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
+	56, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
+	58, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
+	60, // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
+	62, // 49: rollcall.log.v1.Command.person_set:type_name -> rollcall.log.v1.PersonSet
+	41, // 50: rollcall.log.v1.Command.permission_ahead:type_name -> rollcall.log.v1.Permission
+	63, // 51: rollcall.log.v1.Command.webhook_subscribe:type_name -> rollcall.log.v1.WebhookSubscribe
+	65, // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
+	66, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
+	67, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
 	3,  // 55: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
 	4,  // 56: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
 	5,  // 57: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
@@ -6168,36 +6279,37 @@ var file_log_proto_depIdxs = []int32{
 	8,  // 59: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
 	8,  // 60: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
 	4,  // 61: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 62: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	13, // 63: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	14, // 64: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	16, // 65: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 66: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	18, // 67: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	20, // 68: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	22, // 69: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 70: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 71: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	26, // 72: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	41, // 73: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 74: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	43, // 75: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	46, // 76: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	47, // 77: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	13, // 78: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	58, // 79: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	56, // 80: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 81: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	13, // 82: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	60, // 83: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	13, // 84: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	63, // 85: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	42, // 86: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	87, // [87:87] is the sub-list for method output_type
-	87, // [87:87] is the sub-list for method input_type
-	87, // [87:87] is the sub-list for extension type_name
-	87, // [87:87] is the sub-list for extension extendee
-	0,  // [0:87] is the sub-list for field type_name
+	10, // 62: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,  // 63: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14, // 64: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15, // 65: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17, // 66: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 67: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19, // 68: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21, // 69: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23, // 70: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 71: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 72: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 73: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42, // 74: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 75: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44, // 76: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47, // 77: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48, // 78: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14, // 79: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59, // 80: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57, // 81: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 82: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14, // 83: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61, // 84: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14, // 85: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64, // 86: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43, // 87: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	88, // [88:88] is the sub-list for method output_type
+	88, // [88:88] is the sub-list for method input_type
+	88, // [88:88] is the sub-list for extension type_name
+	88, // [88:88] is the sub-list for extension extendee
+	0,  // [0:88] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6262,14 +6374,14 @@ func file_log_proto_init() {
 		(*Command_PublishBatch)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
-	file_log_proto_msgTypes[15].OneofWrappers = []any{}
+	file_log_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   67,
+			NumMessages:   68,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

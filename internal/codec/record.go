@@ -214,6 +214,8 @@ func AppendInstance(b []byte, k registry.ServiceKey, in *registry.Instance) []by
 	e.Int(9, in.Since)
 	e.Uint(10, in.Modified)
 	value.WriteOrigin(e, 11, in.Origin)
+	e.Bool(14, in.OverGRPC)
+	e.Bool(15, in.SetUnhealthy)
 	e.End(mark)
 	return e.Buf
 }
@@ -356,5 +358,6 @@ func readInstance(d *wire.Decoder, r *Record) {
 	}
 	in.Session = d.Str(8)
 	in.Since, in.Modified, in.Origin = d.Int(9), d.Uint64(10), readOptionalOrigin(d, 11)
+	in.OverGRPC, in.SetUnhealthy = d.Bool(14), d.Bool(15)
 	r.Instance = in
 }

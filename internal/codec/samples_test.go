@@ -130,6 +130,12 @@ var samples = map[string]command.Command{
 	"deregister-by-client":     command.Deregister{Key: sampleKey, ByClient: true, ClientIP: "10.0.0.9"},
 	"service-create-ephemeral": command.ServiceCreate{Key: sampleService, Ephemeral: true},
 	"session-publish-numbered": command.SessionPublish{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{{InstanceID: "mine-1"}}, Sequence: 9, Withdrawn: []registry.Address{sampleSpec.Address, {}}, Batch: true, Deadline: 1_800_000_003_000},
+	"register-over-grpc":       command.Register{Service: sampleService, Spec: sampleSpec, OverGRPC: true},
+	"patch-lasting":            command.Patch{Key: sampleKey, Enabled: new(false), Named: command.AllFields, Lasting: true},
+	"metadata-batch-lasting":   command.MetadataBatch{Service: sampleService, Metadata: sampleSpec.Metadata, Lasting: true},
+	"override-set-drain": command.OverrideSet{Override: registry.Override{
+		Key: sampleKey, Enabled: new(false), Drain: &registry.Drain{Host: true, Reason: "canary", Author: "alice", Until: 1_800_000_003_000},
+	}},
 	"publish-batch": command.PublishBatch{Publishes: []command.SessionPublish{
 		{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{sampleSpec}, Sequence: 9, Batch: true, Deadline: 1_800_000_003_000},
 		{Session: sampleSession, Sequence: 10, Withdrawn: []registry.Address{sampleSpec.Address}}, {},

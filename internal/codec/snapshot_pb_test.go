@@ -957,6 +957,8 @@ type Instance struct {
 	OriginUser      string                 `protobuf:"bytes,11,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
 	OriginAddr      string                 `protobuf:"bytes,12,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
 	OriginAgent     string                 `protobuf:"bytes,13,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
+	OverGrpc        bool                   `protobuf:"varint,14,opt,name=over_grpc,json=overGrpc,proto3" json:"over_grpc,omitempty"` // this and the following: of persistent instances, from feature level 14 on
+	SetUnhealthy    bool                   `protobuf:"varint,15,opt,name=set_unhealthy,json=setUnhealthy,proto3" json:"set_unhealthy,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -1080,6 +1082,20 @@ func (x *Instance) GetOriginAgent() string {
 		return x.OriginAgent
 	}
 	return ""
+}
+
+func (x *Instance) GetOverGrpc() bool {
+	if x != nil {
+		return x.OverGrpc
+	}
+	return false
+}
+
+func (x *Instance) GetSetUnhealthy() bool {
+	if x != nil {
+		return x.SetUnhealthy
+	}
+	return false
 }
 
 // Event is one event of the timeline; registry/timeline numbers kinds and causes.
@@ -3050,7 +3066,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x0eempty_since_ms\x18\n" +
 	" \x01(\x03R\femptySinceMs\x124\n" +
 	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\x12\x1c\n" +
-	"\tephemeral\x18\f \x01(\bR\tephemeral\"\xc4\x03\n" +
+	"\tephemeral\x18\f \x01(\bR\tephemeral\"\x86\x04\n" +
 	"\bInstance\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
@@ -3067,7 +3083,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"originUser\x12\x1f\n" +
 	"\vorigin_addr\x18\f \x01(\tR\n" +
 	"originAddr\x12!\n" +
-	"\forigin_agent\x18\r \x01(\tR\voriginAgent\"\x82\x03\n" +
+	"\forigin_agent\x18\r \x01(\tR\voriginAgent\x12\x1b\n" +
+	"\tover_grpc\x18\x0e \x01(\bR\boverGrpc\x12#\n" +
+	"\rset_unhealthy\x18\x0f \x01(\bR\fsetUnhealthy\"\x82\x03\n" +
 	"\x05Event\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +

@@ -16,6 +16,9 @@ type Register struct {
 	// Named is set by a PUT. Where the key takes edits, these fields go into its edit and
 	// nothing is registered; see registry.InstanceEdit.
 	Named Fields
+	// OverGRPC is set for a persistent instance that is registered over gRPC; see registry.Instance. Any other registration
+	// with Enabled false ends the Enabled true of the key's edit.
+	OverGRPC bool
 }
 
 // Deregister removes an instance and leaves a tombstone for ephemeral ones. Nothing
@@ -55,6 +58,9 @@ type Patch struct {
 	Merge    bool
 	// Named, unless 0, limits an edit to these of the given fields.
 	Named Fields
+	// Lasting makes the patch an edit, whoever claims the instance. The named fields of the edit are replaced, its
+	// metadata too unless Merge is set, and a field without a value leaves the edit.
+	Lasting bool
 }
 
 // MetadataBatch merges metadata into instances of one service, or deletes its keys
@@ -68,6 +74,8 @@ type MetadataBatch struct {
 	Kind     registry.Kind
 	Targets  []registry.Target
 	Metadata registry.Metadata
+	// Lasting puts the change into each instance's edit. A deletion then leaves the client's own keys.
+	Lasting bool
 }
 
 // HealthBatch flips the health of instances by lease. An item whose lease is gone or

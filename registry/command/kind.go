@@ -129,6 +129,10 @@ const LevelWebhooks = 12
 // LevelPublishBatch is the feature level from which one command carries several services of a connection.
 const LevelPublishBatch = 13
 
+// LevelLastingEdits is the feature level from which every kind of instance can have an edit, a drain has terms
+// of its own, and a persistent instance remembers its protocol and the health that was asked for.
+const LevelLastingEdits = 14
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

@@ -16,16 +16,26 @@ type Evolving interface {
 	AtLevel(level uint32) Command
 }
 
-// Version is the version of c's body in the log: 2 when it uses a field that a later level added, else 1.
+// Version is the version of c's body in the log: 1, or more when it uses a field that a later level added.
 func Version(c Command) uint64 {
 	newer := false
 	switch c := c.(type) {
 	case Register:
+		if c.OverGRPC {
+			return 3
+		}
 		newer = c.Named != 0 || hasID(c.Spec)
 	case Update:
 		newer = c.Named != 0 || hasID(c.Spec)
 	case Patch:
+		if c.Lasting {
+			return 3
+		}
 		newer = c.Named != 0
+	case MetadataBatch:
+		newer = c.Lasting
+	case OverrideSet:
+		newer = c.Override.Drain != nil
 	case Deregister:
 		newer = c.ByClient || c.ClientIP != ""
 	case ServiceCreate:
@@ -62,7 +72,20 @@ func LevelOf(c Command) uint32 {
 	if c, is := c.(Evolving); is {
 		return c.Level()
 	}
+	if lasting(Open(c).Command) {
+		return LevelLastingEdits
+	}
 	return c.CommandKind().Level()
+}
+
+func lasting(c Command) bool {
+	switch c := c.(type) {
+	case Patch:
+		return c.Lasting
+	case MetadataBatch:
+		return c.Lasting
+	}
+	return false
 }
 
 func hasID(s registry.Spec) bool { return s.InstanceID != "" }
@@ -73,7 +96,7 @@ func AtLevel(c Command, level uint32) Command {
 	if c, is := c.(Evolving); is {
 		return c.AtLevel(level)
 	}
-	if level >= LevelClaims {
+	if level >= LevelLastingEdits {
 		return c
 	}
 	if e, is := c.(Envelope); is {
@@ -83,6 +106,25 @@ func AtLevel(c Command, level uint32) Command {
 	if Version(c) == 1 {
 		return c
 	}
+	if c = beforeLastingEdits(c); level < LevelClaims {
+		return beforeClaims(c)
+	}
+	return c
+}
+
+func beforeLastingEdits(c Command) Command {
+	switch c := c.(type) {
+	case Register:
+		c.OverGRPC = false
+		return c
+	case OverrideSet:
+		c.Override.Drain = nil
+		return c
+	}
+	return c
+}
+
+func beforeClaims(c Command) Command {
 	switch c := c.(type) {
 	case Register:
 		c.Named, c.Spec.InstanceID = 0, ""

@@ -144,6 +144,9 @@ func (n *inquiry) health() string {
 	if n.Instance.Healthy {
 		return "healthy"
 	}
+	if c, _ := n.view.Service.Cluster(n.Instance.Cluster); !n.Instance.Ephemeral && c.Checker.Type == registry.CheckNone {
+		return "unhealthy, and nothing probes it (PUT /nacos/v1/ns/health or a registration sets its health)"
+	}
 	for _, e := range n.Events {
 		switch e.Kind {
 		case timeline.Unhealthy:

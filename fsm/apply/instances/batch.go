@@ -25,7 +25,7 @@ func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
 	var edits []registry.InstanceEdit
 	for _, old := range found(svc, &c) {
 		result.Touched = append(result.Touched, registry.Target{Address: old.Address, Ephemeral: old.Ephemeral})
-		if takesEdits(t, old.In(c.Service)) {
+		if c.Lasting || takesEdits(t, old.In(c.Service)) {
 			e, err := batchEdit(t, &c, old)
 			if err != nil {
 				return t.Refuse(err)
@@ -122,7 +122,7 @@ func ProbeBatch(t *txn.Tx, c command.ProbeBatch) command.Result {
 	skipped, changed := 0, false
 	for _, item := range c.Items {
 		old := t.Instances.Get(item.Key)
-		if old == nil || old.Ephemeral || old.Generation != item.Generation {
+		if old == nil || old.Ephemeral || old.Generation != item.Generation || unprobed(t, item.Key) {
 			skipped++
 			continue
 		}

@@ -11,9 +11,13 @@ import (
 )
 
 // takesEdits reports whether a change of the key's values goes into its edit instead of a
-// claim. That is so where a session would overwrite the claim, or an edit would hide it.
+// claim. That is so where a gRPC client would overwrite the claim, or an edit would hide it.
 func takesEdits(t *txn.Tx, key registry.InstanceKey) bool {
-	return t.State.Globals.Level >= command.LevelClaims && (claimedBySession(t, key) || t.Edits.Get(key) != nil)
+	if t.State.Globals.Level < command.LevelClaims {
+		return false
+	}
+	in := t.Instances.Get(key)
+	return in != nil && in.OverGRPC || claimedBySession(t, key) || t.Edits.Get(key) != nil
 }
 
 func claimedBySession(t *txn.Tx, key registry.InstanceKey) bool {
@@ -31,9 +35,16 @@ func patchOf(k registry.ServiceKey, s registry.Spec, named command.Fields) *comm
 }
 
 // edit adds the fields that a patch names to the key's edit.
-func edit(t *txn.Tx, p *command.Patch) command.Result {
-	e, named := currentEdit(t, p.Key), cmp.Or(p.Named, command.AllFields)
-	known := knownOf(t, p.Key)
+func edit(t *txn.Tx, p *command.Patch) command.Result { return addTo(t, currentEdit(t, p.Key), p) }
+
+// addTo adds the fields that a patch names to e, and makes that the key's edit.
+func addTo(t *txn.Tx, e registry.InstanceEdit, p *command.Patch) command.Result {
+	named, known := cmp.Or(p.Named, command.AllFields), knownOf(t, p.Key)
+	// An edit's health counts only under a session.
+	ownHealth := named&command.FieldHealthy != 0 && p.Healthy != nil && lastingEdits(t) && known.own != nil && !claimedBySession(t, p.Key)
+	if ownHealth {
+		named &^= command.FieldHealthy
+	}
 	if named&command.FieldWeight != 0 && p.Weight != nil {
 		weight := *p.Weight
 		if weight > 0 {
@@ -57,7 +68,8 @@ func edit(t *txn.Tx, p *command.Patch) command.Result {
 	if err := e.Validate(); err != nil {
 		return t.Refuse(err)
 	}
-	return t.Done(t.Edits.Set(e))
+	changed := ownHealth && requestHealth(t, p.Key, *p.Healthy)
+	return t.Done(t.Edits.Set(e) || changed)
 }
 
 // switched is the edit of a flag after a request gave it a value. Switching it on where every claim
@@ -85,9 +97,15 @@ func currentEdit(t *txn.Tx, key registry.InstanceKey) registry.InstanceEdit {
 // batchEdit is the edit of an instance after a metadata batch.
 func batchEdit(t *txn.Tx, c *command.MetadataBatch, in *registry.Instance) (registry.InstanceEdit, error) {
 	e := currentEdit(t, in.In(c.Service))
-	if c.Delete {
+	switch {
+	case c.Delete && c.Lasting:
+		e.Metadata = e.Metadata.Without(c.Metadata)
+	case c.Delete:
 		removeKeys(&e, c.Metadata, in.Metadata)
-	} else {
+	default:
+		if err := checkLastingKeys(in, c.Metadata); c.Lasting && err != nil {
+			return e, err
+		}
 		knownOf(t, e.Key).setKeys(&e, c.Metadata)
 	}
 	return e, e.Validate()

@@ -27,7 +27,12 @@ func Register(t *txn.Tx, c command.Register) command.Result {
 		}
 		keepID(t, c.Service, &c.Spec)
 	}
-	return put(t, c.Service, &c.Spec, c.FromBeat)
+	result := put(t, c.Service, &c.Spec, c.FromBeat, c.OverGRPC)
+	// A gRPC client may only be repeating itself, which its node has to decide.
+	if !c.Spec.Enabled && !c.FromBeat && !c.OverGRPC && result.Err == nil && lastingEdits(t) {
+		result.Changed = endEnabling(t, c.Spec.In(c.Service)) || result.Changed
+	}
+	return result
 }
 
 // Update applies a command.Update.
@@ -45,7 +50,7 @@ func Update(t *txn.Tx, c command.Update) command.Result {
 	if !inAnyCluster(svc, &c.Spec) {
 		return t.Refuse(registry.ErrInstanceNotFound)
 	}
-	return put(t, c.Service, &c.Spec, false)
+	return put(t, c.Service, &c.Spec, false, false)
 }
 
 // keepID gives the spec of a PUT, which cannot name one, the id that the instance's client chose.
@@ -69,18 +74,19 @@ func inAnyCluster(svc *registry.Service, spec *registry.Spec) bool {
 }
 
 // put registers an instance, new or in place of the one with its address.
-func put(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec, fromBeat bool) command.Result {
+func put(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec, fromBeat, overGRPC bool) command.Result {
 	timeouts, err := normal(spec)
 	if err != nil {
 		return t.Refuse(err)
 	}
+	overGRPC = overGRPC && !spec.Ephemeral
 	svc := t.Services.Get(k)
 	var old *registry.Instance
 	if svc != nil {
 		old = svc.Instance(spec.Address).Registered()
 	}
 	if old == nil {
-		return putNew(t, k, svc, spec, timeouts, fromBeat)
+		return putNew(t, k, svc, spec, timeouts, fromBeat, overGRPC)
 	}
 	if fromBeat {
 		return t.Done(false)
@@ -102,13 +108,15 @@ func put(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec, fromBeat bool) c
 	if visible {
 		in.Spec = t.Texts.Spec(spec)
 	}
+	in.OverGRPC = overGRPC || old.OverGRPC // its client may still repeat its own registration
+	noteRequested(t, old, &in)
 	t.Instances.Replace(k, old, &in, visible)
 	return t.Done(visible)
 }
 
 // putNew registers an instance at a free address of a service, nil when that is new too.
 func putNew(t *txn.Tx, k registry.ServiceKey, svc *registry.Service, spec *registry.Spec,
-	timeouts registry.Timeouts, fromBeat bool) command.Result {
+	timeouts registry.Timeouts, fromBeat, overGRPC bool) command.Result {
 	key := spec.Address.In(k)
 	if fromBeat && t.Tombstones.Has(key) {
 		return t.Refuse(registry.ErrTombstoned)
@@ -116,7 +124,8 @@ func putNew(t *txn.Tx, k registry.ServiceKey, svc *registry.Service, spec *regis
 	if err := room(svc, spec.Cluster); err != nil {
 		return t.Refuse(err)
 	}
-	in := &registry.Instance{Spec: t.Texts.Spec(spec), Timeouts: timeouts, Generation: t.Position()}
+	in := &registry.Instance{Spec: t.Texts.Spec(spec), Timeouts: timeouts, Generation: t.Position(), OverGRPC: overGRPC}
+	noteRequested(t, nil, in)
 	if in.Ephemeral {
 		if in.Lease = t.State.Leases.Lowest(); in.Lease == 0 {
 			return t.Refuse(errNoLease)
@@ -167,6 +176,9 @@ func withdrawHeartbeats(t *txn.Tx, c *command.Deregister) (visible bool) {
 
 // Patch applies a command.Patch.
 func Patch(t *txn.Tx, c command.Patch) command.Result {
+	if c.Lasting {
+		return lastingPatch(t, c)
+	}
 	if takesEdits(t, c.Key) {
 		return edit(t, &c)
 	}
@@ -192,7 +204,10 @@ func Patch(t *txn.Tx, c command.Patch) command.Result {
 	if in.Lease != 0 {
 		in.Grant = t.Position()
 	}
-	if visible || in.Lease != 0 {
+	if c.Healthy != nil {
+		noteRequested(t, old, &in)
+	}
+	if visible || in.Lease != 0 || in.SetUnhealthy != old.SetUnhealthy {
 		t.Instances.Replace(c.Key.Service, old, &in, visible)
 	}
 	return t.Done(visible)

@@ -27,11 +27,11 @@ func row[C command.Command](name string, newest uint64, encode func(*wire.Encode
 
 // bodies is the table of all commands, by kind.
 var bodies = [command.KindEnd]Body{
-	command.KindRegister:         row("register", 2, writeRegister, readRegister),
+	command.KindRegister:         row("register", 3, writeRegister, readRegister),
 	command.KindDeregister:       row("deregister", 2, writeDeregister, readDeregister),
 	command.KindUpdate:           row("update", 2, writeUpdate, readUpdate),
-	command.KindPatch:            row("patch", 2, writePatch, readPatch),
-	command.KindMetadataBatch:    row("metadata_batch", 1, writeMetadataBatch, readMetadataBatch),
+	command.KindPatch:            row("patch", 3, writePatch, readPatch),
+	command.KindMetadataBatch:    row("metadata_batch", 2, writeMetadataBatch, readMetadataBatch),
 	command.KindHealthBatch:      row("health_batch", 1, writeHealthBatch, readHealthBatch),
 	command.KindProbeBatch:       row("probe_batch", 1, writeProbeBatch, readProbeBatch),
 	command.KindEvictBatch:       row("evict_batch", 1, writeEvictBatch, readEvictBatch),
@@ -61,7 +61,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindTokenRevoke:      row("token_revoke", 1, writeTokenRevoke, readTokenRevoke),
 	command.KindLogout:           row("logout", 1, writeLogout, readLogout),
 
-	command.KindOverrideSet:    row("override_set", 1, writeOverrideSet, readOverrideSet),
+	command.KindOverrideSet:    row("override_set", 2, writeOverrideSet, readOverrideSet),
 	command.KindOverrideClear:  row("override_clear", 1, writeOverrideClear, readOverrideClear),
 	command.KindOverrideExpire: row("override_expire", 1, writeOverrideExpire, readOverrideExpire),
 

@@ -16,6 +16,7 @@ func writeRegister(e *wire.Encoder, c command.Register) {
 	e.End(mark)
 	e.Bool(4, c.FromBeat)
 	writeFields(e, 5, c.Named)
+	e.Bool(6, c.OverGRPC)
 }
 
 func readRegister(d *wire.Decoder) command.Register {
@@ -24,6 +25,7 @@ func readRegister(d *wire.Decoder) command.Register {
 	value.ReadNestedSpec(d, &c.Spec)
 	c.FromBeat = d.Bool(4)
 	c.Named = readFields(d, 5)
+	c.OverGRPC = d.Bool(6)
 	return c
 }
 
@@ -81,6 +83,7 @@ func writePatch(e *wire.Encoder, c command.Patch) {
 	}
 	e.Bool(11, c.Merge)
 	writeFields(e, 12, c.Named)
+	e.Bool(13, c.Lasting)
 }
 
 func readPatch(d *wire.Decoder) command.Patch {
@@ -95,6 +98,7 @@ func readPatch(d *wire.Decoder) command.Patch {
 	}
 	c.Merge = d.Bool(11)
 	c.Named = readFields(d, 12)
+	c.Lasting = d.Bool(13)
 	return c
 }
 
@@ -111,6 +115,7 @@ func writeMetadataBatch(e *wire.Encoder, c command.MetadataBatch) {
 		e.End(mark)
 	}
 	value.WriteMetadata(e, 6, c.Metadata)
+	e.Bool(7, c.Lasting)
 }
 
 func readMetadataBatch(d *wire.Decoder) command.MetadataBatch {
@@ -126,6 +131,7 @@ func readMetadataBatch(d *wire.Decoder) command.MetadataBatch {
 		}
 	}
 	c.Metadata = value.ReadMetadata(d, 6)
+	c.Lasting = d.Bool(7)
 	return c
 }
 

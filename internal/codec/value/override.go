@@ -20,14 +20,27 @@ func WriteOverride(e *wire.Encoder, o *registry.Override) {
 	e.Int(11, o.Until)
 	e.Int(12, o.Since)
 	e.Uint(13, o.Revision)
+	if drain := o.Drain; drain != nil {
+		mark := e.Begin(14)
+		e.Bool(1, drain.Host)
+		e.Str(2, drain.Reason)
+		e.Str(3, drain.Author)
+		e.Int(4, drain.Until)
+		e.End(mark)
+	}
 }
 
 // ReadOverride is the inverse of WriteOverride.
 func ReadOverride(d *wire.Decoder) registry.Override {
-	return registry.Override{
+	o := registry.Override{
 		Key: ReadInstanceKey(d), Weight: d.OptionalDouble(6), Enabled: d.OptionalBool(7), Metadata: ReadMetadata(d, 8),
 		Reason: d.Str(9), Author: d.Str(10), Until: d.Int(11), Since: d.Int(12), Revision: d.Uint64(13),
 	}
+	if outer, found := d.Begin(14); found {
+		o.Drain = &registry.Drain{Host: d.Bool(1), Reason: d.Str(2), Author: d.Str(3), Until: d.Int(4)}
+		d.Finish("Drain", outer)
+	}
+	return o
 }
 
 // WriteOrigin writes an origin as three fields from num on, and nothing for nil.

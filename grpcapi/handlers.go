@@ -112,9 +112,17 @@ func (c *call) spec(key registry.ServiceKey, in *message.Instance, ephemeral boo
 func (c *call) publish(change publish.Change) error {
 	change.Client = c.conn.Memory().Client()
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: change.Service}
-	return c.backlog.Do(c.ctx, replaces, len(change.Specs) > 0, func() error {
-		return c.sessions.Submit(c.ctx, c.conn.ID(), change)
+	return c.register(change.Service, change.Specs, func() error {
+		return c.backlog.Do(c.ctx, replaces, len(change.Specs) > 0, func() error {
+			return c.sessions.Submit(c.ctx, c.conn.ID(), change)
+		})
 	})
+}
+
+// noted is the call's context with its origin, for the timeline.
+func (c *call) noted() context.Context {
+	info, _ := c.conn.Info()
+	return note.With(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
 }
 
 // writes decodes a request and asks whether the caller may write its service.
@@ -198,18 +206,20 @@ func (c *call) persistent() (*payload.Payload, error) {
 		return nil, err
 	}
 	var change command.Command
+	var registered []registry.Spec
 	switch r.Type {
 	case message.Register:
-		change = command.Register{Service: key, Spec: spec}
+		change, registered = command.Register{Service: key, Spec: spec, OverGRPC: true}, []registry.Spec{spec}
 	case message.Deregister:
 		change = command.Deregister{Key: spec.Address.In(key), Kind: registry.KindPersistent}
 	default:
 		return nil, badType(r.Type)
 	}
-	info, _ := c.conn.Info()
-	ctx := note.With(c.ctx, command.Note{Origin: registry.Origin{Addr: info.ClientIP, Agent: info.Version}})
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: key, Persistent: spec.Address}
-	if err := c.backlog.Do(c.ctx, replaces, r.Type == message.Register, func() error { return c.sessions.Persist(ctx, change) }); err != nil {
+	err = c.register(key, registered, func() error {
+		return c.backlog.Do(c.ctx, replaces, r.Type == message.Register, func() error { return c.sessions.Persist(c.noted(), change) })
+	})
+	if err != nil {
 		return nil, err
 	}
 	return c.published(r.Type), nil

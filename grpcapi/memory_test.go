@@ -2,9 +2,11 @@ package grpcapi_test
 
 import (
 	"encoding/binary"
+	"fmt"
 	"net"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -63,5 +65,43 @@ func BenchmarkIdleConnection(b *testing.B) {
 		}
 		w.until("connections", func() bool { return w.server.Status().Connections == connections })
 		b.ReportMetric(float64(inUse()-before)/connections, "B/conn")
+	}
+}
+
+// BenchmarkSubscription shows what one more subscription of a connection costs in heap, with its first push acknowledged.
+func BenchmarkSubscription(b *testing.B) {
+	const clients, services = 200, 100
+	heap := func() float64 {
+		time.Sleep(3 * time.Second) // for the pushes
+		runtime.GC()
+		runtime.GC()
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc)
+	}
+	for b.Loop() {
+		w := start(b, nil)
+		all := make([]*grpcclient.Light, clients)
+		subscribe := func(first int) {
+			for _, c := range all {
+				for i := range services {
+					if _, err := c.Call("SubscribeServiceRequest", fmt.Appendf(nil, `{"serviceName":"s%d","subscribe":true}`, first+i)); err != nil {
+						b.Fatal(err)
+					}
+				}
+			}
+		}
+		for i := range all {
+			c, err := grpcclient.DialLight(grpcclient.LightOptions{Addr: w.server.Addr().String(), Module: "naming", Timeout: time.Minute})
+			if err != nil {
+				b.Fatal(err)
+			}
+			b.Cleanup(c.Close)
+			all[i] = c
+		}
+		subscribe(0)
+		before := heap()
+		subscribe(services)
+		b.ReportMetric((heap()-before)/clients/services, "B/subscription")
 	}
 }

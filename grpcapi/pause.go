@@ -30,6 +30,12 @@ func (s *Server) keepsInstances(c *conn.Conn, why conn.Reason) bool {
 	return why.Keeps() || why == conn.ClientGone && (time.Since(s.conns.Resumed()) < reconnectWindow || s.wasCutOff(c) || !s.ready())
 }
 
+// keepsLists reports whether the client of a connection that ends may go on calling the instances that it knows. Only one
+// that closed the connection by itself, at a node in good order, is taken to have exited.
+func (s *Server) keepsLists(c *conn.Conn, why conn.Reason) bool {
+	return why != conn.ClientGone || c.Abandoned() || isMoving(c, why) || s.keepsInstances(c, why)
+}
+
 // wasCutOff reports whether this node has just been out of touch while a connection was open.
 func (s *Server) wasCutOff(c *conn.Conn) bool {
 	if s.opts.CutOff == nil {

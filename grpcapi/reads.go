@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -72,10 +74,15 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	switch err := c.conn.Subscribe(key, clusters, service); {
 	case err != nil && !lacksMemory(err):
 		return nil, err
+	case err != nil && (unsent != nil || c.conn.Refusals().SDK() != refusal.Go):
+		c.conn.Unserved(key, clusters, consumers.List{})
+		return nil, withheld{cmp.Or(unsent, err)}
 	case unsent != nil:
 		return nil, withheld{unsent}
-	case err != nil && c.conn.Refusals().SDK() != refusal.Go:
-		return nil, withheld{err}
+	case err != nil:
+		c.conn.Unserved(key, clusters, consumers.ListOf(service))
+	default:
+		c.conn.Returned(key, clusters, service)
 	}
 	c.conn.Refusals().Served(c.subject)
 	return message.List(c.in.Type, "success", list), nil

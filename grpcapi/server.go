@@ -121,6 +121,7 @@ func (s *Server) assemble() {
 		c.Load = s.load
 	}
 	c.Publishes = func(c *conn.Conn) bool { return s.sessions.Publishes(c.ID()) }
+	c.Stays = s.keepsLists
 	c.Opened = func(c *conn.Conn) {
 		info, _ := c.Info()
 		s.sessions.Open(c.ID(), info.ClientIP, info.App, info.Version)

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -108,6 +109,11 @@ type Options struct {
 	Pusher Pusher
 	// Watcher is nil on a node without watches.
 	Watcher watch.Watcher
+
+	// Consumers, unless nil, is told which lists pollers and watches get. While CutOff, unless nil, reports that this node
+	// has long been without a leader, Java's subscribers that have a list get none from it.
+	Consumers *consumers.Memory
+	CutOff    func() bool
 
 	// Connections lists gRPC connections, sorted by id. It may wait for other nodes. Nil lists none.
 	Connections func(context.Context, report.ConnectionQuery) []report.Connection

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/internal/serverlist"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
@@ -46,7 +47,7 @@ func FastPaths() []string {
 func (s *Server) v1Routes() []request.Route {
 	o := s.opts
 	instances := &naming.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher,
-		Timeouts: s.timeouts, Lists: s.lists, Answers: &s.answers}
+		Timeouts: s.timeouts, Lists: s.lists, Answers: &s.answers, Readers: s.readers()}
 	services := &naming.Services{Reader: o.Reader, Writer: o.Writer, Pusher: o.Pusher, Lists: s.lists,
 		CatchUp: s.reads.catchUp, ReadTimeout: o.ReadTimeout}
 	clusters := &naming.Clusters{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
@@ -68,7 +69,7 @@ func (s *Server) v1Routes() []request.Route {
 // v2Routes are the routes of the open API of Nacos 2, and those of Nacos 3 that build on them.
 func (s *Server) v2Routes() []request.Route {
 	o := s.opts
-	instances := &v2.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher, Timeouts: s.timeouts}
+	instances := &v2.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher, Timeouts: s.timeouts, Readers: s.readers()}
 	services := &v2.Services{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
 	directory := s.directory()
 	clients := &v2.Clients{Directory: directory}
@@ -93,6 +94,10 @@ func (s *Server) loaderRoutes() []request.Route {
 	return (&loader.Loader{Balancer: o.Balancer, Cluster: o.Cluster, Connections: o.Connections, Audit: o.Audit}).Routes()
 }
 
+func (s *Server) readers() *readers.Readers {
+	return &readers.Readers{Memory: s.opts.Consumers, CutOff: s.opts.CutOff}
+}
+
 func (s *Server) directory() clients.Directory {
 	return clients.Directory{Reader: s.opts.Reader, Pusher: s.opts.Pusher, Connections: s.opts.Connections}
 }
@@ -100,7 +105,7 @@ func (s *Server) directory() clients.Directory {
 // watches answer the routes of watches.
 func (s *Server) watches() *watch.Watches {
 	return &watch.Watches{Watcher: s.opts.Watcher, State: s.opts.Reader, ReadTimeout: s.opts.ReadTimeout, Heartbeat: s.opts.Heartbeat,
-		Memory: &s.streams, Authorize: s.auth.check}
+		Memory: &s.streams, Authorize: s.auth.check, Consumers: s.opts.Consumers}
 }
 
 // newEngine builds the router.

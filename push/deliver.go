@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/push/udp"
 	"github.com/rollcall-io/rollcall/registry"
@@ -139,7 +140,9 @@ func (p *Pusher) expect(packet []byte, targets []*subscriber, shown *registry.Se
 		}
 		sub.stopWaiting(p.metrics.superseded)
 		if fits(len(packet), sub.MaxPacket) {
-			sub.waits = waiting{stamp: shown.Stamp, at: now, retried: retry, sends: sends}
+			sub.waits = waiting{stamp: shown.Stamp, list: consumers.ListOf(shown), at: now, retried: retry, sends: sends}
+		} else {
+			p.opts.Consumers.Missed(consumers.Subscribed(sub.Subscriber), consumers.Oversized)
 		}
 	}
 	return kept
@@ -163,6 +166,7 @@ func (p *Pusher) acknowledged(b []byte, from netip.AddrPort) {
 		if w := sub.waits; !w.at.IsZero() && w.stamp == stamp {
 			p.metrics.sentToAcked.Observe(now.Sub(w.at).Seconds())
 			p.metrics.acked.Inc()
+			p.opts.Consumers.Acknowledged(consumers.Subscribed(sub.Subscriber), w.list)
 			sub.waits = waiting{}
 			p.named.Heard(from.Addr())
 			return

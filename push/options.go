@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -45,6 +46,8 @@ type Options struct {
 	Current func() bool
 	// Peers is nil on a node alone.
 	Peers Peers
+	// Consumers, unless nil, is told what became of pushes.
+	Consumers *consumers.Memory
 
 	Logger  hclog.Logger
 	Metrics prometheus.Registerer

@@ -1,12 +1,14 @@
 package push
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/push/ring"
 	"github.com/rollcall-io/rollcall/push/schedule"
 	"github.com/rollcall-io/rollcall/registry"
@@ -27,6 +29,10 @@ type Stream struct {
 	waiting []*ring.Event
 	lost    bool   // the full state is due
 	seen    uint64 // up to this index the watcher has everything
+	// sent is the last batch that was handed to the network. unsent says that another is on its way there.
+	sent   consumers.Sighting
+	unsent bool
+	lacks  int64 // since when something has been waiting
 }
 
 // resume takes what the watcher missed out of the ring; false when it is not all there.
@@ -39,7 +45,7 @@ func (s *Stream) resume() bool {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	s.see(upTo)
-	if len(events) > 0 {
+	if s.sent.Revision, s.unsent = s.watch.After, len(events) > 0; s.unsent {
 		s.wake()
 	}
 	return true
@@ -61,13 +67,13 @@ func (s *Stream) give(e *ring.Event) {
 		s.lose()
 		return
 	}
-	s.waiting = append(s.waiting, e)
+	s.waiting, s.lacks = append(s.waiting, e), cmp.Or(s.lacks, e.At.UnixNano())
 	s.wake()
 }
 
 // lose makes the full state due. It needs the lock.
 func (s *Stream) lose() {
-	s.lost, s.waiting = true, nil
+	s.lost, s.waiting, s.lacks = true, nil, cmp.Or(s.lacks, time.Now().UnixNano())
 	s.wake()
 }
 
@@ -130,6 +136,9 @@ func (s *Stream) take() (batch notify.WatchBatch, wait time.Duration, ok bool) {
 		s.pace.Sent(now, len(events))
 		return batch, 0, true
 	}
+	if len(events) > 0 { // they cancel out, and the next look notes that
+		wait = 0
+	}
 	return batch, wait, false
 }
 
@@ -137,7 +146,8 @@ func (s *Stream) take() (batch notify.WatchBatch, wait time.Duration, ok bool) {
 func (s *Stream) takeWaiting(now time.Time) (events []ring.Event, lost bool, index uint64, wait time.Duration) {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
-	if !s.lost && len(s.waiting) == 0 {
+	if s.unsent = s.lost || len(s.waiting) > 0; !s.unsent {
+		s.lacks = 0
 		return nil, false, s.seen, time.Hour
 	}
 	if wait := s.pace.Due(now).Sub(now); wait > 0 {
@@ -208,10 +218,28 @@ func (s *Stream) Index() uint64 {
 
 // Sent notes that a batch has been handed to the network.
 func (s *Stream) Sent(b notify.WatchBatch) {
+	now := time.Now().UnixNano()
+	s.w.mu.Lock()
+	s.sent, s.unsent = consumers.Sighting{List: consumers.List{Revision: b.Index}, At: now}, false
+	if s.lacks = 0; s.lost || len(s.waiting) > 0 {
+		s.lacks = now
+	}
+	s.w.mu.Unlock()
 	s.w.metrics.batches.Inc()
 	if !b.Reset {
 		s.w.metrics.commitToSent.Observe(time.Since(b.Since).Seconds())
 	}
+}
+
+// Holds implements consumers.Stream. A watcher that has everything also knows which services are gone, so its list
+// counts as empty for those.
+func (s *Stream) Holds() (sent consumers.Sighting, lacks int64) {
+	s.w.mu.Lock()
+	defer s.w.mu.Unlock()
+	if s.unsent || s.lost || len(s.waiting) > 0 {
+		return s.sent, s.lacks
+	}
+	return consumers.Sighting{List: consumers.List{Revision: max(s.seen, s.w.given), Empty: true}, At: s.sent.At}, 0
 }
 
 // Close ends the stream.

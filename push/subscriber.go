@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -52,6 +53,7 @@ type subscriber struct {
 // waiting is a packet on its way. The zero value is none.
 type waiting struct {
 	stamp   int64
+	list    consumers.List
 	at      time.Time
 	overdue bool // to be sent again
 	retried bool // was sent again

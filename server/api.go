@@ -30,6 +30,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
 	apiOpts.HasPeers = func() bool { return n.opts.clustered() || len(n.state.Members()) > 1 }
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
+	apiOpts.Consumers, apiOpts.CutOff = n.consumers, n.cutOff
 	apiOpts.Salvageable = n.raft.Salvageable
 	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
 	apiOpts.StrictPasswordChange, apiOpts.ContextPath = n.opts.AuthStrictPasswordChange, n.opts.ContextPath
@@ -64,7 +65,7 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 // registryEndpoints serve what the registry stores.
 func (n *Node) registryEndpoints() []rest.Endpoint {
 	resources := &native.API{
-		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Beat: n.monitor.Beat,
+		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Beat: n.monitor.Beat,
 		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(),
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}

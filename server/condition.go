@@ -13,10 +13,12 @@ import (
 const conditionPoll = 100 * time.Millisecond
 
 // followCondition ends watches and gRPC connections while the node does not serve, so that their
-// clients turn to another node. Requests check the condition themselves. It returns when ctx ends.
+// clients turn to another node. Requests check the condition themselves. While the node is cut off it ends
+// the watches once in each session TTL. It returns when ctx ends.
 func (n *Node) followCondition(ctx context.Context) error {
 	tick := time.NewTicker(conditionPoll)
 	defer tick.Stop()
+	var sentAway time.Time
 	for served, stopped := false, false; ; {
 		select {
 		case <-ctx.Done():
@@ -34,8 +36,9 @@ func (n *Node) followCondition(ctx context.Context) error {
 		case !served && serves && stopped:
 			n.log.Info("this node serves clients again")
 		}
-		if served = condition.Serves(); !served {
+		if served = condition.Serves(); !served || n.cutOff() && time.Since(sentAway) > n.opts.SessionTTL {
 			n.watches.EndAll(registry.ErrNotReady)
+			sentAway = time.Now()
 		}
 	}
 }

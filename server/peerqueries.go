@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/gather"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
+	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
@@ -45,6 +46,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		}),
 		rebalance.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.balancer.Answer(ctx, q) },
 		roster.Topic:          func(_ context.Context, q []byte) ([]byte, error) { return n.clientRoster().Answer(q) },
+		reach.Topic:           func(_ context.Context, q []byte) ([]byte, error) { return n.reach.Answer(q) },
 		peers.TopicProbeTimes: func(_ context.Context, q []byte) ([]byte, error) { return n.probes().Answer(q) },
 		peers.TopicLeader:     func(context.Context, []byte) ([]byte, error) { return peers.AnswerLeader(n.raft) },
 	}

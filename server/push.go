@@ -29,7 +29,7 @@ const (
 func (n *Node) newPusher(metrics prometheus.Registerer) (*push.Pusher, error) {
 	o := push.DefaultOptions()
 	o.State, o.Renderer, o.Peers = n.state, pushLists{n}, pushPeers{n.raft}
-	o.Current = n.current
+	o.Current, o.Consumers = n.current, n.consumers
 	o.Addr = n.opts.pushAddr()
 	o.Logger, o.Metrics = n.log.Named("push"), metrics
 	pusher, err := push.New(o)

@@ -30,6 +30,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 	"github.com/rollcall-io/rollcall/push"
@@ -37,6 +38,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/catchup"
+	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 )
 
@@ -63,6 +65,8 @@ type Node struct {
 	watches   *push.Watches
 	streams   *push.Streams   // nil, as the next, without a gRPC port
 	grpc      *grpcapi.Server // for clients of Nacos 2.x and 3.x
+	consumers *consumers.Memory
+	reach     *reach.Reach
 	balancer  *rebalance.Balancer
 	api       *httpapi.Server
 	authority *auth.Authority
@@ -136,6 +140,7 @@ func (n *Node) assemble() (err error) {
 	}
 	n.quotas = quotaedit.New(n.raft, n.state)
 	n.budgets = budgets.New(n.raft, n.opts.stateBudget(), raftOpts.Gate)
+	n.consumers = n.opts.newConsumerMemory()
 	n.catchUp = catchup.New(replica{n.raft, n.state})
 	n.configs = n.newConfigs(metrics)
 	n.epoch = uint64(n.opts.wallClock().UnixMilli())
@@ -164,7 +169,8 @@ func (n *Node) assemble() (err error) {
 	if err = n.newWebhooks(metrics); err != nil {
 		return err
 	}
-	n.balancer = n.newBalancer()
+	n.balancer, n.reach = n.newBalancer(), n.newReach()
+	metrics.MustRegister(n.reach)
 	n.api, err = n.newAPI(metrics)
 	return err
 }

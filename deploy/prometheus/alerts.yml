@@ -29,6 +29,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} serves old lists"
           runbook: deploy/prometheus/README.md#rollcallnodebehind
+      - alert: RollcallConsumersBehind
+        expr: sum without (protocol) (rollcall_consumers_behind) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} subscriptions on {{ $labels.instance }} have an old list of instances"
+          runbook: deploy/prometheus/README.md#rollcallconsumersbehind
       - alert: RollcallStateDiverged
         expr: rollcall_fsm_diverged == 1
         for: 0s

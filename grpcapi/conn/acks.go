@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 )
 
 // Ack takes an acknowledgement. One of nothing that is awaited says only that the client
@@ -34,6 +35,8 @@ func (c *Conn) answered(w *awaited, now time.Time, taken bool) {
 	d.id = ""
 	if taken {
 		d.misses = 0
+		d.holding.took(consumers.List{Revision: d.holding.sent, Empty: d.holding.sentEmpty}, now, d.since)
+		d.holding.unconfirmed = d.holding.unconfirmed && !d.holding.settled
 		d.tally.acked(w.sent, now)
 	} else {
 		d.tally.missed()

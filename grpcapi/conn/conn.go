@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -55,6 +56,8 @@ type Conn struct {
 	postponed bool          // it waits for resume
 	kept      inflight.Hold // subscriptions and fuzzy watches
 	notices   map[Notice]*notice
+	succeeded map[uint64]uint64 // see Answer
+	unserved  *consumers.Link   // nil until a subscription is refused
 	acks      map[string]*awaited
 	later     map[*delivery]time.Time // those that are to be sent again
 }
@@ -78,10 +81,14 @@ func (c *Conn) Ended() bool {
 
 // Close ends the connection, once: the client notices at once and makes a new one.
 func (c *Conn) Close(why Reason) {
+	stays := c.table.opts.Stays != nil && c.table.opts.Stays(c, why)
 	c.mu.Lock()
 	if c.ended {
 		c.mu.Unlock()
 		return
+	}
+	if c.unserved.End(stays); stays {
+		c.remember()
 	}
 	c.ended = true
 	subs, acks := c.subs, c.acks

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/fairshare"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 )
 
 // source is anything of which a client must hold the newest state.
@@ -24,6 +25,9 @@ type rendered struct {
 	deflated []byte // shared as payload.Deflate returns it; nil to send it uncompressed
 	followUp int    // the cost of the calls that the message causes
 	starved  bool   // there is no memory for the message now
+
+	list      consumers.List // of a service
+	oversized bool           // the client cannot be sent it
 }
 
 // size is what sending takes, without the envelope.
@@ -46,6 +50,8 @@ type delivery struct {
 	source source
 	share  *fairshare.Share
 	tally  tally
+
+	holding holding
 
 	told    int64     // the newest version that the client was given
 	since   time.Time // the oldest change that waits
@@ -89,6 +95,9 @@ func (c *Conn) changed(d *delivery, since time.Time) {
 func (d *delivery) noteChange(since time.Time) {
 	if d.since.IsZero() || since.Before(d.since) {
 		d.since = since
+	}
+	if d.holding.lacks == 0 {
+		d.holding.lacksSince(since)
 	}
 }
 
@@ -153,7 +162,12 @@ func (c *Conn) prepare(d *delivery) (*payload.Payload, *awaited, time.Time) {
 		c.hold(d)
 	}
 	now := time.Now()
+	d.holding.starved = m.starved
+	d.holding.oversized = m.oversized || d.holding.oversized && !ok
 	if !ok || d.gone || !d.again && m.version <= d.told {
+		if d.misses == 0 && !d.holding.oversized { // the last push had the change already
+			d.holding.lacksSince(d.since)
+		}
 		d.granted = false
 		c.mu.Unlock()
 		return nil, nil, time.Time{}
@@ -188,6 +202,7 @@ func (c *Conn) dispatch(d *delivery, m rendered, now time.Time) (id string, wait
 		d.tally.repeated()
 	}
 	d.id, d.again, d.told = c.newID(), false, max(d.told, m.version)
+	d.holding.sent, d.holding.sentEmpty, d.holding.settled = m.list.Revision, m.list.Empty, !now.Before(d.settled)
 	wait = &awaited{delivery: d}
 	c.await(d.id, wait)
 	delete(c.later, d)

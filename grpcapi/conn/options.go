@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -49,6 +50,10 @@ type Options struct {
 	Ended  func(c *Conn, why Reason)
 	// Publishes, unless nil, tells whether a connection holds instances. It must not block.
 	Publishes func(c *Conn) bool
+	// Consumers, unless nil, remembers refused subscriptions, and those of a connection that ends if Stays
+	// says that its client may still use their lists. Stays must not block.
+	Consumers *consumers.Memory
+	Stays     func(c *Conn, why Reason) bool
 	// Load, unless nil, lets pushes that only add instances wait while the node is busy, for 10 s at most.
 	Load Load
 	// Memory bounds messages and subscriptions; the zero value does not.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -45,7 +46,7 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 		return rendered{version: s.Stamp, starved: true}, true
 	}
 	// Of a list that is too large the client keeps what it has. The change after which it fits is pushed.
-	return rendered{version: s.Stamp, shared: list, deflated: deflated}, err == nil
+	return rendered{version: s.Stamp, shared: list, deflated: deflated, list: consumers.ListOf(s), oversized: err != nil}, err == nil
 }
 
 // envelop implements source.
@@ -122,6 +123,7 @@ func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string) 
 	}
 	v := &view{key: sub.key, clusters: strings.Clone(clusters)}
 	c.begin(&v.delivery, v, sub.key)
+	v.holding.lacksSince(time.Now())
 	sub.views = append(sub.views, v)
 	c.views++
 	c.table.subscriptions.Add(1)
@@ -146,6 +148,7 @@ func (c *Conn) listen(sub *subscription) {
 // of the service's when there is none with that list, as Nacos keeps one for each service.
 func (c *Conn) Unsubscribe(key registry.ServiceKey, clusters string) {
 	c.mu.Lock()
+	c.forgetUnserved(key, clusters)
 	sub, v := c.subs.find(key, clusters)
 	if sub == nil {
 		c.mu.Unlock()

@@ -122,9 +122,10 @@ type Socket struct {
 	once    sync.Once
 	err     error
 	// secure is set by the handshake when the client chose TLS.
-	secure  atomic.Bool
-	dropped *atomic.Uint64
-	tagged  context.Context // see watched
+	secure    atomic.Bool
+	abandoned atomic.Bool
+	dropped   *atomic.Uint64
+	tagged    context.Context // see watched
 }
 
 // Close closes the connection and frees its place; it does so once and may be called by
@@ -144,6 +145,9 @@ func (*Socket) Decoded(int) {}
 
 // Secure tells whether the client chose TLS.
 func (s *Socket) Secure() bool { return s.secure.Load() }
+
+// Abandoned tells that gRPC has closed the connection, and the client had not.
+func (s *Socket) Abandoned() bool { return s.abandoned.Load() }
 
 // RemoteAddr is a *Peer.
 func (s *Socket) RemoteAddr() net.Addr { return &Peer{s.Conn.RemoteAddr(), s} }

@@ -2,8 +2,12 @@ package transport
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net"
 	"sync"
+	"sync/atomic"
+	"syscall"
 
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/stats"
@@ -23,7 +27,8 @@ type watched struct {
 	net.Conn
 	socket  *Socket
 	watcher ConnWatcher
-	read    int // bytes, counted until the preface is past
+	read    int         // bytes, counted until the preface is past
+	hungUp  atomic.Bool // by the client
 
 	mu     sync.Mutex
 	closed bool
@@ -32,6 +37,9 @@ type watched struct {
 // Read is net.Conn.Read.
 func (w *watched) Read(b []byte) (int, error) {
 	n, err := w.Conn.Read(b)
+	if err != nil && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)) {
+		w.hungUp.Store(true)
+	}
 	if w.read <= prefaceSize {
 		if w.read += n; w.read > prefaceSize {
 			w.begin()
@@ -50,6 +58,7 @@ func (w *watched) begin() {
 
 // Close is net.Conn.Close.
 func (w *watched) Close() error {
+	w.socket.abandoned.Store(!w.hungUp.Load())
 	err := w.Conn.Close()
 	w.mu.Lock()
 	tagged, first := w.socket.tagged, !w.closed

@@ -32,7 +32,12 @@ func (w *Recorder) subjectOf(c command.Command) subject {
 	switch c := c.(type) {
 	case command.Register:
 		return w.instance("instance.register", key)
-	case command.Update, command.Patch:
+	case command.Update:
+		return w.instance("instance.update", key)
+	case command.Patch:
+		if c.Lasting {
+			return w.edit(key)
+		}
 		return w.instance("instance.update", key)
 	case command.Deregister:
 		return w.instance("instance.deregister", key)
@@ -123,6 +128,22 @@ func (w *Recorder) instance(action string, key registry.InstanceKey) subject {
 		s := in.Edited().Spec
 		return apiv1.InstanceSpec{Ephemeral: &s.Ephemeral, Weight: &s.Weight, Enabled: &s.Enabled, Healthy: &s.Healthy,
 			App: s.App, Metadata: redacted(s.Metadata)}
+	}}
+}
+
+// edit shows only the edited values, since the client's own metadata may be large and does not change.
+func (w *Recorder) edit(key registry.InstanceKey) subject {
+	return subject{"instance.update", key.Service.String() + " " + addressText(key.Address()), func() any {
+		in := w.State.Instance(key)
+		if in == nil {
+			return nil
+		}
+		s := in.Edited().Spec
+		shown := apiv1.InstanceSpec{Weight: &s.Weight, Enabled: &s.Enabled}
+		if e := in.Edit(); e != nil {
+			shown.Metadata = redacted(e.Metadata)
+		}
+		return shown
 	}}
 }
 

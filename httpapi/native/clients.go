@@ -1,15 +1,11 @@
 package native
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 
@@ -18,7 +14,6 @@ type clients struct{ *API }
 func (h clients) endpoints() []rest.Endpoint {
 	return rest.Tagged("clients",
 		rest.JSON(rest.Get("/clients", "listClients", "List the gRPC connections of all nodes", request.AllNames), h.list),
-		rest.JSON(rest.Get("/subscribers", "listSubscribers", "List who gets pushes", request.Shared), h.subscribers),
 	)
 }
 
@@ -49,26 +44,4 @@ func (h clients) client(n report.Connection) apiv1.Client {
 		}
 	}
 	return client
-}
-
-type subscriberQuery struct {
-	Scope
-	rest.Paging
-	IP     string `query:"ip"`
-	Client string `query:"client" doc:"A connection id."`
-}
-
-func (h clients) subscribers(c *rest.Call, q *subscriberQuery) (apiv1.Page[apiv1.Subscriber], error) {
-	// The roster matches parts of names; the scope then keeps the exact ones.
-	ask := notify.SubscriberQuery{Namespace: q.Namespace, AllNamespaces: q.Namespace == "",
-		Name: registry.NewServiceKey(q.Namespace, q.Group, q.Service).Name()}
-	visible, byKey := q.visible(c), map[string]notify.Subscriber{}
-	for _, s := range h.Roster.Subscribers(c, ask, true) {
-		if visible(s.Service) && fitsAddress(q.IP, s.Addr.Addr().String(), s.Addr.Port()) && fits(q.Client, s.Connection) {
-			key := rest.AppendKey(nil, s.Service.Namespace, s.Service.Grouped, s.Addr.String(), s.Connection)
-			byKey[string(rest.AppendKey(key, s.Agent, s.Clusters))] = s
-		}
-	}
-	return rest.Paginate(q.Paging, slices.Values(slices.Sorted(maps.Keys(byKey))), rest.ByName,
-		func(key string) apiv1.Subscriber { return view.Subscriber(byKey[key]) })
 }

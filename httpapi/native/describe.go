@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -41,7 +42,7 @@ func (a *API) describe(ctx context.Context, all ...placed) []apiv1.Instance {
 		unheard, probes = health.Unheard(ctx, leases), health.Probes(ctx, persistent)
 	}
 	renewed, now := a.LastBeats(ctx, leases), a.Now().UnixMilli()
-	return rest.Map(all, func(p placed) apiv1.Instance {
+	described := rest.Map(all, func(p placed) apiv1.Instance {
 		if p.Lease == 0 {
 			out := view.Instance(p.service, p.Instance, 0, now)
 			if !p.Ephemeral {
@@ -56,4 +57,17 @@ func (a *API) describe(ctx context.Context, all ...placed) []apiv1.Instance {
 		renewed, unheard = renewed[1:], unheard[1:]
 		return out
 	})
+	a.addShares(described, all)
+	return described
+}
+
+// addShares takes instances in the order of their services.
+func (a *API) addShares(described []apiv1.Instance, all []placed) {
+	total := 0.0
+	for i, p := range all {
+		if i == 0 || p.service != all[i-1].service {
+			total, _ = totalTraffic(cmp.Or(a.State.Service(p.service), new(registry.Service)).Instances())
+		}
+		described[i].Share = share(p.Instance, total)
+	}
 }

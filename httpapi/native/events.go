@@ -56,6 +56,7 @@ type question struct {
 	HealthyOnly bool     `query:"healthyOnly" doc:"The consumer asks for healthy instances only."`
 	Protocol    string   `query:"protocol" enum:"v1,v2" default:"v1" doc:"v2 also stands for gRPC, v3 and DNS."`
 	User        string   `query:"user" doc:"The consumer's account. Only administrators may name another's."`
+	Consumer    string   `query:"consumer" doc:"The IP, IP:PORT or connection id of a consumer, to say what it holds."`
 }
 
 func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
@@ -65,10 +66,11 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 		return apiv1.Explanation{}, err
 	}
 	q.AddressFilter = q.split()
-	answer := h.Inspector.Explain(explain.Question{
+	asked := explain.Question{
 		Service: key, Cluster: q.Cluster, IP: q.IP, Port: q.Port, V2: q.Protocol == "v2" || h.V1Compat2, MayRead: mayRead,
 		Query: registry.Query{Clusters: q.Clusters, HealthyOnly: q.HealthyOnly}, Now: h.Now().UnixMilli(),
-	})
+	}
+	answer := h.Inspector.Explain(asked)
 	var instance *apiv1.Instance
 	if answer.Instance != nil {
 		instance = &h.describe(c, placed{key, answer.Instance})[0]
@@ -86,6 +88,9 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 	}
 	if answer.Override != nil {
 		out.Override = new(view.Override(answer.Override))
+	}
+	if q.Consumer != "" && c.MayRead(key) {
+		h.addHoldings(c, &out, asked, q.Consumer)
 	}
 	return out, nil
 }

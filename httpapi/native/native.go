@@ -48,12 +48,14 @@ type Roster interface {
 	Connections(context.Context, report.ConnectionQuery) []report.Connection
 }
 
-// API serves the registry's resources. All fields are required and safe for concurrent use; those
+// API serves the registry's resources. All fields but Reach are required and safe for concurrent use; those
 // that take a context may wait for other nodes, and bound that wait.
 type API struct {
 	State     State
 	Inspector Inspector
 	Roster    Roster
+	// Reach may be nil. Subscribers are then listed without what they hold.
+	Reach Reach
 	// Beat renews a lease.
 	Beat func(context.Context, liveness.Beat) (liveness.BeatReply, error)
 	// LastBeats tells when leases were renewed, in milliseconds since 1970; 0 when unknown.
@@ -69,7 +71,8 @@ type API struct {
 // Endpoints returns all endpoints of the package.
 func (a *API) Endpoints() []rest.Endpoint {
 	return slices.Concat(described(), overview{a}.endpoints(), namespaces{a}.endpoints(), services{a}.endpoints(),
-		instances{a}.endpoints(), overrides{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints())
+		instances{a}.endpoints(), overrides{a}.endpoints(), drains{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints(),
+		subscribers{a}.endpoints())
 }
 
 func metadataOf(m map[string]string) registry.Metadata {

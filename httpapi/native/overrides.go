@@ -2,6 +2,7 @@ package native
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -53,7 +54,8 @@ func (h overrides) get(c *rest.Call, in *rest.InstanceRef) (apiv1.Override, erro
 
 type putOverride struct {
 	InstanceChange
-	Body apiv1.OverrideSpec
+	KeepDrain bool `query:"keepDrain" doc:"A drain in force stays as it is; the reason and time limit are those of the weight and metadata. Ignored below feature level 14."`
+	Body      apiv1.OverrideSpec
 }
 
 func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
@@ -71,7 +73,17 @@ func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
 	if err := cmp.Or(err, registry.ValidateOverride(o)); err != nil {
 		return apiv1.Result{}, err
 	}
-	return in.Commit(c, command.OverrideSet{Override: o})
+	in.KeepDrain = in.KeepDrain && h.separatesDrains()
+	if in.KeepDrain && in.IfMatch == "" {
+		kept, err := drains(h).change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) { return withDrain(o, old, true), "" })
+		return kept.Result, err
+	}
+	if revision, _ := in.Revision(); revision != nil && *revision != 0 && valueOr(h.Inspector.Override(in.Key()), o).Revision < *revision {
+		if err := c.Request.CatchUp(c); err != nil {
+			return apiv1.Result{}, err
+		}
+	}
+	return in.Commit(c, command.OverrideSet{Override: *withDrain(o, h.Inspector.Override(in.Key()), in.KeepDrain)})
 }
 
 // endOf is when an override ends, in milliseconds since 1970; 0 means never.
@@ -91,6 +103,24 @@ func endOf(spec apiv1.OverrideSpec, now time.Time) (int64, error) {
 	return spec.Until.UnixMilli(), nil
 }
 
-func (h overrides) delete(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {
-	return in.Commit(c, command.OverrideClear{Key: in.Key()})
+type deleteOverride struct {
+	InstanceChange
+	Edit bool `query:"edit" doc:"Also end the edit that requests on Nacos' routes have made. Needs feature level 14."`
+}
+
+func (h overrides) delete(c *rest.Call, in *deleteOverride) (apiv1.Result, error) {
+	if in.Edit && !h.separatesDrains() {
+		return apiv1.Result{}, registry.ErrUnsupported.Because("ending an edit needs feature level 14")
+	}
+	cleared, err := in.Commit(c, command.OverrideClear{Key: in.Key()})
+	if err != nil || !in.Edit {
+		return cleared, err
+	}
+	had := h.State.Instance(in.Key()).Edit() != nil
+	ended, err := c.Commit(command.Patch{Key: in.Key(), Lasting: true})
+	if errors.Is(err, registry.ErrInstanceNotFound) {
+		return cleared, nil
+	}
+	ended.Changed = ended.Changed || had || cleared.Changed
+	return ended, err
 }

@@ -56,6 +56,14 @@ func (r *Context) client() inflight.Client {
 	return r.env.clients.Client(r)
 }
 
+// ClientAddress is the client's IP, also behind a trusted proxy.
+func (r *Context) ClientAddress() string {
+	if r.env.clients == nil {
+		return r.PeerHost()
+	}
+	return r.client().Addr
+}
+
 // Exempt lets the request hold some bytes more without being counted, or refused.
 func (r *Context) Exempt(bytes int64) { r.memory.hold.Exempt(bytes) }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -59,6 +60,8 @@ type Instances struct {
 	Pusher Subscribing
 	// Timeouts warn of timeouts that are no numbers.
 	Timeouts *form.Warnings
+	// Readers records who got which list.
+	Readers *readers.Readers
 }
 
 // Routes are the routes of instances.

@@ -4,7 +4,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -53,12 +55,17 @@ func (h *Instances) list(r *request.Context) error {
 		return err
 	}
 	view := encode.View{Clusters: r.Optional("clusterName", ""), HealthyOnly: healthyOnly}
-	var selection registry.Selection
-	var stamp int64
 	service := h.Reader.Service(key)
-	if err := h.subscribe(r, key, view.Clusters, service); err != nil {
+	reader, err := h.subscribe(r, key, view.Clusters, service)
+	if err != nil {
 		return err
 	}
+	return h.Readers.Note(r, reader, service, h.sendList(r, key, service, view))
+}
+
+func (h *Instances) sendList(r *request.Context, key registry.ServiceKey, service *registry.Service, view encode.View) error {
+	var selection registry.Selection
+	var stamp int64
 	if err := r.ReserveList(service); err != nil {
 		return err
 	}
@@ -83,14 +90,14 @@ func (h *Instances) list(r *request.Context) error {
 
 // subscribe makes the client of a list a subscriber, when it asks for pushes. They name the
 // service with its group for every client, as all answers of the open API do.
-func (h *Instances) subscribe(r *request.Context, key registry.ServiceKey, clusters string, told *registry.Service) error {
+func (h *Instances) subscribe(r *request.Context, key registry.ServiceKey, clusters string, told *registry.Service) (consumers.Identity, error) {
 	sub, wanted, err := form.Subscriber(r, key, clusters, form.PushNamesV2)
 	if err != nil || !wanted || h.Pusher == nil {
-		return err
+		return readers.Poller(r, key, clusters), err
 	}
 	sub.Grouped = true
 	h.Pusher.Subscribe(sub, told)
-	return nil
+	return consumers.Subscribed(sub), nil
 }
 
 // statuses is GET /instance/statuses/{key}: no envelope, and no error for an unknown

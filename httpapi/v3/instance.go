@@ -35,8 +35,8 @@ func (h *Instances) Routes() []request.Route {
 		request.Get(admin, request.Reads, ofInstance(h.detail)),
 		request.Put(admin+"/partial", request.Write, ofInstance(h.updatePartly)),
 		request.Get(admin+"/list", request.Reads, ofService(h.adminList)),
-		request.Put(admin+"/metadata/batch", request.Write, ofService(h.batch(registry.Metadata.Merge), checkMetadata)),
-		request.Delete(admin+"/metadata/batch", request.Write, ofService(h.batch(registry.Metadata.Without), checkMetadata)),
+		request.Put(admin+"/metadata/batch", request.Write, ofService(h.batch(false), checkMetadata)),
+		request.Delete(admin+"/metadata/batch", request.Write, ofService(h.batch(true), checkMetadata)),
 	}
 }
 

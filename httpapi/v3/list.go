@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/registry"
@@ -46,12 +47,17 @@ func (h *Instances) clientList(r *request.Context, key registry.ServiceKey) erro
 	if _, err := r.BoundFlag("healthyOnly"); err != nil {
 		return err
 	}
+	service, clusters := h.V2.Reader.Service(key), r.Optional("clusterName", "")
+	return h.V2.Readers.Note(r, readers.Poller(r, key, clusters), service, sendHosts(r, key, service, clusters))
+}
+
+func sendHosts(r *request.Context, key registry.ServiceKey, service *registry.Service, clusters string) error {
 	var hosts []registry.Selected
-	if service := h.V2.Reader.Service(key); service != nil {
+	if service != nil {
 		if err := r.ReserveList(service); err != nil {
 			return err
 		}
-		query := registry.Query{Clusters: registry.SplitClusters(r.Optional("clusterName", ""))}
+		query := registry.Query{Clusters: registry.SplitClusters(clusters)}
 		hosts = registry.SelectV2(service, query).Hosts
 	}
 	return r.JSON(append(appendHosts(envelope.Begin(r), key, hosts), '}'))

@@ -2,10 +2,8 @@ package v3
 
 import (
 	"cmp"
-	"context"
 	"errors"
-
-	"golang.org/x/sync/errgroup"
+	"fmt"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
@@ -16,48 +14,19 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-const (
-	// overrideReason marks the overrides that this API creates.
-	overrideReason = "set through the Nacos v3 admin API"
-	// maxConflicts bounds how often an edit is repeated after somebody else's came first.
-	maxConflicts = 8
-	// batchWriters bounds the commands in flight for one metadata batch.
-	batchWriters = 128
-)
+// leveled is what a Reader may offer besides.
+type leveled interface{ FeatureLevel() uint32 }
 
-// override edits an instance's override, so that the change outlives the client's next
-// registration as it does in Nacos 3. The revision guard keeps concurrent edits of other
-// fields. It returns ErrInstanceNotFound when the instance is not there.
-func (h *Instances) override(ctx context.Context, key registry.InstanceKey, edit func(*registry.Override, beneath)) (err error) {
-	for range maxConflicts {
-		in := h.V2.Reader.Instance(key)
-		if in == nil {
-			return registry.ErrInstanceNotFound
-		}
-		o, revision := registry.Override{Key: key, Reason: overrideReason}, uint64(0)
-		if old := in.Override(); old != nil {
-			o, revision = *old, old.Revision
-			o.Since, o.Revision = 0, 0
-		}
-		edit(&o, beneathOverride(in))
-		var c command.Command = command.OverrideSet{Override: o}
-		if o.Weight == nil && o.Enabled == nil && len(o.Metadata) == 0 {
-			c = command.OverrideClear{Key: key}
-		}
-		if _, err = h.V2.Writer.Propose(ctx, command.IfRevision(c, revision)); !errors.Is(err, registry.ErrGuardFailed) {
-			return err
-		}
-	}
-	return err
+// makesEdits reports whether updates become edits, which outlive the client's next registration as they do in Nacos 3.
+func (h *Instances) makesEdits() bool {
+	state, has := h.V2.Reader.(leveled)
+	return has && state.FeatureLevel() >= command.LevelLastingEdits
 }
-
-// author is the caller's account or, without accounts, its address.
-func author(r *request.Context) string { return cmp.Or(r.Origin.User, r.Origin.Addr) }
 
 // update is PUT: it sets weight, enabled and metadata, omitted ones to their defaults. An
 // unknown instance of a known service is answered ok, as in Nacos.
 func (h *Instances) update(r *request.Context, key registry.ServiceKey) error {
-	spec, err := h.overrideFields(r, key, func(string) bool { return true })
+	spec, err := h.setFields(r, key, command.FieldWeight|command.FieldEnabled|command.FieldMetadata)
 	switch missing := errors.Is(err, registry.ErrInstanceNotFound); {
 	case missing && h.V2.Reader.Service(key) == nil:
 		return v2.NoServiceToUpdate(key, spec.Ephemeral)
@@ -69,7 +38,13 @@ func (h *Instances) update(r *request.Context, key registry.ServiceKey) error {
 
 // updatePartly is PUT /partial: it leaves omitted fields alone, which Nacos 3.0.3 resets.
 func (h *Instances) updatePartly(r *request.Context, key registry.ServiceKey) error {
-	spec, err := h.overrideFields(r, key, func(field string) bool { return given(r, field) })
+	var fields command.Fields
+	for name, field := range map[string]command.Fields{"weight": command.FieldWeight, "enabled": command.FieldEnabled, "metadata": command.FieldMetadata} {
+		if given(r, name) {
+			fields |= field
+		}
+	}
+	spec, err := h.setFields(r, key, fields)
 	switch {
 	case errors.Is(err, registry.ErrInstanceNotFound):
 		return h.V2.NoInstance(key, spec.Cluster)
@@ -79,62 +54,95 @@ func (h *Instances) updatePartly(r *request.Context, key registry.ServiceKey) er
 	return envelope.OK(r)
 }
 
-// overrideFields reads an instance form and overrides the chosen fields with its values.
-func (h *Instances) overrideFields(
-	r *request.Context, key registry.ServiceKey, chosen func(field string) bool,
-) (registry.Spec, error) {
-	spec, err := h.readSpec(r, key)
+// setFields reads an instance form and sets some fields to its values. It returns ErrInstanceNotFound when the
+// instance is not there.
+func (h *Instances) setFields(r *request.Context, service registry.ServiceKey, fields command.Fields) (registry.Spec, error) {
+	spec, err := h.readSpec(r, service)
 	if err == nil {
 		err = h.CatchUp(r.Context())
 	}
 	if err != nil {
 		return spec, err
 	}
-	return spec, h.override(r.Context(), form.AsRegistered(r, key, spec.Address).In(key), func(o *registry.Override, b beneath) {
-		o.Author = author(r)
-		if chosen("weight") {
-			o.Weight = b.weight(spec.Weight)
+	key := form.AsRegistered(r, service, spec.Address).In(service)
+	set := func(o *registry.Override, weight *float64, enabled *bool, metadata registry.Metadata) {
+		if fields&command.FieldWeight != 0 {
+			o.Weight = weight
 		}
-		if chosen("enabled") {
-			o.Enabled = b.enabled(spec.Enabled)
+		if fields&command.FieldEnabled != 0 {
+			o.Enabled = enabled
 		}
-		if chosen("metadata") {
-			o.Metadata = b.metadata(spec.Metadata, spec.Metadata)
+		if fields&command.FieldMetadata != 0 {
+			o.Metadata = metadata
 		}
+	}
+	if !h.makesEdits() {
+		return spec, h.override(r.Context(), key, func(o *registry.Override, b beneath) {
+			o.Author = author(r)
+			set(o, b.weight(spec.Weight), b.enabled(spec.Enabled), b.metadata(spec.Metadata, spec.Metadata))
+		})
+	}
+	var edited registry.Metadata
+	if in := h.V2.Reader.Instance(key); in != nil && fields&command.FieldMetadata != 0 {
+		own := in.Registered().Spec
+		if e := in.Edit(); e != nil { // a hidden key comes back only if the patch names it
+			own.Metadata = own.Metadata.Without(e.Removed)
+		}
+		edited = beneath{own: own}.metadata(spec.Metadata, spec.Metadata)
+	}
+	if size := edited.Size(); size > registry.MaxOverrideMetadata {
+		return spec, registry.Invalid("metadata", fmt.Sprintf("%d bytes", size),
+			fmt.Sprintf("the keys and values that differ from the client's must not exceed %d bytes", registry.MaxOverrideMetadata))
+	}
+	patch := command.Patch{
+		Key: key, Weight: &spec.Weight, Enabled: &spec.Enabled, Metadata: &edited, Named: command.FieldAddress | fields, Lasting: true,
+	}
+	if _, err := h.V2.Writer.Propose(r.Context(), patch); err != nil {
+		return spec, err
+	}
+	return spec, h.withdrawValues(r.Context(), service, []registry.Target{{Address: key.Address()}}, func(o *registry.Override) {
+		set(o, unlessGiven(o.Weight, spec.Weight), nil, alsoIn(o.Metadata, spec.Metadata))
 	})
 }
 
-// batch makes the handler of a metadata batch. It edits each instance with a command of its
-// own: after an error some may have changed, and repeating the request is safe.
-func (h *Instances) batch(combine func(old, given registry.Metadata) registry.Metadata) v2.ServiceHandler {
+// batch makes the handler of a metadata batch.
+func (h *Instances) batch(deletes bool) v2.ServiceHandler {
 	return func(r *request.Context, key registry.ServiceKey) error {
 		metadata, err := v2.ReadMetadata(r)
 		if err = cmp.Or(require(r, "String", "metadata"), err); err != nil {
 			return err
 		}
 		targets, err := h.batchTargets(r, key)
+		if err == nil && len(targets) > 0 {
+			err = h.commitBatch(r, command.MetadataBatch{Service: key, Delete: deletes, Targets: targets, Metadata: metadata, Lasting: true})
+		}
 		if err != nil {
-			return err
-		}
-		who := author(r)
-		group, ctx := errgroup.WithContext(r.Context())
-		group.SetLimit(batchWriters)
-		for _, t := range targets {
-			group.Go(func() error {
-				err := h.override(ctx, t.In(key), func(o *registry.Override, b beneath) {
-					o.Metadata, o.Author = b.metadata(combine(o.Metadata, metadata), metadata), who
-				})
-				if errors.Is(err, registry.ErrInstanceNotFound) {
-					return nil // it left meanwhile
-				}
-				return err
-			})
-		}
-		if err := group.Wait(); err != nil {
 			return err
 		}
 		return r.JSON(append(encode.AppendUpdated(append(envelope.Begin(r), `{"updated":`...), targets), "}}"...))
 	}
+}
+
+func (h *Instances) commitBatch(r *request.Context, c command.MetadataBatch) error {
+	if !h.makesEdits() {
+		combine, who := registry.Metadata.Merge, author(r)
+		if c.Delete {
+			combine = registry.Metadata.Without
+		}
+		return h.overrideEach(r.Context(), c.Service, c.Targets, func(o *registry.Override, b beneath) {
+			o.Metadata, o.Author = b.metadata(combine(o.Metadata, c.Metadata), c.Metadata), who
+		})
+	}
+	if _, err := h.V2.Writer.Propose(r.Context(), c); err != nil {
+		return err
+	}
+	return h.withdrawValues(r.Context(), c.Service, c.Targets, func(o *registry.Override) {
+		rest := o.Metadata.Without(c.Metadata)
+		if !c.Delete {
+			rest = rest.Merge(alsoIn(o.Metadata, c.Metadata))
+		}
+		o.Metadata = rest
+	})
 }
 
 // batchTargets returns the registered instances among `instances`, or all when that is empty.

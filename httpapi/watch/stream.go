@@ -71,13 +71,14 @@ func (h *Watches) streamWatch(r *request.Context, stream Stream) error {
 		}
 		switch {
 		case err == nil:
-			err = out.reservedBatch(r, batch)
-			stream.Sent(batch)
+			if err = out.reservedBatch(r, batch); err == nil {
+				stream.Sent(batch)
+			}
 		case errors.Is(err, context.DeadlineExceeded) && r.Context().Err() == nil:
 			err = out.comment("heartbeat", stream.Index())
 		}
 		if err != nil {
-			return nil
+			return writeFailure(err)
 		}
 	}
 }

@@ -6,12 +6,17 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"os"
 	"strconv"
+	"strings"
+	"syscall"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -48,6 +53,8 @@ type Watches struct {
 	Memory *budget.Budget
 	// Authorize tells whether a stream's caller may still see what it shows.
 	Authorize func(*request.Context, request.Access) error
+	// Consumers, unless nil, is told of the watches whose Stream is also a consumers.Stream.
+	Consumers *consumers.Memory
 	// renders are the turns of streams that build their texts.
 	renders chan struct{}
 }
@@ -102,10 +109,49 @@ func (h *Watches) watch(r *request.Context) error {
 		return err
 	}
 	defer stream.Close()
+	watcher, why := h.track(r, q, stream, polls), consumers.Disconnected
+	defer watcher.Close()
 	if polls {
-		return h.pollWatch(r, stream, wait)
+		why, err = consumers.PollDue, h.pollWatch(r, stream, wait)
+	} else {
+		err = h.streamWatch(r, stream)
 	}
-	return h.streamWatch(r, stream)
+	// Any failed write ends the context, as a client does that hangs up.
+	if errors.Is(err, errUnread) {
+		watcher.Leave(consumers.Disconnected)
+		return nil
+	}
+	if r.Base.Err() == nil {
+		watcher.Leave(why)
+	}
+	return err
+}
+
+// errUnread ends a watch whose client is there but does not read.
+var errUnread = errors.New("the client does not read")
+
+// writeFailure is errUnread for a write that has timed out, and nil for a client that has left.
+func writeFailure(err error) error {
+	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, syscall.ETIMEDOUT) {
+		return errUnread
+	}
+	return nil
+}
+
+// consoleAgent is the User-Agent that the console's requests are given. It only shows lists, and calls no instance.
+const consoleAgent = "console"
+
+// track returns nil if the watch cannot be tracked, or is no consumer's.
+func (h *Watches) track(r *request.Context, q notify.Watch, stream Stream, polls bool) *consumers.Watcher {
+	tracked, can := stream.(consumers.Stream)
+	if !can || r.Gin.Request.UserAgent() == consoleAgent {
+		return nil
+	}
+	id := readers.Poller(r, registry.ServiceKey{}, "")
+	if id.Protocol = consumers.Watch; !polls {
+		id.Connection = strings.Clone(r.Gin.Request.RemoteAddr)
+	}
+	return h.Consumers.Watch(id, q, tracked)
 }
 
 // answerHead answers with the headers of a watch alone: no event would be seen.
@@ -175,7 +221,7 @@ func answerPoll(r *request.Context, stream Stream, batch notify.WatchBatch) erro
 		return err
 	})
 	if err != nil {
-		return nil // a client that left
+		return writeFailure(err)
 	}
 	_, _ = r.Gin.Writer.WriteString("]}")
 	stream.Sent(batch)

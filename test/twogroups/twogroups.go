@@ -116,6 +116,8 @@ func (w *World) RenewServices() {
 	w.put("/service/cluster"+full, `{"checker":{"type":"NONE"},`+metadata+"}")
 	w.put("/instance"+instance, `{"ephemeral":false,`+metadata+"}")
 	w.put("/override"+instance, `{"reason":"`+Secret+`","metadata":{"o":"`+Secret+`"}}`)
+	edited := registry.InstanceKey{Service: registry.NewServiceKey("", Theirs, w.Full.Service), Cluster: registry.DefaultCluster, IP: "127.0.0.1", Port: uint16(w.Port)}
+	w.commit(command.Patch{Key: edited, Metadata: &registry.Metadata{{Key: "k", Value: Secret + "2"}}, Lasting: true})
 	w.occupy(w.Full.Service)
 }
 

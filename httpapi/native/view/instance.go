@@ -37,6 +37,9 @@ func Instance(service registry.ServiceKey, in *registry.Instance, lastBeat, now 
 	if o := in.Override(); o != nil {
 		out.Override, out.Registered = new(Override(o)), new(values(in.Edited()))
 	}
+	if !in.Ephemeral && in.Edit() != nil { // manifests describe its registration, which does not end an edit
+		out.Registered = new(values(in.Registered()))
+	}
 	if t := in.Timeouts; out.Owner == apiv1.OwnerLease {
 		out.Lease = &apiv1.Lease{Interval: apiv1.Millis(int64(t.Interval)), BeatTimeout: apiv1.Millis(int64(t.Beat)),
 			DeleteTimeout: apiv1.Millis(int64(t.Delete)), LastBeat: apiv1.Time(lastBeat)}
@@ -61,11 +64,18 @@ func Origin(o *registry.Origin) *apiv1.Origin {
 
 // Override converts an override.
 func Override(o *registry.Override) apiv1.Override {
-	return apiv1.Override{
+	out := apiv1.Override{
 		InstanceKey: InstanceKey(o.Key), Author: o.Author, Since: apiv1.Time(o.Since), Revision: o.Revision,
 		OverrideValues: apiv1.OverrideValues{Weight: o.Weight, Enabled: o.Enabled, Metadata: Metadata(o.Metadata),
 			Reason: o.Reason, Until: apiv1.Time(o.Until)},
 	}
+	if d := o.Drain; d != nil {
+		out.Drain = &apiv1.Drain{Host: d.Host}
+		if _, left := o.Undrained(); left {
+			out.Drain.Rest = &apiv1.Terms{Reason: d.Reason, Author: d.Author, Until: apiv1.Time(d.Until)}
+		}
+	}
+	return out
 }
 
 // Event converts an event of the timeline.

@@ -73,7 +73,7 @@ func ClusterSpec(c registry.Cluster) apiv1.ClusterSpec {
 // Subscriber converts a subscriber.
 func Subscriber(s notify.Subscriber) apiv1.Subscriber {
 	out := apiv1.Subscriber{ServiceKey: ServiceKey(s.Service), Protocol: "udp", Address: s.Addr.String(),
-		Clusters: s.Clusters, Agent: s.Agent, App: s.App, Client: s.Connection}
+		Clusters: s.Clusters, Agent: s.Agent, App: s.App, Client: s.Connection, IP: s.ClientIP, State: apiv1.StateUnknown}
 	if s.Connection != "" {
 		out.Protocol = "grpc"
 	}

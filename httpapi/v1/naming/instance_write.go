@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -32,6 +33,8 @@ type Instances struct {
 	Lists *encode.Cache
 	// Answers bounds the memory of the lists that clients are taking.
 	Answers *budget.Budget
+	// Readers records who got which list.
+	Readers *readers.Readers
 }
 
 // Reader reads the state of this node. All methods are safe for concurrent use and
@@ -96,7 +99,7 @@ func (h *Instances) register(r *request.Context) error {
 
 // update is PUT /instance: for the Java client since 1.0.0 the instance must be there,
 // all others register with it (the oldest know no other verb for that). Of an instance that a
-// gRPC session claims it edits the fields that it names.
+// gRPC client has registered it edits the fields that it names.
 func (h *Instances) update(r *request.Context) error {
 	key, spec, err := form.Instance(r, h.Reader.Switches().DefaultInstanceEphemeral, h.Timeouts)
 	if err != nil {
@@ -107,8 +110,8 @@ func (h *Instances) update(r *request.Context) error {
 	}
 	spec.Address = form.AsRegistered(r, key, spec.Address)
 	named := form.Named(r)
-	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" {
-		named = 0 // about a persistent instance, which no session claims
+	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" && !holdsPersistent(h.Reader.Service(key), spec.Address) {
+		named = 0 // it must not edit an ephemeral instance
 	}
 	switch {
 	case r.V1Compat2:
@@ -124,6 +127,10 @@ func (h *Instances) update(r *request.Context) error {
 		return request.Failed("instance not exist: " + describe(spec))
 	}
 	return err
+}
+
+func holdsPersistent(service *registry.Service, a registry.Address) bool {
+	return service != nil && service.Instance(a) != nil && !service.Instance(a).Ephemeral
 }
 
 // updateAsNacos2 never registers: an instance that is not there is `ok`, a missing service is not.

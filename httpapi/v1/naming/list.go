@@ -5,7 +5,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -40,6 +42,17 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 	if wanted && h.Pusher != nil && h.Pusher.Subscribe(sub, service) {
 		view.CacheMillis = h.Reader.Switches().DefaultPushCacheMillis
 	}
+	reader := consumers.Subscribed(sub)
+	if !wanted {
+		reader = readers.Poller(r, key, view.Clusters)
+	}
+	if err = h.Readers.TurnAway(r, reader); err == nil {
+		err = h.sendList(r, key, service, view)
+	}
+	return h.Readers.Note(r, reader, service, err)
+}
+
+func (h *Instances) sendList(r *request.Context, key registry.ServiceKey, service *registry.Service, view encode.View) error {
 	if service == nil {
 		return r.JSON(encode.AppendUnknownList(r.Buffer(), key, view))
 	}

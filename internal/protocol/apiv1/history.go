@@ -35,6 +35,8 @@ type Explanation struct {
 	Instance   *Instance  `json:"instance,omitempty"`
 	Override   *Override  `json:"override,omitempty"`
 	Events     []Event    `json:"events"`
+	Consumers  []Holding  `json:"consumers,omitempty" doc:"Those at the address in the parameter consumer, up to 20."`
+	Incomplete []string   `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
 }
 
 // Fact is one check of an Explanation.

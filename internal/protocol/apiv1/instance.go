@@ -39,6 +39,7 @@ type Instance struct {
 	InstanceKey
 	Values
 	Healthy      bool      `json:"healthy"`
+	Share        float64   `json:"share,omitempty" doc:"Its share of the weights of the service's serving instances, from 0 to 1."`
 	Ephemeral    bool      `json:"ephemeral"`
 	App          string    `json:"app,omitempty"`
 	Owner        string    `json:"owner" enum:"lease,session,persistent" doc:"What keeps it registered."`
@@ -48,9 +49,9 @@ type Instance struct {
 	Age          Duration  `json:"age,omitempty"`
 	Lease        *Lease    `json:"lease,omitempty"`
 	Probe        *Probe    `json:"probe,omitempty" doc:"Of a persistent instance; absent when it is not probed or the leader cannot be asked."`
-	Edited       []string  `json:"edited,omitempty" doc:"Fields that v1 or v2 requests changed on a gRPC client's instance."`
+	Edited       []string  `json:"edited,omitempty" doc:"Fields that requests on Nacos' routes have edited."`
 	Override     *Override `json:"override,omitempty"`
-	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override, v1 and v2 edits included; present with an override."`
+	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override; present with one. They include the edit of an ephemeral instance. A persistent instance has them with an edit too, which they leave out."`
 	Revision     uint64    `json:"revision" doc:"For If-Match."`
 }
 
@@ -104,5 +105,6 @@ type Override struct {
 	OverrideValues
 	Author   string    `json:"author,omitempty" doc:"The user or, with accounts off, the address."`
 	Since    time.Time `json:"since,omitzero"`
+	Drain    *Drain    `json:"drain,omitempty" doc:"Present for a drain from feature level 14 on."`
 	Revision uint64    `json:"revision" doc:"For If-Match."`
 }

@@ -76,17 +76,6 @@ type Checker struct {
 	Command      string  `json:"command,omitempty" doc:"MYSQL."`
 }
 
-// Subscriber is a client to which a node pushes the changes of a service.
-type Subscriber struct {
-	ServiceKey
-	Protocol string `json:"protocol" enum:"udp,grpc"`
-	Address  string `json:"address"`
-	Clusters string `json:"clusters,omitempty" doc:"Comma-separated; all when absent."`
-	Agent    string `json:"agent,omitempty"`
-	App      string `json:"app,omitempty"`
-	Client   string `json:"client,omitempty" doc:"Id of the gRPC connection."`
-}
-
 // Client is a gRPC connection to any node of the cluster.
 type Client struct {
 	ID            string    `json:"id"`

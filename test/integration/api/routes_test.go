@@ -86,7 +86,7 @@ var (
 	openToAnybody = []string{"POST /login", "GET /openapi.json", "GET /sign-in", "POST /oidc/start", "GET /oidc/callback", "POST /oidc/finish"}
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
-		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/configs", "/configs/listeners",
+		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/drain/plan", "/configs", "/configs/listeners",
 		"/configs/changes", "/configs/usage",
 	}
 )

@@ -1,0 +1,147 @@
+package conn
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// holding is what a client holds of a delivery. The connection's lock guards it.
+type holding struct {
+	// The fields of two lists lie apart, since every subscription pays for padding.
+	sent, held           uint64
+	at, lacks            int64
+	sentEmpty, heldEmpty bool
+	unconfirmed, settled bool // the second says that no response can overtake the last push
+	oversized, starved   bool // the last push was not sent for that reason
+}
+
+func (h *holding) lacksSince(since time.Time) {
+	if h.lacks = 0; !since.IsZero() {
+		h.lacks = since.UnixNano()
+	}
+}
+
+// took records that the client has a list. It still lacks the changes from since on, unless that is zero.
+func (h *holding) took(l consumers.List, now, since time.Time) {
+	h.held, h.heldEmpty, h.at = l.Revision, l.Empty, now.UnixNano()
+	h.lacksSince(since)
+}
+
+// Returned records that the response to a subscription has the list of a service, which is nil if it does not exist.
+func (c *Conn) Returned(key registry.ServiceKey, clusters string, service *registry.Service) {
+	now, list := time.Now(), consumers.ListOf(service)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, v := c.subs.find(key, clusters); v != nil && (v.holding.at == 0 || v.holding.held < list.Revision) {
+		v.holding.took(list, now, v.since)
+		v.holding.unconfirmed, v.holding.settled = c.refusals.SDK() != refusal.Go, false
+	}
+	c.forgetUnserved(key, clusters)
+}
+
+// Unserved records a subscription that was refused for lack of memory, so that the client keeps the list that it has.
+func (c *Conn) Unserved(key registry.ServiceKey, clusters string, holds consumers.List) {
+	info, _ := c.Info()
+	now := time.Now().UnixNano()
+	left := consumers.Consumer{Identity: c.consumer(info, key, clusters), Why: consumers.Refused, Opened: c.opened.UnixNano(), Left: now}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ended {
+		return
+	}
+	c.unserved = cmp.Or(c.unserved, new(consumers.Link))
+	var link *consumers.Link // Java and Python repeat the request for as long as they want the list
+	if c.refusals.SDK() == refusal.Go {
+		link = c.unserved
+	}
+	if left.Holds.List = holds; holds == (consumers.List{}) {
+		left.Lacks = now
+	} else {
+		left.Holds.At = now
+	}
+	c.table.opts.Consumers.Left(left, link)
+}
+
+// forgetUnserved needs mu.
+func (c *Conn) forgetUnserved(key registry.ServiceKey, clusters string) {
+	if c.unserved != nil {
+		info, _ := c.Info()
+		c.table.opts.Consumers.Forget(c.consumer(info, key, clusters))
+	}
+}
+
+func (c *Conn) consumer(info Info, key registry.ServiceKey, clusters string) consumers.Identity {
+	return consumers.Identity{
+		Protocol: consumers.GRPC, Service: key, Clusters: clusters, Addr: c.addr, Agent: info.Version, App: info.App,
+		ClientIP: info.ClientIP, Connection: c.id,
+	}
+}
+
+// describe needs mu.
+func (c *Conn) describe(info Info, v *view) consumers.Consumer {
+	h := &v.holding
+	out := consumers.Consumer{
+		Identity: c.consumer(info, v.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed,
+		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
+		Lacks: h.lacks, Opened: c.opened.UnixNano(),
+	}
+	switch {
+	case h.oversized:
+		out.Why = consumers.Oversized
+	case h.starved:
+		out.Why = consumers.Refused
+	case v.id == "" && v.misses == 0 && (v.postponed || v.waiting):
+		out.Why = consumers.Postponed
+	}
+	return out
+}
+
+// remember keeps the subscriptions of a connection that ends while its client may still use their lists. It needs mu.
+func (c *Conn) remember() {
+	info, _ := c.Info()
+	left := time.Now()
+	if ago, asked := c.AskedToMove(); asked { // SDKs open the new connection first
+		left = left.Add(-ago)
+	}
+	for _, sub := range c.subs {
+		for _, v := range sub.views {
+			consumer := c.describe(info, v)
+			consumer.Why, consumer.Left = consumers.Disconnected, left.UnixNano()
+			c.table.opts.Consumers.Left(consumer, nil)
+		}
+	}
+}
+
+// Abandoned reports whether the transport has ended the connection, as it does when the client responds to no ping.
+func (c *Conn) Abandoned() bool { return c.socket.Abandoned() }
+
+// Consumers calls visit for each subscription that a query selects. visit must not block or call a connection.
+func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
+	for _, c := range r.selected(q.Connection) {
+		c.eachConsumer(q, visit)
+	}
+}
+
+func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) {
+	info, _ := c.Info()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	each := func(sub *subscription) {
+		for _, v := range sub.views {
+			if !q.Recent(v.holding.lacks) && q.Wants(v.key) {
+				visit(c.describe(info, v))
+			}
+		}
+	}
+	if len(q.Services) != 1 {
+		for _, sub := range c.subs {
+			each(sub)
+		}
+	} else if sub := c.subs[q.Services[0]]; sub != nil {
+		each(sub)
+	}
+}

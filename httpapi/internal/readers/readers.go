@@ -1,0 +1,57 @@
+// Package readers records which lists the clients of the HTTP routes have got. It starts no goroutines.
+package readers
+
+import (
+	"net/http"
+	"net/netip"
+
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// subscribedHeader marks a read of a client that is known by its gRPC subscription or its watch.
+const subscribedHeader = "X-Rollcall-Subscribed"
+
+// Readers is safe for concurrent use. Nil records nothing.
+type Readers struct {
+	Memory *consumers.Memory
+	// CutOff, unless nil, reports whether this node has long been without a leader.
+	CutOff func() bool
+}
+
+// Poller is the identity of a client that asks for no pushes.
+func Poller(r *request.Context, key registry.ServiceKey, clusters string) consumers.Identity {
+	ip, _ := netip.ParseAddr(r.ClientAddress()) // a test's request may have none
+	agent, _ := r.AgentHeader()
+	return consumers.Identity{
+		Protocol: consumers.HTTP, Service: key, Clusters: clusters, Addr: netip.AddrPortFrom(ip.Unmap(), 0), Agent: agent, App: r.Optional("app", ""),
+	}
+}
+
+// Note records the outcome of a request for the list of a service, which is nil if it does not exist. It returns err.
+func (rs *Readers) Note(r *request.Context, id consumers.Identity, service *registry.Service, err error) error {
+	switch {
+	case rs == nil, r.Gin.Request.Method == http.MethodHead:
+	case len(r.Gin.Request.Header[subscribedHeader]) > 0:
+		if err == nil {
+			rs.Memory.Reread(id, consumers.ListOf(service))
+		}
+	case err != nil:
+		rs.Memory.Missed(id, consumers.Refused)
+	default:
+		rs.Memory.Read(id, consumers.ListOf(service))
+	}
+	return err
+}
+
+var errCutOff = registry.ErrNotReady.Because("this node has long been without a leader: ask another, or keep the list that you have")
+
+// TurnAway is the error for a subscriber that must not get this node's list, which may be older than one that it has from the
+// majority. The Java SDK then tries its other nodes, and keeps its list if all fail.
+func (rs *Readers) TurnAway(r *request.Context, id consumers.Identity) error {
+	if id.Protocol == consumers.UDP && rs != nil && rs.CutOff != nil && rs.CutOff() && r.Agent().Kind == request.AgentJava && rs.Memory.TurnAway(id) {
+		return errCutOff
+	}
+	return nil
+}

@@ -1,0 +1,90 @@
+package native
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/explain"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// maxHoldings bounds the consumers at one address that an explanation describes.
+const maxHoldings = 20
+
+// addHoldings says whether the consumers at an address have what a question names.
+func (a *API) addHoldings(c *rest.Call, out *apiv1.Explanation, q explain.Question, address string) {
+	census := a.reach().Census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}})
+	found := slices.DeleteFunc(census.Consumers, func(one consumers.Consumer) bool { return !isAt(one.Identity, address) })
+	slices.SortFunc(found, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })
+	for _, one := range found[:min(len(found), maxHoldings)] {
+		out.Consumers = append(out.Consumers, a.holding(one, q))
+	}
+	out.Incomplete = census.Incomplete
+}
+
+func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
+	service := a.State.Service(c.Service)
+	current := c.Current(consumers.ListOf(service))
+	h := apiv1.Holding{Consumer: view.Consumer(c, service, current), Has: apiv1.HasUnknown}
+	q.Query.Clusters, q.V2 = registry.SplitClusters(c.Clusters), q.V2 || c.Protocol == consumers.GRPC
+	now := a.Inspector.Explain(q)
+	subject, list := "an instance", "it holds the current list"
+	switch {
+	case current:
+		h.Has = yesOrNo(now.Returned)
+		if service == nil || len(registry.SelectV2(service, q.Query).Hosts) == 0 {
+			list += ", which is empty; some SDKs then keep the last one that was not"
+		}
+	case c.Holds.List == consumers.List{}:
+		list = "it has not been sent a list here (" + reasonText(c.Why) + "), and may hold an earlier one"
+	default:
+		list = fmt.Sprintf("it has been behind for %v (%s)", a.Now().Sub(h.Consumer.Since).Round(time.Second), reasonText(c.Why))
+		if past, named := a.pastOf(c, q, now); named && past.Known {
+			if h.Has = yesOrNo(past.Listed); past.Missed != nil {
+				list += ", and its list is from before this event: " + past.Missed.Summary()
+			}
+		} else if named {
+			list += ", and the timeline does not reach back to its list"
+		}
+	}
+	if q.IP != "" {
+		subject = "the instance"
+	}
+	verb := map[string]string{apiv1.HasYes: "has", apiv1.HasNo: "does not have", apiv1.HasUnknown: "may or may not have"}[h.Has]
+	h.Summary = fmt.Sprintf("The consumer at %s %s %s: %s.", h.Consumer.Address, verb, subject, list)
+	return h
+}
+
+// pastOf looks up the instance of an answer in a consumer's old list. named is false for a question about a whole service.
+func (a *API) pastOf(c consumers.Consumer, q explain.Question, now explain.Answer) (past consumers.Past, named bool) {
+	var address registry.Address
+	switch {
+	case q.IP == "":
+		return past, false
+	case now.Instance != nil:
+		address = now.Instance.Address
+	case len(now.Events) > 0:
+		address = now.Events[0].Address
+	default:
+		address = registry.Address{IP: q.IP, Port: q.Port}
+	}
+	events := a.Inspector.Events(timeline.Query{Namespace: c.Service.Namespace, Grouped: c.Service.Grouped, Limit: timeline.PerService})
+	past = consumers.PastOf(address, now.Instance, events, c.Holds.Revision)
+	past.Listed = past.Listed && (len(q.Query.Clusters) == 0 || slices.Contains(q.Query.Clusters, address.Cluster))
+	return past, true
+}
+
+func yesOrNo(has bool) string {
+	if has {
+		return apiv1.HasYes
+	}
+	return apiv1.HasNo
+}
+
+func reasonText(r consumers.Reason) string { return apiv1.ReasonText(string(r)) }

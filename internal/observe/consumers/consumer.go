@@ -1,0 +1,169 @@
+// Package consumers describes which list of instances each consumer holds. Every node knows that of its own
+// consumers, and nothing of it is replicated: Merge joins the nodes' reports. docs/consumers.md has the rules.
+package consumers
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+// List names one state of a service.
+type List struct {
+	// Revision is at least that of the service in this state; 0 if it did not exist, or the list is unknown.
+	Revision uint64 `json:",omitempty"`
+	Empty    bool   `json:",omitempty"`
+}
+
+// ListOf names the state of a service, which is nil if it does not exist.
+func ListOf(s *registry.Service) List {
+	if s == nil {
+		return List{Empty: true}
+	}
+	return List{Revision: s.Revision, Empty: s.Len() == 0}
+}
+
+// Has reports whether l has all changes of want.
+func (l List) Has(want List) bool {
+	if want.Revision == 0 {
+		return l.Empty
+	}
+	return l.Revision >= want.Revision
+}
+
+// Protocol is how a consumer gets its lists. The values are those of the API.
+type Protocol string
+
+// The protocols.
+const (
+	GRPC  Protocol = "grpc"
+	UDP   Protocol = "udp"
+	HTTP  Protocol = "http"
+	Watch Protocol = "watch"
+)
+
+// Reason is why a consumer lacks a change, if it does. The values are those of the API.
+type Reason string
+
+// The reasons.
+const (
+	Unacknowledged Reason = "no_acknowledgement"
+	Postponed      Reason = "postponed"
+	Refused        Reason = "refused"
+	Oversized      Reason = "oversized"
+	PollDue        Reason = "poll_due"
+	Disconnected   Reason = "disconnected"
+)
+
+// Identity tells consumers apart.
+type Identity struct {
+	Protocol Protocol
+	Service  registry.ServiceKey
+	Clusters string `json:",omitempty"`
+	// Addr has no port for HTTP and for watches.
+	Addr  netip.AddrPort
+	Agent string `json:",omitempty"`
+	App   string `json:",omitempty"`
+	// ClientIP is the address that a gRPC client reports.
+	ClientIP string `json:",omitempty"`
+	// Connection is that of a gRPC client or of a watch stream.
+	Connection string `json:",omitempty"`
+}
+
+// Subscribed is the identity of a subscriber.
+func Subscribed(s notify.Subscriber) Identity {
+	id := Identity{
+		Protocol: UDP, Service: s.Service, Clusters: s.Clusters, Addr: s.Addr, Agent: s.Agent, App: s.App, ClientIP: s.ClientIP, Connection: s.Connection,
+	}
+	if s.Connection != "" {
+		id.Protocol = GRPC
+	}
+	return id
+}
+
+// polls reports whether the consumer may ask another node each time.
+func (id *Identity) polls() bool { return id.Protocol == UDP || id.Protocol == HTTP }
+
+// Sighting is a list that a consumer got. All times of this package are nanoseconds since 1970, and 0 for none.
+type Sighting struct {
+	List
+	At int64 `json:",omitempty"`
+}
+
+// Consumer is what a node knows of one consumer of one service. It travels between nodes as JSON.
+type Consumer struct {
+	Identity
+	Node  string `json:"-"`
+	Holds Sighting
+	Why   Reason
+	// Unconfirmed says that only the response to a gRPC subscription had the list. The Java SDK discards that after a reconnect.
+	Unconfirmed bool `json:",omitempty"`
+	// Lacks is the time of the oldest change that it lacks, if that is known.
+	Lacks int64 `json:",omitempty"`
+	// Opened is when its connection began, and Left when the node ended or refused it.
+	Opened int64 `json:",omitempty"`
+	Left   int64 `json:",omitempty"`
+	// Polled is the time of a poller's read before the last, and Pushed the last UDP push that it acknowledged.
+	Polled int64    `json:",omitempty"`
+	Pushed Sighting `json:",omitzero"`
+}
+
+// Confirms reports whether the consumer is certain to hold a list with all changes of want.
+func (c *Consumer) Confirms(want List) bool { return c.Holds.Has(want) && !c.Unconfirmed }
+
+// Current is Confirms for a display, which gives a new subscriber some seconds to acknowledge its first push.
+func (c *Consumer) Current(want List) bool {
+	const patience = 5 * time.Second
+	return c.Confirms(want) || c.Holds.Has(want) && time.Since(time.Unix(0, c.Holds.At)) < patience
+}
+
+// Connected reports whether the consumer has a connection to the node that reports it, and to no other.
+func (c *Consumer) Connected() bool { return !c.polls() && c.Left == 0 }
+
+// Query selects consumers. It travels between nodes as JSON.
+type Query struct {
+	// Services, unless empty, replace the names of the SubscriberQuery. They are sorted.
+	Services []registry.ServiceKey `json:",omitempty"`
+	notify.SubscriberQuery
+	// LackingSince, unless 0, selects the connected consumers that may have lacked a change since before then.
+	LackingSince int64 `json:",omitempty"`
+}
+
+// Wants reports whether the query is about a service.
+func (q *Query) Wants(k registry.ServiceKey) bool {
+	if len(q.Services) == 0 {
+		return q.Matches(k)
+	}
+	_, found := slices.BinarySearchFunc(q.Services, k, registry.ServiceKey.Compare)
+	return found
+}
+
+// Recent reports whether LackingSince excludes a consumer with that Lacks.
+func (q *Query) Recent(lacks int64) bool {
+	return q.LackingSince != 0 && (lacks == 0 || lacks > q.LackingSince)
+}
+
+// Census is what all nodes know.
+type Census struct {
+	Consumers []Consumer
+	// Incomplete says why consumers may be missing, in one sentence for each cause.
+	Incomplete []string
+	// Lost are the members that have been silent for so long that their consumers have gone elsewhere.
+	Lost []string
+	// Outdated says that a member runs a release which cannot report its consumers.
+	Outdated bool
+}
+
+// Progress is how far a change of a service has come.
+type Progress struct {
+	// Census has only the consumers that lack the change.
+	Census
+	Want    List
+	Current int
+}
+
+// Done reports whether every consumer has the change.
+func (p *Progress) Done() bool { return len(p.Consumers) == 0 && len(p.Incomplete) == 0 }

@@ -1,0 +1,115 @@
+package consumers
+
+import (
+	"fmt"
+	"net/netip"
+	"runtime"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+var shop, stock = registry.NewServiceKey("", "", "shop"), registry.NewServiceKey("", "", "stock")
+
+func poller(n int) Identity {
+	return Identity{Protocol: HTTP, Service: shop, Addr: netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)}), 0), Agent: "curl/8.5.0"}
+}
+
+func heap() int64 {
+	var stats runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapAlloc)
+}
+
+func TestMemory_BoundsAMillionReadersAndSaysSo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, before := NewMemory(time.Minute, DefaultBytes), heap()
+		count := func(k registry.ServiceKey) (n int, complete bool) {
+			complete = m.Each(&Query{Services: []registry.ServiceKey{k}}, func(Consumer) { n++ })
+			return n, complete
+		}
+		for i := range 1_000_000 {
+			m.Read(poller(i), List{Revision: 1})
+		}
+		used := heap() - before
+		if n, complete := count(shop); complete || n < 100_000 || used > DefaultBytes {
+			t.Errorf("%d readers in %d bytes, complete: %t", n, used, complete)
+		}
+		time.Sleep(time.Minute)
+		m.Sweep()
+		if n, complete := count(shop); !complete || n != 0 || m.Bytes() != 0 {
+			t.Errorf("after their time %d readers in %d bytes, complete: %t", n, m.Bytes(), complete)
+		}
+	})
+}
+
+func TestMerge_TakesWhatAPollerTookLast(t *testing.T) {
+	at := func(revision uint64, time int64) Sighting { return Sighting{List{Revision: revision}, time} }
+	for name, row := range map[string]struct {
+		reports []Consumer
+		want    uint64
+	}{
+		"an older list from a slower node": {[]Consumer{{Holds: at(9, 1)}, {Holds: at(8, 2)}}, 8},
+		"a push after the poll":            {[]Consumer{{Holds: at(8, 2)}, {Holds: at(7, 1), Pushed: at(9, 3)}}, 9},
+		"the first poll after a push":      {[]Consumer{{Holds: at(9, 3)}, {Holds: at(7, 1), Pushed: at(8, 2)}}, 8},
+		"the second poll after a push":     {[]Consumer{{Holds: at(9, 4), Polled: 3}, {Holds: at(7, 1), Pushed: at(8, 2)}}, 9},
+	} {
+		for i := range row.reports {
+			row.reports[i].Protocol = UDP
+		}
+		if got := Merge(row.reports); len(got) != 1 || got[0].Holds.Revision != row.want {
+			t.Errorf("%s: %+v, want revision %d", name, got, row.want)
+		}
+	}
+}
+
+func TestMerge_KeepsWhoHasNotComeBack(t *testing.T) {
+	client := func(connection string, opened, left int64) Consumer {
+		return Consumer{Identity: Identity{Protocol: GRPC, Service: shop, Connection: connection}, Opened: opened, Left: left}
+	}
+	other := client("other", 9, 0)
+	other.Service = stock
+	for want, reports := range map[string][]Consumer{
+		"[a b]":     {client("a", 1, 5), client("b", 4, 0)},
+		"[c]":       {client("a", 1, 2), client("b", 3, 4), client("c", 5, 0)},
+		"[b c]":     {client("a", 1, 2), client("b", 1, 3), client("c", 5, 0)},
+		"[a]":       {client("a", 1, 2), client("a", 1, 0)},
+		"[a other]": {client("a", 1, 2), other},
+	} {
+		var got []string
+		for _, c := range Merge(reports) {
+			got = append(got, c.Connection)
+		}
+		if slices.Sort(got); fmt.Sprint(got) != want {
+			t.Errorf("%v, want %s", got, want)
+		}
+	}
+}
+
+func TestPastOf(t *testing.T) {
+	a := registry.Address{IP: "10.0.0.1"}
+	events := []*timeline.Event{
+		{Kind: timeline.Registered}, {Kind: timeline.Edited, Detail: "enabled true -> false"}, {Kind: timeline.OverrideSet, Detail: "enabled true"},
+		{Kind: timeline.OverrideCleared, Detail: "enabled true"}, {Kind: timeline.Updated, Detail: "weight 1 -> 2, enabled false -> true"},
+		{Kind: timeline.OverrideSet, Detail: "weight 3 (not enabled false)"}, {Kind: timeline.OverrideSet, Detail: "weight 3, enabled false (reboot)"},
+		{Kind: timeline.Disconnected},
+	}
+	for i, e := range events {
+		e.Address, e.Index = a, uint64(i+1)
+	}
+	slices.Reverse(events)
+	for revision, want := range []bool{false, true, false, true, false, true, true, false, false} {
+		if p := PastOf(a, nil, events, uint64(revision)); !p.Known || p.Listed != want {
+			t.Errorf("at %d: %+v, want listed %t", revision, p, want)
+		}
+	}
+	full := slices.Repeat([]*timeline.Event{{Index: 50}}, timeline.PerService)
+	if PastOf(a, nil, full, 49).Known || !PastOf(a, nil, full, 50).Known {
+		t.Error("the reach of a full timeline is wrong")
+	}
+}

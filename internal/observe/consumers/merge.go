@@ -1,0 +1,77 @@
+package consumers
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+)
+
+// Merge makes one consumer of what several nodes report about it, in no order. It relies on the nodes' clocks
+// to say which of two events came last.
+func Merge(reports []Consumer) (merged []Consumer) {
+	pollers, clients := map[Identity][]Consumer{}, map[Identity][]Consumer{}
+	anyLeft := slices.ContainsFunc(reports, func(c Consumer) bool { return c.Left != 0 })
+	for _, c := range reports {
+		switch id := c.Identity; {
+		case c.polls():
+			pollers[id] = append(pollers[id], c)
+		case anyLeft:
+			id.Addr, id.Connection = netip.AddrPortFrom(id.Addr.Addr(), 0), ""
+			clients[id] = append(clients[id], c)
+		default:
+			merged = append(merged, c)
+		}
+	}
+	for _, same := range pollers {
+		merged = append(merged, lastRead(same))
+	}
+	for _, alike := range clients {
+		merged = append(merged, withoutReturned(alike)...)
+	}
+	return merged
+}
+
+// lastRead is a poller with the list that it took last. Java 1.x and Node.js discard the response to a poll if a
+// push has come since the poll before.
+func lastRead(reports []Consumer) Consumer {
+	c := slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Holds.At, b.Holds.At) })
+	for _, other := range reports {
+		if other.Holds.At < c.Holds.At {
+			c.Polled = max(c.Polled, other.Holds.At)
+		}
+		if other.Pushed.At > c.Pushed.At {
+			c.Pushed = other.Pushed
+		}
+	}
+	if c.Pushed.At > c.Polled {
+		c.Holds = c.Pushed
+	}
+	return c
+}
+
+// withoutReturned drops the consumers that have left and come back. Nothing links a client's connections, so each
+// one that began afterwards, with the same addresses, application and SDK, stands for one of them.
+func withoutReturned(alike []Consumer) (kept []Consumer) {
+	connected := map[string]bool{}
+	for _, c := range alike {
+		connected[c.Connection] = connected[c.Connection] || c.Left == 0
+	}
+	alike = slices.DeleteFunc(alike, func(c Consumer) bool { return c.Left != 0 && c.Connection != "" && connected[c.Connection] })
+	opened := make([]int64, len(alike))
+	for i, c := range alike {
+		opened[i] = c.Opened
+	}
+	slices.Sort(opened)
+	slices.SortFunc(alike, func(a, b Consumer) int { return cmp.Compare(a.Left, b.Left) })
+	for _, c := range alike {
+		if c.Left != 0 {
+			next, _ := slices.BinarySearch(opened, max(c.Left, c.Opened+1))
+			if next < len(opened) {
+				opened = opened[next+1:]
+				continue
+			}
+		}
+		kept = append(kept, c)
+	}
+	return kept
+}

@@ -1,0 +1,156 @@
+package consumers
+
+import (
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+// Stream is an open watch.
+type Stream interface {
+	// Holds is what has been sent, and the Lacks of a Consumer. It is safe for concurrent use and does not block.
+	Holds() (sent Sighting, lacks int64)
+}
+
+// Watcher is a watch in a Memory.
+type Watcher struct {
+	memory *Memory
+	key    watchKey
+	// The lock of the Memory's watches guards the rest.
+	consumer Consumer
+	stream   Stream // nil once it has left
+}
+
+// watchKey is the same for the long polls of one client.
+type watchKey struct {
+	watch  notify.Watch
+	client uint64
+}
+
+type watches struct {
+	mu      sync.Mutex
+	open    map[*Watcher]struct{}
+	left    map[watchKey]*Watcher
+	dropped int64 // when one last found no room
+}
+
+// Watch records an open watch, until Close or Leave. id needs no Service. The Watcher is nil if m is.
+func (m *Memory) Watch(id Identity, watch notify.Watch, stream Stream) *Watcher {
+	if m == nil {
+		return nil
+	}
+	id.Service, _ = watch.Key()
+	id = id.clone()
+	watch = notify.Watch{Namespace: id.Service.Namespace, Group: strings.Clone(watch.Group), Name: strings.Clone(watch.Name), Prefix: watch.Prefix}
+	if watch.Prefix {
+		id.Service.Grouped += "*"
+	}
+	w := &Watcher{memory: m, key: watchKey{watch, id.hash()}, stream: stream}
+	w.consumer = Consumer{Identity: id, Why: Postponed, Opened: time.Now().UnixNano()}
+	ws := &m.watches
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if ws.open == nil {
+		ws.open, ws.left = map[*Watcher]struct{}{}, map[watchKey]*Watcher{}
+	}
+	ws.open[w] = struct{}{}
+	m.bytes.Add(-ws.forget(w.key))
+	return w
+}
+
+// Close ends a watch that its client has given up. After Leave it does nothing.
+func (w *Watcher) Close() {
+	if w == nil {
+		return
+	}
+	ws := &w.memory.watches
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	delete(ws.open, w)
+}
+
+// Leave ends a watch whose client is expected back.
+func (w *Watcher) Leave(why Reason) {
+	if w == nil {
+		return
+	}
+	m, ws, c := w.memory, &w.memory.watches, &w.consumer
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	delete(ws.open, w)
+	c.Holds, c.Lacks = w.stream.Holds()
+	c.Why, c.Left, w.stream = why, time.Now().UnixNano(), nil
+	if m.bytes.Add(-ws.forget(w.key)) >= m.maxBytes {
+		ws.dropped = c.Left
+		return
+	}
+	ws.left[w.key] = w
+	m.bytes.Add(w.size())
+}
+
+func (w *Watcher) size() int64 { return w.consumer.size() + serviceSize(w.consumer.Service) }
+
+// forget needs mu.
+func (ws *watches) forget(key watchKey) (freed int64) {
+	w := ws.left[key]
+	if w == nil {
+		return 0
+	}
+	delete(ws.left, key)
+	return w.size()
+}
+
+func (ws *watches) each(q *Query, oldest int64, visit func(Consumer)) (complete bool) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if q.Connection != "" {
+		return true
+	}
+	for w := range ws.open {
+		w.report(q, visit)
+	}
+	for _, w := range ws.left {
+		if w.consumer.Left > oldest && q.LackingSince == 0 {
+			w.report(q, visit)
+		}
+	}
+	return ws.dropped <= oldest
+}
+
+// report visits a watch of many services once for each that a query names, or else under its own pattern.
+func (w *Watcher) report(q *Query, visit func(Consumer)) {
+	as := func(k registry.ServiceKey) {
+		c := w.consumer
+		if c.Service = k; w.stream != nil {
+			c.Holds, c.Lacks = w.stream.Holds()
+		}
+		if !q.Recent(c.Lacks) {
+			visit(c)
+		}
+	}
+	if len(q.Services) == 0 || !w.key.watch.Prefix {
+		if q.Wants(w.consumer.Service) {
+			as(w.consumer.Service)
+		}
+		return
+	}
+	for _, k := range q.Services {
+		if w.key.watch.Matches(k) {
+			as(k)
+		}
+	}
+}
+
+func (ws *watches) sweep(oldest int64) (freed int64) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for key, w := range ws.left {
+		if w.consumer.Left <= oldest {
+			freed += ws.forget(key)
+		}
+	}
+	return freed
+}

@@ -1,0 +1,37 @@
+package server
+
+import (
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/server/internal/reach"
+)
+
+// slowestReturn is what the slowest SDK may need beyond the session TTL to subscribe again: Python does so every 30 s.
+const slowestReturn = time.Minute
+
+// comeBack is how long a client may need to find another node, and so how long a node remembers a consumer.
+func (o Options) comeBack() time.Duration { return o.SessionTTL + slowestReturn }
+
+func (o Options) newConsumerMemory() *consumers.Memory {
+	return consumers.NewMemory(o.comeBack(), cacheBytes(consumers.DefaultBytes, smallCacheParts))
+}
+
+// newReach builds what asks the members about their consumers.
+func (n *Node) newReach() *reach.Reach {
+	o := reach.Options{
+		Node: n.raft, State: n.state, Memory: n.consumers, ComeBack: n.opts.comeBack(), CutOff: n.cutOff,
+		Incarnation: n.raft.Status().Incarnation, Restarted: n.raft.HadState(),
+	}
+	if n.grpc != nil {
+		o.Port = n.grpc.Roster()
+	}
+	return reach.New(o)
+}
+
+// cutOff reports whether this node has been without a leader for so long that it must send its subscribers away: soon
+// the majority, if there is one, no longer waits for them.
+func (n *Node) cutOff() bool {
+	leader, _, _ := n.raft.Leader()
+	return leader == "" && n.raft.Lag() > n.opts.SessionTTL
+}

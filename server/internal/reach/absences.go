@@ -1,0 +1,129 @@
+package reach
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+// absent is what one node knows of members whose consumers may be on their way to another.
+type absent struct {
+	// Silent is for how long it has not heard of each other member, also of one that has lately been removed.
+	Silent map[string]time.Duration `json:",omitempty"`
+	// Restarted is how long ago it started itself, or another member came back with an empty disk.
+	Restarted map[string]time.Duration `json:",omitempty"`
+}
+
+// absences follows the members. It is safe for concurrent use.
+type absences struct {
+	opts Options
+
+	mu               sync.Mutex
+	heard, restarted map[string]time.Time
+	incarnations     map[string]string
+	looked, served   bool
+}
+
+func newAbsences(o Options) *absences {
+	return &absences{opts: o, heard: map[string]time.Time{}, restarted: map[string]time.Time{}, incarnations: map[string]string{}}
+}
+
+// look brings the times up to date and returns them.
+func (a *absences) look() absent {
+	node, now := a.opts.Node, time.Now()
+	members, records, serves := node.Members(), a.opts.State.Members(), node.Condition().Serves()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	// Its clients may be on their way from its start on, and those without another node from when it serves.
+	if a.opts.Restarted && (!a.looked || serves && !a.served) {
+		a.restarted[node.ID()] = now
+	}
+	for _, m := range members {
+		if _, known := a.heard[m.ID]; m.ID != node.ID() && (!known || m.State == report.MemberUp || m.State == report.MemberStarting) {
+			a.heard[m.ID] = now
+		}
+	}
+	for _, m := range records {
+		if was := a.incarnations[m.ID]; a.served && was != "" && was != m.Incarnation {
+			a.restarted[m.ID] = now
+		}
+		a.incarnations[m.ID] = m.Incarnation
+	}
+	a.looked, a.served = true, a.served || serves
+	maps.DeleteFunc(a.restarted, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack })
+	maps.DeleteFunc(a.heard, func(id string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) })
+	return absent{Silent: ages(a.heard, now), Restarted: ages(a.restarted, now)}
+}
+
+func isMember(members []report.Member, id string) bool {
+	return slices.ContainsFunc(members, func(m report.Member) bool { return m.ID == id })
+}
+
+func ages(times map[string]time.Time, now time.Time) map[string]time.Duration {
+	out := make(map[string]time.Duration, len(times))
+	for id, at := range times {
+		out[id] = now.Sub(at)
+	}
+	return out
+}
+
+// doubts is a census without consumers, which says why the responses may lack some. A member counts as silent only
+// while no node hears it: one that still follows the leader keeps its clients.
+func doubts(responses map[string]response, members []report.Member, records roster.Roster, comeBack time.Duration) (c consumers.Census) {
+	silent, restarted := map[string]time.Duration{}, map[string]time.Duration{}
+	for id, r := range responses {
+		keepShortest(silent, r.Silent)
+		keepShortest(restarted, r.Restarted)
+		if known := records.Get(id).Incarnation; known != "" && known != r.Incarnation {
+			restarted[id] = 0
+		}
+	}
+	doubt := func(format string, args ...any) { c.Incomplete = append(c.Incomplete, fmt.Sprintf(format, args...)) }
+	for id, ago := range restarted {
+		doubt("%s restarted %v ago, and its consumers may need another %v to come back", id, seconds(ago), seconds(comeBack-ago))
+	}
+	for _, m := range members {
+		silent[m.ID] += 0
+	}
+	for id, ago := range silent {
+		r, responded := responses[id]
+		switch record := records.Get(id); {
+		case responded && r.Full:
+			doubt("%s has had more consumers than it can remember within the last %v", id, comeBack)
+		case responded && r.Cut:
+			doubt("%s has more of these consumers than it can list", id)
+		case responded:
+		case ago >= comeBack:
+			c.Lost = append(c.Lost, id)
+		case !isMember(members, id):
+			doubt("%s has left the cluster, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
+		case record.Level < command.LevelLastingEdits && ago < lookInterval*2:
+			c.Outdated = true
+			doubt("%s runs %s, which cannot tell what its consumers hold; upgrade it", id, cmp.Or(record.Version, "an older release"))
+		default:
+			doubt("%s does not respond, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
+		}
+	}
+	slices.Sort(c.Incomplete)
+	slices.Sort(c.Lost)
+	return c
+}
+
+func keepShortest(into, from map[string]time.Duration) {
+	for id, d := range from {
+		if known, found := into[id]; !found || d < known {
+			into[id] = d
+		}
+	}
+}
+
+// seconds rounds up, so that time which is left never reads as none.
+func seconds(d time.Duration) time.Duration { return (d + time.Second - 1).Truncate(time.Second) }

@@ -102,6 +102,11 @@ func (c *Client) apiOptions() nacosapi.Options {
 	}
 }
 
+// whenHeld may be handed out before the subscriptions exist.
+func (c *Client) whenHeld(name ServiceName, stamp int64, done func()) {
+	c.subscriptions.WhenHeld(name, stamp, done)
+}
+
 // subscriptionOptions reads the fail-over directory and makes the receiver of pushes.
 func (c *Client) subscriptionOptions(cache subscription.Cache) subscription.Options {
 	o := subscription.Options{
@@ -116,8 +121,9 @@ func (c *Client) subscriptionOptions(cache subscription.Cache) subscription.Opti
 	if !c.opts.NoPush {
 		c.pushes = udp.New(c.ctx, udp.Options{
 			IP: c.opts.PushIP, LocalIP: c.api.LocalIP, Logger: c.opts.Logger,
-			Spawn: func(f func()) bool { return c.subscriptions.Spawn(f) },
-			Hint:  func(name ServiceName, stamp int64) { c.subscriptions.Hint(name, stamp, "push") },
+			Spawn:    func(f func()) bool { return c.subscriptions.Spawn(f) },
+			Hint:     func(name ServiceName, stamp int64) { c.subscriptions.Hint(name, stamp, "push") },
+			WhenHeld: c.whenHeld,
 		})
 		o.Push = c.pushes
 	}

@@ -37,7 +37,7 @@ type InvalidError = naming.InvalidError
 
 // ServerError is an answer that is no success: any status but 200, and whatever is not
 // "ok" where that is the only good answer, for which Status is 502. It has the Op
-// (register, deregister, beat, list, watch, names, status, login, config_read,
+// (register, deregister, beat, list, watch, names, status, login, wait, config_read,
 // config_publish, config_delete or config_listen), the Server's URL, the
 // Status of HTTP and the beginning of the Text. Its method Refused tells whether asking
 // again gives the same. It comes as a pointer, for errors.As.

@@ -66,6 +66,7 @@ func (c *Client) openProtocol() {
 	options := session.Options{
 		API: c.api, Optional: o.Protocol == Auto, Logger: o.Logger,
 		Conn: rpc.Options{
+			WhenHeld:  c.whenHeld,
 			Namespace: o.Namespace, App: app, Version: Version, Addr: o.GRPCAddr, TLS: o.TLS,
 			Timeout: o.AttemptTimeout, Credentials: c.api, Count: c.metrics.request,
 		},

@@ -21,8 +21,11 @@ type RegistrarOptions struct {
 	// acknowledged. Otherwise the process goes on and is registered in the background;
 	// what a server refuses for good is an error of Start in any case.
 	FailFast bool
-	// Drain is how long Stop waits after the deregistration, for callers that have an old
-	// list; not at all when 0. Callers that hear of changes by a watch or a push need a
+	// Wait, unless 0, is the longest that Stop waits after the deregistration until every consumer
+	// holds a list without this process; see Client.AwaitConsumers.
+	Wait time.Duration
+	// Drain is how long Stop waits after that, also if the wait failed, for callers that have an old
+	// list; not at all when 0. Without Wait, callers that hear of changes by a watch or a push need a
 	// second, those that poll up to ten.
 	Drain time.Duration
 	// Health, if not nil, is asked before the registration and every HealthInterval (5 s
@@ -63,6 +66,9 @@ func NewRegistrar(c *Client, o RegistrarOptions) (*Registrar, error) {
 	def(&o.HealthInterval, 5*time.Second)
 	if o.Drain != 0 && o.Drain < leastDuration {
 		return nil, naming.Invalid("Drain", o.Drain.String(), tooShort)
+	}
+	if o.Wait != 0 && o.Wait < leastDuration {
+		return nil, naming.Invalid("Wait", o.Wait.String(), tooShort)
 	}
 	if o.HealthInterval < leastDuration {
 		return nil, naming.Invalid("HealthInterval", o.HealthInterval.String(), tooShort)
@@ -133,9 +139,9 @@ func (r *Registrar) withdraw() {
 
 // Stop deregisters, then waits for the drain time while callers turn elsewhere: requests
 // should still be served until it returns. It blocks as DeregisterAll does, and then for
-// Drain; ctx ends both. Stopping twice does nothing.
+// Wait and Drain; ctx ends all. Stopping twice does nothing.
 //
-// The error joins those of DeregisterAll, and the context's when it cut the drain time
+// The error joins those of DeregisterAll and AwaitConsumers, and the context's when it cut the drain time
 // short. In any case the Registrar is stopped afterwards, except when ctx ended while
 // another Start or Stop was under way.
 func (r *Registrar) Stop(ctx context.Context) error {
@@ -155,6 +161,9 @@ func (r *Registrar) Stop(ctx context.Context) error {
 	if r.opts.Deregistered != nil {
 		r.opts.Deregistered(err)
 	}
+	if err == nil && r.opts.Wait > 0 {
+		err = r.awaitConsumers(ctx)
+	}
 	timer := time.NewTimer(r.opts.Drain)
 	defer timer.Stop()
 	select {
@@ -163,6 +172,21 @@ func (r *Registrar) Stop(ctx context.Context) error {
 		err = errors.Join(err, ctx.Err())
 	}
 	return err
+}
+
+func (r *Registrar) awaitConsumers(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, r.opts.Wait)
+	defer cancel()
+	awaited := map[ServiceName]bool{}
+	for _, reg := range r.opts.Registrations {
+		if name := (ServiceName{Group: reg.Group, Name: reg.Service}); !awaited[name] {
+			awaited[name] = true
+			if err := r.c.AwaitConsumers(ctx, name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func (r *Registrar) take(ctx context.Context) error {

@@ -27,7 +27,7 @@ const (
 // server down: requests that are under way have 10 s, then they are cut off. The client
 // stays open.
 //
-// It blocks until then: after the end of ctx or the signal, for Options.Timeout, Drain and
+// It blocks until then: after the end of ctx or the signal, for Options.Timeout, Wait, Drain and
 // 11 s at most. The two signals do nothing else meanwhile, a second one neither.
 //
 // In o, a registration without a Port gets the listener's, and one without an IP the
@@ -79,7 +79,7 @@ func (c *Client) serveUntilDone(ctx context.Context, server *http.Server, o Regi
 // wayDown deregisters, drains and shuts down, each with time of its own: a registry that
 // does not answer takes none from the requests that are under way.
 func (c *Client) wayDown(ctx context.Context, server *http.Server, r *Registrar) error {
-	leave, cancel := context.WithTimeout(ctx, c.opts.Timeout+leaveSlack+r.opts.Drain)
+	leave, cancel := context.WithTimeout(ctx, c.opts.Timeout+leaveSlack+r.opts.Wait+r.opts.Drain)
 	defer cancel()
 	err := r.Stop(leave)
 	end, cancel := context.WithTimeout(ctx, shutdownTimeout)

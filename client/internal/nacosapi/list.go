@@ -19,7 +19,9 @@ type ListQuery struct {
 	MinIndex uint64 // the list is to have reached this index of the replicated log; 0 for any
 	PushPort int    // of the UDP socket to push to; 0 for no pushes
 	PushIP   string
-	Once     bool // one round over the servers instead of rounds until the time is over
+	// Subscribed says that the server knows the client by its stream, and need not wait for its next poll.
+	Subscribed bool
+	Once       bool // one round over the servers instead of rounds until the time is over
 }
 
 // List asks for a list of instances. The index is the answering node's, 0 where that is no
@@ -31,6 +33,9 @@ func (a *API) List(ctx context.Context, q ListQuery) (l snapshot.List, index uin
 	}}
 	if q.MinIndex > 0 {
 		c.query.Set("minIndex", strconv.FormatUint(q.MinIndex, 10))
+	}
+	if q.Subscribed {
+		c.header = map[string]string{"X-Rollcall-Subscribed": "true"}
 	}
 	if q.PushPort > 0 {
 		c.query.Set("udpPort", strconv.Itoa(q.PushPort))

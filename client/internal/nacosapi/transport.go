@@ -39,6 +39,7 @@ type call struct {
 	agent  string     // User-Agent other than the client's own
 	once   bool       // one round over the servers instead of rounds until the deadline
 	open   bool       // goes without a token
+	native string     // for a route of rollcall's own, which has no context path: the service to sign
 
 	header map[string]string
 	config bool          // about configurations, which have a signature of their own
@@ -185,6 +186,8 @@ func (a *API) request(ctx context.Context, at *server, q call, token string) (*h
 	var inQuery, inHeader map[string]string
 	if q.config {
 		inHeader = a.ConfigSignature(q.query.Get("tenant"), q.query.Get("group"))
+	} else if q.native != "" {
+		target, inQuery = at.base+q.path, a.Signature(q.native)
 	} else {
 		inQuery = a.Signature(q.query.Get("serviceName"))
 	}

@@ -52,6 +52,8 @@ type Options struct {
 	Credentials             Credentials
 	Count                   func(op, code string)
 	Pushed                  func(name naming.ServiceName, stamp int64) // must not block
+	// WhenHeld, unless nil, calls done when the list of a push is in place. It must not block.
+	WhenHeld func(name naming.ServiceName, stamp int64, done func())
 }
 
 // Conn is an established connection. It is safe for concurrent use.
@@ -164,6 +166,13 @@ func (c *Conn) setUp(negotiate bool) (grpc.ClientStream, error) {
 
 // receive handles and acknowledges the server's requests until the stream ends.
 func (c *Conn) receive(stream grpc.ClientStream) error {
+	var sending sync.Mutex
+	acknowledge := func(kind string, m message) error {
+		sending.Lock()
+		defer sending.Unlock()
+		ack := object{"resultCode": http.StatusOK, "errorCode": 0, "success": true, "requestId": m.RequestID}
+		return stream.SendMsg(c.envelope(strings.TrimSuffix(kind, "Request")+"Response", nil, ack))
+	}
 	for {
 		kind, m, err := next(stream)
 		if err != nil {
@@ -171,8 +180,11 @@ func (c *Conn) receive(stream grpc.ClientStream) error {
 		}
 		switch kind {
 		case "NotifySubscriberRequest":
-			info := m.ServiceInfo
-			c.opts.Pushed(naming.ServiceName{Group: info.GroupName, Name: info.Name}, info.LastRefTime)
+			name, stamp := naming.ServiceName{Group: m.ServiceInfo.GroupName, Name: m.ServiceInfo.Name}, m.ServiceInfo.LastRefTime
+			if c.opts.Pushed(name, stamp); c.Rollcall && c.opts.WhenHeld != nil {
+				c.opts.WhenHeld(name, stamp, func() { _ = acknowledge(kind, m) }) // the next read fails too
+				continue
+			}
 		case "ConfigChangeNotifyRequest":
 			select {
 			case c.configChanged <- struct{}{}:
@@ -184,8 +196,7 @@ func (c *Conn) receive(stream grpc.ClientStream) error {
 		default:
 			continue
 		}
-		ack := object{"resultCode": http.StatusOK, "errorCode": 0, "success": true, "requestId": m.RequestID}
-		if err := stream.SendMsg(c.envelope(strings.TrimSuffix(kind, "Request")+"Response", nil, ack)); err != nil {
+		if err := acknowledge(kind, m); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,9 @@ func (s *Subscription) Refresh(ctx context.Context) error { return s.fetch(ctx, 
 // fetch asks for the list and puts it in place.
 func (s *Subscription) fetch(ctx context.Context, minIndex uint64, once bool) error {
 	q := nacosapi.ListQuery{ListKey: s.key, MinIndex: minIndex, Once: once}
-	if push := s.set.opts.Push; push != nil && !s.streaming.Load() && !s.set.streams.expected() {
+	streams := s.streaming.Load() || s.set.streams.expected()
+	q.Subscribed = streams && !s.unwatched.Load()
+	if push := s.set.opts.Push; push != nil && !streams {
 		q.PushIP, q.PushPort = push.Address()
 	}
 	s.mu.Lock()
@@ -23,6 +25,12 @@ func (s *Subscription) fetch(ctx context.Context, minIndex uint64, once bool) er
 	number := s.begun
 	s.mu.Unlock()
 	l, index, err := s.set.opts.Servers.List(ctx, q)
+	var acknowledge func()
+	defer func() {
+		if acknowledge != nil {
+			acknowledge()
+		}
+	}()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.outcome = ""
@@ -33,6 +41,7 @@ func (s *Subscription) fetch(ctx context.Context, minIndex uint64, once bool) er
 		s.cacheFor = l.CacheFor()
 		s.outcome = s.put(l, index, number)
 		s.set.opts.Updated(s.outcome)
+		acknowledge = s.arrived(l, index, number)
 	} else if !errors.Is(err, context.Canceled) && !errors.Is(err, naming.ErrClosed) {
 		s.set.opts.Logger.Warn("no list of instances", "service", s.key.Name, "error", err)
 	}

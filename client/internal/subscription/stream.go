@@ -76,7 +76,7 @@ func (s *Subscription) listen() {
 	for pause := streamPause; s.ctx.Err() == nil; {
 		began := time.Now()
 		err := s.stream()
-		s.streaming.Store(false)
+		s.unwatched.Store(!s.streaming.Swap(false))
 		s.kick() // what happened since is in the list
 		switch {
 		case errors.Is(err, nacosapi.ErrNoWatch):
@@ -111,6 +111,7 @@ func (s *Subscription) stream() error {
 	defer events.Close()
 	s.set.streams.absent.Store(false)
 	s.streaming.Store(true)
+	s.unwatched.Store(false)
 	s.mu.Lock()
 	s.cutStream = func() { cancel(nacosapi.ErrBehind) }
 	s.opened++

@@ -50,6 +50,7 @@ type Subscription struct {
 	wantIndex atomic.Uint64                     // what streams told of
 	wantStamp atomic.Int64                      // what pushes told of
 	streaming atomic.Bool
+	unwatched atomic.Bool   // the last stream did not open, so that only its polls tell a server about this client
 	told      atomic.Uint64 // events of streams
 
 	mu         sync.Mutex
@@ -57,6 +58,7 @@ type Subscription struct {
 	pinned     *snapshot.Snapshot // of the fail-over directory, in its place
 	listeners  map[*listener]bool
 	err        error // of the last attempt
+	awaited    awaited
 	begun      uint64
 	applied    uint64    // which of the requests that were begun live comes from
 	olderSince time.Time // when the row of older lists began

@@ -34,6 +34,8 @@ type Options struct {
 	Spawn func(func()) bool
 	// Hint is told which service has changed, and the stamp of its list.
 	Hint func(name naming.ServiceName, stamp int64)
+	// WhenHeld, unless nil, calls done when that list is in place. It must not block.
+	WhenHeld func(name naming.ServiceName, stamp int64, done func())
 }
 
 // Receiver is the UDP socket, opened when the first service needs it. It is safe for
@@ -121,7 +123,12 @@ func (p *Receiver) take(conn sockets.UDPConn, from netip.AddrPort, b []byte) {
 		return
 	}
 	p.opts.Hint(name, stamp)
-	_, _ = conn.WriteToUDPAddrPort(ack, from) // without it the server sends once more
+	acknowledge := func() { _, _ = conn.WriteToUDPAddrPort(ack, from) } // without it the server sends once more
+	if p.opts.WhenHeld == nil {
+		acknowledge()
+		return
+	}
+	p.opts.WhenHeld(name, stamp, acknowledge)
 }
 
 // parsePush reads a push and makes its acknowledgement, nil when it is none.

@@ -1,0 +1,126 @@
+package client_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+)
+
+func TestRegistrar_WaitsForConsumersAndThenDrains(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider, err := client.New(client.Options{Servers: servers})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer provider.Close(context.Background())
+		r, err := client.NewRegistrar(provider, client.RegistrarOptions{
+			Registrations: []client.Registration{steady("shop", 1)}, Wait: 5 * time.Second, Drain: time.Second,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		consumer := grpcclient.Dial(t, c.Members()[2].Node.GRPC().Addr().String())
+		consumer.Subscribe("shop", "")
+		stop := func(deaf bool) (time.Duration, error) {
+			if err := r.Start(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			consumer.Deaf(deaf)
+			began := time.Now()
+			err := r.Stop(t.Context())
+			return time.Since(began).Truncate(time.Second), err
+		}
+		if took, err := stop(false); err != nil || took != time.Second {
+			t.Errorf("with a consumer that acknowledges: %v after %v", err, took)
+		}
+		if took, err := stop(true); !errors.Is(err, client.ErrBehind) || !strings.Contains(err.Error(), "no_acknowledgement") || took != 6*time.Second {
+			t.Errorf("with one that does not: %v after %v", err, took)
+		}
+	})
+}
+
+func TestAwaitConsumers_SeesWhatThisClientHolds(t *testing.T) {
+	for _, protocol := range []client.Protocol{client.HTTP, client.GRPC} {
+		memnet.Test(t, func(t *testing.T) {
+			nodes, servers := startNodes(t, nil)
+			ports := targetOf(nodes).grpc
+			open := func() *client.Client {
+				c, err := client.New(client.Options{Servers: servers, Protocol: protocol, GRPCAddr: func(hostPort string) string { return ports[hostPort] }})
+				if err != nil {
+					t.Fatal(err)
+				}
+				return c
+			}
+			provider, consumer, shop := open(), open(), client.ServiceName{Name: "shop"}
+			defer provider.Close(context.Background())
+			service, err := consumer.Follow(t.Context(), shop)
+			if err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			change := func(port int) {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				if err := errors.Join(provider.Register(ctx, steady("shop", port)), provider.AwaitConsumers(ctx, shop)); err != nil {
+					t.Fatal(protocol, err)
+				}
+			}
+			for port := 1; port <= 20; port++ {
+				if change(port); len(service.Snapshot().Healthy()) != port {
+					t.Fatalf("%s: after the wait it has %d of %d", protocol, len(service.Snapshot().Healthy()), port)
+				}
+			}
+			if err := consumer.Close(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			change(21)
+		})
+	}
+}
+
+// withoutWatches is a proxy that fails watches while it is broken.
+type withoutWatches struct{ broken atomic.Bool }
+
+func (p *withoutWatches) RoundTrip(r *http.Request) (*http.Response, error) {
+	if p.broken.Load() && strings.HasSuffix(r.URL.Path, "/watch") {
+		return &http.Response{StatusCode: http.StatusBadGateway, Body: http.NoBody}, nil
+	}
+	return memnet.Client().Transport.RoundTrip(r)
+}
+
+func TestAwaitConsumers_SeesAClientWhoseWatchDoesNotOpen(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		_, servers := startNodes(t, nil)
+		proxy, shop := new(withoutWatches), client.ServiceName{Name: "shop"}
+		proxy.broken.Store(true)
+		c, err := client.New(client.Options{Servers: servers, Transport: proxy})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close(context.Background())
+		service, err := c.Follow(t.Context(), shop)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for port := 1; port <= 2; port++ {
+			time.Sleep(41 * time.Second) // in the second round the watch has opened, and the polls are still remembered
+			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+			err := errors.Join(c.Register(ctx, steady("shop", port)), c.AwaitConsumers(ctx, shop))
+			cancel()
+			if time.Sleep(time.Millisecond); err != nil || len(service.Snapshot().Healthy()) != port {
+				t.Fatalf("after the wait it has %d of %d: %v", len(service.Snapshot().Healthy()), port, err)
+			}
+			proxy.broken.Store(false)
+		}
+	})
+}

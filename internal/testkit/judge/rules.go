@@ -19,6 +19,8 @@ const (
 	Leaves Rule = "leaves"
 	// Drained: a drained instance leaves every list in time, and stays out.
 	Drained Rule = "drained"
+	// Awaited: once a wait for consumers has succeeded, none of them has the instance.
+	Awaited Rule = "awaited"
 	// Forward: no list or configuration goes back.
 	Forward Rule = "forward"
 	// Current: changes reach a served client in time, and everybody has the last one once the faults have ended.
@@ -32,7 +34,7 @@ const (
 )
 
 // Rules lists all rules.
-var Rules = []Rule{Durable, Harmless, Available, Stays, Leaves, Drained, Forward, Current, Replicas, OneCluster, Reopens}
+var Rules = []Rule{Durable, Harmless, Available, Stays, Leaves, Drained, Awaited, Forward, Current, Replicas, OneCluster, Reopens}
 
 // Violation is a broken rule.
 type Violation struct {

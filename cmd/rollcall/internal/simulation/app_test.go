@@ -39,6 +39,7 @@ type app struct {
 	lists     *lists
 	instance  judge.Instance
 	version   int
+	awaited   []time.Time // when waits for its consumers succeeded
 
 	// repeats are the SDK's own registrations. The fleet's lock guards them.
 	repeats   []judge.Call

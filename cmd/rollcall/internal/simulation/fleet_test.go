@@ -107,10 +107,12 @@ func (f *fleet) live(r *rand.Rand, slot int, a *app, steady bool) {
 			a.register()
 		case drained:
 			a.override(judge.Drain)
+			a.await(pick(r, f.nodes...))
 			clock.Sleep(f.changes, away)
 			a.override(judge.Undrain)
 		case edited:
 			a.edit(false)
+			a.await(pick(r, f.nodes...))
 			clock.Sleep(f.changes, away)
 			a.edit(true)
 		case paused:
@@ -120,6 +122,7 @@ func (f *fleet) live(r *rand.Rand, slot int, a *app, steady bool) {
 		case rolledOut:
 			next := f.launch(r, slot, pick(r, sdks...), false)
 			a.override(judge.Drain)
+			a.await(pick(r, f.nodes...))
 			clock.Sleep(f.changes, away/4)
 			a.deregister()
 			a.exit()

@@ -3,6 +3,7 @@ package simulation
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -113,6 +114,25 @@ func (ls *lists) close() {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	ls.closed = true
+}
+
+// markUnhealthy empties each list whose instances have all been unhealthy since the given times, and reports whether there was one.
+func (ls *lists) markUnhealthy(from map[string]time.Time) (found bool) {
+	for _, seen := range ls.seen {
+		for i, s := range seen {
+			ips := slices.Collect(maps.Keys(s.Hosts))
+			if len(ips) == 0 || slices.ContainsFunc(ips, func(ip string) bool { return from[ip].IsZero() || s.From.Before(from[ip]) }) {
+				continue
+			}
+			for _, ip := range ips {
+				if s.From.After(ls.unhealthy[ip]) {
+					ls.unhealthy[ip] = s.From
+				}
+			}
+			seen[i].Hosts, found = nil, true
+		}
+	}
+	return found
 }
 
 func (ls *lists) has(service, ip string) bool {

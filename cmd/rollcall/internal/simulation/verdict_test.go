@@ -11,8 +11,10 @@ import (
 // judge applies the rules to a run whose clients have ended.
 func (w *world) judge() {
 	var report judge.Report
+	w.undoProtection()
 	w.judgeLists(&report)
 	w.judgeEvictions(&report)
+	w.judgeWaits(&report)
 	w.judgeWrites(&report)
 	w.judgeListeners(&report)
 	w.judgeNodes()
@@ -24,6 +26,31 @@ func (w *world) judge() {
 	w.story.mu.Lock()
 	defer w.story.mu.Unlock()
 	w.story.report.Add(report)
+}
+
+// allShownHealthy is the rule of docs/compatibility.md for a v1 list without a healthy instance.
+const allShownHealthy = "a v1 list shows dead instances as healthy"
+
+// undoProtection takes a v1 list that has only dead instances which have turned unhealthy for one that shows them as such.
+func (w *world) undoProtection() {
+	unhealthyFrom := map[string]time.Time{}
+	var v1 []*lists
+	for _, a := range w.fleet.apps {
+		if a.sdk.HTTP() {
+			v1 = append(v1, a.lists)
+		}
+		if a.sdk.HTTP() && !a.died.IsZero() {
+			unhealthyFrom[a.instance.IP] = a.died.Add(heartbeatTimeout - heartbeatSlack)
+		}
+	}
+	for _, r := range w.readers.all {
+		v1 = append(v1, r.lists)
+	}
+	for _, ls := range v1 {
+		if ls.markUnhealthy(unhealthyFrom) {
+			w.story.count(allShownHealthy)
+		}
+	}
 }
 
 // judgeNodes also works while the readers run.

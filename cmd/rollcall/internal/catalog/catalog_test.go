@@ -82,7 +82,7 @@ func registering(s *clitest.Shell) {
 
 func overriding(s *clitest.Shell) {
 	s.Show("set orders 10.0.0.1:8080 --weight 5 -m lane=blue --reason canary")
-	s.Run("drain orders 10.0.0.1 --for 1h") // would end the weight too
+	s.Run("drain orders 10.0.0.1 --for 1h")
 	s.Show("drain orders 10.0.0.1")
 	s.Run("drain orders 10.0.0.2") // the last one that serves
 	s.Stdin = "y\n"

@@ -45,33 +45,3 @@ func memberIDs(ctx context.Context, s *cli.Session, _ []string, _ string) (ids [
 	}
 	return ids, err
 }
-
-func newSubscribers() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:     "subscribers [SERVICE]",
-		GroupID: cli.GroupInspect,
-		Short:   "List the clients that receive pushes of a service",
-		Example: "  rollcall subscribers orders\n  rollcall subscribers -A --ip 10.0.0.7",
-	}
-	cmd.Flags().String("ip", "", "only subscribers at this `address`")
-	cmd.Flags().String("client", "", "only the gRPC connection with this `id`")
-	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
-		filter := withFlags(s, api.ServiceQuery(key.ServiceKey), "ip", "client")
-		all, err := api.List[apiv1.Subscriber](ctx, s.API, api.Path("subscribers"), filter)
-		if err != nil {
-			return err
-		}
-		sortByInstance(all, func(v apiv1.Subscriber) apiv1.InstanceKey {
-			ip, port, _ := parseAddress(v.Address) // the server wrote it
-			return apiv1.InstanceKey{ServiceKey: v.ServiceKey, IP: ip, Port: port}
-		})
-		return within(key.ServiceKey, cli.Listing[apiv1.Subscriber]{
-			Header: []any{"ADDRESS", "PROTOCOL", "CLUSTERS", "APP", "AGENT", "CLIENT"},
-			Row: func(v apiv1.Subscriber) []any {
-				return []any{v.Address, v.Protocol, v.Clusters, v.App, v.Agent, v.Client}
-			},
-			Empty: "No subscribers found",
-		}, func(v apiv1.Subscriber) apiv1.ServiceKey { return v.ServiceKey }).
-			Print(s, all)
-	})
-}

@@ -1,10 +1,16 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"net/http"
+	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -20,14 +26,15 @@ with --undo, after --for, or when the instance is deregistered. Most clients der
 clean shutdown, so a normal restart ends the drain; a crash or a reconnect does not.
 
 With --ip in place of the arguments, drain that address in all services of the namespace that
-you may read, or with -A of all namespaces. Draining the last serving instance of a service
-needs confirmation.`,
-		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump"
+you may read, or with -A of all namespaces. That drain and its undo leave alone what somebody
+drained separately. Draining the last serving instance of a service needs confirmation.`,
+		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump" --wait
   rollcall drain orders 10.0.0.1:8080 --undo
+  rollcall drain --ip 10.0.0.1 -A --dry-run
   rollcall drain --ip 10.0.0.1 -A --reason "kernel upgrade"`,
 	}
 	e, f := newEdit(cmd), cmd.Flags()
-	e.enabled = new(false)
+	e.enabled, e.drains = new(false), true
 	back := f.Bool("undo", false, "end the drain; other overridden values stay")
 	ip := f.String("ip", "", "all instances at this `address`, in any service")
 	port := f.Uint16("port", 0, "with --ip, only those at this `port`")
@@ -45,15 +52,74 @@ needs confirmation.`,
 			key.Port = max(key.Port, *port)
 			return addressDrain{s, e, key}.run(ctx, *back)
 		case *back:
-			return e.undo(ctx, s, key, func(v *apiv1.OverrideValues) { v.Enabled = nil })
+			return e.undo(ctx, s, key, false)
 		}
-		if err = e.apply(ctx, s, key, "Drained"); err == nil {
-			e.noteEnd(s)
-		}
-		return err
+		return e.apply(ctx, s, key)
 	})
 	f.Lookup("all-namespaces").Usage = "with --ip, in all namespaces"
 	return cmd
+}
+
+// sendDrain drains the instance of an override or, with DELETE, ends that. A node of 1.0.0 or earlier has no route
+// for it, and gets the whole override instead.
+func sendDrain(ctx context.Context, s *cli.Session, method string, old apiv1.Override, limit time.Duration, host bool) (out apiv1.DrainResult, err error) {
+	r := write(method, "drain", old.InstanceKey, nil)
+	maps.Copy(r.Query, api.Query("reason", s.Reason(), "host", strconv.FormatBool(host)))
+	spec := apiv1.OverrideSpec{OverrideValues: old.OverrideValues}
+	if spec.Enabled, out.Outcome = nil, apiv1.DrainEnded; method == http.MethodPut {
+		r.Body, out.Outcome = apiv1.DrainSpec{For: apiv1.Duration(limit)}, apiv1.Drained
+		spec.Enabled, spec.Reason, spec.Until, spec.For = new(false), cmp.Or(s.Reason(), old.Reason), time.Time{}, apiv1.Duration(limit)
+	}
+	if err = s.API.Do(ctx, r, &out); !api.IsNotFound(err) {
+		return out, err
+	}
+	if host && method == http.MethodPut && drained(old) && (old.Until.IsZero() || endsBefore(limit, old)) {
+		return apiv1.DrainResult{Outcome: apiv1.AlreadyDrained, Override: &old}, nil
+	}
+	out.Override = &apiv1.Override{InstanceKey: old.InstanceKey, OverrideValues: spec.OverrideValues}
+	out.Result, err = s.Write(ctx, replacement(old, spec))
+	return out, err
+}
+
+// endsBefore reports whether a drain that begins now with a time limit ends before an override.
+func endsBefore(limit time.Duration, o apiv1.Override) bool {
+	return limit > 0 && (o.Until.IsZero() || time.Now().Add(limit).Before(o.Until))
+}
+
+func (e *edit) drainOne(ctx context.Context, s *cli.Session, old apiv1.Override) error {
+	r, err := sendDrain(ctx, s, http.MethodPut, old, e.limit, false)
+	if err != nil {
+		return err
+	}
+	values := overridden(cmp.Or(r.Override, &old).OverrideValues, nil)
+	if e.limit > 0 {
+		values += " for " + e.limit.String()
+	}
+	verb := "Set"
+	if e.drains {
+		verb = "Drained"
+		defer e.noteEnd(s)
+	}
+	return s.Done(r.Result, "%s %s: %s%s", verb, instanceName(old.InstanceKey), values, unchanged(r.Result))
+}
+
+func undrainOne(ctx context.Context, s *cli.Session, old apiv1.Override) error {
+	r, err := sendDrain(ctx, s, http.MethodDelete, old, 0, false)
+	if err != nil {
+		return err
+	}
+	left := cmp.Or(r.Override, &apiv1.Override{})
+	if values := overridden(left.OverrideValues, nil); values != "" {
+		return s.Done(r.Result, "Ended the drain of %s: %s%s%s", instanceName(old.InstanceKey), values, remaining(left.Until), unchanged(r.Result))
+	}
+	return s.Done(r.Result, "Cleared the override of %s%s", instanceName(old.InstanceKey), unchanged(r.Result))
+}
+
+func unchanged(r apiv1.Result) string {
+	if r.Changed {
+		return ""
+	}
+	return " (no change)"
 }
 
 // noteEnd tells a reader when a drain ends.

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -25,8 +27,10 @@ type drainResult struct {
 	apiv1.InstanceKey
 	Changed bool `json:"changed"`
 	// Disabled says that consumers still do not get the instance after its drain has ended.
-	Disabled bool   `json:"stillDisabled,omitempty"`
-	Error    string `json:"error,omitempty"`
+	Disabled bool `json:"stillDisabled,omitempty"`
+	// Kept says that somebody has drained it separately, and that this stays.
+	Kept  bool   `json:"drainedSeparately,omitempty"`
+	Error string `json:"error,omitempty"`
 
 	text string
 	err  error
@@ -40,25 +44,43 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if err != nil {
 		return err
 	}
-	step := d.drain
+	step, plan := d.drain, d.edit.planQuery(d.scope)
 	if undoing {
 		step = d.undo
+		maps.Copy(plan, api.Query("enabled", ownValue, "host", "true"))
+	}
+	if d.edit.dryRun && len(instances) == 0 {
+		return d.nothingThere()
+	} else if d.edit.dryRun {
+		return printPlan(ctx, d.Session, plan)
 	}
 	results, err := step(ctx, instances)
 	if err != nil {
 		return err
 	}
 	if len(results) == 0 {
-		where := ""
-		if d.scope.Namespace != "" {
-			where = " in namespace " + d.scope.Namespace + "; -A looks in all namespaces"
-		}
-		return cli.Exitf(cli.ExitNotFound, "no instance at %s that you may read%s", address(d.scope.IP, d.scope.Port), where)
+		return d.nothingThere()
 	}
+	err = d.report(results)
 	if !undoing && slices.ContainsFunc(results, func(r drainResult) bool { return r.err == nil }) {
-		defer d.edit.noteEnd(d.Session)
+		d.edit.noteEnd(d.Session)
 	}
-	return d.report(results)
+	if err != nil {
+		return err
+	}
+	services := make([]apiv1.ServiceKey, len(results))
+	for i, r := range results {
+		services[i] = r.ServiceKey
+	}
+	return await(ctx, d.Session, slices.Compact(services)...)
+}
+
+func (d addressDrain) nothingThere() error {
+	where := ""
+	if d.scope.Namespace != "" {
+		where = " in namespace " + d.scope.Namespace + "; -A looks in all namespaces"
+	}
+	return cli.Exitf(cli.ExitNotFound, "no instance at %s that you may read%s", address(d.scope.IP, d.scope.Port), where)
 }
 
 func (d addressDrain) drain(ctx context.Context, instances []apiv1.Instance) (results []drainResult, err error) {
@@ -66,16 +88,7 @@ func (d addressDrain) drain(ctx context.Context, instances []apiv1.Instance) (re
 		return nil, err
 	}
 	for _, in := range instances {
-		old := overrideOf(in)
-		spec, err := d.edit.after(old, d.Reason())
-		if err != nil {
-			return nil, err
-		}
-		r := d.send(ctx, old, spec, "drained")
-		if r.err == nil && drained(old) {
-			r.text = "already drained"
-		}
-		results = append(results, r)
+		results = append(results, d.send(ctx, http.MethodPut, overrideOf(in)))
 	}
 	return results, nil
 }
@@ -84,14 +97,15 @@ func drained(o apiv1.Override) bool { return o.Enabled != nil && !*o.Enabled }
 
 // confirm asks once, before any change, if the drain has effects beyond its instances.
 func (d addressDrain) confirm(ctx context.Context, instances []apiv1.Instance) error {
-	var warnings []string
+	var limits []string
+	var down []apiv1.ServiceKey
 	leaving, checked := map[apiv1.InstanceKey]bool{}, map[apiv1.ServiceKey]bool{}
 	for _, in := range instances {
 		leaving[in.InstanceKey] = true
 	}
 	for _, in := range instances {
-		if warning := d.edit.limitWarning(overrideOf(in).OverrideValues); warning != "" {
-			warnings = append(warnings, fmt.Sprintf("%s in namespace %s: %s", instanceName(in.InstanceKey), in.Namespace, warning))
+		if warning := d.edit.limitWarning(overrideOf(in).OverrideValues); warning != "" && !drained(overrideOf(in)) {
+			limits = append(limits, fmt.Sprintf("%s in namespace %s: %s", instanceName(in.InstanceKey), in.Namespace, warning))
 		}
 		if !serves(in) || checked[in.ServiceKey] {
 			continue
@@ -102,11 +116,22 @@ func (d addressDrain) confirm(ctx context.Context, instances []apiv1.Instance) e
 			return err
 		}
 		if !slices.ContainsFunc(all, func(other apiv1.Instance) bool { return serves(other) && !leaving[other.InstanceKey] }) {
-			warnings = append(warnings, fmt.Sprintf("%s in namespace %s will have no serving instance.", serviceName(in.ServiceKey), in.Namespace))
+			down = append(down, in.ServiceKey)
 		}
 	}
-	if len(warnings) == 0 {
+	if len(limits)+len(down) == 0 {
 		return nil
+	}
+	plan, err := d.edit.planForWarnings(ctx, d.Session, d.scope)
+	var warnings []string
+	if plan.OneLimit {
+		warnings = limits
+	}
+	for _, k := range down {
+		warnings = append(warnings, downWarning(k, plan))
+	}
+	if err != nil || len(warnings) == 0 {
+		return err
 	}
 	for _, warning := range warnings {
 		d.Note("%s", warning)
@@ -123,9 +148,7 @@ func (d addressDrain) undo(ctx context.Context, instances []apiv1.Instance) (res
 	overrides = slices.DeleteFunc(overrides, func(o apiv1.Override) bool { return !drained(o) })
 	ended := map[apiv1.InstanceKey]bool{}
 	for _, o := range overrides {
-		spec := apiv1.OverrideSpec{OverrideValues: o.OverrideValues}
-		spec.Enabled = nil
-		results, ended[o.InstanceKey] = append(results, d.send(ctx, o, spec, "drain ended")), true
+		results, ended[o.InstanceKey] = append(results, d.send(ctx, http.MethodDelete, o)), true
 	}
 	for _, in := range instances {
 		if !ended[in.InstanceKey] {
@@ -146,18 +169,42 @@ func (d addressDrain) markDisabled(ctx context.Context, results []drainResult) {
 	}
 	for i := range results {
 		r := &results[i]
-		if r.err == nil && slices.ContainsFunc(disabled, func(in apiv1.Instance) bool { return in.InstanceKey == r.InstanceKey }) {
+		if r.err == nil && !r.Kept && slices.ContainsFunc(disabled, func(in apiv1.Instance) bool { return in.InstanceKey == r.InstanceKey }) {
 			r.Disabled, r.text = true, r.text+"; still disabled by its registration or an edit"
 		}
 	}
 }
 
-func (d addressDrain) send(ctx context.Context, old apiv1.Override, spec apiv1.OverrideSpec, done string) drainResult {
-	result, err := d.Write(ctx, replacement(old, spec))
+func (d addressDrain) send(ctx context.Context, method string, old apiv1.Override) drainResult {
+	r, err := sendDrain(ctx, d.Session, method, old, d.edit.limit, true)
 	if err != nil {
 		return drainResult{InstanceKey: old.InstanceKey, Error: err.Error(), text: "failed: " + err.Error(), err: err}
 	}
-	return drainResult{InstanceKey: old.InstanceKey, Changed: result.Changed, text: done}
+	out, now := drainResult{InstanceKey: old.InstanceKey, Changed: r.Changed}, cmp.Or(r.Override, &old)
+	switch r.Outcome {
+	case apiv1.Drained:
+		out.text = "drained"
+	case apiv1.AlreadyDrained:
+		out.text = "already drained" + termsOf(now)
+	case apiv1.DrainKept:
+		out.Kept, out.Disabled, out.text = true, true, "stays: drained separately"+termsOf(now)
+	case apiv1.DrainEnded:
+		out.text = "drain ended"
+	default:
+		out.text = "was not drained"
+	}
+	return out
+}
+
+// termsOf follows "drained".
+func termsOf(o *apiv1.Override) (text string) {
+	if o.Author != "" {
+		text = " by " + o.Author
+	}
+	if text += remaining(o.Until); o.Reason != "" {
+		text += " (" + o.Reason + ")"
+	}
+	return text
 }
 
 // report prints every result, and fails if one is a failure.

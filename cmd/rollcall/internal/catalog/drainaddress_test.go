@@ -28,7 +28,7 @@ func drainingAnAddress(s *clitest.Shell) {
 	expect("drain --ip 10.9.0.1 -n hosts", cli.ExitFailure, 0, "RPC@@cart in namespace hosts will have no serving instance", "not confirmed")
 	expect("drain --ip 10.9.0.1 --port 80 -n hosts", 0, 1, "web", "clean shutdown")
 	expect("drain --ip 10.9.0.1 -n hosts --yes", 0, 3, "10.9.0.1:20880", "10.9.0.1:20881", "already drained")
-	expect("drain --ip 10.9.0.1 -A --yes --for 1h", 0, 4, "hosts2", "after 1h", "weight=5 will also end")
+	expect("drain --ip 10.9.0.1 -A --yes --for 1h", 0, 4, "hosts2", "after 1h", "already drained")
 	s.Must("register web 10.9.0.1:80 -n hosts2 --disabled" + lasting)
 	expect("drain --ip 10.9.0.1 -A --undo", 0, 1, "drain ended", "still disabled")
 	expect("drain web 10.9.0.1:80 -n hosts2 --undo", 0, 1, "still takes no traffic")

@@ -43,6 +43,7 @@ func newEvents() *cobra.Command {
 		if *follow {
 			return followEvents(ctx, s, filter, events)
 		}
+		defer noteUnknownService(ctx, s, key.ServiceKey, len(events))
 		return eventListing(key.ServiceKey).Print(s, events)
 	})
 }

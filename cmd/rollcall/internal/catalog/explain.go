@@ -22,8 +22,10 @@ func newExplain() *cobra.Command {
 		Short:   "Say why consumers get an instance, or why they do not",
 		Long: `Say in one sentence why a consumer gets an instance or does not, then list the checks, similar
 names and recent events. The flags describe the consumer. The exit code is 0 for either
-answer; scripts read "returned" from -o json.`,
+answer; scripts read "returned" from -o json. With --consumer, also say whether the list that a
+running consumer holds has the instance; the exit code is 3 if no such consumer is known.`,
 		Example: "  rollcall explain orders 10.0.0.1:8080\n" +
+			"  rollcall explain orders 10.0.0.1:8080 --consumer 10.0.0.7\n" +
 			"  rollcall explain orders --clusters eu --healthy-only --as shop",
 	}
 	f := cmd.Flags()
@@ -31,19 +33,28 @@ answer; scripts read "returned" from -o json.`,
 	f.String("protocol", "v1", "the consumer's `protocol`: v1, or v2 for gRPC and the v2 HTTP API")
 	healthyOnly := f.Bool("healthy-only", false, "the consumer asks for healthy instances only")
 	user := f.String("as", "", "the consumer logs in as this `user` (administrators only)")
+	consumer := f.String("consumer", "", "say what the running consumer at this `address`, or with this connection id, holds")
 	cli.CompleteFlag(cmd, "protocol", cli.Words("v1", "v2"))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
-		query := withFlags(s, api.InstanceQuery(key), "clusters", "protocol")
+		query := withFlags(s, api.InstanceQuery(key), "clusters", "protocol", "consumer")
 		maps.Copy(query, api.Query("user", *user, "healthyOnly", strconv.FormatBool(*healthyOnly)))
 		var e apiv1.Explanation
 		if err := s.API.Get(ctx, api.Path("explain"), query, &e); err != nil {
 			return err
 		}
-		return s.Print(e, func(t *output.Text) { renderExplanation(t, key.ServiceKey, e) })
+		err := s.Print(e, func(t *output.Text) { renderExplanation(t, key.ServiceKey, e) })
+		if noteIncomplete(s, e.Incomplete); err == nil && *consumer != "" && len(e.Consumers) == 0 {
+			return cli.Exitf(cli.ExitNotFound, "no consumer of %s is known at %s; rollcall subscribers -A --ip %[2]s lists what it asks for",
+				serviceName(key.ServiceKey), *consumer)
+		}
+		return err
 	})
 }
 
 func renderExplanation(t *output.Text, service apiv1.ServiceKey, e apiv1.Explanation) {
+	for _, holding := range e.Consumers {
+		t.Line("%s", holding.Summary)
+	}
 	t.Line("%s", e.Summary)
 	t.Line("")
 	t.Row("CHECK", "OK", "DETAIL")
@@ -61,6 +72,15 @@ func renderExplanation(t *output.Text, service apiv1.ServiceKey, e apiv1.Explana
 		t.Line("")
 		eventListing(service).Render(t, slices.SortedFunc(slices.Values(e.Events),
 			func(a, b apiv1.Event) int { return cmp.Compare(a.Seq, b.Seq) }))
+	}
+}
+
+// noteUnknownService says so if a list has no rows and its service does not exist, with the name that may have been meant.
+func noteUnknownService(ctx context.Context, s *cli.Session, key apiv1.ServiceKey, rows int) {
+	var e apiv1.Explanation
+	if rows == 0 && key.Service != "" && key.Namespace != "" &&
+		s.API.Get(ctx, api.Path("explain"), api.ServiceQuery(key), &e) == nil && e.Verdict == "unknown-service" {
+		s.Note("%s", e.Summary)
 	}
 }
 

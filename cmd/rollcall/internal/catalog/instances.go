@@ -26,7 +26,8 @@ func newInstances() *cobra.Command {
 		Long: `List instances as consumers see them. LEFT is the time until a silent instance is evicted.
 LAST BEAT is empty after an election, until the new leader gets a heartbeat.
 OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC connection) or nothing
-(persistent). OVERRIDE shows an operator's values beside the client's own.`,
+(persistent). OVERRIDE shows an operator's values beside the client's own. SHARE is the instance's
+part of the weights of all that serve.`,
 		Example: `  rollcall instances orders
   rollcall instances -A --ip 10.0.0.7
   rollcall instances --health unhealthy -m zone=eu --show-metadata`,
@@ -47,6 +48,7 @@ OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC conne
 		if err != nil {
 			return err
 		}
+		defer noteUnknownService(ctx, s, key.ServiceKey, len(instances))
 		return instanceListing(key.ServiceKey, *metadata).Print(s, instances)
 	})
 }
@@ -58,7 +60,7 @@ func listInstances(ctx context.Context, s *cli.Session, filter url.Values) ([]ap
 
 func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.Instance] {
 	l := cli.Listing[apiv1.Instance]{
-		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "AGE", "LAST BEAT", "LEFT", "OWNER", "CLIENT",
+		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "SHARE", "AGE", "LAST BEAT", "LEFT", "OWNER", "CLIENT",
 			"OVERRIDE"},
 		Row:   instanceRow,
 		Empty: "No instances found",
@@ -71,7 +73,10 @@ func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.In
 }
 
 func instanceRow(in apiv1.Instance) []any {
-	var age, beat, left, override any
+	var share, age, beat, left, override any
+	if in.Share > 0 {
+		share = percent(in.Share)
+	}
 	if !in.RegisteredAt.IsZero() {
 		age = time.Duration(in.Age).Truncate(time.Second)
 	}
@@ -88,7 +93,7 @@ func instanceRow(in apiv1.Instance) []any {
 		override = "edit of " + strings.Join(in.Edited, ", ")
 	}
 	return []any{
-		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, age, beat, left, in.Owner,
+		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, share, age, beat, left, in.Owner,
 		client, override,
 	}
 }

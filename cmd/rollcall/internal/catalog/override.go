@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -42,6 +43,8 @@ func newOverrides() *cobra.Command {
 	})
 }
 
+const weightHelp = "weight relative to the service's other instances, 0 to 10000; not every client obeys it"
+
 func newSet() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "set SERVICE IP[:PORT]",
@@ -50,16 +53,22 @@ func newSet() *cobra.Command {
 		Long: `Override values of an instance; values that you overrode earlier stay. An override survives
 re-registration, eviction and restarts. It ends with --clear, after --for, or when the
 instance is deregistered, as most clients do at a clean shutdown. A value that equals the
-client's own is overridden too, and stays when the client changes it.`,
-		Example: `  rollcall set orders 10.0.0.1:8080 --weight 0.1 --for 1h --reason canary
+client's own is overridden too, and stays when the client changes it.
+A drain stays, from feature level 14 on with its own reason and time limit.
+
+A weight is no percentage: 0.1 beside nine instances of weight 1 is 1.1%. --dry-run shows the
+shares. The SDKs' own selection obeys weights. Spring Cloud does so only with
+spring.cloud.loadbalancer.nacos.enabled=true, and Dubbo has weights of its own. Nacos' Go SDK
+drops a weight's fraction, so use whole numbers for its consumers.`,
+		Example: `  rollcall set orders 10.0.0.1:8080 --weight 5 --for 1h --reason "larger machine"
   rollcall set orders 10.0.0.1:8080 -m lane=blue
   rollcall set orders 10.0.0.1:8080 --clear`,
 	}
 	e, f := newEdit(cmd), cmd.Flags()
-	weight := f.Float64("weight", 0, "share of the traffic, 0 to 10000")
+	weight := f.Float64("weight", 0, weightHelp)
 	enabled := f.Bool("enabled", false, "show the instance to consumers; --enabled=false hides it")
 	f.StringArrayVarP(&e.metadata, "metadata", "m", nil, "`KEY=VALUE` overrides a key, KEY- ends that; repeatable")
-	reset := f.Bool("clear", false, "remove the whole override")
+	reset := f.Bool("clear", false, "remove the whole override, and the edit of a persistent instance")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if f.Changed("weight") {
 			e.weight = weight
@@ -71,9 +80,9 @@ client's own is overridden too, and stays when the client changes it.`,
 			return cli.Usagef("set needs either --clear or some of --weight, --enabled and --metadata")
 		}
 		if *reset {
-			return e.undo(ctx, s, key, func(v *apiv1.OverrideValues) { *v = apiv1.OverrideValues{} })
+			return e.undo(ctx, s, key, true)
 		}
-		return e.apply(ctx, s, key, "Set")
+		return e.apply(ctx, s, key)
 	})
 }
 
@@ -83,16 +92,20 @@ type edit struct {
 	enabled  *bool
 	metadata []string
 	limit    time.Duration
+	drains   bool
+	dryRun   bool
 }
 
 func newEdit(cmd *cobra.Command) *edit {
 	e := &edit{}
 	cli.AddYes(cli.AddReason(cmd))
 	cmd.Flags().DurationVar(&e.limit, "for", 0, "end the override after this time, such as 30m; default: never")
+	cmd.Flags().BoolVar(&e.dryRun, "dry-run", false, "change nothing; show what would serve afterwards, the shares and the number of consumers")
+	addWait(cmd)
 	return e
 }
 
-func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, verb string) error {
+func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 	if err := e.checkLimit(s, false); err != nil {
 		return err
 	}
@@ -101,19 +114,46 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey,
 		return err
 	}
 	old := overrideOf(in)
+	keepsDrain := old.Drain != nil && e.enabled == nil
+	if old.Drain != nil && (e.enabled == nil || *e.enabled) {
+		terms := cmp.Or(old.Drain.Rest, &apiv1.Terms{})
+		old.Enabled, old.Reason, old.Until = nil, terms.Reason, terms.Until
+	}
 	spec, err := e.after(old, s.Reason())
+	switch {
+	case err != nil:
+		return err
+	case e.dryRun:
+		query := e.planQuery(in.InstanceKey)
+		if e.weight == nil && e.enabled == nil { // metadata changes no share
+			query.Set("weight", strconv.FormatFloat(in.Weight, 'g', -1, 64))
+		}
+		return printPlan(ctx, s, query)
+	}
+	if err := e.confirm(ctx, s, in, old); err != nil {
+		return err
+	}
+	switch r := replacement(old, spec); {
+	case e.onlyDrains():
+		err = e.drainOne(ctx, s, old)
+	case keepsDrain:
+		spec.Enabled = new(false)
+		r = replacement(old, spec)
+		r.Query.Set("keepDrain", "true")
+		if err = store(ctx, s, r, old.InstanceKey, spec); err == nil {
+			s.Note("Its drain stays as it is.")
+		}
+	default:
+		err = store(ctx, s, r, old.InstanceKey, spec)
+	}
 	if err != nil {
 		return err
 	}
-	if warning := e.limitWarning(old.OverrideValues); warning != "" {
-		if err := s.Confirm(warning + " Go on?"); err != nil {
-			return err
-		}
-	}
-	if err := e.confirmLast(ctx, s, in); err != nil {
-		return err
-	}
-	return store(ctx, s, old, spec, verb)
+	return await(ctx, s, in.ServiceKey)
+}
+
+func (e *edit) onlyDrains() bool {
+	return e.enabled != nil && !*e.enabled && e.weight == nil && len(e.metadata) == 0
 }
 
 func (e *edit) checkLimit(s *cli.Session, undoing bool) error {
@@ -166,49 +206,110 @@ func (e *edit) limitWarning(old apiv1.OverrideValues) string {
 
 func serves(in apiv1.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
 
-// confirmLast asks before the edit leaves a service without a serving instance.
-func (e *edit) confirmLast(ctx context.Context, s *cli.Session, in apiv1.Instance) error {
-	if stops := e.enabled != nil && !*e.enabled || e.weight != nil && *e.weight == 0; !stops || !serves(in) {
-		return nil
+// confirm asks before the edit changes the end of other values, or leaves a service without a serving instance.
+func (e *edit) confirm(ctx context.Context, s *cli.Session, in apiv1.Instance, old apiv1.Override) error {
+	if drained(old) && old.Drain != nil && old.Drain.Host && endsBefore(e.limit, old) {
+		s.Note("Its host is drained%s; this instance will serve again earlier, after %s.", termsOf(&old), e.limit)
 	}
-	all, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.ServiceQuery(in.ServiceKey))
-	another := func(other apiv1.Instance) bool { return other.InstanceKey != in.InstanceKey && serves(other) }
-	if err != nil || slices.ContainsFunc(all, another) {
+	last, err := e.stopsLast(ctx, s, in)
+	warning := e.limitWarning(old.OverrideValues)
+	if err != nil || warning == "" && !last {
 		return err
 	}
-	return s.Confirm(instanceName(in.InstanceKey) + " is the last serving instance of its service. Go on?")
+	plan, err := e.planForWarnings(ctx, s, in.InstanceKey)
+	if err == nil && warning != "" && (plan.OneLimit || !e.onlyDrains()) {
+		err = s.Confirm(warning + " Go on?")
+	}
+	if err != nil || !last {
+		return err
+	}
+	consumers := strings.Replace(forConsumers(in.ServiceKey, plan), "and", "which", 1)
+	return s.Confirm(instanceName(in.InstanceKey) + " is the last serving instance of its service" + consumers + ". Go on?")
 }
 
-// undo removes values from an override. The override may have outlived its instance.
-func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, remove func(*apiv1.OverrideValues)) error {
+func (e *edit) stopsLast(ctx context.Context, s *cli.Session, in apiv1.Instance) (bool, error) {
+	if stops := e.enabled != nil && !*e.enabled || e.weight != nil && *e.weight == 0; !stops || !serves(in) {
+		return false, nil
+	}
+	all, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.ServiceQuery(in.ServiceKey))
+	return !slices.ContainsFunc(all, func(other apiv1.Instance) bool { return other.InstanceKey != in.InstanceKey && serves(other) }), err
+}
+
+// undo ends a drain, or with whole the override. That may have outlived its instance.
+func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, whole bool) error {
 	if err := e.checkLimit(s, true); err != nil {
 		return err
 	}
+	old, err := findOverride(ctx, s, key)
+	if err != nil {
+		return err
+	}
+	query := api.InstanceQuery(old.InstanceKey)
+	instances, err := listInstances(ctx, s, query)
+	if err != nil {
+		return err
+	}
+	// Nothing else would end the edit of a persistent instance.
+	edited := slices.ContainsFunc(instances, func(in apiv1.Instance) bool {
+		return in.InstanceKey == old.InstanceKey && !in.Ephemeral && len(in.Edited) > 0
+	})
+	if e.dryRun {
+		if query.Set("enabled", ownValue); whole {
+			maps.Copy(query, api.Query("weight", ownValue, "edit", strconv.FormatBool(edited)))
+		}
+		return printPlan(ctx, s, query)
+	}
+	if whole {
+		err = clearOverride(ctx, s, old, edited)
+	} else {
+		err = undrainOne(ctx, s, old)
+	}
+	if err != nil {
+		return err
+	}
+	query.Set("health", "disabled")
+	if disabled, _ := listInstances(ctx, s, query); len(disabled) > 0 { // only for the note
+		s.Note("It still takes no traffic: %s.", disabledBy(disabled[0]))
+	} else if whole && len(instances) == 1 && instances[0].Ephemeral && len(instances[0].Edited) > 0 {
+		s.Note("Its edit of %s from a Nacos route stays; the client's own values on such a route end it.", strings.Join(instances[0].Edited, ", "))
+	}
+	return await(ctx, s, old.ServiceKey)
+}
+
+// disabledBy says why an instance without a drain is disabled, and what enables it.
+func disabledBy(in apiv1.Instance) string {
+	switch {
+	case !slices.Contains(in.Edited, "enabled"):
+		return "its client has registered it as disabled"
+	case in.Ephemeral:
+		return "an edit on a Nacos route has disabled it, and enabled=true on such a route ends that"
+	}
+	return "an edit on a Nacos route has disabled it, and rollcall set --clear ends that"
+}
+
+// findOverride completes a key to its one override, which is empty for an instance without one.
+func findOverride(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (apiv1.Override, error) {
 	found, err := overridesAt(ctx, s, key)
 	found = preferSpelling(found, key.IP, func(o apiv1.Override) string { return o.IP })
 	switch {
 	case err != nil:
-		return err
+		return apiv1.Override{}, err
 	case len(found) > 1:
-		return ambiguous(key, len(found))
-	case len(found) == 0:
-		in, err := findInstance(ctx, s, key)
-		if err != nil {
-			return err
-		}
-		found = append(found, overrideOf(in))
+		return apiv1.Override{}, ambiguous(key, len(found))
+	case len(found) == 1:
+		return found[0], nil
 	}
-	spec := apiv1.OverrideSpec{OverrideValues: found[0].OverrideValues}
-	remove(&spec.OverrideValues)
-	if err := store(ctx, s, found[0], spec, "Ended the drain of"); err != nil || spec.Enabled != nil {
-		return err
+	in, err := findInstance(ctx, s, key)
+	return overrideOf(in), err
+}
+
+func clearOverride(ctx context.Context, s *cli.Session, old apiv1.Override, withEdit bool) error {
+	r, what := replacement(old, apiv1.OverrideSpec{}), "override"
+	if withEdit {
+		r.Query.Set("edit", "true")
+		what = "override and the edit"
 	}
-	filter := api.InstanceQuery(found[0].InstanceKey)
-	filter.Set("health", "disabled")
-	if disabled, _ := listInstances(ctx, s, filter); len(disabled) > 0 { // only for the note
-		s.Note("It still takes no traffic: its registration or an edit on a Nacos route has disabled it.")
-	}
-	return nil
+	return s.Change(ctx, r, "Cleared the %s of %s", what, instanceName(old.InstanceKey))
 }
 
 // overridesAt lists the overrides that a key selects, of which all but the IP may be missing.
@@ -230,15 +331,17 @@ func replacement(old apiv1.Override, spec apiv1.OverrideSpec) api.Request {
 	return r
 }
 
-// store sends the replacement and says what it did.
-func store(ctx context.Context, s *cli.Session, old apiv1.Override, spec apiv1.OverrideSpec, verb string) error {
-	r, name := replacement(old, spec), instanceName(old.InstanceKey)
+// store sends the replacement of an override by spec, and says what it did.
+func store(ctx context.Context, s *cli.Session, r api.Request, key apiv1.InstanceKey, spec apiv1.OverrideSpec) error {
+	if r.Query.Has("keepDrain") {
+		spec.Enabled = nil
+	}
 	values := overridden(spec.OverrideValues, nil)
 	if values == "" {
-		return s.Change(ctx, r, "Cleared the override of %s", name)
+		return s.Change(ctx, r, "Cleared the override of %s", instanceName(key))
 	}
 	if spec.For > 0 {
 		values += " for " + spec.For.String()
 	}
-	return s.Change(ctx, r, "%s %s: %s%s", verb, name, values, remaining(spec.Until))
+	return s.Change(ctx, r, "Set %s: %s", instanceName(key), values)
 }

@@ -36,7 +36,7 @@ deregisters on Ctrl-C or SIGTERM. A --persistent instance stays, and the leader 
 	})
 	var r registration
 	f := cmd.Flags()
-	f.Float64Var(&r.weight, "weight", 1, "share of the traffic, 0 to 10000")
+	f.Float64Var(&r.weight, "weight", 1, weightHelp)
 	f.StringArrayVarP(&r.metadata, "metadata", "m", nil, "`KEY=VALUE`; repeatable")
 	f.StringVar(&r.app, "app", "", "`name` of the application")
 	f.BoolVar(&r.persistent, "persistent", false, "keep the instance without heartbeats")
@@ -96,19 +96,24 @@ func keep(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, put api.Re
 }
 
 func newDeregister() *cobra.Command {
-	return scoped(cli.AddReason(&cobra.Command{
+	cmd := cli.AddReason(&cobra.Command{
 		Use:     "deregister SERVICE IP[:PORT]",
 		GroupID: cli.GroupChange,
 		Short:   "Remove an instance",
 		Long: `Remove an instance. A client that still runs may register it again: to take a live
 instance out of traffic, use rollcall drain.`,
 		Example: "  rollcall deregister db 10.0.0.9:5432 --reason decommissioned",
-	}), func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	})
+	addWait(cmd)
+	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		in, err := findInstance(ctx, s, key)
 		if err != nil {
 			return err
 		}
 		remove := write(http.MethodDelete, "instance", in.InstanceKey, nil)
-		return s.Change(ctx, remove, "Deregistered %s", instanceName(in.InstanceKey))
+		if err := s.Change(ctx, remove, "Deregistered %s", instanceName(in.InstanceKey)); err != nil {
+			return err
+		}
+		return await(ctx, s, in.ServiceKey)
 	})
 }

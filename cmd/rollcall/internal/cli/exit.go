@@ -23,7 +23,7 @@ const (
 	ExitDenied      = 4 // not logged in, or not permitted
 	ExitUnavailable = 5 // no node or no leader; nothing was changed
 	ExitUnknown     = 6 // a write may or may not have been applied
-	ExitDiffers     = 7 // diff, verify or compare found differences
+	ExitDiffers     = 7 // diff, verify or compare found differences, or --wait has not seen its end
 	ExitInterrupted = 130
 )
 

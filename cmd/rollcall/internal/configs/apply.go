@@ -138,14 +138,14 @@ func (s session) withoutFile(f *folder, stored sides) (doomed []apiv1.ConfigKey)
 		}
 	}
 	if len(encrypted) > 0 {
-		s.Note("Encrypted configurations are left alone: %s.", someOf(encrypted, len(encrypted), ", "))
+		s.Note("Encrypted configurations are left alone: %s.", cli.SomeOf(encrypted, len(encrypted), ", "))
 	}
 	if len(hidden) > 0 {
-		s.Note("Configurations whose files apply does not publish are left alone: %s.", someOf(hidden, len(hidden), ", "))
+		s.Note("Configurations whose files apply does not publish are left alone: %s.", cli.SomeOf(hidden, len(hidden), ", "))
 	}
 	if len(others) > 0 {
 		s.Note("Groups that the folder lacks are left alone: %s. An empty directory with a group's name empties that group.",
-			someOf(slices.Sorted(maps.Keys(others)), len(others), ", "))
+			cli.SomeOf(slices.Sorted(maps.Keys(others)), len(others), ", "))
 	}
 	return doomed
 }

@@ -81,10 +81,10 @@ func (s session) noteUnexported(all []apiv1.ConfigSummary) {
 		}
 	}
 	if len(gray) > 0 {
-		s.Note("The zip lacks the gray contents of %s. rollcall backup saves them.", someOf(gray, len(gray), ", "))
+		s.Note("The zip lacks the gray contents of %s. rollcall backup saves them.", cli.SomeOf(gray, len(gray), ", "))
 	}
 	if len(encrypted) > 0 {
 		s.Note("The zip has these without their data keys, so nobody can decrypt or import them: %s. rollcall backup saves the keys.",
-			someOf(encrypted, len(encrypted), ", "))
+			cli.SomeOf(encrypted, len(encrypted), ", "))
 	}
 }

@@ -66,7 +66,7 @@ func (s session) readFolder(ctx context.Context, dir string) (*folder, error) {
 		return nil, err
 	}
 	if n := len(f.unexpected); n > 0 {
-		s.Note("Hidden files and READMEs that no %s lists are left out: %s.", configzip.MetadataFile, someOf(f.unexpected, n, ", "))
+		s.Note("Hidden files and READMEs that no %s lists are left out: %s.", configzip.MetadataFile, cli.SomeOf(f.unexpected, n, ", "))
 	}
 	if len(f.files) == 0 {
 		return nil, cli.Usagef("%s holds no configuration: it needs files named DATAID or GROUP/DATAID", dir)

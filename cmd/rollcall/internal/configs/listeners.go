@@ -15,7 +15,7 @@ import (
 
 const (
 	// maxNamed bounds the listeners that a message names.
-	maxNamed = 20
+	maxNamed = cli.MaxNamed
 	// allListeners is the most that a node lists.
 	allListeners = 100_000
 )
@@ -116,18 +116,8 @@ func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) (u
 		}
 	}
 	if len(users) > 0 {
-		s.Note("%s is in use by %s: %s.", name(k), output.Count(len(users), "listener"), someOf(users, len(users), ", "))
+		s.Note("%s is in use by %s: %s.", name(k), output.Count(len(users), "listener"), cli.SomeOf(users, len(users), ", "))
 	}
 	s.noteUnanswered(r.Unanswered)
 	return len(users)+len(r.Unanswered) > 0, err
-}
-
-// someOf joins the first names of a total.
-func someOf(names []string, total int, separator string) string {
-	shown := min(len(names), maxNamed)
-	text := strings.Join(names[:shown], separator)
-	if total > shown {
-		text += fmt.Sprintf("%sand %d more", separator, total-shown)
-	}
-	return text
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -25,7 +26,7 @@ func namespacesText(targets []apiv1.ConfigTarget) string {
 	for i, t := range targets {
 		names[i] = namespaceText(t)
 	}
-	return someOf(names, len(names), ", ")
+	return cli.SomeOf(names, len(names), ", ")
 }
 
 // effectText says which revision a step replaces and how many listeners it reaches. It may be empty.

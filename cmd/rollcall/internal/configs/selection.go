@@ -189,7 +189,7 @@ func errMissing(from *source, keys map[config.Key]bool, missing config.Key, sel 
 		text += " in " + sel.from
 	}
 	if slices.Sort(elsewhere); len(elsewhere) > 0 {
-		text += "; it has " + someOf(elsewhere, len(elsewhere), ", ")
+		text += "; it has " + cli.SomeOf(elsewhere, len(elsewhere), ", ")
 	}
 	return cli.Exitf(cli.ExitNotFound, "%s", text)
 }

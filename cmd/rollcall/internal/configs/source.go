@@ -155,7 +155,7 @@ func (s session) readDump(ctx context.Context, name string, in io.Reader, wanted
 		lines = slices.Compact(lines)
 		s.Note("The md5 column disagrees with the content in %s, at line %s. The content is taken as it is written: "+
 			"check it, unless it was edited in the file. A redirection in PowerShell garbles all but ASCII; use --result-file.",
-			output.Count(n, "row"), someOf(lines, len(lines), ", "))
+			output.Count(n, "row"), cli.SomeOf(lines, len(lines), ", "))
 	}
 	return from, nil
 }

@@ -23,10 +23,7 @@ const (
 	memberTimeout = 5 * time.Second
 )
 
-func addWait(cmd *cobra.Command) {
-	cmd.Flags().Bool("wait", false, "return when every listener holds the new content; otherwise name those that do not, with exit code 7")
-	cmd.Flags().Duration("wait-timeout", 30*time.Second, "how long --wait waits; it implies --wait")
-}
+func addWait(cmd *cobra.Command) { cli.AddWait(cmd, "every listener holds the new content") }
 
 // arrival is a configuration whose listeners should hold what they are served. Each of grays should reach some.
 type arrival struct {
@@ -52,9 +49,8 @@ func (s session) awaitAll(ctx context.Context, arrivals []arrival) error {
 	for i, a := range arrivals {
 		keys[i] = a.key
 	}
-	wait, _ := s.Cmd.Flags().GetBool("wait")
-	timeout, _ := s.Cmd.Flags().GetDuration("wait-timeout")
-	if len(keys) == 0 || !wait && !s.Cmd.Flags().Changed("wait-timeout") {
+	timeout, wanted := s.Wait()
+	if len(keys) == 0 || !wanted {
 		return nil
 	}
 	start := time.Now()
@@ -113,7 +109,7 @@ func (s session) reportArrival(keys []apiv1.ConfigKey, rollouts []apiv1.ConfigRo
 	switch {
 	case current < total:
 		return cli.Exitf(cli.ExitDiffers, "after %s the content has not reached %d of %s:\n  %s",
-			timeout, total-current, output.Count(total, "listener"), someOf(behind, total-current, "\n  "))
+			timeout, total-current, output.Count(total, "listener"), cli.SomeOf(behind, total-current, "\n  "))
 	case total == 0:
 		s.Note("No client listens.")
 	case gray > 0:

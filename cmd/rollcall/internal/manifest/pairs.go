@@ -21,7 +21,7 @@ type Pair struct {
 	Secrets string `json:"-"`
 	// Defaults says that the inventory lists the entry without settings.
 	Defaults bool
-	// Override is set for an instance that has one in the cluster.
+	// Override is set for an instance that has one, or an edit, in the cluster.
 	Override *Overridden
 	// OtherHealth is the health of an instance in the cluster, if the inventory has the opposite.
 	OtherHealth *bool
@@ -119,9 +119,12 @@ func (m *merger) pair(r, old resource, found bool) Pair {
 		if in.Healthy != m.healthy[r.name] {
 			p.OtherHealth = &in.Healthy
 		}
-		if in.Override != nil {
+		if in.Registered != nil {
 			shown := apiv1.InstanceSpec{Weight: &in.Weight, Enabled: &in.Enabled, App: in.App, Metadata: in.Metadata}
 			o := newResource("override", r.name, api.ExactInstanceQuery(in.InstanceKey), nil)
+			if len(in.Edited) > 0 {
+				o.remove.Query.Set("edit", "true")
+			}
 			p.Override = &Overridden{difference(compare(flatten(shown), theirs)), Step{change: change{remove, o.kind, o.name, nil, o.remove}}}
 		}
 	}

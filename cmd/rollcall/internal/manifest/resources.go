@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -73,7 +74,7 @@ func (m *manifest) resources(l *live) iter.Seq[resource] {
 			add(o.resource())
 		}
 		for _, in := range m.Instances {
-			add(in.resource(!l.unhealthy[in.InstanceKey]))
+			add(in.resource(!l.unhealthy[in.InstanceKey] || m.unprobed(in.InstanceKey) && !l.unprobed(in.InstanceKey)))
 		}
 		for _, u := range m.Users {
 			add(u.resources()...)
@@ -106,6 +107,14 @@ func (s service) resources() []resource {
 
 func (o override) resource() resource {
 	return newResource("override", instanceName(o.InstanceKey), api.ExactInstanceQuery(o.InstanceKey), o.OverrideValues)
+}
+
+// unprobed reports whether the manifest turns the probes of an instance off. Their verdict ends with them.
+func (m *manifest) unprobed(k apiv1.InstanceKey) bool {
+	return slices.ContainsFunc(m.Services, func(s service) bool {
+		return s.ServiceKey == k.ServiceKey &&
+			slices.ContainsFunc(s.Clusters, func(c apiv1.ServiceCluster) bool { return c.Name == k.Cluster && c.Checker.Type == registry.CheckNone })
+	})
 }
 
 // resource keeps the health that the probes found: an edit must not revive a dead instance.

@@ -121,7 +121,11 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordInstance:
 		o.addInstance(o.texts.InstanceKey(r.Instance.In(r.Key)), r.Instance)
 	case codec.RecordEdit:
-		o.edited[o.texts.InstanceKey(r.Edit.Key)] = true
+		if own, persistent := o.persistent[r.Edit.Key]; persistent { // it is restored with its instance
+			o.persistent[o.texts.InstanceKey(r.Edit.Key)] = sumOf([]any{own, text})
+		} else {
+			o.edited[o.texts.InstanceKey(r.Edit.Key)] = true
+		}
 	case codec.RecordOverride:
 		o.overrides[o.texts.InstanceKey(r.Override.Key)] = override{sumOf(text), r.Override.Until}
 	case codec.RecordConfigVersion:

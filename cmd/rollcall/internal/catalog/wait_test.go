@@ -1,0 +1,52 @@
+package catalog
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+)
+
+func TestDrainsAndWaits(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		for _, instance := range []string{"pay 10.0.0.1:80", "pay 10.0.0.2:80 --weight 3", "tax 10.0.0.1:81"} {
+			s.Must("register " + instance + lasting)
+		}
+		consumer := grpcclient.Dial(t, c.Members()[1].Node.GRPC().Addr().String())
+		consumer.Subscribe("pay", "")
+		consumer.Subscribe("tax", "")
+		time.Sleep(time.Second)
+		s.Mask(`\d+_[\d.]+_\d+_n\d_\d+`, "<client>")
+
+		s.Run("drain --ip 10.0.0.1 --dry-run", "set pay 10.0.0.1 --weight 0.5 --dry-run", "drain tax 10.0.0.1", "drain --ip 10.0.0.1",
+			"set pay 10.0.0.1 --weight 0.1 --reason canary --wait", `drain pay 10.0.0.1 --reason "double charges" --wait`,
+			"drain --ip 10.0.0.1 --for 5s --reason reboot --yes --wait", "set pay 10.0.0.1 --weight 0.2", "drain --ip 10.0.0.1 --undo --wait")
+		time.Sleep(10 * time.Second)
+		s.Run("overrides", "drain pay 10.0.0.1 --undo --wait", "overrides", "subscribers paay")
+		consumer.Deaf(true)
+		s.Run("deregister pay 10.0.0.1 --wait-timeout 2s", "subscribers --state behind")
+		if out := s.Must("explain pay 10.0.0.1 --consumer 10.1.2.3"); !strings.Contains(out, "has the instance: it has been behind for 2s (no acknowledgement)") {
+			t.Error(out)
+		}
+		s.Fails("explain pay --consumer 10.9.9.9", cli.ExitNotFound, "no consumer of pay is known at 10.9.9.9")
+		consumer.Close()
+		c.Members()[1].Kill()
+		s.Fails("set pay 10.0.0.2 --weight 2 --wait-timeout 5s", cli.ExitDiffers, "n2 does not respond")
+		s.Run("set pay 10.0.0.2 --weight 2 --wait-timeout 2m")
+		s.Golden("wait")
+
+		s.Must("register db 127.0.0.9:1 --persistent")
+		c.Leader().Must(t, "PUT", "/nacos/v3/admin/ns/instance", "serviceName=db&ip=127.0.0.9&port=1&enabled=false")
+		if r := s.Exec("drain db 127.0.0.9 --undo"); !strings.Contains(r.Stderr, "set --clear ends that") {
+			t.Errorf("%+v", r)
+		}
+		if s.Must("set db 127.0.0.9 --clear"); strings.Contains(s.Must("instances db"), "disabled") {
+			t.Error("the edit of a persistent instance stays")
+		}
+	})
+}

@@ -22,6 +22,16 @@ export async function nacosClient({ nodes, admin }) {
   return client;
 }
 
+/** Reads a service's list once, as a 1.x client that takes no pushes. That makes app a consumer. */
+export async function readList({ token }, node, serviceName, app) {
+  const query = new URLSearchParams({ serviceName, app, accessToken: token });
+  const response = await fetch(`${node.url}/nacos/v1/ns/instance/list?${query}`, {
+    headers: { app, 'User-Agent': 'Nacos-Java-Client:v1.4.7' },
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
 /** A length-delimited protobuf field of less than 16 KiB. */
 function field(number, content) {
   const bytes = Buffer.from(content);

@@ -15,6 +15,7 @@ export class Console {
     this.plan = this.dialog.getByRole('group', { name: 'Plan' });
     this.submitButton = this.dialog.locator('[type=submit]');
     this.result = page.locator('.mantine-Notification-root');
+    this.progress = this.result.getByRole('group', { name: 'Progress' });
     this.connection = page.getByRole('status', { name: 'Connection' });
   }
 
@@ -78,6 +79,13 @@ export class Console {
     if (!dir) return;
     await this.loaded();
     await this.page.screenshot({ path: `${dir}/${name}.png`, animations: 'disabled' });
+  }
+
+  /** Drains the last serving instance of a service. */
+  async drainLast(within, fields) {
+    await this.button('Drain', within).click();
+    await this.consent('Leave no serving instance');
+    await this.confirm(fields);
   }
 
   async change(button, within, fields) {

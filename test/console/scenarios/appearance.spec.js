@@ -65,7 +65,7 @@ test('with hostile text, every page passes axe and keeps its layout', async ({ u
 
   await ui.open('/services');
   await page.getByRole('link', { name: awkward }).click();
-  await ui.change('Drain', ui.row(key.ip), { Reason: hostile + 'W'.repeat(180) });
+  await ui.drainLast(ui.row(key.ip), { Reason: hostile + 'W'.repeat(180) });
   await expect(ui.row(key.ip)).toContainText(`admin: ${hostile.replace('\u202e', '‹U+202E›')}`);
   await ui.button('Edit', ui.row(key.ip)).click();
   await ui.button('Add entry').click();

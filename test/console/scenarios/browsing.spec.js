@@ -66,6 +66,6 @@ test('on a phone without accounts, an empty registry leads to a first drain', as
   await ui.button('Menu').click();
   await ui.link('Services').click();
   await ui.link('demo', page.getByRole('table')).click();
-  await ui.change('Drain');
+  await ui.drainLast();
   expect((await openCluster.call('GET /overrides')).items).toMatchObject([{ service: 'demo', enabled: false }]);
 });

@@ -58,12 +58,12 @@ test('undo restores the earlier override, but never overwrites a later one', asy
   await cluster.register(key);
   await cluster.call('PUT /override', key, { weight: 3, reason: 'earlier' });
   await ui.open('/service?service=undo');
-  await ui.change('Drain');
+  await ui.drainLast();
   await ui.button('Undo').click();
   await expect(ui.row(key.ip)).toContainText('earlier');
   expect(await cluster.call('GET /instance', key)).toMatchObject({ weight: 3, enabled: true });
 
-  await ui.change('Drain');
+  await ui.drainLast();
   await cluster.call('PUT /override', key, { weight: 7, enabled: false, reason: 'later' });
   await ui.button('Undo').click();
   await expect(page.getByRole('alert')).toContainText('Someone else changed this');

@@ -21,7 +21,7 @@ test('behind nginx, with a prefix and a password', async ({ ui, page, cluster, s
   await page.reload();
   await expect(ui.connection).toContainText('Live');
   expect(await page.context().cookies()).toMatchObject([{ path: '/tools/rollcall/api/v1/' }]);
-  await ui.change('Drain', ui.row('127.0.7.1'));
+  await ui.drainLast(ui.row('127.0.7.1'));
   await expect(ui.row('127.0.7.1').first()).toContainText('drained');
 
   await ui.button('Log out').click();

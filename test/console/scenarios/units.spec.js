@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { findSecrets, mask, masked } from '../../../console/web/src/editor/secrets.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
+import { emptiedBy, sumUp } from '../../../console/web/src/pages/service/verdicts.ts';
 import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
 
 const read = (name) => readFileSync(new URL(`../../../internal/config/secrets/${name}`, import.meta.url), 'utf8');
@@ -102,4 +103,28 @@ test('each kind of warning is one question, and another warning is another quest
   );
   expect(codes).toEqual(['syntax', 'similar-namespace']);
   expect(questionsOf([step(1, 'later-change')])).not.toEqual(questionsOf([step(2, 'later-change')]));
+});
+
+test('only a change that takes the last serving instance empties a service', () => {
+  const [last, ...rest] = [
+    { serving: 1, remaining: 0 },
+    { serving: 2, remaining: 1 },
+    { serving: 0, remaining: 0 },
+  ];
+  expect(emptiedBy({ services: [last, ...rest] })).toEqual([last]);
+});
+
+test('several services are done only when each says so, whatever their counts', () => {
+  const done = { service: 'a', done: true, current: 2, total: 2, behind: [], lost: ['n3'] };
+  const partial = { ...done, service: 'b', done: false, incomplete: ['n2 is silent'], warnings: ['empty'] };
+  expect(sumUp([done, done]).done).toBe(true);
+  expect(sumUp([done, partial])).toEqual({
+    done: false,
+    current: 4,
+    total: 4,
+    behind: [],
+    incomplete: ['n2 is silent'],
+    lost: ['n3'],
+    warnings: [{ text: 'empty', services: ['b'] }],
+  });
 });

@@ -23,6 +23,8 @@ export const hasStatus = (error: unknown, status: number) => error instanceof Ap
 /** Whether the same request would fail again, unlike during an outage. */
 export const isRefusal = (error: unknown) => error instanceof ApiError && error.status < 500;
 
+export const changedMeanwhile = () => t('Someone else changed this meanwhile. Check the new values and try again.');
+
 /** The server accepts the login cookie only beside this header. */
 export const consoleHeader = { 'X-Rollcall-Console': '1' };
 
@@ -40,10 +42,7 @@ api.use({
     clockOffset = Math.abs(offset) > 3000 ? offset : 0;
     if (response.ok) return;
     const body: Partial<Schemas['ErrorResponse']> = await response.json().catch(() => ({})); // a proxy sends HTML
-    const message =
-      response.status === 412
-        ? t('Someone else changed this meanwhile. Check the new values and try again.')
-        : body.error?.message;
+    const message = response.status === 412 ? changedMeanwhile() : body.error?.message;
     throw new ApiError(message ?? `HTTP ${response.status}`, response.status);
   },
 });

@@ -54,7 +54,7 @@ export function Shell() {
       </AppShell.Main>
       <DialogOutlet />
       {/* Not in the corner, where an offer to undo would cover the buttons of the last rows. */}
-      <Notifications zIndex={150} position="bottom-center" />
+      <Notifications zIndex={150} position="bottom-center" containerWidth={520} notificationMaxHeight="100dvh" />
     </AppShell>
   );
 }

@@ -7,7 +7,7 @@ import { t } from '../i18n';
 import { createStore } from '../store';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
-import { announce, type Report, type Undo } from './announce';
+import { announce, type Report } from './announce';
 
 const current = createStore<ReactNode>(null);
 
@@ -40,7 +40,7 @@ interface Props<Result> {
   /** Holds the change back while a field shows an error. */
   invalid?: boolean;
   apply: (reason: string) => Promise<Result>;
-  undo?: (result: Result) => ReturnType<Undo>;
+  undo?: (result: Result) => Promise<unknown>;
   /** What the result has to say beyond "done". */
   report?: (result: Result) => Report | undefined;
   /** The dialog that shows the result, in place of a notification. */
@@ -65,7 +65,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
       await refresh();
       if (next) return current.set(next(result));
       closeDialog();
-      announce(action, subject, undo && (() => undo(result)), props.report?.(result));
+      announce(action, subject, { undo: undo && (async () => void (await undo(result))), ...props.report?.(result) });
     },
   });
   const title = (

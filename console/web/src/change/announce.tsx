@@ -7,31 +7,46 @@ import { t } from '../i18n';
 import { ErrorNotice } from '../ui/status';
 import { UserText } from '../ui/text';
 
-export type Undo = () => Promise<unknown>;
+type Undo = () => Promise<Report | undefined>;
 
 export interface Report {
-  text: ReactNode;
+  text?: ReactNode;
   /** The change did less than its author may think. */
-  partly: boolean;
+  partly?: boolean;
+  /** Follows a change that is stored, but not done until it has reached the clients. */
+  progress?: ReactNode;
+  undo?: Undo;
 }
 
-/** Confirms the latest change. An offer to undo it, or the report of a partial change, stays until the next one. */
-export function announce(action: string, subject: string, undo?: Undo, report?: Report) {
+/** Confirms the latest change. An offer to undo it, a partial result or a progress stays until the next one. */
+export function announce(action: string, subject: string, { text, partly, progress, undo }: Report = {}) {
+  const done = partly ? '{action}: done, with exceptions' : '{action}: done';
+  const stored = partly ? '{action}: stored, with exceptions' : '{action}: stored';
   notifications.clean();
   notifications.show({
     role: 'status',
-    color: report?.partly ? 'yellow' : 'teal',
+    color: partly ? 'yellow' : progress ? 'gray' : 'teal',
     withBorder: true,
-    styles: { description: { color: 'var(--mantine-color-dimmed)' } },
-    title: t(report?.partly ? '{action}: done, with exceptions' : '{action}: done', { action }),
-    message: undo ? <UndoOffer subject={subject} undo={undo} /> : (report?.text ?? <UserText text={subject} />),
-    autoClose: undo || report?.partly ? false : 4000,
+    styles: { body: { maxHeight: '60dvh', overflowY: 'auto' }, description: { color: 'var(--mantine-color-dimmed)' } },
+    title: t(progress ? stored : done, { action }),
+    message: (
+      <Stack gap="xs">
+        {undo ? <UndoOffer subject={subject} undo={undo} /> : (progress || !text) && <UserText text={subject} />}
+        {text && <div>{text}</div>}
+        {progress}
+      </Stack>
+    ),
+    autoClose: undo || partly || progress ? false : 4000,
     closeButtonProps: { 'aria-label': t('Close') },
   });
 }
 
 function UndoOffer({ subject, undo }: { subject: string; undo: Undo }) {
-  const change = useMutation({ mutationFn: undo, onSuccess: () => announce(t('Undo'), subject), onSettled: refresh });
+  const change = useMutation({
+    mutationFn: undo,
+    onSuccess: (report) => announce(t('Undo'), subject, report),
+    onSettled: refresh,
+  });
   return (
     <Stack gap="xs">
       <Group justify="space-between">

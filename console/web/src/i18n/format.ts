@@ -2,6 +2,9 @@ import { language, t } from '.';
 
 export const formatCount = (n: number) => n.toLocaleString(language.get());
 
+export const formatShare = (share = 0) =>
+  share.toLocaleString(language.get(), { style: 'percent', maximumSignificantDigits: 3 });
+
 export const formatTime = (time: string) => new Date(time).toLocaleString(language.get(), { hourCycle: 'h23' });
 
 /** Formats milliseconds in the largest unit of which there are at least two. */

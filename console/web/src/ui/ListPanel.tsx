@@ -14,6 +14,8 @@ interface List<Row> {
 interface Props<Row> {
   title: string;
   actions?: ReactNode;
+  /** Stands above the rows. */
+  note?: ReactNode;
   query: { data: List<Row> | undefined; error: Error | null };
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
@@ -22,12 +24,13 @@ interface Props<Row> {
 }
 
 /** A panel with a list of the API as a table. */
-export function ListPanel<Row>({ title, actions, query, ...table }: Props<Row>) {
+export function ListPanel<Row>({ title, actions, note, query, ...table }: Props<Row>) {
   return (
     <Panel title={title} actions={actions}>
       <Loaded query={query}>
         {(list) => (
           <>
+            {note && <Box p="sm">{note}</Box>}
             <DataTable rows={list.items} {...table} />
             <Truncation list={list} />
           </>

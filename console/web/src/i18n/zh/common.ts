@@ -27,6 +27,8 @@ export default {
   'Recorded with your address.': '将与您的地址一同记录。',
   '{action}: done': '{action}：已完成',
   '{action}: done, with exceptions': '{action}：已完成，但有例外',
+  '{action}: stored': '{action}：已保存',
+  '{action}: stored, with exceptions': '{action}：已保存，但有例外',
   'Each key can appear only once.': '键不能重复。',
   Metadata: '元数据',
   Key: '键',

@@ -1,11 +1,11 @@
 import { Anchor, Box, Group, Progress, Stack } from '@mantine/core';
 import { Link } from 'wouter';
-import { api, withQuery, type Schemas } from '../../api/client';
+import type { Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { link, serviceKey } from '../../app/location';
-import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { ChangeButton } from '../../change/ChangeButton';
 import { t, term } from '../../i18n';
-import { formatAddress, formatCount, formatDuration, formatTime, parseDuration } from '../../i18n/format';
+import { formatAddress, formatCount, formatDuration, formatShare, formatTime, parseDuration } from '../../i18n/format';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { HealthFilter, SearchFilter, useHealth, useSearchText } from '../../ui/filters';
 import { Panel } from '../../ui/layout';
@@ -13,9 +13,10 @@ import { Truncation } from '../../ui/ListPanel';
 import { MetadataChips } from '../../ui/Metadata';
 import { Loaded, Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
-import { instanceKey } from './override';
+import { instanceKey, remove } from './override';
 import { OverrideButtons } from './OverrideButtons';
 import { CheckerDialog } from './settings';
+import { TrafficDialog } from './TrafficDialog';
 
 type Service = Schemas['Service'];
 type Instance = Schemas['Instance'];
@@ -96,6 +97,7 @@ function ClusterPanel({
     },
     { title: 'Registered', width: 90, cell: ({ registeredAt }) => <Ago time={registeredAt} /> },
     { title: 'Weight', width: 60, cell: ({ weight }) => weight },
+    { title: 'Share', width: 50, cell: ({ share }) => formatShare(share) },
     { title: 'Actions', width: 60, cell: (instance) => <Actions instance={instance} writable={service.writable} /> },
   ];
   return (
@@ -198,13 +200,16 @@ function Actions({ instance, writable }: { instance: Instance; writable: boolean
     <Group className="one-line" gap={4}>
       {writable && <OverrideButtons instance={instance} />}
       {writable && instance.owner === 'persistent' && (
-        <ConfirmButton
-          action={t('Remove')}
-          subject={formatAddress(instance)}
-          effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
-          danger
-          apply={(reason) => api.DELETE('/instance', withQuery({ ...instanceKey(instance), reason }))}
-        />
+        <ChangeButton label={t('Remove')}>
+          <TrafficDialog
+            action={t('Remove')}
+            effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
+            danger
+            instance={instance}
+            planned={{ enabled: 'false' }}
+            apply={remove}
+          />
+        </ChangeButton>
       )}
       <Anchor component={Link} href={link('/explain', instanceKey(instance))} fz="xs" p={4}>
         {t('Why?')}

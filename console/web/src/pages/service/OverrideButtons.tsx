@@ -2,12 +2,13 @@ import { Button, Group, NativeSelect, Switch } from '@mantine/core';
 import { useInputState, useSetState } from '@mantine/hooks';
 import type { Schemas } from '../../api/client';
 import { ChangeButton } from '../../change/ChangeButton';
-import { ChangeDialog } from '../../change/ChangeDialog';
 import { hasDuplicateKeys, MetadataEditor } from '../../change/MetadataEditor';
 import { inRange, RangeField } from '../../change/RangeField';
 import { t } from '../../i18n';
 import { formatDuration, formatTime, parseDuration } from '../../i18n/format';
-import { overrideChange, sameInstance } from './override';
+import { Hint } from '../../ui/text';
+import { drain, endDrain, isDrained, setOverride, specOf } from './override';
+import { TrafficDialog } from './TrafficDialog';
 import { useWholeAddress } from './wholeAddress';
 
 interface Props {
@@ -15,6 +16,13 @@ interface Props {
 }
 
 const maxWeight = 10_000;
+
+/** The values that an instance has without its override. */
+const ownValues = (instance: Props['instance']) => (instance.override && instance.registered) ?? instance;
+
+/** Whether ownValues lacks a field: beneath an override, the API does not show a persistent instance's edit. */
+const hidesEdit = ({ override, ephemeral, edited }: Props['instance'], field: 'weight' | 'enabled') =>
+  Boolean(override && !ephemeral && edited?.includes(field));
 
 export function OverrideButtons({ instance }: Props) {
   return (
@@ -29,51 +37,57 @@ export function OverrideButtons({ instance }: Props) {
   );
 }
 
-/** The field that chooses when an override ends, and what it contributes to the override. */
-function useExpiry({ override }: Props['instance']) {
-  const [choice, setChoice] = useInputState(override?.until ? 'keep' : '');
+/** The field that chooses when a drain or an override ends, and what it contributes to the request. */
+function useExpiry(label: string, until?: string) {
+  const [choice, setChoice] = useInputState(until ? 'keep' : '');
   const data = [
-    ...(override?.until ? [{ value: 'keep', label: t('until {time}', { time: formatTime(override.until) }) }] : []),
+    ...(until ? [{ value: 'keep', label: t('until {time}', { time: formatTime(until) }) }] : []),
     { value: '', label: t('Until it is changed back or deregistered') },
     ...['15m', '2h', '24h'].map((value) => ({ value, label: formatDuration(parseDuration(value)) })),
   ];
   return {
-    field: <NativeSelect label={t('Duration of the override')} data={data} value={choice} onChange={setChoice} />,
-    spec: choice === 'keep' ? { until: override?.until } : { until: undefined, for: choice || undefined },
+    field: <NativeSelect label={label} data={data} value={choice} onChange={setChoice} />,
+    spec: choice === 'keep' ? { until } : { until: undefined, for: choice || undefined },
   };
 }
 
 function EnableDialog({ instance }: Props) {
-  // Of the other instances only the drained ones, and they return to their clients' values.
-  const { change, field } = useWholeAddress(instance, (one) =>
-    sameInstance(one, instance)
-      ? !one.enabled && { enabled: (one.registered ?? one).enabled ? undefined : true }
-      : one.override?.enabled === false && { enabled: undefined },
-  );
+  const { host, field } = useWholeAddress(instance, isDrained);
+  // Ending a drain is not enough for an instance that its client has disabled.
+  const force = !ownValues(instance).enabled || hidesEdit(instance, 'enabled');
   return (
-    <ChangeDialog action={t('Enable')} effect={t('Consumers will receive this instance again.')} {...change}>
-      {field}
-    </ChangeDialog>
+    <TrafficDialog
+      action={t('Enable')}
+      effect={t('Consumers will receive this instance again.')}
+      instance={instance}
+      host={host}
+      planned={{ enabled: force ? 'true' : 'own' }}
+      apply={(one, reason) =>
+        force ? setOverride(one, { enabled: true }, reason) : endDrain(one, Boolean(host), reason)
+      }
+    >
+      {!force && field}
+    </TrafficDialog>
   );
 }
 
 function DrainDialog({ instance }: Props) {
-  const expiry = useExpiry(instance);
-  const { change, field } = useWholeAddress(
-    instance,
-    (one) => one.override?.enabled !== false && { enabled: false, ...expiry.spec },
-  );
+  const expiry = useExpiry(t('Duration of the drain'));
+  const { host, field } = useWholeAddress(instance);
   return (
-    <ChangeDialog
+    <TrafficDialog
       action={t('Drain')}
       effect={t(
         'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.',
       )}
-      {...change}
+      instance={instance}
+      host={host}
+      planned={{ enabled: 'false' }}
+      apply={(one, reason) => drain(one, Boolean(host), expiry.spec, reason)}
     >
       {expiry.field}
       {field}
-    </ChangeDialog>
+    </TrafficDialog>
   );
 }
 
@@ -82,25 +96,29 @@ function formOf({ weight, enabled, override }: Props['instance']) {
 }
 
 /** A value that equals the client's own is not overridden. */
-function differences({ weight, enabled, pairs }: ReturnType<typeof formOf>, own: Schemas['Values']) {
+function differences({ weight, enabled, pairs }: ReturnType<typeof formOf>, instance: Props['instance']) {
+  const own = ownValues(instance);
   return {
-    weight: Number(weight) === own.weight ? undefined : Number(weight),
-    enabled: enabled === own.enabled ? undefined : enabled,
+    weight: Number(weight) === own.weight && !hidesEdit(instance, 'weight') ? undefined : Number(weight),
+    enabled: enabled === own.enabled && !hidesEdit(instance, 'enabled') ? undefined : enabled,
     metadata: Object.fromEntries(pairs),
   };
 }
 
 function EditDialog({ instance }: Props) {
-  const own = instance.registered ?? instance;
-  const expiry = useExpiry(instance);
+  const own = ownValues(instance);
+  const expiry = useExpiry(t('Duration of the override'), specOf(instance.override).until);
   const [form, setForm] = useSetState(formOf(instance));
-  const change = overrideChange(instance, { ...differences(form, own), ...expiry.spec });
+  const staysDrained = isDrained(instance) && !form.enabled;
+  const fields = { ...differences(form, instance), ...expiry.spec, ...(staysDrained && { enabled: false }) };
   const reset = () => setForm({ weight: String(own.weight), enabled: own.enabled, pairs: [] });
   return (
-    <ChangeDialog
+    <TrafficDialog
       action={t('Override')}
       invalid={!inRange(form.weight, maxWeight) || hasDuplicateKeys(form.pairs)}
-      {...change}
+      instance={instance}
+      planned={{ weight: String(fields.weight ?? 'own'), enabled: `${fields.enabled ?? 'own'}` }}
+      apply={(one, reason) => setOverride(one, fields, reason)}
     >
       <Group justify="space-between">
         <Switch
@@ -125,6 +143,7 @@ function EditDialog({ instance }: Props) {
         onChange={(pairs) => setForm({ pairs })}
       />
       {expiry.field}
-    </ChangeDialog>
+      {staysDrained && instance.override?.drain && <Hint>{t('The drain keeps its own reason and time limit.')}</Hint>}
+    </TrafficDialog>
   );
 }

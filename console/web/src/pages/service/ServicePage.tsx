@@ -1,17 +1,15 @@
 import { Button, SimpleGrid } from '@mantine/core';
 import { Link, useLocation } from 'wouter';
-import { api, withQuery, type Schemas } from '../../api/client';
-import { maxRows, useApi } from '../../api/queries';
+import { api, withQuery } from '../../api/client';
+import { useApi } from '../../api/queries';
 import { link, serviceLink, useServiceKey, type ServiceKey } from '../../app/location';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
-import type { Column } from '../../ui/DataTable';
 import { Page, Panel } from '../../ui/layout';
-import { ListPanel } from '../../ui/ListPanel';
 import { MetadataChips } from '../../ui/Metadata';
 import { Place, Timeline } from '../../ui/registry';
 import { Loaded } from '../../ui/status';
-import { Captioned, UserText } from '../../ui/text';
+import { Subscribers } from './consumers';
 import { Instances } from './Instances';
 import { ServiceDialog } from './settings';
 
@@ -69,26 +67,6 @@ function DeleteButton({ name }: { name: ServiceKey }) {
       effect={t('Only a service without instances can be deleted. Its settings are lost.')}
       danger
       apply={remove}
-    />
-  );
-}
-
-const subscriberColumns: Column<Schemas['Subscriber']>[] = [
-  { title: 'Address', cell: ({ address }) => <UserText text={address} /> },
-  { title: 'Protocol', cell: ({ protocol }) => protocol },
-  { title: 'Client', cell: ({ app, agent }) => <Captioned text={agent} caption={app} /> },
-];
-
-function Subscribers({ name }: { name: ServiceKey }) {
-  const query = useApi('/subscribers', { ...name, limit: maxRows });
-  return (
-    <ListPanel
-      title={t('Subscribers')}
-      query={query}
-      columns={subscriberColumns}
-      rowKey={JSON.stringify}
-      addressOf={({ address }) => address}
-      empty="No client subscribes to this service."
     />
   );
 }

@@ -1,44 +1,128 @@
-import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
+import { api, bodyOf, changedMeanwhile, hasStatus, withQuery, type Schemas } from '../../api/client';
 import { serviceKey } from '../../app/location';
 import { t } from '../../i18n';
-import { formatAddress } from '../../i18n/format';
 
 type Instance = Schemas['Instance'];
+type Override = Schemas['Override'];
 type Spec = Schemas['OverrideSpec'];
+
+/** What a change has done to an instance. */
+export interface Outcome {
+  instance: Instance;
+  /** A drain that was there before has stayed. */
+  kept?: boolean;
+  undo?: () => Promise<Outcome>;
+}
 
 export function instanceKey(instance: Instance) {
   const { cluster, ip, port } = instance;
   return { ...serviceKey(instance), cluster, ip, port };
 }
 
-export const instanceId = (instance: Instance) => JSON.stringify(instanceKey(instance));
+const instanceId = (instance: Instance) => JSON.stringify(instanceKey(instance));
 
 export const sameInstance = (a: Instance, b: Instance) => instanceId(a) === instanceId(b);
 
-/** The override in force, as the body that would set it again. */
-function currentSpec({ override }: Instance): Spec {
-  const { weight, enabled, metadata, reason, until } = override ?? {};
+export const isDrained = ({ override }: Instance) => override?.enabled === false;
+
+/** An override as the body that would set it again, but with the terms of its weight and metadata, not its drain's. */
+export function specOf(override?: Override): Spec {
+  const { weight, enabled, metadata, drain } = override ?? {};
+  const { reason, until } = (drain ? drain.rest : override) ?? {};
   return { weight, enabled, metadata, reason, until };
 }
 
+const revisionOf = (override?: Override) => override?.revision ?? 0;
+
 /** Sets an override, or clears it when nothing is left of it. The server refuses if it is no longer at revision. */
 async function write(instance: Instance, body: Spec, revision: number, reason: string) {
-  const options = { ...withQuery({ ...instanceKey(instance), reason }), headers: { 'If-Match': `"${revision}"` } };
+  const query = { ...instanceKey(instance), reason };
+  const headers = { 'If-Match': `"${revision}"` };
   if (body.weight === undefined && body.enabled === undefined && Object.keys(body.metadata ?? {}).length === 0) {
-    await api.DELETE('/override', options);
-    return { revision: 0 };
+    await api.DELETE('/override', { ...withQuery(query), headers });
+    return 0;
   }
-  const { changed, index } = await bodyOf(api.PUT('/override', { ...options, body }));
-  return { revision: changed ? index : revision };
+  const options = { ...withQuery({ ...query, keepDrain: body.enabled === false }), headers, body };
+  const { changed, index } = await bodyOf(api.PUT('/override', options));
+  return changed ? index : revision;
 }
 
-/** The props of a ChangeDialog that changes some fields of an override, and can restore the previous one. */
-export function overrideChange(instance: Instance, fields: Spec) {
-  const before = currentSpec(instance);
-  return {
-    subject: formatAddress(instance),
-    apply: (reason: string) =>
-      write(instance, { ...before, ...fields, reason }, instance.override?.revision ?? 0, reason),
-    undo: ({ revision }: { revision: number }) => write(instance, before, revision, t('Undo')),
+async function presentRevision(instance: Instance) {
+  const query = withQuery(instanceKey(instance));
+  const now = await bodyOf(api.GET('/instance', query)).then(
+    ({ override }) => override,
+    (error) => (hasStatus(error, 404) ? bodyOf(api.GET('/override', query)) : Promise.reject(error)), // it outlasts an eviction
+  );
+  return revisionOf(now);
+}
+
+/** Stands in for If-Match, which the routes of drains do not take. */
+async function expectRevision(instance: Instance, revision: number) {
+  if ((await presentRevision(instance)) !== revision) throw new Error(changedMeanwhile());
+}
+
+const putDrain = (instance: Instance, host: boolean, body: Schemas['DrainSpec'], reason: string) =>
+  bodyOf(api.PUT('/drain', { ...withQuery({ ...instanceKey(instance), host, reason }), body }));
+
+const deleteDrain = (instance: Instance, host: boolean, reason: string) =>
+  bodyOf(api.DELETE('/drain', withQuery({ ...instanceKey(instance), host, reason })));
+
+/** Brings back the drain that the instance had, unless its override has changed since revision. */
+async function drainAgain(instance: Instance, revision: number) {
+  const { drain, reason, until } = instance.override!;
+  await expectRevision(instance, revision);
+  return revisionOf((await putDrain(instance, drain?.host ?? false, { reason, until }, t('Undo'))).override);
+}
+
+/** Changes some fields of an override. A drain that stays keeps its reason and time limit. */
+export async function setOverride(instance: Instance, fields: Spec, reason: string): Promise<Outcome> {
+  const { override } = instance;
+  const before = specOf(override);
+  // A drain without terms of its own, as 1.0.0 stored it, would lose its reason to the new one.
+  const shared = isDrained(instance) && !override?.drain && fields.enabled === false;
+  const after = { ...before, ...fields, reason: shared ? before.reason : reason };
+  const revision = await write(instance, after, revisionOf(override), reason);
+  const undo = async () => {
+    const endedDrain = override?.drain && after.enabled !== false;
+    await write(instance, before, endedDrain ? await drainAgain(instance, revision) : revision, t('Undo'));
+    return { instance };
   };
+  return { instance, undo };
+}
+
+/** With host, the server leaves alone what somebody has drained separately. */
+export async function drain(
+  instance: Instance,
+  host: boolean,
+  spec: Schemas['DrainSpec'],
+  reason: string,
+): Promise<Outcome> {
+  const before = instance.override;
+  if (!host) await expectRevision(instance, revisionOf(before));
+  const { outcome, override } = await putDrain(instance, host, { ...spec, reason }, reason);
+  if (outcome === 'already_drained' || isDrained(instance))
+    return { instance, kept: outcome === 'already_drained', undo: async () => ({ instance, kept: true }) };
+  const undo = async () => {
+    // Ending the drain would bring back neither an enabled=true, nor the terms that it replaced below feature level 14.
+    if (before?.enabled || !override?.drain) {
+      await write(instance, specOf(before), revisionOf(override), t('Undo'));
+      return { instance };
+    }
+    if (!host) await expectRevision(instance, override.revision);
+    else if ((await presentRevision(instance)) !== override.revision) return { instance, kept: true };
+    return { instance, kept: (await deleteDrain(instance, host, t('Undo'))).outcome === 'kept' };
+  };
+  return { instance, undo };
+}
+
+export async function endDrain(instance: Instance, host: boolean, reason: string): Promise<Outcome> {
+  if (!host) await expectRevision(instance, revisionOf(instance.override));
+  const { outcome, override } = await deleteDrain(instance, host, reason);
+  if (outcome !== 'ended') return { instance, kept: outcome === 'kept' };
+  return { instance, undo: () => drainAgain(instance, revisionOf(override)).then(() => ({ instance })) };
+}
+
+export async function remove(instance: Instance, reason: string): Promise<Outcome> {
+  await api.DELETE('/instance', withQuery({ ...instanceKey(instance), reason }));
+  return { instance };
 }

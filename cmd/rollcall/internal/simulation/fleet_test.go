@@ -35,6 +35,7 @@ var (
 
 // fleet is the applications. It is safe for concurrent use.
 type fleet struct {
+	readers *readers
 	// ctx ends with the run, and changes when the applications begin nothing new.
 	ctx, changes context.Context
 	story        *story
@@ -60,7 +61,7 @@ func (f *fleet) options(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr) sdkmode
 
 // launch starts an application in a slot, and returns once it has registered and subscribed.
 func (f *fleet) launch(r *rand.Rand, slot int, sdk sdkmodel.SDK, gateway bool) *app {
-	a := &app{fleet: f, host: f.network.newHost(), sdk: sdk, gateway: gateway, lists: newLists(f.story)}
+	a := &app{fleet: f, host: f.network.newHost(), sdk: sdk, gateway: gateway, lists: newLists(f.readers)}
 	a.name = fmt.Sprint(sdk.Name, " at ", a.host)
 	a.instance = judge.Instance{Service: services[slot%len(services)], IP: a.host.String(), Provider: a.name, Heartbeats: sdk.HTTP()}
 	o := f.options(r, sdk, a.host)

@@ -58,7 +58,8 @@ func parse(body []byte) (list, error) {
 
 // lists records what one consumer holds. It is safe for concurrent use.
 type lists struct {
-	story *story
+	story   *story
+	readers *readers
 
 	mu      sync.Mutex
 	seen    map[string][]judge.Sighting
@@ -66,11 +67,13 @@ type lists struct {
 	rewinds []time.Time
 	// unhealthy is when an address was last listed as that.
 	unhealthy map[string]time.Time
+	// protected says of each sighting whether its service had no healthy instance then.
+	protected map[string][]bool
 	closed    bool
 }
 
-func newLists(story *story) *lists {
-	return &lists{story: story, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{}, unhealthy: map[string]time.Time{}}
+func newLists(rs *readers) *lists {
+	return &lists{story: rs.story, readers: rs, protected: map[string][]bool{}, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{}, unhealthy: map[string]time.Time{}}
 }
 
 // take records a list as the consumer gets it.
@@ -82,6 +85,7 @@ func (ls *lists) take(service string, body []byte) {
 	if err != nil {
 		ls.story.check(judge.Current, false, "a list of %s is no JSON: %v", service, err)
 	}
+	protected := len(l.usable) > 0 && len(l.unhealthy) == 0 && ls.readers.noneHealthy(service)
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if ls.closed {
@@ -94,6 +98,7 @@ func (ls *lists) take(service string, body []byte) {
 		ls.rewinds = append(ls.rewinds, time.Now())
 	}
 	ls.seen[service], ls.stamps[service] = append(ls.seen[service], judge.Sighting{Span: after(time.Now(), 0), Hosts: l.usable}), l.stamp
+	ls.protected[service] = append(ls.protected[service], protected)
 }
 
 // stillHeld records that a cache has its last lists now.
@@ -105,6 +110,7 @@ func (ls *lists) stillHeld() {
 	}
 	for service, seen := range ls.seen {
 		ls.seen[service] = append(seen, judge.Sighting{Span: after(time.Now(), 0), Hosts: seen[len(seen)-1].Hosts})
+		ls.protected[service] = append(ls.protected[service], ls.protected[service][len(seen)-1])
 	}
 }
 
@@ -116,20 +122,20 @@ func (ls *lists) close() {
 	ls.closed = true
 }
 
-// markUnhealthy empties each list whose instances have all been unhealthy since the given times, and reports whether there was one.
-func (ls *lists) markUnhealthy(from map[string]time.Time) (found bool) {
-	for _, seen := range ls.seen {
+// markUnhealthy takes the dead instances out of the lists that showed unhealthy ones as healthy, and reports whether there was one.
+func (ls *lists) markUnhealthy(died map[string]time.Time) (found bool) {
+	for service, seen := range ls.seen {
 		for i, s := range seen {
-			ips := slices.Collect(maps.Keys(s.Hosts))
-			if len(ips) == 0 || slices.ContainsFunc(ips, func(ip string) bool { return from[ip].IsZero() || s.From.Before(from[ip]) }) {
-				continue
-			}
-			for _, ip := range ips {
+			for ip := range s.Hosts {
+				if !ls.protected[service][i] || died[ip].IsZero() || s.From.Before(died[ip]) {
+					continue
+				}
 				if s.From.After(ls.unhealthy[ip]) {
 					ls.unhealthy[ip] = s.From
 				}
+				seen[i].Hosts, found = maps.Clone(seen[i].Hosts), true
+				delete(seen[i].Hosts, ip)
 			}
-			seen[i].Hosts, found = nil, true
 		}
 	}
 	return found

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -33,16 +35,19 @@ type readers struct {
 
 	mu     sync.Mutex
 	probes []judge.Probe
+	nodes  map[*reader]*server.Node // those that run
 }
 
 func (rs *readers) start(index int, node *server.Node) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	r := &reader{node: index, began: time.Now(), lists: newLists(rs.story)}
+	r := &reader{node: index, began: time.Now(), lists: newLists(rs)}
+	rs.follow(r, node)
 	r.stop = func() {
 		cancel()
 		running.Wait()
 		r.left = true
+		rs.follow(r, nil)
 	}
 	rs.all = append(rs.all, r)
 	running.Go(func() {
@@ -57,6 +62,27 @@ func (rs *readers) start(index int, node *server.Node) *reader {
 		}
 	})
 	return r
+}
+
+func (rs *readers) follow(r *reader, node *server.Node) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	if rs.nodes[r] = node; node == nil {
+		delete(rs.nodes, r)
+	}
+}
+
+// noneHealthy reports whether a node has instances of a service, and no healthy one. Any goroutine may call it.
+func (rs *readers) noneHealthy(service string) bool {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	for _, node := range rs.nodes {
+		s := node.State().Service(registry.NewServiceKey("", "", service))
+		if s != nil && s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Healthy && in.Enabled }) {
+			return true
+		}
+	}
+	return false
 }
 
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }

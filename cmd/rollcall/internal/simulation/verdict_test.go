@@ -31,23 +31,23 @@ func (w *world) judge() {
 // allShownHealthy is the rule of docs/compatibility.md for a v1 list without a healthy instance.
 const allShownHealthy = "a v1 list shows dead instances as healthy"
 
-// undoProtection takes a v1 list that has only dead instances which have turned unhealthy for one that shows them as such.
+// undoProtection takes a v1 list without a healthy instance for one that shows its dead instances as unhealthy.
 func (w *world) undoProtection() {
-	unhealthyFrom := map[string]time.Time{}
+	died := map[string]time.Time{}
 	var v1 []*lists
 	for _, a := range w.fleet.apps {
 		if a.sdk.HTTP() {
 			v1 = append(v1, a.lists)
 		}
 		if a.sdk.HTTP() && !a.died.IsZero() {
-			unhealthyFrom[a.instance.IP] = a.died.Add(heartbeatTimeout - heartbeatSlack)
+			died[a.instance.IP] = a.died
 		}
 	}
 	for _, r := range w.readers.all {
 		v1 = append(v1, r.lists)
 	}
 	for _, ls := range v1 {
-		if ls.markUnhealthy(unhealthyFrom) {
+		if ls.markUnhealthy(died) {
 			w.story.count(allShownHealthy)
 		}
 	}

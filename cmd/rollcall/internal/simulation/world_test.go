@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 // replaceable is the number of applications that are killed and rolled out. Each SDK has a steady one besides.
@@ -37,7 +38,7 @@ type world struct {
 // play runs a seed inside memnet.Test, and leaves the verdict in the story.
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story}}
+	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
 	story.tell("%v", w.setup)
 	clitest.New(t, commands) // hides the settings of whoever runs the test
 	t.Setenv(cli.EnvName("timeout"), "")
@@ -81,7 +82,7 @@ func (w *world) everyNode() (all []int) {
 
 func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 	w.writers = &writers{client: httpFrom(w.network.newHost(), 20*time.Second), nodes: len(w.network.nodes)}
-	w.fleet = &fleet{ctx: ctx, changes: changes, story: w.story, network: w.network, nodes: w.everyNode(), hooks: httpFrom(w.network.newHost(), 10*time.Second)}
+	w.fleet = &fleet{readers: w.readers, ctx: ctx, changes: changes, story: w.story, network: w.network, nodes: w.everyNode(), hooks: httpFrom(w.network.newHost(), 10*time.Second)}
 	w.publisher = startPublisher(ctx, w.fleet.options(r, pick(r, sdkmodel.Java, sdkmodel.Go), w.network.newHost()))
 	gateway := r.IntN(len(sdks))
 	for slot := range len(sdks) + replaceable {

@@ -105,7 +105,7 @@ func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Durat
 	}
 	switch {
 	case current == total && len(problems) > 0:
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. --wait-timeout 2m waits through the restart or loss of a node.", strings.Join(problems, "\n  "))
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, --wait-timeout 2m waits through that.", strings.Join(problems, "\n  "))
 	case len(problems) > 0:
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. rollcall subscribers --state behind shows who still lacks it.", strings.Join(problems, "\n  "))
 	case total == 0:

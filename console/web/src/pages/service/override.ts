@@ -61,6 +61,14 @@ async function expectRevision(instance: Instance, revision: number) {
   if ((await presentRevision(instance)) !== revision) throw new Error(changedMeanwhile());
 }
 
+/** Whether somebody has changed a drain since revision, without ending it. */
+async function drainedAnew(instance: Instance, revision: number) {
+  const now = await bodyOf(api.GET('/override', withQuery(instanceKey(instance)))).catch((error) =>
+    hasStatus(error, 404) ? undefined : Promise.reject(error),
+  );
+  return now?.enabled === false && now.revision !== revision;
+}
+
 const putDrain = (instance: Instance, host: boolean, body: Schemas['DrainSpec'], reason: string) =>
   bodyOf(api.PUT('/drain', { ...withQuery({ ...instanceKey(instance), host, reason }), body }));
 
@@ -109,7 +117,7 @@ export async function drain(
       return { instance };
     }
     if (!host) await expectRevision(instance, override.revision);
-    else if ((await presentRevision(instance)) !== override.revision) return { instance, kept: true };
+    else if (await drainedAnew(instance, override.revision)) return { instance, kept: true };
     return { instance, kept: (await deleteDrain(instance, host, t('Undo'))).outcome === 'kept' };
   };
   return { instance, undo };

@@ -3,7 +3,7 @@
 # subshells, so the results are files in $log, which is removed at the exit.
 log=$(mktemp -d)
 trap 'rm -rf "$log"' EXIT
-touch "$log/passed" "$log/failed" "$log/repeats"
+touch "$log/passed" "$log/failed" "$log/repeats" "$log/causes"
 
 # step prints one line for a command, and its output only if it fails.
 step() { # name, command...
@@ -16,6 +16,7 @@ step() { # name, command...
     echo "$name" >>"$log/passed"; echo "ok    $name ($took)"
   else
     echo "$name" >>"$log/failed"; echo "FAIL  $name ($took)"; explain "$out"
+    grep -m 8 -A 3 -E '^ *(--- )?FAIL|^panic: ' "$out" | grep -vE '^(ok|--$)' | cut -c1-400 >>"$log/causes"
   fi
   grep '^--- again ' "$out" >>"$log/repeats" || true
 }
@@ -38,8 +39,10 @@ keep() { # file, command...
   return "${PIPESTATUS[0]}"
 }
 
-# summary names the steps that failed, and fails if there are any.
+# summary names the steps that failed, and fails if there are any. It repeats their first complaints, for a reader
+# who has only the end of a long output.
 summary() {
+  cat "$log/causes"
   sed 's/^/failed: /' "$log/failed"
   echo "$(grep -c . "$log/passed") passed, $(grep -c . "$log/failed") failed"
   [ ! -s "$log/failed" ]

@@ -17,6 +17,8 @@ function request(method, url) {
       let body = '';
       res.setEncoding('utf8');
       res.on('data', chunk => { body += chunk; });
+      // A node that is killed in the middle of its response causes neither 'end' nor an error of the request.
+      res.on('error', err => reject(new Error(`${url}: ${err.message}`)));
       res.on('end', () => {
         if (res.statusCode === 200) resolve(body);
         else reject(new Error(`${url}: ${res.statusCode} ${body.trim()}`));

@@ -191,6 +191,9 @@ func raced() bool {
 	return slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
+// refill is for the buffers that all calls share, which one of them allocates again after the collector has emptied their pools.
+const refill = 32 << 10
+
 func allocated() int64 {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
@@ -227,7 +230,7 @@ func walk(t *testing.T, kind string, messages []costly) {
 			synctest.Wait()
 			took, reserved = took+allocated(), reserved+granted()
 			name := m.name + " of " + strconv.Itoa(len(m.body)) + " bytes, gzip " + strconv.FormatBool(m.gzip) + ", as " + strconv.Quote(caller)
-			slack := int64(2 * inflight.Free)
+			slack := int64(2*inflight.Free + refill)
 			if raced() {
 				slack += inflight.Free + int64(len(message))/2
 			}

@@ -53,7 +53,8 @@ func (f *Faults) Serve(ctx context.Context, wg *sync.WaitGroup) (string, error) 
 	on("/kill", f.stopNode(syscall.SIGKILL))
 	on("/stop", f.stopNode(syscall.SIGTERM))
 	on("/start", f.startNode)
-	srv := &http.Server{Handler: mux, ReadHeaderTimeout: time.Second}
+	// A Node.js program that is busy with failing heartbeats can take seconds from its connection to its request.
+	srv := &http.Server{Handler: mux, ReadHeaderTimeout: time.Minute}
 	wg.Add(2)
 	go func() { defer wg.Done(); _ = srv.Serve(ln) }()
 	go func() { defer wg.Done(); <-ctx.Done(); _ = srv.Close() }()

@@ -24,7 +24,7 @@ import (
 const (
 	grpcModule = "google.golang.org/grpc"
 	// builtFor is the version of grpcModule in go.mod.
-	builtFor = "v1.85.0"
+	builtFor = "v1.86.0"
 	// checkTimeout only ends a call that hangs. It is long, so that a stalled machine does not fail the check.
 	checkTimeout = time.Minute
 )

@@ -89,7 +89,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
       containers:
         - name: rollcall
-          image: rollcall:1.0.0
+          image: rollcall:1.1.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

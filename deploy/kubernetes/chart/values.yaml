@@ -1,5 +1,5 @@
 # No image is published: build one with scripts/image.sh and push it to your own registry.
-image: rollcall:1.0.0
+image: rollcall:1.1.0
 imagePullSecrets: []
 
 # The first start needs all of them. A change restarts the pods one at a time, because each names all in --join.

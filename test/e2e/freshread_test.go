@@ -42,7 +42,8 @@ func TestLeaderPaused_AReadWhenItGoesOnIsFresh(t *testing.T) {
 		return err == nil && a.OK()
 	}
 	answered := 0
-	for round := 1; round <= either(4, 20); round++ {
+	// Only in about four rounds of ten does a read come before the leader steps down.
+	for round := 1; round <= either(12, 20); round++ {
 		c.WaitReady(c.Nodes()...)
 		old := c.Leader()
 		c.Until("first write", func() bool { return write(old, 2*round) })

@@ -37,12 +37,16 @@ fleet        starts --apps applications at any server that speaks Nacos 2, --con
              subscribes to ten other services; ends when all hold the full lists of those, and
              fails if some do not within --wait after the last start
 compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
-             any server that speaks Nacos, in --turns of --duration; reports medians and ratios;
-             with --apps it then starts the fleet on each as often
+             any server that speaks Nacos, in --turns of --duration; reports the medians of
+             the turns' rates and ratios, with their ranges; with --apps it then starts the
+             fleet on each as often
 configs      measures the configuration service of any server that speaks Nacos, over HTTP and
              gRPC with contents of 1 KiB: publishes and reads a second; stale reads on another
              node after --samples publishes; the time from a publish to a listener on another
-             node, and to the last of --listeners; with --peer also that server, and ratios
+             node, and to the last of --listeners; with --peer also that server, and ratios;
+             each is the median of --turns, but stale reads and max ms cover all turns
+
+A table shows percentiles only of at least 100 samples, and otherwise the median and the slowest.
 
 What a run registers or publishes is removed at its end, also when it is interrupted. With accounts on
 (serve --auth) name one with --user and put its password into the environment variable
@@ -74,7 +78,7 @@ func newBench() *cobra.Command {
 	f.DurationVar(&o.Wait, "wait", 30*time.Second, "how long applications may lack their lists after the last start (fleet, compare)")
 	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare, configs)")
 	f.StringSliceVar(&o.Peer.GRPCAddrs, "peer-grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
-	f.IntVar(&o.Turns, "turns", 3, "runs of each load on each server (compare, configs)")
+	f.IntVar(&o.Turns, "turns", 5, "runs of each load on each server (compare, configs)")
 	f.IntVar(&o.Samples, "samples", 10_000, "reads after a publish, and ten times the timed notifications (configs)")
 	f.IntVar(&o.Listeners, "listeners", 5000, "gRPC connections that listen to one key (configs)")
 	f.StringVar(&o.User, "user", os.Getenv("ROLLCALL_USER"),
@@ -120,7 +124,7 @@ func newBench() *cobra.Command {
 func showComparison(t *output.Text, rows []loadgen.Comparison) {
 	t.Row("LOAD", "ROLLCALL/S", "PEER/S", "RATIO")
 	for _, r := range rows {
-		t.Row(r.Load, fmt.Sprintf("%.0f", r.Rollcall), fmt.Sprintf("%.0f", r.Peer), fmt.Sprintf("%.2f", r.Ratio))
+		t.Row(r.Load, ranged(&r.Rollcall, r.RollcallRange), ranged(&r.Peer, r.PeerRange), ranged(&r.Ratio, r.RatioRange))
 	}
 	for _, r := range rows {
 		if r.RollcallFleet != nil {
@@ -134,24 +138,42 @@ func showFleets(t *output.Text, names []string, reports ...loadgen.FleetReport) 
 	t.Row("LOAD", "NODES", "CONNS", "SECONDS", "DONE", "FAILED", "APPS/S", "P50 MS", "P99 MS", "MAX MS", "PUSHES/SUBSCRIPTION")
 	for i, r := range reports {
 		t.Row(names[i], r.Nodes, r.Conns, fmt.Sprintf("%.1f", r.Seconds), r.Done, r.Failed, fmt.Sprintf("%.0f", r.PerSecond),
-			latency(r.P50Ms), latency(r.P99Ms), latency(r.MaxMs), fmt.Sprintf("%.2f", r.PushesPerSubscription))
+			percentile(r.P50Ms, r.Samples), percentile(r.P99Ms, r.Samples), latency(r.MaxMs), fmt.Sprintf("%.2f", r.PushesPerSubscription))
+	}
+	for i, r := range reports {
+		showMedianOfFew(t, names[i], r.P50Ms, r.Samples)
 	}
 }
 
+// ofFewSamples is what the percentiles of a turn amount to below loadgen.MinSamples.
+var ofFewSamples = map[string]string{"p50 ms": "median ms", "p99 ms": "slowest ms"}
+
 func showFigures(t *output.Text, figures []loadgen.Figure) {
-	number := func(n *float64) string {
-		switch {
-		case n == nil:
-			return "-"
-		case *n >= 100 || *n == math.Trunc(*n):
-			return fmt.Sprintf("%.0f", *n)
-		}
-		return fmt.Sprintf("%.2f", *n)
-	}
-	t.Row("LOAD", "UNIT", "VALUE", "PEER", "RATIO")
+	t.Row("LOAD", "UNIT", "VALUE", "PEER", "RATIO", "TURNS", "SAMPLES/TURN")
 	for _, f := range figures {
-		t.Row(f.Load, f.Unit, number(&f.Value), number(f.Peer), number(f.Ratio))
+		if f.SamplesPerTurn < loadgen.MinSamples {
+			f.Unit = cmp.Or(ofFewSamples[f.Unit], f.Unit)
+		}
+		t.Row(f.Load, f.Unit, ranged(&f.Value, f.ValueRange), ranged(f.Peer, f.PeerRange), ranged(f.Ratio, f.RatioRange), f.Turns, f.SamplesPerTurn)
 	}
+}
+
+// ranged formats a figure with the range of its turns. Either may be nil.
+func ranged(n *float64, turns *loadgen.Range) string {
+	switch {
+	case n == nil:
+		return "-"
+	case turns == nil:
+		return number(*n)
+	}
+	return fmt.Sprintf("%s (%s to %s)", number(*n), number(turns.Min), number(turns.Max))
+}
+
+func number(n float64) string {
+	if n >= 100 || n == math.Trunc(n) {
+		return fmt.Sprintf("%.0f", n)
+	}
+	return fmt.Sprintf("%.2f", n)
 }
 
 func showBench(t *output.Text, whole loadgen.Report) {
@@ -164,8 +186,11 @@ func showBench(t *output.Text, whole loadgen.Report) {
 	failure := ""
 	for _, r := range rows {
 		t.Row(r.Op, r.Nodes, r.Conns, fmt.Sprintf("%.1f", r.Seconds), r.Done, r.Failed, fmt.Sprintf("%.0f", r.PerSecond),
-			latency(r.P50Ms), latency(r.P99Ms), latency(r.MaxMs), r.IndexGrowth, r.Unhealthy)
+			percentile(r.P50Ms, r.Samples), percentile(r.P99Ms, r.Samples), latency(r.MaxMs), r.IndexGrowth, r.Unhealthy)
 		failure = cmp.Or(failure, r.FirstFailure)
+	}
+	for _, r := range rows {
+		showMedianOfFew(t, r.Op, r.P50Ms, r.Samples)
 	}
 	if w := whole.Writes; w != nil {
 		f := fmt.Sprintf
@@ -181,6 +206,20 @@ func showBench(t *output.Text, whole loadgen.Report) {
 	}
 	if failure != "" {
 		t.Line("first failure: %s", failure)
+	}
+}
+
+// percentile formats milliseconds, or a dash if the samples are too few.
+func percentile(ms float64, samples int) string {
+	if samples < loadgen.MinSamples {
+		return "-"
+	}
+	return latency(ms)
+}
+
+func showMedianOfFew(t *output.Text, load string, ms float64, samples int) {
+	if 0 < samples && samples < loadgen.MinSamples {
+		t.Line("%s: too few samples for percentiles; the median of %d is %s ms", load, samples, latency(ms))
 	}
 }
 

@@ -73,9 +73,11 @@ type Report struct {
 	// FirstFailure is the first answer that was not as wanted.
 	FirstFailure string  `json:"firstFailure,omitempty"`
 	PerSecond    float64 `json:"perSecond"`
-	P50Ms        float64 `json:"p50Ms"`
-	P99Ms        float64 `json:"p99Ms"`
-	MaxMs        float64 `json:"maxMs"`
+	// Samples is the number of latencies behind the next three.
+	Samples int     `json:"samples"`
+	P50Ms   float64 `json:"p50Ms"`
+	P99Ms   float64 `json:"p99Ms"`
+	MaxMs   float64 `json:"maxMs"`
 	// IndexGrowth is by how much the Raft index moved during the measurement.
 	IndexGrowth uint64 `json:"indexGrowth"`
 	// Unhealthy is how many instances a node showed unhealthy or not at all at the end of a

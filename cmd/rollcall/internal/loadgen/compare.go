@@ -28,12 +28,17 @@ type Peer struct {
 	Addrs, GRPCAddrs []string
 }
 
-// Comparison is one load on both servers. Rates are medians of the turns, per second.
+// Comparison is one load on both servers. Rates are medians of the turns, per second, and Ratio is
+// the median of the turns' ratios.
 type Comparison struct {
 	Load     string  `json:"load"`
 	Rollcall float64 `json:"rollcall"`
 	Peer     float64 `json:"peer"`
 	Ratio    float64 `json:"ratio"`
+
+	RollcallRange *Range `json:"rollcallRange"`
+	PeerRange     *Range `json:"peerRange"`
+	RatioRange    *Range `json:"ratioRange"`
 	// RollcallFleet and PeerFleet are set for the fleet start: the turns with the median rates.
 	RollcallFleet *FleetReport `json:"rollcallFleet,omitempty"`
 	PeerFleet     *FleetReport `json:"peerFleet,omitempty"`
@@ -84,7 +89,7 @@ func Compare(ctx context.Context, o Options, progress io.Writer) ([]Comparison, 
 	}
 	var rows []Comparison
 	for i, load := range portableLoads {
-		rates, err := medianTurns(o, i, load.name, progress, func(o Options) (float64, error) {
+		rates, err := alternate(o, i, load.name, progress, func(o Options) (float64, error) {
 			return rateOf(ctx, o, load.make, progress)
 		}, func(rate float64) float64 { return rate })
 		if err != nil {
@@ -102,43 +107,47 @@ func Compare(ctx context.Context, o Options, progress io.Writer) ([]Comparison, 
 	return append(rows, row), nil
 }
 
-func comparison(load string, ours, theirs float64) Comparison {
-	return Comparison{Load: load, Rollcall: ours, Peer: theirs, Ratio: ours / theirs}
+// comparison takes the rates of each side's turns, none of which is 0.
+func comparison(load string, ours, theirs []float64) Comparison {
+	c := Comparison{Load: load}
+	c.Rollcall, c.RollcallRange = summarize(ours)
+	c.Peer, c.PeerRange = summarize(theirs)
+	c.Ratio, c.RatioRange = summarize(ratios(ours, theirs))
+	return c
 }
 
 func compareFleets(ctx context.Context, o Options, progress io.Writer) (Comparison, error) {
 	const name = "fleet start"
-	fleets, err := medianTurns(o, len(portableLoads), name, progress, func(o Options) (FleetReport, error) {
+	rate := func(r FleetReport) float64 { return r.PerSecond }
+	fleets, err := alternate(o, len(portableLoads), name, progress, func(o Options) (FleetReport, error) {
 		return startFleet(ctx, o, progress)
-	}, func(r FleetReport) float64 { return r.PerSecond })
+	}, rate)
 	if err != nil {
 		return Comparison{}, err
 	}
-	row := comparison(name, fleets[0].PerSecond, fleets[1].PerSecond)
-	row.RollcallFleet, row.PeerFleet = &fleets[0], &fleets[1]
+	row := comparison(name, perTurn(fleets[0], rate), perTurn(fleets[1], rate))
+	for _, turns := range fleets {
+		slices.SortFunc(turns, func(a, b FleetReport) int { return cmp.Compare(rate(a), rate(b)) })
+	}
+	row.RollcallFleet, row.PeerFleet = new(rank(fleets[0], 0.5)), new(rank(fleets[1], 0.5))
 	return row, nil
 }
 
-// medianTurns makes a load on both sides in turns, and returns each side's result with the median rate.
+// alternate makes a load on both sides in turns, and returns each side's results.
 // The load's number keeps its services apart from those of other loads.
-func medianTurns[R any](o Options, number int, name string, progress io.Writer, load func(Options) (R, error), rate func(R) float64) (medians [2]R, err error) {
-	var results [2][]R
+func alternate[R any](o Options, number int, name string, progress io.Writer, load func(Options) (R, error), rate func(R) float64) (results [2][]R, err error) {
 	for turn := range o.Turns {
 		for side, opts := range o.sides() {
 			opts.Prefix += "-" + strconv.Itoa((number*o.Turns+turn)*2+side)
 			result, err := load(opts)
 			if err != nil {
-				return medians, fmt.Errorf("%s at %s: %w", name, opts.Addrs[0], err)
+				return results, fmt.Errorf("%s at %s: %w", name, opts.Addrs[0], err)
 			}
 			fmt.Fprintf(progress, "%s at %s: %.0f a second\n", name, opts.Addrs[0], rate(result))
 			results[side] = append(results[side], result)
 		}
 	}
-	for side, turns := range results {
-		slices.SortFunc(turns, func(a, b R) int { return cmp.Compare(rate(a), rate(b)) })
-		medians[side] = rank(turns, 0.5)
-	}
-	return medians, nil
+	return results, nil
 }
 
 // rateOf makes one load on one server and removes what it registered.

@@ -2,6 +2,7 @@ package loadgen
 
 import (
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -36,16 +37,23 @@ func TestCompare_NamesWhatIsWrongWithItsOptions(t *testing.T) {
 	}
 }
 
-func TestMedianTurns_AlternatesAndPicksEachSidesMedian(t *testing.T) {
+func TestComparison_AlternatesAndDividesTurnByTurn(t *testing.T) {
 	o := Options{Addrs: []string{"ours"}, Peer: Peer{Addrs: []string{"theirs"}}, Turns: 3, Prefix: "t"}
-	rates := []float64{3, 20, 1, 30, 2, 10}
+	rates := []float64{3, 20, 1, 40, 2, 10}
 	var turns []string
-	got, err := medianTurns(o, 1, "load", io.Discard, func(o Options) (float64, error) {
+	got, err := alternate(o, 1, "load", io.Discard, func(o Options) (float64, error) {
 		turns = append(turns, o.Addrs[0]+" "+o.Prefix)
 		return rates[len(turns)-1], nil
 	}, func(rate float64) float64 { return rate })
 	want := []string{"ours t-6", "theirs t-7", "ours t-8", "theirs t-9", "ours t-10", "theirs t-11"}
-	if err != nil || got != [2]float64{2, 20} || !slices.Equal(turns, want) {
-		t.Errorf("%v from %v, %v", got, turns, err)
+	if err != nil || !slices.Equal(turns, want) {
+		t.Fatalf("%v from %v, %v", got, turns, err)
+	}
+	c := comparison("load", got[0], got[1])
+	if !reflect.DeepEqual(c, Comparison{
+		Load: "load", Rollcall: 2, Peer: 20, Ratio: 0.15, // the medians' ratio is 0.1
+		RollcallRange: &Range{1, 3}, PeerRange: &Range{10, 40}, RatioRange: &Range{0.025, 0.2},
+	}) {
+		t.Errorf("%+v", c)
 	}
 }

@@ -13,16 +13,25 @@ import (
 // if there is one.
 const OpConfigs = "configs"
 
-// Figure is one result of OpConfigs. Without a peer, Peer and Ratio are nil; Ratio also if Peer is 0.
+// Figure is one result of OpConfigs. Without a peer, Peer and Ratio are nil; Ratio also if the peer
+// had 0 in every turn. Value and Peer are medians of the turns, except for a count or a maximum, which covers
+// all turns and has no range. Ratio is the median of the turns' ratios.
 type Figure struct {
 	Load  string   `json:"load"`
 	Unit  string   `json:"unit"`
 	Value float64  `json:"value"`
 	Peer  *float64 `json:"peer,omitempty"`
 	Ratio *float64 `json:"ratio,omitempty"`
+
+	ValueRange *Range `json:"valueRange,omitempty"`
+	PeerRange  *Range `json:"peerRange,omitempty"`
+	RatioRange *Range `json:"ratioRange,omitempty"`
+	// Turns had at least SamplesPerTurn each. A rate is one sample.
+	Turns          int `json:"turns"`
+	SamplesPerTurn int `json:"samplesPerTurn"`
 }
 
-// configLoad is a load and the figures that are drawn from the samples of all its turns.
+// configLoad is a load and the figures that are drawn from its samples.
 type configLoad struct {
 	protocol configProtocol
 	name     string
@@ -35,6 +44,29 @@ type configLoad struct {
 type statistic struct {
 	unit string
 	of   func(samples []float64) float64
+	// overall statistics take the samples of all turns together.
+	overall bool
+}
+
+// figure draws the statistic from the turns of both sides. The peer may have none.
+func (s statistic) figure(load string, turns [2][][]float64) Figure {
+	side := func(turns [][]float64) (float64, *Range) {
+		if s.overall {
+			return s.of(slices.Concat(turns...)), nil
+		}
+		return summarize(perTurn(turns, s.of))
+	}
+	f := Figure{Load: load, Unit: s.unit, Turns: len(turns[0]), SamplesPerTurn: len(turns[0][0])} // the first has the fewest
+	f.Value, f.ValueRange = side(turns[0])
+	if len(turns[1]) > 0 {
+		f.Peer = new(0.0)
+		*f.Peer, f.PeerRange = side(turns[1])
+	}
+	if all := ratios(perTurn(turns[0], s.of), perTurn(turns[1], s.of)); len(all) > 0 {
+		f.Ratio = new(0.0)
+		*f.Ratio, f.RatioRange = summarize(all)
+	}
+	return f
 }
 
 func quantile(q float64) func([]float64) float64 {
@@ -53,17 +85,17 @@ func total(samples []float64) (sum float64) {
 }
 
 func (o Options) configLoads() (loads []configLoad) {
-	perSecond := []statistic{{"per second", median}}
+	perSecond := []statistic{{"per second", median, false}}
 	for _, p := range []configProtocol{configsByHTTP, configsByGRPC} {
 		loads = append(loads,
 			configLoad{p, "publish", (*configRun).publishes, 0, perSecond},
 			configLoad{p, "read", (*configRun).reads, 0, perSecond},
-			configLoad{p, "stale reads", (*configRun).staleReads, o.Samples, []statistic{{"of " + strconv.Itoa(o.Samples), total}}},
-			configLoad{p, "publish to listener", (*configRun).notifications, max(o.Samples/10, 1), []statistic{{"p50 ms", median}, {"p99 ms", quantile(0.99)}}},
+			configLoad{p, "stale reads", (*configRun).staleReads, o.Samples, []statistic{{"of " + strconv.Itoa(o.Samples), total, true}}},
+			configLoad{p, "publish to listener", (*configRun).notifications, max(o.Samples/10, 1), []statistic{{"p50 ms", median, false}, {"p99 ms", quantile(0.99), false}}},
 		)
 	}
 	return append(loads, configLoad{configsByGRPC, fmt.Sprintf("publish to %d listeners", o.Listeners), (*configRun).fanOut, 0,
-		[]statistic{{"p50 ms", median}, {"max ms", quantile(1)}}})
+		[]statistic{{"p50 ms", median, false}, {"max ms", quantile(1), true}}})
 }
 
 func (o Options) validateConfigs() error {
@@ -91,13 +123,7 @@ func Configs(ctx context.Context, o Options, progress io.Writer) ([]Figure, erro
 			return nil, err
 		}
 		for _, s := range load.figures {
-			f := Figure{Load: load.String(), Unit: s.unit, Value: s.of(samples[0])}
-			if len(samples[1]) > 0 {
-				if f.Peer = new(s.of(samples[1])); *f.Peer != 0 {
-					f.Ratio = new(f.Value / *f.Peer)
-				}
-			}
-			figures = append(figures, f)
+			figures = append(figures, s.figure(load.String(), samples))
 		}
 	}
 	return figures, nil
@@ -105,8 +131,8 @@ func Configs(ctx context.Context, o Options, progress io.Writer) ([]Figure, erro
 
 func (l configLoad) String() string { return l.protocol.name + " " + l.name }
 
-// inTurns returns the samples of each side.
-func (l configLoad) inTurns(ctx context.Context, o Options, progress io.Writer) (samples [2][]float64, err error) {
+// inTurns returns the samples of each side, turn by turn.
+func (l configLoad) inTurns(ctx context.Context, o Options, progress io.Writer) (samples [2][][]float64, err error) {
 	for turn := range o.Turns {
 		n := (l.samples + turn) / o.Turns // the turns' shares add up
 		for side, opts := range o.sides() {
@@ -119,7 +145,7 @@ func (l configLoad) inTurns(ctx context.Context, o Options, progress io.Writer) 
 				return samples, fmt.Errorf("%s at %s: %w", l, opts.Addrs[0], err)
 			}
 			fmt.Fprintf(progress, "%s at %s, turn %d of %d: %.1f (%s)\n", l, opts.Addrs[0], turn+1, o.Turns, l.figures[0].of(got), l.figures[0].unit)
-			samples[side] = append(samples[side], got...)
+			samples[side] = append(samples[side], got)
 		}
 	}
 	return samples, nil

@@ -4,6 +4,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -21,10 +22,10 @@ func TestConfigs_MakesEachLoadAndLeavesNothing(t *testing.T) {
 	}
 	for _, load := range o.configLoads() {
 		samples, err := load.inTurns(t.Context(), o, io.Discard)
-		if err != nil || len(samples[0]) < max(load.samples, 1) || len(samples[1]) > 0 {
+		if err != nil || len(samples[0][0]) < max(load.samples, 1) || len(samples[1]) > 0 {
 			t.Fatalf("%s: %v, %v", load, samples, err)
 		}
-		if load.name == "stale reads" && total(samples[0]) != 0 {
+		if load.name == "stale reads" && total(samples[0][0]) != 0 {
 			t.Errorf("%s: %v on one node", load, samples[0])
 		}
 		if left := node.State().Configs().Len(); left > 0 {
@@ -43,10 +44,29 @@ func TestConfigs_CountsTheStaleReadsOfEachSide(t *testing.T) {
 	}))
 	defer frozen.Close()
 	addrs := []string{strings.TrimPrefix(frozen.URL, "http://")}
-	load := configLoad{configsByHTTP, "stale reads", (*configRun).staleReads, 10, []statistic{{"", total}}}
+	load := configLoad{configsByHTTP, "stale reads", (*configRun).staleReads, 10, []statistic{{"", total, true}}}
 	samples, err := load.inTurns(t.Context(), Options{Addrs: addrs, Peer: Peer{Addrs: addrs}, Conns: 1, Turns: 3}, io.Discard)
-	if err != nil || total(samples[0]) != 10 || total(samples[1]) != 10 {
-		t.Errorf("%v, %v", samples, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := load.figures[0].figure("", samples); f.Value != 10 || *f.Peer != 10 || f.ValueRange != nil || f.SamplesPerTurn != 3 {
+		t.Errorf("%+v from %v", f, samples)
+	}
+}
+
+func TestFigure_IsTheMedianOfItsTurns(t *testing.T) {
+	ours, s := [][]float64{{1, 2, 9}, {6, 6, 6}, {3, 4, 5}}, statistic{"ms", median, false}
+	alone := Figure{Unit: "ms", Value: 4, ValueRange: &Range{2, 6}, Turns: 3, SamplesPerTurn: 3}
+	idle, beside := alone, alone
+	idle.Peer, idle.PeerRange = new(0.0), &Range{}
+	beside.Peer, beside.PeerRange, beside.Ratio, beside.RatioRange = new(2.0), &Range{1, 8}, new(2.0), &Range{0.25, 6}
+	for _, c := range []struct {
+		theirs [][]float64
+		want   Figure
+	}{{nil, alone}, {[][]float64{{0}, {0}, {0}}, idle}, {[][]float64{{8}, {1}, {2}}, beside}} {
+		if got := s.figure("", [2][][]float64{ours, c.theirs}); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("beside %v: %+v", c.theirs, got)
+		}
 	}
 }
 

@@ -42,9 +42,10 @@ type FleetReport struct {
 	PerSecond    float64 `json:"perSecond"`
 	// The latencies are of one application's start, from its dial to the response to its last
 	// subscription. They leave out the wait for its lists, which depends on its place in the order.
-	P50Ms float64 `json:"p50Ms"`
-	P99Ms float64 `json:"p99Ms"`
-	MaxMs float64 `json:"maxMs"`
+	Samples int     `json:"samples"`
+	P50Ms   float64 `json:"p50Ms"`
+	P99Ms   float64 `json:"p99Ms"`
+	MaxMs   float64 `json:"maxMs"`
 	// PushesPerSubscription counts the pushes that arrived within Seconds.
 	PushesPerSubscription float64 `json:"pushesPerSubscription"`
 }
@@ -137,6 +138,7 @@ func (f *fleetStart) startAll(ctx context.Context) (FleetReport, error) {
 		Seconds: t.took.Seconds(), Done: done, Failed: f.opts.Apps - done, PerSecond: float64(done) / t.took.Seconds(),
 		PushesPerSubscription: float64(pushes) / float64(max(t.done, 1)*f.lists.each),
 	}
+	r.Samples = len(t.latencies)
 	r.P50Ms, r.P99Ms, r.MaxMs = percentiles(t.latencies)
 	var err error
 	switch {

@@ -130,6 +130,7 @@ func (p *pushes) report(ctx context.Context, changes Report) Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r.Done, r.PerSecond = len(p.latencies), float64(len(p.latencies))/r.Seconds
+	r.Samples = len(p.latencies)
 	r.P50Ms, r.P99Ms, r.MaxMs = percentiles(p.latencies)
 	return r
 }

@@ -106,6 +106,7 @@ func (r *run) summary(t tally) Report {
 	if t.first != nil {
 		report.FirstFailure = t.first.Error()
 	}
+	report.Samples = len(t.latencies)
 	report.P50Ms, report.P99Ms, report.MaxMs = percentiles(t.latencies)
 	return report
 }

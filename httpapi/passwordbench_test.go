@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
@@ -8,11 +9,12 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // BenchmarkPasswordHeaders reads a list of ten instances with a token and with password headers, in alternating
 // turns so that both meet the same machine. It has no network, which would hide the difference. The goal for
-// password/token, the ratio of their rates, is 0.8.
+// the ratio of their rates is 0.8.
 func BenchmarkPasswordHeaders(b *testing.B) {
 	s, f := newGuardedServer(b, nil)
 	for i := range 10 {
@@ -28,20 +30,17 @@ func BenchmarkPasswordHeaders(b *testing.B) {
 			b.Fatalf("%d %s", w.Code, w.Body)
 		}
 	}
-	const turn = 100
-	var took [2]time.Duration
+	const turn = 50_000
+	var micros [2]turns.Series
 	w := &discard{http.Header{}}
-	for b.Loop() {
-		for i, req := range requests {
-			began := time.Now()
-			for range turn {
-				clear(w.header)
-				s.engine.ServeHTTP(w, req)
-			}
-			took[i] += time.Since(began)
+	for _, i := range turns.Alternate(11, 0, 1) {
+		began := time.Now()
+		for range turn {
+			clear(w.header)
+			s.engine.ServeHTTP(w, requests[i])
 		}
+		micros[i].Add(1e6 * time.Since(began).Seconds() / turn)
 	}
-	b.ReportMetric(float64(took[0])/float64(b.N*turn), "ns/token")
-	b.ReportMetric(float64(took[1])/float64(b.N*turn), "ns/password")
-	b.ReportMetric(float64(took[0])/float64(took[1]), "password/token")
+	fmt.Printf("token %s µs, password %s µs, ratio of the rates %s\n", micros[0].Text(2), micros[1].Text(2), micros[0].Over(micros[1]).Text(2))
+	b.ReportMetric(0, "ns/op")
 }

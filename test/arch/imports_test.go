@@ -135,6 +135,7 @@ var allowed = map[string][]string{
 	"test/perf":                       {},
 	"internal/testkit/longform":       {},
 	"internal/testkit/memnet":         {"internal/system/sockets"},
+	"test/turns":                      {},
 	"test/wait":                       {},
 	"test/integration":                {},
 	"test/integration/api":            {},

@@ -55,7 +55,7 @@ func BenchmarkClients(b *testing.B) {
 		"memory": large.liveKiB / small.liveKiB, "idle CPU": large.idleMicros / small.idleMicros,
 		"time to reconnect": large.reconnectMicros / small.reconnectMicros,
 	} {
-		if fmt.Printf("%s: %.1f times as much for 10 times the clients\n", name, 10*ratio); ratio > linear {
+		if fmt.Printf("%s: %.1f times as much for 10 times the clients, from one run of each\n", name, 10*ratio); ratio > linear {
 			b.Errorf("%s grows faster than the fleet", name)
 		}
 	}

@@ -63,9 +63,9 @@ func (r canaryResult) report(b *testing.B) {
 	if r.exhausted {
 		figure("", "the removals ended early, since no instance was left")
 	}
-	figure("deregistration sent to list held", "%s", spread(r.removals.delays))
+	figure("deregistration sent to list held", "%s", spreadOf(r.removals.delays, len(r.removals.calls), "removals"))
 	figure("response to a deregistration", "%s", spread(r.removals.calls))
-	figure("registration sent to list held", "%s", spread(r.additions.delays))
+	figure("registration sent to list held", "%s", spreadOf(r.additions.delays, len(r.additions.calls), "additions"))
 	figure("response to a registration", "%s", spread(r.additions.calls))
 	for _, err := range r.errs {
 		b.Error(err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // The counters that the budgets limit.
@@ -65,7 +66,7 @@ func BenchmarkGuard(b *testing.B) {
 
 // measure returns the median counts per request.
 func (g budget) measure(b *testing.B, c *nodes.Cluster, round func()) map[string]float64 {
-	rounds, before := map[string][]float64{}, map[string]float64{}
+	rounds, before := map[string]turns.Series{}, map[string]float64{}
 	order := slices.Sorted(maps.Keys(g.limits)) // a scrape allocates, so the order matters
 	for range guardRounds {
 		for _, series := range slices.Backward(order) {
@@ -78,7 +79,7 @@ func (g budget) measure(b *testing.B, c *nodes.Cluster, round func()) map[string
 	}
 	medians := map[string]float64{}
 	for series, counts := range rounds {
-		medians[series] = slices.Sorted(slices.Values(counts))[guardRounds/2]
+		medians[series] = counts.Median()
 	}
 	return medians
 }

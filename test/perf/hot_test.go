@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -22,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 const (
@@ -35,7 +35,8 @@ const (
 // do not parse what they get: 200 of them would take the cores from the nodes.
 type subscribe func(ctx context.Context, n *nodes.Node, got func(push []byte)) error
 
-// BenchmarkHotService prints what it costs to push the changes of one very large service.
+// BenchmarkHotService prints what it costs to push the changes of one very large service, to watches
+// and to gRPC subscribers in turns.
 func BenchmarkHotService(b *testing.B) {
 	c := nodes.New(b, binary(b), 3)
 	for _, n := range c.Nodes() {
@@ -46,11 +47,25 @@ func BenchmarkHotService(b *testing.B) {
 	fill := register
 	fill.service = "hot"
 	load(b, c.Nodes(), conns, fill, between(0, hotInstances))
-	(&hotRun{Cluster: c, b: b}).run("watch", watchHot)
-	(&hotRun{Cluster: c, b: b}).run("gRPC", subscribeHot)
+	kinds := []*hotKind{{name: "watch", subscribe: watchHot}, {name: "gRPC", subscribe: subscribeHot}}
+	for _, k := range turns.Alternate(turns.Enough, kinds...) {
+		(&hotRun{Cluster: c, b: b}).run(k)
+	}
+	for _, k := range kinds {
+		figure(k.name, "%s changes/s, %s MB/s, %s cores, %s MiB resident per node", k.rate.Text(0), k.megabytes.Text(1), k.cores.Text(2), k.resident.Text(0))
+		figure("  delay, all turns", "%s", spreadOf(k.delays, len(k.delays)/hotSubscribers, "changes"))
+	}
 }
 
-// hotRun measures one kind of subscriber. Each change writes its number into an instance.
+// hotKind is a kind of subscriber, and what its turns saw.
+type hotKind struct {
+	name                             string
+	subscribe                        subscribe
+	rate, megabytes, cores, resident turns.Series
+	delays                           []time.Duration
+}
+
+// hotRun is one turn of one kind of subscriber. Each change writes its number into an instance.
 type hotRun struct {
 	*nodes.Cluster
 	b        *testing.B
@@ -61,7 +76,7 @@ type hotRun struct {
 	latencies []time.Duration // one for each change and subscriber
 }
 
-func (r *hotRun) run(name string, sub subscribe) {
+func (r *hotRun) run(k *hotKind) {
 	ctx, cancel := context.WithCancel(r.b.Context())
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -69,8 +84,8 @@ func (r *hotRun) run(name string, sub subscribe) {
 	r.change(0)
 	for i := range hotSubscribers {
 		group.Go(func() {
-			if err := sub(ctx, r.Nodes()[i%3], r.receiver()); ctx.Err() == nil {
-				r.b.Errorf("%s subscriber %d: %v", name, i, err)
+			if err := k.subscribe(ctx, r.Nodes()[i%3], r.receiver()); ctx.Err() == nil {
+				r.b.Errorf("%s subscriber %d: %v", k.name, i, err)
 			}
 		})
 		r.await(i + 1)
@@ -83,14 +98,12 @@ func (r *hotRun) run(name string, sub subscribe) {
 		r.change(changes)
 		time.Sleep(time.Until(began.Add(time.Duration(changes) * time.Second / hotRate)))
 	}
-	rate := float64(changes) / time.Since(began).Seconds()
-	all := r.await((1 + changes) * hotSubscribers)[hotSubscribers:]
+	k.rate.Add(float64(changes) / time.Since(began).Seconds())
+	k.delays = append(k.delays, r.await((1 + changes) * hotSubscribers)[hotSubscribers:]...)
 	took := time.Since(began).Seconds()
-	slices.Sort(all)
-	fmt.Printf("%-5s %2.0f changes/s  %6.1f MB/s  %.2f cores  %4.0f MiB resident per node  p50 %d ms  p99 %d ms\n",
-		name, rate, float64(r.received.Load()-received)/1e6/took, (total(r.b, cpu, r.Nodes()...)-used)/took,
-		total(r.b, "process_resident_memory_bytes", r.Nodes()...)/3/(1<<20),
-		all[len(all)/2].Milliseconds(), all[len(all)*99/100].Milliseconds())
+	k.megabytes.Add(float64(r.received.Load()-received) / 1e6 / took)
+	k.cores.Add((total(r.b, cpu, r.Nodes()...) - used) / took)
+	k.resident.Add(total(r.b, "process_resident_memory_bytes", r.Nodes()...) / 3 / (1 << 20))
 }
 
 func (r *hotRun) change(number int) {

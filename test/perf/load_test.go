@@ -36,8 +36,9 @@ var (
 	register = request{
 		route: "POST " + nodes.NS + "/instance", extra: "&" + cluster.Timeouts(300_000, 900_000, 1_800_000), want: "ok",
 	}
-	beat = request{route: "PUT " + nodes.NS + "/instance/beat", want: `"code":10200`}
-	list = request{route: "GET " + nodes.NS + "/instance/list", want: `"hosts":[{`}
+	deregister = request{route: "DELETE " + nodes.NS + "/instance", want: "ok"}
+	beat       = request{route: "PUT " + nodes.NS + "/instance/beat", want: `"code":10200`}
+	list       = request{route: "GET " + nodes.NS + "/instance/list", want: `"hosts":[{`}
 )
 
 // client is one keep-alive connection. It shares the cores with the nodes, and net/http's

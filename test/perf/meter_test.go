@@ -117,13 +117,22 @@ func saveProfile(profiler, file string) error {
 }
 
 // spread describes durations by their percentiles.
-func spread(all []time.Duration) string {
+func spread(all []time.Duration) string { return spreadOf(all, len(all), "samples") }
+
+// spreadOf describes the durations of some events, each of which may have several. Fewer than 100
+// events have no percentiles.
+func spreadOf(all []time.Duration, events int, what string) string {
 	if len(all) == 0 {
-		return "no samples"
+		return "no " + what
 	}
-	ms := func(share float64) float64 { return 1000 * nearestRank(all, share).Seconds() }
-	return fmt.Sprintf("p50 %7.1f ms  p99 %7.1f ms  max %7.1f ms  (%d samples)", ms(0.5), ms(0.99), ms(1), len(all))
+	ms := func(share float64) float64 { return millis(nearestRank(all, share)) }
+	if events < 100 {
+		return fmt.Sprintf("median %7.1f ms  slowest %7.1f ms  (%d %s)", ms(0.5), ms(1), events, what)
+	}
+	return fmt.Sprintf("p50 %7.1f ms  p99 %7.1f ms  max %7.1f ms  (%d %s)", ms(0.5), ms(0.99), ms(1), events, what)
 }
+
+func millis(d time.Duration) float64 { return 1000 * d.Seconds() }
 
 // nearestRank is the duration that a share of all do not exceed. There is at least one.
 func nearestRank(all []time.Duration, share float64) time.Duration {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 var (
@@ -59,7 +59,7 @@ func whileWriting(b *testing.B, c *nodes.Cluster, f func()) (longest time.Durati
 
 func reportMillis(b *testing.B, d time.Duration, unit string) {
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(float64(d)/float64(time.Millisecond), unit)
+	b.ReportMetric(millis(d), unit)
 }
 
 // BenchmarkRollingRestart stops each node in turn for -downtime, goes on as soon as it is ready
@@ -144,54 +144,49 @@ func BenchmarkLeaderKill(b *testing.B) {
 	}
 	eachBinary(b, func(b *testing.B, path string) {
 		c := nodes.Start(b, path, 3)
-		holds := make([]time.Duration, *kills)
-		for i := range holds {
+		var holds turns.Series
+		for range *kills {
 			leader := c.Leader()
-			holds[i] = whileWriting(b, c, func() {
+			holds.Add(millis(whileWriting(b, c, func() {
 				time.Sleep(2 * time.Second)
 				leader.Kill()
 				time.Sleep(100 * time.Millisecond) // the writes in flight are waited for
-			})
+			})))
 			leader.Start()
 			c.WaitReady(leader)
 		}
-		reportMillis(b, median(holds), "ms-median")
-		reportMillis(b, slices.Max(holds), "ms-worst")
+		figure(b.Name(), "%s ms in %d kills", holds.Text(0), *kills)
+		b.ReportMetric(0, "ns/op")
 	})
-}
-
-func median(all []time.Duration) time.Duration {
-	return slices.Sorted(slices.Values(all))[len(all)/2]
 }
 
 // BenchmarkRestore reports the time from sending a backup of -instances to a follower until all
 // nodes hold it. With -previous the two clusters take turns, because a machine's speed drifts.
 func BenchmarkRestore(b *testing.B) {
-	const turns = 5
 	paths := []string{binary(b)}
 	if *previous != "" {
 		paths = append(paths, *previous)
 	}
-	clusters, files, times := make([]*nodes.Cluster, len(paths)), make([]string, len(paths)), make([][]time.Duration, len(paths))
-	for i, path := range paths {
-		clusters[i] = nodes.Start(b, path, 3)
-		load(b, clusters[i].Nodes(), conns, register, between(0, *instances))
-		var err error
-		if files[i], err = clusters[i].Leader().Backup(b.Context()); err != nil {
+	var clusters []*nodes.Cluster
+	files, ms := map[*nodes.Cluster]string{}, map[*nodes.Cluster]turns.Series{}
+	for _, path := range paths {
+		c := nodes.Start(b, path, 3)
+		load(b, c.Nodes(), conns, register, between(0, *instances))
+		file, err := c.Leader().Backup(b.Context())
+		if err != nil {
 			b.Fatal(err)
 		}
+		clusters, files[c] = append(clusters, c), file
 	}
-	for range turns {
-		for i, c := range clusters {
-			time.Sleep(2 * time.Second) // for the snapshots and the garbage of the last turn
-			times[i] = append(times[i], restore(b, c, files[i]))
-		}
+	for _, c := range turns.Alternate(turns.Enough, clusters...) {
+		time.Sleep(2 * time.Second) // for the snapshots and the garbage of the last turn
+		ms[c] = append(ms[c], millis(restore(b, c, files[c])))
 	}
-	reportMillis(b, median(times[0]), "ms-current")
+	figure("restore", "%s ms", ms[clusters[0]].Text(0))
 	if *previous != "" {
-		reportMillis(b, median(times[1]), "ms-previous")
-		b.ReportMetric(float64(median(times[0]))/float64(median(times[1])), "ratio")
+		figure("restore, previous", "%s ms; ratio %s", ms[clusters[1]].Text(0), ms[clusters[0]].Over(ms[clusters[1]]).Text(2))
 	}
+	b.ReportMetric(0, "ns/op")
 }
 
 func restore(b *testing.B, c *nodes.Cluster, file string) time.Duration {

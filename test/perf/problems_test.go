@@ -2,7 +2,6 @@ package perf
 
 import (
 	"fmt"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // overviewRoutes are what the console's overview reads every overviewInterval, but the last only about every third time.
@@ -90,7 +90,7 @@ func (e *estate) read(routes ...string) time.Duration {
 
 // cpu is the share of a core that the three nodes take together while so many consoles show the overview.
 func (e *estate) cpu(consoles int) float64 {
-	const rounds = 10
+	const rounds = 6
 	used := func() (sum time.Duration) {
 		for _, n := range e.Nodes() {
 			cpu, err := n.CPU()
@@ -134,21 +134,17 @@ func BenchmarkProblems(b *testing.B) {
 	}
 	figure("graph", "%d dependents in %d nodes and %d edges", len(g.Dependents), len(g.Nodes), len(g.Edges))
 	for name, routes := range map[string][]string{"overview": overviewRoutes, "graph": {"/graph?service=" + popular}} {
-		var times [2][]time.Duration
-		for range 9 {
+		ms := map[*estate]turns.Series{}
+		for _, e := range turns.Alternate(7, small, large) {
 			time.Sleep(3 * time.Second) // so that no census is shared
-			times[0], times[1] = append(times[0], small.read(routes...)), append(times[1], large.read(routes...))
+			ms[e] = append(ms[e], millis(e.read(routes...)))
 		}
-		slices.Sort(times[0])
-		slices.Sort(times[1])
-		figure(name, "%v (%v to %v); at a tenth of the size %v (%v to %v); ratio %.1f", times[1][4], times[1][0], times[1][8],
-			times[0][4], times[0][0], times[0][8], float64(times[1][4])/float64(times[0][4]))
+		figure(name, "%s ms; at a tenth of the size %s ms; ratio %s", ms[large].Text(0), ms[small].Text(0), ms[large].Over(ms[small]).Text(1))
 	}
-	var costs []float64
-	for range 5 {
-		costs = append(costs, 100*(large.cpu(5)-large.cpu(0)))
+	var costs turns.Series
+	for range turns.Enough {
+		costs.Add(100 * (large.cpu(5) - large.cpu(0)))
 	}
-	slices.Sort(costs)
-	figure("five consoles", "%.1f %% of a core on all nodes together (%.1f to %.1f)", costs[2], costs[0], costs[4])
+	figure("five consoles", "%s %% of a core on all nodes together", costs.Text(1))
 	b.ReportMetric(0, "ns/op")
 }

@@ -4,9 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 const (
@@ -21,9 +20,11 @@ const (
 	rolloutInstances   = 2_000
 	rolloutSubscribers = 500
 	rolloutRate        = 20 // changes a second
-	rolloutPhase       = 10 * time.Second
-	// firstReplacement numbers the instances that come, so that each is the last of the list.
-	firstReplacement = 9 << 8
+	// A turn times other services for idlePhase, and then during a rollout of rolloutPhase.
+	idlePhase, rolloutPhase = time.Second, 10 * time.Second
+	// firstReplacement numbers the instances that come, so that each is the last of the list. Their
+	// numbers repeat after replacements, which is more than a turn makes.
+	firstReplacement, replacements = 9 << 8, 256
 	// quietServices each change once in quietGap, in turn.
 	quietServices = 10
 	quietGap      = 200 * time.Millisecond
@@ -34,35 +35,46 @@ const (
 var pushBudget = flag.Int("push-budget", 0, "the nodes' --push-budget in BenchmarkRollout; 0 leaves the default")
 
 // BenchmarkRollout replaces instances of a large service with many gRPC subscribers, and prints what
-// that does to unrelated services. This build fails for a failed write, a dropped subscriber, or one
-// without the final list.
+// that does to unrelated services. A cluster with gzip and one without take turns. This build fails for
+// a failed write, a dropped subscriber, or one without the final list.
 func BenchmarkRollout(b *testing.B) {
+	path := binary(b)
+	var flags []string
+	if *pushBudget > 0 {
+		flags = []string{"--push-budget", strconv.Itoa(*pushBudget)}
+	}
+	plain, gzip := startRollout(b, path, false, flags...), startRollout(b, path, true, flags...)
+	all := []*rollout{plain, gzip}
 	if *previous != "" {
-		b.Run("previous", func(b *testing.B) { startRollout(b, *previous).measure(false) })
+		all = append(all, startRollout(b, *previous, false))
 	}
-	for _, name := range []string{"plain", "gzip"} {
-		b.Run(name, func(b *testing.B) {
-			var flags []string
-			if *pushBudget > 0 {
-				flags = []string{"--push-budget", strconv.Itoa(*pushBudget)}
-			}
-			if missed := startRollout(b, binary(b), flags...).measure(name == "gzip"); missed > 0 {
-				b.Errorf("%d writes, pushes or subscribers were lost", missed)
-			}
-		})
+	for _, r := range turns.Alternate(turns.Enough, all...) {
+		r.measure()
 	}
+	if missed := plain.report("plain") + gzip.report("gzip"); missed > 0 {
+		b.Errorf("%d writes, pushes or subscribers were lost", missed)
+	}
+	if *previous != "" {
+		all[2].report("previous, plain")
+	}
+	b.ReportMetric(0, "ns/op")
 }
 
 type rollout struct {
 	*nodes.Cluster
-	b       *testing.B
-	writes  atomic.Int64
-	failed  atomic.Int64
-	quiet   []*quietService
-	rolling *simclient.Client
+	b        *testing.B
+	writes   atomic.Int64
+	failed   atomic.Int64
+	quiet    []*quietService
+	rolling  *simclient.Client
+	audience *audience
+
+	changes, stale                       int
+	idle, busy                           latencies
+	rate, lists, megabytes, cores, final turns.Series
 }
 
-func startRollout(b *testing.B, path string, flags ...string) *rollout {
+func startRollout(b *testing.B, path string, gzip bool, flags ...string) *rollout {
 	r := &rollout{Cluster: nodes.New(b, path, 3), b: b}
 	r.AddArgs(flags...)
 	for _, n := range r.Nodes() {
@@ -82,6 +94,10 @@ func startRollout(b *testing.B, path string, flags ...string) *rollout {
 		_, err := r.dial(i+1, q.pushed).Subscribe(b.Context(), q.name)
 		r.must(err)
 		r.quiet = append(r.quiet, q)
+	}
+	r.audience = subscribeAll(b, r.Nodes(), rolloutService, rolloutSubscribers, gzip)
+	for seen := int64(-1); seen != r.audience.lists.Load(); time.Sleep(time.Second) { // a push may follow each subscription
+		seen = r.audience.lists.Load()
 	}
 	return r
 }
@@ -116,43 +132,49 @@ func (r *rollout) write(c *simclient.Client, service string, in simclient.Instan
 	return err == nil
 }
 
-// measure prints the figures and returns the number of things that were lost.
-func (r *rollout) measure(gzip bool) (missed int) {
-	audience := subscribeAll(r.b, r.Nodes(), rolloutService, rolloutSubscribers, gzip)
-	for seen := int64(-1); seen != audience.lists.Load(); time.Sleep(time.Second) { // a push may follow each subscription
-		seen = audience.lists.Load()
-	}
-	idle := r.probe()
-
-	const cpu = "process_cpu_seconds_total"
-	used, lists, bytes, began := total(r.b, cpu, r.Nodes()...), audience.lists.Load(), audience.wire.Load(), time.Now()
-	var busy latencies
+// measure takes one turn.
+func (r *rollout) measure() {
+	r.probe(&r.idle, idlePhase)
+	used, lists, bytes, began := total(r.b, cpuTime, r.Nodes()...), r.audience.lists.Load(), r.audience.wire.Load(), time.Now()
 	var prober sync.WaitGroup
-	prober.Go(func() { busy = r.probe() })
-	changes, last := r.roll()
+	defer prober.Wait()
+	prober.Go(func() { r.probe(&r.busy, rolloutPhase) })
+	changes, ip, last := r.roll()
 	took := time.Since(began).Seconds()
-	used, lists, bytes = total(r.b, cpu, r.Nodes()...)-used, audience.lists.Load()-lists, audience.wire.Load()-bytes
-	stale, final := audience.await(r.b.Context(), rolloutInstance(firstReplacement+changes-1).IP)
-	prober.Wait()
-
-	fmt.Printf("\n  %d changes in %.1f s; %.1f lists/s for each subscriber, %.0f MB/s, %.2f cores in the nodes\n",
-		changes, took, float64(lists)/rolloutSubscribers/took, float64(bytes)/1e6/took, used/took)
-	fmt.Printf("  %d of %d writes failed; %d subscribers dropped; %d pushes of unrelated services lost\n",
-		r.failed.Load(), r.writes.Load(), audience.dropped.Load(), idle.lost+busy.lost)
-	fmt.Printf("  final list: %d subscribers without it; the last had it %.2f s after the last change\n", stale, final.Sub(last).Seconds())
-	fmt.Printf("  unrelated write: %s\n  unrelated push:  %s\n", compare(idle.writes, busy.writes), compare(idle.pushes, busy.pushes))
-	r.b.ReportMetric(0, "ns/op")
-	return int(r.failed.Load()+audience.dropped.Load()) + stale + idle.lost + busy.lost
+	r.rate.Add(float64(changes) / took)
+	r.lists.Add(float64(r.audience.lists.Load()-lists) / rolloutSubscribers / took)
+	r.megabytes.Add(float64(r.audience.wire.Load()-bytes) / 1e6 / took)
+	r.cores.Add((total(r.b, cpuTime, r.Nodes()...) - used) / took)
+	stale, final := r.audience.await(r.b.Context(), ip)
+	r.stale += stale
+	r.final.Add(final.Sub(last).Seconds())
 }
 
-// roll replaces one instance at even intervals, and returns when the last replacement began.
-func (r *rollout) roll() (changes int, last time.Time) {
+// report prints the figures and returns the number of things that were lost.
+func (r *rollout) report(name string) (missed int) {
+	fmt.Printf("\n%s: %s changes/s; latencies and counts are of all turns\n", name, r.rate.Text(0))
+	figure("lists/s for each subscriber", "%s", r.lists.Text(1))
+	figure("pushed", "%s MB/s", r.megabytes.Text(0))
+	figure("CPU of the nodes", "%s cores", r.cores.Text(2))
+	figure("until all have the final list", "%s s", r.final.Text(2))
+	figure("unrelated write, idle", "%s", spread(r.idle.writes))
+	figure("unrelated write, in the rollout", "%s", spread(r.busy.writes))
+	figure("unrelated push, idle", "%s", spread(r.idle.pushes))
+	figure("unrelated push, in the rollout", "%s", spread(r.busy.pushes))
+	figure("lost", "%d of %d writes, %d subscribers, %d final lists, %d unrelated pushes",
+		r.failed.Load(), r.writes.Load(), r.audience.dropped.Load(), r.stale, r.idle.lost+r.busy.lost)
+	return int(r.failed.Load()+r.audience.dropped.Load()) + r.stale + r.idle.lost + r.busy.lost
+}
+
+// roll replaces one instance at even intervals, and returns the last replacement and when it began.
+func (r *rollout) roll() (changes int, ip string, last time.Time) {
 	for began := time.Now(); time.Since(began) < rolloutPhase; changes++ {
 		time.Sleep(time.Until(began.Add(time.Duration(changes+1) * time.Second / rolloutRate)))
-		last = time.Now()
-		r.write(r.rolling, rolloutService, rolloutInstance(firstReplacement+changes))
+		in := rolloutInstance(firstReplacement + r.changes%replacements)
+		r.changes, ip, last = r.changes+1, in.IP, time.Now()
+		r.write(r.rolling, rolloutService, in)
 	}
-	return changes, last
+	return changes, ip, last
 }
 
 // quietService has one instance, whose port counts the changes, and one subscriber on another node.
@@ -180,14 +202,14 @@ type latencies struct {
 	lost           int
 }
 
-// probe changes the quiet services for one phase.
-func (r *rollout) probe() (all latencies) {
+// probe changes the quiet services for one phase, and adds what it sees to all.
+func (r *rollout) probe(all *latencies, phase time.Duration) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	began := time.Now()
 	for i, q := range r.quiet {
 		group.Go(func() {
-			for at := quietGap * time.Duration(i) / quietServices; max(at, time.Since(began)) < rolloutPhase; at += quietGap {
+			for at := quietGap * time.Duration(i) / quietServices; max(at, time.Since(began)) < phase; at += quietGap {
 				time.Sleep(at - time.Since(began))
 				write, push, lost := r.change(q)
 				mu.Lock()
@@ -200,7 +222,6 @@ func (r *rollout) probe() (all latencies) {
 		})
 	}
 	group.Wait()
-	return all
 }
 
 // change writes and waits for the push. lost says that an acknowledged write was not pushed.
@@ -220,15 +241,4 @@ func (r *rollout) change(q *quietService) (write, push time.Duration, lost bool)
 			return write, time.Since(began), ok
 		}
 	}
-}
-
-func compare(idle, busy []time.Duration) string {
-	slices.Sort(idle)
-	slices.Sort(busy)
-	var parts []string
-	for _, percent := range []int{50, 99} {
-		a, b := idle[len(idle)*percent/100].Seconds()*1e3, busy[len(busy)*percent/100].Seconds()*1e3
-		parts = append(parts, fmt.Sprintf("p%d %.1f ms idle, %.1f in the rollout (%.1f times)", percent, a, b, b/a))
-	}
-	return strings.Join(parts, "; ")
 }

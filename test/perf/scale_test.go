@@ -18,11 +18,14 @@ var (
 
 const (
 	conns = 64
-	// sample is how long beats and lists are measured at each size.
-	sample = 3 * time.Second
+	// In each of scaleTurns, a cluster serves beats or lists for scaleTurn, or takes scaleBatch registrations.
+	scaleTurns, scaleTurn, scaleBatch = 7, time.Second, 5000
 	// beatRate is the beats per second during faults: a million leases every 300 s.
 	beatRate = 3333
 )
+
+// manySnapshots also keeps a shorter log than by default, so that a wiped node gets a snapshot.
+var manySnapshots = []string{"--snapshot-interval=3s", "--snapshot-entries=10000", "--trailing-logs=5000"}
 
 // scenario is one run of BenchmarkScale.
 type scenario struct {
@@ -33,21 +36,17 @@ type scenario struct {
 	size     atomic.Int64 // instances registered so far
 }
 
-// BenchmarkScale prints the cost of requests as the registry grows tenfold, then what each
-// fault costs at full size. It fails on a lost instance or a false expiry, never on a time.
+// BenchmarkScale prints the cost of requests in a large registry and a small one, then what each
+// fault costs in the large one. It fails on a lost instance or a false expiry, never on a time.
 func BenchmarkScale(b *testing.B) {
 	if *instances < 1000 || *members < 3 {
 		b.Fatalf("-instances %d, -nodes %d: must be at least 1000 and 3", *instances, *members)
 	}
 	path := binary(b)
-	// More snapshots and a shorter log than by default, so that a wiped node gets a snapshot.
-	c := nodes.New(b, path, *members, "--snapshot-interval=3s", "--snapshot-entries=10000", "--trailing-logs=5000")
+	c := nodes.New(b, path, *members, manySnapshots...)
 	s := &scenario{Cluster: c, b: b, binary: path, profiler: map[*nodes.Node]string{}}
 	s.start(c.Nodes()...)
-	for size := 1000; int(s.size.Load()) < *instances; size *= 10 {
-		s.grow(min(size, *instances))
-	}
-	s.compareWithSmall()
+	s.measureThroughput()
 	s.printMemory()
 	canaries := s.canaries()
 	s.fault("snapshot on the leader", 0, s.awaitSnapshot)
@@ -83,35 +82,27 @@ func (s *scenario) restart(all ...*nodes.Node) {
 	s.start(all...)
 }
 
-// grow registers instances up to size and measures each kind of request.
-func (s *scenario) grow(size int) {
-	measure := func(name string, r request, next func(int) (int, bool)) {
-		const cpu = "process_cpu_seconds_total"
-		before, began := total(s.b, cpu, s.Nodes()...), time.Now()
-		var calls atomic.Int64
-		load(s.b, s.Nodes(), conns, r, func(n int) (int, bool) { calls.Add(1); return next(n) })
-		count := calls.Load() - conns // each connection ends with one call that sends nothing
-		rate := float64(count) / time.Since(began).Seconds()
-		micros := (total(s.b, cpu, s.Nodes()...) - before) * 1e6 / float64(count)
-		fmt.Printf("%9d instances  %-8s %7.0f/s  %5.0f µs CPU each\n", size, name, rate, micros)
-	}
-	have := int(s.size.Swap(int64(size)))
-	measure("register", register, between(have, size))
-	measure("beat", beat, during(sample, size))
-	cacheLists(s.b, s.Nodes(), size)
-	measure("list", list, during(sample, size))
-}
-
-// compareWithSmall prints the rates of beats and lists relative to a second cluster of 1,000
-// instances. The two take short turns, because a machine's speed drifts over the minutes of growth.
-func (s *scenario) compareWithSmall() {
-	large := &contender{b: s.b, nodes: s.Nodes(), size: *instances}
-	small := &contender{b: s.b, nodes: nodes.Start(s.b, s.binary, *members).Nodes()}
+// measureThroughput fills the registry, and loads it in turns with a second cluster of 1,000 instances.
+func (s *scenario) measureThroughput() {
+	large, began := &contender{b: s.b, nodes: s.Nodes()}, time.Now()
+	s.size.Store(int64(large.grow(*instances)))
+	fmt.Printf("filled at %.0f registrations/s, in one run\n", float64(large.size)/time.Since(began).Seconds())
+	small := &contender{b: s.b, nodes: nodes.Start(s.b, s.binary, *members, manySnapshots...).Nodes()}
 	small.grow(1000)
-	for _, r := range []request{beat, list} {
-		ratios := inTurns(21, large, small, func(c *contender) float64 { return c.rate(r) })
-		fmt.Printf("%s: %s of the rate at %d instances\n", r.route, ratios, small.size)
+	measure := func(name string, work func(*contender) int, tidy func(*contender)) {
+		ofLarge, ofSmall := inTurns(scaleTurns, large, small, work, tidy)
+		const line = "%s/s, %s µs CPU each"
+		figure(fmt.Sprint(name, " at ", small.size), line, ofSmall.rate.Text(0), ofSmall.micros.Text(0))
+		figure(fmt.Sprint(name, " at ", large.size), line+", ratio of the rates %s", ofLarge.rate.Text(0), ofLarge.micros.Text(0), ofLarge.rate.Over(ofSmall.rate).Text(2))
 	}
+	measure("registrations", func(c *contender) int { return c.grow(scaleBatch) }, func(c *contender) {
+		c.size -= scaleBatch
+		load(s.b, c.nodes, conns, deregister, between(c.size, c.size+scaleBatch))
+	})
+	measure("heartbeats", func(c *contender) int { return c.send(beat, scaleTurn) }, nil)
+	cacheLists(s.b, large.nodes, large.size)
+	cacheLists(s.b, small.nodes, small.size)
+	measure("lists", func(c *contender) int { return c.send(list, scaleTurn) }, nil)
 	for _, n := range small.nodes {
 		n.Kill()
 	}

@@ -11,11 +11,12 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 var (
 	syncDelays  = flag.String("sync-delays", "0ms,2ms,10ms", "what BenchmarkSlowDisk adds to each sync, comma separated")
-	writeFor    = flag.Duration("write-for", 5*time.Second, "length of each kind of write in BenchmarkSlowDisk")
+	writeFor    = flag.Duration("write-for", time.Second, "length of a turn of writes in BenchmarkSlowDisk")
 	writerCount = flag.Int("writers", 64, "concurrent callers in BenchmarkSlowDisk")
 	smallFleet  = flag.Int("small-fleet", 1000, "applications that start in BenchmarkSlowDisk")
 )
@@ -23,50 +24,79 @@ var (
 // writer opens a connection to a node. Its write makes the i-th change of a run.
 type writer func(b *testing.B, to *nodes.Node) (write func(i int) error, closeIt func())
 
-// BenchmarkSlowDisk measures writes while every disk sync of all three nodes takes longer. It fails on an
+// slowCluster is three nodes with a delay added to each disk sync.
+type slowCluster struct {
+	*clientFleet
+	disk  *nodes.SlowDisk
+	delay time.Duration
+}
+
+func startSlow(b *testing.B, path string, delay time.Duration) slowCluster {
+	disk := nodes.NewSlowDisk(b, delay)
+	return slowCluster{startOn(b, path, nodes.NewAt(b, disk, path, 3)), disk, delay}
+}
+
+// BenchmarkSlowDisk measures writes on one cluster for each delay, in turns. It fails on an
 // election, on a failed call, and if the delay does not take effect. It needs strace.
 func BenchmarkSlowDisk(b *testing.B) {
 	if *writerCount < 1 || *writeFor <= 0 {
 		b.Fatal("-writers and -write-for must be positive")
 	}
 	path := binary(b)
+	var all []slowCluster
+	var terms []int
 	for text := range strings.SplitSeq(*syncDelays, ",") {
 		delay, err := time.ParseDuration(text)
 		if err != nil || delay < 0 {
 			b.Fatalf("-sync-delays: %q must be a duration of at least 0", text)
 		}
-		b.Run(text, func(b *testing.B) { measureSlowDisk(b, path, delay) })
+		c := startSlow(b, path, delay)
+		all, terms = append(all, c), append(terms, c.term(c.Nodes()))
+	}
+	var next atomic.Int64
+	writes := func(callers int, open writer) func(slowCluster) (float64, []time.Duration) {
+		return func(c slowCluster) (float64, []time.Duration) { return c.measureWrites(callers, &next, open) }
+	}
+	fmt.Printf("\n%d callers; ratios are to the first delay, and latencies are of all turns\n", *writerCount)
+	compareDisks(b, all, "HTTP registrations, one caller", writes(1, registerOverHTTP))
+	compareDisks(b, all, "starts of applications", slowCluster.measureFleetStart)
+	compareDisks(b, all, "HTTP registrations", writes(*writerCount, registerOverHTTP))
+	compareDisks(b, all, "configuration publishes", writes(*writerCount, publishOverGRPC))
+	compareDisks(b, all, "gRPC registrations", writes(*writerCount, registerOverGRPC))
+
+	for k, c := range all {
+		mustBeZero(b, fmt.Sprint("elections with ", c.delay), c.term(c.Nodes())-terms[k])
+		for i, n := range c.Nodes() {
+			syncs, delayed := c.disk.Syncs(i)
+			if figure("  syncs of "+n.ID, "%d, of which %d were delayed", syncs, delayed); syncs == 0 || c.delay > 0 && delayed != syncs {
+				b.Errorf("strace does not delay the syncs of %s", n.ID)
+			}
+		}
 	}
 }
 
-func measureSlowDisk(b *testing.B, path string, delay time.Duration) {
-	disk := nodes.NewSlowDisk(b, delay)
-	f := startOn(b, path, nodes.NewAt(b, disk, path, 3))
-	term := f.term(f.Nodes())
-	fmt.Printf("\n%s added to each sync; %d callers\n", delay, *writerCount)
-
-	var next atomic.Int64
-	lone := f.measureWrites("HTTP registrations, one caller", 1, &next, registerOverHTTP)
-	f.measureFleetStart()
-	f.measureWrites("HTTP registrations", *writerCount, &next, registerOverHTTP)
-	f.measureWrites("configuration publishes", *writerCount, &next, publishOverGRPC)
-	// This comes last, because closing its connections removes all their instances.
-	f.measureWrites("gRPC registrations", *writerCount, &next, registerOverGRPC)
-	mustBeZero(b, "elections", f.term(f.Nodes())-term)
-
-	for i, n := range f.Nodes() {
-		all, delayed := disk.Syncs(i)
-		if figure("syncs of "+n.ID, "%d, of which %d were delayed", all, delayed); all == 0 || delay > 0 && delayed != all {
-			b.Errorf("strace does not delay the syncs of %s", n.ID)
+func compareDisks(b *testing.B, all []slowCluster, name string, turn func(slowCluster) (rate float64, took []time.Duration)) {
+	rates, took := map[slowCluster]turns.Series{}, map[slowCluster][]time.Duration{}
+	for _, c := range turns.Alternate(turns.Enough, all...) {
+		rate, times := turn(c)
+		rates[c], took[c] = append(rates[c], rate), append(took[c], times...)
+		c.awaitNoSessions()
+	}
+	for _, c := range all {
+		figure(fmt.Sprint(name, ", ", c.delay), "%s/s  ratio %s  %s", rates[c].Text(0), rates[c].Over(rates[all[0]]).Text(2), spread(took[c]))
+		if len(took[c]) > 0 && slices.Min(took[c]) < c.delay {
+			b.Errorf("a write took %s, which is less than the delay", slices.Min(took[c]))
 		}
 	}
-	if len(lone) > 0 && slices.Min(lone) < delay {
-		b.Errorf("a write took %s, which is less than the delay", slices.Min(lone))
-	}
+}
+
+// awaitNoSessions keeps the removals after one turn out of the next.
+func (f *clientFleet) awaitNoSessions() {
+	f.Within(patience, "the end of all sessions", func() bool { return f.sum("rollcall_fsm_sessions") == 0 })
 }
 
 // measureWrites has callers on all nodes write as fast as they can. A caller ends with its first failure.
-func (f *clientFleet) measureWrites(name string, callers int, next *atomic.Int64, open writer) []time.Duration {
+func (f *clientFleet) measureWrites(callers int, next *atomic.Int64, open writer) (rate float64, all []time.Duration) {
 	writes := make([]func(int) error, callers)
 	for k := range writes {
 		var closeIt func()
@@ -79,7 +109,7 @@ func (f *clientFleet) measureWrites(name string, callers int, next *atomic.Int64
 		group.Go(func() {
 			for sent := time.Now(); sent.Sub(began) < *writeFor; sent = time.Now() {
 				if err := write(int(next.Add(1))); err != nil {
-					f.b.Errorf("%s: %v", name, err)
+					f.b.Error(err)
 					return
 				}
 				took[k] = append(took[k], time.Since(sent))
@@ -87,29 +117,25 @@ func (f *clientFleet) measureWrites(name string, callers int, next *atomic.Int64
 		})
 	}
 	group.Wait()
-	all := slices.Concat(took...)
-	figure(name, "%6.0f/s  %s", float64(len(all))/time.Since(began).Seconds(), spread(all))
-	return all
+	all = slices.Concat(took...)
+	return float64(len(all)) / time.Since(began).Seconds(), all
 }
 
-// measureFleetStart returns once the fleet has left the registry again.
-func (f *clientFleet) measureFleetStart() {
+func (f *clientFleet) measureFleetStart() (rate float64, took []time.Duration) {
 	apps := newApplications(f.b, *smallFleet, grpcAddrs(f.Nodes()))
-	stop := sync.OnceFunc(apps.stop)
-	defer stop()
+	defer apps.stop()
 	began := time.Now()
-	took := apps.start()
-	figure("starts of applications", "%6.0f/s  %s", float64(len(took))/time.Since(began).Seconds(), spread(took))
+	took = apps.start()
+	rate = float64(len(took)) / time.Since(began).Seconds()
 	complete := holdsWithin(patience, func() bool { return apps.complete(away) })
 	failed := apps.calls.total()
-	mustBeZero(f.b, "calls of applications that failed", failed)
+	if failed > 0 {
+		f.b.Errorf("%d calls of applications failed", failed)
+	}
 	if !complete || failed > 0 || apps.shrunk.Load() > 0 || apps.lastError.Load() != nil {
 		apps.report()
 	}
-	stop()
-	if !holdsWithin(patience, func() bool { return f.sum("rollcall_fsm_sessions") == 0 }) {
-		f.b.Fatal("the fleet's sessions stay after their connections have closed")
-	}
+	return rate, took
 }
 
 func registerOverHTTP(_ *testing.B, to *nodes.Node) (func(int) error, func()) {

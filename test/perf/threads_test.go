@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 const (
@@ -26,49 +27,54 @@ const (
 // fails; the figures of -previous are only shown. It needs strace.
 func BenchmarkThreads(b *testing.B) {
 	path := binary(b)
+	var all []threadsCluster
 	for _, delay := range []time.Duration{0, 10 * time.Millisecond} {
-		b.Run(delay.String(), func(b *testing.B) {
-			start := func(path string) *clientFleet {
-				return startOn(b, path, nodes.NewAt(b, nodes.NewSlowDisk(b, delay), path, 3))
-			}
-			fleets := []*clientFleet{start(path)}
-			if *previous != "" {
-				fleets = append(fleets, start(*previous))
-			}
-			fmt.Printf("\n%s added to each sync\n", delay)
-			compareThreads(b, fleets, "leader", (*clientFleet).Leader)
-			compareThreads(b, fleets, "follower", (*clientFleet).follower)
-		})
+		all = append(all, threadsCluster{startSlow(b, path, delay), thisBuild})
+		if *previous != "" {
+			all = append(all, threadsCluster{startSlow(b, *previous, delay), "previous"})
+		}
 	}
+	compareThreads(b, all, "leader", (*clientFleet).Leader)
+	compareThreads(b, all, "follower", (*clientFleet).follower)
+}
+
+const thisBuild = "this build"
+
+type threadsCluster struct {
+	slowCluster
+	build string
 }
 
 func (f *clientFleet) follower() *nodes.Node {
 	return f.Nodes()[(slices.Index(f.Nodes(), f.Leader())+1)%len(f.Nodes())]
 }
 
-func compareThreads(b *testing.B, fleets []*clientFleet, role string, node func(*clientFleet) *nodes.Node) {
-	rates := make([][3][]float64, len(fleets)) // with one connection, with many, and their ratio
-	for turn := range threadTurns {
-		for i, f := range fleets {
-			var rate [3]float64
-			for _, k := range []int{turn % 2, 1 - turn%2} {
-				r := f.registerFrom(node(f), fewThreads, []int{1, fewThreads}[k])
-				if rate[k] = r.rate; r.failed > 0 {
-					b.Errorf("%d calls of %d threads failed", r.failed, fewThreads)
-				}
-			}
-			rate[2] = rate[0] / rate[1]
-			for k := range rate {
-				rates[i][k] = append(rates[i][k], rate[k])
-			}
+func compareThreads(b *testing.B, all []threadsCluster, role string, node func(*clientFleet) *nodes.Node) {
+	type load struct {
+		threadsCluster
+		connections int
+	}
+	var loads []load
+	for _, c := range all {
+		loads = append(loads, load{c, 1}, load{c, fewThreads})
+	}
+	rates := map[load]turns.Series{}
+	for _, l := range turns.Alternate(threadTurns, loads...) {
+		r := l.registerFrom(node(l.clientFleet), fewThreads, l.connections)
+		if rates[l] = append(rates[l], r.rate); r.failed > 0 {
+			b.Errorf("%d calls of %d threads failed", r.failed, fewThreads)
 		}
 	}
-	for i, f := range fleets {
-		middle := func(k int) float64 { return slices.Sorted(slices.Values(rates[i][k]))[threadTurns/2] }
-		name, many := []string{"this build, ", "previous, "}[i]+role, f.registerFrom(node(f), manyThreads, 1)
-		figure(name, "%d threads: %.0f/s on one connection, %.0f/s on one each, ratio %.2f", fewThreads, middle(0), middle(1), middle(2))
-		figure("", "%d threads: %d failed; %s", manyThreads, many.failed, spread(many.took))
-		if i == 0 && (middle(2) < threadsTarget || many.failed > 0) {
+	took, failed := map[threadsCluster][]time.Duration{}, map[threadsCluster]int64{}
+	for _, c := range turns.Alternate(turns.Enough, all...) {
+		r := c.registerFrom(node(c.clientFleet), manyThreads, 1)
+		took[c], failed[c] = append(took[c], r.took...), failed[c]+r.failed
+	}
+	for _, c := range all {
+		name, one, each := fmt.Sprintf("%s, %s added, %s", role, c.delay, c.build), rates[load{c, 1}], rates[load{c, fewThreads}]
+		figure(name, "%d threads: %s/s on one connection, %s/s on one each, ratio %s", fewThreads, one.Text(0), each.Text(0), one.Over(each).Text(2))
+		figure("", "%d threads, all turns: %d failed; %s", manyThreads, failed[c], spread(took[c]))
+		if c.build == thisBuild && (one.Over(each).Median() < threadsTarget || failed[c] > 0) {
 			b.Errorf("%s: the ratio must be at least %.1f, and no call may fail", name, threadsTarget)
 		}
 	}
@@ -111,6 +117,6 @@ func (f *clientFleet) registerFrom(n *nodes.Node, threads, connections int) thre
 	for _, c := range clients {
 		c.Close()
 	}
-	f.Within(patience, "the end of all sessions", func() bool { return f.sum("rollcall_fsm_sessions") == 0 })
+	f.awaitNoSessions()
 	return turn
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // contender is a cluster that takes short turns with another, so that both see the same drift of the machine's speed.
@@ -19,33 +20,39 @@ type contender struct {
 	sent atomic.Int64
 }
 
-// grow registers more instances and returns their rate.
-func (c *contender) grow(by int) float64 {
-	began := time.Now()
+// grow registers more instances and returns their number.
+func (c *contender) grow(by int) int {
 	load(c.b, c.nodes, conns, register, between(c.size, c.size+by))
 	c.size += by
-	return float64(by) / time.Since(began).Seconds()
+	return by
 }
 
-// rate sends a request for one turn and returns how many were sent a second.
-func (c *contender) rate(r request) float64 {
-	began, before, next := time.Now(), c.sent.Load(), during(300*time.Millisecond, c.size)
+// send repeats a request for some time and returns how many were sent.
+func (c *contender) send(r request, d time.Duration) int {
+	before, next := c.sent.Load(), during(d, c.size)
 	load(c.b, c.nodes, conns, r, func(int) (int, bool) { return next(int(c.sent.Add(1))) })
-	return float64(c.sent.Load()-before) / time.Since(began).Seconds()
+	return int(c.sent.Load()-before) - conns // each connection ends with one call that sends nothing
 }
 
-// inTurns describes the ratios of a's rate to b's. They go first in turn.
-func inTurns(turns int, a, b *contender, rate func(*contender) float64) string {
-	ratios := make([]float64, turns)
-	for i := range ratios {
-		if i%2 == 0 {
-			ratios[i] = rate(a) / rate(b)
-		} else {
-			ratios[i] = 1 / rate(b) * rate(a)
+// throughput is a contender's requests a second, and the CPU time of its nodes for each.
+type throughput struct{ rate, micros turns.Series }
+
+// inTurns times n turns of work, which returns its number of requests. tidy, unless nil, follows each untimed.
+func inTurns(n int, a, b *contender, work func(*contender) int, tidy func(*contender)) (ofA, ofB throughput) {
+	for _, c := range turns.Alternate(n, a, b) {
+		t := &ofA
+		if c == b {
+			t = &ofB
+		}
+		used, began := total(c.b, cpuTime, c.nodes...), time.Now()
+		requests := float64(work(c))
+		t.rate.Add(requests / time.Since(began).Seconds())
+		t.micros.Add(1e6 * (total(c.b, cpuTime, c.nodes...) - used) / requests)
+		if tidy != nil {
+			tidy(c)
 		}
 	}
-	slices.Sort(ratios)
-	return fmt.Sprintf("%.2f (quartiles %.2f and %.2f)", ratios[turns/2], ratios[turns/4], ratios[3*turns/4])
+	return ofA, ofB
 }
 
 // cacheLists lists every service on every node: the first list renders it.
@@ -58,13 +65,13 @@ func cacheLists(b *testing.B, all []*nodes.Node, size int) {
 // BenchmarkBeside grows a cluster of this build and one of -previous in turns, and prints the ratios of
 // their rates and of their CPU time. The latter includes what a cluster does during the other's turn.
 func BenchmarkBeside(b *testing.B) {
-	const step = 5000
-	if *previous == "" || *instances < step || *instances%step != 0 {
-		b.Fatalf("needs -previous BINARY, and -instances as a multiple of %d", step)
+	const step, turn = 5000, 300 * time.Millisecond
+	if *previous == "" || *instances < turns.Enough*step || *instances%step != 0 {
+		b.Fatalf("needs -previous BINARY, and -instances as a multiple of %d from %d", step, turns.Enough*step)
 	}
 	current := &contender{b: b, nodes: nodes.Start(b, binary(b), *members).Nodes()}
 	other := &contender{b: b, nodes: nodes.Start(b, *previous, *members).Nodes()}
-	compare := func(name string, turns int, rate func(*contender) float64) {
+	compare := func(name string, n int, work func(*contender) int) {
 		each := func(c *contender) func() float64 {
 			used, done := total(b, cpuTime, c.nodes...), int64(c.size)+c.sent.Load()
 			return func() float64 {
@@ -72,11 +79,11 @@ func BenchmarkBeside(b *testing.B) {
 			}
 		}
 		ours, theirs := each(current), each(other)
-		rates := inTurns(turns, current, other, rate)
-		fmt.Printf("%-8s %s of the previous rate; %.0f and %.0f µs CPU each\n", name, rates, 1e6*ours(), 1e6*theirs())
+		a, p := inTurns(n, current, other, work, nil)
+		fmt.Printf("%-8s %s of the previous rate; %.0f and %.0f µs CPU each\n", name, a.rate.Over(p.rate).Text(2), 1e6*ours(), 1e6*theirs())
 	}
-	compare("register", *instances/step, func(c *contender) float64 { return c.grow(step) })
-	compare("beat", 41, func(c *contender) float64 { return c.rate(beat) })
+	compare("register", *instances/step, func(c *contender) int { return c.grow(step) })
+	compare("beat", 41, func(c *contender) int { return c.send(beat, turn) })
 	cacheLists(b, slices.Concat(current.nodes, other.nodes), *instances)
-	compare("list", 41, func(c *contender) float64 { return c.rate(list) })
+	compare("list", 41, func(c *contender) int { return c.send(list, turn) })
 }

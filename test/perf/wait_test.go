@@ -3,7 +3,6 @@ package perf
 import (
 	"fmt"
 	"net/http"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // BenchmarkWait drains an instance for 5,000 gRPC subscribers on three nodes, and prints how long after the last push a wait ends.
@@ -38,7 +38,7 @@ func BenchmarkWait(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	var whole, after []time.Duration
+	var whole, after turns.Series
 	for round := range rounds {
 		time.Sleep(2 * time.Second)
 		began := time.Now()
@@ -50,12 +50,9 @@ func BenchmarkWait(b *testing.B) {
 		if err := via.Get(b.Context(), "/subscribers/wait?service=shop&timeout=10s", &r); err != nil || !r.Done || r.Total != subscribers {
 			b.Fatalf("%d of %d, incomplete: %v, error: %v", r.Current, r.Total, r.Incomplete, err)
 		}
-		whole, after = append(whole, time.Since(began)), append(after, time.Since(time.Unix(0, lastPush.Load())))
+		whole.Add(millis(time.Since(began)))
+		after.Add(millis(time.Since(time.Unix(0, lastPush.Load()))))
 	}
-	for name, times := range map[string][]time.Duration{"the drain began": whole, "the last push": after} {
-		slices.Sort(times)
-		fmt.Printf("the wait ended %v after %s (%v to %v)\n", times[rounds/2].Round(time.Millisecond), name,
-			times[0].Round(time.Millisecond), times[rounds-1].Round(time.Millisecond))
-	}
+	fmt.Printf("the wait ended %s ms after the drain began, and %s ms after the last push\n", whole.Text(0), after.Text(0))
 	b.ReportMetric(0, "ns/op")
 }

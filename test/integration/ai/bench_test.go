@@ -6,12 +6,14 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // BenchmarkQuery compares, over a gRPC connection, the query of an MCP server of 50 tools with the read of a
-// configuration that has the same text. The queries go round all servers.
+// configuration that has the same text, in alternating turns. The queries go round all servers.
 func BenchmarkQuery(b *testing.B) {
 	w, released := start(b, 1, nil), 0
 	const tool = `{"name":"tool%d","description":"Looks up the forecast for a place, day by day.","inputSchema":{"type":"object","required":["city"],` +
@@ -45,19 +47,26 @@ func BenchmarkQuery(b *testing.B) {
 			call(b, w.Client, queryServer, query, ok)
 		}
 		w.store("G", "same-size", string(call(b, w.Client, queryServer, queries[0], ok)))
-		for _, c := range []struct {
+		loads := []struct {
 			name, kind, want string
 			bodies           [][]byte
 		}{
 			{"server", queryServer, ok, queries},
 			{"absent", queryServer, "404", [][]byte{[]byte(`{"mcpName":"absent"}`)}},
 			{"configuration", "ConfigQueryRequest", ok, [][]byte{[]byte(`{"group":"G","dataId":"same-size"}`)}},
-		} {
-			b.Run(fmt.Sprintf("%s/servers=%d", c.name, servers), func(b *testing.B) {
-				for i := 0; b.Loop(); i++ {
-					call(b, w.Client, c.kind, c.bodies[i%len(c.bodies)], c.want)
-				}
-			})
+		}
+		const turn = 1000
+		micros := make([]turns.Series, len(loads))
+		for _, k := range turns.Alternate(7, 0, 1, 2) {
+			c, began := loads[k], time.Now()
+			for i := range turn {
+				call(b, w.Client, c.kind, c.bodies[i%len(c.bodies)], c.want)
+			}
+			micros[k].Add(1e6 * time.Since(began).Seconds() / turn)
+		}
+		for k, c := range loads {
+			fmt.Printf("%d servers, %s: %s µs, %s of a configuration's time\n", servers, c.name, micros[k].Text(0), micros[k].Over(micros[2]).Text(2))
 		}
 	}
+	b.ReportMetric(0, "ns/op")
 }

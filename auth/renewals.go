@@ -1,30 +1,43 @@
 package auth
 
 import (
+	"maps"
+	"strings"
 	"sync"
-	"sync/atomic"
+	"time"
 )
+
+// sweepRenewalsEvery is the least time between two searches for ends that have passed.
+const sweepRenewalsEvery = time.Minute
 
 // renewals hold, for each outside identity, the end of the newest token that this node has issued or seen. Nothing tells
 // rollcall that a person has left the company, so their connections last only as long as they get new tokens.
 type renewals struct {
-	ends sync.Map // user name -> *atomic.Int64, seconds since 1970
+	mu    sync.RWMutex
+	ends  map[string]int64 // by user name, in seconds since 1970
+	swept time.Time
 }
 
-func (r *renewals) note(user string, end int64) {
-	known, found := r.ends.Load(user)
-	if !found {
-		known, _ = r.ends.LoadOrStore(user, new(atomic.Int64))
+func (r *renewals) note(user string, end int64, now func() time.Time) {
+	if end <= r.end(user) {
+		return
 	}
-	newest := known.(*atomic.Int64)
-	for before := newest.Load(); before < end && !newest.CompareAndSwap(before, end); {
-		before = newest.Load()
+	at := now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if at.Sub(r.swept).Abs() >= sweepRenewalsEvery {
+		r.swept = at
+		maps.DeleteFunc(r.ends, func(_ string, end int64) bool { return end <= at.Unix() })
 	}
+	if r.ends == nil {
+		r.ends = map[string]int64{}
+	}
+	r.ends[strings.Clone(user)] = max(r.ends[user], end)
 }
 
+// end may be 0 once it has passed.
 func (r *renewals) end(user string) int64 {
-	if known, found := r.ends.Load(user); found {
-		return known.(*atomic.Int64).Load()
-	}
-	return 0
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.ends[user]
 }

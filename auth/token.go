@@ -52,7 +52,7 @@ func (a *Authority) tokenOf(id Identity) string {
 	}
 	c := claims{id.Name, a.now().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token}
 	if id.outside {
-		a.renewals.note(id.Name, c.Expires)
+		a.renewals.note(id.Name, c.Expires, a.now)
 	}
 	text, _ := json.Marshal(c) // never fails: texts and a number
 	signed := header + "." + encode(text)
@@ -81,7 +81,7 @@ func (a *Authority) Verify(token string) (Identity, error) {
 	}
 	id, err := a.confirmed(id)
 	if id.outside {
-		a.renewals.note(id.Name, c.Expires)
+		a.renewals.note(id.Name, c.Expires, a.now)
 	}
 	return id, err
 }

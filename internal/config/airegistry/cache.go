@@ -3,6 +3,7 @@ package airegistry
 import (
 	"runtime"
 	"strings"
+	"sync"
 	"weak"
 
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -43,14 +44,60 @@ type catalog struct {
 	ids    map[string]string
 }
 
+// catalogs has a catalog by namespace. It is safe for concurrent use.
+type catalogs struct {
+	mu sync.Mutex
+	of map[string]*catalog
+}
+
+// sweepStep is how many namespaces each new catalog has checked for servers.
+const sweepStep = 4
+
+func (c *catalogs) get(namespace string) *catalog {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.of[namespace]
+}
+
+// put returns, for a new namespace, a few random others to check. Nobody asks for one that is no longer used, so nothing
+// else would drop its catalog.
+func (c *catalogs) put(namespace string, fresh *catalog) (others []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.of == nil {
+		c.of = map[string]*catalog{}
+	}
+	if c.of[namespace] == nil {
+		for other := range c.of {
+			if others = append(others, other); len(others) == sweepStep {
+				break
+			}
+		}
+	}
+	c.of[strings.Clone(namespace)] = fresh
+	return others
+}
+
+func (c *catalogs) drop(namespace string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.of, namespace)
+}
+
+func (s snapshot) hasServers(namespace string) bool {
+	for range s.view.InGroup(namespace, servers.index.group) {
+		return true
+	}
+	return false
+}
+
 // serverNamed is nil if there is none. A known id is only a hint, so the catalog need not follow each write.
 // If an import has brought a second server of a name that was released here, all nodes go on with the one from here.
 func (s snapshot) serverNamed(name string) *index {
 	if x := s.index(servers, s.derivedID(name, 0)); x != nil && x.name == name {
 		return x
 	}
-	value, _ := s.registry.catalogs.Load(s.namespace)
-	if known, found := value.(*catalog); found {
+	if known := s.registry.catalogs.get(s.namespace); known != nil {
 		if x := s.index(servers, known.ids[name]); x != nil && x.name == name {
 			return x
 		}
@@ -65,9 +112,13 @@ func (s snapshot) serverNamed(name string) *index {
 		}
 	}
 	if len(fresh.ids) == 0 {
-		s.registry.catalogs.Delete(s.namespace)
+		s.registry.catalogs.drop(s.namespace)
 		return nil
 	}
-	s.registry.catalogs.Store(strings.Clone(s.namespace), fresh)
+	for _, other := range s.registry.catalogs.put(s.namespace, fresh) {
+		if !s.hasServers(other) {
+			s.registry.catalogs.drop(other)
+		}
+	}
 	return s.index(servers, fresh.ids[name])
 }

@@ -32,7 +32,7 @@ type Registry struct {
 	via      configservice.Proposer
 	services Services
 	parsed   *sync.Map // see remember; apart from the Registry, so that its cleanups do not keep the state alive
-	catalogs sync.Map  // *catalog by namespace
+	catalogs catalogs
 }
 
 // New makes a registry whose writes go through via.

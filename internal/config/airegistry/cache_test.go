@@ -1,0 +1,59 @@
+package airegistry
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// replica applies each write at once.
+type replica struct {
+	store    *config.Store
+	revision uint64
+}
+
+func (r *replica) Configs() *config.View       { return r.store.Freeze() }
+func (*replica) CatchUp(context.Context) error { return nil }
+func (*replica) AwaitCurrent(context.Context)  {}
+
+func (r *replica) Propose(_ context.Context, c command.Command) (command.Result, error) {
+	plan, revision, err := r.store.Plan(c.(config.Write), 1, r.revision)
+	for _, step := range plan {
+		r.store.Replace(step)
+	}
+	r.revision = revision
+	return command.Result{}, err
+}
+
+func TestCatalogs_LeaveWithTheServersOfTheirNamespace(t *testing.T) {
+	const id, content = "00000000-0000-4000-8000-000000000001", `{"name":"imported","versionDetails":[{"version":"1"}]}`
+	state := &replica{store: config.NewStore()}
+	r := New(configservice.New(configservice.Options{Replica: state}), state, nil)
+	change := func(namespace, content string) {
+		err := Access{registry: r, namespace: namespace}.change(t.Context(), func(_ context.Context, s snapshot) ([]config.Op, error) {
+			return []config.Op{s.op(s.indexKey(servers, id), content, "", "")}, nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	use := func(namespace string) {
+		change(namespace, content)
+		x, err := read(t.Context(), Access{registry: r, namespace: namespace}, func(s snapshot) (*index, error) { return s.serverNamed("imported"), nil })
+		if x == nil {
+			t.Fatalf("no server in %s: %v", namespace, err)
+		}
+	}
+	use("lasting")
+	for i := range 100 {
+		use(fmt.Sprint("passing", i))
+		change(fmt.Sprint("passing", i), "")
+	}
+	if kept := r.catalogs.of; len(kept) > 2 || kept["lasting"] == nil {
+		t.Errorf("%d catalogs are kept; that of the namespace with a server: %t", len(kept), kept["lasting"] != nil)
+	}
+}

@@ -74,6 +74,17 @@ func (n *Network) SetLink(from, to netip.Addr, l Link) {
 	}
 }
 
+// Prune frees what is kept for pairs of hosts that have neither a connection nor a fault. No dial may be under way.
+func (n *Network) Prune() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	used := map[*route]bool{}
+	for c := range n.open {
+		used[c.in.route], used[c.out.route] = true, true
+	}
+	maps.DeleteFunc(n.routes, func(_ [2]netip.Addr, r *route) bool { return !used[r] && r.get() == Link{} })
+}
+
 // SetOrigin makes a host the source of all connections whose dialer names none.
 func (n *Network) SetOrigin(host netip.Addr) { n.origin.Store(&host) }
 

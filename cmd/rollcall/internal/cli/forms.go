@@ -150,7 +150,7 @@ func (v *formValue) Set(text string) error {
 	}
 	v.text = text
 	err = v.Value.Set(cleaned)
-	if _, outside := errors.AsType[*strconv.NumError](err); outside {
+	if err != nil && strings.Contains(v.Type(), "int") { // clean has found a whole number
 		return errors.New("is negative or too large")
 	}
 	return err

@@ -41,3 +41,15 @@ func TestExecute_EveryCommandReadsTheUsualForms(t *testing.T) {
 		t.Errorf("exit %d, %s\ngot  %s\nwant %s", code, out.String(), got, want)
 	}
 }
+
+func TestAcceptForms_SaysThatANumberIsOutOfRange(t *testing.T) {
+	flags := (&cobra.Command{}).Flags()
+	flags.Uint16("port", 0, "")
+	flags.Int8("level", 0, "")
+	AcceptForms(flags)
+	for _, c := range [][2]string{{"port", "70000"}, {"port", "-1"}, {"level", "300"}} {
+		if err := flags.Set(c[0], c[1]); err == nil || !strings.HasSuffix(err.Error(), "is negative or too large") {
+			t.Errorf("--%s %s: %v", c[0], c[1], err)
+		}
+	}
+}

@@ -77,7 +77,8 @@ func New(s Settings, node, version string, log hclog.Logger) (*Tracer, error) {
 	if err != nil {
 		return nil, err
 	}
-	otlp, err := otlptracehttp.New(context.Background(), otlptracehttp.WithEndpointURL(endpoint))
+	otlp, err := otlptracehttp.New(context.Background(), otlptracehttp.WithEndpointURL(endpoint),
+		otlptracehttp.WithEncoding(otlptracehttp.EncodingProtobuf)) // a variable meant for the applications must not change it
 	if err != nil {
 		return nil, fmt.Errorf("export traces: %w", err)
 	}

@@ -2,6 +2,7 @@ package tracing
 
 import (
 	"context"
+	"errors"
 	"io"
 	"math"
 	"net/http"
@@ -103,5 +104,25 @@ func TestHungCollector_BlocksNeitherWritesNorClose(t *testing.T) {
 	}
 	if err := tracer.Close(); err != nil || strings.Count(log.String(), "spans are dropped") != 1 {
 		t.Errorf("Close: %v; want one warning in:\n%s", err, &log)
+	}
+}
+
+func TestExport_IsProtobufWhateverTheVariablesSay(t *testing.T) {
+	t.Setenv("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json")
+	got := make(chan string, 1)
+	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		got <- r.Header.Get("Content-Type")
+	}))
+	t.Cleanup(collector.Close)
+	tracer, err := New(Settings{Endpoint: collector.URL}, "n1", "", hclog.NewNullLogger())
+	if err != nil {
+		t.Fatal(err)
+	}
+	tracer.Commit(sampled, Commit{})
+	if err := errors.Join(tracer.provider.ForceFlush(t.Context()), tracer.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if kind := <-got; kind != "application/x-protobuf" {
+		t.Errorf("sent %s", kind)
 	}
 }

@@ -146,13 +146,13 @@ bench-restart bench-kill bench-restore:
 .PHONY: bench-configs
 RNACOS ?= $(ROLLCALL_TEST_RNACOS)
 bench-configs:
-	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-local.sh configs --duration 2s $(FLAGS)
+	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-local.sh configs --duration 2s --turns 5 $(FLAGS)
 
 # The registry on three nodes, in turns with three nodes of r-nacos. Needs RNACOS=PATH.
 .PHONY: bench-compare
 bench-compare:
 	$(if $(RNACOS),,$(error name an r-nacos binary: make bench-compare RNACOS=PATH))
-	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-local.sh compare --duration 3s --apps 2000 $(FLAGS)
+	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-local.sh compare --duration 3s --turns 5 --apps 2000 $(FLAGS)
 
 # The syntax check beside Spring's own loaders; FLAGS='-seed 2 -slips 5000 -v'. Needs a JDK and Maven.
 .PHONY: syntax-check

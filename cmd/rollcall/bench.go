@@ -78,7 +78,7 @@ func newBench() *cobra.Command {
 	f.DurationVar(&o.Wait, "wait", 30*time.Second, "how long applications may lack their lists after the last start (fleet, compare)")
 	f.StringSliceVar(&o.Peer.Addrs, "peer", nil, "HTTP `addresses` of the other server's nodes (compare, configs)")
 	f.StringSliceVar(&o.Peer.GRPCAddrs, "peer-grpc-addr", nil, "their gRPC `addresses` (default: each port plus 1000)")
-	f.IntVar(&o.Turns, "turns", 5, "runs of each load on each server (compare, configs)")
+	f.IntVar(&o.Turns, "turns", 3, "runs of each load on each server (compare, configs)")
 	f.IntVar(&o.Samples, "samples", 10_000, "reads after a publish, and ten times the timed notifications (configs)")
 	f.IntVar(&o.Listeners, "listeners", 5000, "gRPC connections that listen to one key (configs)")
 	f.StringVar(&o.User, "user", os.Getenv("ROLLCALL_USER"),
@@ -146,7 +146,7 @@ func showFleets(t *output.Text, names []string, reports ...loadgen.FleetReport) 
 }
 
 // ofFewSamples is what the percentiles of a turn amount to below loadgen.MinSamples.
-var ofFewSamples = map[string]string{"p50 ms": "median ms", "p99 ms": "slowest ms"}
+var ofFewSamples = map[string]string{"p50 ms": "median ms", "p99 ms": "slowest of a turn, ms"}
 
 func showFigures(t *output.Text, figures []loadgen.Figure) {
 	t.Row("LOAD", "UNIT", "VALUE", "PEER", "RATIO", "TURNS", "SAMPLES/TURN")

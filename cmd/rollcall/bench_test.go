@@ -41,7 +41,7 @@ func TestShowBench_HasPercentilesOnlyOfEnoughSamples(t *testing.T) {
 }
 
 func TestShowFigures_HasRangesAndPercentilesOnlyOfEnoughSamples(t *testing.T) {
-	for samples, unit := range map[int]string{99: "slowest ms", 100: "p99 ms"} {
+	for samples, unit := range map[int]string{99: "slowest of a turn, ms", 100: "p99 ms"} {
 		got := output.Render(func(text *output.Text) {
 			showFigures(text, []loadgen.Figure{{Unit: "p99 ms", Value: 2.5, ValueRange: &loadgen.Range{Min: 1.25, Max: 300.4}, SamplesPerTurn: samples}})
 		})

@@ -14,8 +14,8 @@ import (
 const OpConfigs = "configs"
 
 // Figure is one result of OpConfigs. Without a peer, Peer and Ratio are nil; Ratio also if the peer
-// had 0 in every turn. Value and Peer are medians of the turns, except for a count or a maximum, which covers
-// all turns and has no range. Ratio is the median of the turns' ratios.
+// had 0 in every turn. All three are medians of the turns, except for a count or a maximum, which covers
+// all turns and has no range.
 type Figure struct {
 	Load  string   `json:"load"`
 	Unit  string   `json:"unit"`
@@ -62,7 +62,11 @@ func (s statistic) figure(load string, turns [2][][]float64) Figure {
 		f.Peer = new(0.0)
 		*f.Peer, f.PeerRange = side(turns[1])
 	}
-	if all := ratios(perTurn(turns[0], s.of), perTurn(turns[1], s.of)); len(all) > 0 {
+	switch all := ratios(perTurn(turns[0], s.of), perTurn(turns[1], s.of)); {
+	case len(all) == 0:
+	case s.overall:
+		f.Ratio = new(f.Value / *f.Peer)
+	default:
 		f.Ratio = new(0.0)
 		*f.Ratio, f.RatioRange = summarize(all)
 	}

@@ -54,6 +54,13 @@ func TestConfigs_CountsTheStaleReadsOfEachSide(t *testing.T) {
 	}
 }
 
+func TestFigure_OfAllTurnsHasTheRatioOfItsValues(t *testing.T) {
+	f := statistic{"of 3", total, true}.figure("", [2][][]float64{{{0}, {0}, {30}}, {{10}, {10}, {10}}})
+	if f.Value != 30 || *f.Peer != 30 || *f.Ratio != 1 || f.RatioRange != nil {
+		t.Errorf("%+v with the ratio %v", f, *f.Ratio)
+	}
+}
+
 func TestFigure_IsTheMedianOfItsTurns(t *testing.T) {
 	ours, s := [][]float64{{1, 2, 9}, {6, 6, 6}, {3, 4, 5}}, statistic{"ms", median, false}
 	alone := Figure{Unit: "ms", Value: 4, ValueRange: &Range{2, 6}, Turns: 3, SamplesPerTurn: 3}

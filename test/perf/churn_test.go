@@ -4,15 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 const (
@@ -22,7 +28,7 @@ const (
 	churnTimeout = 10 * time.Second
 	// Some services and configurations last, and see ever new instances and contents.
 	lastingServices, lastingConfigs = 20, 10
-	// metadataSize makes the lists of HTTP instances fill their cache, and the log its segments.
+	// metadataSize makes HTTP instances fill the events for watches, and the log its segments.
 	metadataSize = 4000
 	// maxLives bounds the lives of one kind at a time; more count as failures.
 	maxLives = 2000
@@ -30,25 +36,44 @@ const (
 	printedFailures = 20
 )
 
-// churn begins short lives at fixed rates. Life n of a kind uses names that no other has used.
+// churnNode is a node under churn, in real or virtual time. Its addresses are host:port.
+type churnNode struct{ id, http, grpc, dir string }
+
+// churn begins short lives at fixed rates. Life n of a kind uses names and an address that no other has used.
 type churn struct {
-	to            []*nodes.Node
+	to            []churnNode
 	ctx           context.Context // ends with the churn
 	lives, failed atomic.Int64
+	hosts         atomic.Int64   // addresses so far
+	gateways      []*light.Light // one for each node
 }
 
 // startChurn multiplies the rates by pace. stop ends all lives and waits for them.
-func startChurn(to []*nodes.Node, pace float64) (c *churn, stop func()) {
+func startChurn(tb testing.TB, to []churnNode, pace float64) (c *churn, stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	c = &churn{to: to, ctx: ctx}
+	tb.Cleanup(cancel)
+	for _, n := range to {
+		conn, err := light.Dial(ctx, light.LightOptions{Addr: n.grpc, Module: "naming", Application: "gateway", Timeout: churnTimeout})
+		if err != nil {
+			tb.Fatal(err)
+		}
+		tb.Cleanup(conn.Close)
+		c.gateways = append(c.gateways, conn)
+	}
 	var group sync.WaitGroup
-	// At these rates a second, the timeline, the events for watches, the cache of HTTP lists and the deleted
-	// configurations fill within half an hour.
+	// At these rates a second, the timeline, the events for watches, the outages and the deleted configurations fill
+	// within 45 minutes.
 	for _, kind := range []struct {
 		rate float64
-		life func(n int) error
-	}{{3, c.application}, {1, c.listener}, {7.5, c.httpInstance}, {6, c.passingConfig}, {1, c.republish}} {
-		group.Go(func() { c.repeat(time.Duration(float64(time.Second)/(kind.rate*pace)), kind.life) })
+		life func(*visitor)
+	}{
+		{3, (*visitor).application}, {1, (*visitor).listener}, {7.5, (*visitor).httpInstance}, {6, (*visitor).passingConfig}, {1, (*visitor).republish},
+		{1, (*visitor).gatewayRoute}, {1, (*visitor).aiProvider}, {1, (*visitor).persistentInstance}, {1, (*visitor).watcher}, {0.05, (*visitor).operator},
+	} {
+		group.Go(func() {
+			c.repeat(time.Duration(float64(time.Second)/(kind.rate*pace)), func(n int) error { return c.visit(n, kind.life) })
+		})
 	}
 	return c, func() { cancel(); group.Wait() }
 }
@@ -76,105 +101,68 @@ func (c *churn) note(err error) {
 	}
 }
 
-func (c *churn) node(n int) *nodes.Node { return c.to[n%len(c.to)] }
-
-func newService(kind string, n int) serviceRef {
-	return serviceRef{fmt.Sprint(kind, "-namespace-", n/10), fmt.Sprint(kind, "-group-", n/2), fmt.Sprint(kind, "-service-", n)}
+// visitor is the client of life n of a kind, on a host of its own. After a failed call it makes no other.
+type visitor struct {
+	*churn
+	n     int
+	ip    string
+	http  *http.Client
+	conns []*light.Light
+	err   error
 }
 
-func lastingConfig(n int) configRef {
-	return configRef{"DEFAULT_GROUP", fmt.Sprint("lasting-", n%lastingConfigs)}
+func (c *churn) visit(n int, life func(*visitor)) error {
+	v := &visitor{churn: c, n: n, ip: loopback(int(c.hosts.Add(1)))}
+	dialer := &sockets.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(netip.MustParseAddr(v.ip), 0))}
+	v.http = &http.Client{Timeout: lifetime + churnTimeout, Transport: &http.Transport{DialContext: dialer.DialContext, DisableCompression: true}}
+	defer v.http.CloseIdleConnections()
+	life(v)
+	for _, conn := range v.conns {
+		conn.Close()
+	}
+	return v.err
 }
 
-// application registers in a new service, or one in five in a lasting one, and subscribes to both.
-// Every other one deregisters before it closes.
-func (c *churn) application(n int) error {
-	conn, err := dialNaming(c.node(n).GRPC, churnTimeout, nil)
-	if err != nil {
-		return err
+func (v *visitor) node() churnNode { return v.to[v.n%len(v.to)] }
+
+func (v *visitor) name(kind string) string { return fmt.Sprint(kind, "-", v.n) }
+
+// stay is false if the life has failed or the churn has ended.
+func (v *visitor) stay(d time.Duration) bool { return v.err == nil && sleep(v.ctx.Done(), d) }
+
+// dial connects as Java, or one time in four as Python.
+func (v *visitor) dial(module string) (conn *light.Light) {
+	o := light.LightOptions{Addr: v.node().grpc, Module: module, Application: v.name(module), Source: netip.MustParseAddr(v.ip), Timeout: churnTimeout}
+	if v.n%4 == 1 {
+		o.Version = "Nacos-Python-Client:v3.2.0"
 	}
-	defer conn.Close()
-	own, other := newService("grpc", n), publicService(fmt.Sprint("lasting-", n/5%lastingServices))
-	if n%5 == 0 {
-		own, other = other, own
-	}
-	if err := own.register(conn, loopback(n), firstPort); err != nil {
-		return err
-	}
-	for _, s := range []serviceRef{own, other} {
-		if _, err := s.subscribe(conn); err != nil {
-			return err
+	if v.err == nil {
+		if conn, v.err = light.Dial(context.Background(), o); v.err == nil {
+			v.conns = append(v.conns, conn)
 		}
 	}
-	if sleep(c.ctx.Done(), lifetime) && n%2 == 0 {
-		return own.deregister(conn, loopback(n), firstPort)
-	}
-	return nil
+	return conn
 }
 
-// listener listens to a lasting configuration and to one that never exists.
-func (c *churn) listener(n int) error {
-	conn, err := dialConfig(c.node(n).GRPC, churnTimeout)
-	if err != nil {
-		return err
+// call takes the fields of a JSON object.
+func (v *visitor) call(conn *light.Light, kind, fields string, args ...any) {
+	if v.err == nil {
+		if _, err := conn.Call(kind, fmt.Appendf(nil, "{"+fields+"}", args...)); err != nil {
+			v.err = fmt.Errorf("%s: %w", kind, err)
+		}
 	}
-	defer conn.Close()
-	err = errors.Join(lastingConfig(n).listen(conn), configRef{"DEFAULT_GROUP", fmt.Sprint("absent-", n)}.listen(conn))
-	sleep(c.ctx.Done(), lifetime)
-	return err
 }
 
-// httpInstance registers, lists and beats. One in four is left to expire.
-func (c *churn) httpInstance(n int) error {
-	s := newService("http", n)
-	form := nodes.Instance{Service: s.group + "@@" + s.name, IP: loopback(n), Port: firstPort + 1}.Form()
-	form.Set("namespaceId", s.namespace)
-	form.Set("metadata", fmt.Sprintf(`{"preserved.heart.beat.timeout":"%d","preserved.ip.delete.timeout":"%[1]d","filler":"%[2]s"}`,
-		lifetime.Milliseconds(), noise(n, metadataSize)))
-	err := c.send(n, http.MethodPost, nodes.NS+"/instance", form)
-	form.Del("metadata")
-	for k := range c.to {
-		err = errors.Join(err, c.send(k, http.MethodGet, nodes.NS+"/instance/list", form))
-	}
-	if !sleep(c.ctx.Done(), lifetime/2) {
-		return err
-	}
-	err = errors.Join(err, c.send(n, http.MethodPut, nodes.NS+"/instance/beat", form))
-	if sleep(c.ctx.Done(), lifetime/2) && n%4 != 0 {
-		err = errors.Join(err, c.send(n, http.MethodDelete, nodes.NS+"/instance", form))
-	}
-	return err
+func (v *visitor) send(method, path string, query url.Values) {
+	v.sendTo(v.node(), method, path, query, "")
 }
 
-// passingConfig publishes, reads and deletes a new configuration.
-func (c *churn) passingConfig(n int) error {
-	const route = "/nacos/v1/cs/configs"
-	form := url.Values{"tenant": {fmt.Sprint("tenant-", n/10)}, "group": {fmt.Sprint("group-", n/2)}, "dataId": {fmt.Sprint("passing-", n)}}
-	form.Set("content", noise(n, contentSize))
-	err := c.send(n, http.MethodPost, route, form)
-	form.Del("content")
-	err = errors.Join(err, c.send(n, http.MethodGet, route, form))
-	if sleep(c.ctx.Done(), lifetime) {
-		err = errors.Join(err, c.send(n, http.MethodDelete, route, form))
+func (v *visitor) sendTo(n churnNode, method, path string, query url.Values, body string, headers ...string) {
+	if v.err == nil {
+		_, err := harness.Fetch(context.Background(), v.http, method, "http://"+n.http+path+"?"+query.Encode(), body,
+			append(headers, "User-Agent", "Nacos-Java-Client:v1.4."+v.name("7"))...)
+		if err != nil {
+			v.err = fmt.Errorf("%s %s on %s: %.300s", method, path, n.id, strings.ReplaceAll(err.Error(), query.Encode(), ""))
+		}
 	}
-	return err
-}
-
-func (c *churn) republish(n int) error {
-	conn, err := dialConfig(c.node(n).GRPC, churnTimeout)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	return lastingConfig(n).publish(conn, n)
-}
-
-func (c *churn) send(n int, method, path string, form url.Values) error {
-	ctx, cancel := context.WithTimeout(context.Background(), churnTimeout)
-	defer cancel()
-	a, err := c.node(n).SendRaw(ctx, method, "http://"+c.node(n).HTTP+path+"?"+form.Encode(), "")
-	if err == nil && a.Status != http.StatusOK {
-		err = fmt.Errorf("%s %s on %s: %d %.200s", method, path, c.node(n).ID, a.Status, a.Body)
-	}
-	return err
 }

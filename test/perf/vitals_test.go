@@ -10,14 +10,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 // dirSize stands for the size of the data directory among the names of metrics.
 const dirSize = "data directory"
 
-// vitals are the columns of a soak. It reports their slopes and does not judge them. A leak shows in
-// the first five; the others show the population and whether the bounded structures are full.
+// heapColumn is the place of the heap among the vitals.
+const heapColumn = 0
+
+// vitals are the columns of a soak. A leak shows in the first five;
+// the others show the population and whether the bounded structures are full.
 var vitals = []struct {
 	name, metric string
 	unit         float64
@@ -45,24 +49,24 @@ type vitalSample struct {
 	values []float64
 }
 
-// readVitals has the node collect its garbage first.
-func readVitals(n *nodes.Node, profiler string) (values []float64, err error) {
+// fetchOnce leaves no connection behind.
+func fetchOnce(target string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), churnTimeout)
 	defer cancel()
-	var a nodes.Answer
-	for _, target := range []string{profiler + "/debug/pprof/heap?gc=1", n.HTTP + "/metrics"} {
-		if a, err = n.SendRaw(ctx, http.MethodGet, "http://"+target, ""); err != nil {
-			return nil, err
-		} else if a.Status != http.StatusOK {
-			return nil, fmt.Errorf("%s: status %d", target, a.Status)
-		}
+	return harness.Fetch(ctx, memnet.Client(), http.MethodGet, "http://"+target, "")
+}
+
+func readVitals(n churnNode) (values []float64, err error) {
+	metrics, err := fetchOnce(n.http + "/metrics")
+	if err != nil {
+		return nil, err
 	}
-	sums := sumMetrics(a.Body)
-	sums[dirSize] = sizeOf(n.Dir)
+	sums := sumMetrics(string(metrics))
+	sums[dirSize] = sizeOf(n.dir)
 	for _, v := range vitals {
 		value, found := sums[v.metric]
 		if !found {
-			return nil, fmt.Errorf("%s shows no %s", n.ID, v.metric)
+			return nil, fmt.Errorf("%s shows no %s", n.id, v.metric)
 		}
 		values = append(values, value/v.unit)
 	}

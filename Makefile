@@ -107,17 +107,16 @@ bench-fleet:
 	go test ./test/perf -run '^$$' -bench 'Fleet$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
 
 # Light churn under ever new names, and how fast each node grows; FLAGS='-pace 2 -sample-every 10s'.
-# CLOCK=virtual runs it in virtual time, and fails unless the live heap levels off.
 .PHONY: bench-soak
-ifeq ($(CLOCK),virtual)
-bench-soak: DURATION ?= 90m
-bench-soak:
-	GOMAXPROCS=1 scripts/test.sh ./test/perf -count 1 -v -run 'TestSoak$$' -timeout 0 -virtual -soak $(DURATION) -sample-every 5m $(FLAGS)
-else
 bench-soak: DURATION ?= 1h
 bench-soak:
 	go test ./test/perf -run '^$$' -bench 'Soak$$' -benchtime 1x -timeout 0 -soak $(DURATION) $(FLAGS)
-endif
+
+# The same churn in virtual time. Fails unless the live heap levels off.
+.PHONY: churn-test
+churn-test: VIRTUAL ?= 90m
+churn-test:
+	GOMAXPROCS=1 scripts/test.sh ./test/perf -count 1 -v -run 'TestSoak$$' -timeout 0 -virtual -soak $(VIRTUAL) -sample-every 5m $(FLAGS)
 
 # Writes with 0, 2 and 10 ms added to every disk sync; FLAGS='-sync-delays 5ms -writers 16'. Needs strace.
 .PHONY: bench-slow-disk

@@ -31,7 +31,7 @@ const allowedGrowth = 6
 // profile of each sample.
 func TestSoak(t *testing.T) {
 	if !*soakVirtual {
-		t.Skip("takes minutes: make bench-soak CLOCK=virtual")
+		t.Skip("takes minutes: make churn-test")
 	}
 	gin.SetMode(gin.ReleaseMode)
 	profiles := t.ArtifactDir()

@@ -20,26 +20,41 @@ var roundTrip = flag.Duration("round-trip", 20*time.Millisecond, "between the no
 type route struct {
 	name           string
 	writer, reader *cluster.Member
-	callers, reads int // in each turn
+	far            *cluster.Member // nil if all are equally near
+	callers, reads int             // in each turn
 	medians        turns.Series
 	missed         atomic.Int64
 }
 
 // BenchmarkDistance registers through one of three distant nodes and lists on another at once. It
-// fails on a list that lacks the instance. In a second cluster, one follower is ten times as far away.
+// fails on a list that lacks the instance. In some turns, one follower is ten times as far away.
 func BenchmarkDistance(b *testing.B) {
-	near, far := startDistant(b), startDistant(b)
-	leader, followers, besideFar := near.Leader(), near.Followers(), far.Followers()
-	far.Isolate(besideFar[1], cluster.Fault{Delay: *roundTrip * 5})
+	c := cluster.StartCalm(b, 3, func(o *server.Options) { o.LogLevel = "error" })
+	near := func() {
+		for _, m := range c.Members() {
+			c.Isolate(m, cluster.Fault{Delay: *roundTrip / 2})
+		}
+		c.Until("all members in contact", func() bool {
+			// The leader learns of a new round trip from the writes after the change.
+			c.Leader().MustRegister(fmt.Sprint("s", serviceNumber.Add(1)), "127.0.0.1", 80)
+			return len(c.Leader().Node.Raft().OutOfContact()) == 0
+		})
+	}
+	near()
+	leader, followers := c.Leader(), c.Followers()
 	routes := []*route{
 		{name: "leader to follower", writer: leader, reader: followers[0], callers: 1, reads: 40},
 		{name: "follower to follower", writer: followers[0], reader: followers[1], callers: 1, reads: 40},
 		{name: "leader to follower", writer: leader, reader: followers[0], callers: 16, reads: 320},
 		{name: "follower to follower", writer: followers[0], reader: followers[1], callers: 16, reads: 320},
-		{name: "beside a far follower", writer: far.Leader(), reader: besideFar[0], callers: 1, reads: 40},
+		{name: "beside a far follower", writer: leader, reader: followers[0], callers: 1, reads: 40, far: followers[1]},
 	}
 	for _, r := range turns.Alternate(turns.Enough, routes...) {
+		if r.far != nil {
+			c.Isolate(r.far, cluster.Fault{Delay: *roundTrip * 5})
+		}
 		r.writeThenRead(b)
+		near()
 	}
 	for _, r := range routes {
 		fmt.Printf("round trip %v  %-22s %2d callers  %4d of %4d reads missed  median write %s ms\n",
@@ -48,18 +63,6 @@ func BenchmarkDistance(b *testing.B) {
 			b.Errorf("%s: %d reads missed the write before them", r.name, r.missed.Load())
 		}
 	}
-}
-
-func startDistant(b *testing.B) *cluster.Cluster {
-	c := cluster.StartCalm(b, 3, func(o *server.Options) { o.LogLevel = "error" })
-	for _, m := range c.Members() {
-		c.Isolate(m, cluster.Fault{Delay: *roundTrip / 2})
-	}
-	// The leader learns of the longer round trip from the first write after the change.
-	leader := c.Leader()
-	leader.MustRegister("first", "127.0.0.1", 1)
-	c.Until("all members in contact", func() bool { return len(leader.Node.Raft().OutOfContact()) == 0 })
-	return c
 }
 
 var serviceNumber atomic.Int64

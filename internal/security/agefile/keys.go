@@ -85,6 +85,7 @@ func readKeys[K any](path string, parse func(string) (K, error)) (keys []K, err 
 }
 
 func parseRecipient(text string) (age.Recipient, error) {
+	//lint:ignore SA1019 X25519 recipients stay supported
 	switch parsed, err := age.ParseRecipients(strings.NewReader(text)); {
 	case err == nil && len(parsed) == 1:
 		return parsed[0], nil

@@ -1,3 +1,5 @@
+//lint:file-ignore SA1019 users have X25519 keys, which age has deprecated
+
 package configs
 
 import (

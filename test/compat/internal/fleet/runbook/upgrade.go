@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"syscall"
+	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 )
@@ -45,10 +46,12 @@ func (o *Operator) upgrade(ctx context.Context, twist string) error {
 		work = o.deploy
 	}
 	settle := when(status.FeatureLevel < ownershipLevel, o.outlastSessions)
+	// 0.2.0 sends no list to a client that subscribes again, so the deployment must have reached it before.
+	pause := when(status.FeatureLevel < ownershipLevel, wait(5*time.Second))
 	return inTurn(ctx, when(hadConfigs, startConfigs), o.command("backup", "save", backupFile),
 		forEach(all, func(n *cluster.Node) error { return o.Cluster.Command(append(o.Cluster.ServeArgs(n), "--check")...) }),
-		o.roll("the new binary", o.Binary, twist == crashOnTrial, "--max-feature-level", fmt.Sprint(status.FeatureLevel)), settle, work,
-		o.roll("the old binary", previous, twist == crashOnBack), settle, work,
+		o.roll("the new binary", o.Binary, twist == crashOnTrial, "--max-feature-level", fmt.Sprint(status.FeatureLevel)), settle, work, pause,
+		o.roll("the old binary", previous, twist == crashOnBack), settle, work, pause,
 		o.roll("the new binary", o.Binary, twist == crashOnStay),
 		when(!hadConfigs, forEach(all, awaitConfigsLevel), startConfigs),
 		o.expect(o.command("clients", "rebalance")))

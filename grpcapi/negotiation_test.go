@@ -2,6 +2,7 @@ package grpcapi_test
 
 import (
 	"context"
+	"io"
 	"net"
 	"slices"
 	"sync"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
@@ -93,4 +96,44 @@ func TestServerCheck_AConnectionJoinsOnlyOneLine(t *testing.T) {
 			t.Error("a connection has held up the second host that it named")
 		}
 	})
+}
+
+// The Python SDK leaves the connection of a failed negotiation open, and gives up its working one when that breaks.
+func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
+	const python = `{"clientVersion":"Nacos-Python-Client:v3.2.0","labels":{"module":"naming"},"abilityTable":{}}`
+	for name, c := range map[string]struct {
+		setup       string
+		calls, ends bool
+	}{"unused": {python, false, true}, "used": {python, true, false}, "Java": {grpcclient.JavaSetup, false, false}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := startConfigs(t, nil)
+				client := grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(pythonAgent),
+					grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) }))
+				client.OK("ServerCheckRequest", object{})
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				stream, err := client.API.Stream(ctx)
+				if err != nil {
+					t.Fatal(err)
+				}
+				_ = stream.Send(&payload.Payload{Type: "ConnectionSetupRequest", Body: []byte(c.setup)}) // Recv reports a failure
+				if c.calls {
+					client.OK("HealthCheckRequest", object{})
+				}
+				for err == nil {
+					var p *payload.Payload
+					if p, err = stream.Recv(); err == nil && p.Type == "ClientDetectionRequest" {
+						_ = stream.Send(&payload.Payload{Type: "ClientDetectionResponse", Body: []byte(`{"resultCode":200}`)})
+					}
+				}
+				if c.ends && err != io.EOF || !c.ends && status.Code(err) != codes.DeadlineExceeded {
+					t.Errorf("the stream ended with %v", err)
+				}
+				if time.Sleep(time.Second); w.server.Connected() > 0 {
+					t.Error("the node keeps the connection")
+				}
+			})
+		})
+	}
 }

@@ -181,20 +181,36 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 	c.mu.Unlock()
 	c.refusals.Open(info.sdk(), subscriber{c})
 	defer c.writer.Wait()
-	defer c.Close(ClientGone)
+	leftOver := false
+	defer func() {
+		if leftOver {
+			c.CloseSoon(NotSetUp) // after the stream's status
+		} else {
+			c.Close(ClientGone)
+		}
+	}()
+	c.used.Store(false)
 	if !c.table.setUp(c, info) {
 		return ErrEnded
 	}
 	close(c.known)
 	begun()
-	for {
+	for ; !leftOver; leftOver = c.isLeftOver() {
 		p, err := s.Recv()
 		if err != nil {
 			return nil // the client's end of it; there is nobody to tell
 		}
-		c.Touch()
+		c.heard()
 		took(p)
 	}
+	return nil
+}
+
+// isLeftOver reports whether a Python client, which has just responded on the stream, does not use this connection: it
+// would have sent a health check within 10 s. That SDK leaves the connection of a failed negotiation open. If its
+// stream breaks later, the SDK gives up its working connection too, but it ignores a stream that ends without an error.
+func (c *Conn) isLeftOver() bool {
+	return !c.used.Load() && c.refusals.SDK() == refusal.Python && time.Since(c.opened) >= c.table.opts.IdleAfter
 }
 
 type connKey struct{}
@@ -213,7 +229,7 @@ const (
 	ClientGone    Reason = "client_gone"    // the client closed it or vanished
 	Silent        Reason = "silent"         // no answer to a detection
 	Blocked       Reason = "blocked"        // the client does not read
-	NotSetUp      Reason = "not_set_up"     // no stream in time
+	NotSetUp      Reason = "not_set_up"     // no stream in time, or one that was never used
 	Anonymous     Reason = "anonymous"      // too many clients without an account
 	Unregistered  Reason = "unregistered"   // it called without a stream, and is to start anew
 	SessionClosed Reason = "session_closed" // the cluster closed its session

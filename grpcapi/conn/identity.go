@@ -19,6 +19,7 @@ type identity struct {
 	opened time.Time
 	info   atomic.Pointer[Info]
 	active atomic.Int64 // when the client was last heard of, by the wall
+	used   atomic.Bool  // a call has come since the setup
 
 	moveAsked  atomic.Pointer[time.Time] // see Conn.AskToMove
 	subscriber atomic.Pointer[string]    // see SubscribesAs
@@ -60,8 +61,13 @@ func (c *identity) shownApp(info Info) string {
 	return info.App
 }
 
-// Touch notes that the client was heard of.
-func (c *identity) Touch() { c.active.Store(time.Now().UnixNano()) }
+// Touch notes that the client has made a call.
+func (c *identity) Touch() {
+	c.used.Store(true)
+	c.heard()
+}
+
+func (c *identity) heard() { c.active.Store(time.Now().UnixNano()) }
 
 // maxGrants bounds the grants of a connection: one for each permission that can exist, and room for
 // renewed logins. A connection with more is closed, and its client starts afresh.

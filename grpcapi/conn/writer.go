@@ -40,9 +40,9 @@ func (c *Conn) Send(build func(id string) *payload.Payload, done func(acked bool
 	return true
 }
 
-// wake starts the writer unless it runs. It needs mu.
+// wake starts the writer unless it runs or there is no stream to write to. It needs mu.
 func (c *Conn) wake() {
-	if c.writing || c.ended || c.stream == nil {
+	if c.writing || c.ended || c.stream == nil || c.doomed == NotSetUp {
 		return
 	}
 	c.writing = true

@@ -107,7 +107,7 @@ func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
 	}{"unused": {python, false, true}, "used": {python, true, false}, "Java": {grpcclient.JavaSetup, false, false}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := startConfigs(t, nil)
+				w := startVirtual(t, nil)
 				client := grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(pythonAgent),
 					grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) }))
 				client.OK("ServerCheckRequest", object{})
@@ -130,8 +130,14 @@ func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
 				if c.ends && err != io.EOF || !c.ends && status.Code(err) != codes.DeadlineExceeded {
 					t.Errorf("the stream ended with %v", err)
 				}
+				if c.ends { // a client whose event loop was blocked all that time
+					client.Register("orders", "10.0.0.1")
+				}
 				if time.Sleep(time.Second); w.server.Connected() > 0 {
 					t.Error("the node keeps the connection")
+				}
+				if c.ends {
+					same(t, "what a late call has registered", w.instances("orders"), "10.0.0.1")
 				}
 			})
 		})

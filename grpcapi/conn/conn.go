@@ -245,7 +245,7 @@ const (
 // what it publishes is to stay until it did.
 func (r Reason) Keeps() bool {
 	switch r {
-	case Blocked, Operator, Fenced, Drained, Anonymous, Revoked, Unregistered, NoRoom:
+	case Blocked, Operator, Fenced, Drained, Anonymous, Revoked, Unregistered, NoRoom, NotSetUp:
 		return true
 	}
 	return false

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/turns"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // BenchmarkPasswordHeaders reads a list of ten instances with a token and with password headers, in alternating

@@ -135,7 +135,7 @@ var allowed = map[string][]string{
 	"test/perf":                       {},
 	"internal/testkit/longform":       {},
 	"internal/testkit/memnet":         {"internal/system/sockets"},
-	"test/turns":                      {},
+	"internal/testkit/turns":          {},
 	"test/wait":                       {},
 	"test/integration":                {},
 	"test/integration/api":            {},

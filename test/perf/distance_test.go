@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/turns"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 var roundTrip = flag.Duration("round-trip", 20*time.Millisecond, "between the nodes in BenchmarkDistance")

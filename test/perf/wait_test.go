@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/turns"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // BenchmarkWait drains an instance for 5,000 gRPC subscribers on three nodes, and prints how long after the last push a wait ends.

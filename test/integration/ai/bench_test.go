@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/turns"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/turns"
 )
 
 // BenchmarkQuery compares, over a gRPC connection, the query of an MCP server of 50 tools with the read of a

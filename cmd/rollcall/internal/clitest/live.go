@@ -49,6 +49,7 @@ func (s *Shell) LoseQuorum(c *cluster.Cluster) {
 	for _, m := range c.Others(left) {
 		m.Stop()
 	}
+	time.Sleep(100 * time.Millisecond) // a leader that stops hands over, and its vote may still be under way
 	c.Until("n1 without a leader", func() bool {
 		id, _, _ := left.Node.Raft().Leader()
 		return id == ""

@@ -29,12 +29,6 @@ func (k configRef) publish(c *grpcclient.Light, version int) error {
 	return err
 }
 
-// listen listens as a client that holds no content.
-func (k configRef) listen(c *grpcclient.Light) error {
-	_, err := c.Call("ConfigBatchListenRequest", fmt.Appendf(nil, `{"module":"config","listen":true,"configListenContexts":[{%s,"md5":""}]}`, k.fields()))
-	return err
-}
-
 // noise is size hexadecimal digits that depend on seed, so that snapshots cannot compress them away.
 func noise(seed, size int) string {
 	var key [32]byte

@@ -19,8 +19,11 @@ const (
 	callTimeout = 6 * time.Second
 	// heartbeatEvery is that of the SDKs. The instances have the default timeouts.
 	heartbeatEvery = 5 * time.Second
-	roundPause     = 250 * time.Millisecond
-	smallContent   = "limit-5"
+	// idleFor is below the 10 s after which a node closes a connection that has sent nothing. net/http dials spare
+	// ones, and would otherwise use one just then, two heartbeats later.
+	idleFor      = 7 * time.Second
+	roundPause   = 250 * time.Millisecond
+	smallContent = "limit-5"
 )
 
 // lasting are the neighbour's services that never change, with their sizes.
@@ -46,7 +49,7 @@ func dialAsNeighbour(ctx context.Context, address string) (net.Conn, error) {
 }
 
 func newNeighbour(ctx context.Context, c *cluster, r *report) *neighbour {
-	transport := &http.Transport{MaxIdleConnsPerHost: 16, DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
+	transport := &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: idleFor, DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 		return dialAsNeighbour(ctx, address)
 	}}
 	n := &neighbour{c: c, report: r, web: web{&http.Client{Transport: transport}, c.account("neighbour", "shop")}}

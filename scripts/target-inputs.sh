@@ -10,12 +10,13 @@ cd "$(dirname "$0")/.."
 [ $# -eq 1 ] || { sed -n '2,7p' "$0" | cut -c3- >&2; exit 2; }
 
 files() { git ls-files -co --exclude-standard -- "$@"; }
-product() { files . ':!test' ':!examples' ':!docs' ':!.github' ':!.ci/run' ':!Makefile' ':!*.md' ':!*_test.go' ':!*/testdata/*'; }
+product() { files . ':!test' ':!examples' ':!docs' ':!.github' ':!.ci/run' ':!Makefile' ':!*.md' ':!*_test.go' ':!*/testdata/*' \
+  ':!scripts/release-check.sh' ':!scripts/target-inputs.sh'; }
 
 # named prints the paths that its input names. A script in test/ writes another folder there as ../NAME.
 named() {
-  sed -E '/^[[:space:]]*(#|\/\/)/d; /go build/s# \./cmd/rollcall##; s#(\.\./)+docs/#docs/#g' | # to build the product needs none of its tests
-    { grep -aoE '\btest/(internal/|integration/)?[a-z0-9]+|\bexamples\b|\bdocs/[a-z-]+\.md|\bdeploy/[a-z/]+README\.md|\.\./[a-z0-9]+| \./[a-z][a-z0-9/]*' || true; } |
+  sed -E '/^[[:space:]]*(#|\/\/)/d; /go build/s# \./cmd/rollcall##; s#(\.\./)+docs/#docs/#g; s#(\.\./)+internal/##g' | # to build the product needs none of its tests
+    { grep -aoE '\btest/(internal/|integration/|faults/)?[a-z0-9]+|\bexamples\b|\bdocs/[a-z-]+\.md|\bdeploy/[a-z/]+README\.md|\.\./[a-z0-9]+| \./[a-z][a-z0-9/]*' || true; } |
     sed -E 's#^\.\./#test/#; s#^ \./##; s#/$##' | sort -u
 }
 
@@ -23,7 +24,7 @@ named() {
 references() {
   local all
   all=$(cat)
-  grep -vE '\.(go|md)$' <<<"$all" | xargs -rd '\n' cat || true
+  grep -vE '\.(go|md|patch)$' <<<"$all" | xargs -rd '\n' cat || true
   grep '\.go$' <<<"$all" | xargs -rd '\n' grep -hE '"github.com/rollcall-io/rollcall/|\.\./' || true
 }
 

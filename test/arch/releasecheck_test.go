@@ -18,6 +18,7 @@ func TestTargetInputs_AreTheProductAndTheTestsThatATargetReaches(t *testing.T) {
 	for target, c := range map[string]struct{ with, without []string }{
 		"simulate":      {[]string{simulation, "test/cluster/cluster.go"}, []string{browser, "docs/performance.md"}},
 		"console-daily": {[]string{browser}, []string{simulation, "docs/performance.md"}},
+		"power-cuts":    {[]string{"test/powercut/run", "test/e2e/nodes/cluster.go"}, []string{"test/compat/run", "test/internal/flood/flood_test.go"}},
 		"test-long":     {[]string{simulation, browser}, []string{"docs/performance.md"}},
 	} {
 		out, err := exec.Command("bash", "../../scripts/target-inputs.sh", target).Output()

@@ -67,7 +67,7 @@ type lists struct {
 	rewinds []time.Time
 	// unhealthy is when an address was last listed as that.
 	unhealthy map[string]time.Time
-	// protected says of each sighting whether its service had no healthy instance then.
+	// protected says of each sighting whether its list had no healthy instance.
 	protected map[string][]bool
 	closed    bool
 }
@@ -85,7 +85,7 @@ func (ls *lists) take(service string, body []byte) {
 	if err != nil {
 		ls.story.check(judge.Current, false, "a list of %s is no JSON: %v", service, err)
 	}
-	protected := len(l.usable) > 0 && len(l.unhealthy) == 0 && ls.readers.noneHealthy(service)
+	protected := len(l.usable) > 0 && len(l.unhealthy) == 0 && ls.readers.noneHealthy(service, l.stamp)
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if ls.closed {

@@ -36,6 +36,14 @@ type readers struct {
 	mu     sync.Mutex
 	probes []judge.Probe
 	nodes  map[*reader]*server.Node // those that run
+	// allUnhealthy is kept, since a list can arrive when every node has a newer one.
+	allUnhealthy map[listVersion]bool
+}
+
+// listVersion names a list: its stamp is the same on all nodes.
+type listVersion struct {
+	service string
+	stamp   int64
 }
 
 func (rs *readers) start(index int, node *server.Node) *reader {
@@ -72,17 +80,18 @@ func (rs *readers) follow(r *reader, node *server.Node) {
 	}
 }
 
-// noneHealthy reports whether a node has instances of a service, and no healthy one. Any goroutine may call it.
-func (rs *readers) noneHealthy(service string) bool {
+// noneHealthy reports whether the list with that stamp has instances, and no healthy one. It goes by the stamp
+// because a node that is cut off serves an older list than its peers hold. Any goroutine may call it.
+func (rs *readers) noneHealthy(service string, stamp int64) bool {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	for _, node := range rs.nodes {
 		s := node.State().Service(registry.NewServiceKey("", "", service))
 		if s != nil && s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Healthy && in.Enabled }) {
-			return true
+			rs.allUnhealthy[listVersion{service, s.Stamp}] = true
 		}
 	}
-	return false
+	return rs.allUnhealthy[listVersion{service, stamp}]
 }
 
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }

@@ -36,14 +36,6 @@ type readers struct {
 	mu     sync.Mutex
 	probes []judge.Probe
 	nodes  map[*reader]*server.Node // those that run
-	// allUnhealthy is kept, since a list can arrive when every node has a newer one.
-	allUnhealthy map[listVersion]bool
-}
-
-// listVersion names a list: its stamp is the same on all nodes.
-type listVersion struct {
-	service string
-	stamp   int64
 }
 
 func (rs *readers) start(index int, node *server.Node) *reader {
@@ -80,18 +72,24 @@ func (rs *readers) follow(r *reader, node *server.Node) {
 	}
 }
 
-// noneHealthy reports whether the list with that stamp has instances, and no healthy one. It goes by the stamp
-// because a node that is cut off serves an older list than its peers hold. Any goroutine may call it.
-func (rs *readers) noneHealthy(service string, stamp int64) bool {
+// noneHealthy reports whether the list with that stamp has instances, and no healthy one. A node that holds
+// this list decides, since one that is cut off serves an older list than its peers have. If the list arrives
+// when every node has another, any of those counts. Any goroutine may call it.
+func (rs *readers) noneHealthy(service string, stamp int64) (anywhere bool) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	for _, node := range rs.nodes {
 		s := node.State().Service(registry.NewServiceKey("", "", service))
-		if s != nil && s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Healthy && in.Enabled }) {
-			rs.allUnhealthy[listVersion{service, s.Stamp}] = true
+		if s == nil {
+			continue
 		}
+		none := s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Healthy && in.Enabled })
+		if s.Stamp == stamp {
+			return none
+		}
+		anywhere = anywhere || none
 	}
-	return rs.allUnhealthy[listVersion{service, stamp}]
+	return anywhere
 }
 
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }

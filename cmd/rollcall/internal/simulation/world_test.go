@@ -38,7 +38,7 @@ type world struct {
 // play runs a seed inside memnet.Test, and leaves the verdict in the story.
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}, allUnhealthy: map[listVersion]bool{}}}
+	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
 	story.tell("%v", w.setup)
 	clitest.New(t, commands) // hides the settings of whoever runs the test
 	t.Setenv(cli.EnvName("timeout"), "")

@@ -111,8 +111,10 @@ func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
 				client := grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(pythonAgent),
 					grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) }))
 				client.OK("ServerCheckRequest", object{})
-				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				// A deadline would reach the node too, which would then close the connection at the same moment.
+				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
+				time.AfterFunc(time.Minute, cancel)
 				stream, err := client.API.Stream(ctx)
 				if err != nil {
 					t.Fatal(err)
@@ -127,7 +129,7 @@ func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
 						_ = stream.Send(&payload.Payload{Type: "ClientDetectionResponse", Body: []byte(`{"resultCode":200}`)})
 					}
 				}
-				if c.ends && err != io.EOF || !c.ends && status.Code(err) != codes.DeadlineExceeded {
+				if c.ends && err != io.EOF || !c.ends && (ctx.Err() == nil || status.Code(err) != codes.Canceled) {
 					t.Errorf("the stream ended with %v", err)
 				}
 				if c.ends { // a client whose event loop was blocked all that time

@@ -34,20 +34,25 @@ func (s faultChecks) leaderKilled() error {
 		return err
 	}
 	return s.Alone(func() error {
-		stop := s.Watch(service)
 		leader, err := s.Fault("leader", "")
-		if err == nil {
-			_, err = s.Fault("kill", leader)
+		if err != nil {
+			return err
 		}
-		if err == nil {
+		// A follower that has yet to notice the kill responds "outcome unknown". A client with one address then asks it
+		// again. A client with three may spend its other two attempts on the dead node.
+		follower, err := s.newClient([]string{s.Servers[(probe.Index(leader)+1)%len(s.Servers)]}, nil)
+		if err != nil {
+			return err
+		}
+		stop := s.Watch(service)
+		if _, err = s.Fault("kill", leader); err == nil {
 			err = s.call("register without the old leader", func() (bool, error) {
-				return c.RegisterInstance(instance("go-after-kill", 1, nil))
+				return follower.RegisterInstance(instance("go-after-kill", 1, nil))
 			})
 		}
 		time.Sleep(12 * time.Second) // two of the short delete timeouts
-		if err == nil {
-			_, err = s.Fault("start", leader)
-		}
+		_, startErr := s.Fault("start", leader)
+		err = errors.Join(err, startErr)
 		time.Sleep(4 * time.Second)
 		fewest, looks := stop()
 		if err == nil && fewest < 200 {

@@ -24,6 +24,10 @@ async function newClient(options = {}) {
   return client;
 }
 
+// afterKill makes a client for a write just after the leader is killed. A follower that has yet to notice
+// responds "outcome unknown", and the SDK makes one attempt for each entry of its list.
+const afterKill = survivor => newClient({ serverList: [survivor, survivor] });
+
 const closeAll = () => Promise.all(open.map(client => client.close()));
 
 // call makes a call that must succeed at the first try, or, while leaders are being
@@ -52,4 +56,4 @@ async function many(client, name, first, n, more) {
   }));
 }
 
-module.exports = { newClient, closeAll, instance, register, deregister, many, call, soon, pollWithin, retried: () => retried };
+module.exports = { newClient, afterKill, closeAll, instance, register, deregister, many, call, soon, pollWithin, retried: () => retried };

@@ -105,7 +105,7 @@ func (v Verdict) Count(fault Fault) int {
 func Judge(instances []Instance, consumers []Consumer) Verdict {
 	v := Verdict{Excused: map[Reason]map[string]bool{Cut: {}, SelfClosed: {}, LateRedo: {}, Rewound: {}, Expired: {}}, Judged: map[Rule]int{}}
 	for _, in := range slices.Concat(instances, unknown(instances, consumers)) {
-		in = in.withExpiries()
+		in = in.withLostEdits()
 		options := in.options()
 		for _, c := range consumers {
 			c.Served = Without(c.Served, c.Unsubscribed[in.Service]...)

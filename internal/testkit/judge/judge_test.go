@@ -179,6 +179,20 @@ func TestJudge_AnEditEndsInALongGap(t *testing.T) {
 	})
 }
 
+func TestJudge_AnEditEndsWithALateDeregistration(t *testing.T) {
+	drained, back := []Call{acked(0, register1), acked(5, drain)}, []saw{{1, v1}, {6, nil}, {12, v1}}
+	late := func(from float64, version string) []Excuse {
+		return []Excuse{{Span: span(from, from+1), Reason: LateRedo, Version: version}}
+	}
+	check(t, map[string]example{
+		"after the edit":             {calls: drained, excuses: late(10, ""), lists: back, excused: LateRedo},
+		"or not":                     {calls: drained, excuses: late(10, ""), lists: []saw{{1, v1}, {6, nil}, {12, nil}}},
+		"until the edit is repeated": {calls: append(drained, acked(15, drain)), excuses: late(10, ""), lists: []saw{{1, v1}, {6, nil}, {30, v1}}, want: []Fault{Returned}},
+		"before the edit":            {calls: drained, excuses: late(2, ""), lists: back, want: []Fault{Returned}},
+		"a late registration":        {calls: drained, excuses: late(10, "2"), lists: back, want: []Fault{Returned}},
+	})
+}
+
 func TestJudge_AnOldClaimShowsDuringADeregistration(t *testing.T) {
 	calls := func(gone float64) []Call {
 		return []Call{acked(0, register1), acked(10, register2), acked(gone, deregister)}

@@ -35,7 +35,7 @@ const (
 	Undrain    Op = "undrain"
 	Die        Op = "die"
 
-	expire Op = "expire" // see withExpiries
+	expire, lateDeregister Op = "expire", "late deregister" // see withLostEdits
 )
 
 // Values are what a consumer sees of a listed instance.
@@ -75,7 +75,7 @@ type Reason string
 const (
 	Cut        Reason = "connection cut by the test"
 	SelfClosed Reason = "client closed its own connection"
-	LateRedo   Reason = "SDK repeated an outdated registration"
+	LateRedo   Reason = "SDK repeated an outdated call"
 	Rewound    Reason = "SDK replaced a list by an older one"
 	Expired    Reason = "edit expired during an excused gap"
 )

@@ -12,8 +12,8 @@ type state struct {
 	claim    *Values // nil when not registered
 	edit     Values
 	disabled bool
-	drained  bool // by an override
-	expired  bool // an edit was lost by expire
+	drained  bool   // by an override
+	lostBy   Reason // why an edit was lost, if one was
 }
 
 func (s state) apply(c Change, heartbeats bool) state {
@@ -25,7 +25,9 @@ func (s state) apply(c Change, heartbeats bool) state {
 	case c.Op == Register:
 		s.claim = &Values{c.Weight, c.Metadata}
 	case c.Op == expire:
-		return state{claim: s.claim, drained: s.drained, expired: true}
+		return state{claim: s.claim, drained: s.drained, lostBy: Expired}
+	case c.Op == lateDeregister: // its excuse covers the absence until the claim is back
+		return state{claim: s.claim, lostBy: LateRedo}
 	case c.Op != Edit:
 		return state{}
 	case heartbeats:
@@ -113,12 +115,16 @@ func uncovered(all []option, deregistration Call, number int) (options []option)
 	return options
 }
 
-// withExpiries adds a call of unknown outcome to each excused gap that is long enough to end an edit.
-func (in Instance) withExpiries() Instance {
+// withLostEdits adds a call of unknown outcome to each excused gap that can end an edit: a long one, and one
+// that began with a deregistration.
+func (in Instance) withLostEdits() Instance {
 	in.Calls = slices.Clone(in.Calls)
 	for _, e := range in.Excuses {
 		if at := e.From.Add(EditRetention); e.Version == "" && e.Contains(at) {
 			in.Calls = append(in.Calls, Call{Change: Change{Op: expire}, Span: Span{at, at}})
+		}
+		if e.Version == "" && e.Reason == LateRedo {
+			in.Calls = append(in.Calls, Call{Change: Change{Op: lateDeregister}, Span: Span{e.From, e.From}})
 		}
 	}
 	slices.SortStableFunc(in.Calls, func(a, b Call) int { return a.From.Compare(b.From) })

@@ -34,8 +34,8 @@ func (t *trail) follow(s Sighting, final bool) {
 		if !excused { // otherwise the list does not prove that the consumer saw the call
 			t.reached = max(t.reached, option.madeBy)
 		}
-		if option.expired && !excused {
-			t.verdict.Excused[Expired][t.instance.IP] = true
+		if option.lostBy != "" && !excused {
+			t.verdict.Excused[option.lostBy][t.instance.IP] = true
 		}
 		t.wasListed, t.wasGone = held != nil, held == nil && option.madeBy > 0
 	case excused:

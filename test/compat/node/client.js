@@ -24,7 +24,7 @@ async function newClient(options = {}) {
   return client;
 }
 
-// afterKill makes a client for a write just after the leader is killed. A follower that has yet to notice
+// afterKill makes a client for a write just after a node is killed. If that was the leader, a follower that has yet to notice
 // responds "outcome unknown", and the SDK makes one attempt for each entry of its list.
 const afterKill = survivor => newClient({ serverList: [survivor, survivor] });
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/evidence"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
 )
@@ -18,7 +17,7 @@ const (
 	// A step is attempted until it is acknowledged, since only that settles its outcome.
 	attemptPause = 400 * time.Millisecond
 	stepTimeout  = 75 * time.Second
-	// inspectEvery is how often an idle instance looks for an outdated registration by its SDK.
+	// inspectEvery is how often an idle instance looks for an outdated call by its SDK.
 	inspectEvery = time.Second
 )
 
@@ -30,6 +29,7 @@ type instance struct {
 	operator *operator
 	log      *faultLog
 	queue    chan job
+	repaired time.Time // only work uses it
 
 	mu    sync.Mutex
 	calls []judge.Call
@@ -53,6 +53,7 @@ func (in *instance) work(ctx context.Context, fail func(error)) {
 				return
 			}
 			if sleep(ctx, time.Until(j.due)) {
+				in.repair(ctx, fail)
 				if err := in.settle(ctx, j.Change); err != nil {
 					fail(err)
 				}
@@ -69,23 +70,44 @@ func (in *instance) work(ctx context.Context, fail func(error)) {
 	}
 }
 
-// repair repeats a call that an outdated registration may have undone.
+// repair repeats the calls that an outdated one may have undone, so that their outcome is known again.
 func (in *instance) repair(ctx context.Context, fail func(error)) {
-	if change, needed := in.overtaken(); needed && ctx.Err() == nil {
+	now := time.Now()
+	changes := overtaken(in.history(), in.repaired, now)
+	in.repaired = now
+	for _, change := range changes {
+		if ctx.Err() != nil {
+			return
+		}
 		if err := in.settle(ctx, change); err != nil {
 			fail(err)
 		}
 	}
 }
 
-// overtaken returns the provider's last call if its SDK has sent an outdated registration since.
-func (in *instance) overtaken() (judge.Change, bool) {
-	h, now := in.history(), time.Now()
-	if !slices.ContainsFunc(h.Excuses, func(e judge.Excuse) bool { return e.Reason == judge.LateRedo && e.Contains(now) }) {
-		return judge.Change{}, false
+// overtaken returns the provider's last call if an outdated one is in effect now. If the SDK has sent an outdated
+// deregistration since the last repair, it returns that call and the edits of the current registration.
+func overtaken(h judge.Instance, repaired, now time.Time) []judge.Change {
+	var last judge.Change
+	var edits []judge.Change
+	for _, c := range h.Calls {
+		switch {
+		case c.Op == judge.Register:
+			last = c.Change
+		case c.Op != judge.Edit:
+			last, edits = c.Change, nil
+		case c.Acked:
+			edits = append(edits, c.Change)
+		}
 	}
-	calls := slices.DeleteFunc(h.Calls, func(c judge.Call) bool { return c.Op == judge.Edit })
-	return calls[len(calls)-1].Change, true
+	late := slices.DeleteFunc(slices.Clone(h.Excuses), func(e judge.Excuse) bool { return e.Reason != judge.LateRedo })
+	switch {
+	case slices.ContainsFunc(late, func(e judge.Excuse) bool { return e.Version == "" && e.From.After(repaired) }):
+		return append([]judge.Change{last}, edits...)
+	case slices.ContainsFunc(late, func(e judge.Excuse) bool { return e.Contains(now) }):
+		return []judge.Change{last}
+	}
+	return nil
 }
 
 func (in *instance) settle(ctx context.Context, change judge.Change) error {
@@ -136,6 +158,7 @@ func (in *instance) history() judge.Instance {
 	h.Calls = slices.Clone(in.calls)
 	in.mu.Unlock()
 	links := in.client.gate.Links()
-	h.Excuses = slices.Concat(in.log.outages().Gaps(in.IP, links, in.client.sdk.redoLimit), evidence.LateRedos(h, links))
+	outages := in.log.outages()
+	h.Excuses = slices.Concat(outages.Gaps(in.IP, links, in.client.sdk.redoLimit), outages.LateRedos(h, links))
 	return h
 }

@@ -19,7 +19,7 @@ type sdkFault struct {
 
 var sdkFaultKinds = [...]sdkFault{
 	{"provider connections closed by their client", 5},
-	{"instances registered again when outdated", 5},
+	{"instances with an outdated call by their SDK", 5},
 	{"instances in an older list that Java 1.4 accepted", 5},
 	// The Python clients of a run share the phase of their timers, so one stuck node can hit all that it serves.
 	{"clients whose Python task died while a node was stuck", 25},

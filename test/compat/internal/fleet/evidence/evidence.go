@@ -17,7 +17,7 @@ const (
 	commitTime = 3 * time.Second
 	// concurrent is the distance below which two requests on a connection have no order.
 	concurrent = 20 * time.Millisecond
-	// lateRedoLimit bounds the excuse for an outdated registration. The test repeats its call sooner.
+	// lateRedoLimit bounds the excuse for an outdated call.
 	lateRedoLimit = 30 * time.Second
 )
 
@@ -73,12 +73,7 @@ func (all Outages) Gaps(ip string, links []gate.Link, redoLimit time.Duration) (
 			continue
 		}
 		gaps = append(gaps, oldClaims(carried[len(carried)-1], l, links, reason)...)
-		end := l.Ended.Add(redoLimit)
-		for _, s := range sent(ip, links...) {
-			if s.At.After(l.Ended) && all.delivered(s, links) {
-				end = judge.Earlier(end, s.At.Add(commitTime))
-			}
-		}
+		end := judge.Earlier(l.Ended.Add(redoLimit), all.committedAfter(l.Ended, sent(ip, links...), links))
 		gaps = append(gaps, judge.Excuse{Span: judge.Span{From: l.Ended, To: end}, Reason: reason})
 	}
 	return gaps
@@ -111,6 +106,17 @@ func (all Outages) explain(l gate.Link) bool {
 	})
 }
 
+// committedAfter returns when the first of the requests that were delivered after t must have taken effect.
+func (all Outages) committedAfter(t time.Time, requests []request, links []gate.Link) time.Time {
+	end := judge.Never
+	for _, s := range requests {
+		if s.At.After(t) && all.delivered(s, links) {
+			end = judge.Earlier(end, s.At.Add(commitTime))
+		}
+	}
+	return end
+}
+
 // delivered reports whether a request had the time to commit before its link ended or its node failed.
 func (all Outages) delivered(s request, links []gate.Link) bool {
 	l, done := links[s.link], s.At.Add(commitTime)
@@ -120,8 +126,10 @@ func (all Outages) delivered(s request, links []gate.Link) bool {
 }
 
 // LateRedos excuses the registrations that an SDK repeated although the application had already
-// replaced or withdrawn them. Each excuse lasts until the application's next acknowledged call.
-func LateRedos(in judge.Instance, links []gate.Link) (excuses []judge.Excuse) {
+// replaced or withdrawn them, and the deregistrations that it repeated after a new registration. Both have the
+// version of an earlier call. Each excuse lasts until the application's next acknowledged call, and that of a
+// deregistration only until the SDK's next registration must have taken effect.
+func (all Outages) LateRedos(in judge.Instance, links []gate.Link) (excuses []judge.Excuse) {
 	calls := slices.DeleteFunc(slices.Clone(in.Calls), func(c judge.Call) bool { return c.Op == judge.Edit || c.Op == judge.Die })
 	wire := sent(in.IP, links...)
 	for i, c := range calls {
@@ -129,12 +137,17 @@ func LateRedos(in judge.Instance, links []gate.Link) (excuses []judge.Excuse) {
 		if !c.Acked || !found {
 			continue
 		}
+		repeats := slices.DeleteFunc(slices.Clone(wire), func(s request) bool { return !s.Register || !s.At.After(own) })
 		next := slices.IndexFunc(calls[i+1:], func(c judge.Call) bool { return c.Acked })
 		for _, s := range wire {
 			version := s.Metadata[judge.VersionKey]
-			outdated := s.Register && version != c.Metadata[judge.VersionKey] &&
+			outdated := (s.Register || c.Op == judge.Register) && version != "" && version != c.Metadata[judge.VersionKey] &&
 				slices.ContainsFunc(calls[:i], func(old judge.Call) bool { return old.Metadata[judge.VersionKey] == version })
 			span := judge.Span{From: s.At, To: s.At.Add(lateRedoLimit)}
+			if outdated && !s.Register {
+				version = "" // the instance may be absent
+				span.To = judge.Earlier(span.To, all.committedAfter(s.At, repeats, links))
+			}
 			if next >= 0 {
 				span.To = judge.Earlier(span.To, calls[i+1+next].To)
 			}

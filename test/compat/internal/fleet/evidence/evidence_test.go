@@ -71,6 +71,12 @@ func TestLateRedos(t *testing.T) {
 	}
 	gone := []judge.Call{call(0, judge.Register, "1"), call(10, judge.Deregister, ""), call(12, judge.Deregister, "")}
 	updated := []judge.Call{gone[0], call(10, judge.Register, "2")}
+	back := []judge.Call{gone[0], gone[1], call(12, judge.Register, "2")}
+	redo := func(s float64, version string) gate.Sent { // of a deregistration, which has the registration's metadata
+		r := register(s, version)
+		r.Register = false
+		return r
+	}
 	late := func(from, to float64) []judge.Excuse {
 		return []judge.Excuse{{Span: span(from, to), Reason: judge.LateRedo, Version: "1"}}
 	}
@@ -83,10 +89,19 @@ func TestLateRedos(t *testing.T) {
 		"before a deregistration":        {gone, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
 		"after new values":               {updated, []gate.Sent{register(10.5, "2"), register(11.5, "1")}, late(11.5, 41.5)},
 		"the previous call, just before": {[]judge.Call{gone[0], call(1, judge.Register, "2")}, []gate.Sent{register(0.995, "1"), register(1.005, "2")}, nil},
-		"a repeat of the newest":         {updated, []gate.Sent{register(10.5, "2"), register(20, "2")}, nil},
+		"a deregistration, too late": {back, []gate.Sent{deregister(10.5), register(12.5, "2"), redo(13.5, "1")},
+			[]judge.Excuse{{Span: span(13.5, 43.5), Reason: judge.LateRedo}}},
+		"a deregistration, until the SDK registers again": {back, []gate.Sent{deregister(10.5), register(12.5, "2"), redo(13.5, "1"), register(16.5, "2")},
+			[]judge.Excuse{{Span: span(13.5, 19.5), Reason: judge.LateRedo}}},
+		"a deregistration, beside the registration": {back, []gate.Sent{deregister(10.5), redo(12.4921875, "1"), register(12.5, "2")},
+			[]judge.Excuse{{Span: span(12.4921875, 42.4921875), Reason: judge.LateRedo}}},
+		"a deregistration, in time":             {back, []gate.Sent{deregister(10.5), redo(12.25, "1"), register(12.5, "2")}, nil},
+		"a deregistration, twice":               {gone, []gate.Sent{deregister(10.5), redo(11.5, "1"), deregister(12.5)}, nil},
+		"the application's next deregistration": {append(back, call(20, judge.Deregister, "")), []gate.Sent{deregister(10.5), register(12.5, "2"), deregister(20.5)}, nil},
+		"a repeat of the newest":                {updated, []gate.Sent{register(10.5, "2"), register(20, "2")}, nil},
 	} {
 		links := []gate.Link{{Sent: append([]gate.Sent{register(0.5, "1")}, c.sent...)}}
-		if got := LateRedos(judge.Instance{IP: "a", Calls: c.calls}, links); !slices.Equal(got, c.want) {
+		if got := Outages(nil).LateRedos(judge.Instance{IP: "a", Calls: c.calls}, links); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -204,6 +204,15 @@ func TestJudge_AnOldClaimShowsDuringADeregistration(t *testing.T) {
 	})
 }
 
+func TestJudge_AnOldClaimShowsWhenALateRedoIsWithdrawn(t *testing.T) {
+	calls := []Call{acked(0, register1), acked(5, weight9), acked(9, register2), acked(10, deregister), acked(11, deregister)}
+	lists := []saw{{10.6, nil}, {11.2, v1}, {12, nil}}
+	check(t, map[string]example{
+		"after a redo": {calls: calls, excuses: []Excuse{{Span: span(10.7, 11.5), Reason: LateRedo, Version: "2"}}, lists: lists},
+		"without one":  {calls: calls, lists: lists, want: []Fault{Returned}},
+	})
+}
+
 func TestJudge_AnAddressThatNobodyRegisteredIsStale(t *testing.T) {
 	lists := map[string][]Sighting{"s": {{Span: span(1, 1), Hosts: map[string]Values{"x": {}, "y": {}}}}}
 	v := Judge(nil, []Consumer{{Name: "c", Lists: lists}})

@@ -93,7 +93,7 @@ func (in Instance) options() []option {
 			}
 		}
 		if c.Acked && c.Op == Deregister && !in.Heartbeats {
-			all = append(all, uncovered(all, c, n+1)...)
+			all = append(all, in.uncovered(all, c, n+1)...)
 		}
 	}
 	return all
@@ -101,11 +101,15 @@ func (in Instance) options() []option {
 
 // uncovered returns what may show while a deregistration takes effect: values that the provider replaced
 // only just before, and that its claim on a lost node still holds.
-func uncovered(all []option, deregistration Call, number int) (options []option) {
+func (in Instance) uncovered(all []option, deregistration Call, number int) (options []option) {
+	// The claim that it ends may be one that the SDK made by itself.
+	redone := slices.ContainsFunc(in.Excuses, func(e Excuse) bool {
+		return e.Reason == LateRedo && e.Version != "" && e.Contains(deregistration.From)
+	})
 	for _, last := range all {
 		for _, old := range all {
 			recent := old.claim != nil && old.endedBy != 0 && old.To.Add(OldClaimLimit).After(deregistration.From)
-			if last.endedBy == number && last.claim != nil && recent && old.claim != last.claim {
+			if last.endedBy == number && (last.claim != nil || redone) && recent && old.claim != last.claim {
 				s := last.state
 				s.claim = old.claim
 				options = append(options, option{state: s, Span: deregistration.Span, shown: s.listed(), madeBy: number - 1, endedBy: number})

@@ -110,7 +110,37 @@ func (w *world) history(a *app) judge.Instance {
 			}
 		}
 	}
+	for _, r := range w.timeline.restores {
+		if r.mayRestoreDrain(in) {
+			at := len(in.Calls)
+			for at > 0 && in.Calls[at-1].From.After(r.restore.To) {
+				at--
+			}
+			in.Calls = slices.Insert(in.Calls, at, judge.Call{Change: judge.Change{Op: judge.Drain}, Span: r.restore, Error: "a restore"})
+		}
+	}
 	return in
+}
+
+// mayRestoreDrain is the rule of docs/backup.md: an instance that is not registered gets the backup's override.
+func (r restore) mayRestoreDrain(in judge.Instance) bool {
+	drained, absent := false, false
+	for _, c := range in.Calls {
+		switch {
+		case c.Op == judge.Drain && c.From.Before(r.save.To):
+			drained = true
+		case (c.Op == judge.Undrain || c.Op == judge.Deregister) && c.Acked && c.To.Before(r.save.From):
+			drained = false
+		}
+		switch {
+		case c.Op == judge.Deregister && c.From.Before(r.restore.To):
+			absent = true
+		case c.Op == judge.Register && c.Acked && c.To.Before(r.restore.From):
+			absent = false
+		}
+	}
+	cutOff := slices.ContainsFunc(in.Excuses, func(e judge.Excuse) bool { return e.Version == "" && overlap(e.Span, r.restore) })
+	return drained && (absent || cutOff)
 }
 
 // callsWithRaces adds, as calls of unknown outcome, the registrations that the SDK repeated while the application was replacing or

@@ -107,7 +107,7 @@ var faults = []fault{
 	{name: "full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.full }, 3*time.Second)},
 	{name: "failing disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.failing }, 3*time.Second)},
 	{name: "slow disk", inject: func(_ *world, t target) func() { return raise(&t.victim.disk.slow) }},
-	{name: "hanging disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.hanging }, 6*time.Second)},
+	{name: "hanging disk", inject: hangDisk},
 	{name: "fill the request memory", fillsShare: true, inject: crowd(holdBodies)},
 	{name: "fill the subscription memory", fillsShare: true, inject: crowd(holdSubscriptions)},
 }
@@ -181,6 +181,21 @@ func toClient(l memnet.Link, d direction, allNodes bool) func(*world, target) fu
 func onDisk(counter func(*disk) *atomic.Int32, unnoticed time.Duration) func(*world, target) func() {
 	return func(w *world, t target) func() {
 		return inOrder(raise(counter(t.victim.disk)), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, unnoticed: unnoticed}))
+	}
+}
+
+// raftBackOff is Raft's longest pause after failed replication.
+const raftBackOff = 10240 * time.Millisecond
+
+// hangDisk has the limit of docs/operations.md: a leader that the others could not replace resumes replication late.
+func hangDisk(w *world, t target) func() {
+	repair := onDisk(func(d *disk) *atomic.Int32 { return &d.hanging }, 6*time.Second)(w, t)
+	hang := w.timeline.troubles[len(w.timeline.troubles)-1]
+	return func() {
+		repair()
+		if within(w.timeline.outages(), after(hang.To, 0)) {
+			hang.To = hang.To.Add(raftBackOff)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package refusal
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
@@ -21,9 +22,9 @@ type Connection interface {
 	Fits(bytes int64) bool
 }
 
-// Ledger keeps what one connection was refused. It is safe for concurrent use after Open; before, the client is Unknown.
+// Ledger keeps what one connection was refused. It is safe for concurrent use. Before Open the client is Unknown.
 type Ledger struct {
-	sdk  SDK
+	sdk  atomic.Uint32 // an SDK, stored after conn
 	conn Connection
 
 	mu       sync.Mutex
@@ -36,15 +37,18 @@ type Ledger struct {
 }
 
 // Open says who the client is.
-func (l *Ledger) Open(sdk SDK, conn Connection) { l.sdk, l.conn = sdk, conn }
+func (l *Ledger) Open(sdk SDK, conn Connection) {
+	l.conn = conn
+	l.sdk.Store(uint32(sdk))
+}
 
 // SDK is the kind of the client.
-func (l *Ledger) SDK() SDK { return l.sdk }
+func (l *Ledger) SDK() SDK { return SDK(l.sdk.Load()) }
 
 // Respond returns the response to a refused request. Known SDKs get one of the request's own type, since they take an
 // ErrorResponse for a fault of the connection and hold up their other calls.
 func (l *Ledger) Respond(r Refusal) *payload.Payload {
-	if l.sdk == Unknown && r.repeatable() || l.sdk == Go && l.failsGo(r) {
+	if sdk := l.SDK(); sdk == Unknown && r.repeatable() || sdk == Go && l.failsGo(r) {
 		return message.Error(r.Code, r.Text)
 	}
 	return message.Typed(r.Request, r.Code, r.Text)
@@ -65,7 +69,7 @@ func (l *Ledger) failsGo(r Refusal) bool {
 
 // Served notes that a subscription has got its list.
 func (l *Ledger) Served(s Subject) {
-	if l.sdk != Go {
+	if l.SDK() != Go {
 		return
 	}
 	l.mu.Lock()
@@ -78,7 +82,7 @@ func (l *Ledger) Served(s Subject) {
 // RedoDue reports whether the client must be asked to repeat its subscriptions and registrations, because a cause
 // for which it was refused may have ended. Only the Go SDK needs that. accounts is when they last changed.
 func (l *Ledger) RedoDue(now, accounts time.Time) bool {
-	if l.sdk != Go {
+	if l.SDK() != Go {
 		return false
 	}
 	l.mu.Lock()

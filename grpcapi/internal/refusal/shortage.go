@@ -51,7 +51,7 @@ func (l *Ledger) Needs(now time.Time) int64 {
 // mayMove needs mu.
 func (l *Ledger) mayMove(now time.Time) bool {
 	first, last := now.Sub(l.shortage.since), now.Sub(l.shortage.last)
-	switch l.sdk {
+	switch l.SDK() {
 	case Go:
 		return (last >= settle || first >= goPatience) && l.rounds.idle(now)
 	case Python:

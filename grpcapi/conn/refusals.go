@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
-// Refusals is what the connection was refused. It may be used once the connection is set up.
+// Refusals is what the connection was refused. Its SDK is Unknown until the connection is set up.
 func (c *Conn) Refusals() *refusal.Ledger { return &c.refusals }
 
 // Refuse is the response to a read whose list is too large or that finds no memory, in the form that suits the

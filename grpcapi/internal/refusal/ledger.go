@@ -22,7 +22,7 @@ type Connection interface {
 	Fits(bytes int64) bool
 }
 
-// Ledger keeps what one connection was refused. It is safe for concurrent use. Before Open the client is Unknown.
+// Ledger keeps what one connection was refused. It is safe for concurrent use. Before Open the client is Unknown; Short needs Open.
 type Ledger struct {
 	sdk  atomic.Uint32 // an SDK, stored after conn
 	conn Connection

@@ -111,19 +111,14 @@ func (w *world) history(a *app) judge.Instance {
 		}
 	}
 	for _, r := range w.timeline.restores {
-		if r.mayRestoreDrain(in) {
-			at := len(in.Calls)
-			for at > 0 && in.Calls[at-1].From.After(r.restore.To) {
-				at--
-			}
-			in.Calls = slices.Insert(in.Calls, at, judge.Call{Change: judge.Change{Op: judge.Drain}, Span: r.restore, Error: "a restore"})
-		}
+		in.Calls = append(in.Calls, r.overrides(in)...) // the judge sorts them
 	}
 	return in
 }
 
-// mayRestoreDrain is the rule of docs/backup.md: an instance that is not registered gets the backup's override.
-func (r restore) mayRestoreDrain(in judge.Instance) bool {
+// overrides is the rule of docs/backup.md, as calls of unknown outcome: an instance that is not registered during
+// the restore returns with the backup's override, or with none.
+func (r restore) overrides(in judge.Instance) (calls []judge.Call) {
 	drained, absent := false, false
 	for _, c := range in.Calls {
 		switch {
@@ -140,7 +135,16 @@ func (r restore) mayRestoreDrain(in judge.Instance) bool {
 		}
 	}
 	cutOff := slices.ContainsFunc(in.Excuses, func(e judge.Excuse) bool { return e.Version == "" && overlap(e.Span, r.restore) })
-	return drained && (absent || cutOff)
+	add := func(op judge.Op) {
+		calls = append(calls, judge.Call{Change: judge.Change{Op: op}, Span: after(r.restore.To, 0), Error: "a restore"})
+	}
+	if drained && (absent || cutOff) {
+		add(judge.Drain)
+	}
+	if cutOff { // a deregistration has ended the drain anyway
+		add(judge.Undrain)
+	}
+	return calls
 }
 
 // callsWithRaces adds, as calls of unknown outcome, the registrations that the SDK repeated while the application was replacing or

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/raftnode/transport"
 )
 
 // fault is something that goes wrong for a while.
@@ -184,7 +185,7 @@ func onDisk(counter func(*disk) *atomic.Int32, unnoticed time.Duration) func(*wo
 	}
 }
 
-// raftBackOff is Raft's longest pause after failed replication.
+// raftBackOff is Raft's longest pause after failed replication. It pauses for about as long as it has failed.
 const raftBackOff = 10240 * time.Millisecond
 
 // hangDisk has the limit of docs/operations.md: a leader that the others could not replace resumes replication late.
@@ -193,8 +194,9 @@ func hangDisk(w *world, t target) func() {
 	hang := w.timeline.troubles[len(w.timeline.troubles)-1]
 	return func() {
 		repair()
-		if within(w.timeline.outages(), after(hang.To, 0)) {
-			hang.To = hang.To.Add(raftBackOff)
+		failed := hang.To.Sub(hang.From) - transport.StallAfter
+		if failed > 0 && w.setup.size > 1 && within(w.timeline.outages(), after(hang.To, 0)) {
+			hang.To = hang.To.Add(min(failed, raftBackOff))
 		}
 	}
 }

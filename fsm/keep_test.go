@@ -37,7 +37,7 @@ func clusterNamed(t *testing.T, id string) *node {
 // restoreLive restores a file, and checks that a snapshot of the result loads as the same state.
 func (n *node) restoreLive(file []byte) {
 	n.tb.Helper()
-	n.all(keepingLive(restoreSteps(fmt.Sprint("r", n.index), file, false))...)
+	n.all(keepingLive(restoreSteps(fmt.Sprint("live", n.index), file, false))...) // no id of withRestoreSteps
 	loaded := newFSM(n.tb, Options{})
 	load(n.tb, loaded, save(n.tb, n.FSM))
 	if got, want := contents(n.tb, loaded), contents(n.tb, n.FSM); got != want {

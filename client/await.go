@@ -17,7 +17,7 @@ import (
 // says why some may be missing.
 var ErrBehind = errors.New("not every consumer is known to hold the change")
 
-// awaitPause lies between two requests of AwaitConsumers.
+// awaitPause lies between two requests of a wait.
 const awaitPause = 20 * time.Millisecond
 
 // AwaitConsumers blocks until every consumer of a service holds a list with all changes so far, such as this
@@ -31,33 +31,96 @@ func (c *Client) AwaitConsumers(ctx context.Context, name ServiceName) error {
 	if err != nil {
 		return err
 	}
-	var last *nacosapi.Rollout
-	for revision := uint64(0); ; {
-		r, err := c.api.AwaitRollout(ctx, name, revision)
+	r, err := c.await(ctx, nacosapi.Wait{Name: name})
+	c.logUnseen(name, r)
+	return err
+}
+
+// WaitResult is what AwaitRemoval has not waited for.
+type WaitResult struct {
+	// LeftOut counts the consumers that may still have an instance, once for each instance.
+	LeftOut int
+	// Notes name those consumers, and say what else the wait could not see. They are logged as warnings too.
+	Notes []string
+}
+
+// AwaitRemoval blocks until no consumer can call some instances any more, after their deregistration or drain, or until
+// ctx ends. They may belong to several services. Each of ignore leaves consumers out: "silent", "app=NAME", "agent=NAME"
+// or "network=CIDR". Against rollcall 1.1.0 it waits as AwaitConsumers does, and notes that.
+//
+// Its needs and errors are those of AwaitConsumers. ErrBehind comes without waiting for ctx if an instance is served again,
+// or if it was the last one of a consumer whose SDK ignores an empty list. The other instances are awaited even then.
+func (c *Client) AwaitRemoval(ctx context.Context, instances []Key, ignore ...string) (result WaitResult, err error) {
+	waits := make([]nacosapi.Wait, len(instances))
+	for i, k := range instances {
+		k, err := naming.NormalKey(k)
+		if err != nil {
+			return result, err
+		}
+		waits[i] = nacosapi.Wait{Name: ServiceName{Group: k.Group, Name: k.Service}, Instance: &k, Ignore: ignore}
+	}
+	for _, w := range waits {
+		r, failed := c.await(ctx, w)
+		result.LeftOut, result.Notes = result.LeftOut+r.LeftOutTotal, append(result.Notes, c.logUnseen(w.Name, r)...)
+		err = errors.Join(err, failed)
+		if failed != nil && r.Failure == "" {
+			return result, err
+		}
+	}
+	for i := 0; err == nil && i < len(waits)-1; i++ { // an instance may have returned during the later waits
+		_, err = c.await(ctx, waits[i])
+	}
+	return result, err
+}
+
+// await repeats the request until the wait ends, and returns the last response.
+func (c *Client) await(ctx context.Context, w nacosapi.Wait) (last nacosapi.Rollout, err error) {
+	for responded := false; ; {
+		r, err := c.api.AwaitRollout(ctx, w)
+		if nacosapi.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "unknown parameter") {
+			r, err = c.api.AwaitRollout(ctx, nacosapi.Wait{Name: w.Name, Revision: w.Revision})
+			r.Warnings = append(r.Warnings, "The server runs 1.1.0, so the wait was for all changes so far and left nobody out.")
+		}
 		switch {
 		case err == nil && r.Done:
-			for _, warning := range r.Warnings {
-				c.opts.Logger.Warn(warning, "service", name)
-			}
-			if len(r.Lost) > 0 {
-				c.opts.Logger.Warn("consumers of members that have long been silent were not counted", "service", name, "members", r.Lost)
-			}
-			return nil
+			return r, nil
+		case err == nil && r.Failure != "":
+			return r, fmt.Errorf("%s: %w: %s; %s", w.Name, ErrBehind, r.Failure, lacking(&r))
 		case err == nil:
-			last, revision = &r, r.Revision
+			last, w.Revision, responded = r, r.Revision, true
 		case nacosapi.HasStatus(err, http.StatusNotFound):
-			return fmt.Errorf("the server cannot tell what consumers hold: %w", err)
+			return last, fmt.Errorf("the server cannot tell what consumers hold: %w", err)
 		case !errors.Is(err, ErrUnavailable):
-			return err
+			return last, err
 		}
 		if backoff.Pause(ctx, awaitPause) {
 			continue
 		}
-		if last == nil {
-			return err
+		if !responded {
+			return last, err
 		}
-		return fmt.Errorf("%s: %w: %s: %w", name, ErrBehind, lacking(last), ctx.Err())
+		return last, fmt.Errorf("%s: %w: %s: %w", w.Name, ErrBehind, lacking(&last), ctx.Err())
 	}
+}
+
+// logUnseen warns of what a wait has not waited for, and returns those texts with the service's name.
+func (c *Client) logUnseen(name ServiceName, r nacosapi.Rollout) (notes []string) {
+	texts := r.Warnings
+	if len(r.Lost) > 0 {
+		texts = append(texts, "consumers of members that have long been silent were not counted: "+strings.Join(r.Lost, ", "))
+	}
+	if r.LeftOutTotal > 0 {
+		parts := []string{fmt.Sprintf("consumers left out: %d", r.LeftOutTotal)}
+		for _, one := range r.LeftOut {
+			parts = append(parts, fmt.Sprintf("%s %q %q: %s", one.Address, one.App, one.Agent, one.LeftOutAs))
+		}
+		texts = append(texts, strings.Join(parts, "; "))
+	}
+	for _, text := range texts {
+		c.opts.Logger.Warn(text, "service", name)
+		notes = append(notes, name.String()+": "+text)
+	}
+	return notes
 }
 
 func lacking(r *nacosapi.Rollout) string {

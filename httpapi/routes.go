@@ -23,6 +23,7 @@ import (
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	v3 "github.com/rollcall-io/rollcall/httpapi/v3"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 )
@@ -173,7 +174,17 @@ func (s *Server) noteDenied(r *request.Context, rt request.Route, refusal error)
 	if rt.Access.Right != request.RightService || !strings.HasSuffix(rt.Path, "/instance/list") || strings.Contains(rt.Path, "/admin/") || !auth.Refused(refusal) {
 		return
 	}
-	if key := form.Service(r); s.opts.Reader.Service(key) != nil {
-		s.opts.Consumers.Deny(readers.Poller(r, key, ""))
+	key := form.Service(r)
+	if s.opts.Reader.Service(key) == nil {
+		return
 	}
+	clusters, names := r.Optional("clusterName", ""), form.PushNamesV2
+	if strings.HasPrefix(rt.Path, request.NamingPrefix) {
+		clusters, names = r.Optional("clusters", ""), form.PushNamesV1
+	}
+	reader := readers.Poller(r, key, clusters)
+	if sub, wanted, _ := form.Subscriber(r, key, clusters, names); wanted && rt.Dialect != request.DialectV3 {
+		reader = consumers.Subscribed(sub)
+	}
+	s.opts.Consumers.Deny(reader)
 }

@@ -20,7 +20,7 @@ func (o Options) newConsumerMemory() *consumers.Memory {
 // newReach builds what asks the members about their consumers.
 func (n *Node) newReach() *reach.Reach {
 	o := reach.Options{
-		Node: n.raft, State: n.state, Memory: n.consumers, ComeBack: n.opts.comeBack(), CutOff: n.cutOff,
+		Node: n.raft, State: n.state, Changes: n.watches, Memory: n.consumers, ComeBack: n.opts.comeBack(), CutOff: n.cutOff,
 		Incarnation: n.raft.Status().Incarnation, Restarted: n.raft.HadState(),
 		Timeline: n.inspector(), Now: n.opts.wallClock, Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
 	}

@@ -41,6 +41,8 @@ type Edit struct {
 	// changes and edited are what the current entry did, for its event.
 	changes []notify.InstanceEvent
 	edited  bool
+	// previous is the revision before the current entry.
+	previous uint64
 	// usable is what the current entry did to the usable instances.
 	usable usableChange
 }
@@ -72,7 +74,7 @@ func (s *Services) Edit(k registry.ServiceKey) *Edit {
 		e.Draft.Service().Stamp = t.State.Globals.DeletedStamp
 	}
 	if !e.dirty {
-		e.dirty = true
+		e.dirty, e.previous = true, e.Draft.Service().Revision
 		s.dirty = append(s.dirty, e)
 	}
 	return e
@@ -177,7 +179,7 @@ func (s *Services) endEntry() {
 	for _, e := range s.dirty {
 		if s.wantEvents && (len(e.changes) > 0 || e.edited) {
 			s.events = append(s.events, notify.ServiceEvent{
-				Service: e.Key, Index: s.tx.Index, Changes: e.changes, Edited: e.edited, Deleted: e.Draft == nil,
+				Service: e.Key, Index: s.tx.Index, Previous: e.previous, Changes: e.changes, Edited: e.edited, Deleted: e.Draft == nil,
 			})
 		}
 		s.tx.Webhooks.endEntry(e)

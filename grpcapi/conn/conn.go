@@ -100,8 +100,11 @@ func (c *Conn) Close(why Reason) {
 		c.mu.Unlock()
 		return
 	}
-	if c.unserved.End(stays); stays {
+	c.unserved.End(stays)
+	if stays {
 		c.remember()
+	} else {
+		c.rememberClosed()
 	}
 	c.ended = true
 	subs, acks := c.subs, c.acks

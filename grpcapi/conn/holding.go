@@ -102,7 +102,7 @@ func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 	out := consumers.Consumer{
 		Identity: c.consumer(info, v.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed,
 		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
-		Lacks: h.lacks, Opened: c.opened.UnixNano(),
+		Lacks: h.lacks, Opened: c.opened.UnixNano(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
 	}
 	switch {
 	case h.oversized:
@@ -131,6 +131,19 @@ func (c *Conn) remember() {
 	}
 }
 
+// rememberClosed keeps what a client held that seems to have exited, in case it connects again. It needs mu.
+func (c *Conn) rememberClosed() {
+	info, _ := c.Info()
+	held := make([]consumers.Subscription, 0, c.views)
+	for _, sub := range c.subs {
+		for _, v := range sub.views {
+			was := c.describe(info, v)
+			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
+		}
+	}
+	c.table.opts.Consumers.Closed(consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano()}, held)
+}
+
 // Abandoned reports whether the transport has ended the connection, as it does when the client responds to no ping.
 func (c *Conn) Abandoned() bool { return c.socket.Abandoned() }
 
@@ -138,6 +151,21 @@ func (c *Conn) Abandoned() bool { return c.socket.Abandoned() }
 func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
 	for _, c := range r.selected(q.Connection) {
 		c.eachConsumer(q, visit)
+	}
+}
+
+// Naming calls visit for each connection that can subscribe, and says whether it has a subscription.
+func (r Roster) Naming(visit func(opened consumers.Sign, subscribes bool)) {
+	for _, c := range r.Table.All() {
+		info, _ := c.Info()
+		if info.Module != ModuleNaming {
+			continue
+		}
+		c.mu.Lock()
+		subscribes := c.views > 0
+		c.mu.Unlock()
+		id := c.consumer(info, registry.ServiceKey{}, "")
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano()}, subscribes)
 	}
 }
 

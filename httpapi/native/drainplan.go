@@ -68,7 +68,7 @@ func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
 	if len(keys) == 0 {
 		return plan, nil
 	}
-	census := h.reach().Census(c, consumers.Query{Services: slices.SortedFunc(slices.Values(keys), registry.ServiceKey.Compare)})
+	census := h.census(c, consumers.Query{Services: slices.SortedFunc(slices.Values(keys), registry.ServiceKey.Compare)})
 	counts := map[registry.ServiceKey]int{}
 	for _, one := range census.Consumers {
 		counts[one.Service]++

@@ -8,10 +8,10 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/explain"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // maxHoldings bounds the consumers at one address that an explanation describes.
@@ -19,7 +19,7 @@ const maxHoldings = 20
 
 // addHoldings says whether the consumers at an address have what a question names.
 func (a *API) addHoldings(c *rest.Call, out *apiv1.Explanation, q explain.Question, address string) {
-	census := a.reach().Census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}})
+	census := a.census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}})
 	found := slices.DeleteFunc(census.Consumers, func(one consumers.Consumer) bool { return !isAt(one.Identity, address) })
 	slices.SortFunc(found, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })
 	for _, one := range found[:min(len(found), maxHoldings)] {
@@ -29,8 +29,8 @@ func (a *API) addHoldings(c *rest.Call, out *apiv1.Explanation, q explain.Questi
 }
 
 func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
-	service := a.State.Service(c.Service)
-	current := c.Current(consumers.ListOf(service))
+	history := a.Waits.History(c.Service)
+	service, current := history.Service, history.Assess(&c, time.Now())
 	h := apiv1.Holding{Consumer: view.Consumer(c, service, current), Has: apiv1.HasUnknown}
 	q.Query.Clusters, q.V2 = registry.SplitClusters(c.Clusters), q.V2 || c.Protocol == consumers.GRPC
 	now := a.Inspector.Explain(q)
@@ -45,12 +45,12 @@ func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
 		list = "it has not been sent a list here (" + reasonText(c.Why) + "), and may hold an earlier one"
 	default:
 		list = fmt.Sprintf("it has been behind for %v (%s)", a.Now().Sub(h.Consumer.Since).Round(time.Second), reasonText(c.Why))
-		if past, named := a.pastOf(c, q, now); named && past.Known {
-			if h.Has = yesOrNo(past.Listed); past.Missed != nil {
-				list += ", and its list is from before this event: " + past.Missed.Summary()
-			}
-		} else if named {
-			list += ", and the timeline does not reach back to its list"
+		held, known := history.Held(&c)
+		if named := (waits.Targets{{IP: q.IP, Port: q.Port}}); known && q.IP != "" {
+			h.Has = yesOrNo(slices.ContainsFunc(held, func(in *registry.Instance) bool { return named.Has(in.Address) }))
+			list += firstMissed(now, c.Holds.Revision)
+		} else if q.IP != "" && c.Holds.Revision < history.Oldest() {
+			list += ", and this node does not remember a list that old"
 		}
 	}
 	if q.IP != "" {
@@ -61,23 +61,14 @@ func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
 	return h
 }
 
-// pastOf looks up the instance of an answer in a consumer's old list. named is false for a question about a whole service.
-func (a *API) pastOf(c consumers.Consumer, q explain.Question, now explain.Answer) (past consumers.Past, named bool) {
-	var address registry.Address
-	switch {
-	case q.IP == "":
-		return past, false
-	case now.Instance != nil:
-		address = now.Instance.Address
-	case len(now.Events) > 0:
-		address = now.Events[0].Address
-	default:
-		address = registry.Address{IP: q.IP, Port: q.Port}
+// firstMissed names an instance's first event after a revision, if the timeline has one.
+func firstMissed(now explain.Answer, revision uint64) string {
+	for _, e := range slices.Backward(now.Events) {
+		if e.Index > revision && e.IP != "" {
+			return ", and its list is from before this event: " + e.Summary()
+		}
 	}
-	events := a.Inspector.Events(timeline.Query{Namespace: c.Service.Namespace, Grouped: c.Service.Grouped, Limit: timeline.PerService})
-	past = consumers.PastOf(address, now.Instance, events, c.Holds.Revision)
-	past.Listed = past.Listed && (len(q.Query.Clusters) == 0 || slices.Contains(q.Query.Clusters, address.Cluster))
-	return past, true
+	return ""
 }
 
 func yesOrNo(has bool) string {

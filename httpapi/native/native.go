@@ -50,7 +50,7 @@ type Roster interface {
 	Connections(context.Context, report.ConnectionQuery) []report.Connection
 }
 
-// API serves the registry's resources. All fields but Reach and Configs are required and safe for concurrent use; those
+// API serves the registry's resources. All fields but Reach, Waits and Configs are required and safe for concurrent use; those
 // that take a context may wait for other nodes, and bound that wait.
 type API struct {
 	State     State
@@ -58,6 +58,8 @@ type API struct {
 	Roster    Roster
 	// Reach may be nil. Subscribers are then listed without what they hold.
 	Reach Reach
+	// Waits must be set if Reach is. Without it, waits are refused.
+	Waits waiter
 	// Configs, unless nil, binds the configuration service to the caller of a request, if the node serves that.
 	Configs func(*request.Context) (access configservice.Access, serves bool)
 	// Beat renews a lease.

@@ -1,14 +1,11 @@
 package native
 
 import (
-	"cmp"
 	"context"
 	"maps"
-	"net/http"
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -25,25 +22,19 @@ type Reach interface {
 	Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (consumers.Progress, error)
 }
 
-// noReach is that of an API without one.
-type noReach struct{}
-
-func (noReach) Census(context.Context, consumers.Query) consumers.Census {
-	return consumers.Census{Outdated: true}
+func (a *API) census(ctx context.Context, q consumers.Query) consumers.Census {
+	if a.Reach == nil {
+		return consumers.Census{Outdated: true}
+	}
+	return a.Reach.Census(ctx, q)
 }
-
-func (noReach) Wait(context.Context, string, registry.ServiceKey, uint64, time.Duration) (consumers.Progress, error) {
-	return consumers.Progress{}, registry.ErrUnsupported.Because("this node does not know what consumers hold")
-}
-
-func (a *API) reach() Reach { return cmp.Or[Reach](a.Reach, noReach{}) }
 
 type subscribers struct{ *API }
 
 func (h subscribers) endpoints() []rest.Endpoint {
 	return rest.Tagged("clients",
 		rest.JSON(rest.Get("/subscribers", "listSubscribers", "List consumers, and whether their lists are current", request.Shared), h.list),
-		rest.JSON(rest.Get("/subscribers/wait", "waitForSubscribers", "Wait until all consumers hold a service's list", request.Shared), h.wait),
+		rest.JSON(rest.Get("/subscribers/wait", "waitForSubscribers", "Wait until nobody can call an instance, or all consumers hold a service's list", request.Shared), h.wait),
 	)
 }
 
@@ -64,29 +55,53 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 	if grouped := q.grouped(); grouped != "" && q.Namespace != "" {
 		ask.Services = []registry.ServiceKey{{Namespace: q.Namespace, Grouped: grouped}}
 	}
-	census := h.reach().Census(c, ask)
-	visible, names, byKey := q.visible(c), h.view(c), map[string]apiv1.Subscriber{}
-	add := func(id consumers.Identity, s apiv1.Subscriber) {
+	census := h.census(c, ask)
+	visible, names, rows := q.visible(c), h.view(c), map[string]subscriberRow{}
+	add := func(id consumers.Identity, row subscriberRow) {
 		key := rest.AppendKey(nil, id.Service.Namespace, id.Service.Grouped, id.Addr.String(), id.Connection)
-		key = rest.AppendKey(key, id.Agent, id.Clusters, id.App, s.Protocol)
-		if _, listed := byKey[string(key)]; !listed && visible(id.Service) && isAt(id, q.IP) {
-			s.Application = names.Consumer(new(topology.PeerOf(&id)), id.Service.Namespace).Text
-			byKey[string(key)] = s
+		key = rest.AppendKey(key, id.Agent, id.Clusters, id.App, row.Protocol)
+		if _, listed := rows[string(key)]; !listed && visible(id.Service) && isAt(id, q.IP) {
+			row.Application = names.Consumer(new(topology.PeerOf(&id)), id.Service.Namespace).Text
+			rows[string(key)] = row
 		}
 	}
-	for _, one := range census.Consumers {
-		service := h.State.Service(one.Service)
-		add(one.Identity, view.Consumer(one, service, one.Current(consumers.ListOf(service))))
+	past, now := histories{h.Waits, map[registry.ServiceKey]*consumers.History{}}, time.Now()
+	for i := range census.Consumers {
+		one := &census.Consumers[i]
+		history := past.of(one.Service)
+		current := history.Assess(one, now)
+		add(one.Identity, subscriberRow{view.Consumer(*one, history.Service, current), one})
 	}
 	if census.Outdated {
 		for _, s := range h.Roster.Subscribers(c, ask.SubscriberQuery, true) {
-			add(consumers.Subscribed(s), view.Subscriber(s))
+			add(consumers.Subscribed(s), subscriberRow{Subscriber: view.Subscriber(s)})
 		}
 	}
-	maps.DeleteFunc(byKey, func(_ string, s apiv1.Subscriber) bool { return !fits(q.State, s.State) || !fits(q.App, s.Application) })
-	page, err := rest.Paginate(q.Paging, slices.Values(slices.Sorted(maps.Keys(byKey))), rest.ByName,
-		func(key string) apiv1.Subscriber { return byKey[key] })
-	return apiv1.Subscribers{Page: page, Incomplete: census.Incomplete}, err
+	maps.DeleteFunc(rows, func(_ string, s subscriberRow) bool { return !fits(q.State, s.State) || !fits(q.App, s.Application) })
+	page, err := rest.Paginate(q.Paging, slices.Values(slices.Sorted(maps.Keys(rows))), rest.ByName,
+		func(key string) apiv1.Subscriber { return rows[key].withDifference(past) })
+	out := apiv1.Subscribers{Page: page, Incomplete: census.Incomplete}
+	for _, row := range rows {
+		if row.State == apiv1.StateCurrent {
+			out.Current++
+		}
+	}
+	return out, err
+}
+
+// subscriberRow has no consumer if its state is unknown.
+type subscriberRow struct {
+	apiv1.Subscriber
+	consumer *consumers.Consumer
+}
+
+// withDifference takes a walk of the service, so it is only for the rows of one page.
+func (r subscriberRow) withDifference(past histories) apiv1.Subscriber {
+	if r.State == apiv1.StateBehind {
+		stale, missing := past.of(r.consumer.Service).Difference(r.consumer)
+		r.Stale, r.Missing = someAddresses(stale), someAddresses(missing)
+	}
+	return r.Subscriber
 }
 
 // isAt compares a consumer with a filter, which is an IP, IP:PORT, a connection id or empty.
@@ -94,74 +109,22 @@ func isAt(id consumers.Identity, filter string) bool {
 	return filter == id.Connection || fitsAddress(filter, id.Addr.Addr().String(), id.Addr.Port()) || id.ClientIP != "" && fitsIP(filter, id.ClientIP)
 }
 
-const (
-	maxWait = 5 * time.Minute
-	// waitMargin is what the last look and the response may take beyond a wait.
-	waitMargin = 20 * time.Second
-	// keepsOldList is the warning for a list that has become empty.
-	keepsOldList = "The list is empty for some consumers, or nothing in it serves. The Go, Python and Node.js SDKs, and Java with " +
-		"namingPushEmptyProtection, may acknowledge such a list but keep calling the instances that they had."
-)
+// maxDifferences bounds each list of instances in which a consumer differs.
+const maxDifferences = 10
 
-// waitQuery does not embed rest.ServiceRef: the permission to change the service is enough.
-type waitQuery struct {
-	Namespace string `query:"namespace" default:"public"`
-	Group     string `query:"group" default:"DEFAULT_GROUP"`
-	Service   string `query:"service" required:"true" example:"orders"`
-	Timeout   string `query:"timeout" default:"30s" example:"10s" doc:"Up to 5m. With 0s the response is the present progress."`
-	Revision  uint64 `query:"revision" doc:"The index of a change, or the revision of an earlier response; by default every change so far."`
-	Limit     int    `query:"limit" default:"20" minimum:"0" maximum:"1000" doc:"How many of the consumers that are behind are named."`
-	// The authorizer reads an SDK's signature.
-	AccessKey string `query:"ak" hidden:"true"`
-	Data      string `query:"data" hidden:"true"`
-	Signature string `query:"signature" hidden:"true"`
+func someAddresses(all []registry.Address) []string {
+	return rest.Map(all[:min(len(all), maxDifferences)], hostPort)
 }
 
-func (h subscribers) wait(c *rest.Call, q *waitQuery) (apiv1.Rollout, error) {
-	key := registry.NewServiceKey(q.Namespace, q.Group, q.Service)
-	if err := registry.ValidateServiceKey(key); err != nil {
-		return apiv1.Rollout{}, err
-	}
-	timeout, err := time.ParseDuration(q.Timeout)
-	if err != nil || timeout < 0 || timeout > maxWait {
-		return apiv1.Rollout{}, registry.Invalid("timeout", q.Timeout, "must be a duration from 0s to 5m, such as 30s")
-	}
-	if !c.MayRead(key) && !c.May(auth.Write, auth.Service(key)) {
-		return apiv1.Rollout{}, rest.Errorf(apiv1.CodeForbidden, "%s may neither read nor change %s: ask an administrator", c.Request.Caller.Name, key)
-	}
-	rc := http.NewResponseController(c.Request.Gin.Writer)
-	_, _ = rc.SetReadDeadline(time.Time{}), rc.SetWriteDeadline(time.Now().Add(timeout+waitMargin)) // a writer without deadlines has none to move
-	p, err := h.reach().Wait(c, cmp.Or(c.Request.Caller.Name, c.Request.ClientAddress()), key, q.Revision, timeout)
-	if err != nil {
-		return apiv1.Rollout{}, request.LateRead(err, "this node cannot reach a majority, so it cannot tell what consumers hold")
-	}
-	out := apiv1.Rollout{
-		ServiceKey: view.ServiceKey(key), Done: p.Done(), Revision: p.Want.Revision, Total: p.Current + len(p.Consumers), Current: p.Current,
-		Behind: []apiv1.Subscriber{}, Incomplete: p.Incomplete, Lost: p.Lost,
-	}
-	service := h.State.Service(key)
-	if out.Total > 0 && leavesNothing(service) {
-		out.Warnings = []string{keepsOldList}
-	} else if service == nil {
-		out.Warnings = []string{"This service does not exist, and nobody asks for it: check its name, group and namespace."}
-	}
-	if c.MayRead(key) {
-		slices.SortFunc(p.Consumers, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })
-		for _, one := range p.Consumers[:min(len(p.Consumers), q.Limit)] {
-			out.Behind = append(out.Behind, view.Consumer(one, service, false))
-		}
-	}
-	return out, nil
+// histories has those of the services that one request has looked at.
+type histories struct {
+	source waiter
+	known  map[registry.ServiceKey]*consumers.History
 }
 
-// leavesNothing reports whether a service, which may be nil, has no serving instance, or a cluster whose instances are all disabled.
-func leavesNothing(s *registry.Service) bool {
-	if s == nil {
-		return true
+func (hs histories) of(k registry.ServiceKey) *consumers.History {
+	if hs.known[k] == nil {
+		hs.known[k] = hs.source.History(k)
 	}
-	_, serving := totalTraffic(s.Instances())
-	return serving == 0 || slices.ContainsFunc(s.Clusters, func(c registry.Cluster) bool {
-		all := s.InCluster(c.Name)
-		return len(all) > 0 && !slices.ContainsFunc(all, func(in *registry.Instance) bool { return in.Enabled })
-	})
+	return hs.known[k]
 }

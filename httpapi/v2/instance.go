@@ -132,6 +132,7 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err := form.AwaitSpelling(r, address); err != nil {
 		return err
 	}
+	h.Readers.Deregisters(r, h.Reader.Service(key), address)
 	return envelope.Commit(r, h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
 }
 

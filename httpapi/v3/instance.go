@@ -178,5 +178,6 @@ func (h *Instances) remove(r *request.Context, key registry.ServiceKey, byClient
 	if err != nil {
 		return err
 	}
+	h.V2.Readers.Deregisters(r, h.V2.Reader.Service(key), target.Address())
 	return envelope.Commit(r, h.V2.Writer, form.Deregistration(r, target, kind, byClient))
 }

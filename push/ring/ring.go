@@ -131,6 +131,19 @@ func (r *Ring) After(w notify.Watch) (events []Event, upTo uint64, ok bool) {
 	return events, max(r.last, w.After), true
 }
 
+// Find is the event of a service at an index, unless that has left the ring.
+func (r *Ring) Find(service registry.ServiceKey, index uint64) (e Event, found bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	i := sort.Search(len(r.events), func(i int) bool { return r.events[i].Index >= index })
+	for ; i < len(r.events) && r.events[i].Index == index; i++ {
+		if r.events[i].Service == service {
+			return r.events[i], true
+		}
+	}
+	return e, false
+}
+
 // Size is the number of events and about how many bytes they keep.
 func (r *Ring) Size() (events int, bytes int64) {
 	r.mu.Lock()

@@ -48,6 +48,8 @@ type ServiceEvent struct {
 	Service registry.ServiceKey
 	// Index is that of the entry, of the last one after merging.
 	Index uint64
+	// Previous is the service's revision before the entry; 0 if it did not exist, and after merging.
+	Previous uint64
 	// Changes are in the order of their commands. An instance may be there twice until
 	// events are merged.
 	Changes []InstanceEvent

@@ -4,37 +4,58 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"net"
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/client/internal/naming"
 )
 
+// Consumer is one in the result of a wait.
+type Consumer struct{ Address, App, Agent, Reason, LeftOutAs string }
+
 // Rollout is how far a change of a service has come.
 type Rollout struct {
-	Done           bool
-	Revision       uint64
-	Total, Current int
-	Behind         []struct{ Address, App, Reason string }
-	Incomplete     []string
-	Lost, Warnings []string
+	Done            bool
+	Failure         string
+	Revision        uint64
+	Total, Current  int
+	Behind, LeftOut []Consumer
+	LeftOutTotal    int
+	Incomplete      []string
+	Lost, Warnings  []string
 }
 
-// AwaitRollout waits a moment for the consumers of a service to hold a revision, 0 for the present one.
-// Errors are those of Retry.
-func (a *API) AwaitRollout(ctx context.Context, name naming.ServiceName, revision uint64) (out Rollout, err error) {
+// Wait is what to wait for.
+type Wait struct {
+	Name naming.ServiceName
+	// Revision 0 is the present one.
+	Revision uint64
+	// Instance, unless nil, is the one that nobody is to call. rollcall 1.1.0 refuses that and Ignore.
+	Instance *naming.Key
+	Ignore   []string
+}
+
+// AwaitRollout waits a moment for the consumers of a service. Errors are those of Retry.
+func (a *API) AwaitRollout(ctx context.Context, w Wait) (out Rollout, err error) {
+	name := w.Name
 	hold := min(time.Second, a.opts.Timeout/4)
 	if deadline, bounded := ctx.Deadline(); bounded { // so that the last response still names those that are behind
 		hold = max(min(hold, time.Until(deadline)/2), 0)
 	}
 	query := url.Values{
 		"namespace": {cmp.Or(a.opts.Namespace, "public")}, "group": {name.Group}, "service": {name.Name},
-		"timeout": {hold.Round(time.Millisecond).String()}, "revision": {strconv.FormatUint(revision, 10)},
+		"timeout": {hold.Round(time.Millisecond).String()}, "revision": {strconv.FormatUint(w.Revision, 10)}, "ignore": w.Ignore,
 	}
-	// Beyond the hold, a node may wait 2 s for a member that does not respond.
-	r, err := a.do(ctx, call{op: "wait", method: http.MethodGet, path: "/api/v1/subscribers/wait", native: name.String(), query: query, hold: hold + 2*time.Second})
+	if k := w.Instance; k != nil {
+		query.Set("instance", net.JoinHostPort(strings.Trim(k.IP, "[]"), strconv.Itoa(k.Port)))
+		query.Set("cluster", k.Cluster)
+	}
+	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
+	r, err := a.do(ctx, call{op: "wait", method: http.MethodGet, path: "/api/v1/subscribers/wait", native: name.String(), query: query, hold: hold + 4*time.Second})
 	if err != nil {
 		return out, err
 	}

@@ -4,6 +4,7 @@ package readers
 import (
 	"net/http"
 	"net/netip"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -42,8 +43,23 @@ func (rs *Readers) Note(r *request.Context, id consumers.Identity, service *regi
 	default:
 		rs.Memory.Read(id, consumers.ListOf(service))
 		rs.Memory.Allow(id)
+		if id.Protocol == consumers.UDP && strings.HasPrefix(r.Gin.GetHeader("Client-Version"), "rollcall-go:") {
+			rs.Memory.MarkNative(id)
+		}
 	}
 	return err
+}
+
+// Deregisters records a request to deregister an address of a service, which may be nil, if it comes from the client
+// that has registered it. Whether the request succeeds shows later, in the client's instances.
+func (rs *Readers) Deregisters(r *request.Context, service *registry.Service, address registry.Address) {
+	if rs == nil || service == nil {
+		return
+	}
+	in, caller := service.Instance(address), r.Origin.Clean()
+	if in != nil && in.Origin != nil && in.Origin.Addr == caller.Addr && in.Origin.Agent == caller.Agent {
+		rs.Memory.Deregistered(in, r.Optional("app", ""))
+	}
 }
 
 var errCutOff = registry.ErrNotReady.Because("this node has long been without a leader: ask another, or keep the list that you have")

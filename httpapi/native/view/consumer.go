@@ -26,6 +26,7 @@ func Consumer(c consumers.Consumer, service *registry.Service, current bool) api
 		if c.Lacks == 0 && service != nil {
 			out.Since = apiv1.Time(max(service.Stamp, nanos(c.Holds.At).UnixMilli()))
 		}
+		out.Overdue = c.Overdue(time.Since(out.Since))
 	}
 	return out
 }

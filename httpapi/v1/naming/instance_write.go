@@ -210,6 +210,7 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err := form.AwaitSpelling(r, address); err != nil {
 		return err
 	}
+	h.Readers.Deregisters(r, h.Reader.Service(key), address)
 	err = r.Commit(h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
 	if errors.Is(err, registry.ErrKindMismatch) {
 		return registry.Invalid("ephemeral", r.Optional("ephemeral", ""), "the instance is registered as the other kind")

@@ -56,8 +56,13 @@ const (
 	Oversized      Reason = "oversized"
 	PollDue        Reason = "poll_due"
 	Disconnected   Reason = "disconnected"
-	// Denied is only in Memory.EachDenied.
-	Denied Reason = "denied"
+	// Denied is a refusal for its credentials. No node reports the reasons from here on for a consumer that has a list:
+	// they follow from all reports together.
+	Denied           Reason = "denied"
+	Resubscribing    Reason = "resubscribing"
+	OldList          Reason = "keeps_old_list"
+	SeveralProcesses Reason = "several_processes"
+	Served           Reason = "instance_served"
 )
 
 // Identity tells consumers apart.
@@ -103,6 +108,19 @@ type Consumer struct {
 	Why   Reason
 	// Unconfirmed says that only the response to a gRPC subscription had the list. The Java SDK discards that after a reconnect.
 	Unconfirmed bool `json:",omitempty"`
+	// PushMissed says that it has not acknowledged the last gRPC push in time.
+	PushMissed bool `json:",omitempty"`
+	// Native marks rollcall's own client, which gives the Go SDK's name when it asks for UDP pushes.
+	Native bool `json:",omitempty"`
+	// Closed says that its connection ended at the client's side, which is mostly an exit.
+	Closed bool `json:",omitempty"`
+	// Merge sets these: a newer connection stands for it; or it is refused, and no node remembers giving it a list.
+	Replaced, OnlyDenied bool `json:"-"`
+	// Sent is the revision of the newest list that a gRPC client was sent.
+	Sent uint64 `json:",omitempty"`
+	// Heard is its last sign of life. Members of 1.1.0 report neither that nor Requests.
+	Heard    int64    `json:",omitempty"`
+	Requests Requests `json:",omitzero"`
 	// Lacks is the time of the oldest change that it lacks, if that is known.
 	Lacks int64 `json:",omitempty"`
 	// Opened is when its connection began, and Left when the node ended or refused it.
@@ -117,9 +135,8 @@ type Consumer struct {
 func (c *Consumer) Confirms(want List) bool { return c.Holds.Has(want) && !c.Unconfirmed }
 
 // Current is Confirms for a display, which gives a new subscriber some seconds to acknowledge its first push.
-func (c *Consumer) Current(want List) bool {
-	const patience = 5 * time.Second
-	return c.Confirms(want) || c.Holds.Has(want) && time.Since(time.Unix(0, c.Holds.At)) < patience
+func (c *Consumer) Current(want List, now time.Time) bool {
+	return c.Confirms(want) || c.Holds.Has(want) && age(c.Holds.At, now) < ackPatience
 }
 
 // Connected reports whether the consumer has a connection to the node that reports it, and to no other.

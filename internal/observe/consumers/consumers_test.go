@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 var shop, stock = registry.NewServiceKey("", "", "shop"), registry.NewServiceKey("", "", "stock")
@@ -62,7 +61,7 @@ func TestMerge_TakesWhatAPollerTookLast(t *testing.T) {
 		for i := range row.reports {
 			row.reports[i].Protocol = UDP
 		}
-		if got := Merge(row.reports); len(got) != 1 || got[0].Holds.Revision != row.want {
+		if got := Merge(row.reports, Evidence{}); len(got) != 1 || got[0].Holds.Revision != row.want {
 			t.Errorf("%s: %+v, want revision %d", name, got, row.want)
 		}
 	}
@@ -82,34 +81,11 @@ func TestMerge_KeepsWhoHasNotComeBack(t *testing.T) {
 		"[a other]": {client("a", 1, 2), other},
 	} {
 		var got []string
-		for _, c := range Merge(reports) {
+		for _, c := range Present(reports, Evidence{}, time.Now()) {
 			got = append(got, c.Connection)
 		}
 		if slices.Sort(got); fmt.Sprint(got) != want {
 			t.Errorf("%v, want %s", got, want)
 		}
-	}
-}
-
-func TestPastOf(t *testing.T) {
-	a := registry.Address{IP: "10.0.0.1"}
-	events := []*timeline.Event{
-		{Kind: timeline.Registered}, {Kind: timeline.Edited, Detail: "enabled true -> false"}, {Kind: timeline.OverrideSet, Detail: "enabled true"},
-		{Kind: timeline.OverrideCleared, Detail: "enabled true"}, {Kind: timeline.Updated, Detail: "weight 1 -> 2, enabled false -> true"},
-		{Kind: timeline.OverrideSet, Detail: "weight 3 (not enabled false)"}, {Kind: timeline.OverrideSet, Detail: "weight 3, enabled false (reboot)"},
-		{Kind: timeline.Disconnected},
-	}
-	for i, e := range events {
-		e.Address, e.Index = a, uint64(i+1)
-	}
-	slices.Reverse(events)
-	for revision, want := range []bool{false, true, false, true, false, true, true, false, false} {
-		if p := PastOf(a, nil, events, uint64(revision)); !p.Known || p.Listed != want {
-			t.Errorf("at %d: %+v, want listed %t", revision, p, want)
-		}
-	}
-	full := slices.Repeat([]*timeline.Event{{Index: 50}}, timeline.PerService)
-	if PastOf(a, nil, full, 49).Known || !PastOf(a, nil, full, 50).Known {
-		t.Error("the reach of a full timeline is wrong")
 	}
 }

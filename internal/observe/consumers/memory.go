@@ -15,7 +15,7 @@ const (
 	// DefaultBytes is the usual bound of a Memory.
 	DefaultBytes = 64 << 20
 	// entryBytes and serviceBytes are the cost of a consumer and of a service, without their texts.
-	entryBytes, serviceBytes = 400, 384
+	entryBytes, serviceBytes = 464, 384
 	// maxText and maxClusters bound the texts that clients choose.
 	maxText, maxClusters = 128, 1 << 10
 
@@ -31,7 +31,9 @@ type Memory struct {
 	bytes   atomic.Int64
 	shards  [shards]shard
 	watches watches
-	denials *Memory // nil in itself
+	// These have bounds of their own, and are empty or nil in each other.
+	closings                 closings
+	denials, deregistrations *Memory
 	// dropped has, by the hash of a service, when one of its consumers last found no room.
 	dropped [dropSlots]atomic.Int64
 }
@@ -70,9 +72,13 @@ func (e *entry) forgotten(oldest int64) bool {
 
 var seed = maphash.MakeSeed()
 
-// NewMemory makes a Memory that forgets a consumer after keep, and takes no new ones beyond maxBytes.
+// NewMemory makes a Memory that forgets a consumer after keep, and takes no new ones beyond maxBytes. Closed connections
+// take up to a quarter of that in addition.
 func NewMemory(keep time.Duration, maxBytes int64) *Memory {
-	return &Memory{keep: keep, maxBytes: maxBytes, denials: &Memory{keep: keep, maxBytes: denialBytes}}
+	return &Memory{
+		keep: keep, maxBytes: maxBytes, closings: closings{maxBytes: maxBytes / 4},
+		denials: &Memory{keep: keep, maxBytes: denialBytes}, deregistrations: &Memory{keep: keep, maxBytes: deregistrationBytes},
+	}
 }
 
 // Read records that a poller was sent a list.
@@ -89,7 +95,16 @@ func (m *Memory) Read(id Identity, l List) {
 func (m *Memory) Reread(id Identity, l List) {
 	if e, s := m.lock(&id, false); e != nil {
 		defer s.mu.Unlock()
-		e.Polled, e.Holds = e.Holds.At, Sighting{l, time.Now().UnixNano()}
+		e.Heard = time.Now().UnixNano()
+		e.Polled, e.Holds = e.Holds.At, Sighting{l, e.Heard}
+	}
+}
+
+// MarkNative records that a poller is rollcall's own client.
+func (m *Memory) MarkNative(id Identity) {
+	if e, s := m.lock(&id, false); e != nil {
+		defer s.mu.Unlock()
+		e.Native = true
 	}
 }
 
@@ -104,7 +119,8 @@ func awaited(p Protocol) Reason {
 func (m *Memory) Acknowledged(id Identity, l List) {
 	if e, s := m.lock(&id, false); e != nil {
 		defer s.mu.Unlock()
-		e.Pushed, e.Why = Sighting{l, time.Now().UnixNano()}, Unacknowledged
+		e.Heard = time.Now().UnixNano()
+		e.Pushed, e.Why = Sighting{l, e.Heard}, Unacknowledged
 	}
 }
 
@@ -175,9 +191,16 @@ func (m *Memory) lock(id *Identity, present bool) (*entry, *shard) {
 		return nil, nil
 	}
 	if present {
-		e.seen = time.Now().UnixNano()
+		e.asked()
 	}
 	return e, s
+}
+
+// asked notes a request.
+func (e *entry) asked() {
+	e.seen = time.Now().UnixNano()
+	e.Heard = e.seen
+	e.Requests.add(e.seen)
 }
 
 // hash stands for an identity within its service.
@@ -277,7 +300,7 @@ func (m *Memory) Each(q *Query, visit func(Consumer)) (complete bool) {
 func (m *Memory) oldest() int64 { return time.Now().Add(-m.keep).UnixNano() }
 
 // Bytes is the memory that the consumers take.
-func (m *Memory) Bytes() int64 { return m.bytes.Load() }
+func (m *Memory) Bytes() int64 { return m.bytes.Load() + m.closings.size() }
 
 // Sweep frees the memory of the consumers that are forgotten.
 func (m *Memory) Sweep() {
@@ -288,6 +311,8 @@ func (m *Memory) Sweep() {
 	}
 	if m.denials != nil {
 		m.denials.Sweep()
+		m.deregistrations.Sweep()
+		m.closings.sweep(oldest)
 	}
 }
 

@@ -8,7 +8,8 @@ import (
 
 // Merge makes one consumer of what several nodes report about it, in no order. It relies on the nodes' clocks
 // to say which of two events came last.
-func Merge(reports []Consumer) (merged []Consumer) {
+func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
+	reports = slices.Concat(reports, e.Closed)
 	pollers, clients := map[Identity][]Consumer{}, map[Identity][]Consumer{}
 	anyLeft := slices.ContainsFunc(reports, func(c Consumer) bool { return c.Left != 0 })
 	for _, c := range reports {
@@ -26,9 +27,9 @@ func Merge(reports []Consumer) (merged []Consumer) {
 		merged = append(merged, lastRead(same))
 	}
 	for _, alike := range clients {
-		merged = append(merged, withoutReturned(alike)...)
+		merged = append(merged, markReplaced(alike)...)
 	}
-	return merged
+	return withDenials(merged, e.Denied)
 }
 
 // lastRead is a poller with the list that it took last. Java 1.x and Node.js discard the response to a poll if a
@@ -42,6 +43,14 @@ func lastRead(reports []Consumer) Consumer {
 		if other.Pushed.At > c.Pushed.At {
 			c.Pushed = other.Pushed
 		}
+		if other.Why == Refused && other.Heard > c.Holds.At {
+			c.Why = Refused
+		}
+		c.Heard, c.Native = max(c.Heard, other.Heard), c.Native || other.Native
+	}
+	c.Requests = joinRequests(reports)
+	if c.Requests[0] == 0 {
+		c.Heard = 0
 	}
 	if c.Pushed.At > c.Polled {
 		c.Holds = c.Pushed
@@ -49,9 +58,9 @@ func lastRead(reports []Consumer) Consumer {
 	return c
 }
 
-// withoutReturned drops the consumers that have left and come back. Nothing links a client's connections, so each
+// markReplaced marks the consumers that have left and come back. Nothing links a client's connections, so each
 // one that began afterwards, with the same addresses, application and SDK, stands for one of them.
-func withoutReturned(alike []Consumer) (kept []Consumer) {
+func markReplaced(alike []Consumer) []Consumer {
 	connected := map[string]bool{}
 	for _, c := range alike {
 		connected[c.Connection] = connected[c.Connection] || c.Left == 0
@@ -63,15 +72,13 @@ func withoutReturned(alike []Consumer) (kept []Consumer) {
 	}
 	slices.Sort(opened)
 	slices.SortFunc(alike, func(a, b Consumer) int { return cmp.Compare(a.Left, b.Left) })
-	for _, c := range alike {
-		if c.Left != 0 {
+	for _, closed := range []bool{false, true} { // those that are expected back come first
+		for i, c := range alike {
 			next, _ := slices.BinarySearch(opened, max(c.Left, c.Opened+1))
-			if next < len(opened) {
-				opened = opened[next+1:]
-				continue
+			if c.Left != 0 && c.Closed == closed && next < len(opened) {
+				opened, alike[i].Replaced = slices.Delete(opened, next, next+1), true
 			}
 		}
-		kept = append(kept, c)
 	}
-	return kept
+	return alike
 }

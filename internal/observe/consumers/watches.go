@@ -83,6 +83,7 @@ func (w *Watcher) Leave(why Reason) {
 	delete(ws.open, w)
 	c.Holds, c.Lacks = w.stream.Holds()
 	c.Why, c.Left, w.stream = why, time.Now().UnixNano(), nil
+	c.Heard = c.Left
 	if m.bytes.Add(-ws.forget(w.key)) >= m.maxBytes {
 		ws.dropped = c.Left
 		return

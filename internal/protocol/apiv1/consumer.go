@@ -26,30 +26,23 @@ type Subscriber struct {
 
 	State    string    `json:"state,omitempty" enum:"current,behind,unknown" doc:"unknown on a member of 1.0.0 or earlier."`
 	Since    time.Time `json:"since,omitzero" doc:"When it got its list if it is current, and when the service changed if it is behind."`
-	Reason   string    `json:"reason,omitempty" enum:"no_acknowledgement,postponed,refused,oversized,poll_due,disconnected" doc:"Why it is behind."`
+	Reason   string    `json:"reason,omitempty" enum:"no_acknowledgement,postponed,refused,oversized,poll_due,disconnected,denied,resubscribing,keeps_old_list,several_processes,instance_served" doc:"Why it is behind."`
 	Revision uint64    `json:"revision,omitempty" doc:"Its list has all changes up to this log index."`
 	Gone     bool      `json:"disconnected,omitempty" doc:"Its node has ended or refused the subscription, and it has not come back."`
 
 	Application string `json:"application,omitempty" doc:"As /applications names it."`
+
+	Overdue   bool     `json:"overdue,omitempty" doc:"It is unusual for such a consumer to be behind for so long, or for this reason."`
+	Stale     []string `json:"stale,omitempty" doc:"Up to ten instances that serve in its list, but no longer in fact."`
+	Missing   []string `json:"missing,omitempty" doc:"Up to ten instances that serve, but not in its list."`
+	LeftOutAs string   `json:"leftOutAs,omitempty" enum:"exited,single_read,closed,replaced,not_resubscribed,never_served,silent,app,agent,network" doc:"Why a wait has left it out."`
 }
 
 // Subscribers is a page of consumers.
 type Subscribers struct {
 	Page[Subscriber]
+	Current    int      `json:"current" doc:"How many of the total are current."`
 	Incomplete []string `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
-}
-
-// Rollout is how far a change of a service has come.
-type Rollout struct {
-	ServiceKey
-	Done       bool         `json:"done" doc:"Every known consumer holds a list with the change, and none can be missing."`
-	Revision   uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
-	Total      int          `json:"total"`
-	Current    int          `json:"current"`
-	Behind     []Subscriber `json:"behind" doc:"Up to the limit; none for a caller who may not read the service."`
-	Incomplete []string     `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
-	Lost       []string     `json:"lost,omitempty" doc:"Members that have been silent for so long that they were left out."`
-	Warnings   []string     `json:"warnings,omitempty"`
 }
 
 // The values of Holding.Has.
@@ -66,10 +59,18 @@ type Holding struct {
 	Summary  string     `json:"summary"`
 }
 
+// ReasonOldList is the Reason of a consumer whose SDK ignores an empty list.
+const ReasonOldList = "keeps_old_list"
+
+var reasonTexts = map[string]string{
+	"poll_due": "next poll due", "denied": "permission denied", "resubscribing": "reconnected, not yet subscribed",
+	ReasonOldList: "ignores an empty list", "several_processes": "several processes, next poll due",
+}
+
 // ReasonText puts a Subscriber's Reason into words.
 func ReasonText(reason string) string {
-	if reason == "poll_due" {
-		return "next poll due"
+	if text, found := reasonTexts[reason]; found {
+		return text
 	}
 	return strings.ReplaceAll(reason, "_", " ")
 }

@@ -4,8 +4,6 @@ package reach
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -13,9 +11,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 	"github.com/rollcall-io/rollcall/registry/roster"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 const (
@@ -55,6 +53,13 @@ type Port interface {
 	Consumers(q *consumers.Query, visit func(consumers.Consumer))
 	// Subjects lists what its clients subscribe to.
 	Subjects() []consumers.Subject
+	// Naming calls visit for each connection that can subscribe.
+	Naming(visit func(opened consumers.Sign, subscribes bool))
+}
+
+// Changes are the last ones that this node has applied.
+type Changes interface {
+	History(*registry.Service) *consumers.History
 }
 
 // Options configure a Reach.
@@ -62,6 +67,7 @@ type Options struct {
 	Node     Node
 	State    State
 	Timeline problems.Timeline
+	Changes  Changes
 	Memory   *consumers.Memory
 	// Now is the wall clock, and Leads reports whether this node is the leader.
 	Now   func() time.Time
@@ -79,9 +85,10 @@ type Options struct {
 
 // Reach is safe for concurrent use.
 type Reach struct {
-	opts     Options
-	absences *absences
-	waits    waits
+	opts      Options
+	absences  *absences
+	waiters   waiters
+	providers providers
 	// everyone is the census of all clients, and suspects that of those which may have a problem.
 	everyone, suspects sharedCensus
 	gauge              problemGauge
@@ -98,85 +105,7 @@ func (r *Reach) Run(ctx context.Context) error {
 		}
 		r.everyone.release()
 		r.suspects.release()
+		r.providers.release()
 	}
 	return ctx.Err()
-}
-
-// question and response are JSON, so that nodes of different versions understand each other.
-type question struct {
-	consumers.Query
-	// Counted, unless nil, leaves out the connected consumers that confirm this list, and counts them.
-	Counted *consumers.List `json:",omitempty"`
-}
-
-type response struct {
-	Consumers []consumers.Consumer `json:",omitempty"`
-	Counted   int                  `json:",omitempty"`
-	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
-	Cut  bool `json:",omitempty"`
-	Full bool `json:",omitempty"`
-	// Serves is what the node would give a consumer of the question's one service, nil if it turns all away.
-	Serves      *consumers.List `json:",omitempty"`
-	Incarnation string
-	absent
-}
-
-// Answer serves another node's question. It fails on malformed JSON.
-func (r *Reach) Answer(text []byte) ([]byte, error) {
-	var q question
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("question about consumers: %w", err)
-	}
-	return json.Marshal(r.local(q))
-}
-
-func (r *Reach) local(q question) response {
-	out := response{Incarnation: r.opts.Incarnation, absent: r.absences.look()}
-	// First, so that a request which begins later gets this list or a newer one.
-	if len(q.Services) == 1 && r.opts.Node.Condition().Serves() {
-		out.Serves = new(consumers.ListOf(r.opts.State.Service(q.Services[0])))
-	}
-	bytes := 0
-	visit := func(c consumers.Consumer) {
-		switch {
-		case q.Counted != nil && c.Connected() && c.Confirms(*q.Counted):
-			out.Counted++
-		case len(out.Consumers) == maxListed || bytes > maxBytes:
-			out.Cut = true
-		default:
-			out.Consumers = append(out.Consumers, c)
-			bytes += len(c.Service.Grouped) + len(c.Clusters) + len(c.Agent) + len(c.App)
-		}
-	}
-	// The port first: a connection that ends in between is then seen twice rather than not at all.
-	if r.opts.Port != nil {
-		r.opts.Port.Consumers(&q.Query, visit)
-	}
-	out.Full = !r.opts.Memory.Each(&q.Query, visit)
-	return out
-}
-
-// ask returns the responses of this node and of the others that give one in time, by member.
-func (r *Reach) ask(ctx context.Context, q question) map[string]response {
-	responses := gather.Others[response](ctx, r.opts.Node.QueryPeers, Topic, q, peerTimeout)
-	responses[r.opts.Node.ID()] = r.local(q)
-	return responses
-}
-
-// Census lists the consumers that a query selects. It waits up to two seconds for other members.
-func (r *Reach) Census(ctx context.Context, q consumers.Query) consumers.Census {
-	return r.census(r.ask(ctx, question{Query: q}))
-}
-
-func (r *Reach) census(responses map[string]response) consumers.Census {
-	census := doubts(responses, r.opts.Node.Members(), r.opts.State.Members(), r.opts.ComeBack)
-	var reports []consumers.Consumer
-	for node, response := range responses {
-		for _, c := range response.Consumers {
-			c.Node = node
-			reports = append(reports, c)
-		}
-	}
-	census.Consumers = consumers.Merge(reports)
-	return census
 }

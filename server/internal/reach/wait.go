@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -22,14 +22,14 @@ const (
 	catchUpTimeout = 3 * time.Second
 )
 
-// waits counts the waits by caller.
-type waits struct {
+// waiters counts the waits by caller.
+type waiters struct {
 	mu      sync.Mutex
 	total   int
 	callers map[string]int
 }
 
-func (w *waits) enter(caller string) error {
+func (w *waiters) enter(caller string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.total == maxWaits || w.callers[caller] == maxCallerWaits {
@@ -43,7 +43,7 @@ func (w *waits) enter(caller string) error {
 	return nil
 }
 
-func (w *waits) leave(caller string) {
+func (w *waiters) leave(caller string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.total--
@@ -52,36 +52,36 @@ func (w *waits) leave(caller string) {
 	}
 }
 
-// Wait returns when all consumers of a service hold a revision, or after the first look beyond the timeout. The revision 0
-// stands for the present one, which has every write that was acknowledged before the call. The errors are
+// Await returns when a wait has succeeded or failed, or after the first look beyond its timeout. The errors are
 // ErrOverloaded, ErrShuttingDown, that of ctx, and those of a linearizable read.
-func (r *Reach) Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (p consumers.Progress, err error) {
-	if err := r.waits.enter(caller); err != nil {
-		return p, err
+func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result, error) {
+	if err := r.waiters.enter(request.Caller); err != nil {
+		return waits.Result{}, err
 	}
-	defer r.waits.leave(caller)
-	deadline := time.Now().Add(timeout)
+	defer r.waiters.leave(request.Caller)
+	deadline := time.Now().Add(request.Timeout)
 	if err := r.catchUp(ctx); err != nil {
-		return p, err
+		return waits.Result{}, err
 	}
+	w := r.newWait(request)
 	for pause := firstPause; ; pause = min(pause*5/4, lastPause) {
-		want := consumers.ListOf(r.opts.State.Service(key))
-		if revision != 0 {
-			want.Revision = min(want.Revision, revision)
-		}
 		began := time.Now()
-		p, revision = r.progress(ctx, key, want), want.Revision
+		result, err := w.look(ctx)
 		switch left := time.Until(deadline); {
-		case p.Done() && len(p.Lost) > 0: // a node that is cut off takes all others for lost
-			return p, r.catchUp(ctx)
-		case p.Done(), left <= 0:
-			return p, nil
+		case err != nil, result.Done(), result.Failed(), left <= 0:
+			return result, err
 		case errors.Is(r.opts.Node.Ready(), registry.ErrShuttingDown):
-			return p, registry.ErrShuttingDown
+			return result, registry.ErrShuttingDown
 		case !clock.Sleep(ctx, min(max(pause, 2*time.Since(began)), longestPause, left)):
-			return p, registry.ErrTimeout.Because("the wait was cancelled")
+			return result, registry.ErrTimeout.Because("the wait was cancelled")
 		}
 	}
+}
+
+// Wait is Await for all changes of one service, in the form that the exported native.Reach asks for.
+func (r *Reach) Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (consumers.Progress, error) {
+	result, err := r.Await(ctx, waits.Request{Caller: caller, Services: []registry.ServiceKey{key}, Revision: revision, Timeout: timeout})
+	return result.Progress, err
 }
 
 func (r *Reach) catchUp(ctx context.Context) error {
@@ -92,26 +92,4 @@ func (r *Reach) catchUp(ctx context.Context) error {
 		return err
 	}
 	return r.opts.State.WaitApplied(ctx, index)
-}
-
-// progress looks once. The consumers that have the change are only counted, unless one of them may have left another node.
-func (r *Reach) progress(ctx context.Context, key registry.ServiceKey, want consumers.List) consumers.Progress {
-	q := question{Query: consumers.Query{Services: []registry.ServiceKey{key}}, Counted: &want}
-	responses := r.ask(ctx, q)
-	p := consumers.Progress{Census: r.census(responses), Want: want}
-	if slices.ContainsFunc(p.Consumers, func(c consumers.Consumer) bool { return c.Left != 0 && !c.Confirms(want) }) {
-		q.Counted = nil
-		responses = r.ask(ctx, q)
-		p.Census = r.census(responses)
-	}
-	all := len(p.Consumers)
-	p.Consumers = slices.DeleteFunc(p.Consumers, func(c consumers.Consumer) bool { return c.Confirms(want) })
-	p.Current = all - len(p.Consumers)
-	for id, response := range responses {
-		if p.Current += response.Counted; response.Serves != nil && !response.Serves.Has(want) {
-			p.Incomplete = append(p.Incomplete, id+" has not applied the change yet")
-		}
-	}
-	slices.Sort(p.Incomplete)
-	return p
 }

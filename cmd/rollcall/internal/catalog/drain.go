@@ -38,7 +38,7 @@ drained separately. Draining the last serving instance of a service needs confir
 	back := f.Bool("undo", false, "end the drain; other overridden values stay")
 	ip := f.String("ip", "", "all instances at this `address`, in any service")
 	port := f.Uint16("port", 0, "with --ip, only those at this `port`")
-	scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
+	scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
 		switch named := f.NArg() > 0; {
 		case named && (f.NArg() < 2 || f.Changed("ip") || f.Changed("port") || f.Changed("all-namespaces")), !named && *ip == "":
 			return cli.Usagef("%s needs either SERVICE IP[:PORT] or --ip, which alone takes --port and -A: see %s --help", cmd.Name(), cmd.CommandPath())
@@ -55,7 +55,7 @@ drained separately. Draining the last serving instance of a service needs confir
 			return e.undo(ctx, s, key, false)
 		}
 		return e.apply(ctx, s, key)
-	})
+	}))
 	f.Lookup("all-namespaces").Usage = "with --ip, in all namespaces"
 	return cmd
 }

@@ -31,6 +31,8 @@ type drainResult struct {
 	// Kept says that somebody has drained it separately, and that this stays.
 	Kept  bool   `json:"drainedSeparately,omitempty"`
 	Error string `json:"error,omitempty"`
+	// Wait is that of its service.
+	Wait *apiv1.Rollout `json:"wait,omitempty"`
 
 	text string
 	err  error
@@ -68,11 +70,14 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if err != nil {
 		return err
 	}
-	services := make([]apiv1.ServiceKey, len(results))
+	keys := make([]apiv1.InstanceKey, len(results))
 	for i, r := range results {
-		services[i] = r.ServiceKey
+		keys[i] = r.InstanceKey
 	}
-	return await(ctx, d.Session, slices.Compact(services)...)
+	if undoing {
+		return await(ctx, d.Session, undrain{host: true}, keys...)
+	}
+	return await(ctx, d.Session, removal{}, keys...)
 }
 
 func (d addressDrain) nothingThere() error {

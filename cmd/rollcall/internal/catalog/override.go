@@ -69,7 +69,7 @@ drops a weight's fraction, so use whole numbers for its consumers.`,
 	enabled := f.Bool("enabled", false, "show the instance to consumers; --enabled=false hides it")
 	f.StringArrayVarP(&e.metadata, "metadata", "m", nil, "`KEY=VALUE` overrides a key, KEY- ends that; repeatable")
 	reset := f.Bool("clear", false, "remove the whole override, and the edit of a persistent instance")
-	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	return scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if f.Changed("weight") {
 			e.weight = weight
 		}
@@ -83,7 +83,7 @@ drops a weight's fraction, so use whole numbers for its consumers.`,
 			return e.undo(ctx, s, key, true)
 		}
 		return e.apply(ctx, s, key)
-	})
+	}))
 }
 
 // edit is what one command adds to the override of an instance.
@@ -149,7 +149,7 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey)
 	if err != nil {
 		return err
 	}
-	return await(ctx, s, in.ServiceKey)
+	return await(ctx, s, e, in.InstanceKey)
 }
 
 func (e *edit) onlyDrains() bool {
@@ -273,7 +273,7 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 	} else if whole && len(instances) == 1 && instances[0].Ephemeral && len(instances[0].Edited) > 0 {
 		s.Note("Its edit of %s from a Nacos route stays; the client's own values on such a route end it.", strings.Join(instances[0].Edited, ", "))
 	}
-	return await(ctx, s, old.ServiceKey)
+	return await(ctx, s, undrain{}, old.InstanceKey)
 }
 
 // disabledBy says why an instance without a drain is disabled, and what enables it.

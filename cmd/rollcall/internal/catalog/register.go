@@ -109,7 +109,7 @@ instance out of traffic, use rollcall drain.`,
 		Example: "  rollcall deregister db 10.0.0.9:5432 --reason decommissioned",
 	})
 	addWait(cmd)
-	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	return scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		in, err := findInstance(ctx, s, key)
 		if err != nil {
 			return err
@@ -118,6 +118,6 @@ instance out of traffic, use rollcall drain.`,
 		if err := s.Remove(ctx, remove, "Deregistered %s", "%s is not registered", instanceName(in.InstanceKey)); err != nil {
 			return err
 		}
-		return await(ctx, s, in.ServiceKey)
-	})
+		return await(ctx, s, removal{}, in.InstanceKey)
+	}))
 }

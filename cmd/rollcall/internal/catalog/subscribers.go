@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/url"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -54,6 +55,12 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 				why := apiv1.ReasonText(v.Reason)
 				if why == "" && v.Gone {
 					why = "no longer subscribed"
+				}
+				if len(v.Stale) > 0 {
+					why += "; still has " + strings.Join(v.Stale, ", ")
+				}
+				if len(v.Missing) > 0 {
+					why += "; lacks " + strings.Join(v.Missing, ", ")
 				}
 				return []any{cmp.Or(v.Application, v.App), v.Address, v.Protocol, v.Clusters, v.Agent, v.State, output.Age(v.Since), why}
 			},

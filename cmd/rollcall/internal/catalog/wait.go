@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -22,108 +25,200 @@ const (
 	longestHold = 5 * time.Second
 	// retryPause follows a request that no node has served.
 	retryPause = 500 * time.Millisecond
+	// mostNamed is the highest limit of the route.
+	mostNamed = 1000
 
-	waitHelp = `--wait returns when every consumer's SDK holds a list with the change. It cannot see DNS caches,
-or a cache behind the SDK: by default Spring Cloud LoadBalancer keeps lists for 35 s, and Dubbo
-delays a change by up to 5 s.`
+	waitHelp = `--wait returns when no consumer's SDK has a drained or deregistered instance any more, and after
+other changes when each has the change. It fails if the change is undone meanwhile, and names the
+consumers that it leaves out. In a pipeline, use --wait-timeout 60s --ignore silent.
+It cannot see DNS caches, or a cache behind the SDK: by default Spring Cloud LoadBalancer keeps
+lists for 35 s, and Dubbo delays a change by up to 5 s.`
+
+	olderNode = "The node runs 1.1.0, so the wait was for all changes so far and left nobody out: upgrade all members."
 )
 
 func addWait(cmd *cobra.Command) {
 	cmd.Long += "\n\n" + waitHelp
 	cli.AddWait(cmd, "every consumer holds a list with the change")
+	cmd.Flags().StringArray("ignore", nil, "with --wait, leave out these `consumers`: silent, app=NAME, agent=NAME or network=CIDR; a name may contain *; repeatable")
+	cli.CompleteFlag(cmd, "ignore", cli.Words("silent", "app=", "agent=", "network="))
 }
 
-// await does what --wait asks for, after a change of some services.
-func await(ctx context.Context, s *cli.Session, services ...apiv1.ServiceKey) error {
+// awaiting wraps an action that calls await. It checks the flags before any change, and prints the result for scripts
+// after the wait, so that one document has both.
+func awaiting(run action) action {
+	return func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		_, wanted := s.Wait()
+		switch _, err := waits.ParseIgnore(ignored(s)); {
+		case err != nil:
+			return cli.Usagef("--%w", err)
+		case !wanted && len(ignored(s)) > 0:
+			return cli.Usagef("--ignore needs --wait")
+		case !wanted, s.Format == output.Table:
+			return run(ctx, s, key)
+		}
+		var result any
+		s.Deferred = &result
+		err := run(ctx, s, key)
+		s.Deferred = nil
+		if result == nil {
+			return err
+		}
+		return errors.Join(err, s.Print(result, nil))
+	}
+}
+
+func ignored(s *cli.Session) []string {
+	rules, _ := s.Cmd.Flags().GetStringArray("ignore")
+	return rules
+}
+
+// intent is what a command has done to some instances.
+type intent interface {
+	// removes reports whether it takes them out of the lists.
+	removes() bool
+	// holds reports whether it is in force for an instance that is registered.
+	holds(*apiv1.Instance) bool
+}
+
+// removal is the intent of a deregistration, and of a drain.
+type removal struct{}
+
+func (removal) removes() bool                 { return true }
+func (removal) holds(in *apiv1.Instance) bool { return !in.Enabled }
+
+// undrain is the intent to end a drain.
+type undrain struct{ host bool }
+
+func (undrain) removes() bool { return false }
+func (u undrain) holds(in *apiv1.Instance) bool {
+	return !drained(overrideOf(*in)) || u.host && in.Override.Drain != nil && !in.Override.Drain.Host
+}
+
+func (e *edit) removes() bool { return e.enabled != nil && !*e.enabled }
+
+func (e *edit) holds(in *apiv1.Instance) bool {
+	if e.removes() {
+		return removal{}.holds(in)
+	}
+	now := overrideOf(*in)
+	again, _ := e.after(now, "") // it was valid when it was sent
+	return overridden(again.OverrideValues, nil) == overridden(now.OverrideValues, nil) && maps.Equal(again.Metadata, now.Metadata)
+}
+
+// wait is that of one command.
+type wait struct {
+	*cli.Session
+	intent   intent
+	deadline time.Time
+}
+
+// errFailed ends the waits for the other services.
+var errFailed = errors.New("the wait has failed")
+
+// await does what --wait asks for, after a change of some instances, which are sorted by service.
+func await(ctx context.Context, s *cli.Session, did intent, instances ...apiv1.InstanceKey) error {
 	timeout, wanted := s.Wait()
 	if !wanted {
 		return nil
 	}
-	deadline, rollouts := time.Now().Add(timeout), make([]apiv1.Rollout, len(services))
-	err := api.Each(ctx, services, func(ctx context.Context, i int, k apiv1.ServiceKey) (err error) {
-		rollouts[i], err = awaitService(ctx, s.API, k, deadline)
-		return err
+	var services [][]apiv1.InstanceKey
+	var rollouts []apiv1.Rollout
+	for i, k := range instances {
+		if i == 0 || k.ServiceKey != instances[i-1].ServiceKey {
+			services, rollouts = append(services, nil), append(rollouts, apiv1.Rollout{ServiceKey: k.ServiceKey, Behind: []apiv1.Subscriber{}})
+		}
+		services[len(services)-1] = append(services[len(services)-1], k)
+	}
+	w := wait{s, did, time.Now().Add(timeout)}
+	err := api.Each(ctx, services, func(ctx context.Context, i int, keys []apiv1.InstanceKey) error {
+		return w.follow(ctx, keys, &rollouts[i])
 	})
+	if err == nil { // one service's change may have ended while the command waited for another
+		err = api.Each(ctx, services, func(ctx context.Context, i int, keys []apiv1.InstanceKey) error {
+			return w.verify(ctx, keys, &rollouts[i])
+		})
+	}
+	if err != nil && !errors.Is(err, errFailed) {
+		for i := range rollouts {
+			rollouts[i].Done, rollouts[i].Incomplete = false, append(rollouts[i].Incomplete, err.Error())
+		}
+	}
+	if s.Deferred != nil {
+		*s.Deferred = withWaits(*s.Deferred, rollouts)
+	}
 	// The exit codes of these errors would say that nothing was changed.
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case api.IsNotFound(err):
 		return cli.Exitf(cli.ExitDiffers, "the change is made, but %s cannot tell what consumers hold: upgrade all members", s.API.Host())
-	case err != nil:
+	case err != nil && !errors.Is(err, errFailed):
 		return cli.Exitf(cli.ExitDiffers, "the change is made, but it is unknown which consumers hold it: %v", err)
 	}
 	return reportRollouts(s, rollouts, timeout)
 }
 
-func awaitService(ctx context.Context, c *api.Client, k apiv1.ServiceKey, deadline time.Time) (last apiv1.Rollout, err error) {
+// follow asks about the instances of one service until the wait ends, and leaves the last response in last.
+func (w wait) follow(ctx context.Context, keys []apiv1.InstanceKey, last *apiv1.Rollout) error {
 	for {
-		var r apiv1.Rollout
-		hold, query := min(max(time.Until(deadline), 0), longestHold), api.ServiceQuery(k)
-		query.Set("timeout", hold.Round(time.Millisecond).String())
-		query.Set("revision", strconv.FormatUint(last.Revision, 10))
-		query.Set("limit", strconv.Itoa(cli.MaxNamed))
-		// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
-		err = c.Do(ctx, api.Request{Path: api.Path("subscribers", "wait"), Query: query, Hold: hold + 4*time.Second, Local: true}, &r)
+		r, err := w.ask(ctx, keys[0].ServiceKey, last.Revision, w.terms(keys))
+		if refusal, is := errors.AsType[*api.Error](err); is && strings.HasPrefix(refusal.Message, "unknown parameter") {
+			r, err = w.ask(ctx, keys[0].ServiceKey, last.Revision, nil)
+			r.Warnings = append(r.Warnings, olderNode)
+		}
 		if err == nil {
-			last = r
+			*last = r
 		}
-		if r.Done || !time.Now().Before(deadline) || err != nil && (!errors.Is(err, api.ErrUnavailable) || !api.Pause(ctx, retryPause)) {
-			return last, err
+		if r.Failure != "" {
+			return errFailed
+		}
+		if r.Done || !time.Now().Before(w.deadline) || err != nil && (!errors.Is(err, api.ErrUnavailable) || !api.Pause(ctx, retryPause)) {
+			return err
 		}
 	}
 }
 
-func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Duration) error {
-	var behind, incomplete, lost []string
-	total, current := 0, 0
-	for _, r := range rollouts {
-		total, current, lost = total+r.Total, current+r.Current, append(lost, r.Lost...)
-		if len(r.Incomplete) > 0 {
-			incomplete = r.Incomplete
-		}
-		for _, c := range r.Behind {
-			behind = append(behind, output.Escape(fmt.Sprintf("%s on %s lacks the change of %s: %s",
-				consumerName(c), c.Node, serviceName(c.ServiceKey), apiv1.ReasonText(c.Reason))))
-		}
-		for _, warning := range r.Warnings {
-			s.Note("%s: %s", serviceName(r.ServiceKey), warning)
-		}
+// terms are the parameters that a node of 1.1.0 does not know.
+func (w wait) terms(keys []apiv1.InstanceKey) url.Values {
+	terms, k := url.Values{"ignore": ignored(w.Session)}, keys[0]
+	if !w.intent.removes() {
+		return terms
 	}
-	if slices.Sort(lost); len(lost) > 0 {
-		s.Note("No response from %s for so long that consumers there are not counted.", strings.Join(slices.Compact(lost), ", "))
+	// Several instances of one service share their IP, and were selected by what else they have in common.
+	if slices.ContainsFunc(keys, func(other apiv1.InstanceKey) bool { return other.Port != k.Port }) {
+		k.Port = 0
 	}
-	var problems []string
-	if current < total {
-		problems = append(problems, strings.TrimSuffix(fmt.Sprintf("after %s the change has not reached %d of %s:\n  %s",
-			timeout, total-current, output.Count(total, "consumer"), cli.SomeOf(behind, total-current, "\n  ")), "\n  "))
-	} else if len(incomplete) > 0 {
-		problems = append(problems, fmt.Sprintf("after %s the change has reached %s, but there may be more:", timeout, output.Count(total, "known consumer")))
+	if !slices.ContainsFunc(keys, func(other apiv1.InstanceKey) bool { return other.Cluster != k.Cluster }) {
+		terms.Set("cluster", k.Cluster)
 	}
-	for _, why := range incomplete {
-		problems = append(problems, output.Escape(why))
-	}
-	switch {
-	case current == total && len(problems) > 0:
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, --wait-timeout 2m waits through that.", strings.Join(problems, "\n  "))
-	case len(problems) > 0:
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. rollcall subscribers --state behind shows who still lacks it.", strings.Join(problems, "\n  "))
-	case total == 0:
-		s.Note("No consumer is known.")
-	default:
-		s.Note("%d of %s up to date.", current, output.Count(total, "consumer"))
-	}
-	return nil
+	terms.Set("instance", address(k.IP, k.Port))
+	return terms
 }
 
-func consumerName(c apiv1.Subscriber) string {
-	reported := ""
-	if ip, _, _ := parseAddress(c.Address); c.IP != "" && c.IP != ip { // the server wrote it
-		reported = "at " + c.IP
+func (w wait) ask(ctx context.Context, k apiv1.ServiceKey, revision uint64, terms url.Values) (r apiv1.Rollout, err error) {
+	hold, query := min(max(time.Until(w.deadline), 0), longestHold), api.ServiceQuery(k)
+	maps.Copy(query, terms)
+	query.Set("timeout", hold.Round(time.Millisecond).String())
+	query.Set("revision", strconv.FormatUint(revision, 10))
+	query.Set("limit", strconv.Itoa(mostNamed))
+	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
+	err = w.API.Do(ctx, api.Request{Path: api.Path("subscribers", "wait"), Query: query, Hold: hold + 4*time.Second, Local: true}, &r)
+	return r, err
+}
+
+// verify fails a wait whose change is no longer in force.
+func (w wait) verify(ctx context.Context, keys []apiv1.InstanceKey, r *apiv1.Rollout) error {
+	present, err := listInstances(ctx, w.Session, api.InstanceQuery(apiv1.InstanceKey{ServiceKey: keys[0].ServiceKey, IP: keys[0].IP}))
+	for _, in := range present {
+		if !slices.Contains(keys, in.InstanceKey) || w.intent.holds(&in) {
+			continue
+		}
+		r.Done, r.Failure = false, fmt.Sprintf("%s was changed again during the wait", instanceName(in.InstanceKey))
+		var events apiv1.Events
+		if w.API.Do(ctx, api.Request{Path: api.Path("events"), Query: api.InstanceQuery(in.InstanceKey)}, &events) == nil && len(events.Items) > 0 {
+			r.Failure += ": " + events.Items[0].Summary
+		}
 	}
-	details := slices.DeleteFunc([]string{c.App, c.Agent, reported}, func(text string) bool { return text == "" || text == "-" || text == "unknown" })
-	if len(details) == 0 {
-		return c.Address
-	}
-	return c.Address + " (" + strings.Join(details, ", ") + ")"
+	return err
 }

@@ -46,6 +46,8 @@ func (f *Format) Set(name string) error {
 type Printer struct {
 	W      io.Writer
 	Format Format
+	// Deferred, unless nil, takes the result in place of W, for a command that adds to it later.
+	Deferred *any
 }
 
 // Print writes v as indented JSON or as YAML, both by its json tags. For the table format
@@ -61,6 +63,10 @@ func (p Printer) Done(v any, format string, args ...any) error {
 }
 
 func (p Printer) write(v any, render func(*Text), indent, separator string) error {
+	if p.Deferred != nil {
+		*p.Deferred = v
+		return nil
+	}
 	var text string
 	var err error
 	switch p.Format {

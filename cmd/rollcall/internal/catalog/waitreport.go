@@ -1,0 +1,137 @@
+package catalog
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// withWaits adds the results of a wait to what a command prints for scripts.
+func withWaits(printed any, rollouts []apiv1.Rollout) any {
+	switch v := printed.(type) {
+	case apiv1.Result:
+		return withWaits(apiv1.Withdrawn{Result: v}, rollouts)
+	case apiv1.Withdrawn:
+		return struct {
+			apiv1.Withdrawn
+			Wait apiv1.Rollout `json:"wait"`
+		}{v, rollouts[0]}
+	case []drainResult:
+		for i, row := range v {
+			if at := slices.IndexFunc(rollouts, func(r apiv1.Rollout) bool { return r.ServiceKey == row.ServiceKey }); at >= 0 {
+				v[i].Wait = &rollouts[at]
+			}
+		}
+	}
+	return printed
+}
+
+// noteUnseen says what a wait has not waited for.
+func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
+	var lost []string
+	warned, names, named := map[string][]string{}, map[string][]string{}, 0
+	for _, r := range rollouts {
+		lost, leftOut, named = append(lost, r.Lost...), leftOut+r.LeftOutTotal, named+len(r.LeftOut)
+		for _, warning := range r.Warnings {
+			warned[warning] = append(warned[warning], serviceName(r.ServiceKey))
+		}
+		for _, c := range r.LeftOut {
+			names[c.LeftOutAs] = append(names[c.LeftOutAs], consumerName(c))
+		}
+	}
+	for _, warning := range slices.Sorted(maps.Keys(warned)) {
+		s.Note("%s: %s", cli.SomeOf(warned[warning], len(warned[warning]), ", "), warning)
+	}
+	for _, as := range slices.Sorted(maps.Keys(names)) {
+		distinct := slices.Compact(slices.Sorted(slices.Values(names[as])))
+		s.Note("Left out (%s): %s", apiv1.LeftOutText(as), cli.SomeOf(distinct, len(distinct), ", "))
+	}
+	if named < leftOut {
+		s.Note("Left out: %d more.", leftOut-named)
+	}
+	if len(lost) > 0 {
+		slices.Sort(lost)
+		s.Note("No response from %s for so long that consumers there are not counted.", strings.Join(slices.Compact(lost), ", "))
+	}
+	return leftOut
+}
+
+// failureOf is the error for a wait that has failed before its timeout.
+func failureOf(r apiv1.Rollout) error {
+	var stuck []string
+	for _, c := range r.Behind {
+		if c.Reason == apiv1.ReasonOldList {
+			stuck = append(stuck, output.Escape(consumerName(c)))
+		}
+	}
+	if len(stuck) == 0 {
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is no longer in force. Repeat the command if you still want it.", output.Escape(r.Failure))
+	}
+	return cli.Exitf(cli.ExitDiffers, "%s\n  %s\nThe change is made. --ignore app=NAME or --ignore agent=NAME leaves consumers out.",
+		output.Escape(serviceName(r.ServiceKey)+": "+r.Failure), cli.SomeOf(stuck, len(stuck), "\n  "))
+}
+
+func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Duration) error {
+	leftOut := ""
+	if n := noteUnseen(s, rollouts); n > 0 {
+		leftOut = fmt.Sprintf("; %d left out", n)
+	}
+	var behind, incomplete, problems []string
+	total, current := 0, 0
+	for _, r := range rollouts {
+		if r.Failure != "" {
+			return failureOf(r)
+		}
+		total, current = total+r.Total, current+r.Current
+		if len(r.Incomplete) > 0 {
+			incomplete = r.Incomplete
+		}
+		for _, c := range r.Behind {
+			behind = append(behind, output.Escape(fmt.Sprintf("%s on %s lacks the change of %s: %s",
+				consumerName(c), c.Node, serviceName(c.ServiceKey), apiv1.ReasonText(c.Reason))))
+		}
+	}
+	if current < total {
+		problems = append(problems, strings.TrimSuffix(fmt.Sprintf("after %s the change has not reached %d of %s:\n  %s",
+			timeout, total-current, output.Count(total, "consumer"), cli.SomeOf(behind, total-current, "\n  ")), "\n  "))
+	} else if len(incomplete) > 0 {
+		problems = append(problems, fmt.Sprintf("after %s the change has reached %s, but there may be more:", timeout, output.Count(total, "known consumer")))
+	}
+	for _, why := range incomplete {
+		problems = append(problems, output.Escape(why))
+	}
+	switch {
+	case current == total && len(problems) > 0:
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, --wait-timeout 2m waits through that.", strings.Join(problems, "\n  "))
+	case len(problems) > 0:
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. rollcall subscribers --state behind shows who still lacks it, and --ignore leaves consumers out.",
+			strings.Join(problems, "\n  "))
+	case total == 0 && leftOut == "":
+		s.Note("No consumer is known.")
+	default:
+		s.Note("%d of %s up to date%s.", current, output.Count(total, "consumer"), leftOut)
+	}
+	return nil
+}
+
+func consumerName(c apiv1.Subscriber) string {
+	ip, _, _ := parseAddress(c.Address) // the server wrote it
+	reported := ""
+	if c.IP != "" && c.IP != ip {
+		reported = "at " + c.IP
+	}
+	details := slices.DeleteFunc([]string{cmp.Or(c.Application, c.App), c.Agent, reported}, func(text string) bool {
+		return slices.Contains([]string{"", "-", "unknown", ip, c.IP}, text)
+	})
+	if len(details) == 0 {
+		return c.Address
+	}
+	return c.Address + " (" + strings.Join(details, ", ") + ")"
+}

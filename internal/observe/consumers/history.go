@@ -1,0 +1,109 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+// Change is what one log entry did to a service, and when this node applied it.
+type Change struct {
+	notify.ServiceEvent
+	At time.Time
+}
+
+// History tells what the earlier lists of a service contained, by undoing its changes. It is not safe for concurrent use.
+type History struct {
+	// Service is nil if it does not exist.
+	Service *registry.Service
+	// Changes lead up to Service without a gap, the newest first.
+	Changes []Change
+
+	empty map[earlier]bool
+}
+
+// earlier is a list as one consumer asks for it.
+type earlier struct {
+	revision uint64
+	clusters string
+}
+
+// Listed reports whether consumers get an instance, which may be nil. Health and weight do not count: the protect
+// threshold shows unhealthy instances as healthy, and not every client obeys weights.
+func Listed(in *registry.Instance) bool { return in != nil && in.Enabled }
+
+// Oldest is the first revision whose list is known.
+func (h *History) Oldest() uint64 {
+	if len(h.Changes) == 0 {
+		return ListOf(h.Service).Revision
+	}
+	first := h.Changes[len(h.Changes)-1]
+	if first.Previous == 0 { // a service of the same name may have existed before
+		return first.Index
+	}
+	return first.Previous
+}
+
+// TimeOf is when a revision was made, or a later time if that is not known.
+func (h *History) TimeOf(revision uint64) (at time.Time) {
+	if h.Service != nil {
+		at = time.UnixMilli(h.Service.Stamp)
+	}
+	for _, c := range h.Changes {
+		if c.Index < revision {
+			break
+		}
+		at = c.At
+	}
+	return at
+}
+
+// Instances are those in the list of a revision for some comma-separated clusters, in no order.
+func (h *History) Instances(revision uint64, clusters string) (listed []*registry.Instance, known bool) {
+	if h.Service == nil || revision < h.Oldest() {
+		return nil, false
+	}
+	was := map[registry.Address]*registry.Instance{}
+	for _, c := range h.Changes {
+		if c.Index <= revision {
+			break
+		}
+		for _, e := range slices.Backward(c.Changes) {
+			was[AddressOf(e)] = e.Before
+		}
+	}
+	listed = slices.DeleteFunc(slices.Clone(h.Service.Instances()), func(in *registry.Instance) bool {
+		_, changed := was[in.Address]
+		return changed
+	})
+	for _, in := range was {
+		listed = append(listed, in)
+	}
+	q := registry.Query{Clusters: registry.SplitClusters(clusters)}
+	return slices.DeleteFunc(listed, func(in *registry.Instance) bool { return !Listed(in) || !q.Wants(in) }), true
+}
+
+// AddressOf is that of an event's instance.
+func AddressOf(e notify.InstanceEvent) registry.Address {
+	if e.Before != nil {
+		return e.Before.Address
+	}
+	return e.After.Address
+}
+
+// MayBeEmpty reports whether the list of a revision for some clusters has no instance, or is not known.
+func (h *History) MayBeEmpty(revision uint64, clusters string) bool {
+	key := earlier{revision, clusters}
+	empty, found := h.empty[key]
+	if !found {
+		if h.empty == nil {
+			h.empty = map[earlier]bool{}
+		}
+		listed, _ := h.Instances(revision, clusters)
+		empty = len(listed) == 0
+		h.empty[key] = empty
+	}
+	return empty
+}

@@ -1,0 +1,129 @@
+package consumers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+const (
+	// usualPoll is the interval of a poller until it has shown its own: the longest that a node suggests by default.
+	usualPoll = 10 * time.Second
+	// healthCheck is the interval of the SDKs' health checks over gRPC.
+	healthCheck = 5 * time.Second
+	// burst is the time within which requests belong to one round, such as those of workers that started together.
+	burst = time.Second
+	// silentIntervals is how many of its intervals a consumer must miss to count as silent.
+	silentIntervals = 3
+	// ackPatience is how long a client in good order may need to acknowledge a push.
+	ackPatience = 5 * time.Second
+)
+
+// Requests are the times of a poller's last requests, the newest first and then zeros.
+type Requests [6]int64
+
+// add keeps at most three requests of a burst, so that the pause before it stays known.
+func (r *Requests) add(at int64) {
+	if r[2] == 0 || time.Duration(at-r[2]) >= burst {
+		copy(r[1:], r[:])
+	}
+	r[0] = at
+}
+
+func (r *Requests) times() []int64 {
+	if n := slices.Index(r[:], 0); n >= 0 {
+		return r[:n]
+	}
+	return r[:]
+}
+
+// joinRequests is what one node would know if it had served all. It is empty if a member of 1.1.0 has served some.
+func joinRequests(reports []Consumer) (joined Requests) {
+	var all []int64
+	for _, c := range reports {
+		if c.Requests[0] == 0 {
+			return joined
+		}
+		all = append(all, c.Requests.times()...)
+	}
+	slices.Sort(all)
+	for _, at := range all {
+		joined.add(at)
+	}
+	return joined
+}
+
+// Interval is how often the consumer shows that it runs. A poller's is its longest recent pause, and at least that of its SDK.
+func (c *Consumer) Interval() time.Duration {
+	if c.Protocol == GRPC {
+		return healthCheck
+	}
+	times, interval := c.Requests.times(), usualPoll
+	if c.Protocol == HTTP && len(times) > 3 {
+		interval = burst
+	}
+	interval = cmp.Or(SDKOf(c.Agent).Poll, interval)
+	for i := 1; i < len(times); i++ {
+		interval = max(interval, time.Duration(times[i-1]-times[i]))
+	}
+	return interval
+}
+
+// missed reports whether the consumer has let n of its intervals pass without a sign of life.
+func (c *Consumer) missed(n time.Duration, now time.Time) bool {
+	return c.Heard != 0 && age(c.Heard, now) > n*c.Interval()+burst
+}
+
+// Silent reports whether the consumer has stopped responding. One that is refused has a reason to ask rarely. A Python
+// client may send no health checks, so a connected client must also have left a push unacknowledged.
+func (c *Consumer) Silent(now time.Time) bool {
+	switch {
+	case c.Why == Refused, c.Why == Denied, c.Why == Resubscribing:
+		return false
+	case c.Connected() && (c.Why != Unacknowledged || !c.PushMissed):
+		return false
+	}
+	return c.missed(silentIntervals, now)
+}
+
+// FellSilent reports whether its node has ended the connection after the client had stopped responding.
+func (c *Consumer) FellSilent() bool {
+	return !c.Closed && c.missed(silentIntervals, time.Unix(0, c.Left))
+}
+
+// SingleRead reports whether the consumer is a person's one look at the list.
+func (c *Consumer) SingleRead() bool {
+	return c.Protocol == HTTP && len(c.Requests.times()) == 1 && interactive(c.Agent)
+}
+
+// Shared reports whether a poller asks more often than one process of its SDK would. One process needs two intervals
+// for three requests, and two processes need one.
+func (c *Consumer) Shared() bool {
+	times := c.Requests.times()
+	return c.Protocol == HTTP && len(times) > 2 && time.Duration(times[0]-times[2]) < SDKOf(c.Agent).Poll*3/2
+}
+
+// MayBeShared reports whether a poller's requests do not rule out several processes.
+func (c *Consumer) MayBeShared() bool {
+	return c.Shared() || c.Protocol == HTTP && SDKOf(c.Agent).Poll == 0 && len(c.Requests.times()) > 1
+}
+
+// AllPolledSince reports whether each process behind a poller has had its turn since a change.
+func (c *Consumer) AllPolledSince(change, now time.Time) bool {
+	return !c.Shared() || now.Sub(change) > c.Interval()+burst
+}
+
+// Overdue reports whether it is unusual for this consumer to have been behind for so long.
+func (c *Consumer) Overdue(behind time.Duration) bool {
+	switch {
+	case c.Why == Refused, c.Why == Denied, c.Why == Oversized, c.Why == OldList:
+		return true
+	case c.Why == Resubscribing, c.Why == Disconnected:
+		return behind > SDKOf(c.Agent).Redo+ackPatience
+	case c.Connected():
+		return behind > ackPatience
+	}
+	return behind > 2*c.Interval()
+}
+
+func age(at int64, now time.Time) time.Duration { return time.Duration(now.UnixNano() - at) }

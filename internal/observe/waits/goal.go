@@ -1,0 +1,176 @@
+package waits
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Bar is what lets a node count a subscriber in place of listing it. It travels between nodes as JSON.
+type Bar struct {
+	// Want is the oldest list from which on all are good enough.
+	Want consumers.List
+	// Emptied says that one of those lists may be empty for some consumers.
+	Emptied bool `json:",omitempty"`
+}
+
+// ClearedBy reports whether a consumer has reached the goal, whatever other nodes know.
+func (b Bar) ClearedBy(c *consumers.Consumer) bool {
+	return (c.Connected() || c.Closed) && c.Confirms(b.Want) && !(b.Emptied && c.KeepsOldList())
+}
+
+// Goal is what a wait asks of the consumers of one service, in one state of it. It is not safe for concurrent use.
+type Goal struct {
+	Bar
+	history *consumers.History
+	// The rest is only for a wait that names instances.
+	targets  Targets
+	served   []registry.Address
+	clusters map[string]bool // in which they are or were
+	spans    []span
+	changed  time.Time // when they last left the list
+}
+
+// span is the revisions whose lists have an instance, or may have it: from up to, but without, until.
+type span struct {
+	cluster     string // "" if it is not known
+	from, until uint64
+}
+
+// NewGoal works out the goal of a request whose Revision is set.
+func NewGoal(r *Request, h *consumers.History) *Goal {
+	g := &Goal{Bar: Bar{Want: consumers.ListOf(h.Service)}, history: h, targets: r.Instances, clusters: map[string]bool{}}
+	g.Want.Revision = min(g.Want.Revision, r.Revision)
+	switch {
+	case len(g.targets) == 0:
+	case h.Service == nil:
+		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
+	default:
+		g.trace()
+		g.Emptied, g.changed = g.emptied(), h.TimeOf(g.Want.Revision)
+	}
+	return g
+}
+
+// IsOf reports whether the goal was made for that state of its service.
+func (g *Goal) IsOf(s *registry.Service) bool { return g != nil && g.history.Service == s }
+
+// trace finds the lists that had the instances. Any list from before the history may have had them.
+func (g *Goal) trace() {
+	h := g.history
+	for _, in := range h.Service.Instances() {
+		if g.targets.Has(in.Address) {
+			g.clusters[in.Cluster] = true
+			if consumers.Listed(in) {
+				g.served = append(g.served, in.Address)
+			}
+		}
+	}
+	since := map[registry.Address]uint64{}
+	for _, change := range slices.Backward(h.Changes) {
+		for _, e := range change.Changes {
+			a := consumers.AddressOf(e)
+			if !g.targets.Has(a) {
+				continue
+			}
+			g.clusters[a.Cluster] = true
+			switch was, is := consumers.Listed(e.Before), consumers.Listed(e.After); {
+			case is && !was:
+				since[a] = change.Index
+			case was && !is:
+				g.spans = append(g.spans, span{a.Cluster, since[a], change.Index})
+			}
+		}
+	}
+	g.spans = append(g.spans, span{until: h.Oldest()})
+	if len(g.clusters) == 0 { // the address may be mistyped, so all changes so far count
+		g.spans = append(g.spans, span{until: g.Want.Revision})
+	}
+	g.Want = consumers.List{}
+	for _, s := range g.spans {
+		g.Want.Revision = max(g.Want.Revision, s.until)
+	}
+}
+
+// emptied reports whether a cluster of the instances has had an empty list since they left.
+func (g *Goal) emptied() bool {
+	sizes := map[string]int{}
+	count := func(in *registry.Instance, n int) {
+		if consumers.Listed(in) {
+			sizes[in.Cluster] += n
+		}
+	}
+	for _, in := range g.history.Service.Instances() {
+		count(in, 1)
+	}
+	clusters, empty := slices.Collect(maps.Keys(g.clusters)), func(cluster string) bool { return sizes[cluster] == 0 }
+	for _, change := range g.history.Changes {
+		if change.Index <= g.Want.Revision || slices.ContainsFunc(clusters, empty) {
+			break
+		}
+		for _, e := range change.Changes {
+			count(e.After, -1)
+			count(e.Before, 1)
+		}
+	}
+	return len(clusters) == 0 || slices.ContainsFunc(clusters, empty)
+}
+
+// lacks is why the goal is not reached for a consumer, or "".
+func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
+	if len(g.targets) == 0 {
+		return unless(c.Confirms(g.Want), c.Why)
+	}
+	asked := registry.SplitClusters(c.Clusters)
+	ignores := func(revision uint64) bool { return c.KeepsOldList() && g.history.MayBeEmpty(revision, c.Clusters) }
+	switch {
+	case len(asked) > 0 && len(g.clusters) > 0 && !slices.ContainsFunc(asked, func(name string) bool { return g.clusters[name] }):
+		return ""
+	case len(g.served) > 0:
+		return consumers.Served
+	case c.Confirms(g.Want) && ignores(c.Holds.Revision):
+		return consumers.OldList
+	case c.Confirms(g.Want):
+		return unless(c.AllPolledSince(g.changed, now), consumers.SeveralProcesses)
+	case !ignores(c.Holds.Revision) && !g.mayHaveGot(c, asked):
+		return ""
+	case g.stuck(c):
+		return consumers.OldList
+	}
+	return c.Why
+}
+
+// stuck reports whether a consumer will ignore the present list.
+func (g *Goal) stuck(c *consumers.Consumer) bool {
+	return c.Left == 0 && c.KeepsOldList() && g.history.MayBeEmpty(consumers.ListOf(g.history.Service).Revision, c.Clusters)
+}
+
+// mayHaveGot reports whether an old list can have the instances. A poller has exactly what it read last. A subscriber
+// may also have taken any later push, whose acknowledgement is missing.
+func (g *Goal) mayHaveGot(c *consumers.Consumer, asked []string) bool {
+	oldest, newest := c.Holds.Revision, uint64(math.MaxUint64)
+	switch {
+	case c.Unconfirmed, c.Shared(), c.Holds.List == consumers.List{}:
+		return true
+	case c.Protocol == consumers.HTTP && c.Holds.Empty:
+		return false
+	case c.Protocol == consumers.HTTP, c.Protocol == consumers.Watch && c.Why == consumers.PollDue:
+		newest = oldest
+	case c.Left != 0 && c.Sent != 0:
+		newest = c.Sent
+	}
+	return slices.ContainsFunc(g.spans, func(s span) bool {
+		return s.from <= newest && oldest < s.until && (s.cluster == "" || len(asked) == 0 || slices.Contains(asked, s.cluster))
+	})
+}
+
+func unless(reached bool, why consumers.Reason) consumers.Reason {
+	if reached {
+		return ""
+	}
+	return why
+}

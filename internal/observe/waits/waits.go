@@ -1,0 +1,91 @@
+// Package waits decides whether a wait for consumers has reached its goal, from what the nodes report. It is pure.
+// docs/consumers.md has the rules.
+package waits
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Request is what a caller waits for.
+type Request struct {
+	// Services are sorted and distinct.
+	Services []registry.ServiceKey
+	// Instances, unless empty, ask that nobody can call these. Otherwise all consumers must have the changes up to Revision.
+	Instances Targets
+	// Revision 0 stands for every write that was acknowledged before the wait.
+	Revision uint64
+	Ignore   Ignore
+	Timeout  time.Duration
+	// Caller is whose limit of waits this one counts for.
+	Caller string
+	// MayRead keeps the names of applications to the services that the caller may read; nil for all.
+	MayRead func(registry.ServiceKey) bool
+}
+
+// Targets select instances. An empty cluster and the port 0 select all.
+type Targets []registry.Address
+
+// Has reports whether an address is selected.
+func (ts Targets) Has(a registry.Address) bool {
+	return slices.ContainsFunc(ts, func(t registry.Address) bool {
+		return (t.Port == 0 || t.Port == a.Port) && (t.Cluster == "" || t.Cluster == a.Cluster) && registry.BareIP(t.IP) == registry.BareIP(a.IP)
+	})
+}
+
+// Exclusion is why a wait leaves out a consumer that it would otherwise wait for. The values are those of the API.
+type Exclusion string
+
+// The exclusions that follow from evidence.
+const (
+	Exited       Exclusion = "exited"
+	SingleRead   Exclusion = "single_read"
+	Closed       Exclusion = "closed"
+	Replaced     Exclusion = "replaced"
+	Unsubscribed Exclusion = "not_resubscribed"
+	NeverServed  Exclusion = "never_served"
+)
+
+// The exclusions that a caller asks for.
+const (
+	Silent    Exclusion = "silent"
+	ByApp     Exclusion = "app"
+	ByAgent   Exclusion = "agent"
+	ByNetwork Exclusion = "network"
+)
+
+// LeftOut is a consumer that a wait has left out.
+type LeftOut struct {
+	consumers.Consumer
+	As Exclusion
+}
+
+// Result is how far a wait has come.
+type Result struct {
+	// Progress has the consumers that it still waits for. Its Want has the highest revision of the services.
+	consumers.Progress
+	LeftOut []LeftOut
+	// Shared are the pollers that count as current, and may stand for several processes.
+	Shared []consumers.Consumer
+	// Served are the named instances that consumers get now.
+	Served []registry.InstanceKey
+	// Unknown are the services of which nothing shows that they have had a named instance.
+	Unknown []registry.ServiceKey
+	// Stuck counts the consumers whose list is empty now, and whose SDK keeps the old one.
+	Stuck int
+	// Idle counts the clients without any subscription whose SDK may use lists from its disk.
+	Idle int
+	// Forgetful are the members that could not keep or report all evidence.
+	Forgetful []string
+	// Since, unless 0, is the time from which on the result needs evidence; see consumers.Consumer.EvidenceSince.
+	Since int64
+}
+
+// Failed reports whether waiting longer is of no use.
+func (r *Result) Failed() bool { return len(r.Served) > 0 || r.Stuck > 0 }
+
+// Done reports whether the wait has succeeded.
+func (r *Result) Done() bool { return !r.Failed() && r.Progress.Done() }

@@ -1,0 +1,35 @@
+package apiv1
+
+// Rollout is the result of a wait. Of several services it names the first, and counts a consumer once for each.
+type Rollout struct {
+	ServiceKey
+	Done         bool         `json:"done" doc:"Every consumer that counts holds a list with the change, or without the named instances, and none can be missing."`
+	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use. Only for a wait that names instances."`
+	Revision     uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
+	Total        int          `json:"total" doc:"Without those that were left out."`
+	Current      int          `json:"current"`
+	Behind       []Subscriber `json:"behind" doc:"Up to the limit; none for a caller who may not read the service."`
+	LeftOutTotal int          `json:"leftOutTotal,omitempty" doc:"Consumers that may lack the change, and were not waited for."`
+	LeftOut      []Subscriber `json:"leftOut,omitempty" doc:"Up to the limit for each value of leftOutAs; none for a caller who may not read the service."`
+	Incomplete   []string     `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
+	Lost         []string     `json:"lost,omitempty" doc:"Members that have been silent for so long that they were left out."`
+	Warnings     []string     `json:"warnings,omitempty" doc:"What the wait cannot see."`
+}
+
+var leftOutTexts = map[string]string{
+	"exited":           "deregistered and stopped polling",
+	"single_read":      "a single read by curl or a browser",
+	"closed":           "closed the connection, and no new one is known",
+	"replaced":         "fell silent, and a client with the same address and SDK has subscribed since",
+	"not_resubscribed": "seems to be connected again but has not subscribed, and may use a cached list",
+	"never_served":     "refused for lack of a permission, and not known to have a list",
+	"silent":           "silent for three intervals",
+}
+
+// LeftOutText puts a Subscriber's LeftOutAs into words.
+func LeftOutText(as string) string {
+	if text, found := leftOutTexts[as]; found {
+		return text
+	}
+	return "ignored by " + as
+}

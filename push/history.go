@@ -1,0 +1,22 @@
+package push
+
+import (
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// maxHistory bounds the changes in a History.
+const maxHistory = 512
+
+// History is a service, which may be nil, with those of its last changes that the ring still has.
+func (w *Watches) History(s *registry.Service) *consumers.History {
+	h := &consumers.History{Service: s}
+	for index := consumers.ListOf(s).Revision; index != 0 && len(h.Changes) < maxHistory; {
+		e, found := w.ring.Find(s.Key, index)
+		if !found {
+			break
+		}
+		h.Changes, index = append(h.Changes, consumers.Change{ServiceEvent: e.ServiceEvent, At: e.At}), e.Previous
+	}
+	return h
+}

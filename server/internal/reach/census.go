@@ -1,0 +1,173 @@
+package reach
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/server/gather"
+)
+
+// maxEvidence bounds the closed subscriptions, and the connections, in one node's response.
+const maxEvidence = 5000
+
+// question and response are JSON, so that nodes of different versions understand each other.
+type question struct {
+	consumers.Query
+	// Bars, unless empty, has one for each of the Services. The consumers that clear it are counted and not listed.
+	Bars []waits.Bar `json:",omitempty"`
+	// Counted is the bar of one service, as members of 1.1.0 send and read it.
+	Counted *consumers.List `json:",omitempty"`
+	// Since, unless 0, asks for the connections and deregistrations from that time on. The consumers on those
+	// connections are always listed, since they may stand for others that have left.
+	Since int64 `json:",omitempty"`
+}
+
+type response struct {
+	Consumers []consumers.Consumer `json:",omitempty"`
+	Counted   int                  `json:",omitempty"`
+	consumers.Evidence
+	// Idle counts the clients without a subscription whose SDK may use lists from its disk.
+	Idle int `json:",omitempty"`
+	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
+	Cut  bool `json:",omitempty"`
+	Full bool `json:",omitempty"`
+	// AllEvidence is false if there was too much of that, and from a member of 1.1.0.
+	AllEvidence bool `json:",omitempty"`
+	// Lists is what the node would give a consumer of each of the Services; empty if it turns all away, and null from a member of 1.1.0.
+	Lists []consumers.List
+	// Serves is Lists for one service, as members of 1.1.0 send and read it.
+	Serves      *consumers.List `json:",omitempty"`
+	Incarnation string
+	absent
+}
+
+// counts reports whether a consumer need not be listed.
+func (q *question) counts(c *consumers.Consumer) bool {
+	i, found := slices.BinarySearchFunc(q.Services, c.Service, registry.ServiceKey.Compare)
+	return found && i < len(q.Bars) && q.Bars[i].ClearedBy(c) && (q.Since == 0 || c.Opened < q.Since)
+}
+
+// Answer serves another node's question. It fails on malformed JSON.
+func (r *Reach) Answer(text []byte) ([]byte, error) {
+	var q question
+	if err := json.Unmarshal(text, &q); err != nil {
+		return nil, fmt.Errorf("question about consumers: %w", err)
+	}
+	if q.Counted != nil {
+		q.Bars = []waits.Bar{{Want: *q.Counted}}
+	}
+	return json.Marshal(r.local(q))
+}
+
+func (r *Reach) local(q question) response {
+	out := response{Incarnation: r.opts.Incarnation, absent: r.absences.look(), Lists: []consumers.List{}}
+	// First, so that a request which begins later gets this list or a newer one.
+	if r.opts.Node.Condition().Serves() {
+		for _, key := range q.Services {
+			out.Lists = append(out.Lists, consumers.ListOf(r.opts.State.Service(key)))
+		}
+	}
+	if len(out.Lists) == 1 {
+		out.Serves = &out.Lists[0]
+	}
+	bytes := 0
+	visit := func(c consumers.Consumer) {
+		switch {
+		case q.counts(&c):
+			out.Counted++
+		case len(out.Consumers) == maxListed || bytes > maxBytes:
+			out.Cut = true
+		default:
+			out.Consumers = append(out.Consumers, c)
+			bytes += textBytes(&c)
+		}
+	}
+	// The port first: a connection that ends in between is then seen twice rather than not at all.
+	if r.opts.Port != nil {
+		r.opts.Port.Consumers(&q.Query, visit)
+	}
+	out.Full = !r.opts.Memory.Each(&q.Query, visit)
+	if len(q.Bars) > 0 || q.Since != 0 {
+		r.addEvidence(&out, &q)
+	}
+	return out
+}
+
+func textBytes(c *consumers.Consumer) int {
+	return len(c.Service.Grouped) + len(c.Clusters) + len(c.Agent) + len(c.App)
+}
+
+func (r *Reach) addEvidence(out *response, q *question) {
+	cut, bytes := false, 0
+	kept := r.opts.Memory.EachClosed(&q.Query, func(c consumers.Consumer) {
+		switch {
+		case q.counts(&c):
+		case len(out.Closed) == maxEvidence || bytes > maxBytes/4:
+			cut = true
+		default:
+			out.Closed = append(out.Closed, c)
+			bytes += textBytes(&c)
+		}
+	})
+	if r.opts.Port != nil {
+		r.opts.Port.Naming(func(opened consumers.Sign, subscribes bool) {
+			if !subscribes && consumers.SDKOf(opened.Agent).StartsFromDisk {
+				out.Idle++
+			}
+			switch {
+			case q.Since == 0, opened.At < q.Since:
+			case len(out.Connections) == maxEvidence:
+				cut = true
+			default:
+				out.Connections = append(out.Connections, opened)
+			}
+		})
+	}
+	if q.Since != 0 {
+		out.Deregistrations = r.opts.Memory.Deregistrations(q.Since)
+	}
+	out.Denied, out.AllEvidence = r.opts.Memory.Denied(&q.Query), kept && !cut
+}
+
+// ask returns the responses of this node and of the others that give one in time, by member.
+func (r *Reach) ask(ctx context.Context, q question) map[string]response {
+	if len(q.Bars) == 1 && !q.Bars[0].Emptied && q.Since == 0 {
+		q.Counted = &q.Bars[0].Want
+	}
+	responses := gather.Others[response](ctx, r.opts.Node.QueryPeers, Topic, q, peerTimeout)
+	responses[r.opts.Node.ID()] = r.local(q)
+	return responses
+}
+
+// Census lists the consumers that a query selects. It waits up to two seconds for other members.
+func (r *Reach) Census(ctx context.Context, q consumers.Query) consumers.Census {
+	asked := time.Now()
+	responses := r.ask(ctx, question{Query: q, Since: asked.Add(-r.opts.ComeBack).UnixNano()})
+	census := r.doubts(responses)
+	reports, evidence := join(responses)
+	census.Consumers = consumers.Present(reports, evidence, asked)
+	return census
+}
+
+// History is a service with its last changes.
+func (r *Reach) History(key registry.ServiceKey) *consumers.History {
+	return r.opts.Changes.History(r.opts.State.Service(key))
+}
+
+func (r *Reach) doubts(responses map[string]response) consumers.Census {
+	return doubts(responses, r.opts.Node.Members(), r.opts.State.Members(), r.opts.ComeBack)
+}
+
+func join(responses map[string]response) (reports []consumers.Consumer, evidence consumers.Evidence) {
+	for node, response := range responses {
+		reports = append(reports, consumers.At(node, response.Consumers)...)
+		evidence.Add(node, response.Evidence)
+	}
+	return reports, evidence
+}

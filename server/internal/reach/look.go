@@ -1,0 +1,126 @@
+package reach
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// wait is one call of Await.
+type wait struct {
+	*Reach
+	judge waits.Judge
+	names *topology.View
+	// since is the Since of the next question. Mostly no consumer is absent, and no evidence is needed.
+	since int64
+}
+
+// newWait fixes the revision that a request waits for. The node must have caught up.
+func (r *Reach) newWait(request waits.Request) *wait {
+	var newest uint64
+	for _, key := range request.Services {
+		newest = max(newest, consumers.ListOf(r.opts.State.Service(key)).Revision)
+	}
+	request.Revision = min(cmp.Or(request.Revision, newest), newest)
+	w := &wait{Reach: r, names: topology.NewView(r.opts.State, request.MayRead)}
+	w.judge = waits.Judge{Request: &request, Goals: map[registry.ServiceKey]*waits.Goal{}, State: w, Began: time.Now()}
+	return w
+}
+
+// Application implements waits.State.
+func (w *wait) Application(id *consumers.Identity) string {
+	return w.names.Consumer(new(topology.PeerOf(id)), id.Service.Namespace).Text
+}
+
+// Provides implements waits.State.
+func (w *wait) Provides(p consumers.Process) bool { return w.providers.has(p, w.opts.State) }
+
+// bars brings the goals up to this node's state.
+func (w *wait) bars() (bars []waits.Bar) {
+	request, goals := w.judge.Request, w.judge.Goals
+	for _, key := range request.Services {
+		if s := w.opts.State.Service(key); !goals[key].IsOf(s) {
+			request.Revision = cmp.Or(request.Revision, consumers.ListOf(s).Revision) // of a service that has come since
+			goals[key] = waits.NewGoal(request, w.opts.Changes.History(s))
+		}
+		bars = append(bars, goals[key].Bar)
+	}
+	return bars
+}
+
+// look asks the members, and again if their responses raise a further question. Its errors are those of a linearizable read.
+func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
+	const rounds = 2
+	for range rounds {
+		// Times count up to the question, so that a slow member makes nobody else's consumers look silent.
+		q, asked := question{Query: consumers.Query{Services: w.judge.Request.Services}, Bars: w.bars(), Since: w.since}, time.Now()
+		responses := w.ask(ctx, q)
+		result = w.result(q, responses, asked)
+		w.since = result.Since
+		if !q.covers(result.Since) {
+			continue
+		}
+		if !result.Done() || len(result.Lost) == 0 && len(w.judge.Request.Instances) == 0 {
+			return result, nil
+		}
+		// A node that is cut off takes all others for lost. And a consumer may hold a newer list than this node, in
+		// which the instance is back.
+		if err := w.catchUp(ctx); err != nil {
+			return result, err
+		}
+		unchanged := slices.Equal(w.bars(), q.Bars)
+		result = w.result(q, responses, asked)
+		if unchanged && q.covers(result.Since) {
+			return result, nil
+		}
+	}
+	if result.Done() {
+		result.Incomplete = []string{"the service or its consumers changed during the last look"}
+	}
+	return result, nil
+}
+
+// covers reports whether the responses have the evidence from a time on, which is 0 if none is needed.
+func (q *question) covers(since int64) bool { return since == 0 || q.Since != 0 && q.Since <= since }
+
+func (w *wait) result(q question, responses map[string]response, asked time.Time) waits.Result {
+	reports, evidence := join(responses)
+	result, doubts := w.judge.Look(reports, evidence, asked), w.doubts(responses)
+	result.Want.Revision, result.Incomplete, result.Lost = w.judge.Request.Revision, doubts.Incomplete, doubts.Lost
+	for id, response := range responses {
+		result.Current += response.Counted
+		result.Idle += response.Idle
+		if !response.AllEvidence {
+			result.Forgetful = append(result.Forgetful, id)
+		}
+		if why := response.lags(q.Bars); why != "" {
+			result.Incomplete = append(result.Incomplete, id+" "+why)
+		}
+	}
+	slices.Sort(result.Incomplete)
+	slices.Sort(result.Forgetful)
+	return result
+}
+
+// lags says why a member may still hand out a list that is too old, or is "".
+func (r *response) lags(bars []waits.Bar) string {
+	lists := r.Lists
+	switch {
+	case r.Serves != nil:
+		lists = []consumers.List{*r.Serves}
+	case lists == nil && len(bars) > 1:
+		return "runs 1.1.0, which cannot take part in a wait for several services; upgrade it, or wait for each"
+	}
+	for i := range min(len(lists), len(bars)) {
+		if !lists[i].Has(bars[i].Want) {
+			return "has not applied the change yet"
+		}
+	}
+	return ""
+}

@@ -49,6 +49,38 @@ func TestRegistrar_WaitsForConsumersAndThenDrains(t *testing.T) {
 	})
 }
 
+func TestAwaitRemoval(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c, servers := startNodes(t, nil)
+		provider, err := client.New(client.Options{Servers: servers})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer provider.Close(context.Background())
+		offers := []client.Registration{steady("shop", 1), steady("tax", 1)}
+		keys := []client.Key{offers[0].Key(), offers[1].Key()}
+		r, err := client.NewRegistrar(provider, client.RegistrarOptions{Registrations: offers, Wait: time.Minute, WaitForRemoval: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.Start(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		grpcclient.Dial(t, c.Members()[2].Node.GRPC().Addr().String()).Subscribe("tax", "")
+		began := time.Now()
+		if _, err := provider.AwaitRemoval(t.Context(), keys); !errors.Is(err, client.ErrBehind) || !strings.Contains(err.Error(), "of tax is served") {
+			t.Errorf("while they are registered: %v", err)
+		}
+		if err := r.Stop(t.Context()); !errors.Is(err, client.ErrBehind) || !strings.Contains(err.Error(), "ignores an empty list") {
+			t.Errorf("with a consumer that keeps its list: %v", err)
+		}
+		result, err := provider.AwaitRemoval(t.Context(), keys, "agent=Nacos-Go-Client")
+		if err != nil || result.LeftOut != 1 || !strings.Contains(strings.Join(result.Notes, " "), "Nacos-Go-Client:v2.3.5") || time.Since(began) > time.Second {
+			t.Errorf("without it: %+v, %v after %v", result, err, time.Since(began))
+		}
+	})
+}
+
 func TestAwaitConsumers_SeesWhatThisClientHolds(t *testing.T) {
 	for _, protocol := range []client.Protocol{client.HTTP, client.GRPC} {
 		memnet.Test(t, func(t *testing.T) {

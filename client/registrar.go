@@ -22,10 +22,12 @@ type RegistrarOptions struct {
 	// what a server refuses for good is an error of Start in any case.
 	FailFast bool
 	// Wait, unless 0, is the longest that Stop waits after the deregistration until every consumer
-	// holds a list without this process; see Client.AwaitRemoval.
+	// holds a list without this process; see Client.AwaitConsumers.
 	Wait time.Duration
-	// WaitIgnore are the consumers that this wait leaves out, such as "silent".
-	WaitIgnore []string
+	// WaitForRemoval makes that the stricter wait of Client.AwaitRemoval. WaitIgnore implies it, and has the
+	// consumers to leave out, such as "silent".
+	WaitForRemoval bool
+	WaitIgnore     []string
 	// Drain is how long Stop waits after that, also if the wait failed, for callers that have an old
 	// list; not at all when 0. Without Wait, callers that hear of changes by a watch or a push need a
 	// second, those that poll up to ten.
@@ -71,6 +73,9 @@ func NewRegistrar(c *Client, o RegistrarOptions) (*Registrar, error) {
 	}
 	if o.Wait != 0 && o.Wait < leastDuration {
 		return nil, naming.Invalid("Wait", o.Wait.String(), tooShort)
+	}
+	if o.Wait == 0 && (o.WaitForRemoval || len(o.WaitIgnore) > 0) {
+		return nil, naming.Invalid("Wait", "0s", "must be set for WaitForRemoval and WaitIgnore")
 	}
 	if o.HealthInterval < leastDuration {
 		return nil, naming.Invalid("HealthInterval", o.HealthInterval.String(), tooShort)
@@ -143,7 +148,7 @@ func (r *Registrar) withdraw() {
 // should still be served until it returns. It blocks as DeregisterAll does, and then for
 // Wait and Drain; ctx ends all. Stopping twice does nothing.
 //
-// The error joins those of DeregisterAll and AwaitRemoval, and the context's when it cut the drain time
+// The error joins those of DeregisterAll and the wait, and the context's when it cut the drain time
 // short. In any case the Registrar is stopped afterwards, except when ctx ended while
 // another Start or Stop was under way.
 func (r *Registrar) Stop(ctx context.Context) error {
@@ -179,8 +184,20 @@ func (r *Registrar) Stop(ctx context.Context) error {
 func (r *Registrar) awaitConsumers(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.opts.Wait)
 	defer cancel()
-	_, err := r.c.AwaitRemoval(ctx, r.keys(), r.opts.WaitIgnore...)
-	return err
+	if r.opts.WaitForRemoval || len(r.opts.WaitIgnore) > 0 {
+		_, err := r.c.AwaitRemoval(ctx, r.keys(), r.opts.WaitIgnore...)
+		return err
+	}
+	awaited := map[ServiceName]bool{}
+	for _, reg := range r.opts.Registrations {
+		if name := (ServiceName{Group: reg.Group, Name: reg.Service}); !awaited[name] {
+			awaited[name] = true
+			if err := r.c.AwaitConsumers(ctx, name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func (r *Registrar) take(ctx context.Context) error {

@@ -141,7 +141,8 @@ func (c *Conn) rememberClosed() {
 			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
 		}
 	}
-	c.table.opts.Consumers.Closed(consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano()}, held)
+	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load()}
+	c.table.opts.Consumers.Closed(client, held)
 }
 
 // Abandoned reports whether the transport has ended the connection, as it does when the client responds to no ping.

@@ -46,8 +46,9 @@ func BenchmarkWait(b *testing.B) {
 		if a, err := via.Native(b.Context(), method, "/drain?service=shop&ip=127.0.0.2&port=1", ""); err != nil || a.Status != http.StatusOK {
 			b.Fatal(a, err)
 		}
+		terms := []string{"&instance=127.0.0.2:1", ""}[round%2]
 		var r apiv1.Rollout
-		if err := via.Get(b.Context(), "/subscribers/wait?service=shop&timeout=10s", &r); err != nil || !r.Done || r.Total != subscribers {
+		if err := via.Get(b.Context(), "/subscribers/wait?service=shop&timeout=10s"+terms, &r); err != nil || !r.Done || r.Total != subscribers {
 			b.Fatalf("%d of %d, incomplete: %v, error: %v", r.Current, r.Total, r.Incomplete, err)
 		}
 		whole.Add(millis(time.Since(began)))

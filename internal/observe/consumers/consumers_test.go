@@ -89,3 +89,52 @@ func TestMerge_KeepsWhoHasNotComeBack(t *testing.T) {
 		}
 	}
 }
+func TestClosed_GivesWayToNewerOnesAndLeavesRoomForPollers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const bound = 1 << 20
+		m, q := NewMemory(time.Minute, bound), &Query{Services: []registry.ServiceKey{shop}}
+		for i := range 10_000 {
+			m.Closed(Consumer{Identity: Identity{Connection: fmt.Sprint(i)}}, []Subscription{{Subject: Subject{Service: stock}}, {Subject: Subject{Service: shop}}})
+		}
+		var kept []string
+		complete := m.EachClosed(q, func(c Consumer) { kept = append(kept, c.Connection) })
+		if complete || kept[0] != "9999" || kept[1] != "9998" || m.Bytes() > bound/4 {
+			t.Errorf("%d are kept in %d bytes, first %v, complete: %t", len(kept), m.Bytes(), kept[:2], complete)
+		}
+		m.Read(poller(1), List{Revision: 1})
+		if !m.Each(q, func(Consumer) {}) {
+			t.Error("a poller found no room")
+		}
+		time.Sleep(time.Minute)
+		m.Sweep()
+		if m.Bytes() != 0 {
+			t.Errorf("%d bytes stay", m.Bytes())
+		}
+	})
+}
+
+func TestInterval(t *testing.T) {
+	const python = "Nacos-Python-Client:v1.0.0"
+	for name, row := range map[string]struct {
+		agent   string
+		seconds []float64
+		want    time.Duration
+		shared  bool
+	}{
+		"one read":                      {"script", []float64{1}, 10, false},
+		"a fast poller":                 {"script", []float64{1, 3, 5, 7}, 2, false},
+		"many workers in step":          {"script", []float64{1, 61, 61.1, 61.2, 61.3, 61.4, 61.5, 61.6, 61.7}, 60, false},
+		"one Python process":            {python, []float64{1, 8, 15, 22}, 7, false},
+		"two, evenly apart":             {python, []float64{1, 4.5, 8, 11.5}, 7, true},
+		"two in step":                   {python, []float64{1, 1.5, 8}, 7, true},
+		"Python with a longer interval": {python, []float64{1, 31}, 30, false},
+	} {
+		c := Consumer{Identity: Identity{Protocol: HTTP, Agent: row.agent}}
+		for _, at := range row.seconds {
+			c.Requests.add(int64(at * 1e9))
+		}
+		if c.Interval() != row.want*time.Second || c.Shared() != row.shared {
+			t.Errorf("%s: every %v, shared: %t", name, c.Interval(), c.Shared())
+		}
+	}
+}

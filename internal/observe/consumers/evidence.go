@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	// overlap is how long before its old connection ends a client may have opened the new one. It also covers the nodes' clocks.
-	overlap = 2 * time.Second
+	// A client may open its new connection up to overlap before it closes the old one, and use the old one for handOver
+	// while it sets the new one up. Both also cover the difference between the nodes' clocks.
+	overlap, handOver = 2 * time.Second, 500 * time.Millisecond
 	// redoMargin is added to an SDK's redo period, for the call itself and the push that follows.
 	redoMargin = 2 * time.Second
 )
@@ -55,8 +56,10 @@ func (c *Consumer) EvidenceSince(now time.Time) int64 {
 	switch {
 	case c.mayHaveExited(now):
 		return c.Requests[0]
-	case c.Protocol == GRPC && !c.Closed && c.Heard != 0 && (c.Left != 0 || c.Silent(now)):
-		return min(c.Heard, cmp.Or(c.Left, c.Heard)) - int64(overlap)
+	case c.Closed:
+		return max(c.Left-int64(overlap), c.Heard-int64(handOver), c.Opened)
+	case c.Protocol == GRPC && c.Heard != 0 && (c.Left != 0 || c.Silent(now)):
+		return min(c.Heard, cmp.Or(c.Left, c.Heard)) - int64(handOver)
 	case c.Left != 0:
 		return c.Left - int64(overlap)
 	}

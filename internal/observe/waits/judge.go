@@ -60,7 +60,8 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 		c.Why, why = consumers.Resubscribing, consumers.Resubscribing
 	}
 	var as Exclusion
-	if back != consumers.Returning && !c.MayReconnect(now) {
+	inTransit := back == consumers.Returning || len(g.targets) > 0 && c.MayReconnect(now)
+	if !inTransit {
 		as = j.absent(&c, back, absences, now)
 	}
 	if as == Replaced && !c.FellSilent() { // an ordinary reconnect, whose new connection is counted

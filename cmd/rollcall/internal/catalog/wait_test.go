@@ -1,12 +1,14 @@
 package catalog
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -25,7 +27,7 @@ func TestDrainsAndWaits(t *testing.T) {
 
 		s.Run("drain --ip 10.0.0.1 --dry-run", "set pay 10.0.0.1 --weight 0.5 --dry-run", "drain tax 10.0.0.1", "drain --ip 10.0.0.1",
 			"set pay 10.0.0.1 --weight 0.1 --reason canary --wait", `drain pay 10.0.0.1 --reason "double charges" --wait`,
-			"drain --ip 10.0.0.1 --for 5s --reason reboot --yes --wait", "set pay 10.0.0.1 --weight 0.2", "drain --ip 10.0.0.1 --undo --wait")
+			"drain --ip 10.0.0.1 --for 5s --reason reboot --yes --wait --ignore agent=Nacos-Go-*", "set pay 10.0.0.1 --weight 0.2", "drain --ip 10.0.0.1 --undo --wait")
 		time.Sleep(10 * time.Second)
 		s.Run("overrides", "drain pay 10.0.0.1 --undo --wait", "overrides", "subscribers paay")
 		consumer.Deaf(true)
@@ -47,6 +49,49 @@ func TestDrainsAndWaits(t *testing.T) {
 		}
 		if s.Must("set db 127.0.0.9 --clear"); strings.Contains(s.Must("instances db"), "disabled") {
 			t.Error("the edit of a persistent instance stays")
+		}
+	})
+}
+
+func TestWait_FailsIfItsIntentDoesNotHold(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		for _, instance := range []string{"pay 10.0.0.1:80", "pay 10.0.0.2:80", "tax 10.0.0.1:81", "tax 10.0.0.2:81"} {
+			s.Must("register " + instance + lasting)
+		}
+		poll := func() { c.Leader().Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=pay") }
+		for _, row := range []struct{ command, meanwhile, want string }{
+			{"drain pay 10.0.0.1 --for 1s", "services", "10.0.0.1:80 of pay is served again"},
+			{"set pay 10.0.0.1 --weight 0 --for 1s", "services", "at its time limit"},
+			{"drain --ip 10.0.0.1", "undrain tax 10.0.0.1", "tax 10.0.0.1:81 was changed again"},
+			{"undrain pay 10.0.0.1", "drain pay 10.0.0.1", "pay 10.0.0.1:80 was changed again"},
+		} {
+			poll()
+			job := s.Start(row.command + " --wait")
+			time.Sleep(4 * time.Second)
+			s.Must(row.meanwhile)
+			poll()
+			if r := job.Wait(); r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, row.want) {
+				t.Errorf("%s: %+v, want %q", row.command, r, row.want)
+			}
+		}
+
+		s.Fails("drain pay 10.0.0.2 --yes --wait --ignore curl", cli.ExitUsage, "agent=NAME")
+		s.Fails("drain pay 10.0.0.2 --yes --ignore silent", cli.ExitUsage, "needs --wait")
+		grpcclient.Dial(t, c.Leader().Node.GRPC().Addr().String()).Subscribe("pay", "")
+		type printed struct {
+			Changed bool
+			Wait    apiv1.Rollout
+		}
+		var one printed
+		r := s.Exec("drain pay 10.0.0.2 --yes --wait -o json")
+		if err := json.Unmarshal([]byte(r.Stdout), &one); err != nil || r.Code != cli.ExitDiffers || !one.Changed || !strings.Contains(one.Wait.Failure, "empty") {
+			t.Errorf("the last instance: %+v, %v", r, err)
+		}
+		var rows []printed
+		out := s.Must("drain --ip 10.0.0.2 --wait --ignore network=127.0.0.0/8 -o json")
+		if err := json.Unmarshal([]byte(out), &rows); err != nil || len(rows) != 2 || !rows[0].Wait.Done || len(rows[0].Wait.LeftOut) != 2 || rows[1].Wait.Service != "tax" {
+			t.Errorf("a host: %s, %v", out, err)
 		}
 	})
 }

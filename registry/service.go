@@ -72,6 +72,9 @@ type Service struct {
 	Manual bool
 	// Ephemeral is the kind of instances that the creation request announced. It restricts nothing.
 	Ephemeral bool
+	// MinInstances is how many serving instances the service needs, from 0 to MaxInstances; nil if that was not stated.
+	// A service with a minimum stays when empty. It affects no list.
+	MinInstances *int
 	// Clusters are sorted by name.
 	Clusters []Cluster
 	// Revision is the Raft index of the last change that a client can see.

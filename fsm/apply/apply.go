@@ -29,6 +29,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindEvictBatch:       on(instances.EvictBatch),
 	command.KindServiceCreate:    on(serviceCreate),
 	command.KindServiceUpdate:    on(serviceUpdate),
+	command.KindServiceMinimum:   on(serviceMinimum),
 	command.KindServiceDelete:    on(serviceDelete),
 	command.KindClusterUpdate:    on(clusterUpdate),
 	command.KindSwitchSet:        on(switchSet),

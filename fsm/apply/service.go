@@ -80,14 +80,14 @@ func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 	svc := t.Services.Get(c.Key)
 	// An outage outlasts the cleanup of its empty service, so an operator can delete that afterwards too.
 	dismissed := c.IfRevision == 0 && (svc == nil || svc.Len() == 0) && t.State.RecordsOutages() &&
-		t.State.Outbox.Dismiss(t.State.OutboxDigest(), c.Key)
+		t.State.DismissOutage(c.Key, t.Now)
 	switch {
 	case svc == nil && dismissed:
 		t.Timeline.Service(registry.ServiceKey{Namespace: strings.Clone(c.Key.Namespace), Grouped: strings.Clone(c.Key.Grouped)}, timeline.ServiceDeleted, "")
 		return t.Done(true)
 	case svc == nil:
 		return t.Refuse(registry.ErrServiceNotFound)
-	case c.IfRevision != 0 && (svc.Revision != c.IfRevision || svc.Manual || svc.Len() > 0):
+	case c.IfRevision != 0 && (svc.Revision != c.IfRevision || svc.Manual || svc.MinInstances != nil || svc.Len() > 0):
 		return t.Refuse(registry.ErrGuardFailed)
 	case svc.Len() > 0:
 		return t.Refuse(registry.ErrServiceNotEmpty.Because("service has " + strconv.Itoa(svc.Len()) + " instances"))

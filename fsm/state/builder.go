@@ -95,6 +95,9 @@ func (b *builder) record(text string) error {
 	case codec.RecordNamespace:
 		return b.namespace(r.Namespace)
 	case codec.RecordService:
+		if r.Service.MinInstances != nil && b.header.Level < command.LevelMinimums {
+			return fmt.Errorf("a minimum of instances at feature level %d", b.header.Level)
+		}
 		return b.begin(r.Service)
 	case codec.RecordInstance:
 		return b.instance(r.Key, r.Instance)
@@ -116,7 +119,7 @@ func (b *builder) record(text string) error {
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:
 		return b.configVersion(r.Config)
-	case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage:
+	case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage, codec.RecordGap:
 		return b.outbox.Load(r.Outbox)
 	default:
 		return noPlaceFor(r.Kind)

@@ -50,6 +50,10 @@ func (s *State) settingsDemand(cmd command.Command) (d usage.Demand) {
 			d = bytesIn(c.Key, usage.NewService(c.Key)+usage.Settings(&c.Spec))
 			d.Adds.Services = 1
 		}
+	case command.ServiceMinimum:
+		if c.MinInstances != nil {
+			d = s.settingsDemand(command.ServiceCreate{Key: c.Key})
+		}
 	case command.ServiceUpdate:
 		if svc := s.Reg.Service(c.Key); svc != nil {
 			d = bytesIn(c.Key, usage.Settings(&c.Spec)-usage.Settings(&svc.ServiceSpec))

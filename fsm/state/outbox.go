@@ -3,6 +3,7 @@ package state
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -11,6 +12,22 @@ func (s *State) OutboxDigest() outbox.Digest { return outboxDigest{&s.Sum} }
 
 // RecordsOutages reports whether outages are recorded without a webhook too.
 func (s *State) RecordsOutages() bool { return s.Globals.Level >= command.LevelOutages }
+
+// EndOutage records that a service has a usable instance.
+func (s *State) EndOutage(k registry.ServiceKey, at outbox.Stamp, cause string) {
+	if s.Globals.Level >= command.LevelMinimums {
+		s.Outbox.KeepGap(s.OutboxDigest(), k, at.Time, false)
+	}
+	s.Outbox.Up(s.OutboxDigest(), k, at, cause)
+}
+
+// DismissOutage records that an operator has deleted a service, and reports whether that has ended an outage.
+func (s *State) DismissOutage(k registry.ServiceKey, now int64) bool {
+	if s.Globals.Level >= command.LevelMinimums {
+		s.Outbox.KeepGap(s.OutboxDigest(), k, now, true)
+	}
+	return s.Outbox.Dismiss(s.OutboxDigest(), k)
+}
 
 type outboxDigest struct{ sum *Sum }
 
@@ -43,7 +60,7 @@ func (s *State) adoptOutbox(live *State) {
 	for _, namespace := range s.Reg.Namespaces() {
 		for _, svc := range s.Reg.Services(namespace) {
 			if outbox.Serves(svc) {
-				s.Outbox.Up(d, svc.Key, at, outbox.ByRestore)
+				s.EndOutage(svc.Key, at, outbox.ByRestore)
 			}
 		}
 	}

@@ -87,7 +87,7 @@ func New() *State {
 // Publish puts a service that was edited into the double map.
 func (s *State) Publish(svc *registry.Service) {
 	s.ledger.Service(svc.Key, s.Reg.Publish(svc), svc)
-	if svc.Len() == 0 && !svc.Manual {
+	if svc.Len() == 0 && !svc.Manual && svc.MinInstances == nil {
 		s.Empty[svc.Key] = struct{}{}
 	} else {
 		delete(s.Empty, svc.Key)

@@ -70,7 +70,7 @@ func (w Webhooks) endEntry(e *Edit) {
 	switch {
 	case !s.Outbox.Active() && !s.RecordsOutages():
 	case change.gained > 0 && s.Outbox.IsDown(e.Key) && outbox.Serves(w.tx.Services.Get(e.Key)):
-		s.Outbox.Up(s.OutboxDigest(), e.Key, w.Stamp(), "")
+		s.EndOutage(e.Key, w.Stamp(), "")
 	case change.gained < 0 && !outbox.Serves(w.tx.Services.Get(e.Key)):
 		s.Outbox.Down(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, s.RecordsOutages())
 	}

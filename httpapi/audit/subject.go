@@ -51,6 +51,8 @@ func (w *Recorder) subjectOf(c command.Command) subject {
 		return w.service("service.create", c.Key)
 	case command.ServiceUpdate:
 		return w.service("service.update", c.Key)
+	case command.ServiceMinimum:
+		return w.minimum(c.Key)
 	case command.ServiceDelete:
 		return w.service("service.delete", c.Key)
 	case command.ClusterUpdate:
@@ -191,6 +193,16 @@ func (w *Recorder) service(action string, key registry.ServiceKey) subject {
 		spec := view.ServiceSpec(s.ServiceSpec)
 		spec.Metadata = redacted(s.Metadata)
 		return spec
+	}}
+}
+
+func (w *Recorder) minimum(key registry.ServiceKey) subject {
+	return subject{"service.minimum", key.String(), func() any {
+		s := w.State.Service(key)
+		if s == nil || s.MinInstances == nil {
+			return nil
+		}
+		return apiv1.ServiceMinimum{MinInstances: *s.MinInstances}
 	}}
 }
 

@@ -26,6 +26,8 @@ func (h services) endpoints() []rest.Endpoint {
 		rest.JSON(rest.Get("/service", "getService", "Get a service", read), h.get),
 		rest.JSON(rest.Put("/service", "putService", "Create a service or replace its settings", write), h.put),
 		rest.JSON(rest.Delete("/service", "deleteService", "Delete a service without instances", write), h.delete),
+		rest.JSON(rest.Put("/service/minimum", "putServiceMinimum", "Set how many instances a service needs", write), h.putMinimum),
+		rest.JSON(rest.Delete("/service/minimum", "deleteServiceMinimum", "Unset a service's minimum of instances", write), h.deleteMinimum),
 		rest.JSON(rest.Put("/service/cluster", "putServiceCluster", "Set a cluster's checker", write), h.putCluster),
 	)
 }
@@ -185,6 +187,19 @@ type deleteService struct {
 
 func (h services) delete(c *rest.Call, in *deleteService) (apiv1.Result, error) {
 	return in.Commit(c, command.ServiceDelete{Key: in.ServiceKey()})
+}
+
+type putMinimum struct {
+	rest.ServiceRef
+	Body apiv1.ServiceMinimum
+}
+
+func (h services) putMinimum(c *rest.Call, in *putMinimum) (apiv1.Result, error) {
+	return c.Commit(command.ServiceMinimum{Key: in.ServiceKey(), MinInstances: &in.Body.MinInstances})
+}
+
+func (h services) deleteMinimum(c *rest.Call, in *rest.ServiceRef) (apiv1.Result, error) {
+	return c.Commit(command.ServiceMinimum{Key: in.ServiceKey()})
 }
 
 type putCluster struct {

@@ -64,6 +64,8 @@ const (
 	RecordWebhook      RecordKind = 31
 	RecordWebhookEvent RecordKind = 32
 	RecordOutage       RecordKind = 33
+	// RecordGap is an outage that has ended.
+	RecordGap RecordKind = 34
 )
 
 // Globals are the single values of the replicated state.
@@ -188,6 +190,7 @@ func AppendService(b []byte, s *registry.Service) []byte {
 		value.WriteCluster(e, 11, &s.Clusters[i])
 	}
 	e.Bool(12, s.Ephemeral)
+	value.WriteMinimum(e, 13, s.MinInstances)
 	e.End(mark)
 	return e.Buf
 }
@@ -314,7 +317,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:
 		r.Config = readConfigVersion(d)
-	case RecordOutboxHead, RecordWebhook, RecordWebhookEvent, RecordOutage:
+	case RecordOutboxHead, RecordWebhook, RecordWebhookEvent, RecordOutage, RecordGap:
 		r.Outbox = readOutbox(d, r.Kind)
 	default:
 		d.Fail("Record", uint64(r.Kind), "unknown kind of record")
@@ -339,6 +342,7 @@ func readService(d *wire.Decoder) *registry.Service {
 		}
 	}
 	s.Ephemeral = d.Bool(12)
+	s.MinInstances = value.ReadMinimum(d, 13)
 	return s
 }
 

@@ -64,6 +64,7 @@ var recordKinds = [...]RecordInfo{
 	RecordWebhook:      {"webhook", command.LevelWebhooks, DomainCluster, false},
 	RecordWebhookEvent: {"webhook event", command.LevelWebhooks, DomainCluster, false},
 	RecordOutage:       {"outage", command.LevelWebhooks, DomainCluster, false},
+	RecordGap:          {"gap", command.LevelMinimums, DomainCluster, false},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

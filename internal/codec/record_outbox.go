@@ -32,6 +32,13 @@ func AppendOutbox(b []byte, r outbox.Record) []byte {
 		value.WriteServiceKey(e, r.Service)
 		e.Int(3, r.Since)
 		e.Str(4, r.Cause)
+	case *outbox.Gap:
+		mark = e.Begin(protowire.Number(RecordGap))
+		value.WriteServiceKey(e, r.Service)
+		e.Int(3, r.Since)
+		e.Str(4, r.Cause)
+		e.Int(5, r.Until)
+		e.Bool(6, r.Deleted)
 	}
 	e.End(mark)
 	return e.Buf
@@ -46,6 +53,8 @@ func readOutbox(d *wire.Decoder, kind RecordKind) outbox.Record {
 		return &outbox.Hook{Name: s.Name, Filter: s.Filter, Progress: value.ReadProgress(d, 4), Skipped: d.Uint64(5), SkippedAt: d.Int(6)}
 	case RecordWebhookEvent:
 		return readWebhookEvent(d)
+	case RecordGap:
+		return &outbox.Gap{Service: value.ReadServiceKey(d), Since: d.Int(3), Cause: d.Str(4), Until: d.Int(5), Deleted: d.Bool(6)}
 	}
 	return &outbox.Outage{Service: value.ReadServiceKey(d), Since: d.Int(3), Cause: d.Str(4)}
 }

@@ -304,7 +304,7 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendLogouts(nil, r.Logouts)
 		case codec.RecordPerson:
 			again = codec.AppendPerson(nil, r.Person)
-		case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage:
+		case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage, codec.RecordGap:
 			again = codec.AppendOutbox(nil, r.Outbox)
 		case codec.RecordAuthKey:
 			again = codec.AppendAuthKey(nil, r.AuthKey)

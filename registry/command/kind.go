@@ -77,8 +77,10 @@ const (
 
 	KindPublishBatch Kind = 57
 
+	KindServiceMinimum Kind = 58
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 58
+	KindEnd Kind = 59
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -137,10 +139,15 @@ const LevelLastingEdits = 14
 // and from which an event that a webhook passes without a delivery counts as skipped.
 const LevelOutages = 15
 
+// LevelMinimums is the feature level from which a service can have a minimum of instances, and outages are kept after their end.
+const LevelMinimums = 16
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindPublishBatch:
+		return LevelMinimums
 	case k > KindWebhookSighting:
 		return LevelPublishBatch
 	case k > KindAdminSet:
@@ -196,6 +203,9 @@ func (ServiceCreate) CommandKind() Kind { return KindServiceCreate }
 
 // CommandKind is KindServiceUpdate.
 func (ServiceUpdate) CommandKind() Kind { return KindServiceUpdate }
+
+// CommandKind is KindServiceMinimum.
+func (ServiceMinimum) CommandKind() Kind { return KindServiceMinimum }
 
 // CommandKind is KindServiceDelete.
 func (ServiceDelete) CommandKind() Kind { return KindServiceDelete }

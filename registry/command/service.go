@@ -18,9 +18,16 @@ type ServiceUpdate struct {
 	Spec registry.ServiceSpec
 }
 
+// ServiceMinimum sets registry.Service.MinInstances, and creates the service if it is missing. Clients see no change
+// of an existing service, so its revision stays. Nil unsets the minimum; without a service that is ErrServiceNotFound.
+type ServiceMinimum struct {
+	Key          registry.ServiceKey
+	MinInstances *int
+}
+
 // ServiceDelete removes a service without instances. Not there: ErrServiceNotFound;
 // with instances: ErrServiceNotEmpty. A non-zero IfRevision is the clean-up of empty
-// services: it acts only if the revision still is that, the service is empty and was
+// services: it acts only if the revision still is that, the service is empty, has no minimum and was
 // not made by hand, else ErrGuardFailed. A namespace without a record is forgotten with
 // its last service.
 type ServiceDelete struct {

@@ -37,7 +37,7 @@ func Count(counts *apiv1.Counts, s *registry.Service) {
 // Service converts a service and counts its instances.
 func Service(s *registry.Service) apiv1.Service {
 	out := apiv1.Service{
-		ServiceKey: ServiceKey(s.Key), ServiceSpec: ServiceSpec(s.ServiceSpec), Manual: s.Manual,
+		ServiceKey: ServiceKey(s.Key), ServiceSpec: ServiceSpec(s.ServiceSpec), Manual: s.Manual, MinInstances: s.MinInstances,
 		Clusters: []apiv1.ServiceCluster{}, ChangedAt: apiv1.Time(s.Stamp), Revision: s.Revision,
 	}
 	for _, c := range s.Clusters {

@@ -37,6 +37,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindEvictBatch:       row("evict_batch", 1, writeEvictBatch, readEvictBatch),
 	command.KindServiceCreate:    row("service_create", 2, writeServiceCreate, readServiceCreate),
 	command.KindServiceUpdate:    row("service_update", 1, writeServiceUpdate, readServiceUpdate),
+	command.KindServiceMinimum:   row("service_minimum", 1, writeServiceMinimum, readServiceMinimum),
 	command.KindServiceDelete:    row("service_delete", 1, writeServiceDelete, readServiceDelete),
 	command.KindClusterUpdate:    row("cluster_update", 1, writeClusterUpdate, readClusterUpdate),
 	command.KindSwitchSet:        row("switch_set", 1, writeSwitchSet, readSwitchSet),

@@ -50,3 +50,12 @@ func readClusterUpdate(d *wire.Decoder) command.ClusterUpdate {
 	d.Finish("Cluster", outer)
 	return c
 }
+
+func writeServiceMinimum(e *wire.Encoder, c command.ServiceMinimum) {
+	value.WriteServiceKey(e, c.Key)
+	value.WriteMinimum(e, 3, c.MinInstances)
+}
+
+func readServiceMinimum(d *wire.Decoder) command.ServiceMinimum {
+	return command.ServiceMinimum{Key: value.ReadServiceKey(d), MinInstances: value.ReadMinimum(d, 3)}
+}

@@ -72,3 +72,19 @@ func ReadCluster(d *wire.Decoder) registry.Cluster {
 		Metadata:        ReadMetadata(d, 11),
 	}
 }
+
+// WriteMinimum writes a minimum of instances, unless it is nil. One that is out of range becomes the first number
+// above the limit, so that every node can read the entry and Apply refuses it.
+func WriteMinimum(e *wire.Encoder, num protowire.Number, n *int) {
+	if n != nil {
+		WriteNumber(e, num, min(uint64(*n), registry.MaxInstances+1))
+	}
+}
+
+// ReadMinimum reads a minimum of instances, nil if there is none.
+func ReadMinimum(d *wire.Decoder, num protowire.Number) *int {
+	if d.Count(num) == 0 {
+		return nil
+	}
+	return new(int(ReadNumber(d, num, registry.MaxInstances+1)))
+}

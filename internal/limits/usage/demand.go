@@ -75,7 +75,7 @@ func Most(c command.Command) (namespace string, bytes int64, known bool) {
 		return c.Service.Namespace, bytes, true
 	case config.Write:
 		return "", c.MostWeight(), true
-	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet,
+	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet, command.ServiceMinimum,
 		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
 		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.PersonSet, command.TokenCreate:
 		return "", 0, false

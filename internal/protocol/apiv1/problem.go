@@ -19,17 +19,32 @@ func ProblemKinds() []string {
 type Problem struct {
 	Kind string `json:"kind" enum:"down,misdirected,degraded,behind"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled or restored. misdirected: near_miss, denied or refused. degraded: failed. behind: as a subscriber's reason."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
-	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name has instances. It has no address."`
+	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`
 	Serving  int       `json:"serving" doc:"Instances that are healthy, enabled and have a weight."`
-	Lost     int       `json:"lost,omitempty" doc:"Instances of a degraded service that have failed and have no replacement."`
+	Lost     int       `json:"lost,omitempty" doc:"Instances of a degraded service that have failed and have no replacement, or that it lacks to reach its minimum."`
 	Summary  string    `json:"summary"`
+
+	MinInstances *int           `json:"minInstances,omitempty" doc:"The service's minimum, if it has one."`
+	Gaps         int            `json:"gaps,omitempty" doc:"How many outages add up to this problem, as in a crash loop. Between two of them, serving is above 0."`
+	GapSeconds   int            `json:"gapSeconds,omitempty" doc:"Their total length."`
+	Config       *ProblemConfig `json:"config,omitempty" doc:"A configuration of the service's application that changed just before it failed, if the caller may read it."`
 
 	Consumers        int              `json:"consumers" doc:"The clients that are affected."`
 	Applications     []ApplicationRef `json:"applications" doc:"Their applications, those with the most clients first; at most 20."`
 	MoreApplications int              `json:"moreApplications,omitempty" doc:"How many were left out; /graph has all that are not denied."`
+}
+
+// ProblemConfig is the version of a configuration that may have caused a problem.
+type ProblemConfig struct {
+	Namespace string    `json:"namespace"`
+	Group     string    `json:"group"`
+	DataID    string    `json:"dataId"`
+	Revision  uint64    `json:"revision"`
+	Time      time.Time `json:"time"`
+	User      string    `json:"user,omitempty"`
 }
 
 // Doubts say why a view of the clients may lack some.

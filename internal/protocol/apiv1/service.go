@@ -51,6 +51,13 @@ type Service struct {
 	Revision  uint64           `json:"revision" doc:"For If-Match. It also changes when an instance does."`
 	Writable  bool             `json:"writable" doc:"The caller may change it and its instances."`
 	Detail    *ServiceDetail   `json:"detail,omitempty" doc:"Only in a list with detail=true."`
+
+	MinInstances *int `json:"minInstances,omitempty" doc:"Absent if it is not set; see /service/minimum."`
+}
+
+// ServiceMinimum is how many instances a service needs.
+type ServiceMinimum struct {
+	MinInstances int `json:"minInstances" minimum:"0" maximum:"20000" doc:"With fewer serving instances the service is a problem. 0 says that it may be empty."`
 }
 
 // ServiceCluster is a cluster of instances inside a service.

@@ -73,9 +73,10 @@ func (o *Outbox) Dismiss(d Digest, k registry.ServiceKey) bool {
 	return true
 }
 
-// clear drops all but the outages that need no webhook.
+// clear drops all but the gaps, and the outages that need no webhook.
 func (o *Outbox) clear(d Digest) {
-	var rest Outbox
+	rest := Outbox{gaps: o.gaps}
+	o.gaps = gaps{}
 	for _, r := range o.Records() {
 		if outage, is := r.(*Outage); is && outage.Cause != "" {
 			rest.outages.add(*outage)

@@ -36,13 +36,14 @@ type Hook struct {
 func (h *Hook) Awaits(e *Event) bool { return e.Seq > h.Position && h.Wants(e.Kind, e.Namespace) }
 
 // Outbox holds exactly the events that some webhook awaits. Without webhooks it holds only
-// outages. Each method that changes it tells a Digest. It is not safe for concurrent use.
+// outages and gaps. Each method that changes it tells a Digest. It is not safe for concurrent use.
 type Outbox struct {
 	head    Head
 	hooks   []Hook   // by name
 	events  []*Event // by Seq
 	bytes   int      // of events
 	outages outages
+	gaps    gaps
 }
 
 // Active reports whether there is a webhook.

@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// Record is a part of an outbox as a snapshot holds it: a *Head, *Hook, *Event or *Outage.
+// Record is a part of an outbox as a snapshot holds it: a *Head, *Hook, *Event, *Outage or *Gap.
 type Record interface{ record() }
 
 func (*Head) record()   {}
 func (*Hook) record()   {}
 func (*Event) record()  {}
 func (*Outage) record() {}
+func (*Gap) record()    {}
 
 // Digest is told of each record that comes or goes. It must not keep the record.
 type Digest interface {
@@ -34,6 +35,9 @@ func (o *Outbox) Records() (records []Record) {
 	for outage := range o.outages.all {
 		records = append(records, outage)
 	}
+	for _, gap := range o.gaps.list {
+		records = append(records, gap)
+	}
 	return records
 }
 
@@ -46,6 +50,9 @@ type Loader struct {
 // Load takes the next record.
 func (l *Loader) Load(r Record) error {
 	o := &l.outbox
+	if gap, is := r.(*Gap); is {
+		return o.gaps.load(*gap)
+	}
 	outage, isOutage := r.(*Outage)
 	if _, isHead := r.(*Head); isHead == l.hasHead && (!isOutage || outage.Cause == "") {
 		return errors.New("the outbox has no head, or two")
@@ -104,7 +111,7 @@ func (o *Outbox) loadEvent(e *Event) error {
 
 // Clone is an outbox with the same content that can change on its own.
 func (o *Outbox) Clone() Outbox {
-	c := Outbox{head: o.head, hooks: o.Hooks(), events: append([]*Event(nil), o.events...), bytes: o.bytes}
+	c := Outbox{head: o.head, hooks: o.Hooks(), events: append([]*Event(nil), o.events...), bytes: o.bytes, gaps: o.gaps.clone()}
 	for outage := range o.outages.all {
 		c.outages.add(*outage)
 	}

@@ -139,6 +139,9 @@ func (o *Outline) add(r *codec.Record, text string) {
 
 func (o *Outline) addService(s *registry.Service) {
 	added := &service{settings: sumOf(s.ServiceSpec, s.Manual, s.Ephemeral), manual: s.Manual, clusters: map[string]checksum{}, inUse: map[string]bool{}}
+	if s.MinInstances != nil {
+		added.settings, added.manual = sumOf(added.settings, *s.MinInstances), true
+	}
 	for _, c := range s.Clusters {
 		added.clusters[o.texts.Get(c.Name)] = sumOf(c)
 	}

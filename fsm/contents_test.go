@@ -32,6 +32,9 @@ func contents(tb testing.TB, f *FSM) string {
 			settings := *s
 			fmt.Fprintf(&b, "service %s %+v manual %t ephemeral %t clusters %+v revision %d stamp %d empty since %d\n", s.Key,
 				settings.ServiceSpec, s.Manual, s.Ephemeral, s.Clusters, s.Revision, s.Stamp, s.EmptySince)
+			if s.MinInstances != nil {
+				fmt.Fprintf(&b, "  minimum %d\n", *s.MinInstances)
+			}
 			for _, in := range s.Instances() {
 				fmt.Fprintf(&b, "  %s registered as %s\n", asJSON(tb, in), asJSON(tb, in.Registered().Spec))
 			}

@@ -158,7 +158,7 @@ func genLeaderCommand(t *rapid.T, f *FSM, s *script) command.Command {
 
 // genSettingsCommand draws what operators set.
 func genSettingsCommand(t *rapid.T) command.Command {
-	switch rapid.IntRange(0, 12).Draw(t, "settings") {
+	switch rapid.IntRange(0, 13).Draw(t, "settings") {
 	case 0:
 		return command.ServiceCreate{Key: genServiceKey(t), Spec: genServiceSpec(t)}
 	case 1:
@@ -178,6 +178,8 @@ func genSettingsCommand(t *rapid.T) command.Command {
 		return command.NamespaceDelete{ID: rapid.SampledFrom([]string{"dev", "prod", "public"}).Draw(t, "id")}
 	case 7:
 		return command.ClusterInit{ClusterID: rapid.SampledFrom([]string{"one", "two", ""}).Draw(t, "cluster id")}
+	case 8:
+		return command.ServiceMinimum{Key: genServiceKey(t), MinInstances: rapid.Ptr(rapid.IntRange(-1, 2), true).Draw(t, "minimum")}
 	}
 	if rapid.IntRange(0, 4).Draw(t, "accounts") > 0 {
 		return genAccountsCommand(t)

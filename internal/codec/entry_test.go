@@ -26,6 +26,7 @@ var entryFiles = map[uint32]string{
 	command.LevelSignIn: "entry-v1-level12.hex", command.LevelPublishBatch: "entry-v1-level13.hex",
 	command.LevelLastingEdits: "entry-v1-level14.hex",
 	command.LevelOutages:      "entry-v1-level15.hex",
+	command.LevelMinimums:     "entry-v1-level16.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

@@ -161,6 +161,7 @@ type Command struct {
 	//	*Command_WebhookAdvance
 	//	*Command_WebhookSighting
 	//	*Command_PublishBatch
+	//	*Command_ServiceMinimum
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -710,6 +711,15 @@ func (x *Command) GetPublishBatch() *PublishBatch {
 	return nil
 }
 
+func (x *Command) GetServiceMinimum() *ServiceMinimum {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ServiceMinimum); ok {
+			return x.ServiceMinimum
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -930,6 +940,10 @@ type Command_PublishBatch struct {
 	PublishBatch *PublishBatch `protobuf:"bytes,57,opt,name=publish_batch,json=publishBatch,proto3,oneof"`
 }
 
+type Command_ServiceMinimum struct {
+	ServiceMinimum *ServiceMinimum `protobuf:"bytes,58,opt,name=service_minimum,json=serviceMinimum,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1037,6 +1051,8 @@ func (*Command_WebhookAdvance) isCommand_Kind() {}
 func (*Command_WebhookSighting) isCommand_Kind() {}
 
 func (*Command_PublishBatch) isCommand_Kind() {}
+
+func (*Command_ServiceMinimum) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1440,7 +1456,7 @@ func (x *Register) GetOverGrpc() bool {
 // Envelope is a command with a note for the timeline or a condition.
 type Envelope struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Command       *Command               `protobuf:"bytes,1,opt,name=command,proto3" json:"command,omitempty"` // always there; of kinds 4 to 15, 37 and 38
+	Command       *Command               `protobuf:"bytes,1,opt,name=command,proto3" json:"command,omitempty"` // always there; of kinds 4 to 15, 37, 38 and 58
 	OriginUser    string                 `protobuf:"bytes,2,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
 	OriginAddr    string                 `protobuf:"bytes,3,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
 	OriginAgent   string                 `protobuf:"bytes,4,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
@@ -5662,6 +5678,67 @@ func (x *PublishBatch) GetPublishes() []*SessionPublish {
 	return nil
 }
 
+// From feature level 16 on.
+type ServiceMinimum struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	MinInstances  *Number                `protobuf:"bytes,3,opt,name=min_instances,json=minInstances,proto3" json:"min_instances,omitempty"` // absent unsets it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServiceMinimum) Reset() {
+	*x = ServiceMinimum{}
+	mi := &file_log_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServiceMinimum) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServiceMinimum) ProtoMessage() {}
+
+func (x *ServiceMinimum) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServiceMinimum.ProtoReflect.Descriptor instead.
+func (*ServiceMinimum) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{68}
+}
+
+func (x *ServiceMinimum) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ServiceMinimum) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *ServiceMinimum) GetMinInstances() *Number {
+	if x != nil {
+		return x.MinInstances
+	}
+	return nil
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5672,7 +5749,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x80\x1d\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcc\x1d\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5744,7 +5821,8 @@ const file_log_proto_rawDesc = "" +
 	"\x11webhook_subscribe\x186 \x01(\v2!.rollcall.log.v1.WebhookSubscribeH\x00R\x10webhookSubscribe\x12J\n" +
 	"\x0fwebhook_advance\x187 \x01(\v2\x1f.rollcall.log.v1.WebhookAdvanceH\x00R\x0ewebhookAdvance\x12M\n" +
 	"\x10webhook_sighting\x188 \x01(\v2 .rollcall.log.v1.WebhookSightingH\x00R\x0fwebhookSighting\x12D\n" +
-	"\rpublish_batch\x189 \x01(\v2\x1d.rollcall.log.v1.PublishBatchH\x00R\fpublishBatchB\x06\n" +
+	"\rpublish_batch\x189 \x01(\v2\x1d.rollcall.log.v1.PublishBatchH\x00R\fpublishBatch\x12J\n" +
+	"\x0fservice_minimum\x18: \x01(\v2\x1f.rollcall.log.v1.ServiceMinimumH\x00R\x0eserviceMinimumB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -6131,7 +6209,11 @@ const file_log_proto_rawDesc = "" +
 	"\x06member\x18\x01 \x01(\tR\x06member\x12\x1a\n" +
 	"\bpresence\x18\x02 \x01(\rR\bpresence\"M\n" +
 	"\fPublishBatch\x12=\n" +
-	"\tpublishes\x18\x01 \x03(\v2\x1f.rollcall.log.v1.SessionPublishR\tpublishesb\x06proto3"
+	"\tpublishes\x18\x01 \x03(\v2\x1f.rollcall.log.v1.SessionPublishR\tpublishes\"\x86\x01\n" +
+	"\x0eServiceMinimum\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12<\n" +
+	"\rmin_instances\x18\x03 \x01(\v2\x17.rollcall.log.v1.NumberR\fminInstancesb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -6145,7 +6227,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 68)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6215,6 +6297,7 @@ var file_log_proto_goTypes = []any{
 	(*WebhookAdvance)(nil),     // 65: rollcall.log.v1.WebhookAdvance
 	(*WebhookSighting)(nil),    // 66: rollcall.log.v1.WebhookSighting
 	(*PublishBatch)(nil),       // 67: rollcall.log.v1.PublishBatch
+	(*ServiceMinimum)(nil),     // 68: rollcall.log.v1.ServiceMinimum
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -6272,44 +6355,46 @@ var file_log_proto_depIdxs = []int32{
 	65, // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
 	66, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
 	67, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
-	3,  // 55: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 56: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 57: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 58: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 59: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 60: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 61: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10, // 62: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,  // 63: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14, // 64: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15, // 65: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17, // 66: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 67: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19, // 68: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21, // 69: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23, // 70: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 71: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 72: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 73: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42, // 74: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 75: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44, // 76: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47, // 77: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48, // 78: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14, // 79: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59, // 80: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57, // 81: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 82: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14, // 83: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61, // 84: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14, // 85: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64, // 86: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43, // 87: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	88, // [88:88] is the sub-list for method output_type
-	88, // [88:88] is the sub-list for method input_type
-	88, // [88:88] is the sub-list for extension type_name
-	88, // [88:88] is the sub-list for extension extendee
-	0,  // [0:88] is the sub-list for field type_name
+	68, // 55: rollcall.log.v1.Command.service_minimum:type_name -> rollcall.log.v1.ServiceMinimum
+	3,  // 56: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 57: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 58: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 59: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 60: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 61: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 62: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10, // 63: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,  // 64: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14, // 65: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15, // 66: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17, // 67: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 68: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19, // 69: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21, // 70: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23, // 71: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 72: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 73: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 74: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42, // 75: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 76: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44, // 77: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47, // 78: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48, // 79: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14, // 80: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59, // 81: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57, // 82: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 83: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14, // 84: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61, // 85: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14, // 86: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64, // 87: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43, // 88: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,  // 89: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	90, // [90:90] is the sub-list for method output_type
+	90, // [90:90] is the sub-list for method input_type
+	90, // [90:90] is the sub-list for extension type_name
+	90, // [90:90] is the sub-list for extension extendee
+	0,  // [0:90] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6372,6 +6457,7 @@ func file_log_proto_init() {
 		(*Command_WebhookAdvance)(nil),
 		(*Command_WebhookSighting)(nil),
 		(*Command_PublishBatch)(nil),
+		(*Command_ServiceMinimum)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -6381,7 +6467,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   68,
+			NumMessages:   69,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -35,7 +35,8 @@ var (
 )
 
 var sampleServiceRecord = registry.Service{
-	Key: sampleService,
+	Key:          sampleService,
+	MinInstances: new(2),
 	ServiceSpec: registry.ServiceSpec{
 		ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata,
 		Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"},
@@ -144,6 +145,7 @@ var records = map[string]struct {
 	"webhook":       {codec.AppendOutbox(nil, &sampleHook), codec.Record{Kind: codec.RecordWebhook, Outbox: &sampleHook}},
 	"webhook event": {codec.AppendOutbox(nil, &sampleWebhookEvent), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleWebhookEvent}},
 	"outage":        {codec.AppendOutbox(nil, &sampleOutage), codec.Record{Kind: codec.RecordOutage, Outbox: &sampleOutage}},
+	"gap":           {codec.AppendOutbox(nil, &sampleGap), codec.Record{Kind: codec.RecordGap, Outbox: &sampleGap}},
 	"person":        {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
 	"edit":          {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
 	"challenge": {

@@ -57,6 +57,9 @@ var samples = map[string]command.Command{
 	"probe-batch":      command.ProbeBatch{Term: 7, Items: []command.ProbeItem{{Key: sampleKey, Generation: registry.Position{Index: 9, Seq: 255}, Healthy: true}, {}}},
 	"evict-batch":      command.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
 	"service-create":   command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
+	"minimum":          command.ServiceMinimum{Key: sampleService, MinInstances: new(3)},
+	"minimum-zero":     command.ServiceMinimum{Key: sampleService, MinInstances: new(0)},
+	"minimum-unset":    command.ServiceMinimum{Key: sampleService},
 	"service-update":   command.ServiceUpdate{Key: sampleService, Spec: registry.ServiceSpec{Selector: registry.Selector{Type: registry.SelectorNone}}},
 	"service-delete":   command.ServiceDelete{Key: sampleService, IfRevision: 12},
 	"cluster-update":   command.ClusterUpdate{Key: sampleService, Cluster: registry.Cluster{Name: "c1", Checker: registry.Checker{Type: registry.CheckHTTP, Path: "/up", Headers: "a:b", ExpectedCode: 200, User: "u", Password: "p", Command: "c"}, CheckPort: 81, UseInstancePort: true, Metadata: sampleSpec.Metadata}},
@@ -158,3 +161,5 @@ var (
 		User: "alice", Addr: "10.0.0.9", Reason: "deploy", Cause: outbox.ByExpiry}
 	sampleOutage = outbox.Outage{Service: sampleService, Since: 3}
 )
+
+var sampleGap = outbox.Gap{Service: sampleService, Since: 5, Until: 9, Cause: outbox.ByExpiry, Deleted: true}

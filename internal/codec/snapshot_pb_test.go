@@ -187,6 +187,7 @@ type Record struct {
 	//	*Record_Webhook
 	//	*Record_WebhookEvent
 	//	*Record_Outage
+	//	*Record_Gap
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -508,6 +509,15 @@ func (x *Record) GetOutage() *Outage {
 	return nil
 }
 
+func (x *Record) GetGap() *Gap {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Gap); ok {
+			return x.Gap
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -636,6 +646,10 @@ type Record_Outage struct {
 	Outage *Outage `protobuf:"bytes,33,opt,name=outage,proto3,oneof"`
 }
 
+type Record_Gap struct {
+	Gap *Gap `protobuf:"bytes,34,opt,name=gap,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -697,6 +711,8 @@ func (*Record_Webhook) isRecord_Kind() {}
 func (*Record_WebhookEvent) isRecord_Kind() {}
 
 func (*Record_Outage) isRecord_Kind() {}
+
+func (*Record_Gap) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -821,8 +837,9 @@ type Service struct {
 	Revision           uint64                 `protobuf:"varint,8,opt,name=revision,proto3" json:"revision,omitempty"`
 	Stamp              int64                  `protobuf:"varint,9,opt,name=stamp,proto3" json:"stamp,omitempty"`
 	EmptySinceMs       int64                  `protobuf:"varint,10,opt,name=empty_since_ms,json=emptySinceMs,proto3" json:"empty_since_ms,omitempty"`
-	Clusters           []*Cluster             `protobuf:"bytes,11,rep,name=clusters,proto3" json:"clusters,omitempty"`    // sorted by name
-	Ephemeral          bool                   `protobuf:"varint,12,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"` // from feature level 5 on
+	Clusters           []*Cluster             `protobuf:"bytes,11,rep,name=clusters,proto3" json:"clusters,omitempty"`                             // sorted by name
+	Ephemeral          bool                   `protobuf:"varint,12,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                          // from feature level 5 on
+	MinInstances       *Number                `protobuf:"bytes,13,opt,name=min_instances,json=minInstances,proto3" json:"min_instances,omitempty"` // from feature level 16 on
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -939,6 +956,13 @@ func (x *Service) GetEphemeral() bool {
 		return x.Ephemeral
 	}
 	return false
+}
+
+func (x *Service) GetMinInstances() *Number {
+	if x != nil {
+		return x.MinInstances
+	}
+	return nil
 }
 
 // Instance follows the record of its service, sorted by cluster, ip and port.
@@ -2996,6 +3020,91 @@ func (x *Outage) GetCause() string {
 	return ""
 }
 
+// An outage that has ended. From feature level 16 on.
+type Gap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Since         int64                  `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`
+	Cause         string                 `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
+	Until         int64                  `protobuf:"varint,5,opt,name=until,proto3" json:"until,omitempty"`
+	Deleted       bool                   `protobuf:"varint,6,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Gap) Reset() {
+	*x = Gap{}
+	mi := &file_snapshot_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Gap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Gap) ProtoMessage() {}
+
+func (x *Gap) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Gap.ProtoReflect.Descriptor instead.
+func (*Gap) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *Gap) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Gap) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *Gap) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *Gap) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+func (x *Gap) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *Gap) GetDeleted() bool {
+	if x != nil {
+		return x.Deleted
+	}
+	return false
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -3010,7 +3119,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xea\x0e\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\x99\x0f\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3046,7 +3155,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"outboxHead\x129\n" +
 	"\awebhook\x18\x1f \x01(\v2\x1d.rollcall.snapshot.v1.WebhookH\x00R\awebhook\x12I\n" +
 	"\rwebhook_event\x18  \x01(\v2\".rollcall.snapshot.v1.WebhookEventH\x00R\fwebhookEvent\x126\n" +
-	"\x06outage\x18! \x01(\v2\x1c.rollcall.snapshot.v1.OutageH\x00R\x06outageB\x06\n" +
+	"\x06outage\x18! \x01(\v2\x1c.rollcall.snapshot.v1.OutageH\x00R\x06outage\x12-\n" +
+	"\x03gap\x18\" \x01(\v2\x19.rollcall.snapshot.v1.GapH\x00R\x03gapB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -3061,7 +3171,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\flast_restore\x18\a \x01(\tR\vlastRestore\x12'\n" +
 	"\x0fconfig_revision\x18\b \x01(\x04R\x0econfigRevision\x12\x1f\n" +
 	"\vconfig_hold\x18\t \x01(\rR\n" +
-	"configHold\"\xbb\x03\n" +
+	"configHold\"\xf9\x03\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
@@ -3075,7 +3185,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x0eempty_since_ms\x18\n" +
 	" \x01(\x03R\femptySinceMs\x124\n" +
 	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\x12\x1c\n" +
-	"\tephemeral\x18\f \x01(\bR\tephemeral\"\x86\x04\n" +
+	"\tephemeral\x18\f \x01(\bR\tephemeral\x12<\n" +
+	"\rmin_instances\x18\r \x01(\v2\x17.rollcall.log.v1.NumberR\fminInstances\"\x86\x04\n" +
 	"\bInstance\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
@@ -3292,7 +3403,14 @@ const file_snapshot_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x14\n" +
 	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x14\n" +
-	"\x05cause\x18\x04 \x01(\tR\x05causeb\x06proto3"
+	"\x05cause\x18\x04 \x01(\tR\x05cause\"\x99\x01\n" +
+	"\x03Gap\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x14\n" +
+	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x14\n" +
+	"\x05cause\x18\x04 \x01(\tR\x05cause\x12\x14\n" +
+	"\x05until\x18\x05 \x01(\x03R\x05until\x12\x18\n" +
+	"\adeleted\x18\x06 \x01(\bR\adeletedb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -3306,7 +3424,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),          // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),         // 1: rollcall.snapshot.v1.Trailer
@@ -3332,75 +3450,79 @@ var file_snapshot_proto_goTypes = []any{
 	(*Webhook)(nil),         // 21: rollcall.snapshot.v1.Webhook
 	(*WebhookEvent)(nil),    // 22: rollcall.snapshot.v1.WebhookEvent
 	(*Outage)(nil),          // 23: rollcall.snapshot.v1.Outage
-	(*MetadataSet)(nil),     // 24: rollcall.log.v1.MetadataSet
-	(*Text)(nil),            // 25: rollcall.log.v1.Text
-	(*Namespace)(nil),       // 26: rollcall.log.v1.Namespace
-	(*User)(nil),            // 27: rollcall.log.v1.User
-	(*RoleBinding)(nil),     // 28: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),      // 29: rollcall.log.v1.Permission
-	(*Override)(nil),        // 30: rollcall.log.v1.Override
-	(*MemberRecord)(nil),    // 31: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),        // 32: rollcall.log.v1.APIToken
-	(*Quota)(nil),           // 33: rollcall.log.v1.Quota
-	(*Person)(nil),          // 34: rollcall.log.v1.Person
-	(*Pair)(nil),            // 35: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 36: rollcall.log.v1.Cluster
-	(*Spec)(nil),            // 37: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 38: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 39: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 40: rollcall.log.v1.WebhookProgress
+	(*Gap)(nil),             // 24: rollcall.snapshot.v1.Gap
+	(*MetadataSet)(nil),     // 25: rollcall.log.v1.MetadataSet
+	(*Text)(nil),            // 26: rollcall.log.v1.Text
+	(*Namespace)(nil),       // 27: rollcall.log.v1.Namespace
+	(*User)(nil),            // 28: rollcall.log.v1.User
+	(*RoleBinding)(nil),     // 29: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),      // 30: rollcall.log.v1.Permission
+	(*Override)(nil),        // 31: rollcall.log.v1.Override
+	(*MemberRecord)(nil),    // 32: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),        // 33: rollcall.log.v1.APIToken
+	(*Quota)(nil),           // 34: rollcall.log.v1.Quota
+	(*Person)(nil),          // 35: rollcall.log.v1.Person
+	(*Pair)(nil),            // 36: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 37: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 38: rollcall.log.v1.Number
+	(*Spec)(nil),            // 39: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 40: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 41: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 42: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	24, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	25, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	26, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	25, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	26, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	27, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	27, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	28, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	29, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	25, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	28, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	29, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	30, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	26, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	30, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	31, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	31, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	32, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	32, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	33, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
 	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
-	33, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
+	34, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
 	19, // 25: rollcall.snapshot.v1.Record.config_version:type_name -> rollcall.snapshot.v1.ConfigVersion
-	34, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
+	35, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
 	20, // 27: rollcall.snapshot.v1.Record.outbox_head:type_name -> rollcall.snapshot.v1.OutboxHead
 	21, // 28: rollcall.snapshot.v1.Record.webhook:type_name -> rollcall.snapshot.v1.Webhook
 	22, // 29: rollcall.snapshot.v1.Record.webhook_event:type_name -> rollcall.snapshot.v1.WebhookEvent
 	23, // 30: rollcall.snapshot.v1.Record.outage:type_name -> rollcall.snapshot.v1.Outage
-	35, // 31: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	36, // 32: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	37, // 33: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	38, // 34: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	39, // 35: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 36: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	37, // 37: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 38: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	25, // 39: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	35, // 40: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	35, // 41: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	25, // 42: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	25, // 43: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	40, // 44: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	45, // [45:45] is the sub-list for method output_type
-	45, // [45:45] is the sub-list for method input_type
-	45, // [45:45] is the sub-list for extension type_name
-	45, // [45:45] is the sub-list for extension extendee
-	0,  // [0:45] is the sub-list for field type_name
+	24, // 31: rollcall.snapshot.v1.Record.gap:type_name -> rollcall.snapshot.v1.Gap
+	36, // 32: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	37, // 33: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	38, // 34: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	39, // 35: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	40, // 36: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	41, // 37: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 38: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	39, // 39: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 40: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	26, // 41: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	36, // 42: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	36, // 43: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	26, // 44: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	26, // 45: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	42, // 46: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	47, // [47:47] is the sub-list for method output_type
+	47, // [47:47] is the sub-list for method input_type
+	47, // [47:47] is the sub-list for extension type_name
+	47, // [47:47] is the sub-list for extension extendee
+	0,  // [0:47] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -3441,6 +3563,7 @@ func file_snapshot_proto_init() {
 		(*Record_Webhook)(nil),
 		(*Record_WebhookEvent)(nil),
 		(*Record_Outage)(nil),
+		(*Record_Gap)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
@@ -3449,7 +3572,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -57,7 +58,7 @@ is a problem, and 1 if there is none but some cannot be seen, as when a member d
 	})
 }
 
-// mustBeKnown fails for a name without instances or subscribers, since "no problems" would mislead after a typing error.
+// mustBeKnown fails for a name without instances, subscribers or a minimum, since "no problems" would mislead after a typing error.
 func mustBeKnown(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 	for _, list := range []string{"instances", "subscribers"} {
 		var page apiv1.Page[struct{}]
@@ -66,6 +67,10 @@ func mustBeKnown(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 		if err := s.API.Get(ctx, api.Path(list), query, &page); err != nil || page.Total > 0 {
 			return err
 		}
+	}
+	named, err := api.List[apiv1.Service](ctx, s.API, api.Path("services"), api.ServiceQuery(key.ServiceKey))
+	if err != nil || slices.ContainsFunc(named, func(v apiv1.Service) bool { return v.MinInstances != nil }) {
+		return err
 	}
 	if key.Namespace != "" {
 		return notFound(ctx, s, key)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 func newServices() *cobra.Command {
@@ -148,6 +149,9 @@ func (d description) render(t *output.Text) {
 	t.Row("Group:", v.Group)
 	t.Row("Namespace:", v.Namespace)
 	t.Row("Instances:", fmt.Sprintf("%d healthy, %d unhealthy, %d disabled", v.Healthy, v.Unhealthy, v.Disabled))
+	if v.MinInstances != nil {
+		t.Row("Minimum:", output.Count(*v.MinInstances, "serving instance"))
+	}
 	renderProblem(t, d.Graph)
 	t.Row("Protect threshold:", v.ProtectThreshold)
 	t.Row("Metadata:", v.Metadata)
@@ -172,13 +176,25 @@ func newServiceSet() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use:     "set SERVICE",
 		Short:   "Create a service or change its settings",
-		Example: "  rollcall services set orders --threshold 0.5 -m team=checkout",
+		Example: "  rollcall services set orders --threshold 0.5 -m team=checkout\n  rollcall services set orders --min-instances 3",
 	})
 	f := cmd.Flags()
 	threshold := f.Float64("threshold", 0,
 		"healthy `share`, 0 to 1, at or below which lists include unhealthy instances")
 	edits := f.StringArrayP("metadata", "m", nil, "`KEY=VALUE` sets a key, KEY- removes it; repeatable")
+	minimum := f.String("min-instances", "", "with fewer serving instances than this `number` it is a problem; 0: it may be empty; none unsets")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		var writes []api.Request
+		if f.Changed("min-instances") {
+			n, err := api.ParseMinimum(*minimum, registry.MaxInstances)
+			if err != nil {
+				return cli.Usagef("--min-instances %w", err)
+			}
+			writes = append(writes, api.SetMinimum(key.ServiceKey, n))
+			if !f.Changed("threshold") && !f.Changed("metadata") { // a write of the settings would turn protection on
+				return setService(ctx, s, key.ServiceKey, writes)
+			}
+		}
 		var svc apiv1.Service
 		query := api.ServiceQuery(key.ServiceKey)
 		err := s.API.Get(ctx, api.Path("service"), query, &svc)
@@ -193,8 +209,28 @@ func newServiceSet() *cobra.Command {
 		}
 		// No If-Match: the revision of a busy service changes with every instance.
 		put := api.Request{Method: http.MethodPut, Path: api.Path("service"), Query: query, Body: svc.ServiceSpec}
-		return s.Change(ctx, put, "Set service %s", serviceName(key.ServiceKey))
+		return setService(ctx, s, key.ServiceKey, append([]api.Request{put}, writes...))
 	})
+}
+
+// setService reports the writes of the settings and of the minimum as one change.
+func setService(ctx context.Context, s *cli.Session, key apiv1.ServiceKey, writes []api.Request) error {
+	var all apiv1.Result
+	for i, r := range writes {
+		result, err := s.Write(ctx, r)
+		if err != nil {
+			if i > 0 {
+				s.Note("The other settings are stored, but not the minimum.")
+			}
+			return api.ExplainMinimum(r, err)
+		}
+		result.Changed = result.Changed || all.Changed
+		all = result
+	}
+	if !all.Changed {
+		return s.Done(all, "Set service %s (no change)", serviceName(key))
+	}
+	return s.Done(all, "Set service %s", serviceName(key))
 }
 
 func newServiceDelete() *cobra.Command {

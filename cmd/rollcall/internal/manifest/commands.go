@@ -61,6 +61,7 @@ Passwords and ephemeral instances are left out: for a full copy, use rollcall ba
 		if err != nil {
 			return err
 		}
+		l.exportMinimums()
 		l.exportImplicit(s.Note)
 		l.markUnusable(s.Note)
 		if s.Format == output.Table {
@@ -225,6 +226,7 @@ func confirmDeletions(s *cli.Session, changes []change) error {
 func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
 	for i, c := range changes {
 		_, err := s.Write(ctx, c.request)
+		err = api.ExplainMinimum(c.request, err)
 		if q := c.request.Query; c.Action == remove && api.KeepsRole(err) {
 			s.Note("The binding is removed, but %s keeps the role %s through a group.", q.Get("user"), q.Get("role"))
 		} else if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {

@@ -58,7 +58,7 @@ func (l *live) readServices(ctx context.Context, c *api.Client, scope string) (e
 			s.Clusters[i].Checker = effective(s.Clusters[i].Checker)
 		}
 		if clusters := slices.DeleteFunc(s.Clusters, hasDefaults); s.Manual || len(clusters) > 0 {
-			l.Services = append(l.Services, service{s.ServiceKey, s.ServiceSpec, clusters})
+			l.Services = append(l.Services, serviceOf(s, clusters))
 		}
 	}
 	return err

@@ -37,8 +37,24 @@ type namespace struct {
 
 type service struct {
 	apiv1.ServiceKey
-	apiv1.ServiceSpec
-	Clusters []apiv1.ServiceCluster `json:"clusters,omitempty"`
+	// ProtectThreshold is nil where the file leaves it out, which matters to onlyMinimum.
+	ProtectThreshold *float64               `json:"protectThreshold,omitempty"`
+	Metadata         map[string]string      `json:"metadata,omitempty"`
+	Selector         string                 `json:"selector,omitempty"`
+	MinInstances     *minimum               `json:"minInstances,omitempty"`
+	Clusters         []apiv1.ServiceCluster `json:"clusters,omitempty"`
+}
+
+func serviceOf(s apiv1.Service, clusters []apiv1.ServiceCluster) service {
+	return service{ServiceKey: s.ServiceKey, ProtectThreshold: new(s.ProtectThreshold), Metadata: s.Metadata, Selector: s.Selector, Clusters: clusters}
+}
+
+func (s service) spec() apiv1.ServiceSpec {
+	spec := apiv1.ServiceSpec{Metadata: s.Metadata, Selector: s.Selector}
+	if s.ProtectThreshold != nil {
+		spec.ProtectThreshold = *s.ProtectThreshold
+	}
+	return spec
 }
 
 // instance is a persistent instance with the values of its registration.

@@ -122,7 +122,7 @@ func (m *merger) add(from Inventory) {
 }
 
 func (m *merger) addService(s apiv1.Service) {
-	entry := service{ServiceKey: s.ServiceKey, ServiceSpec: s.ServiceSpec}
+	entry := serviceOf(s, nil)
 	for _, c := range s.Clusters {
 		if !hasDefaults(c) {
 			m.parents[serviceName(s.ServiceKey)] = true

@@ -97,7 +97,7 @@ func (n *namespace) normalize(scope string) error {
 
 func (s *service) normalize(scope string) error {
 	_, err := serviceKey(&s.ServiceKey, scope)
-	return cmp.Or(err, registry.ValidateProtectThreshold(s.ProtectThreshold),
+	return cmp.Or(err, registry.ValidateProtectThreshold(s.spec().ProtectThreshold), s.MinInstances.validate(),
 		registry.ValidateMetadata(metadataOf(s.Metadata)), each(nil, "clusters", s.Clusters, scope, normalizeCluster))
 }
 

@@ -67,7 +67,7 @@ func plan(want manifest, l *live, prune bool) []change {
 		}
 		slices.Reverse(changes[writes:])
 	}
-	return append(changes, restore...)
+	return append(append(changes, restore...), minimumChanges(want, l)...)
 }
 
 func compare(before, after map[string]any) (fields []field) {
@@ -146,14 +146,14 @@ func managed[T any](section, current []T) []T {
 	return slices.Clip(section)
 }
 
-// stayingServices returns the services that keep an instance, or that the cluster manages itself.
+// stayingServices returns the services that keep an instance or a minimum, or that the cluster manages itself.
 func stayingServices(want manifest, l *live) map[apiv1.ServiceKey]bool {
 	persistent, staying := map[apiv1.ServiceKey]int{}, map[apiv1.ServiceKey]bool{}
 	for _, in := range l.Instances {
 		persistent[in.ServiceKey]++
 	}
 	for _, s := range l.services {
-		if !s.Manual || s.Instances > persistent[s.ServiceKey] {
+		if !s.Manual || s.MinInstances != nil || s.Instances > persistent[s.ServiceKey] {
 			staying[s.ServiceKey] = true
 		}
 	}

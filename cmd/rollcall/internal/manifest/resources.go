@@ -93,7 +93,8 @@ func instanceName(k apiv1.InstanceKey) string {
 }
 
 func (s service) resources() []resource {
-	all := []resource{newResource("service", serviceName(s.ServiceKey), api.ServiceQuery(s.ServiceKey), s.ServiceSpec)}
+	all := []resource{newResource("service", serviceName(s.ServiceKey), api.ServiceQuery(s.ServiceKey), s.spec())}
+	all[0].implicit = s.onlyMinimum()
 	for _, c := range s.Clusters {
 		selector := api.InstanceQuery(apiv1.InstanceKey{ServiceKey: s.ServiceKey, Cluster: c.Name})
 		r := newResource("cluster", serviceName(s.ServiceKey)+" "+c.Name, selector, c.ClusterSpec)

@@ -33,8 +33,16 @@ func TestViews_DeriveNothingFromHiddenServices(t *testing.T) {
 	if code, _ := w.Dial(twogroups.Reader).Code("SubscribeServiceRequest", in(twogroups.Theirs, "middle", grpcclient.Object{"subscribe": true})); code != http.StatusForbidden {
 		t.Fatal(code)
 	}
+	w.Dial(twogroups.Owner).PublishConfig(grpcclient.Config{Group: twogroups.Theirs, DataID: "report.yaml"}, "a: 1", nil)
+	for _, service := range []string{twogroups.Mine + "&service=report", twogroups.Theirs + "&service=job"} {
+		a := must(w.Call(http.MethodPut, "/api/v1/service/minimum?group="+service, `{"minInstances":2}`,
+			"Content-Type: application/json", "Authorization: Bearer "+w.Token(twogroups.Owner)))
+		if a.Status != http.StatusOK {
+			t.Fatal(a)
+		}
+	}
 	for target, derived := range map[string][]string{
-		"/problems":                      {`"near_miss"`, `"denied"`},
+		"/problems":                      {`"near_miss"`, `"denied"`, `"job"`, "report.yaml"},
 		"/graph?group=MINE&service=base": {`"name":"middle"`, `"name":"web"`},
 		"/applications":                  {`"name":"middle"`},
 		"/services?q=midle":              {`"suggestion"`},

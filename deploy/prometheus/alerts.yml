@@ -30,19 +30,25 @@ groups:
           summary: "{{ $labels.instance }} serves old lists"
           runbook: deploy/prometheus/README.md#rollcallnodebehind
       - alert: RollcallServiceDown
-        # Only leaders count problems. The range bridges a change of leader.
-        expr: max without (instance, pod, kind) (rollcall_problems{kind="down"} > 0 or max_over_time(rollcall_problems{kind="down"}[30s]) > 0)
+        # Only leaders count problems. The range bridges a change of leader. A leader of 1.1.0 has only rollcall_problems.
+        expr: |
+          max without (instance, pod, kind) (
+            rollcall_service_problems{kind="down"} or max_over_time(rollcall_service_problems{kind="down"}[30s])
+            or on (job, instance) (rollcall_problems{kind="down"} > 0 or max_over_time(rollcall_problems{kind="down"}[30s]) > 0))
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} services have consumers and no serving instance"
+          summary: "{{ if $labels.group }}{{ or $labels.exported_service $labels.service }} is{{ else }}{{ $value }} services are{{ end }} down{{ with or $labels.exported_namespace $labels.namespace }} in namespace {{ . }}{{ end }}"
           runbook: deploy/prometheus/README.md#rollcallservicedown
       - alert: RollcallServiceProblems
-        expr: max without (instance, pod) (rollcall_problems{kind=~"misdirected|degraded"} > 0 or max_over_time(rollcall_problems{kind=~"misdirected|degraded"}[30s]) > 0)
+        expr: |
+          max without (instance, pod) (
+            rollcall_service_problems{kind=~"misdirected|degraded"} or max_over_time(rollcall_service_problems{kind=~"misdirected|degraded"}[30s])
+            or on (job, instance) (rollcall_problems{kind=~"misdirected|degraded"} > 0 or max_over_time(rollcall_problems{kind=~"misdirected|degraded"}[30s]) > 0))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} services are {{ $labels.kind }}"
+          summary: "{{ if $labels.group }}{{ or $labels.exported_service $labels.service }} is{{ else }}{{ $value }} services are{{ end }} {{ $labels.kind }}{{ with or $labels.exported_namespace $labels.namespace }} in namespace {{ . }}{{ end }}"
           runbook: deploy/prometheus/README.md#rollcallserviceproblems
       - alert: RollcallConsumersBehind
         expr: sum without (protocol) (rollcall_consumers_behind) > 0

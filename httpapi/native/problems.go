@@ -103,6 +103,7 @@ func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
 		return rest.AppendKey(append(b, byte(topology.Severity(p.Kind))), p.Namespace, keyOf(p.ServiceKey).Grouped, p.Cause, p.Clusters)
 	}
 	out.Page, err = rest.Paginate(q.Paging, slices.Values(found), key, func(p apiv1.Problem) apiv1.Problem { return p })
+	h.nameConfigs(c, s, out.Items)
 	return out, err
 }
 

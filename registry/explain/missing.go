@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/text/servicename"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -17,7 +18,7 @@ const MaxNearMisses = 5
 type NearMiss struct {
 	// Key has no address when only the service is similar.
 	Key registry.InstanceKey
-	// Differs lists what is different: namespace, group, name, cluster, port.
+	// Differs lists what is different: namespace, group, name, Dubbo version, Dubbo group, cluster, port.
 	Differs string
 }
 
@@ -64,10 +65,11 @@ func (n *inquiry) suggest() string {
 // has instances, the services themselves.
 func nearMisses(v View, q *Question) []NearMiss {
 	var instances, services []NearMiss
-	all, name := v.All(), strings.ToLower(q.Service.Name())
+	all, name, family := v.All(), strings.ToLower(q.Service.Name()), servicename.Family(q.Service.Name())
 	for _, namespace := range all.Namespaces() {
 		for _, s := range all.Services(namespace) {
-			if !Similar(name, strings.ToLower(s.Key.Name())) || !q.mayRead(s.Key) {
+			alike := Similar(name, strings.ToLower(s.Key.Name())) || servicename.Family(s.Key.Name()) == family
+			if !alike || !q.mayRead(s.Key) {
 				continue
 			}
 			before := len(instances)
@@ -112,7 +114,7 @@ func addMiss(list []NearMiss, q *Question, k registry.InstanceKey) []NearMiss {
 	}
 	note("namespace", k.Service.Namespace != q.Service.Namespace)
 	note("group", k.Service.Group() != q.Service.Group())
-	note("name", k.Service.Name() != q.Service.Name())
+	parts = append(parts, servicename.Differences(k.Service.Name(), q.Service.Name())...)
 	note("cluster", k.IP != "" && q.Cluster != "" && k.Cluster != q.Cluster)
 	note("port", k.IP != "" && q.Port != 0 && k.Port != q.Port)
 	if len(parts) == 0 {

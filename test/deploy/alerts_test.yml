@@ -20,6 +20,28 @@ tests:
         exp_samples:
           - {labels: '{alertname="RollcallServiceDown"}', value: 1}
           - {labels: '{alertname="RollcallServiceProblems"}', value: 1}
+  - name: each service has an alert of its own through a change of leader, and the total adds none
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_problems{instance="first",kind="down"}', values: 8x10 0x10}
+      - {series: 'rollcall_problems{instance="second",kind="down"}', values: 0x11 8x9}
+      - {series: 'rollcall_service_problems{instance="first",kind="down",namespace="prod",group="G",service="tax"}', values: 1x10 stale}
+      - {series: 'rollcall_service_problems{instance="second",kind="down",namespace="prod",group="G",service="tax"}', values: _x12 1x9}
+      - {series: 'rollcall_service_problems{instance="first",kind="down",namespace="dev"}', values: 7x10 stale}
+      - {series: 'rollcall_service_problems{instance="second",kind="down",namespace="dev"}', values: _x12 7x9}
+      - {series: 'rollcall_service_problems{instance="first",kind="degraded",namespace="prod",group="G",service="cart"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (kind, namespace, service) (ALERTS{alertname="RollcallServiceProblems",alertstate="firing"})
+        eval_time: 3m30s
+        exp_samples: [{labels: '{kind="degraded",namespace="prod",service="cart"}', value: 1}]
+    alert_rule_test:
+      - alertname: RollcallServiceDown
+        eval_time: 3m30s
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: prod, group: G, service: tax}
+            exp_annotations: {summary: tax is down in namespace prod, runbook: "deploy/prometheus/README.md#rollcallservicedown"}
+          - exp_labels: {severity: critical, namespace: dev}
+            exp_annotations: {summary: 7 services are down in namespace dev, runbook: "deploy/prometheus/README.md#rollcallservicedown"}
   - name: a webhook is stuck while events wait and none is delivered, or while no leader has it
     interval: 1m
     input_series:

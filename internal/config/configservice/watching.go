@@ -57,6 +57,16 @@ func (a Access) WatchesAt(ctx context.Context, address string) (found []Listenin
 	return slices.DeleteFunc(found, func(l Listening) bool { return !a.Readable(l.Key) }), unanswered
 }
 
+// RecentWatches lists those of a key on the members that respond, including the watches of clients that have just left.
+// It is empty unless the caller may read the key.
+func (a Access) RecentWatches(ctx context.Context, key config.Key) []Listening {
+	if !a.Readable(key) {
+		return nil
+	}
+	found, _ := a.gate.roster.Listeners(ctx, ListenerQuery{Key: key, Ended: true})
+	return found
+}
+
 // ListenersAt is WatchesAt for a response that has no place for missing members.
 func (a Access) ListenersAt(ctx context.Context, address string) []Listening {
 	found, _ := a.WatchesAt(ctx, address)

@@ -36,6 +36,9 @@ func (f *Facts) degraded() map[registry.ServiceKey]loss {
 	}
 	found := map[registry.ServiceKey]loss{}
 	for k, failures := range lost {
+		if f.minimum(k) != nil { // the service has said itself how many are enough
+			continue
+		}
 		for _, e := range f.Timeline.Events(timeline.Query{Namespace: k.Namespace, Grouped: k.Grouped, Kind: timeline.Deregistered, Since: oldest}) {
 			if e.Time > failures[e.Address].At {
 				delete(failures, e.Address)

@@ -23,7 +23,7 @@ const (
 	// maxApplications bounds those that a problem names.
 	maxApplications = 20
 
-	causeNearMiss, causeFailed = "near_miss", "failed"
+	causeNearMiss, causeFailed, causeMinimum = "near_miss", "failed", "below_minimum"
 )
 
 // Timeline reads the events of the replicated state.
@@ -37,6 +37,7 @@ type Facts struct {
 	View     *topology.View
 	Timeline Timeline
 	Outages  []*outbox.Outage
+	Gaps     []*outbox.Gap
 	Failures []outbox.Failure
 	// Clients has at least the uses that a Screen selects, and those with a reason.
 	Clients *topology.Report
@@ -56,6 +57,9 @@ type problem struct {
 
 // Set is the problems that one caller may see.
 type Set struct {
+	// NeedsAllClients says that the result depends on subscriptions that a Screen does not select.
+	NeedsAllClients bool
+
 	byService map[registry.ServiceKey][]*problem
 	all       []*problem
 }
@@ -66,22 +70,23 @@ type finder struct {
 	own     ownClients
 	outages map[registry.ServiceKey]*outbox.Outage
 	found   map[key]*problem
+	downs   map[registry.ServiceKey]*problem
 	// astray is the near miss of each subscription, or nil.
-	astray map[consumers.Subject]*apiv1.NearMiss
+	astray  map[consumers.Subject]*apiv1.NearMiss
+	looping map[registry.ServiceKey]loop
+	// opaqueUsers are the hosts that subscribe to an opaque Dubbo application of a group.
+	opaqueUsers map[groupIn]map[string]bool
 }
 
 // Find applies the rules.
 func Find(facts Facts) *Set {
 	f := finder{Facts: facts, misses: misses{view: facts.View}, outages: map[registry.ServiceKey]*outbox.Outage{}, found: map[key]*problem{},
-		astray: map[consumers.Subject]*apiv1.NearMiss{}, own: ownClients{Facts: &facts}}
+		astray: map[consumers.Subject]*apiv1.NearMiss{}, own: ownClients{Facts: &facts},
+		downs: map[registry.ServiceKey]*problem{}, looping: facts.loops(), opaqueUsers: map[groupIn]map[string]bool{}}
 	for _, o := range f.Outages {
 		f.outages[o.Service] = o
 	}
-	losses := map[registry.ServiceKey]*problem{}
-	for k, loss := range f.degraded() {
-		losses[k] = f.problem(key{apiv1.ProblemDegraded, k, causeFailed, ""}, loss.last)
-		losses[k].Lost = loss.missing
-	}
+	losses := f.losses()
 	for i := range f.Clients.Clients {
 		c := &f.Clients.Clients[i]
 		for _, use := range c.Uses {
@@ -93,17 +98,35 @@ func Find(facts Facts) *Set {
 		}
 	}
 	for k := range losses { // an outage that counts, or that an operator has ended, says all
-		if o := f.outages[k]; o != nil && (o.Cause == outbox.Dismissed || f.found[key{apiv1.ProblemDown, k, o.Cause, ""}] != nil) {
+		if f.downs[k] != nil || f.outages[k] != nil && f.outages[k].Cause == outbox.Dismissed {
 			delete(f.found, key{apiv1.ProblemDegraded, k, causeFailed, ""})
 		}
 	}
-	set := &Set{byService: map[registry.ServiceKey][]*problem{}}
+	set := &Set{NeedsAllClients: len(f.opaqueUsers) > 0, byService: map[registry.ServiceKey][]*problem{}}
 	for _, k := range slices.SortedFunc(maps.Keys(f.found), compare) {
 		p := f.found[k]
 		p.finish()
 		set.all, set.byService[k.service] = append(set.all, p), append(set.byService[k.service], p)
 	}
 	return set
+}
+
+// losses adds the problems that a service has even without consumers.
+func (f *finder) losses() map[registry.ServiceKey]*problem {
+	losses := map[registry.ServiceKey]*problem{}
+	for k, loss := range f.degraded() {
+		losses[k] = f.problem(key{apiv1.ProblemDegraded, k, causeFailed, ""}, loss.last)
+		losses[k].Lost = loss.missing
+	}
+	for _, s := range f.View.BelowMinimum() {
+		losses[s.Key] = f.shortage(s)
+	}
+	for k := range f.looping {
+		if f.minimum(k) != nil && !f.mayBeEmpty(k) {
+			losses[k] = f.down(k)
+		}
+	}
+	return losses
 }
 
 func compare(a, b key) int {
@@ -117,19 +140,15 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 	switch {
 	case use.Why == consumers.Denied, use.Why == consumers.Refused && use.Since == 0:
 		return f.problem(key{apiv1.ProblemMisdirected, k, string(use.Why), ""}, 0)
-	case outage != nil && f.isDown(outage) && !f.own.has(&c.Peer, k):
-		p := f.problem(key{apiv1.ProblemDown, k, outage.Cause, ""}, outage.Since)
-		if p.last == nil {
-			p.NearMiss = f.moved(k)
-		}
-		return p
+	case f.isDown(k) && !f.own.has(&c.Peer, k):
+		return f.down(k)
 	case use.Why != "":
 		return f.problem(key{apiv1.ProblemBehind, k, string(use.Why), ""}, use.Since)
 	case outage != nil && outage.Cause != outbox.Dismissed: // it restarts
 		return nil
 	}
 	// A service that has had instances in this namespace is not mistaken for that of another environment.
-	if miss := f.nearMiss(k, use.Clusters); miss != nil && (outage == nil || miss.Namespace == k.Namespace) && !f.own.has(&c.Peer, k) {
+	if miss := f.nearMiss(k, use.Clusters); miss != nil && (outage == nil || miss.Namespace == k.Namespace) && !f.own.has(&c.Peer, k) && !f.usesOpaque(c, k) {
 		id := key{apiv1.ProblemMisdirected, k, causeNearMiss, ""}
 		if miss.Cluster != "" {
 			id.clusters = use.Clusters
@@ -141,11 +160,29 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 	return nil
 }
 
-func (f *finder) isDown(o *outbox.Outage) bool {
-	return o.Cause != outbox.Dismissed && (o.Cause != outbox.ByDeregistration || f.Now.Sub(time.UnixMilli(o.Since)) >= restart)
+func (f *finder) isDown(k registry.ServiceKey) bool {
+	o := f.outages[k]
+	lasts := o != nil && o.Cause != outbox.Dismissed && (o.Cause != outbox.ByDeregistration || f.Now.Sub(time.UnixMilli(o.Since)) >= restart)
+	return (lasts || f.looping[k] != nil) && !f.mayBeEmpty(k)
 }
 
-// moved is another group that has a service which is down. Another namespace is no hint: it is usually another environment.
+// down finds or adds the problem of a service that has a loop or an outage.
+func (f *finder) down(k registry.ServiceKey) *problem {
+	p, l := f.downs[k], f.looping[k]
+	switch {
+	case p != nil:
+		return p
+	case l != nil:
+		p = f.problem(key{apiv1.ProblemDown, k, l.last().Cause, ""}, l[0].Since)
+		p.Gaps, p.GapSeconds = len(l), int(l.length().Seconds())
+	default:
+		p = f.problem(key{apiv1.ProblemDown, k, f.outages[k].Cause, ""}, f.outages[k].Since)
+	}
+	p.NearMiss, f.downs[k] = f.moved(k), p
+	return p
+}
+
+// moved is another group or spelling under which a service that is down has instances. Another namespace is no hint: it is usually another environment.
 func (f *finder) moved(k registry.ServiceKey) *apiv1.NearMiss {
 	if miss := f.misses.elsewhere(k); miss != nil && miss.Namespace == k.Namespace {
 		return miss
@@ -178,7 +215,7 @@ func (f *finder) problem(k key, since int64) *problem {
 	if p == nil {
 		p = &problem{apps: map[string]int{}}
 		p.Problem = apiv1.Problem{Kind: k.kind, ServiceKey: topology.Key(k.service), Cause: k.cause, Clusters: k.clusters, Serving: topology.Serving(f.View.Service(k.service))}
-		f.found[k] = p
+		p.MinInstances, f.found[k] = f.minimum(k.service), p
 	}
 	if at := apiv1.Time(since); since != 0 && (p.Since.IsZero() || at.Before(p.Since)) {
 		p.Since = at

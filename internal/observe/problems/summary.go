@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/text/servicename"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
@@ -23,9 +25,11 @@ var outageTexts = map[string]string{
 func summary(p *apiv1.Problem) string {
 	switch {
 	case p.Kind == apiv1.ProblemDown && p.NearMiss != nil:
-		return cmp.Or(outageTexts[p.Cause], "no instance serves") + "; it has instances in " + where(p.NearMiss)
+		return outageText(p) + "; it has instances in " + where(p.NearMiss)
 	case p.Kind == apiv1.ProblemDown:
-		return cmp.Or(outageTexts[p.Cause], "no instance serves")
+		return outageText(p)
+	case p.Cause == causeMinimum:
+		return fmt.Sprintf("it needs %d serving instances and has %d", p.Lost+p.Serving, p.Serving)
 	case p.Kind == apiv1.ProblemDegraded:
 		return fmt.Sprintf("%d of %d instances have failed and have no replacement", p.Lost, p.Lost+p.Serving)
 	case p.Kind == apiv1.ProblemBehind:
@@ -40,11 +44,28 @@ func summary(p *apiv1.Problem) string {
 	return "consumers get nothing; it has instances in " + where(p.NearMiss)
 }
 
+func outageText(p *apiv1.Problem) string {
+	text := cmp.Or(outageTexts[p.Cause], "no instance serves")
+	if p.Gaps > 0 {
+		text = fmt.Sprintf("it keeps failing, with %d gaps of %v in all; most recently %s", p.Gaps, time.Duration(p.GapSeconds)*time.Second, text)
+	}
+	if p.MinInstances != nil {
+		text += fmt.Sprintf("; its minimum is %d", *p.MinInstances)
+	}
+	return text
+}
+
 func where(m *apiv1.NearMiss) string {
-	values := map[string]string{"namespace": m.Namespace, "group": m.Group, "cluster": m.Cluster}
+	dubbo, _ := servicename.ParseDubbo(m.Service)
+	texts := map[string]string{
+		"namespace": "namespace " + m.Namespace, "group": "group " + m.Group, "cluster": "cluster " + m.Cluster,
+		servicename.Spelling:     "service " + m.Service,
+		servicename.DubboVersion: "Dubbo version " + cmp.Or(dubbo.Version, "(none)"),
+		servicename.DubboGroup:   "Dubbo group " + cmp.Or(dubbo.Group, "(none)"),
+	}
 	parts := strings.Split(m.Differs, ", ")
 	for i, part := range parts {
-		parts[i] = part + " " + values[part]
+		parts[i] = texts[part]
 	}
 	return strings.Join(parts, ", ")
 }

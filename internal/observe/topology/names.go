@@ -82,6 +82,18 @@ func (v *View) Services(namespace string) (services []*registry.Service) {
 	return slices.DeleteFunc(services, func(s *registry.Service) bool { return !v.MayRead(s.Key) })
 }
 
+// BelowMinimum lists the services that have fewer serving instances than they need.
+func (v *View) BelowMinimum() (services []*registry.Service) {
+	for _, id := range v.state.NamespaceIDs() {
+		for _, s := range v.state.Services(id) {
+			if s.MinInstances != nil && Serving(s) < *s.MinInstances && v.MayRead(s.Key) {
+				services = append(services, s)
+			}
+		}
+	}
+	return services
+}
+
 // Reported is the name that a client gives, or "" for what SDKs and Nacos' routes put in place of one.
 func Reported(app string) string {
 	if app == "-" || app == "DEFAULT" || strings.EqualFold(app, "unknown") {
@@ -179,6 +191,16 @@ func (v *View) processes(namespace string) map[process]Name {
 	}
 	v.hosts[namespace] = names
 	return names
+}
+
+// RunsOther reports whether a host has an instance of another application than app.
+func (v *View) RunsOther(namespace, host, app string) bool {
+	for at, name := range v.processes(namespace) {
+		if at.host == host && name.Text != app {
+			return true
+		}
+	}
+	return false
 }
 
 func agentOf(in *registry.Instance) string {

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
@@ -22,6 +23,8 @@ const (
 	ClientsTopic = "clients"
 	// maxUses and maxClients bound one node's report.
 	maxUses, maxClients = 250_000, 30_000
+	// maxAiling bounds the services in a question.
+	maxAiling = 500
 	// fresh is for how long a census serves all callers, so that open consoles share its cost. With a console's 3 s between
 	// two looks, a problem shows within 5 s.
 	fresh = 1500 * time.Millisecond
@@ -30,6 +33,8 @@ const (
 type clientsQuestion struct {
 	// Troubled leaves out what cannot be part of a problem.
 	Troubled bool `json:",omitempty"`
+	// Ailing are services that the asking node knows to be down or degraded. Another node may not have applied that yet.
+	Ailing []registry.ServiceKey `json:",omitempty"`
 }
 
 type clientsResponse struct {
@@ -49,7 +54,7 @@ func (r *Reach) AnswerClients(text []byte) ([]byte, error) {
 
 func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Facts {
 	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients}
-	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages = o.Outages() })
+	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages, f.Gaps = o.Outages(), o.Gaps() })
 	return f
 }
 
@@ -76,7 +81,7 @@ func (r *Reach) localClients(q clientsQuestion) (out clientsResponse) {
 	everything.AllNamespaces = true
 	var screen *problems.Screen
 	if q.Troubled {
-		screen = problems.NewScreen(r.facts(topology.NewView(r.opts.State, nil), nil))
+		screen = problems.NewScreen(r.facts(topology.NewView(r.opts.State, nil), nil), q.Ailing)
 	}
 	switch port := r.opts.Port; {
 	case port == nil:
@@ -125,14 +130,33 @@ type censusRun struct {
 	done   chan struct{}
 	ended  time.Time
 	census *topology.Census
+	// ailing are the services whose consumers it has asked for, sorted.
+	ailing []registry.ServiceKey
 }
 
-// get joins the census that is under way or fresh, or takes one. take must bound its own time.
-func (s *sharedCensus) get(take func() *topology.Census) *topology.Census {
+func (run *censusRun) covers(ailing []registry.ServiceKey) bool {
+	return !slices.ContainsFunc(ailing, func(k registry.ServiceKey) bool {
+		_, found := slices.BinarySearchFunc(run.ailing, k, registry.ServiceKey.Compare)
+		return !found
+	})
+}
+
+// get joins the census that is under way or fresh, or takes one. A census from before a service began to ail lacks its
+// consumers, so another follows. take must bound its own time.
+func (s *sharedCensus) get(ailing []registry.ServiceKey, take func() *topology.Census) *topology.Census {
+	run := s.join(nil, ailing, take)
+	if !run.covers(ailing) {
+		run = s.join(run, ailing, take)
+	}
+	return run.census
+}
+
+// join returns a finished run other than outdated.
+func (s *sharedCensus) join(outdated *censusRun, ailing []registry.ServiceKey, take func() *topology.Census) *censusRun {
 	s.mu.Lock()
 	run, mine := s.latest, false
-	if run == nil || run.census != nil && time.Since(run.ended) >= fresh {
-		run, mine = &censusRun{done: make(chan struct{})}, true
+	if run == nil || run == outdated || run.census != nil && time.Since(run.ended) >= fresh {
+		run, mine = &censusRun{done: make(chan struct{}), ailing: slices.SortedFunc(slices.Values(ailing), registry.ServiceKey.Compare)}, true
 		s.latest = run
 	}
 	s.mu.Unlock()
@@ -140,7 +164,7 @@ func (s *sharedCensus) get(take func() *topology.Census) *topology.Census {
 		s.finish(run, take)
 	}
 	<-run.done
-	return run.census
+	return run
 }
 
 // finish lets the other callers go on even if take panics.
@@ -189,13 +213,9 @@ func (r *Reach) askClients(ctx context.Context, q clientsQuestion) *topology.Cen
 }
 
 // Problems finds those that a view shows, and returns the census that they come from. That is at most 1.5 s old, and has all
-// clients or only those that may have a problem. It waits up to two seconds for other members.
+// clients or only those that may have a problem. Each census waits up to two seconds for other members.
 func (r *Reach) Problems(ctx context.Context, view *topology.View, allClients bool) (*problems.Set, topology.Census) {
-	shared := &r.suspects
-	if allClients {
-		shared = &r.everyone
-	}
-	census := *shared.get(func() *topology.Census { return r.askClients(ctx, clientsQuestion{Troubled: !allClients}) })
+	census := r.clients(ctx, allClients)
 	if r.opts.State.FeatureLevel() < command.LevelOutages {
 		census.Incomplete = append(slices.Clip(census.Incomplete),
 			fmt.Sprintf("services that are down are found only from feature level %d on: upgrade all members", command.LevelOutages))
@@ -203,5 +223,18 @@ func (r *Reach) Problems(ctx context.Context, view *topology.View, allClients bo
 	if err := r.opts.Node.Ready(); err != nil {
 		census.Incomplete = append(slices.Clip(census.Incomplete), r.opts.Node.ID()+" is not ready, so its lists may be old")
 	}
-	return problems.Find(r.facts(view, &census.Report)), census
+	found := problems.Find(r.facts(view, &census.Report))
+	if found.NeedsAllClients && !allClients {
+		return r.Problems(ctx, view, true)
+	}
+	return found, census
+}
+
+func (r *Reach) clients(ctx context.Context, all bool) topology.Census {
+	if all {
+		return *r.everyone.get(nil, func() *topology.Census { return r.askClients(ctx, clientsQuestion{}) })
+	}
+	ailing := r.facts(topology.NewView(r.opts.State, nil), nil).Ailing()
+	q := clientsQuestion{Troubled: true, Ailing: ailing[:min(len(ailing), maxAiling)]}
+	return *r.suspects.get(ailing, func() *topology.Census { return r.askClients(ctx, q) })
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -21,6 +22,9 @@ var (
 		"Subscriptions and watches on this node that have lacked a change of their service for over a minute.", []string{"protocol"}, nil)
 	problemsDesc = prometheus.NewDesc("rollcall_problems",
 		"Problems of services in the whole cluster, as rollcall problems lists them. The leader counts them every 5 s while it is scraped; other nodes report 0.", []string{"kind"}, nil)
+	serviceProblemsDesc = prometheus.NewDesc("rollcall_service_problems",
+		"The problems of rollcall_problems by service, only while they last. Beyond 50 services of one kind in a namespace, or 1,000 in all, group and service are empty.",
+		[]string{"kind", "namespace", "group", "service"}, nil)
 	bytesDesc = prometheus.NewDesc("rollcall_consumers_remembered_bytes",
 		"Memory of the pollers and disconnected consumers that this node remembers.", nil, nil)
 )
@@ -29,6 +33,7 @@ var (
 func (r *Reach) Describe(to chan<- *prometheus.Desc) {
 	to <- behindDesc
 	to <- problemsDesc
+	to <- serviceProblemsDesc
 	to <- bytesDesc
 }
 
@@ -45,7 +50,11 @@ func (r *Reach) Collect(to chan<- prometheus.Metric) {
 	for protocol, n := range behind {
 		to <- prometheus.MustNewConstMetric(behindDesc, prometheus.GaugeValue, n, string(protocol))
 	}
-	counts := r.gauge.read()
+	counts := map[string]int{}
+	for s, n := range r.gauge.read() {
+		counts[s.Kind] += n
+		to <- prometheus.MustNewConstMetric(serviceProblemsDesc, prometheus.GaugeValue, float64(n), s.Kind, s.Namespace, s.Group, s.Service)
+	}
 	for _, kind := range apiv1.ProblemKinds() {
 		to <- prometheus.MustNewConstMetric(problemsDesc, prometheus.GaugeValue, float64(counts[kind]), kind)
 	}
@@ -59,10 +68,10 @@ const countEvery, countFor = 5 * time.Second, 10 * time.Minute
 type problemGauge struct {
 	mu      sync.Mutex
 	scraped time.Time
-	counts  map[string]int
+	counts  map[problems.Series]int
 }
 
-func (g *problemGauge) read() map[string]int {
+func (g *problemGauge) read() map[problems.Series]int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.scraped = time.Now()
@@ -73,14 +82,12 @@ func (g *problemGauge) read() map[string]int {
 func (r *Reach) CountProblems(ctx context.Context) error {
 	for g := &r.gauge; clock.Sleep(ctx, countEvery); {
 		g.mu.Lock()
-		wanted := time.Since(g.scraped) < countFor
+		wanted, previous := time.Since(g.scraped) < countFor, g.counts
 		g.mu.Unlock()
-		counts := map[string]int{}
+		counts := map[problems.Series]int{}
 		if wanted && r.opts.Leads() {
 			found, _ := r.Problems(ctx, topology.NewView(r.opts.State, nil), false)
-			for _, p := range found.List() {
-				counts[p.Kind]++
-			}
+			counts = problems.Count(found.List(), previous)
 		}
 		g.mu.Lock()
 		g.counts = counts

@@ -37,7 +37,7 @@ func newConfigs(o Options) *configs.Handler {
 		access = noConfigAccess{}
 	}
 	return configs.New(configs.Options{
-		Gate: configgate.New(o.Configs, o.Writer, access, o.Fuzzy), WriteTimeout: o.Publish.Hold, Logger: o.Logger,
+		Gate: configgate.New(o.Configs, o.Writer, access, o.Fuzzy), WriteTimeout: o.Publish.Hold, CacheBytes: o.Configs.CacheBytes(), Logger: o.Logger,
 	})
 }
 

@@ -19,6 +19,7 @@ func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service 
 	s := configservice.New(configservice.Options{
 		Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Log: n.log.Named("configs"), Metrics: metrics,
 		Limits: configservice.Limits{Memory: n.memory.Subscriptions}, AwaitImport: n.opts.AwaitConfigImport,
+		CacheBytes: int(cacheBytes(configservice.DefaultCacheBytes, contentCacheParts)),
 	})
 	n.state.ObserveConfigs(s)
 	return s

@@ -15,10 +15,11 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// A cache takes at most one part in so many of the memory limit.
+// A cache takes at most one part in so many of the memory limit. A test in test/internal/flood checks their sum.
 const (
-	smallCacheParts = 32 // the ring of events, the log cache
-	listCacheParts  = 16
+	smallCacheParts   = 32 // the ring of events, the consumers
+	listCacheParts    = 32 // long lists may take twice as much
+	contentCacheParts = 64 // the log cache, and what is made from configurations
 )
 
 const (

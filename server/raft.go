@@ -47,7 +47,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 	o.Gate = admission.New(n.state.Meter(), admission.Budget{Bytes: n.opts.stateBudget()}, metrics)
 	o.Gate.Log = n.log
 	o.MaxAppendEntries = appendEntries(o.MaxAppendEntries)
-	o.LogCacheBytes = int(cacheBytes(logCacheBytes, smallCacheParts))
+	o.LogCacheBytes = int(cacheBytes(logCacheBytes, contentCacheParts))
 	o.Fatal = n.fatal
 	o.Log, o.Metrics, o.Tracer = n.log, metrics, n.tracer
 	o.Listen, o.Dial = n.opts.ListenPeer, n.opts.DialPeer

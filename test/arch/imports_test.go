@@ -181,8 +181,9 @@ var allowed = map[string][]string{
 	"internal/security/pwhash":      {},
 	cliTree + "nacosdump":           {"internal/security/pwhash", "internal/config", "registry"},
 	"internal/config/configzip":     {"internal/config/configsyntax", "internal/config"},
-	"internal/config/airegistry":    {"registry", "internal/config", "internal/config/configservice", "internal/protocol/jsonscan", "internal/protocol/jsonwrite"},
-	"internal/config/configservice": {"internal/limits/inflight", "registry", "internal/config", "internal/system/clock"},
+	"internal/config/parsecache":    {"internal/config"},
+	"internal/config/airegistry":    {"internal/config/parsecache", "registry", "internal/config", "internal/config/configservice", "internal/protocol/jsonscan", "internal/protocol/jsonwrite"},
+	"internal/config/configservice": {"internal/config/parsecache", "internal/limits/inflight", "registry", "internal/config", "internal/system/clock"},
 
 	"internal/config/configsyntax/snakeyaml": {},
 	"test/syntax":                            {"internal/config/configsyntax"},

@@ -33,7 +33,9 @@ type Options struct {
 	Gate *configgate.Gate
 	// WriteTimeout bounds the wait for the commit of a small write.
 	WriteTimeout time.Duration
-	Logger       hclog.Logger
+	// CacheBytes bounds the JSON of large contents that is kept for further readers.
+	CacheBytes int
+	Logger     hclog.Logger
 }
 
 // Handler serves the requests of all connections. It is safe for concurrent use.
@@ -47,7 +49,7 @@ type Handler struct {
 
 // New makes a Handler without connections.
 func New(o Options) *Handler {
-	return &Handler{opts: o, clients: make(map[*conn.Conn]*client)}
+	return &Handler{opts: o, quotes: quotes{maxBytes: o.CacheBytes}, clients: make(map[*conn.Conn]*client)}
 }
 
 // call is one request.

@@ -10,7 +10,8 @@ import (
 )
 
 func TestQuotes_AreSharedAndBounded(t *testing.T) {
-	var q quotes
+	const quotedBytes = 8 << 20
+	q := quotes{maxBytes: quotedBytes}
 	value := config.Value{Content: strings.Repeat("x", config.MaxContent)}
 	first := &config.Version{Value: value}
 	quoted := q.of(first)

@@ -9,12 +9,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
-// sharedFrom is the size from which responses share a content's JSON. quotedBytes bounds what is kept.
-const sharedFrom, quotedBytes = 8 << 10, 32 << 20
+// sharedFrom is the size from which responses share a content's JSON.
+const sharedFrom = 8 << 10
 
 // quotes keeps the JSON of the large contents that were read last, so that a thousand readers of one
 // do not hold a thousand copies. It is safe for concurrent use.
 type quotes struct {
+	maxBytes int
+
 	mu      sync.Mutex
 	entries map[*config.Version]*quote
 	order   []*config.Version // of the finished entries, the oldest first
@@ -76,7 +78,7 @@ func (q *quotes) finish(v *config.Version) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.order, q.bytes = append(q.order, v), q.bytes+q.size(v)
-	for q.bytes > quotedBytes {
+	for q.bytes > q.maxBytes {
 		oldest := q.order[0]
 		q.order[0] = nil
 		q.order, q.bytes = q.order[1:], q.bytes-q.size(oldest)

@@ -61,8 +61,9 @@ func (s snapshot) agent(name string, write bool) (*index, error) {
 		return nil, err
 	}
 	if len(name) <= config.MaxDataID {
-		if x := s.index(agents, agentID(name)); x != nil {
-			return x, nil
+		x, err := s.index(agents, agentID(name))
+		if x != nil || err != nil {
+			return x, err
 		}
 	}
 	return nil, s.unknown(agents, name)
@@ -81,7 +82,11 @@ func (a Access) Agent(ctx context.Context, name, version, registrationType strin
 			return nil, err
 		}
 		key := s.key(cardPart, x.id, version)
-		card := slices.Clone(remember(s, key, storedCard))
+		stored, err := cardForm.of(s, key)
+		if err != nil {
+			return nil, err
+		}
+		card := slices.Clone(stored)
 		if card.text("name") != name {
 			return nil, damaged(key)
 		}

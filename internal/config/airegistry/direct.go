@@ -87,7 +87,11 @@ func (a Access) restoreDirect(ctx context.Context, r *release) error {
 	if err != nil || len(a.persistent(a.ownService(r.Name, r.Version))) > 0 {
 		return err
 	}
-	if x := (snapshot{a, view}).serverNamed(r.Name); x == nil || x.detail(r.Version) == nil {
+	x, err := snapshot{a, view}.serverNamed(r.Name)
+	if err != nil {
+		return err
+	}
+	if x == nil || x.detail(r.Version) == nil {
 		return nil // it was deleted meanwhile
 	}
 	return a.addDirect(ctx, r)
@@ -104,27 +108,34 @@ func (a Access) deregister(ctx context.Context, key registry.ServiceKey, address
 }
 
 // servicesOf are those that some versions have or refer to.
-func (s snapshot) servicesOf(x *index, versions []string) map[registry.ServiceKey]bool {
+func (s snapshot) servicesOf(x *index, versions []string) (map[registry.ServiceKey]bool, error) {
 	used := map[registry.ServiceKey]bool{}
 	for _, version := range versions {
-		server, _ := s.description(x, version) // a damaged one refers to nothing
+		server, err := serverForm.of(s, s.key(serverPart, x.id, version)) // a damaged one refers to nothing
+		if err != nil {
+			return nil, err
+		}
 		for _, key := range append(s.referenced(server), s.ownService(x.name, version)) {
 			used[key] = true
 		}
 	}
-	return used
+	return used, nil
 }
 
 // abandoned are the services of some versions that no other version uses. The MCP router makes new versions that
 // refer to the DIRECT endpoint of an old one.
-func (s snapshot) abandoned(x *index, versions []string) (keys []registry.ServiceKey) {
-	kept := s.servicesOf(x, slices.DeleteFunc(x.selected(""), func(version string) bool { return slices.Contains(versions, version) }))
-	for key := range s.servicesOf(x, versions) {
+func (s snapshot) abandoned(x *index, versions []string) (keys []registry.ServiceKey, _ error) {
+	kept, err := s.servicesOf(x, slices.DeleteFunc(x.selected(""), func(version string) bool { return slices.Contains(versions, version) }))
+	if err != nil {
+		return nil, err
+	}
+	used, err := s.servicesOf(x, versions)
+	for key := range used {
 		if !kept[key] {
 			keys = append(keys, key)
 		}
 	}
-	return keys
+	return keys, err
 }
 
 // dropDirect deletes a service if it was made for a DIRECT endpoint of the name. It stays while clients have endpoints in it.
@@ -156,7 +167,15 @@ func (a Access) undoDirect(ctx context.Context, r *release) {
 		return
 	}
 	key, s := a.ownService(r.Name, r.Version), snapshot{a, view}
-	if x := s.serverNamed(r.Name); x == nil || !s.servicesOf(x, x.selected(""))[key] {
+	var used map[registry.ServiceKey]bool
+	x, err := s.serverNamed(r.Name)
+	if x != nil {
+		used, err = s.servicesOf(x, x.selected(""))
+	}
+	if err != nil {
+		return
+	}
+	if !used[key] {
 		_ = a.dropDirect(ctx, r.Name, key)
 	} else if len(a.persistent(key)) > 1 {
 		_ = a.deregister(ctx, key, []registry.Address{r.direct.Address})

@@ -26,7 +26,7 @@ type Placement struct {
 }
 
 // Holders are the services of an MCP server's versions that have an ephemeral instance at the endpoint's address, and
-// that the caller may write. It fails only without the permission for the name.
+// that the caller may write. It fails only without the permission for the name, or without memory.
 func (a Access) Holders(ctx context.Context, name string, e Endpoint) (all []Placement, _ error) {
 	if name == "" {
 		return nil, missing("mcpName")
@@ -39,12 +39,15 @@ func (a Access) Holders(ctx context.Context, name string, e Endpoint) (all []Pla
 		return nil, nil
 	}
 	s := snapshot{a, view}
-	x := s.serverNamed(name)
+	x, err := s.serverNamed(name)
 	if x == nil {
-		return nil, nil
+		return nil, err
 	}
 	for _, version := range x.selected("") {
-		server, _ := s.description(x, version) // a damaged one refers to nothing
+		server, err := serverForm.of(s, s.key(serverPart, x.id, version)) // a damaged one refers to nothing
+		if err != nil {
+			return nil, err
+		}
 		key, _ := s.serviceOf(endpointReference(server))
 		service := a.registry.services.Service(key)
 		if service == nil || slices.ContainsFunc(all, func(p Placement) bool { return p.Service == key }) {

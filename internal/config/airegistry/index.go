@@ -2,7 +2,6 @@ package airegistry
 
 import (
 	"cmp"
-	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,32 +53,48 @@ func (s snapshot) key(p part, id, version string) config.Key {
 }
 
 // index is nil unless the key holds an index. An ordinary configuration may be in the same group.
-func (s snapshot) index(k *kind, id string) *index {
-	return remember(s, s.indexKey(k, id), func(content string) *index {
-		fields := parse(content)
-		x := &index{kind: k, id: strings.Clone(id), name: fields.text("name"), latest: fields.text("latestPublishedVersion"), fields: fields}
-		x.versions, _ = fields.objects("versionDetails", config.MaxOps)
-		if x.name == "" || len(x.versions) == 0 || !k.fits(id, x.name) {
-			return nil
-		}
-		x.markLatest()
-		x.at, x.listed = make(map[string]int, len(x.versions)), array(x.versions)
-		for i, v := range x.versions {
-			x.at[v.text("version")] = i
-		}
-		return x
-	})
+func (s snapshot) index(k *kind, id string) (*index, error) {
+	return k.indexForm(id).of(s, s.indexKey(k, id))
 }
 
-// indexes are all of a kind, in the order of their keys.
-func (s snapshot) indexes(k *kind) iter.Seq[*index] {
-	return func(yield func(*index) bool) {
-		for c := range s.view.InGroup(s.namespace, k.index.group) {
-			if x := s.index(k, strings.TrimSuffix(c.Key.DataID, k.index.suffix)); x != nil && strings.HasSuffix(c.Key.DataID, k.index.suffix) && !yield(x) {
-				return
-			}
+func (k *kind) indexForm(id string) form[*index] {
+	return form[*index]{indexCost, func(content string) (*index, int) { return k.parseIndex(id, content) }}
+}
+
+func (k *kind) parseIndex(id, content string) (_ *index, bytes int) {
+	const perIndex, perVersion = 512, 96
+	fields := parse(content)
+	x := &index{kind: k, id: strings.Clone(id), name: fields.text("name"), latest: fields.text("latestPublishedVersion"), fields: fields}
+	x.versions, _ = fields.objects("versionDetails", config.MaxOps)
+	if x.name == "" || len(x.versions) == 0 || !k.fits(id, x.name) {
+		return nil, 0
+	}
+	x.markLatest()
+	x.at, x.listed = make(map[string]int, len(x.versions)), array(x.versions)
+	bytes = perIndex + fields.weight() + len(x.listed)
+	for i, v := range x.versions {
+		x.at[v.text("version")] = i
+		bytes += perVersion + memberBytes*cap(v)
+	}
+	return x, bytes
+}
+
+// eachIndex visits all of a kind, in the order of their keys. Memory is reserved for one at a time, so visit must not keep them.
+func (s snapshot) eachIndex(k *kind, visit func(*index)) error {
+	for c := range s.view.InGroup(s.namespace, k.index.group) {
+		id, isIndex := strings.CutSuffix(c.Key.DataID, k.index.suffix)
+		if !isIndex {
+			continue
+		}
+		x, err := s.index(k, id)
+		if err != nil {
+			return err
+		}
+		if x != nil {
+			visit(x)
 		}
 	}
+	return nil
 }
 
 // detail is what a shared index says of a version, or nil.

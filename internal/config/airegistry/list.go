@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -48,28 +49,53 @@ func (a Access) list(ctx context.Context, k *kind, q Search, complete func(*inde
 		return nil, err
 	}
 	return read(ctx, a, func(s snapshot) (Object, error) {
-		var found []*index
-		for x := range s.indexes(k) {
-			if (q.Name == "" || x.name == q.Name || blur && strings.Contains(x.name, q.Name)) && s.permit(x.name, false) == nil {
-				found = append(found, x)
-			}
+		found, err := s.search(k, func(name string) bool {
+			return q.Name == "" || name == q.Name || blur && strings.Contains(name, q.Name)
+		})
+		if err != nil {
+			return nil, err
 		}
-		slices.SortStableFunc(found, func(a, b *index) int { return cmp.Compare(a.name, b.name) })
-		return s.page(found, q, complete)
+		return s.page(k, found, q, complete)
 	})
 }
 
-func (s snapshot) page(found []*index, q Search, complete func(*index, *Object)) (Object, error) {
+// hit is what a list keeps of an index until it knows its page.
+type hit struct {
+	id, name string
+	// bytes is the memory of its item on a page.
+	bytes int
+}
+
+// search finds the names that match and that the caller may read, in their order.
+func (s snapshot) search(k *kind, matches func(name string) bool) (found []hit, _ error) {
+	err := s.eachIndex(k, func(x *index) {
+		if matches(x.name) && s.permit(x.name, false) == nil {
+			name := x.name
+			if len(name) > config.MaxDataID { // only an import has such a name, and its start is enough for the order
+				name = strings.Clone(name[:config.MaxDataID])
+			}
+			found = append(found, hit{x.id, name, perObject + memberBytes*len(x.fields) + 2*(x.fields.Size()+len(x.listed))})
+		}
+	})
+	slices.SortStableFunc(found, func(a, b hit) int { return cmp.Compare(a.name, b.name) })
+	return found, err
+}
+
+func (s snapshot) page(k *kind, found []hit, q Search, complete func(*index, *Object)) (Object, error) {
 	from, to := registry.Page(len(found), q.Page, q.Size)
 	size := 0
-	for _, x := range found[from:to] {
-		size += perObject + 2*x.fields.Size()
+	for _, h := range found[from:to] {
+		size += h.bytes
 	}
 	if err := s.who.Reserve(size); err != nil {
 		return nil, err
 	}
 	items := make([]Object, 0, to-from)
-	for _, x := range found[from:to] {
+	for _, h := range found[from:to] {
+		x, err := s.index(k, h.id)
+		if err != nil {
+			return nil, err
+		}
 		item := slices.Clone(x.fields)
 		item.set("versionDetails", x.listed)
 		complete(x, &item)

@@ -8,11 +8,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/parsecache"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -31,13 +31,13 @@ type Registry struct {
 	store    configservice.Access
 	via      configservice.Proposer
 	services Services
-	parsed   *sync.Map // see remember; apart from the Registry, so that its cleanups do not keep the state alive
+	parsed   *parsecache.Cache
 	catalogs catalogs
 }
 
 // New makes a registry whose writes go through via.
 func New(configs *configservice.Service, via configservice.Proposer, services Services) *Registry {
-	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, parsed: new(sync.Map)}
+	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, parsed: configs.Parsed()}
 }
 
 // Rights are the permissions of a proven caller, as the accounts are now. The methods do not block.
@@ -64,18 +64,19 @@ type Caller struct {
 	Reserve func(bytes int) error
 }
 
-// Access is one namespace as one caller may use it. The errors of its methods are an *Error, a
+// Access is one namespace as one request may use it, from one goroutine. The errors of its methods are an *Error, a
 // *configservice.Denied, and those of configservice.Writer.Write and of Caller.Reserve.
 type Access struct {
 	registry  *Registry
 	who       Caller
 	namespace string
+	reserved  map[string]int // see reserveForm
 }
 
 // For binds the registry to a caller. The empty namespace is the default one.
 func (r *Registry) For(who Caller, namespace string) (Access, error) {
 	namespace = cmp.Or(namespace, registry.DefaultNamespace)
-	return Access{r, who, namespace}, config.ValidateNamespace(namespace)
+	return Access{r, who, namespace, map[string]int{}}, config.ValidateNamespace(namespace)
 }
 
 func (a Access) permit(name string, write bool) error {

@@ -168,8 +168,10 @@ func enabledByDefault(toolsMeta string) string {
 
 // target is the index that a release goes into. It has no versions if the name is new.
 func (s snapshot) target(r *release) (*index, error) {
-	x := s.serverNamed(r.Name)
+	x, err := s.serverNamed(r.Name)
 	switch {
+	case err != nil:
+		return nil, err
 	case r.ID != "" && (x == nil || x.id != r.ID) && s.get(s.indexKey(servers, r.ID)) != nil:
 		return nil, invalid("the id %s belongs to another MCP server than %.128q", r.ID, r.Name)
 	case x != nil && r.ID != "" && x.id != r.ID && r.mode == Create:

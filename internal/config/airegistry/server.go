@@ -65,11 +65,13 @@ func (s snapshot) server(r Ref, write bool) (*index, error) {
 	}
 	var x *index
 	if r.ID == "" {
-		x = s.serverNamed(r.Name)
+		x, err = s.serverNamed(r.Name)
 	} else {
-		x = s.index(servers, r.ID)
+		x, err = s.index(servers, r.ID)
 	}
 	switch {
+	case err != nil:
+		return nil, err
 	case x == nil:
 		return nil, s.unknown(servers, cmp.Or(r.ID, r.Name))
 	case r.Name == "":
@@ -83,8 +85,9 @@ func (s snapshot) server(r Ref, write bool) (*index, error) {
 // description is the stored server of a version. It is shared.
 func (s snapshot) description(x *index, version string) (Object, error) {
 	key := s.key(serverPart, x.id, version)
-	if stored := remember(s, key, parse); stored != nil {
-		return stored, nil
+	stored, err := serverForm.of(s, key)
+	if stored != nil || err != nil {
+		return stored, err
 	}
 	return nil, damaged(key)
 }
@@ -121,7 +124,11 @@ func (s snapshot) serverDetail(x *index, version string) (Object, error) {
 		content := ""
 		if stored.raw(at.reference) != "" { // its value is not followed, so that it cannot lead to another name's key
 			key := s.key(at.part, x.id, version)
-			if content = remember(s, key, withDescriptions); content == "" {
+			content, err = toolsForm.of(s, key)
+			if err != nil {
+				return nil, err
+			}
+			if content == "" {
 				return nil, damaged(key)
 			}
 		}
@@ -136,26 +143,36 @@ func (s snapshot) serverDetail(x *index, version string) (Object, error) {
 }
 
 // withDescriptions is stored tools in which each has the key description, for the MCP router. It is "" for a damaged content.
-func withDescriptions(content string) string {
+// copied is 0 if the content needed no change.
+func withDescriptions(content string) (_ string, copied int) {
 	spec := parse(content)
 	if spec == nil {
-		return ""
+		return "", 0
 	}
-	var tools []string
-	changed := false
+	var tools strings.Builder
+	tools.Grow(describedSize(spec.raw("tools")))
+	changed, separator := false, "["
 	jsonscan.ReadArray(spec.raw("tools"), func(v jsonscan.Value) bool {
 		if tool := parse(v.Raw); tool != nil && tool.raw("description") == "" {
 			tool.set("description", "null")
 			v.Raw, changed = tool.String(), true
 		}
-		tools = append(tools, v.Raw)
+		tools.WriteString(separator)
+		tools.WriteString(v.Raw)
+		separator = ","
 		return true
 	})
 	if !changed {
-		return content
+		return content, 0
 	}
-	spec.set("tools", "["+strings.Join(tools, ",")+"]")
-	return spec.String()
+	tools.WriteString("]")
+	spec.set("tools", tools.String())
+	return spec.String(), spec.Size()
+}
+
+// describedSize bounds the length of tools after withDescriptions.
+func describedSize(tools string) int {
+	return len(tools) + mostObjects(tools)*len(`,"description":null`)
 }
 
 // DeleteServer deletes one version or all, with the services that DIRECT endpoints have made.
@@ -169,7 +186,11 @@ func (a Access) DeleteServer(ctx context.Context, r Ref) error {
 			return nil, err
 		}
 		versions := x.selected(r.Version)
-		for _, key := range s.abandoned(x, versions) { // first, so that repeating a failed deletion still finds them
+		abandoned, err := s.abandoned(x, versions)
+		if err != nil {
+			return nil, err
+		}
+		for _, key := range abandoned { // first, so that repeating a failed deletion still finds them
 			if err := s.dropDirect(ctx, x.name, key); err != nil {
 				return nil, err
 			}

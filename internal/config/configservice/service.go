@@ -17,12 +17,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/parsecache"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // confirmTimeout bounds the wait for a read index. SDKs give up on a call after 3 s.
 const confirmTimeout = 2 * time.Second
+
+// DefaultCacheBytes is the usual Options.CacheBytes.
+const DefaultCacheBytes = 32 << 20
 
 // Replica is this node's part of the cluster. Its methods are safe for concurrent use.
 type Replica interface {
@@ -46,6 +50,8 @@ type Options struct {
 	AwaitImport bool
 	// Limits that are zero have their defaults.
 	Limits Limits
+	// CacheBytes bounds each cache of what is made from contents; 0 means DefaultCacheBytes.
+	CacheBytes int
 	// Log and Metrics may be nil.
 	Log     hclog.Logger
 	Metrics prometheus.Registerer
@@ -62,6 +68,8 @@ type Service struct {
 	small, large lane
 	log          hclog.Logger
 	holdDue      chan struct{}
+	cacheBytes   int
+	parsed       *parsecache.Cache
 
 	mu        sync.Mutex
 	listeners map[*Listener]struct{}
@@ -85,9 +93,17 @@ func New(o Options) *Service {
 		log: cmp.Or(o.Log, hclog.NewNullLogger()), holdDue: make(chan struct{}, 1),
 		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
 	}
+	s.cacheBytes = cmp.Or(o.CacheBytes, DefaultCacheBytes)
+	s.parsed = parsecache.New(s.cacheBytes)
 	s.metrics = newMetrics(o.Metrics, s)
 	return s
 }
+
+// Parsed is the node's cache of parsed contents, which its protocols share.
+func (s *Service) Parsed() *parsecache.Cache { return s.parsed }
+
+// CacheBytes is the bound for a protocol's own cache of contents.
+func (s *Service) CacheBytes() int { return s.cacheBytes }
 
 // unavailable marks an error after which a client should use its snapshot.
 type unavailable struct{ cause *registry.Error }

@@ -149,7 +149,8 @@ func read(path ...string) string {
 func field(text, name string) (n int64) {
 	for line := range strings.Lines(text) {
 		if words := strings.Fields(line); len(words) > 1 && words[0] == name {
-			n, _ = strconv.ParseInt(words[1], 10, 64)
+			value, _ := strconv.ParseFloat(words[1], 64) // large metrics have an exponent
+			n = int64(value)
 		}
 	}
 	return n

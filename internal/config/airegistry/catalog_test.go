@@ -43,7 +43,8 @@ func TestCatalogs_LeaveWithTheServersOfTheirNamespace(t *testing.T) {
 	}
 	use := func(namespace string) {
 		change(namespace, content)
-		x, err := read(t.Context(), Access{registry: r, namespace: namespace}, func(s snapshot) (*index, error) { return s.serverNamed("imported"), nil })
+		a, _ := r.For(Caller{Reserve: func(int) error { return nil }}, namespace)
+		x, err := read(t.Context(), a, func(s snapshot) (*index, error) { return s.serverNamed("imported") })
 		if x == nil {
 			t.Fatalf("no server in %s: %v", namespace, err)
 		}

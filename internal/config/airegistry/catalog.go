@@ -1,48 +1,23 @@
 package airegistry
 
 import (
-	"runtime"
+	"hash/maphash"
 	"strings"
 	"sync"
-	"weak"
 
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
-// parsed is what was made of one revision of a key.
-type parsed struct {
-	of    weak.Pointer[config.Version]
-	value any
-}
-
-// remember is what build makes of the content of a key, or the zero value if it has none. The result is shared. It is
-// kept until another revision is read, or the state drops this one. All keys of one group must have the same build.
-func remember[T any](s snapshot, key config.Key, build func(content string) T) (none T) {
-	v := s.get(key)
-	if v == nil {
-		return none
-	}
-	of, cache := weak.Make(v), s.registry.parsed
-	if known, found := cache.Load(key); found && known.(*parsed).of == of {
-		return known.(*parsed).value.(T)
-	}
-	value := build(v.Content)
-	key.Namespace, key.DataID = strings.Clone(key.Namespace), strings.Clone(key.DataID) // they may be parts of a request
-	cache.Store(key, &parsed{of, value})
-	runtime.AddCleanup(v, func(key config.Key) {
-		if known, found := cache.Load(key); found && known.(*parsed).of == of {
-			cache.CompareAndDelete(key, known)
-		}
-	}, key)
-	return value
-}
-
-// catalog has the ids of a namespace's MCP servers by name, as they were at one moment. It is immutable.
+// catalog has the ids of a namespace's MCP servers, as they were at one moment. It is immutable.
 type catalog struct {
 	moment configservice.Moment
-	ids    map[string]string
+	// ids go by the hash of the name, since an imported name may be as long as a content.
+	ids map[uint64]string
 }
+
+var nameSeed = maphash.MakeSeed()
+
+func nameHash(name string) uint64 { return maphash.String(nameSeed, name) }
 
 // catalogs has a catalog by namespace. It is safe for concurrent use.
 type catalogs struct {
@@ -93,32 +68,49 @@ func (s snapshot) hasServers(namespace string) bool {
 
 // serverNamed is nil if there is none. A known id is only a hint, so the catalog need not follow each write.
 // If an import has brought a second server of a name that was released here, all nodes go on with the one from here.
-func (s snapshot) serverNamed(name string) *index {
-	if x := s.index(servers, s.derivedID(name, 0)); x != nil && x.name == name {
-		return x
+func (s snapshot) serverNamed(name string) (*index, error) {
+	named := func(id string) (*index, error) {
+		x, err := s.index(servers, id)
+		if x == nil || x.name != name {
+			return nil, err
+		}
+		return x, nil
+	}
+	x, err := named(s.derivedID(name, 0))
+	if x != nil || err != nil {
+		return x, err
 	}
 	if known := s.registry.catalogs.get(s.namespace); known != nil {
-		if x := s.index(servers, known.ids[name]); x != nil && x.name == name {
-			return x
-		}
-		if known.moment == s.view.Moment() {
-			return nil
+		x, err = named(known.ids[nameHash(name)])
+		if x != nil || err != nil || known.moment == s.view.Moment() {
+			return x, err
 		}
 	}
-	fresh := &catalog{s.view.Moment(), map[string]string{}}
-	for x := range s.indexes(servers) {
-		if _, taken := fresh.ids[x.name]; !taken {
-			fresh.ids[strings.Clone(x.name)] = x.id
+	fresh, err := s.renewCatalog()
+	if err != nil {
+		return nil, err
+	}
+	return named(fresh.ids[nameHash(name)])
+}
+
+func (s snapshot) renewCatalog() (*catalog, error) {
+	fresh := &catalog{s.view.Moment(), map[uint64]string{}}
+	err := s.eachIndex(servers, func(x *index) {
+		if hash := nameHash(x.name); fresh.ids[hash] == "" {
+			fresh.ids[hash] = x.id
 		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	if len(fresh.ids) == 0 {
 		s.registry.catalogs.drop(s.namespace)
-		return nil
+		return fresh, nil
 	}
 	for _, other := range s.registry.catalogs.put(s.namespace, fresh) {
 		if !s.hasServers(other) {
 			s.registry.catalogs.drop(other)
 		}
 	}
-	return s.index(servers, fresh.ids[name])
+	return fresh, nil
 }

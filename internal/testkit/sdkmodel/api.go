@@ -77,6 +77,12 @@ type Observer interface {
 	Failed(step Step, err error)
 }
 
+// EmptyObserver is an Observer that also hears of the lists that the SDK ignores only because they are empty.
+type EmptyObserver interface {
+	// IgnoredEmpty is called in place of Listed.
+	IgnoredEmpty(service string, body []byte)
+}
+
 // RedoObserver is an Observer that also hears of the registrations that the SDK repeats by itself.
 type RedoObserver interface {
 	// Repeated is called when one has ended, with any outcome.
@@ -100,6 +106,8 @@ type Options struct {
 	Source netip.Addr
 	// Application, unless empty, is the name that a gRPC client reports, as Java does with project.name.
 	Application string
+	// Firewalled drops the UDP pushes to a client of Java1, which then learns of changes only by its polls.
+	Firewalled bool
 	// Observer may be nil.
 	Observer Observer
 }

@@ -86,8 +86,12 @@ func TestSDKs_WorkWithACluster(t *testing.T) {
 			time.Sleep(d)
 			for _, a := range all {
 				a.mu.Lock()
-				if strings.Join(a.list, " ") != list || !slices.Equal(a.contents, contents) {
-					t.Errorf("%s has %q and %q, want %q and %q", a.name, a.list, a.contents, list, contents)
+				want := list
+				if list == "" && (a.name == "Go" || a.name == "Python") {
+					want = "Java1" // the last to deregister
+				}
+				if strings.Join(a.list, " ") != want || !slices.Equal(a.contents, contents) {
+					t.Errorf("%s has %q and %q, want %q and %q", a.name, a.list, a.contents, want, contents)
 				}
 				a.mu.Unlock()
 			}
@@ -119,6 +123,7 @@ func TestSDKs_WorkWithACluster(t *testing.T) {
 			if err := a.naming.Deregister("orders", a.instance); err != nil {
 				t.Errorf("%s: %v", a.name, err)
 			}
+			time.Sleep(time.Second)
 		}
 		expectAfter(time.Second, "")
 		expectAfter(time.Minute, "")

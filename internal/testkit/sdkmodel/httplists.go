@@ -140,6 +140,9 @@ func (n *httpNaming) receivePushes() {
 			if err != nil {
 				return
 			}
+			if n.Firewalled {
+				continue
+			}
 			if ack, err := n.pushed(packet[:size]); err == nil {
 				_, _ = conn.WriteToUDPAddrPort(ack, from) // as good as lost on the way
 			}

@@ -31,6 +31,12 @@ func (c *listCache) offer(o *Options, service string, body []byte) {
 	} else if !bytes.Contains(body, []byte(`"hosts":[`)) {
 		return
 	}
+	if o.SDK.ignoresEmptyLists && !bytes.Contains(body, []byte(`"hosts":[{`)) {
+		if observer, wants := o.Observer.(EmptyObserver); wants {
+			observer.IgnoredEmpty(service, body)
+		}
+		return
+	}
 	if c.stamps == nil {
 		c.stamps = map[string]int64{}
 	}

@@ -36,6 +36,18 @@ func TestLists_OnlyJavaTakesOneThatIsNotNewer(t *testing.T) {
 		})
 }
 
+func TestLists_OnlyJavaTakesOneWithoutHosts(t *testing.T) {
+	forSDKs(t, map[*SDK]string{&Java: "1s list, 2s list, 3s list", &Go: "2s list", &Python: "2s list"}, func(t *testing.T, o Options, j *journal) {
+		n := serve(t, addrs[0], j)
+		startRegistered(t, o, j)
+		for _, hosts := range []string{"", `{"healthy":false}`, ""} {
+			n.push("NotifySubscriber", fmt.Sprintf(`{"serviceName":"s","serviceInfo":{"hosts":[%s],"lastRefTime":%d}}`, hosts, time.Now().UnixMilli()))
+			time.Sleep(time.Second)
+		}
+		j.drop("Response", "Check")
+	})
+}
+
 func TestSubscribe_ALookupSubscribesAgainBeforeTheRedo(t *testing.T) {
 	forSDKs(t, map[*SDK]string{&Java: "2s SubscribeService, 2s list", &Python: "2s SubscribeService, 2s list"}, func(t *testing.T, o Options, j *journal) {
 		first := serve(t, addrs[0], j)

@@ -112,7 +112,7 @@ func (n *node) Request(ctx context.Context, p *payload.Payload) *payload.Payload
 		}
 		<-ctx.Done()
 	}
-	return &payload.Payload{Type: "Response", Body: fmt.Appendf(nil, `{"resultCode":200,"content":"a=1","serviceInfo":{"hosts":[],"lastRefTime":%d}}`, time.Now().UnixMilli())}
+	return &payload.Payload{Type: "Response", Body: fmt.Appendf(nil, `{"resultCode":200,"content":"a=1","serviceInfo":{"hosts":[{}],"lastRefTime":%d}}`, time.Now().UnixMilli())}
 }
 
 func (n *node) Stream(s payload.Stream) error {

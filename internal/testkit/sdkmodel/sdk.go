@@ -2,8 +2,7 @@
 // nodes, redo and caches of Java 2.5.1, Go 2.3.5 and Python 3.2.0 over gRPC, and of Java 1.4.7 over HTTP.
 // Thousands fit in a process, and they also run in virtual time.
 //
-// Settings are the defaults, so no gRPC client queries its lists again. The exception is that Go has
-// UpdateCacheWhenEmpty and Python update_cache_when_empty set, as in an application that wants to see empty lists.
+// Settings are the defaults, so no gRPC client queries its lists again. Go and Python keep their list when they get an empty one.
 // A call that a node refuses returns an error, also where the SDK only logs it or returns false.
 //
 // It leaves out:
@@ -88,6 +87,8 @@ type SDK struct {
 	redoRestoresWish bool
 	// takesOnlyNewerLists ignores a list unless its lastRefTime is above that of the cached one.
 	takesOnlyNewerLists bool
+	// ignoresEmptyLists acknowledges a list without any host, but does not cache it. Unhealthy hosts count as hosts.
+	ignoresEmptyLists bool
 
 	// listening is the SDK's way to keep listeners up to date.
 	listening listenStyle
@@ -110,14 +111,15 @@ var (
 	Go = SDK{
 		Name: "Go", version: "Nacos-Go-Client:v2.3.5", tries: 3, callTimeout: 10 * time.Second, setupPause: 100 * time.Millisecond,
 		pausesAfterErrors: true, healthTries: 1, healthyDespite3xx: true, subscribesFirst: true, movesOnlyToTarget: true,
-		redoRestoresWish: true, takesOnlyNewerLists: true, listening: goListening, listenAllEvery: 5 * time.Minute,
+		redoRestoresWish: true, takesOnlyNewerLists: true, ignoresEmptyLists: true, listening: goListening, listenAllEvery: 5 * time.Minute,
 	}
 	// Python is nacos-sdk-python 3.2.0: rpc_client.py, grpc_client.py, abstract_redo_service.py, service_info_cache.py
 	// and config_grpc_client_proxy.py. redialAfter is the first pause in gRPC's own backoff.
 	Python = SDK{
 		Name: "Python", version: "Nacos-Python-Client:v3.2.0", tries: 3, callTimeout: 3 * time.Second, setupPause: 100 * time.Millisecond,
 		firstBackOff: backOffStep, redialAfter: time.Second, healthTries: 1, healthyDespite3xx: true, redoEvery: 30 * time.Second,
-		ignoresMoves: true, redoRestoresWish: true, takesOnlyNewerLists: true, listening: pythonListening, listenAllEvery: 5 * time.Minute,
+		ignoresMoves: true, redoRestoresWish: true, takesOnlyNewerLists: true, ignoresEmptyLists: true,
+		listening: pythonListening, listenAllEvery: 5 * time.Minute,
 	}
 	// Java1 is nacos-client 1.4.7: NamingProxy, BeatReactor, HostReactor, PushReceiver, ServerHttpAgent and ClientWorker.
 	Java1 = SDK{Name: "Java1", version: "Nacos-Java-Client:v1.4.7", http: true}

@@ -40,7 +40,7 @@ func (c *Client) AwaitConsumers(ctx context.Context, name ServiceName) error {
 type WaitResult struct {
 	// LeftOut counts the consumers that may still have an instance, once for each instance.
 	LeftOut int
-	// Notes name those consumers, and say what else the wait could not see. They are logged as warnings too.
+	// Notes name up to 20 of those for each cause, and say what else the wait could not see. They are logged as warnings too.
 	Notes []string
 }
 
@@ -59,16 +59,20 @@ func (c *Client) AwaitRemoval(ctx context.Context, instances []Key, ignore ...st
 		}
 		waits[i] = nacosapi.Wait{Name: ServiceName{Group: k.Group, Name: k.Service}, Instance: &k, Ignore: ignore}
 	}
-	for _, w := range waits {
-		r, failed := c.await(ctx, w)
-		result.LeftOut, result.Notes = result.LeftOut+r.LeftOutTotal, append(result.Notes, c.logUnseen(w.Name, r)...)
+	last := make([]nacosapi.Rollout, len(waits))
+	for i, w := range waits {
+		var failed error
+		last[i], failed = c.await(ctx, w)
 		err = errors.Join(err, failed)
-		if failed != nil && r.Failure == "" {
-			return result, err
+		if failed != nil && last[i].Failure == "" {
+			break
 		}
 	}
 	for i := 0; err == nil && i < len(waits)-1; i++ { // an instance may have returned during the later waits
-		_, err = c.await(ctx, waits[i])
+		last[i], err = c.await(ctx, waits[i])
+	}
+	for i, r := range last {
+		result.LeftOut, result.Notes = result.LeftOut+r.LeftOutTotal, append(result.Notes, c.logUnseen(waits[i].Name, r)...)
 	}
 	return result, err
 }

@@ -155,8 +155,8 @@ func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
 	}
 }
 
-// Naming calls visit for each connection that can subscribe, and says whether it has a subscription.
-func (r Roster) Naming(visit func(opened consumers.Sign, subscribes bool)) {
+// Naming calls visit for each connection that can subscribe, with the namespace of its set-up. InUse counts only subscriptions.
+func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
 	for _, c := range r.Table.All() {
 		info, _ := c.Info()
 		if info.Module != ModuleNaming {
@@ -166,7 +166,8 @@ func (r Roster) Naming(visit func(opened consumers.Sign, subscribes bool)) {
 		subscribes := c.views > 0
 		c.mu.Unlock()
 		id := c.consumer(info, registry.ServiceKey{}, "")
-		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano()}, subscribes)
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano(), InUse: subscribes},
+			cmp.Or(info.namespace, registry.DefaultNamespace))
 	}
 }
 

@@ -18,6 +18,8 @@ type Info struct {
 	App string
 	// ClientIP is its own idea of its address.
 	ClientIP string
+
+	namespace string // Java and Go name none
 }
 
 // ModuleNaming is the module of a connection that publishes and subscribes.
@@ -37,7 +39,7 @@ func NewInfo(m message.ConnectionSetup, clientIP string) Info {
 	if module == "" {
 		module = ModuleNaming
 	}
-	return Info{Version: clean(string(m.ClientVersion)), Module: clean(module), App: clean(app), ClientIP: clean(clientIP)}
+	return Info{Version: clean(string(m.ClientVersion)), Module: clean(module), App: clean(app), ClientIP: clean(clientIP), namespace: clean(string(m.Tenant))}
 }
 
 func clean(s string) string {

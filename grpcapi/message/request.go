@@ -64,6 +64,7 @@ func (s Service) Key() (registry.ServiceKey, error) {
 // ConnectionSetup is the first message of a stream.
 type ConnectionSetup struct {
 	ClientVersion Text            `json:"clientVersion"`
+	Tenant        Text            `json:"tenant"`
 	Labels        map[string]Text `json:"labels"`
 	// AbilityTable is nil for clients that negotiate nothing; an empty one counts.
 	AbilityTable map[string]Flag `json:"abilityTable"`

@@ -144,9 +144,13 @@ func (r waitReport) unseen(limit int) (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("Python clients without any subscription: %d. If such a client has read this list from its disk cache, "+
 			"it hears of no change; load_cache_at_start(False) prevents that.", r.Idle))
 	}
+	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
+	if len(r.request.Instances) == 0 && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {
+		warnings = append(warnings, "Pollers that have exited, or single reads by curl or a browser, were left out.")
+	}
 	if len(r.Forgetful) > 0 {
-		warnings = append(warnings, "Clients that are reconnecting may be missing, since these members run 1.1.0 or have had too many connections end: "+
-			strings.Join(r.Forgetful, ", ")+".")
+		warnings = append(warnings, "Clients that are reconnecting may be missing, and pollers that are shared, refused or gone may not be recognized. "+
+			"These members run 1.1.0, or have had too many connections end: "+strings.Join(r.Forgetful, ", ")+".")
 	}
 	return warnings
 }

@@ -121,13 +121,14 @@ func TestInterval(t *testing.T) {
 		want    time.Duration
 		shared  bool
 	}{
-		"one read":                      {"script", []float64{1}, 10, false},
-		"a fast poller":                 {"script", []float64{1, 3, 5, 7}, 2, false},
-		"many workers in step":          {"script", []float64{1, 61, 61.1, 61.2, 61.3, 61.4, 61.5, 61.6, 61.7}, 60, false},
-		"one Python process":            {python, []float64{1, 8, 15, 22}, 7, false},
-		"two, evenly apart":             {python, []float64{1, 4.5, 8, 11.5}, 7, true},
-		"two in step":                   {python, []float64{1, 1.5, 8}, 7, true},
-		"Python with a longer interval": {python, []float64{1, 31}, 30, false},
+		"one read":                       {"script", []float64{1}, 10, false},
+		"a fast poller":                  {"script", []float64{1, 3, 5, 7}, 2, false},
+		"many workers in step":           {"script", []float64{1, 61, 61.1, 61.2, 61.3, 61.4, 61.5, 61.6, 61.7}, 60, false},
+		"one Python process":             {python, []float64{1, 8, 15, 22}, 7, false},
+		"two, evenly apart":              {python, []float64{1, 4.5, 8, 11.5}, 7, true},
+		"a worker that has just started": {python, []float64{1, 8, 13}, 7, true},
+		"two in step":                    {python, []float64{1, 1.5, 8}, 7, true},
+		"Python with a longer interval":  {python, []float64{1, 31}, 30, false},
 	} {
 		c := Consumer{Identity: Identity{Protocol: HTTP, Agent: row.agent}}
 		for _, at := range row.seconds {

@@ -2,17 +2,11 @@ package consumers
 
 import (
 	"cmp"
-	"slices"
 	"time"
 )
 
-const (
-	// A client may open its new connection up to overlap before it closes the old one, and use the old one for handOver
-	// while it sets the new one up. Both also cover the difference between the nodes' clocks.
-	overlap, handOver = 2 * time.Second, 500 * time.Millisecond
-	// redoMargin is added to an SDK's redo period, for the call itself and the push that follows.
-	redoMargin = 2 * time.Second
-)
+// overlap is how long before it closes its old connection a client may have opened the new one.
+const overlap = 2 * time.Second
 
 // Sign is something that a client did, apart from any service: it opened a connection, or it deregistered.
 type Sign struct {
@@ -20,6 +14,8 @@ type Sign struct {
 	App        string `json:",omitempty"`
 	Connection string `json:",omitempty"`
 	At         int64
+	// InUse says that the connection has a subscription or an instance.
+	InUse bool `json:",omitempty"`
 }
 
 // fits compares the applications, where both are known. Go and Python name theirs only in some requests.
@@ -57,128 +53,11 @@ func (c *Consumer) EvidenceSince(now time.Time) int64 {
 	case c.mayHaveExited(now):
 		return c.Requests[0]
 	case c.Closed:
-		return max(c.Left-int64(overlap), c.Heard-int64(handOver), c.Opened)
+		return max(c.Left-int64(overlap), c.Heard)
 	case c.Protocol == GRPC && c.Heard != 0 && (c.Left != 0 || c.Silent(now)):
-		return min(c.Heard, cmp.Or(c.Left, c.Heard)) - int64(handOver)
+		return min(c.Heard, cmp.Or(c.Left, c.Heard))
 	case c.Left != 0:
 		return c.Left - int64(overlap)
 	}
 	return 0
-}
-
-// Absences explains consumers that have stopped responding. It is not safe for concurrent use.
-type Absences struct {
-	now             time.Time
-	connections     map[Process][]Sign // the oldest first
-	deregistrations map[Process][]Sign
-	open            map[string]bool
-	subscribed      map[use]bool // false while it is unconfirmed
-	taken           map[use]bool
-}
-
-// use is a connection's subscription, which it may not have made yet.
-type use struct {
-	connection string
-	Subject
-}
-
-// NewAbsences indexes the evidence. reports must have all subscriptions that its connections have of the services in question.
-func NewAbsences(reports []Consumer, e Evidence, now time.Time) *Absences {
-	a := &Absences{now, map[Process][]Sign{}, map[Process][]Sign{}, map[string]bool{}, map[use]bool{}, map[use]bool{}}
-	for _, s := range e.Deregistrations {
-		a.deregistrations[s.Process] = append(a.deregistrations[s.Process], s)
-	}
-	for _, s := range e.Connections {
-		a.connections[s.Process], a.open[s.Connection] = append(a.connections[s.Process], s), true
-	}
-	for _, c := range e.Closed {
-		if _, known := a.open[c.Connection]; !known {
-			p := c.Process()
-			a.connections[p] = append(a.connections[p], Sign{p, c.App, c.Connection, c.Opened})
-		}
-		a.open[c.Connection] = false
-	}
-	for _, signs := range a.connections {
-		slices.SortFunc(signs, func(a, b Sign) int { return cmp.Compare(a.At, b.At) })
-	}
-	for _, c := range reports {
-		if a.open[c.Connection] {
-			a.subscribed[use{c.Connection, Subject{c.Service, c.Clusters}}] = !c.Unconfirmed
-		}
-	}
-	return a
-}
-
-// Deregistered reports whether a poller's client has deregistered, and it has missed two polls since.
-func (a *Absences) Deregistered(c *Consumer) bool {
-	return c.mayHaveExited(a.now) && slices.ContainsFunc(a.deregistrations[c.Process()], c.endedWith)
-}
-
-// Return is what has followed the end of a client's connection.
-type Return int
-
-// The outcomes.
-const (
-	// NoReturn: no connection is known that still has to subscribe.
-	NoReturn Return = iota
-	// Returning: the client seems to be connected again, and its SDK has yet to subscribe.
-	Returning
-	// Unsubscribed: it seems to be connected again, but has let its SDK's redo period pass.
-	Unsubscribed
-)
-
-// Return looks for the new connection of an absent gRPC consumer. Nothing links a client's connections, so that may be
-// the next one with the same address, SDK and application, or any that was opened at about the same time. A connection
-// stands for one consumer of a service, so ask once for each.
-func (a *Absences) Return(c *Consumer) Return {
-	since := c.EvidenceSince(a.now)
-	if c.Protocol != GRPC || since == 0 || c.Why == Refused {
-		return NoReturn
-	}
-	sdk, signs, first, outcome := SDKOf(c.Agent), a.connections[c.Process()], int64(0), NoReturn
-	from, _ := slices.BinarySearchFunc(signs, since, func(s Sign, at int64) int { return cmp.Compare(s.At, at) })
-	for _, s := range signs[from:] {
-		if first != 0 && time.Duration(s.At-first) > sdk.Reconnect {
-			break
-		}
-		if s.Connection == c.Connection || !s.fits(c) {
-			continue
-		}
-		if first == 0 && s.At >= cmp.Or(c.Left, c.Heard) {
-			first = s.At
-		}
-		candidate := use{s.Connection, Subject{c.Service, c.Clusters}}
-		confirmed, subscribed := a.subscribed[candidate]
-		switch {
-		case !a.open[s.Connection], confirmed, a.taken[candidate]:
-		case subscribed, age(s.At, a.now) <= sdk.Redo+redoMargin:
-			a.taken[candidate] = true
-			return Returning
-		default:
-			outcome = Unsubscribed
-		}
-	}
-	return outcome
-}
-
-// MayReconnect reports whether a connection was closed so lately that its client may not have opened the next one yet.
-func (c *Consumer) MayReconnect(now time.Time) bool {
-	return c.Closed && age(c.Left, now) < SDKOf(c.Agent).Reconnect
-}
-
-// Present merges reports into the consumers that still run, as far as the evidence tells.
-func Present(reports []Consumer, e Evidence, now time.Time) (present []Consumer) {
-	absences := NewAbsences(reports, e, now)
-	for _, c := range Merge(reports, e) {
-		switch {
-		case c.Replaced, c.OnlyDenied:
-			continue
-		case c.Why != Denied && absences.Return(&c) == Returning:
-			c.Why = Resubscribing
-		case c.Closed:
-			continue
-		}
-		present = append(present, c)
-	}
-	return present
 }

@@ -69,6 +69,12 @@ func (c *Consumer) Interval() time.Duration {
 	return interval
 }
 
+// hasInterval is false for a poller of which only one round is known, unless its SDK tells. It may ask once a minute.
+func (c *Consumer) hasInterval() bool {
+	times := c.Requests.times()
+	return c.Protocol != HTTP || SDKOf(c.Agent).Poll != 0 || len(times) > 1 && time.Duration(times[0]-times[len(times)-1]) >= burst
+}
+
 // missed reports whether the consumer has let n of its intervals pass without a sign of life.
 func (c *Consumer) missed(n time.Duration, now time.Time) bool {
 	return c.Heard != 0 && age(c.Heard, now) > n*c.Interval()+burst
@@ -78,7 +84,7 @@ func (c *Consumer) missed(n time.Duration, now time.Time) bool {
 // client may send no health checks, so a connected client must also have left a push unacknowledged.
 func (c *Consumer) Silent(now time.Time) bool {
 	switch {
-	case c.Why == Refused, c.Why == Denied, c.Why == Resubscribing:
+	case c.Why == Refused, c.Why == Denied, c.Why == Resubscribing, !c.hasInterval():
 		return false
 	case c.Connected() && (c.Why != Unacknowledged || !c.PushMissed):
 		return false
@@ -86,21 +92,20 @@ func (c *Consumer) Silent(now time.Time) bool {
 	return c.missed(silentIntervals, now)
 }
 
-// FellSilent reports whether its node has ended the connection after the client had stopped responding.
-func (c *Consumer) FellSilent() bool {
-	return !c.Closed && c.missed(silentIntervals, time.Unix(0, c.Left))
-}
-
 // SingleRead reports whether the consumer is a person's one look at the list.
 func (c *Consumer) SingleRead() bool {
 	return c.Protocol == HTTP && len(c.Requests.times()) == 1 && interactive(c.Agent)
 }
 
-// Shared reports whether a poller asks more often than one process of its SDK would. One process needs two intervals
-// for three requests, and two processes need one.
+// Shared reports whether one of a poller's last two pauses was shorter than one process of its SDK would make it.
 func (c *Consumer) Shared() bool {
-	times := c.Requests.times()
-	return c.Protocol == HTTP && len(times) > 2 && time.Duration(times[0]-times[2]) < SDKOf(c.Agent).Poll*3/2
+	const jitter = 200 * time.Millisecond
+	r := &c.Requests
+	if c.Protocol != HTTP || r[1] == 0 {
+		return false
+	}
+	shortest := SDKOf(c.Agent).Poll - jitter
+	return time.Duration(r[0]-r[1]) < shortest || r[2] != 0 && time.Duration(r[1]-r[2]) < shortest
 }
 
 // MayBeShared reports whether a poller's requests do not rule out several processes.

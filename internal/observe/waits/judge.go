@@ -13,7 +13,7 @@ type State interface {
 	// Application is its name, as the list of applications has it.
 	Application(*consumers.Identity) string
 	// Provides reports whether it still has an instance.
-	Provides(consumers.Process) bool
+	Provides(*consumers.Identity) bool
 }
 
 // Judge looks at the consumers of one wait. It is not safe for concurrent use.
@@ -64,9 +64,6 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 	if !inTransit {
 		as = j.absent(&c, back, absences, now)
 	}
-	if as == Replaced && !c.FellSilent() { // an ordinary reconnect, whose new connection is counted
-		return
-	}
 	c.Why, as = why, cmp.Or(as, j.Request.Ignore.names(&c, j.State))
 	if as != "" {
 		r.LeftOut = append(r.LeftOut, LeftOut{c, as})
@@ -110,7 +107,7 @@ func (j *Judge) absent(c *consumers.Consumer, back consumers.Return, absences *c
 		return Closed
 	case c.SingleRead():
 		return SingleRead
-	case absences.Deregistered(c) && !j.State.Provides(c.Process()):
+	case absences.Deregistered(c) && !j.State.Provides(&c.Identity):
 		return Exited
 	case j.Request.Ignore.silent && c.Silent(now):
 		return Silent

@@ -12,7 +12,7 @@ import (
 
 // Request is what a caller waits for.
 type Request struct {
-	// Services are sorted and distinct.
+	// Services are sorted, distinct and of one namespace.
 	Services []registry.ServiceKey
 	// Instances, unless empty, ask that nobody can call these. Otherwise all consumers must have the changes up to Revision.
 	Instances Targets

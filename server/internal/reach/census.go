@@ -32,7 +32,7 @@ type response struct {
 	Consumers []consumers.Consumer `json:",omitempty"`
 	Counted   int                  `json:",omitempty"`
 	consumers.Evidence
-	// Idle counts the clients without a subscription whose SDK may use lists from its disk.
+	// Idle counts the namespace's clients without a subscription whose SDK may use lists from its disk.
 	Idle int `json:",omitempty"`
 	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
 	Cut  bool `json:",omitempty"`
@@ -116,8 +116,8 @@ func (r *Reach) addEvidence(out *response, q *question) {
 		}
 	})
 	if r.opts.Port != nil {
-		r.opts.Port.Naming(func(opened consumers.Sign, subscribes bool) {
-			if !subscribes && consumers.SDKOf(opened.Agent).StartsFromDisk {
+		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
+			if !opened.InUse && len(q.Services) > 0 && q.Services[0].Namespace == namespace && consumers.SDKOf(opened.Agent).StartsFromDisk {
 				out.Idle++
 			}
 			switch {
@@ -125,6 +125,8 @@ func (r *Reach) addEvidence(out *response, q *question) {
 			case len(out.Connections) == maxEvidence:
 				cut = true
 			default:
+				_, provides := r.opts.State.Session(opened.Connection)
+				opened.InUse = opened.InUse || provides
 				out.Connections = append(out.Connections, opened)
 			}
 		})

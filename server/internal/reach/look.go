@@ -39,7 +39,7 @@ func (w *wait) Application(id *consumers.Identity) string {
 }
 
 // Provides implements waits.State.
-func (w *wait) Provides(p consumers.Process) bool { return w.providers.has(p, w.opts.State) }
+func (w *wait) Provides(id *consumers.Identity) bool { return w.providers.has(id, w.opts.State) }
 
 // bars brings the goals up to this node's state.
 func (w *wait) bars() (bars []waits.Bar) {

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -11,27 +12,33 @@ import (
 // the result until the next release, a second later at most.
 type providers struct {
 	mu  sync.Mutex
-	all map[consumers.Process]bool
+	all map[consumers.Process][]string // with their applications, "" for none
 }
 
-func (ps *providers) has(p consumers.Process, state topology.State) bool {
+// has reports whether an instance may belong to a consumer's process.
+func (ps *providers) has(id *consumers.Identity, state topology.State) bool {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if ps.all != nil {
-		return ps.all[p]
+	if ps.all == nil {
+		ps.find(state)
 	}
-	ps.all = map[consumers.Process]bool{}
+	own := topology.Reported(id.App)
+	return slices.ContainsFunc(ps.all[id.Process()], func(app string) bool { return app == own || app == "" || own == "" })
+}
+
+// find needs mu.
+func (ps *providers) find(state topology.State) {
+	ps.all = map[consumers.Process][]string{}
 	for _, s := range topology.NewView(state, nil).Services("") {
 		for _, in := range s.Instances() {
 			if in.Session != "" {
 				continue
 			}
 			for _, owner := range consumers.ProcessesOf(in) {
-				ps.all[owner] = true
+				ps.all[owner] = append(ps.all[owner], topology.Reported(in.App))
 			}
 		}
 	}
-	return ps.all[p]
 }
 
 func (ps *providers) release() {

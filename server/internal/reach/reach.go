@@ -54,7 +54,7 @@ type Port interface {
 	// Subjects lists what its clients subscribe to.
 	Subjects() []consumers.Subject
 	// Naming calls visit for each connection that can subscribe.
-	Naming(visit func(opened consumers.Sign, subscribes bool))
+	Naming(visit func(opened consumers.Sign, namespace string))
 }
 
 // Changes are the last ones that this node has applied.

@@ -162,7 +162,7 @@ func TestRemoval_WaitsForAClientThatReconnects(t *testing.T) {
 			t.Error(r.Warnings)
 		}
 		python.Subscribe("shop", "")
-		s.wait("2s", toggled, "done 1/1")
+		s.wait("2s", toggled, "done 1/1 -replaced")
 
 		s.toggle()
 		s.subscribe(java2, 1, "").Close()
@@ -170,8 +170,18 @@ func TestRemoval_WaitsForAClientThatReconnects(t *testing.T) {
 		java := s.connect(java2, 2)
 		time.Sleep(3 * time.Second)
 		java.Subscribe("shop", "") // and discards the response
-		s.wait("0s", toggled, "waiting 2/3 resubscribing")
-		s.wait("2s", toggled, "done 2/2")
+		s.wait("0s", toggled, "waiting 2/3 resubscribing -replaced")
+		s.wait("2s", toggled, "done 2/2 -replaced -replaced")
+	})
+}
+
+func TestRemoval_DoesNotTakeALaterProviderForAConsumerThatReturns(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.subscribe(python3, 0, "").Close()
+		time.Sleep(10 * time.Second)
+		s.connect(python3, 0).Register("shop", "10.0.0.3")
+		s.toggle()
+		s.wait("6s", toggled, "done 0/0 -not_resubscribed")
 	})
 }
 
@@ -266,6 +276,9 @@ func TestWait_LeavesOutSilentConsumersOnlyOnRequest(t *testing.T) {
 		const recipe = toggled + "&ignore=silent"
 		s.poll("slow", 0, "")
 		time.Sleep(40 * time.Second)
+		s.toggle()
+		s.wait("0s", recipe, "waiting 0/1 poll_due") // its interval is not known yet
+		s.toggle()
 		s.poll("slow", 0, "")
 		s.subscribe(java2, 0, "").Deaf(true)
 		s.poll(python1, 0, "")

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/text/servicename"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -65,10 +64,10 @@ func (n *inquiry) suggest() string {
 // has instances, the services themselves.
 func nearMisses(v View, q *Question) []NearMiss {
 	var instances, services []NearMiss
-	all, name, family := v.All(), strings.ToLower(q.Service.Name()), servicename.Family(q.Service.Name())
+	all, name, family := v.All(), strings.ToLower(q.Service.Name()), Family(q.Service.Name())
 	for _, namespace := range all.Namespaces() {
 		for _, s := range all.Services(namespace) {
-			alike := Similar(name, strings.ToLower(s.Key.Name())) || servicename.Family(s.Key.Name()) == family
+			alike := Similar(name, strings.ToLower(s.Key.Name())) || Family(s.Key.Name()) == family
 			if !alike || !q.mayRead(s.Key) {
 				continue
 			}
@@ -114,7 +113,7 @@ func addMiss(list []NearMiss, q *Question, k registry.InstanceKey) []NearMiss {
 	}
 	note("namespace", k.Service.Namespace != q.Service.Namespace)
 	note("group", k.Service.Group() != q.Service.Group())
-	parts = append(parts, servicename.Differences(k.Service.Name(), q.Service.Name())...)
+	parts = append(parts, Differences(k.Service.Name(), q.Service.Name())...)
 	note("cluster", k.IP != "" && q.Cluster != "" && k.Cluster != q.Cluster)
 	note("port", k.IP != "" && q.Port != 0 && k.Port != q.Port)
 	if len(parts) == 0 {

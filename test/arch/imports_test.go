@@ -16,7 +16,7 @@ const module = "github.com/rollcall-io/rollcall"
 // import in code that is not a test. "raft" among them stands for hashicorp/raft, "registry"
 // for the whole domain.
 var allowed = map[string][]string{
-	"registry":                        {"registry", "registry/...", "internal/text/servicename"},
+	"registry":                        {"registry", "registry/..."},
 	"internal/codec":                  {"internal/webhook/outbox", "internal/config", "registry", "internal/codec/..."},
 	"internal/codec/body":             {"internal/webhook/outbox", "internal/config", "registry", "internal/codec/value", "internal/codec/wire"},
 	"internal/codec/peermsg":          {"registry", "internal/codec/peerpb"},
@@ -39,7 +39,7 @@ var allowed = map[string][]string{
 	"server/internal/budgets":         {"registry", "internal/limits/admission"},
 	"internal/observe/consumers":      {"registry"},
 	"internal/observe/topology":       {"registry", "internal/observe/consumers", "internal/protocol/apiv1", "internal/webhook/outbox"},
-	"internal/observe/problems":       {"registry", "internal/config", "internal/text/servicename", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
+	"internal/observe/problems":       {"registry", "internal/config", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
 	"internal/observe/history":        {"registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1"},
 	"server/internal/reach":           {"registry", "internal/observe/problems", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/observe/consumers", "internal/system/clock", "server/gather"},
 	"internal/observe/note":           {"registry"},
@@ -171,7 +171,6 @@ var allowed = map[string][]string{
 	"internal/webhook/render":   {"registry", "internal/webhook/outbox"},
 	"internal/webhook/dispatch": {"registry", "internal/protocol/apiv1", "internal/system/clock", "internal/webhook/outbox", "internal/webhook", "internal/webhook/render"},
 
-	"internal/text/servicename":     {},
 	"internal/text/printable":       {},
 	"internal/config/secrets":       {"internal/protocol/jsonscan", "internal/protocol/jsonwrite"},
 	"internal/security/wildcard":    {},

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
-	"github.com/rollcall-io/rollcall/internal/text/servicename"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -34,14 +33,18 @@ func (m *misses) dubboIn(in groupIn) *dubboGroup {
 
 func readDubbo(services []*registry.Service) *dubboGroup {
 	var applications []*registry.Service
-	withInterfaces := map[process]bool{}
+	type provider struct {
+		app, ip string
+		port    uint16
+	}
+	withInterfaces := map[provider]bool{}
 	for _, s := range services {
-		_, isInterface := servicename.ParseDubbo(s.Key.Name())
+		isInterface := strings.HasPrefix(s.Key.Name(), "providers:")
 		_, isApplication := s.Instances()[0].Metadata.Get("dubbo.metadata.storage-type")
 		if isInterface {
 			for _, in := range s.Instances() {
 				app, _ := in.Metadata.Get("application")
-				withInterfaces[process{app: app, host: in.IP}] = true
+				withInterfaces[provider{app, in.IP, in.Port}] = true
 			}
 		} else if isApplication {
 			applications = append(applications, s)
@@ -50,7 +53,7 @@ func readDubbo(services []*registry.Service) *dubboGroup {
 	g := &dubboGroup{hasProviders: len(applications)+len(withInterfaces) > 0, opaque: map[registry.ServiceKey]bool{}}
 	for _, s := range applications {
 		for _, in := range s.Instances() {
-			if outbox.Usable(in) && !withInterfaces[process{app: s.Key.Name(), host: in.IP}] {
+			if outbox.Usable(in) && !withInterfaces[provider{s.Key.Name(), in.IP, in.Port}] {
 				g.opaque[s.Key] = true
 			}
 		}
@@ -60,16 +63,18 @@ func readDubbo(services []*registry.Service) *dubboGroup {
 
 // mistakesInterface is mistakes for a name of Dubbo's. It leaves out the spare subscriptions of every Dubbo consumer.
 func (m *misses) mistakesInterface(asked, other registry.ServiceKey) bool {
-	name, holdsProviders := servicename.ParseDubbo(asked.Name())
+	parts := strings.Split(asked.Name(), ":") // CATEGORY:INTERFACE:VERSION:GROUP
 	switch {
-	case !holdsProviders:
+	case parts[0] != "providers":
 		return false
 	case asked.Name() == other.Name(): // where Dubbo is at home, the providers may register only their application
 		return !m.dubboIn(groupOf(asked)).hasProviders
-	case groupOf(asked) != groupOf(other), asked.Name() != name.String(), strings.ContainsAny(asked.Name(), "*,"):
+	case groupOf(asked) != groupOf(other), len(parts) != 4, strings.ContainsAny(asked.Name(), "*,"):
 		return false // another place, the short form, or a pattern
 	}
-	return !outbox.Serves(m.view.Service(registry.NewServiceKey(asked.Namespace, asked.Group(), name.Short())))
+	// Up to 2.7.3, providers left out the empty parts. Consumers from 2.7.6 on may subscribe to both forms.
+	short := strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ":")
+	return !outbox.Serves(m.view.Service(registry.NewServiceKey(asked.Namespace, asked.Group(), short)))
 }
 
 // usesOpaque reports whether a consumer may get an interface through an application instead.

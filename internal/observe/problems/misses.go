@@ -6,9 +6,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/text/servicename"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
 // misses finds where a service of the same or a similar name serves. It reads the view when it is first asked.
@@ -23,7 +23,7 @@ func (m *misses) family(name string) []*registry.Service {
 		services := m.view.Services("")
 		m.families = make(map[string][]*registry.Service, len(services))
 		for i, s := range services {
-			family := servicename.Family(s.Key.Name())
+			family := explain.Family(s.Key.Name())
 			if known := m.families[family]; known != nil {
 				m.families[family] = append(known, s)
 			} else {
@@ -31,7 +31,7 @@ func (m *misses) family(name string) []*registry.Service {
 			}
 		}
 	}
-	return m.families[servicename.Family(name)]
+	return m.families[explain.Family(name)]
 }
 
 // elsewhere prefers the same namespace, and then the fewest differences. It is nil if there is no near miss.
@@ -50,7 +50,7 @@ func (m *misses) elsewhere(k registry.ServiceKey) (best *apiv1.NearMiss) {
 		if s.Key.Group() != k.Group() {
 			differs = append(differs, "group")
 		}
-		differs = append(differs, servicename.Differences(k.Name(), s.Key.Name())...)
+		differs = append(differs, explain.Differences(k.Name(), s.Key.Name())...)
 		distance += len(differs)
 		if len(differs) > 0 && (best == nil || distance < least) {
 			best, least = &apiv1.NearMiss{InstanceKey: apiv1.InstanceKey{ServiceKey: topology.Key(s.Key)}, Differs: strings.Join(differs, ", ")}, distance

@@ -8,7 +8,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/text/servicename"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
@@ -56,12 +55,12 @@ func outageText(p *apiv1.Problem) string {
 }
 
 func where(m *apiv1.NearMiss) string {
-	dubbo, _ := servicename.ParseDubbo(m.Service)
+	dubbo := strings.Split(m.Service+":::", ":") // providers:INTERFACE:VERSION:GROUP
 	texts := map[string]string{
 		"namespace": "namespace " + m.Namespace, "group": "group " + m.Group, "cluster": "cluster " + m.Cluster,
-		servicename.Spelling:     "service " + m.Service,
-		servicename.DubboVersion: "Dubbo version " + cmp.Or(dubbo.Version, "(none)"),
-		servicename.DubboGroup:   "Dubbo group " + cmp.Or(dubbo.Group, "(none)"),
+		"name":          "service " + m.Service,
+		"Dubbo version": "Dubbo version " + cmp.Or(dubbo[2], "(none)"),
+		"Dubbo group":   "Dubbo group " + cmp.Or(dubbo[3], "(none)"),
 	}
 	parts := strings.Split(m.Differs, ", ")
 	for i, part := range parts {

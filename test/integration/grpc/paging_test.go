@@ -141,18 +141,18 @@ func TestProblems_AnotherSpellingOrDubboVersionIsANearMiss(t *testing.T) {
 func TestProblems_ADubboVersionMayComeFromAnApplicationWithoutInterfaces(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := openCompany(t, 3, nil)
-		provide := func(service, ip, key, value string) {
-			body := grpcclient.InstanceBody(service, "registerInstance", ip, 20880)
+		provide := func(service string, port int, key, value string) {
+			body := grpcclient.InstanceBody(service, "registerInstance", "10.0.0.1", port)
 			body["instance"].(grpcclient.Object)["metadata"] = grpcclient.Object{key: value}
 			c.start("stock").OK("InstanceRequest", body)
 		}
-		provide("providers:a.Stock:1:", "10.0.0.1", "application", "stock")
-		provide("stock", "10.0.0.1", "dubbo.metadata.storage-type", "local")
+		provide("providers:a.Stock:1:", 20880, "application", "stock")
+		provide("stock", 20880, "dubbo.metadata.storage-type", "local")
 		c.start("web").needs("providers:a.Stock:2:", "providers:a.Stock:2")
 		discovery := c.start("web").needs("stock")
 		const wrong = "misdirected providers:a.Stock:2: near_miss (Dubbo version) web:1"
 		c.problems(wrong)
-		provide("stock", "10.0.0.2", "dubbo.metadata.storage-type", "local")
+		provide("stock", 20881, "dubbo.metadata.storage-type", "local")
 		c.problems("")
 		discovery.Close()
 		c.problems(wrong)

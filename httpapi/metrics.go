@@ -2,14 +2,12 @@ package httpapi
 
 import (
 	"errors"
-	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -24,7 +22,9 @@ type metrics struct {
 	panics   prometheus.Counter
 	lists    encode.Metrics
 	refusals *prometheus.CounterVec
-	handler  http.Handler // shows the whole registry
+	all      prometheus.Gatherer
+	// scrapes has an element for each one under way.
+	scrapes chan struct{}
 }
 
 // latencyBuckets reach from an answer out of memory to the deadline of a write.
@@ -56,7 +56,7 @@ func newMetrics(reg *prometheus.Registry) (*metrics, error) {
 	}
 	m.refusals = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_http_auth_refusals_total", Help: "Requests refused for want of a permission, by reason."}, []string{"reason"})
-	m.handler = promhttp.HandlerFor(reg, promhttp.HandlerOpts{MaxRequestsInFlight: 4})
+	m.all, m.scrapes = reg, make(chan struct{}, maxScrapes)
 	for _, c := range []prometheus.Collector{m.refusals, m.requests, m.seconds, m.panics, m.lists.Hits, m.lists.Misses, m.lists.Bytes} {
 		if err := reg.Register(c); err != nil {
 			return nil, err

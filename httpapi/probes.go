@@ -26,7 +26,7 @@ func (s *Server) showMetrics(r *request.Context) error {
 	} else if err := r.Reserve(gathering); err != nil {
 		return err
 	}
-	s.metrics.handler.ServeHTTP(r.Gin.Writer, r.Gin.Request)
+	s.serveScrape(r)
 	return nil
 }
 

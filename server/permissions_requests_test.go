@@ -238,7 +238,7 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 	case op.RequestBody == nil || op.RequestBody.Value.Content[asJSON] == nil:
 		return "", []string{""}
 	}
-	fields := map[string]any{"metadata": map[string]string{"k": "v"}, "ephemeral": false, "checker": map[string]string{"type": "NONE"}, "services": 1000}
+	fields := map[string]any{"metadata": map[string]string{"k": "v"}, "ephemeral": false, "checker": map[string]string{"type": "NONE"}, "services": 1000, "minInstances": 3}
 	maps.DeleteFunc(fields, func(name string, _ any) bool {
 		return op.RequestBody.Value.Content[asJSON].Schema.Value.Properties[name] == nil
 	})

@@ -1,9 +1,6 @@
 package explain
 
-import (
-	"strings"
-	"unicode"
-)
+import "strings"
 
 // dubboName is providers:INTERFACE:VERSION:GROUP.
 type dubboName struct{ iface, version, group string }
@@ -26,13 +23,10 @@ func Family(name string) string {
 	if d, ok := parseDubbo(name); ok {
 		return name[:len(dubboPrefix)+len(d.iface)]
 	}
-	return strings.Map(func(r rune) rune {
-		if r == '-' || r == '_' || r == '.' || r == ' ' {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, name)
+	return separators.Replace(strings.ToLower(name))
 }
+
+var separators = strings.NewReplacer("-", "", "_", "", ".", "", " ", "")
 
 // Differences lists what tells two names of services apart: "name", or one or both of "Dubbo version" and "Dubbo group".
 func Differences(a, b string) (parts []string) {

@@ -118,6 +118,7 @@ func (w *World) RenewServices() {
 	instance := fmt.Sprintf("%s&ip=127.0.0.1&port=%d", full, w.Port)
 	w.put("/service?group=THEIRS&service="+w.Hollow.Service, "{"+metadata+"}")
 	w.put("/service"+full, "{"+metadata+"}")
+	w.put("/service/minimum"+full, `{"minInstances":2}`)
 	w.put("/service/cluster"+full, `{"checker":{"type":"NONE"},`+metadata+"}")
 	w.put("/instance"+instance, `{"ephemeral":false,`+metadata+"}")
 	w.put("/override"+instance, `{"reason":"`+Secret+`","metadata":{"o":"`+Secret+`"}}`)

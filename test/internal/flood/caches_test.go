@@ -86,8 +86,19 @@ func (f filler) read() {
 		call(messagef("ConfigQueryRequest", `{"tenant":"flood","group":"cached","dataId":"c%d"}`, i))
 	}
 	f.fillLists(call)
+	f.fillClosedConnections()
 	for i := range 7000 { // pollers
 		f.http(fmt.Sprintf("GET /nacos/v1/ns/instance/list?namespaceId=flood&serviceName=p%0480d&clusters=%s", i, repeated("cluster", 1000)), "")
+	}
+}
+
+func (f filler) fillClosedConnections() {
+	for range 12 {
+		call, end := f.connect()
+		for i := range 200 {
+			call(messagef("SubscribeServiceRequest", `{"namespace":"flood","serviceName":"s%0480d","clusters":%q,"subscribe":true}`, i, repeated("cluster", 1000)))
+		}
+		end()
 	}
 }
 

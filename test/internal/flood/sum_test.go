@@ -40,14 +40,14 @@ func TestCachesAndQueues_FitTheSmallestNodeTogether(t *testing.T) {
 
 		metrics := m.Metrics(t)
 		for name, least := range map[string]int64{
-			"rollcall_fsm_timeline_bytes": 15 << 20, "rollcall_push_ring_bytes": 6 << 20, "rollcall_consumers_remembered_bytes": 13 << 20,
+			"rollcall_fsm_timeline_bytes": 15 << 20, "rollcall_push_ring_bytes": 6 << 20, "rollcall_consumers_remembered_bytes": 16 << 20,
 			"rollcall_http_list_cache_bytes": 14 << 20, `rollcall_webhook_skipped_events{webhook="down"}`: 1,
 		} {
 			if got := field(metrics, name); got < least {
 				t.Errorf("not full: %s is %d, want at least %d", name, got, least)
 			}
 		}
-		const unfilled = (12 + 3) << 20 // departures and interned strings, which would take 260,000 instances to fill
+		const unfilled = (12 + 3 + 2 + 2) << 20 // departures, interned strings, recent audit records, denials with deregistrations
 		outside := liveHeap() - m.Node.State().Meter().Summary().Bytes + unfilled
 		t.Logf("%d MiB outside the state, with room for %d MiB", outside>>20, room>>20)
 		if outside > room {

@@ -265,6 +265,11 @@ simulate: SEEDS ?= 1000
 simulate:
 	scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestSimulation -seeds $(SEEDS) $(FLAGS)
 
+# 500 drains that wait for 200 consumers which come and go, in virtual time; FLAGS='-first-seed 2' plays another day.
+.PHONY: ordinary-day
+ordinary-day:
+	GOMAXPROCS=1 scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestOrdinaryDay -waits 500 -consumers 200 -rollout-pause 3m $(FLAGS)
+
 # Every HTTP route with the costliest bodies at its full size limit.
 .PHONY: route-memory
 route-memory:

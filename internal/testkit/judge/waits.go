@@ -2,14 +2,14 @@ package judge
 
 import "time"
 
-// responseTime is how long a list that a node has sent over HTTP may be on its way.
-const responseTime = 500 * time.Millisecond
+// ResponseTime is how long a list that a node has sent over HTTP may be on its way.
+const ResponseTime = 500 * time.Millisecond
 
 // Awaited checks that a consumer did not have an instance in a span that begins with a successful wait for its removal.
 // A consumer holds a list until its next sighting. polls says that it acknowledges nothing.
 func (r *Report) Awaited(in Instance, c Consumer, out Span, polls bool) {
 	if polls {
-		out.From = out.From.Add(responseTime)
+		out.From = out.From.Add(ResponseTime)
 	}
 	seen := c.Lists[in.Service]
 	for i, s := range seen {

@@ -83,6 +83,12 @@ type EmptyObserver interface {
 	IgnoredEmpty(service string, body []byte)
 }
 
+// PollObserver is an Observer that also hears of Java1's requests for lists.
+type PollObserver interface {
+	// Polled is called when one has ended, after all its tries and before Listed.
+	Polled(service string, began time.Time, err error)
+}
+
 // RedoObserver is an Observer that also hears of the registrations that the SDK repeats by itself.
 type RedoObserver interface {
 	// Repeated is called when one has ended, with any outcome.

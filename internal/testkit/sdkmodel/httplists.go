@@ -79,7 +79,11 @@ func (n *httpNaming) cached(service string) *polledList {
 	return n.lists[service]
 }
 
-func (n *httpNaming) query(service string) ([]byte, error) {
+func (n *httpNaming) query(service string) (_ []byte, err error) {
+	if observer, wants := n.Observer.(PollObserver); wants {
+		began := time.Now()
+		defer func() { observer.Polled(service, began, err) }()
+	}
 	return n.request(http.MethodGet, instancePath+"/list", service,
 		url.Values{"clusters": {""}, "udpPort": {strconv.Itoa(n.udpPort)}, "clientIP": {n.ownAddress().String()}, "healthyOnly": {"false"}}, nil)
 }

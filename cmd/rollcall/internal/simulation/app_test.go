@@ -36,13 +36,16 @@ type app struct {
 	sdk       sdkmodel.SDK
 	gateway   bool // has more subscriptions than a connection gets for free
 	discovery sdkmodel.Discovery
-	lists     *lists
-	instance  judge.Instance
-	version   int
-	awaited   []time.Time // when waits for its consumers succeeded
+	// lists has what the nodes have delivered, and cache what the SDK has kept of that. They differ after an empty list.
+	lists, cache *lists
+	instance     judge.Instance
+	version      int
+	awaited      []success
 
 	// repeats are the SDK's own registrations. The fleet's lock guards them.
-	repeats   []judge.Call
+	repeats []judge.Call
+	// badPolls are those that failed or hung, by service. The fleet's lock guards them.
+	badPolls  map[string][]judge.Span
 	stopWatch func()
 	seats     []seat
 	// died is when its process was killed or its host died, and left when it ended in any way. The fleet's lock guards left.
@@ -50,10 +53,25 @@ type app struct {
 	hostDied   bool
 }
 
-// Listed, Repeated and Failed make the app an observer of its SDK.
+// Listed, IgnoredEmpty, Polled, Repeated and Failed make the app an observer of its SDK.
 func (a *app) Listed(service string, body []byte) {
 	a.lists.stillHeld()
 	a.lists.take(service, body)
+	a.cache.stillHeld()
+	a.cache.take(service, body)
+}
+
+func (a *app) IgnoredEmpty(service string, body []byte) {
+	a.lists.stillHeld()
+	a.lists.take(service, body)
+}
+
+func (a *app) Polled(service string, began time.Time, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err != nil || time.Since(began) > judge.ResponseTime {
+		a.badPolls[service] = append(a.badPolls[service], judge.Span{From: began, To: time.Now()})
+	}
 }
 
 func (a *app) Repeated(in sdkmodel.Instance, began time.Time) {
@@ -205,5 +223,6 @@ func (a *app) gone() bool {
 func (a *app) close() {
 	a.stopWatch()
 	a.lists.close()
+	a.cache.close()
 	a.discovery.Close()
 }

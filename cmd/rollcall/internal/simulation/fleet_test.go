@@ -48,8 +48,12 @@ type fleet struct {
 }
 
 func (f *fleet) options(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr) sdkmodel.Options {
+	return sdkOptions(r, sdk, host, f.nodes)
+}
+
+func sdkOptions(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr, nodes []int) sdkmodel.Options {
 	o := sdkmodel.Options{SDK: sdk, Seed: r.IntN(1 << 20), Source: host}
-	for _, n := range f.nodes {
+	for _, n := range nodes {
 		if sdk.HTTP() {
 			o.Nodes = append(o.Nodes, httpAddr(n))
 		} else {
@@ -61,7 +65,8 @@ func (f *fleet) options(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr) sdkmode
 
 // launch starts an application in a slot, and returns once it has registered and subscribed.
 func (f *fleet) launch(r *rand.Rand, slot int, sdk sdkmodel.SDK, gateway bool) *app {
-	a := &app{fleet: f, host: f.network.newHost(), sdk: sdk, gateway: gateway, lists: newLists(f.readers)}
+	a := &app{fleet: f, host: f.network.newHost(), sdk: sdk, gateway: gateway, lists: newLists(f.readers), cache: newLists(f.readers)}
+	a.badPolls = map[string][]judge.Span{}
 	a.name = fmt.Sprint(sdk.Name, " at ", a.host)
 	a.instance = judge.Instance{Service: services[slot%len(services)], IP: a.host.String(), Provider: a.name, Heartbeats: sdk.HTTP()}
 	o := f.options(r, sdk, a.host)
@@ -108,13 +113,11 @@ func (f *fleet) live(r *rand.Rand, slot int, a *app, steady bool) {
 			a.register()
 		case drained:
 			a.override(judge.Drain)
-			a.await(pick(r, f.nodes...))
-			clock.Sleep(f.changes, away)
+			a.stayOut(pick(r, f.nodes...), away)
 			a.override(judge.Undrain)
 		case edited:
 			a.edit(false)
-			a.await(pick(r, f.nodes...))
-			clock.Sleep(f.changes, away)
+			a.stayOut(pick(r, f.nodes...), away)
 			a.edit(true)
 		case paused:
 			a.deregister()
@@ -123,8 +126,7 @@ func (f *fleet) live(r *rand.Rand, slot int, a *app, steady bool) {
 		case rolledOut:
 			next := f.launch(r, slot, pick(r, sdks...), false)
 			a.override(judge.Drain)
-			a.await(pick(r, f.nodes...))
-			clock.Sleep(f.changes, away/4)
+			a.stayOut(pick(r, f.nodes...), away/4)
 			a.deregister()
 			a.exit()
 			a = next

@@ -64,6 +64,7 @@ type lists struct {
 	mu      sync.Mutex
 	seen    map[string][]judge.Sighting
 	stamps  map[string]int64
+	taken   map[string][]time.Time
 	rewinds []time.Time
 	// unhealthy is when an address was last listed as that.
 	unhealthy map[string]time.Time
@@ -73,7 +74,8 @@ type lists struct {
 }
 
 func newLists(rs *readers) *lists {
-	return &lists{story: rs.story, readers: rs, protected: map[string][]bool{}, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{}, unhealthy: map[string]time.Time{}}
+	return &lists{story: rs.story, readers: rs, protected: map[string][]bool{}, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{},
+		taken: map[string][]time.Time{}, unhealthy: map[string]time.Time{}}
 }
 
 // take records a list as the consumer gets it.
@@ -98,6 +100,7 @@ func (ls *lists) take(service string, body []byte) {
 		ls.rewinds = append(ls.rewinds, time.Now())
 	}
 	ls.seen[service], ls.stamps[service] = append(ls.seen[service], judge.Sighting{Span: after(time.Now(), 0), Hosts: l.usable}), l.stamp
+	ls.taken[service] = append(ls.taken[service], time.Now())
 	ls.protected[service] = append(ls.protected[service], protected)
 }
 

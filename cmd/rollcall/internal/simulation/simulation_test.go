@@ -21,7 +21,7 @@ import (
 
 var (
 	seedCount = flag.Uint64("seeds", 0, "how many consecutive seeds to play instead of the fixed ones")
-	firstSeed = flag.Uint64("first-seed", 1, "the first of -seeds")
+	firstSeed = flag.Uint64("first-seed", 1, "the first of -seeds, and the seed of the ordinary day")
 	oneSeed   = flag.Uint64("seed", 0, "play only this seed, in this process")
 	nodeLogs  = flag.String("node-logs", "", "add the nodes' logs from this level on, such as info, and the clients' errors to the story of a seed")
 	result    = flag.String("result", "", "the file in which -seed leaves its figures")
@@ -75,7 +75,7 @@ func spawn(t *testing.T, seed uint64) (f figures) {
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s\nA seed fixes the faults and the calls, but neither Raft's timeouts nor the order of goroutines, so it does not replay exactly. "+
-			"To try until it fails again:\n  scripts/test.sh ./cmd/rollcall/internal/simulation -seed %d -count 20 -failfast -node-logs info", err, out, seed)
+			"To try until it fails again:\n  scripts/test.sh ./cmd/rollcall/internal/simulation -run TestSimulation -seed %d -count 20 -failfast -node-logs info", err, out, seed)
 	}
 	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &f) != nil {
 		t.Errorf("the seed left no figures: %v", err)

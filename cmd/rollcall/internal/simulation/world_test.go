@@ -116,6 +116,7 @@ func (w *world) stopClients() {
 	for _, a := range w.fleet.apps {
 		if !a.gone() {
 			a.lists.close()
+			a.cache.close()
 		}
 	}
 	for _, a := range w.fleet.apps {

@@ -141,7 +141,8 @@ func (c *Conn) rememberClosed() {
 			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
 		}
 	}
-	c.table.opts.Consumers.Closed(consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano()}, held)
+	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load()}
+	c.table.opts.Consumers.Closed(client, held)
 }
 
 // Abandoned reports whether the transport has ended the connection, as it does when the client responds to no ping.
@@ -154,8 +155,8 @@ func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
 	}
 }
 
-// Naming calls visit for each connection that can subscribe, and says whether it has a subscription.
-func (r Roster) Naming(visit func(opened consumers.Sign, subscribes bool)) {
+// Naming calls visit for each connection that can subscribe, with the namespace of its set-up. InUse counts only subscriptions.
+func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
 	for _, c := range r.Table.All() {
 		info, _ := c.Info()
 		if info.Module != ModuleNaming {
@@ -165,7 +166,8 @@ func (r Roster) Naming(visit func(opened consumers.Sign, subscribes bool)) {
 		subscribes := c.views > 0
 		c.mu.Unlock()
 		id := c.consumer(info, registry.ServiceKey{}, "")
-		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano()}, subscribes)
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano(), InUse: subscribes},
+			cmp.Or(info.namespace, registry.DefaultNamespace))
 	}
 }
 

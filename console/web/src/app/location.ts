@@ -28,6 +28,10 @@ export const serviceKey = ({ namespace, group, service }: ServiceKey) => ({ name
 
 export const serviceLink = (key: ServiceKey) => link('/service', { ...serviceKey(key) });
 
+export type ServiceTab = 'instances' | 'consumers' | 'dependencies' | 'timeline';
+
+export const serviceTabLink = (key: ServiceKey, tab?: ServiceTab) => link('/service', { ...serviceKey(key), tab });
+
 export const applicationLink = ({ namespace, name }: { namespace: string; name: string }) =>
   link('/application', { namespace, name });
 

@@ -18,20 +18,19 @@ import {
 import type { ReactNode } from 'react';
 import { useIsAdmin, useMayReadAI, useMayUseServices, useReadsOnlyAI, useReadsOnlyConfigs } from '../api/session';
 import type { Message } from '../i18n';
-import { AccessPage } from '../pages/access/AccessPage';
-import { AIPage } from '../pages/ai/AIPage';
+import '../pages/ai/ai.css';
 import { ApplicationsPage } from '../pages/applications/ApplicationsPage';
 import { AuditPage } from '../pages/AuditPage';
 import { ChangesPage } from '../pages/changes/ChangesPage';
 import { ClientsPage } from '../pages/clients/ClientsPage';
 import { ConfigsPage } from '../pages/configs/ConfigsPage';
 import { ExplainPage } from '../pages/ExplainPage';
-import { NamespacesPage } from '../pages/namespaces/NamespacesPage';
 import { NodesPage } from '../pages/nodes/NodesPage';
 import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicesPage } from '../pages/services/ServicesPage';
 import { SettingsPage } from '../pages/SettingsPage';
 import { WeakSpotsPage } from '../pages/WeakSpotsPage';
+import { pageOnDemand } from '../ui/OnDemand';
 import { link, useParam } from './location';
 
 interface Section {
@@ -47,6 +46,10 @@ interface Section {
   /** The page is about configurations. */
   configs?: boolean;
 }
+
+const AIPage = pageOnDemand('ai', async () => (await import('../pages/ai/AIView')).AIView);
+const AccessPage = pageOnDemand('access', async () => (await import('../pages/access/AccessPage')).AccessPage);
+const NamespacesPage = pageOnDemand('namespaces', async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage);
 
 const sections: Section[] = [
   { path: '/', title: 'Overview', Icon: LayoutDashboard, View: OverviewPage, registry: true },

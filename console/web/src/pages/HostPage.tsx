@@ -2,7 +2,7 @@ import { api, bodyOf, withQuery, type Schemas } from '../api/client';
 import { useSnapshot } from '../api/configs';
 import { maxRows, requestDeadline, slowPollMs, useApi } from '../api/queries';
 import { useMayUseConfigs, useMayUseServices } from '../api/session';
-import { serviceKey, serviceLink, useParam } from '../app/location';
+import { serviceKey, serviceLink, serviceTabLink, useParam } from '../app/location';
 import { t } from '../i18n';
 import { formatCount } from '../i18n/format';
 import { ApplicationAnchor, Several } from '../ui/anchors';
@@ -84,7 +84,7 @@ function Consumers({ plan }: { plan: ServicePlan }) {
       <Several
         items={names}
         max={5}
-        rest={serviceLink(plan)}
+        rest={serviceTabLink(plan, 'consumers')}
         show={(name) => <ApplicationAnchor name={name} namespace={plan.namespace} />}
       />
       {data?.next && ` ${t('and more')}`}

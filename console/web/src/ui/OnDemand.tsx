@@ -19,3 +19,10 @@ export function OnDemand<Module>({ name, load, children }: Props<Module>) {
   });
   return <Loaded query={query}>{children}</Loaded>;
 }
+
+/** A page in a script of its own. Those needed in an incident stay in the first script, which outlives its node. */
+export const pageOnDemand = (name: string, load: () => Promise<() => ReactNode>) => (): ReactNode => (
+  <OnDemand name={name} load={async () => ({ View: await load() })}>
+    {({ View }) => <View />}
+  </OnDemand>
+);

@@ -14,16 +14,22 @@ interface Frame {
 /** A title of more characters is set smaller. */
 const longTitle = 48;
 
+interface PageProps extends Frame {
+  subtitle?: ReactNode;
+  /** Stands beside the title. */
+  status?: ReactNode;
+}
+
 /** A page with its heading, which also names the browser tab. */
-export function Page({ title, subtitle, actions, children }: Frame & { subtitle?: ReactNode }) {
+export function Page({ title, subtitle, status, actions, children }: PageProps) {
   useDocumentTitle(`${revealControls(title)} · rollcall`);
   return (
     <Stack maw={1400} mx="auto">
       <Group justify="space-between">
         <Box flex="1 1 320px">
-          <Title fz={title.length > longTitle ? 'lg' : undefined}>
+          <Group gap="2px 12px"><Title fz={title.length > longTitle ? 'lg' : undefined}>
             <UserText text={title} max={maxName} />
-          </Title>
+          </Title>{status}</Group>
           <Box c="dimmed" mt={2}>
             {subtitle}
           </Box>

@@ -1,6 +1,6 @@
 import { Box, Group } from '@mantine/core';
 import type { Schemas } from '../api/client';
-import { serviceLink } from '../app/location';
+import { serviceLink, serviceTabLink } from '../app/location';
 import { t, term, type Message } from '../i18n';
 import { formatDuration, formatTime } from '../i18n/format';
 import { problemText, sentence } from '../i18n/sentences';
@@ -42,7 +42,7 @@ function ProblemItem({ problem }: { problem: Problem }) {
     <li data-tone={problemTone(kind)}>
       <Group gap="2px 10px" mb={3}>
         <ProblemStatus kind={kind} />
-        <ServiceAnchor of={problem} />
+        <ServiceAnchor of={problem} tab={kind === 'behind' ? 'consumers' : undefined} />
         <Hint>
           <Place of={problem} />
         </Hint>
@@ -61,7 +61,7 @@ function ProblemItem({ problem }: { problem: Problem }) {
               items={applications}
               max={maxNamed}
               others={moreApplications}
-              rest={denied ? undefined : serviceLink(problem)}
+              rest={denied ? undefined : serviceTabLink(problem, 'consumers')}
               show={({ name }) =>
                 denied ? <UserText text={name} /> : <ApplicationAnchor name={name} namespace={namespace} />
               }

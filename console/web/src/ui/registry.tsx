@@ -1,7 +1,7 @@
 import { Anchor, Box, Group } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
-import { serviceLink, type ServiceKey } from '../app/location';
+import { serviceTabLink, type ServiceKey, type ServiceTab } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
 import { t, term } from '../i18n';
 import { formatAddress, formatTime } from '../i18n/format';
@@ -11,9 +11,9 @@ import { Empty } from './layout';
 import { Status, type Tone } from './status';
 import { Ago, Hint, maxName, UserText } from './text';
 
-export function ServiceAnchor({ of }: { of: ServiceKey }) {
+export function ServiceAnchor({ of, tab }: { of: ServiceKey; tab?: ServiceTab }) {
   return (
-    <Anchor component={Link} href={serviceLink(of)} fw={500}>
+    <Anchor component={Link} href={serviceTabLink(of, tab)} fw={500}>
       <UserText text={of.service} max={maxName} />
     </Anchor>
   );

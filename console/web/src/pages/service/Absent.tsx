@@ -5,7 +5,7 @@ import { Several } from '../../ui/anchors';
 import { Place, ServiceAnchor } from '../../ui/registry';
 import { Notice } from '../../ui/status';
 
-/** Stands in for the instances of a service that does not exist, and suggests those with a similar name unless it is down. */
+/** Says that a service does not exist, and suggests those with a similar name unless it is down. */
 export function Absent({ name, down }: { name: ServiceKey; down?: boolean }) {
   const misses = useApi('/explain', name).data?.nearMisses ?? [];
   return (

@@ -1,19 +1,41 @@
 import { SimpleGrid } from '@mantine/core';
-import type { Schemas } from '../../api/client';
+import { useEffect, useRef } from 'react';
+import { hasStatus, type Schemas } from '../../api/client';
+import { queryClient, slowPollMs, useApi } from '../../api/queries';
+import type { ServiceKey } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { ApplicationAnchor, Several } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Empty, Panel } from '../../ui/layout';
 import { Doubts, ProblemStatus } from '../../ui/problems';
+import { Loaded } from '../../ui/status';
 import { Hint } from '../../ui/text';
 import { UseTable } from '../applications/uses';
 import { GraphPicture, listIds } from './GraphPicture';
 
 type Graph = Schemas['Graph'];
 
+/** The graph is read seldom, but at once when a problem of the service begins or ends. */
+function useGraph(name: ServiceKey, problems?: string) {
+  const seen = useRef(problems);
+  useEffect(() => {
+    if (seen.current !== undefined && seen.current !== problems)
+      void queryClient.invalidateQueries({ queryKey: ['/graph'] });
+    seen.current = problems;
+  }, [problems]);
+  return useApi('/graph', name, slowPollMs);
+}
+
 /** Who depends on a service and what it depends on, as a picture and as lists with every application. */
-export function Dependencies({ graph }: { graph: Graph }) {
+export function Dependencies({ name, problems }: { name: ServiceKey; problems?: string }) {
+  const query = useGraph(name, problems);
+  // Without a service or a consumer there is no graph.
+  if (hasStatus(query.error, 404)) return <Empty>{t('No client subscribes to this service.')}</Empty>;
+  return <Loaded query={query}>{(graph) => <GraphPanels graph={graph} />}</Loaded>;
+}
+
+function GraphPanels({ graph }: { graph: Graph }) {
   const { dependents, dependencies, nodes } = graph;
   if (nodes.length < 2)
     return (

@@ -3,7 +3,7 @@ import { AppWindow, Boxes, Ellipsis } from 'lucide-react';
 import { useEffect, useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
-import { applicationLink, serviceLink } from '../../app/location';
+import { applicationLink, serviceTabLink } from '../../app/location';
 import { t, term } from '../../i18n';
 import { formatCount, revealControls } from '../../i18n/format';
 import { OnDemand } from '../../ui/OnDemand';
@@ -97,7 +97,7 @@ function Box({ node, namespace }: { node: Node; namespace: string }) {
   );
   if (kind === 'more') return <a href={`#${depth < 0 ? listIds.dependencies : listIds.dependents}`}>{content}</a>;
   return (
-    <Link href={service ? serviceLink(service) : applicationLink({ namespace, name })} title={revealControls(name)}>
+    <Link href={service ? serviceTabLink(service, 'dependencies') : applicationLink({ namespace, name })} title={revealControls(name)}>
       {content}
     </Link>
   );

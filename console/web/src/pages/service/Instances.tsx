@@ -181,7 +181,7 @@ export function InstanceState({ healthy, enabled, override }: Instance) {
       </Group>
       {override && (
         <Hint>
-          <UserText text={override.author} />: <UserText text={override.reason} />
+          <UserText text={override.author} />{override.author && override.reason && ': '}<UserText text={override.reason} />
         </Hint>
       )}
       {override?.until && <Hint>{t('until {time}', { time: formatTime(override.until) })}</Hint>}

@@ -1,20 +1,21 @@
-import { Button, SimpleGrid } from '@mantine/core';
-import { useEffect, useRef } from 'react';
+import { Button } from '@mantine/core';
 import { Link, useLocation } from 'wouter';
-import { api, hasStatus, isRefusal, withQuery } from '../../api/client';
-import { maxRows, queryClient, slowPollMs, useApi } from '../../api/queries';
+import { api, hasStatus, withQuery } from '../../api/client';
+import { maxRows, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
-import { link, serviceLink, useServiceKey, type ServiceKey } from '../../app/location';
+import { link, serviceLink, useServiceKey, type ServiceKey, type ServiceTab } from '../../app/location';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
-import { Page, Panel } from '../../ui/layout';
+import { Empty, Page, Panel } from '../../ui/layout';
 import { MetadataChips } from '../../ui/Metadata';
+import { PageTabs } from '../../ui/PageTabs';
 import { problemKey, ProblemList } from '../../ui/problems';
 import { CompleteSince, Place, Timeline } from '../../ui/registry';
 import { Loaded } from '../../ui/status';
 import { Absent } from './Absent';
-import { Subscribers } from './consumers';
+import { Consumers, CurrentConsumers } from './consumers';
 import { Dependencies } from './Dependencies';
+import { listIds } from './GraphPicture';
 import { Instances } from './Instances';
 import { ServiceDialog } from './settings';
 
@@ -23,22 +24,9 @@ export function ServicePage() {
   return <ServiceView key={serviceLink(key)} name={key} />;
 }
 
-/** The graph is read seldom, but at once when a problem of the service begins or ends. */
-function useGraph(name: ServiceKey, problems?: string) {
-  const seen = useRef(problems);
-  useEffect(() => {
-    if (seen.current !== undefined && seen.current !== problems)
-      void queryClient.invalidateQueries({ queryKey: ['/graph'] });
-    seen.current = problems;
-  }, [problems]);
-  return useApi('/graph', name, slowPollMs);
-}
-
 function ServiceView({ name }: { name: ServiceKey }) {
   const query = useApi('/service', name);
-  const events = useApi('/events', { ...name, limit: maxRows });
   const problems = useApi('/problems', { ...name, limit: maxRows }).data?.items;
-  const graph = useGraph(name, problems?.map(problemKey).join());
   const absent = hasStatus(query.error, 404);
   const down = problems?.some((problem) => problem.kind === 'down' && serviceLink(problem) === serviceLink(name));
   const mayWrite = useMayUseServices('w', name.namespace);
@@ -56,41 +44,59 @@ function ServiceView({ name }: { name: ServiceKey }) {
       {(writable || (absent && down && mayWrite)) && <DeleteButton name={name} down={down} />}
     </>
   );
+  const instances = absent ? (
+    <Empty>{t('No instances.')}</Empty>
+  ) : (
+    <Loaded query={query}>
+      {(service) => (
+        <>
+          <MetadataChips metadata={service.metadata} />
+          <Instances service={service} />
+        </>
+      )}
+    </Loaded>
+  );
   return (
-    <Page title={name.service} subtitle={<Place of={name} />} actions={actions}>
+    <Page title={name.service} status={<CurrentConsumers name={name} />} subtitle={<Place of={name} />} actions={actions}>
       {problems && problems.length > 0 && (
         <section className="panel" aria-label={t('Problems')}>
           <ProblemList problems={problems} />
         </section>
       )}
-      {absent ? (
-        <Absent name={name} down={down} />
-      ) : (
-        <Loaded query={query}>
-          {(service) => (
-            <>
-              <MetadataChips metadata={service.metadata} />
-              <Instances service={service} />
-            </>
-          )}
-        </Loaded>
-      )}
-      {/* Without a service or a consumer there is no graph, and a refusal stands above already. */}
-      {!isRefusal(graph.error) && <Loaded query={graph}>{(data) => <Dependencies graph={data} />}</Loaded>}
-      <SimpleGrid cols={{ base: 1, lg: 2 }} style={{ alignItems: 'start' }}>
-        <Panel title={t('Timeline')}>
-          <Loaded query={events}>
-            {({ items, completeSince }) => (
-              <>
-                <Timeline events={items} />
-                <CompleteSince time={completeSince} />
-              </>
-            )}
-          </Loaded>
-        </Panel>
-        <Subscribers name={name} />
-      </SimpleGrid>
+      {absent && <Absent name={name} down={down} />}
+      <PageTabs<ServiceTab>
+        label={t('Service')}
+        fallback={firstTab(absent)}
+        tabs={{
+          instances: { title: 'Instances', content: instances },
+          consumers: { title: 'Consumers', content: <Consumers name={name} /> },
+          dependencies: { title: 'Dependencies', content: <Dependencies name={name} problems={problems?.map(problemKey).join()} /> },
+          timeline: { title: 'Timeline', content: <Events name={name} /> },
+        }}
+      />
     </Page>
+  );
+}
+
+/** A link may name a list below the graph by its fragment alone. A service that does not exist has only consumers to show. */
+function firstTab(absent: boolean): ServiceTab {
+  if (Object.values(listIds).includes(location.hash.slice(1))) return 'dependencies';
+  return absent ? 'consumers' : 'instances';
+}
+
+function Events({ name }: { name: ServiceKey }) {
+  const events = useApi('/events', { ...name, limit: maxRows });
+  return (
+    <Panel title={t('Timeline')}>
+      <Loaded query={events}>
+        {({ items, completeSince }) => (
+          <>
+            <Timeline events={items} />
+            <CompleteSince time={completeSince} />
+          </>
+        )}
+      </Loaded>
+    </Panel>
   );
 }
 

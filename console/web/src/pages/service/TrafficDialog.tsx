@@ -12,7 +12,8 @@ import { t } from '../../i18n';
 import { formatAddress, formatCount, formatShare } from '../../i18n/format';
 import { Loading, Notice, Status } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
-import { ConsumerProgress, Incomplete } from './consumers';
+import { ConsumerProgress, type Awaited } from './ConsumerProgress';
+import { Incomplete } from './consumers';
 import { instanceKey, type Outcome } from './override';
 import { emptiedBy } from './verdicts';
 
@@ -187,9 +188,17 @@ async function each(items: Outcome[], step: (item: Outcome) => Promise<Outcome>)
   );
 }
 
+/** One wait for each service. It names the instances if the change has taken all of them out of traffic. */
+function waitsFor(outcomes: Outcome[]): Awaited[] {
+  const services = new Map(outcomes.map(({ instance }) => [serviceLink(instance), serviceKey(instance)]));
+  return [...services].map(([id, key]) => {
+    const own = outcomes.filter(({ instance }) => serviceLink(instance) === id);
+    return own.every(({ withdrawn }) => withdrawn) ? { ...key, instance: own.map(({ instance }) => formatAddress(instance)) } : key;
+  });
+}
+
 function reportOf(outcomes: Outcome[]): Report {
   const kept = outcomes.filter((outcome) => outcome.kept).map(({ instance }) => nameOf(instance));
-  const services = new Map(outcomes.map(({ instance }) => [serviceLink(instance), serviceKey(instance)]));
   const undoable = outcomes.filter(({ undo }) => undo);
   return {
     undo: undoable.length > 0 ? async () => reportOf(await each(undoable, ({ undo }) => undo!())) : undefined,
@@ -199,6 +208,6 @@ function reportOf(outcomes: Outcome[]): Report {
         <UserText text={t('Separate or earlier drains were kept: {names}', { names: kept.join(', ') })} max={600} />
       </Box>
     ),
-    progress: <ConsumerProgress services={[...services.values()]} />,
+    progress: <ConsumerProgress services={waitsFor(outcomes)} />,
   };
 }

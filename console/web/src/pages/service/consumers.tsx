@@ -1,19 +1,19 @@
-import { Box, Group, Progress, Stack } from '@mantine/core';
-import { useEffect, useState } from 'react';
-import { api, bodyOf, isRefusal, withQuery, type Schemas } from '../../api/client';
-import { maxRows, requestDeadline, slowPollMs, useApi, type QueryOf } from '../../api/queries';
-import type { ServiceKey } from '../../app/location';
+import { Group } from '@mantine/core';
+import { Link } from 'wouter';
+import type { Schemas } from '../../api/client';
+import { maxRows, slowPollMs, useApi, type QueryOf } from '../../api/queries';
+import { serviceTabLink, type ServiceKey } from '../../app/location';
 import { t, term, type Message } from '../../i18n';
 import { formatCount, formatDuration, formatTime } from '../../i18n/format';
 import { sentence } from '../../i18n/sentences';
 import { sortByAddress } from '../../ui/addresses';
-import { ApplicationAnchor, ClientAnchor, HostAnchor } from '../../ui/anchors';
+import { ApplicationAnchor, ClientAnchor, HostAnchor, Several } from '../../ui/anchors';
 import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { PlacedService } from '../../ui/registry';
-import { ErrorNotice, Notice, Status } from '../../ui/status';
+import { Notice, Status } from '../../ui/status';
 import { Hint, UserText, useNow } from '../../ui/text';
-import { sumUp } from './verdicts';
+import { toneOfConsumer, toneOfConsumers } from './verdicts';
 
 type Subscriber = Schemas['Subscriber'];
 
@@ -24,16 +24,20 @@ const reasons: Record<NonNullable<Subscriber['reason']>, Message> = {
   oversized: 'oversized',
   poll_due: 'next poll due',
   disconnected: 'disconnected',
+  denied: 'refused for its credentials',
+  resubscribing: 'reconnected, but has not subscribed again',
+  keeps_old_list: 'its SDK ignores an empty list',
+  several_processes: 'may be several processes',
 };
 
-const whyOf = ({ reason, disconnected }: Subscriber) =>
+export const whyOf = ({ reason, disconnected }: Subscriber) =>
   reason ? term(reasons[reason] ?? reason) : disconnected && t('disconnected');
 
 const isBehind = ({ state }: Subscriber) => state === 'behind';
 
 function Holding(subscriber: Subscriber) {
   const now = useNow();
-  const { state = 'unknown', since, revision } = subscriber;
+  const { state = 'unknown', since } = subscriber;
   if (state === 'unknown')
     return (
       <>
@@ -44,7 +48,7 @@ function Holding(subscriber: Subscriber) {
   return (
     <>
       <Group gap={6}>
-        <Status tone={state === 'behind' ? 'bad' : 'good'}>{t(state)}</Status>
+        <Status tone={toneOfConsumer(subscriber)}>{t(state)}</Status>
         {since && (
           <Hint>
             <time dateTime={since} title={formatTime(since)}>
@@ -53,18 +57,46 @@ function Holding(subscriber: Subscriber) {
           </Hint>
         )}
       </Group>
-      <Hint>
-        {[whyOf(subscriber), state === 'behind' && revision && t('holds the list of index {n}', { n: revision })]
-          .filter(Boolean)
-          .join(' · ')}
-      </Hint>
+      <Hint>{whyOf(subscriber)}</Hint>
     </>
   );
 }
 
+/** The server names no more instances of each kind. */
+const maxDiffering = 10;
+
+function Addresses({ label, addresses }: { label: Message; addresses: string[] }) {
+  return (
+    addresses.length > 0 && (
+      <div className="text">
+        {t(label)} <Several items={addresses} show={(one) => <HostAnchor address={one} />} />
+        {addresses.length >= maxDiffering && ` ${t('and perhaps more')}`}
+      </div>
+    )
+  );
+}
+
+/** How the list of a consumer that is behind differs. Its index has to do where the server names no instance. */
+function Difference({ stale = [], missing = [], revision }: Subscriber) {
+  if (stale.length + missing.length === 0) return revision ? <Hint>{t('holds the list of index {n}', { n: revision })}</Hint> : null;
+  return (
+    <div>
+      <Addresses label="Still has" addresses={stale} />
+      <Addresses label="Lacks" addresses={missing} />
+    </div>
+  );
+}
+
+const differenceOf = (rows: Subscriber[] = []): Column<Subscriber> => ({
+  title: 'Its list',
+  brief: true,
+  hidden: !rows.some(isBehind),
+  cell: (subscriber) => isBehind(subscriber) && <Difference {...subscriber} />,
+});
+
 const holding: Column<Subscriber> = {
   title: 'Status',
-  width: 170,
+  width: 210,
   brief: true,
   sortBy: ({ state = '' }) => state,
   cell: (subscriber) => (
@@ -113,11 +145,11 @@ const service: Column<Subscriber> = {
   cell: (subscriber) => <PlacedService of={subscriber} />,
 };
 
-/** Those that are behind come first. */
+/** Those that are behind come first, and among them the overdue ones. */
 function useSubscribers(filter: QueryOf<'/subscribers'>, everyMs?: number) {
   const { data, error } = useApi('/subscribers', { ...filter, limit: maxRows }, everyMs);
   const items = sortByAddress(data?.items ?? [], ({ address }) => address).sort(
-    (a, b) => Number(isBehind(b)) - Number(isBehind(a)),
+    (a, b) => Number(isBehind(b)) - Number(isBehind(a)) || Number(b.overdue ?? false) - Number(a.overdue ?? false),
   );
   return {
     query: { data: data && { ...data, items }, error },
@@ -126,13 +158,31 @@ function useSubscribers(filter: QueryOf<'/subscribers'>, everyMs?: number) {
   };
 }
 
+/** "12 of 16 consumers current", which leads to their list. It shares its request with that list. */
+export function CurrentConsumers({ name }: { name: ServiceKey }) {
+  const { data, error } = useApi('/subscribers', { ...name, limit: maxRows });
+  // A member of an earlier release, behind the same proxy, does not count them.
+  if (data?.current === undefined) return null;
+  const counts = { n: formatCount(data.current), total: formatCount(data.total) };
+  const text = [
+    data.total === 0 ? t('No known consumers') : t(data.total === 1 ? '{n} of 1 consumer current' : '{n} of {total} consumers current', counts),
+    error ? t('may be out of date') : data.incomplete && t('some may be missing'),
+  ];
+  return (
+    <Link className="status" data-tone={error ? 'plain' : toneOfConsumers(data)} href={serviceTabLink(name, 'consumers')}>
+      {text.filter(Boolean).join(' · ')}
+    </Link>
+  );
+}
+
 /** The consumers of a service. */
-export function Subscribers({ name }: { name: ServiceKey }) {
+export function Consumers({ name }: { name: ServiceKey }) {
+  const list = useSubscribers(name);
   return (
     <ListPanel
-      title={t('Subscribers')}
-      {...useSubscribers(name)}
-      columns={[application, address, holding]}
+      title={t('Consumers')}
+      {...list}
+      columns={[application, address, holding, differenceOf(list.query.data?.items)]}
       empty="No client subscribes to this service."
       command="subscribers SERVICE"
     />
@@ -141,14 +191,16 @@ export function Subscribers({ name }: { name: ServiceKey }) {
 
 /** What a client, or all at an address, subscribe to. */
 export function Subscriptions({ of, command }: { of: { client: string } | { ip: string }; command: string }) {
+ const list = useSubscribers(of, slowPollMs);
+ const difference = differenceOf(list.query.data?.items);
   return (
     <ListPanel
       title={t('Subscribes to')}
-      {...useSubscribers(of, slowPollMs)}
+      {...list}
       columns={
         'ip' in of
-          ? [service, { ...application, brief: true }, { ...address, brief: false }, holding]
-          : [service, holding]
+          ? [service, { ...application, brief: true }, { ...address, brief: false }, holding, difference]
+          : [service, holding, difference]
       }
       empty="It subscribes to nothing."
       command={command}
@@ -169,98 +221,3 @@ export function Incomplete({ reasons = [] }: { reasons?: string[] }) {
   );
 }
 
-/** How many consumers that are behind are named. */
-const maxNamed = 5;
-const retryMs = 2000;
-
-/** Waits for the services in turn, since a browser has only six connections to a node. */
-function useRollouts(services: ServiceKey[]) {
-  const [state, setState] = useState<{ rollouts?: Schemas['Rollout'][]; error?: Error }>({});
-  useEffect(() => {
-    const stop = new AbortController();
-    const rollouts: Schemas['Rollout'][] = [];
-    const look = async () => {
-      const slowest = rollouts.findIndex(({ done }) => !done);
-      for (const [i, service] of services.entries()) {
-        if (rollouts[i]?.done) continue;
-        const query = {
-          ...service,
-          revision: rollouts[i]?.revision,
-          timeout: i === slowest ? '1s' : '0s',
-          limit: maxNamed,
-        };
-        const signal = AbortSignal.any([stop.signal, requestDeadline()]);
-        rollouts[i] = await bodyOf(api.GET('/subscribers/wait', { ...withQuery(query), signal }));
-      }
-    };
-    const follow = async () => {
-      while (!stop.signal.aborted) {
-        try {
-          await look();
-          setState({ rollouts: [...rollouts] });
-          if (sumUp(rollouts).done) return;
-        } catch (error) {
-          if (stop.signal.aborted) return;
-          setState((before) => ({ ...before, error: error as Error }));
-          if (isRefusal(error)) return;
-          await new Promise((resolve) => setTimeout(resolve, retryMs));
-        }
-      }
-    };
-    void follow();
-    return () => stop.abort();
-  }, [services]);
-  return state;
-}
-
-/** How many consumers hold all changes that the services had when it appeared. */
-export function ConsumerProgress({ services }: { services: ServiceKey[] }) {
-  const { rollouts, error } = useRollouts(services);
-  const { done, current, total, behind, incomplete, lost, warnings } = sumUp(rollouts ?? []);
-  const named = behind.slice(0, maxNamed);
-  const unnamed = total - current - named.length;
-  const label = t('{n} of {total} consumers up to date', { n: formatCount(current), total: formatCount(total) });
-  const finished = rollouts && done;
-  return (
-    <Stack gap={6} role="group" aria-label={t('Progress')}>
-      <Group gap="xs">
-        <Status tone={finished ? 'good' : 'warn'}>{finished ? t('done') : t('waiting')}</Status>
-        {rollouts && <Box c="var(--mantine-color-text)">{total > 0 ? label : t('No known consumers')}</Box>}
-      </Group>
-      {total > 0 && (
-        <Progress
-          size="sm"
-          color={done ? 'var(--good)' : 'var(--warn)'}
-          value={(100 * current) / total}
-          aria-label={label}
-        />
-      )}
-      {named.map((one, i) => (
-        <Box key={i} fz="xs" c="var(--bad)">
-          <UserText text={one.address} /> <UserText text={one.application ?? one.app ?? one.agent} max={40} />
-          {services.length > 1 && (
-            <>
-              {' '}
-              · <UserText text={one.service} />
-            </>
-          )}{' '}
-          · {whyOf(one) || t('behind')}
-        </Box>
-      ))}
-      {unnamed > 0 && <Hint>{t('Others that are behind: {n}', { n: formatCount(unnamed) })}</Hint>}
-      <Incomplete reasons={incomplete} />
-      {lost.length > 0 && (
-        <Notice tone="warn">
-          <UserText text={t('These nodes are silent and were left out: {ids}', { ids: lost.join(', ') })} max={600} />
-        </Notice>
-      )}
-      {warnings.map(({ text, services }) => (
-        <Notice key={text} tone="warn">
-          <UserText text={services.join(', ')} />: <UserText text={sentence(text)} max={600} />
-        </Notice>
-      ))}
-      <ErrorNotice error={error ?? null} />
-      <Hint>{t('Caches behind the SDK and DNS caches are not seen.')}</Hint>
-    </Stack>
-  );
-}

@@ -11,6 +11,8 @@ export interface Outcome {
   instance: Instance;
   /** A drain that was there before has stayed. */
   kept?: boolean;
+  /** Consumers are to stop calling the instance. */
+  withdrawn?: boolean;
   undo?: () => Promise<Outcome>;
 }
 
@@ -93,9 +95,9 @@ export async function setOverride(instance: Instance, fields: Spec, reason: stri
   const undo = async () => {
     const endedDrain = override?.drain && after.enabled !== false;
     await write(instance, before, endedDrain ? await drainAgain(instance, revision) : revision, t('Undo'));
-    return { instance };
+    return { instance, withdrawn: !instance.enabled };
   };
-  return { instance, undo };
+  return { instance, withdrawn: after.enabled === false, undo };
 }
 
 /** With host, the server leaves alone what somebody has drained separately. */
@@ -109,7 +111,7 @@ export async function drain(
   if (!host) await expectRevision(instance, revisionOf(before));
   const { outcome, override } = await putDrain(instance, host, { ...spec, reason }, reason);
   if (outcome === 'already_drained' || isDrained(instance))
-    return { instance, kept: outcome === 'already_drained', undo: async () => ({ instance, kept: true }) };
+    return { instance, withdrawn: true, kept: outcome === 'already_drained', undo: async () => ({ instance, kept: true }) };
   const undo = async () => {
     // Ending the drain would bring back neither an enabled=true, nor the terms that it replaced below feature level 14.
     if (before?.enabled || !override?.drain) {
@@ -120,17 +122,17 @@ export async function drain(
     else if (await drainedAnew(instance, override.revision)) return { instance, kept: true };
     return { instance, kept: (await deleteDrain(instance, host, t('Undo'))).outcome === 'kept' };
   };
-  return { instance, undo };
+  return { instance, withdrawn: true, undo };
 }
 
 export async function endDrain(instance: Instance, host: boolean, reason: string): Promise<Outcome> {
   if (!host) await expectRevision(instance, revisionOf(instance.override));
   const { outcome, override } = await deleteDrain(instance, host, reason);
   if (outcome !== 'ended') return { instance, kept: outcome === 'kept' };
-  return { instance, undo: () => drainAgain(instance, revisionOf(override)).then(() => ({ instance })) };
+  return { instance, undo: () => drainAgain(instance, revisionOf(override)).then(() => ({ instance, withdrawn: true })) };
 }
 
 export async function remove(instance: Instance, reason: string): Promise<Outcome> {
   await api.DELETE('/instance', withQuery({ ...instanceKey(instance), reason }));
-  return { instance };
+  return { instance, withdrawn: true };
 }

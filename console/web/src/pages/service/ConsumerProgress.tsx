@@ -1,0 +1,151 @@
+import { Box, Group, Progress, Stack } from '@mantine/core';
+import { useEffect, useState } from 'react';
+import { api, bodyOf, isRefusal, withQuery, type Schemas } from '../../api/client';
+import { requestDeadline } from '../../api/queries';
+import type { ServiceKey } from '../../app/location';
+import { t, term, type Message } from '../../i18n';
+import { formatCount } from '../../i18n/format';
+import { sentence } from '../../i18n/sentences';
+import { ErrorNotice, Notice, Status } from '../../ui/status';
+import { Hint, UserText } from '../../ui/text';
+import { Incomplete, whyOf } from './consumers';
+import { hasEnded, sumUp } from './verdicts';
+
+type Subscriber = Schemas['Subscriber'];
+
+/** With instances, as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
+export type Awaited = ServiceKey & { instance?: string[] };
+
+const exemptions: Record<string, Message> = {
+  exited: 'has exited',
+  single_read: 'read the list only once',
+  silent: 'has fallen silent',
+  app: 'left out by application',
+  agent: 'left out by agent',
+  network: 'left out by network',
+};
+
+/** How many consumers that are behind, or left out, are named. */
+const maxNamed = 5;
+const retryMs = 2000;
+
+/** Waits for the services in turn, since a browser has only six connections to a node. */
+function useRollouts(services: Awaited[]) {
+  const [state, setState] = useState<{ rollouts?: Schemas['Rollout'][]; error?: Error }>({});
+  useEffect(() => {
+    const stop = new AbortController();
+    const rollouts: Schemas['Rollout'][] = [];
+    const look = async () => {
+      const slowest = rollouts.findIndex((rollout) => !hasEnded(rollout));
+      for (const [i, service] of services.entries()) {
+        if (hasEnded(rollouts[i])) continue;
+        const query = {
+          ...service,
+          revision: rollouts[i]?.revision,
+          timeout: i === slowest ? '1s' : '0s',
+          limit: maxNamed,
+        };
+        const signal = AbortSignal.any([stop.signal, requestDeadline()]);
+        rollouts[i] = await bodyOf(api.GET('/subscribers/wait', { ...withQuery(query), signal }));
+      }
+    };
+    const follow = async () => {
+      while (!stop.signal.aborted) {
+        try {
+          await look();
+          setState({ rollouts: [...rollouts] });
+          if (rollouts.every(hasEnded)) return;
+        } catch (error) {
+          if (stop.signal.aborted) return;
+          setState((before) => ({ ...before, error: error as Error }));
+          if (isRefusal(error)) return;
+          await new Promise((resolve) => setTimeout(resolve, retryMs));
+        }
+      }
+    };
+    void follow();
+    return () => stop.abort();
+  }, [services]);
+  return state;
+}
+
+/** Follows the consumers until the wait for each service has succeeded or failed. */
+export function ConsumerProgress({ services }: { services: Awaited[] }) {
+  const { rollouts, error } = useRollouts(services);
+  const { done, current, total, behind, incomplete, lost, warnings, failures, leftOut, leftOutTotal } = sumUp(rollouts ?? []);
+  const named = behind.slice(0, maxNamed);
+  const unnamed = total - current - named.length;
+  const label = t('{n} of {total} consumers up to date', { n: formatCount(current), total: formatCount(total) });
+  const state = failures.length > 0 ? 'failed' : rollouts && done ? 'done' : 'waiting';
+  const tone = ({ failed: 'bad', done: 'good', waiting: 'warn' } as const)[state];
+  const several = services.length > 1;
+  return (
+    <Stack gap={6} role="group" aria-label={t('Progress')}>
+      <Group gap="xs">
+        <Status tone={tone}>{t(state)}</Status>
+        {rollouts && (total > 0 || state !== 'failed') && <Box c="var(--mantine-color-text)">{total > 0 ? label : t(leftOutTotal > 0 ? 'No consumer to wait for' : 'No known consumers')}</Box>}
+      </Group>
+      {total > 0 && (
+        <Progress
+          size="sm"
+          color={`var(--${tone})`}
+          value={(100 * current) / total}
+          aria-label={label}
+        />
+      )}
+      {failures.map(({ service, text }, i) => (
+        <Notice key={i} tone="bad">
+          {several && <UserText text={`${service}: `} />}
+          <UserText text={sentence(text)} max={600} />
+        </Notice>
+      ))}
+      {named.map((one, i) => (
+        <Box key={i} fz="xs" c={one.overdue ? 'var(--bad)' : undefined}>
+          <Named consumer={one} withService={several} why={whyOf(one) || t('behind')} />
+          {one.stale && <UserText text={` · ${t('Still has')} ${one.stale.join(', ')}`} />}
+        </Box>
+      ))}
+      {unnamed > 0 && <Hint>{t('Others that are behind: {n}', { n: formatCount(unnamed) })}</Hint>}
+      <LeftOut consumers={leftOut} total={leftOutTotal} withService={several} />
+      <Incomplete reasons={incomplete} />
+      {lost.length > 0 && (
+        <Notice tone="warn">
+          <UserText text={t('These nodes are silent and were left out: {ids}', { ids: lost.join(', ') })} max={600} />
+        </Notice>
+      )}
+      {warnings.map(({ text, services }) => (
+        <Notice key={text} tone="warn">
+          <UserText text={services.join(', ')} />: <UserText text={sentence(text)} max={600} />
+        </Notice>
+      ))}
+      <ErrorNotice error={error ?? null} />
+      <Hint>{t('Caches behind the SDK and DNS caches are not seen.')}</Hint>
+    </Stack>
+  );
+}
+
+function Named({ consumer, withService, why }: { consumer: Subscriber; withService: boolean; why: string }) {
+  const { address, application, app, agent, service } = consumer;
+  return (
+    <>
+      <UserText text={address} /> <UserText text={application ?? app ?? agent} max={40} />
+      {withService && <UserText text={` · ${service}`} />} · {why}
+    </>
+  );
+}
+
+/** The consumers that the wait does not cover. */
+function LeftOut({ consumers, total, withService }: { consumers: Schemas['Rollout']['leftOut'] & {}; total: number; withService: boolean }) {
+  return (
+    total > 0 && (
+      <Hint>
+        {t('Not waited for: {n}', { n: formatCount(total) })}
+        {consumers.slice(0, maxNamed).map(({ leftOutAs = '', ...one }, i) => (
+          <div key={i}>
+            <Named consumer={one} withService={withService} why={term(exemptions[leftOutAs] ?? leftOutAs)} />
+          </div>
+        ))}
+      </Hint>
+    )
+  );
+}

@@ -34,7 +34,29 @@ func (e *Event) Summary() string {
 	if e.Cause != ByConnection && e.Cause != ByNodeLost {
 		text += By(e.Origin)
 	}
+	if e.Kind == OverrideCleared {
+		return text + around(": ", ended(e.Detail), "")
+	}
 	return text + around(": ", e.Detail, "")
+}
+
+// ended words the OverrideDetail of an override that is gone. As stored, "enabled false" would read as the new state.
+func ended(detail string) string {
+	list, reason, _ := strings.Cut(detail, " (")
+	var drained bool
+	var others []string
+	for field := range strings.SplitSeq(list, ", ") {
+		if field == "enabled false" {
+			drained = true
+		} else {
+			others = append(others, field)
+		}
+	}
+	text := around("no longer sets ", strings.Join(others, ", "), "")
+	if drained {
+		text = "no longer drained" + around(", and ", text, "")
+	}
+	return text + around(" (", reason, "")
 }
 
 // By words an origin to follow a verb: " by alice from 10.0.0.9 (curl/8.5)". Of nil it is empty.

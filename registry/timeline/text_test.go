@@ -1,0 +1,18 @@
+package timeline
+
+import "testing"
+
+func TestSummary_AClearedOverrideSaysWhatHasEnded(t *testing.T) {
+	for detail, want := range map[string]string{
+		"":              "",
+		"enabled false": ": no longer drained",
+		"enabled true":  ": no longer sets enabled true",
+		"weight 3, enabled false, metadata (disk)": ": no longer drained, and no longer sets weight 3, metadata (disk)",
+		"weight 3 (a, enabled false, (b))":         ": no longer sets weight 3 (a, enabled false, (b))",
+	} {
+		e := Event{Kind: OverrideCleared, Detail: detail}
+		if got := e.Summary(); got != "override cleared"+want {
+			t.Errorf("%q reads %q", detail, got)
+		}
+	}
+}

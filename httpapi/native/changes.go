@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/history"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/registry/timeline"
@@ -21,8 +22,13 @@ type chronicle interface {
 	TimelineGaps(since int64) (all int64, byService map[registry.ServiceKey]int64)
 }
 
-// The memory that the timeline takes for each stored event, and for each line.
-const eventBytes, lineBytes = 64, 2000
+// outageRecord is a State that knows when services were down.
+type outageRecord interface {
+	ReadOutbox(func(*outbox.Outbox))
+}
+
+// The memory that the timeline takes for each stored event and outage, and for each line.
+const eventBytes, outageBytes, lineBytes = 64, 600, 2000
 
 // configs is the configuration service as the caller may use it.
 func (a *API) configs(c *rest.Call) (access configservice.Access, serves bool) {
@@ -72,7 +78,7 @@ type changeQuery struct {
 	Scope
 	rest.Paging
 	Since string `query:"since" default:"15m" doc:"An RFC 3339 time, or a duration before now."`
-	Kind  string `query:"kind" enum:"rollout,instances,override,service,config,member"`
+	Kind  string `query:"kind" enum:"rollout,instances,override,service,config,member,outage,mcp,agent" doc:"config also lists the configurations that store MCP servers and agents."`
 }
 
 func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err error) {
@@ -86,7 +92,11 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 	}
 	gaps, completeSince := h.gaps(q.visible(c), since)
 	overrides := slices.DeleteFunc(h.overridesIn(c, q.Scope), func(o *registry.Override) bool { return o.Since < since })
-	lines := slices.Concat(history.Events(recent, gaps), history.Overrides(overrides, recent))
+	outages, err := h.outagesSince(c, q.Scope, since)
+	if err != nil {
+		return out, err
+	}
+	lines := slices.Concat(outages.Lines(since, h.Now().UnixMilli(), h.mayBeEmpty), history.Events(recent, gaps, outages), history.Overrides(overrides, recent))
 	if err := c.Request.Reserve(lineBytes * len(lines)); err != nil {
 		return out, err
 	}
@@ -115,6 +125,24 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 	return out, err
 }
 
+func (h events) outagesSince(c *rest.Call, scope Scope, since int64) (history.Outages, error) {
+	var open []*outbox.Outage
+	var ended []*outbox.Gap
+	if state, has := h.State.(outageRecord); has {
+		state.ReadOutbox(func(o *outbox.Outbox) { open, ended = o.Outages(), o.Gaps() })
+	}
+	if err := c.Request.Reserve(outageBytes * (len(open) + len(ended))); err != nil {
+		return history.Outages{}, err
+	}
+	return history.NewOutages(open, ended, since, scope.visible(c)), nil
+}
+
+// mayBeEmpty reports whether a service states that it needs no instance, as a job does.
+func (h events) mayBeEmpty(k registry.ServiceKey) bool {
+	s := h.State.Service(k)
+	return s != nil && s.MinInstances != nil && *s.MinInstances == 0
+}
+
 func (h events) addConfigs(c *rest.Call, q *changeQuery, since int64, lines []*history.Line, out *apiv1.Changes) ([]*history.Line, error) {
 	configs, serves := h.configs(c)
 	if !serves {
@@ -125,15 +153,19 @@ func (h events) addConfigs(c *rest.Call, q *changeQuery, since int64, lines []*h
 		out.Incomplete = append(out.Incomplete, "configurations are left out: "+err.Error())
 		return lines, nil
 	}
+	var ai history.AIWrites
 	for stored := range state.Stored(q.Namespace) {
 		for _, v := range stored.Versions {
 			if v.Time >= since && fits(q.Group, stored.Key.Group) && !stored.Repeats(v) {
 				if err := c.Request.Reserve(lineBytes + len(v.Reason)); err != nil {
 					return nil, err
 				}
-				lines = append(lines, history.Config(stored.Key, v))
+				folded := ai.Add(stored, v)
+				if !folded || q.Kind == apiv1.ChangeConfig {
+					lines = append(lines, history.Config(stored.Key, v))
+				}
 			}
 		}
 	}
-	return lines, nil
+	return append(lines, ai.Lines...), nil
 }

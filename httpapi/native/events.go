@@ -18,7 +18,7 @@ type events struct{ *API }
 func (h events) endpoints() []rest.Endpoint {
 	return rest.Tagged("events",
 		rest.JSON(rest.Get("/events", "listEvents", "List the timeline, newest first", request.Shared), h.list),
-		rest.JSON(rest.Get("/changes", "listChanges", "List what has changed in instances, overrides, configurations and members, newest first", request.Shared), h.changes),
+		rest.JSON(rest.Get("/changes", "listChanges", "List outages and what has changed in instances, overrides, configurations and members, newest first", request.Shared), h.changes),
 		rest.JSON(rest.Get("/explain", "explain", "Say why an instance is returned or not", request.Shared), h.explain),
 	)
 }

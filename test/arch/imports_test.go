@@ -40,7 +40,7 @@ var allowed = map[string][]string{
 	"internal/observe/consumers":      {"registry"},
 	"internal/observe/topology":       {"registry", "internal/observe/consumers", "internal/protocol/apiv1", "internal/webhook/outbox"},
 	"internal/observe/problems":       {"registry", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
-	"internal/observe/history":        {"registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1"},
+	"internal/observe/history":        {"internal/webhook/outbox", "registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1"},
 	"server/internal/reach":           {"registry", "internal/observe/problems", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/observe/consumers", "internal/system/clock", "server/gather"},
 	"internal/observe/note":           {"registry"},
 	"internal/observe/tracing":        {"registry"},
@@ -209,7 +209,7 @@ var allowed = map[string][]string{
 	"internal/testkit/judge":          {"internal/testkit/judge/versions"},
 	"internal/testkit/judge/versions": {},
 
-	cliTree + "demo":     {"internal/testkit/sdkmodel", cliTree + "output"},
+	cliTree + "demo":     {"internal/system/clock", "internal/testkit/sdkmodel", cliTree + "output"},
 	cliTree + "devnode":  {"fsm", "raftnode", "server", "server/grpcport"},
 	cliTree + "nacosenv": {"internal/system/atomicfile", "internal/text/input", "internal/protocol/apiv1"},
 	cliTree + "certs":    commandsMay("internal/security/pki"),

@@ -1,4 +1,4 @@
-// Package history makes one timeline of what the state keeps about instances, overrides, configurations and members. It is pure.
+// Package history makes one timeline of what the state keeps about outages, instances, overrides, configurations and members. It is pure.
 package history
 
 import (
@@ -43,9 +43,6 @@ func (l *Line) fold(e *timeline.Event) {
 	case e.Kind == timeline.Registered && !slices.Contains(l.left, e.Address):
 		l.renewed = true
 	}
-	if len(l.left) > 0 && l.renewed {
-		l.Kind = apiv1.ChangeRollout
-	}
 }
 
 func serviceLine(kind string, k registry.ServiceKey, at int64) *Line {
@@ -55,11 +52,12 @@ func serviceLine(kind string, k registry.ServiceKey, at int64) *Line {
 
 // Events folds each run of a service's instance events into one line. What people did to overrides, edits and settings
 // keeps lines of its own. events are the newest first, and gaps has the time from which a service has lost none, if it has lost any.
-func Events(events []*timeline.Event, gaps map[registry.ServiceKey]int64) (lines []*Line) {
+// The end of an outage begins a new run, and neither the run before nor the one after is a rollout.
+func Events(events []*timeline.Event, gaps map[registry.ServiceKey]int64, outages Outages) (lines []*Line) {
 	runs := map[registry.ServiceKey]*Line{}
 	for _, e := range events {
 		kind, l := kindOf(e), runs[e.Service]
-		if kind != apiv1.ChangeInstances || l == nil || l.began-e.Time > pause.Milliseconds() {
+		if kind != apiv1.ChangeInstances || l == nil || l.began-e.Time > pause.Milliseconds() || outages.endBetween(e.Service, e.Time, l.began) {
 			l = serviceLine(kind, e.Service, e.Time)
 			if l.Only, lines = e, append(lines, l); kind == apiv1.ChangeInstances {
 				runs[e.Service] = l
@@ -68,6 +66,10 @@ func Events(events []*timeline.Event, gaps map[registry.ServiceKey]int64) (lines
 			l.Only = nil
 		}
 		l.fold(e)
+		l.Kind = kind
+		if len(l.left) > 0 && l.renewed && !outages.touch(e.Service, l.began, l.Time.UnixMilli()) {
+			l.Kind = apiv1.ChangeRollout
+		}
 		l.Partial = kind == apiv1.ChangeInstances && gaps[e.Service] >= e.Time
 	}
 	return lines
@@ -91,6 +93,9 @@ func (l *Line) Describe() apiv1.Change {
 		if e.Origin != nil {
 			c.Author = cmp.Or(e.Origin.User, e.Origin.Addr)
 		}
+	}
+	if c.Outage != nil {
+		c.Summary = outageSummary(c.Outage)
 	}
 	if c.Summary != "" {
 		return c
@@ -148,23 +153,30 @@ var causes = map[config.CauseKind]struct{ action, words string }{
 
 // Config is the line of a configuration's version.
 func Config(k config.Key, v *config.Version) *Line {
-	c := apiv1.Change{
-		Time: apiv1.Time(v.Time), Kind: apiv1.ChangeConfig, Namespace: k.Namespace, Group: k.Group, Name: k.DataID, Action: "publish",
-		Gray: v.Gray.Name, Revision: v.Revision, From: v.Cause.From, Author: cmp.Or(v.Author.User, v.Author.Addr), Reason: v.Reason,
-		Summary: fmt.Sprint("published as revision ", v.Revision),
-	}
+	l := &Line{Change: apiv1.Change{
+		Time: apiv1.Time(v.Time), Kind: apiv1.ChangeConfig, Namespace: k.Namespace, Group: k.Group, Name: k.DataID,
+		Gray: v.Gray.Name, Revision: v.Revision, From: v.Cause.From,
+	}}
+	action, words := "publish", fmt.Sprint("published as revision ", v.Revision)
 	if cause, special := causes[v.Cause.Kind]; v.Deleted() {
-		c.Action, c.Summary = "delete", "deleted"
+		action, words = "delete", "deleted"
 	} else if special {
-		c.Action, c.Summary = cause.action, fmt.Sprintf(cause.words, v.Cause.From)
+		action, words = cause.action, fmt.Sprintf(cause.words, v.Cause.From)
 	}
-	if c.Gray != "" {
-		c.Summary = "gray content " + c.Gray + " " + c.Summary
+	if l.Gray != "" {
+		words = "gray content " + l.Gray + " " + words
 	}
-	if c.Summary += timeline.By(&v.Author); c.Reason != "" {
-		c.Summary += ": " + c.Reason
+	l.tell(action, words, v)
+	return l
+}
+
+// tell says what a version has done, who wrote it and why.
+func (l *Line) tell(action, words string, v *config.Version) {
+	l.Action, l.Author, l.Reason = action, cmp.Or(v.Author.User, v.Author.Addr), v.Reason
+	l.Summary = words + timeline.By(&v.Author)
+	if v.Reason != "" {
+		l.Summary += ": " + v.Reason
 	}
-	return &Line{Change: c}
 }
 
 // Member is the line of a member's last change of state.

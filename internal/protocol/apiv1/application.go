@@ -96,8 +96,9 @@ type Graph struct {
 	Doubts
 }
 
-// The kinds of a Change.
+// The kinds of a Change, beside AIServer and AIAgent.
 const (
+	ChangeOutage    = "outage"
 	ChangeRollout   = "rollout"
 	ChangeInstances = "instances"
 	ChangeOverride  = "override"
@@ -108,16 +109,17 @@ const (
 
 // Change is a line in the timeline of the whole cluster.
 type Change struct {
-	Time      time.Time      `json:"time" doc:"Of its last event."`
+	Time      time.Time      `json:"time" doc:"Of its last event; for an outage, its start."`
 	Began     time.Time      `json:"began,omitzero" doc:"Of its first, if it stands for several."`
-	Kind      string         `json:"kind" enum:"rollout,instances,override,service,config,member" doc:"In a rollout instances have left, and others have come and stayed."`
+	Kind      string         `json:"kind" enum:"rollout,instances,override,service,config,member,outage,mcp,agent" doc:"In a rollout instances have left, and others have come and stayed, without an outage."`
 	Namespace string         `json:"namespace,omitempty"`
 	Group     string         `json:"group,omitempty"`
-	Name      string         `json:"name" doc:"A service, a dataId or a member."`
-	Action    string         `json:"action,omitempty" doc:"For a configuration publish, delete, rollback, promote, restore or clone; for a member its state; else the kind of its one event."`
+	Name      string         `json:"name" doc:"A service, a dataId, an MCP server, an agent or a member."`
+	Action    string         `json:"action,omitempty" doc:"For a configuration publish, delete, rollback, promote, restore or clone; for an MCP server or an agent create, update or delete; for a member its state; else the kind of its one event."`
 	Counts    map[string]int `json:"counts,omitempty" doc:"The events that it stands for, by kind."`
 	Partial   bool           `json:"partial,omitempty" doc:"Some of those events are no longer stored, so the counts are too low."`
 	Event     *Event         `json:"event,omitempty" doc:"Its one event."`
+	Outage    *Outage        `json:"outage,omitempty"`
 	Gray      string         `json:"gray,omitempty" doc:"The name of a gray content."`
 	Revision  uint64         `json:"revision,omitempty" doc:"The new revision of a configuration."`
 	From      uint64         `json:"from,omitempty" doc:"The revision that its content came from."`

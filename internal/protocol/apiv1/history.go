@@ -19,6 +19,14 @@ type Event struct {
 	Summary string   `json:"summary"`
 }
 
+// Outage is a time in which a service had no serving instance. Its Change has the start.
+type Outage struct {
+	Ended   time.Time `json:"ended,omitzero" doc:"Absent while it lasts."`
+	Length  Duration  `json:"length" doc:"Until its end, or until now."`
+	Cause   string    `json:"cause,omitempty" example:"disconnected" doc:"What took the last instance, as in a problem of the kind down."`
+	Deleted bool      `json:"deleted,omitempty" doc:"It ended because the service was deleted."`
+}
+
 // Minute counts the events of one minute by kind.
 type Minute struct {
 	Start  time.Time      `json:"start"`

@@ -132,6 +132,7 @@ func TestChanges_FoldARolloutAndKeepWhatAnOperatorDid(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := openCompany(t, 1, nil)
 		c.start("tax").provides("tax", "10.0.0.1")
+		c.start("tax").provides("tax", "10.0.0.2") // so that the drain is no outage
 		c.pass(3 * time.Minute)
 		began := time.Now()
 		c.pass(time.Second)

@@ -39,7 +39,7 @@ func newEvents() *cobra.Command {
 	f.String("ip", "", "only events of instances at this `address`")
 	limit := f.Uint16("limit", 50, "show the newest `N` events; 0 shows all")
 	follow := f.BoolP("follow", "f", false, "keep printing new events; JSON is then one object a line")
-	summary := f.Bool("summary", false, "add configurations and members, and show a rollout as one line; by default of the last 15 minutes")
+	summary := f.Bool("summary", false, "add outages, configurations and members, and show a rollout as one line; by default of the last 15 minutes")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if *summary && (*follow || f.Changed("ip") || key.IP != "" || key.Cluster != "") {
 			return cli.Usagef("--summary cannot follow, or select an address or a cluster")

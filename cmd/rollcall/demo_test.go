@@ -39,7 +39,7 @@ func TestDemo_ItsCommandsDoWhatItSays(t *testing.T) {
 	}
 	printed("Ctrl-C", 1)
 	steps := regexp.MustCompile(`(?m)^ +(?:echo (\S+) \| )?rollcall (.* --addr 127\.0\.0\.1:\d+)$`).FindAllStringSubmatch(out.String(), -1)
-	if len(steps) != 6 || !strings.Contains(out.String(), "simulated") {
+	if len(steps) != 9 || !strings.Contains(out.String(), "simulated") {
 		t.Fatalf("it offers %q", steps)
 	}
 	try := func(step int) (code int, text string) {
@@ -54,14 +54,22 @@ func TestDemo_ItsCommandsDoWhatItSays(t *testing.T) {
 			t.Fatalf("%s: exit %d, want %q in: %s", steps[step][0], code, want, text)
 		}
 	}
-	const crash, problems, rollback, drain, undrain, change = 0, 1, 2, 3, 4, 5
+	const crash, problems, rollback, timeline, drain, undrain, change, drainStock, subscribers = 0, 1, 2, 3, 4, 5, 6, 7, 8
 	must(problems, "No problems")
+	must(drainStock, "127.0.3.1")
+	if _, text := try(subscribers); !regexp.MustCompile(`warehouse.*behind`).MatchString(text) {
+		t.Fatalf("warehouse is not behind: %s", text)
+	}
 	must(crash, "Published")
 	down := regexp.MustCompile(`down +public +payments +\S+ +orders +`)
 	p.until(t, "showed that orders waits for payments", func() bool { code, text := try(problems); return code == 7 && down.MatchString(text) })
 	must(rollback, "")
 	printed("runs again", 2)
 	p.until(t, "had no problem left", func() bool { code, _ := try(problems); return code == 0 })
+	story := regexp.MustCompile(`(?s)outage +public +payments +down for \S+s: .*rolled back`)
+	if _, text := try(timeline); !story.MatchString(text) || strings.Contains(text, "rollout") {
+		t.Fatalf("want an outage and then its rollback: %s", text)
+	}
 	must(drain, "5 consumers")
 	must(undrain, "Cleared the override")
 	must(change, "2 listeners")

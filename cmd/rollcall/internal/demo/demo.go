@@ -2,12 +2,15 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"log"
 	"net"
+	"net/http"
 	"net/netip"
+	"net/url"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -50,8 +53,24 @@ func Run(ctx context.Context, node Node, out io.Writer) error {
 	if err := publishSettings(node); err != nil {
 		return fmt.Errorf("publish the shop's configurations: %w", err)
 	}
-	lines := log.New(out, "", 0)
+	if err := releaseTools(ctx, node); err != nil {
+		return fmt.Errorf("release the shop's MCP server: %w", err)
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	pods, ctx := errgroup.WithContext(ctx)
+	lines, warehouse := log.New(out, "", 0), poller{node}
+	if err := warehouse.fallBehind(ctx, func() error { return startPods(ctx, pods, node, lines) }); err != nil {
+		stop()
+		return cmp.Or(pods.Wait(), fmt.Errorf("start %s: %w", pollerName, err))
+	}
+	lines.Print(guide(node))
+	warehouse.run(ctx)
+	return pods.Wait()
+}
+
+// startPods runs every instance in pods, and returns when all have started.
+func startPods(ctx context.Context, pods *errgroup.Group, node Node, lines *log.Logger) error {
 	var started []chan struct{}
 	for i, app := range shop {
 		for n := range app.replicas {
@@ -66,11 +85,21 @@ func Run(ctx context.Context, node Node, out io.Writer) error {
 		select {
 		case <-one:
 		case <-ctx.Done():
-			return pods.Wait()
+			return ctx.Err()
 		}
 	}
-	lines.Print(guide(node, len(started)))
-	return pods.Wait()
+	return nil
+}
+
+// releaseTools adds an MCP server whose endpoints are the instances of catalog.
+func releaseTools(ctx context.Context, node Node) error {
+	return node.call(ctx, http.MethodPost, "/v3/admin/ai/mcp", url.Values{
+		"serverSpecification": {`{"name":"catalog-tools","version":"1.0","protocol":"mcp-streamable","description":"Lets an assistant search the shop",
+			"remoteServerConfig":{"exportPath":"/mcp"}}`},
+		"toolSpecification": {`{"tools":[{"name":"find_products","description":"Finds products by a part of their name",
+			"inputSchema":{"type":"object","properties":{"text":{"type":"string"}},"required":["text"]}}]}`},
+		"endpointSpecification": {`{"type":"REF","data":{"namespaceId":"public","groupName":"` + group + `","serviceName":"catalog"}}`},
+	})
 }
 
 func publishSettings(node Node) error {
@@ -98,19 +127,25 @@ func ifLocal(ip netip.Addr) netip.Addr {
 }
 
 // guide gives each command --addr, so that none can reach a real cluster through a saved context or ROLLCALL_ADDR.
-func guide(node Node, instances int) string {
+func guide(node Node) string {
+	instances := 0
+	for _, app := range shop {
+		instances += app.replicas
+	}
 	return strings.NewReplacer("CONSOLE", node.Console, "ADDR", "--addr "+node.HTTP).Replace(fmt.Sprintf(`A shop of %d simulated applications with %d instances is running on a temporary node.
 They register, subscribe and listen as Nacos SDKs do, but serve no requests.
 
   Console           CONSOLE
-  Dependency graph  CONSOLEservice?service=orders
+  Dependency graph  CONSOLEservice?service=orders&tab=dependencies
+  Who is behind     CONSOLEservice?service=stock&tab=consumers
 
 Try these in another terminal, and watch the console:
 
-1. A service dies of a bad configuration. See who waits for it, then roll back.
+1. A service dies of a bad configuration. See who waits for it, roll back, and see how long it was down.
      echo crash=true | rollcall configs set payments.properties -f - ADDR
      rollcall problems ADDR
      rollcall configs rollback payments.properties ADDR
+     rollcall events --summary --limit 5 ADDR
 
 2. Take an instance out of traffic, and wait until no consumer has it in its list.
      rollcall drain orders 127.0.1.1 --wait ADDR
@@ -119,7 +154,11 @@ Try these in another terminal, and watch the console:
 3. Change a configuration, and wait until every listener has it.
      echo greeting=Hello | rollcall configs set gateway.properties -f - --wait ADDR
 
+4. See a consumer that is behind: warehouse reads the list of stock only every %.0f s.
+     rollcall drain stock 127.0.3.1 --for 2m ADDR
+     rollcall subscribers stock ADDR
+
 Ctrl-C ends the demo and deletes its data.
 
-`, len(shop), instances))
+`, len(shop)+1, instances, pollInterval.Seconds()))
 }

@@ -24,10 +24,16 @@ export async function nacosClient({ nodes, admin }) {
 }
 
 /** Reads a service's list once, as a 1.x client that takes no pushes. That makes app a consumer. */
-export async function readList({ token }, node, serviceName, app) {
-  const query = new URLSearchParams({ serviceName, app, accessToken: token });
+export async function readList(
+  { token },
+  node,
+  serviceName,
+  app,
+  { agent = 'Nacos-Java-Client:v1.4.7', ...params } = {},
+) {
+  const query = new URLSearchParams({ serviceName, app, accessToken: token, ...params });
   const response = await fetch(`${node.url}/nacos/v1/ns/instance/list?${query}`, {
-    headers: { app, 'User-Agent': 'Nacos-Java-Client:v1.4.7' },
+    headers: { app, 'User-Agent': agent },
   });
   if (!response.ok) throw new Error(await response.text());
   return response.json();

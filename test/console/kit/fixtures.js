@@ -21,6 +21,7 @@ export class Console {
     this.progress = this.result.getByRole('group', { name: 'Progress' });
     this.main = page.getByRole('main');
     this.green = page.locator('.notice[data-tone=good]');
+    this.current = this.main.getByRole('link', { name: /consumers? current/ });
     this.graph = page.getByRole('group', { name: 'Dependency graph' });
     this.connection = page.getByRole('status', { name: 'Connection' });
   }
@@ -33,6 +34,7 @@ export class Console {
     within.getByLabel(new RegExp(`^${label}( \\*)?$`)).and(this.page.locator('input, select'));
 
   tile = (label) => this.page.getByRole('main').getByRole('link', { name: new RegExp(`^${label} [\\d,–]+$`) });
+  tab = (name) => this.page.getByRole('tab', { name, exact: true });
   menu = (name) => this.link(name, this.page.getByRole('navigation'));
 
   /** Opens a page as the administrator. */

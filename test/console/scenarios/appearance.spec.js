@@ -67,6 +67,10 @@ test('with hostile text, every page passes axe and keeps its layout', async ({ u
   await page.getByRole('link', { name: awkward }).click();
   await ui.drainLast(ui.row(key.ip), { Reason: hostile + 'W'.repeat(180) });
   await expect(ui.row(key.ip)).toContainText(`admin: ${hostile.replace('\u202e', '‹U+202E›')}`);
+  await ui.tab('Timeline').click();
+  await expect(ui.panel('Timeline')).toContainText('<script>');
+  expect(await page.evaluate(overflowing)).toEqual([]);
+  await ui.tab('Instances').click();
   await ui.button('Edit', ui.row(key.ip)).click();
   await ui.button('Add entry').click();
   await inspect(page, 'override dialog');

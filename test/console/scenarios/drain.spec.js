@@ -42,7 +42,7 @@ test('the progress names a consumer until it has the drain', async ({ ui, page, 
   await Promise.all([quick, slow].map(read));
   await page.route('**/watch?*', (route) => route.abort()); // the page's own watch is no part of the counts
   await ui.open(`/service?service=${service}`);
-  await expect(ui.row(slow, ui.panel('Subscribers'))).toContainText(/http.*current/);
+  await expect(ui.current).toHaveText('2 of 2 consumers current');
 
   await ui.button('Drain', ui.row('10.7.1.1')).click();
   await expect(ui.plan).toContainText('Consumers: 2');
@@ -52,7 +52,9 @@ test('the progress names a consumer until it has the drain', async ({ ui, page, 
   await expect(ui.progress).toContainText('1 of 2 consumers up to date');
   await expect(ui.progress).toContainText(`${slow} · next poll due`);
   await expect(ui.result).not.toContainText('done');
-  await expect(ui.row(slow, ui.panel('Subscribers'))).toContainText(/behind.*for \d+ s.*next poll due/);
+  await ui.tab('Consumers').click();
+  await expect(ui.current).toHaveText('1 of 2 consumers current');
+  await expect(ui.row(slow)).toContainText(/behind.*for \d+ s.*next poll dueStill has 10\.7\.1\.1:8080$/);
 
   // All known consumers have it, but a node says that it may not know them all.
   const partial = { done: false, incomplete: ['n2 has restarted'], lost: ['n3'], warnings: ['The list is empty.'] };
@@ -60,7 +62,7 @@ test('the progress names a consumer until it has the drain', async ({ ui, page, 
     const response = await route.fetch();
     await route.fulfill({ json: { ...(await response.json()), ...partial } });
   });
-  await page.waitForRequest('**/subscribers/wait?*revision=*');
+  await page.waitForRequest('**/subscribers/wait?*instance=10.7.1.1*revision=*');
   await read(slow);
   await expect(ui.progress).toContainText(/^waiting2 of 2.*n2 has restarted.*left out: n3.*The list is empty/);
   await page.unrouteAll({ behavior: 'wait' });
@@ -106,3 +108,22 @@ test(
     await expect.poll(override).toMatchObject({ weight: 3, enabled: false, reason, until, drain });
   },
 );
+
+test('the progress names whom it leaves out, and fails when the drain is ended', daily, async ({ ui, cluster }) => {
+  const key = { service: 'returning', ip: '127.37.0.1', port: 8080 };
+  const [node] = cluster.nodes;
+  for (const ip of [key.ip, '127.37.0.2']) await cluster.register({ ...key, ip });
+  await readList(cluster, node, key.service, 'billing');
+  await readList(cluster, node, key.service, '', { agent: 'curl/8.5.0' });
+  await ui.open('/service?service=returning');
+  await ui.change('Drain', ui.row(key.ip));
+  await expect(ui.progress).toContainText(/^waiting.*billing.*Not waited for: 1.*read the list only once/);
+  await ui.shoot('progress-waiting');
+  await cluster.call('DELETE /drain', key);
+  await expect(ui.progress).toContainText(/^failed/);
+  await expect(ui.progress.getByRole('alert')).toContainText(key.ip);
+  await ui.shoot('progress-failed');
+
+  await cluster.call('PUT /drain', key, {});
+  await expect(ui.row(key.ip).getByRole('cell', { name: 'drained' })).toHaveText(/drainedadmin$/);
+});

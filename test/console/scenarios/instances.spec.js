@@ -12,14 +12,19 @@ test('log in, find a service, drain an instance, see a real client lose it, undo
   await ui.link('Services').click();
   await page.getByRole('searchbox').pressSequentially('orde');
   await ui.link('orders').click();
-  await expect(ui.row('udp', ui.panel('Subscribers')).first()).toBeVisible();
+  await ui.current.click();
+  await expect(ui.row('udp', ui.panel('Consumers')).first()).toBeVisible();
+  await ui.tab('Consumers').press('ArrowLeft');
 
   await ui.change('Drain', ui.row('10.0.0.1'), { Reason: 'kernel upgrade' });
   await expect(ui.row('10.0.0.1')).toContainText(/drained.*admin: kernel upgrade/);
+  await ui.tab('Timeline').click();
   await expect(ui.panel('Timeline')).toContainText(/by admin.*kernel upgrade/);
   await expect.poll(usable).toEqual(['10.0.0.2']);
 
   await ui.button('Undo').click();
+  await expect(ui.panel('Timeline')).toContainText('no longer drained');
+  await ui.tab('Instances').click();
   await expect(ui.button('Drain', ui.row('10.0.0.1'))).toBeVisible();
   await expect.poll(usable).toEqual(['10.0.0.1', '10.0.0.2']);
   await client.close();
@@ -98,4 +103,26 @@ test('the threshold and the checker of a service are changed', daily, async ({ u
     protectThreshold: 0.4,
     clusters: [{ checker: { type: 'HTTP', path: '/health' } }],
   });
+});
+
+test('a minimum makes a problem, and changes no other setting', daily, async ({ ui, page, cluster }) => {
+  const key = { service: 'needed' };
+  await cluster.register({ ...key, ip: '127.36.0.1' });
+  const settings = async () => ({ ...(await cluster.call('GET /service', key)), revision: 0 });
+  const before = await settings();
+  await ui.open('/service?service=needed');
+  await ui.button('Set minimum').click();
+  for (const wrong of ['1.5', '-1', '20001']) {
+    await ui.field('Minimum of instances').fill(wrong);
+    await expect(ui.dialog).toContainText(`“${wrong}” is not a whole number`);
+    await expect(ui.submitButton).toBeDisabled();
+  }
+  await ui.confirm({ 'Minimum of instances': '3' });
+  await expect.poll(settings).toEqual({ ...before, minInstances: 3 });
+  await expect(ui.panel('Problems')).toContainText(/degraded.*needed/);
+  await ui.shoot('minimum');
+  await ui.change('Set minimum', page, { 'Minimum of instances': '0' });
+  await expect(page.getByRole('group', { name: 'Minimum' })).toHaveText('Minimum0');
+  await ui.change('Set minimum', page, { 'Minimum of instances': '' });
+  await expect.poll(settings).toEqual(before);
 });

@@ -31,6 +31,7 @@ test('a crashed service leads the overview, its graph and its host, until it is 
   ]);
 
   await ui.link('tax', ui.panel('Problems')).click();
+  await ui.tab('Dependencies').click();
   await expect(ui.graph.getByRole('link')).toHaveText([
     'taxdown · 0 serving',
     'orderClients: 1',
@@ -51,6 +52,7 @@ test('a crashed service leads the overview, its graph and its host, until it is 
   await ui.change('Delete');
   await ui.menu('Overview').click();
   await expect(ui.green).toBeVisible();
+  await expect(ui.panel('Recent changes')).toContainText(/outagetax.*down for \S+, until the service was deleted/);
 });
 
 test('an account sees only the problems and applications of what it may read', async ({
@@ -76,7 +78,7 @@ test('an account sees only the problems and applications of what it may read', a
   await ui.link('ledger-ours', ui.panel('Problems')).first().click();
   await expect(ui.main).toContainText('This service does not exist');
   await expect(ui.button('Delete')).toHaveCount(0);
-  await ui.row('app-ours', ui.panel('Subscribers')).getByRole('link', { name: /^127/ }).click();
+  await ui.row('app-ours', ui.panel('Consumers')).getByRole('link', { name: /^127/ }).click();
   await expect(ui.panel('Subscribes to')).toContainText('app-ours');
   await expect(ui.main).not.toContainText('theirs');
 });

@@ -44,6 +44,8 @@ test('a dead instance shows its probe and is removed; its service is deleted and
   await ui.open(at('/service', { namespace, service }));
   await expect(ui.row(deadDatabase.ip)).toContainText(/TCP probe of 127\.20\.9\.1:1\s*connection refused/);
   await ui.change('Remove');
+  await expect(ui.progress).toContainText(/^done/);
+  await ui.tab('Timeline').click();
   await expect(ui.panel('Timeline')).toContainText('by admin from 127.0.0.1 (console)');
   await ui.change('Delete');
   await expect(ui.link(spring.service)).toBeVisible();

@@ -6,7 +6,13 @@ import * as zh from '../../../console/web/src/i18n/zh/sentences.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
 import { allIsWell } from '../../../console/web/src/pages/overview/verdict.ts';
-import { emptiedBy, sumUp } from '../../../console/web/src/pages/service/verdicts.ts';
+import {
+  emptiedBy,
+  hasEnded,
+  sumUp,
+  toneOfConsumer,
+  toneOfConsumers,
+} from '../../../console/web/src/pages/service/verdicts.ts';
 import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
 
 const read = (name) => readFileSync(new URL(`../../../internal/config/secrets/${name}`, import.meta.url), 'utf8');
@@ -125,10 +131,35 @@ test('several services are done only when each says so, whatever their counts', 
     current: 4,
     total: 4,
     behind: [],
+    failures: [],
+    leftOut: [],
+    leftOutTotal: 0,
     incomplete: ['n2 is silent'],
     lost: ['n3'],
     warnings: [{ text: 'empty', services: ['b'] }],
   });
+});
+
+test('a wait that has failed has ended, but is not done', () => {
+  const failed = { service: 'a', done: false, failure: 'served again', leftOutTotal: 7, leftOut: [{ app: 'x' }] };
+  const waiting = { service: 'b', done: false, leftOutTotal: 1 };
+  expect([failed, waiting, undefined].map(hasEnded)).toEqual([true, false, false]);
+  expect(sumUp([failed, waiting])).toMatchObject({
+    done: false,
+    failures: [{ service: 'a', text: 'served again' }],
+    leftOutTotal: 8,
+    leftOut: [{ app: 'x' }],
+  });
+});
+
+test('consumers are red only when overdue, and green only when none can be missing', () => {
+  const [current, behind, overdue] = [{ state: 'current' }, { state: 'behind' }, { state: 'behind', overdue: true }];
+  expect([current, behind, overdue].map(toneOfConsumer)).toEqual(['good', 'plain', 'bad']);
+  const tone = (items, more) => toneOfConsumers({ items, total: items.length, current: 1, ...more });
+  expect(tone([current])).toBe('good');
+  expect(tone([current], { incomplete: ['n2 is silent'] })).toBe('warn');
+  expect(tone([current, behind])).toBe('plain');
+  expect(tone([current, overdue])).toBe('bad');
 });
 
 test('the overview is green only with two current answers that leave no doubt', () => {
@@ -161,6 +192,16 @@ test("Chinese sentences keep people's own words, and leave unknown kinds to the 
   expect(zh.event(edit)).toBe('手动调整（用户 mei）：权重 0.5（weight, $1 (sic)）');
   expect(zh.event({ kind: 'evicted', cause: 'silence', silent: '1m2.5s' })).toBe('1 分 2.5 秒未收到心跳，已剔除');
   expect(zh.problem({ kind: 'degraded', serving: 1, lost: 3 })).toContain('4 个实例中有 3 个');
+  expect(zh.event({ kind: 'override-cleared', cause: 'request', detail: 'enabled false' })).toBe(
+    '取消调整：不再设为禁用',
+  );
+  expect(zh.problem({ kind: 'degraded', cause: 'below_minimum', serving: 1, minInstances: 3 })).toContain(
+    '至少需要 3 个',
+  );
+  expect(zh.problem({ kind: 'down', cause: 'deregistered', gaps: 2, gapSeconds: 90 })).toContain('2 次，共 90 秒');
+  const nearMiss = { service: 'a:2:b', differs: 'Dubbo version, Dubbo group' };
+  expect(zh.problem({ kind: 'misdirected', cause: 'near_miss', nearMiss })).toMatch(/位于服务 a:2:b$/);
+  expect(zh.change({ kind: 'outage', outage: { length: '1m40.2s' } })).toBe('已中断 1 分 40 秒');
   expect(zh.change({ kind: 'config', action: 'rollback', from: 41 })).toBe('回滚到版本 41');
   for (const text of [
     zh.event({ kind: 'constructor', cause: 'request' }),

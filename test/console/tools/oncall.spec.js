@@ -31,7 +31,7 @@ test('the overview is not green while a request fails or a member is down', asyn
   await expect(ui.green).toBeVisible();
 });
 
-test('each question takes two clicks from the overview', async ({ ui, page, cluster, connect }) => {
+test('each question takes at most three clicks from the overview', async ({ ui, page, cluster, connect }) => {
   const namespace = 'questions';
   const fleet = await startFleet(cluster, connect, namespace);
   const overview = () => ui.open(at('/', { namespace }));
@@ -42,11 +42,15 @@ test('each question takes two clicks from the overview', async ({ ui, page, clus
   await overview();
   await ui.tile('Services').click();
   await ui.link('order', page.getByRole('table')).click();
-  await expect(ui.panel('Subscribers').getByRole('row').nth(1)).toContainText(
-    /^invoicing.*behind.*holds the list of index \d+/,
+  await ui.current.click();
+  await expect(ui.panel('Consumers').getByRole('row').nth(1)).toContainText(
+    /^invoicing.*behind.*Lacks 127\.30\.1\.1:8080/,
   );
+  await ui.tab('Dependencies').click();
+  await page.reload();
   await expect(ui.panel('Applications that depend on it')).toContainText('4 direct, 4 upstream');
   await expect(firstCells(ui.panel('It depends on'))).toHaveText(['inventory', 'member', 'payment', 'pricing', 'tax']);
+  await ui.tab('Instances').click();
   await ui.link('connected').first().click();
   await expect(firstCells(ui.panel('Subscribes to'))).toHaveCount(5);
   await ui.link('order', page.locator('.facts')).click();
@@ -156,7 +160,7 @@ test('the timeline folds a rollout, names a rollback, and says since when it is 
 test('with 300 consuming applications the graph stays readable, and the list has them all', async ({ ui, cluster }) => {
   await cluster.register({ service: 'popular', ip: '127.33.0.1' });
   await inParallel(300, (i) => readList(cluster, cluster.nodes[i % 3], 'popular', `application-${i}`));
-  await ui.open('/service?service=popular');
+  await ui.open('/service?service=popular#dependents');
   await expect(ui.panel('Applications that depend on it')).toContainText('300 direct');
   const boxes = await ui.graph
     .getByRole('link')
@@ -230,6 +234,7 @@ test('the pages fit and pass axe in both themes and languages, with two-line row
   await cluster.publish({ namespace, dataId: 'order.yaml', content: 'a: 1' }, { reason: 'larger pool' });
   await listen({ namespace, dataId: 'order.yaml' }, 1);
   const [{ client, ip, port }] = (await cluster.call('GET /instances', { namespace, service: 'order' })).items;
+  await readList(cluster, cluster.nodes[0], 'order', 'warehouse', { namespaceId: namespace });
   await cluster.call('PUT /drain', { namespace, service: 'order', ip, port }, { reason: 'heap dump' });
   fleet.payment.forEach((one) => one.destroy());
   await expect
@@ -239,6 +244,9 @@ test('the pages fit and pass axe in both themes and languages, with two-line row
     overview: '/',
     services: at('/services', { namespace }),
     service: at('/service', { namespace, service: 'order' }),
+    consumers: at('/service', { namespace, service: 'order', tab: 'consumers' }),
+    dependencies: at('/service', { namespace, service: 'order', tab: 'dependencies' }),
+    timeline: at('/service', { namespace, service: 'order', tab: 'timeline' }),
     down: at('/service', { namespace, service: 'payment' }),
     absent: at('/service', { namespace, service: 'member', group: 'CRM' }),
     applications: '/applications',
@@ -315,6 +323,7 @@ test('a service that was cleaned up is still down, until it is deleted', async (
   await expect(page.getByRole('option').first()).toHaveText(/^retired.*down$/);
   await page.keyboard.press('Enter');
   await expect(ui.panel('Problems')).toContainText('Waiting: cart');
+  await ui.tab('Dependencies').click();
   await expect(ui.graph).toContainText('cart');
   await ui.change('Delete');
   await ui.menu('Overview').click();

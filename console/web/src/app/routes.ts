@@ -49,7 +49,10 @@ interface Section {
 
 const AIPage = pageOnDemand('ai', async () => (await import('../pages/ai/AIView')).AIView);
 const AccessPage = pageOnDemand('access', async () => (await import('../pages/access/AccessPage')).AccessPage);
-const NamespacesPage = pageOnDemand('namespaces', async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage);
+const NamespacesPage = pageOnDemand(
+  'namespaces',
+  async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage,
+);
 
 const sections: Section[] = [
   { path: '/', title: 'Overview', Icon: LayoutDashboard, View: OverviewPage, registry: true },

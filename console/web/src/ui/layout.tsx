@@ -27,9 +27,12 @@ export function Page({ title, subtitle, status, actions, children }: PageProps) 
     <Stack maw={1400} mx="auto">
       <Group justify="space-between">
         <Box flex="1 1 320px">
-          <Group gap="2px 12px"><Title fz={title.length > longTitle ? 'lg' : undefined}>
-            <UserText text={title} max={maxName} />
-          </Title>{status}</Group>
+          <Group gap="2px 12px">
+            <Title fz={title.length > longTitle ? 'lg' : undefined}>
+              <UserText text={title} max={maxName} />
+            </Title>
+            {status}
+          </Group>
           <Box c="dimmed" mt={2}>
             {subtitle}
           </Box>

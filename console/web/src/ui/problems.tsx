@@ -1,13 +1,14 @@
-import { Box, Group } from '@mantine/core';
+import { Anchor, Box, Group } from '@mantine/core';
+import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
-import { serviceLink, serviceTabLink } from '../app/location';
+import { configLink, serviceLink, serviceTabLink } from '../app/location';
 import { t, term, type Message } from '../i18n';
 import { formatDuration, formatTime } from '../i18n/format';
 import { problemText, sentence } from '../i18n/sentences';
 import { ApplicationAnchor, Several } from './anchors';
 import { Place, ServiceAnchor } from './registry';
 import { Notice, Status, type Tone } from './status';
-import { Hint, UserText, useNow } from './text';
+import { Hint, maxName, UserText, useNow } from './text';
 
 type Problem = Schemas['Problem'];
 
@@ -35,13 +36,14 @@ const maxNamed = 8;
 const affected: Record<string, Message> = { down: 'Waiting:' };
 
 function ProblemItem({ problem }: { problem: Problem }) {
-  const { kind, namespace, since, nearMiss, applications, moreApplications } = problem;
+  const { kind, namespace, since, config, nearMiss, applications, moreApplications } = problem;
   // Anybody can be denied under any name, so such a client is no application with a page.
   const denied = problem.cause === 'denied';
   return (
     <li data-tone={problemTone(kind)}>
       <Group gap="2px 10px" mb={3}>
         <ProblemStatus kind={kind} />
+        {Boolean(problem.gaps) && <Status tone="warn">{t('repeatedly')}</Status>}
         <ServiceAnchor of={problem} tab={kind === 'behind' ? 'consumers' : undefined} />
         <Hint>
           <Place of={problem} />
@@ -66,6 +68,21 @@ function ProblemItem({ problem }: { problem: Problem }) {
                 denied ? <UserText text={name} /> : <ApplicationAnchor name={name} namespace={namespace} />
               }
             />
+          </div>
+        )}
+        {config && (
+          <div>
+            {t('Changed just before:')}{' '}
+            <Anchor component={Link} href={`${configLink(config)}#history`}>
+              <UserText text={config.dataId} max={maxName} />
+            </Anchor>{' '}
+            (
+            <UserText
+              text={[`${t('Revision')} ${config.revision}`, config.user, formatTime(config.time)]
+                .filter(Boolean)
+                .join(' · ')}
+            />
+            )
           </div>
         )}
         {nearMiss && serviceLink(nearMiss) !== serviceLink(problem) && (

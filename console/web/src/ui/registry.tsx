@@ -19,9 +19,9 @@ export function ServiceAnchor({ of, tab }: { of: ServiceKey; tab?: ServiceTab })
   );
 }
 
-/** The namespace and the group of a service or a configuration. */
+/** The namespace and the group of a service or a configuration. An MCP server or an agent has no group. */
 export function Place({ of }: { of: Pick<ServiceKey, 'namespace' | 'group'> }) {
-  return <UserText text={`${useNamespaceLabel()(of.namespace)} / ${of.group}`} max={maxName} />;
+  return <UserText text={[useNamespaceLabel()(of.namespace), of.group].filter(Boolean).join(' / ')} max={maxName} />;
 }
 
 /** A service with its place below it. */

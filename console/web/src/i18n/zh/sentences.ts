@@ -14,6 +14,7 @@ const fieldNames = table({
   port: '端口',
   app: '应用',
   metadata: '元数据',
+  minInstances: '最少实例数',
   selector: '选择器',
 });
 
@@ -24,6 +25,10 @@ export const fields = (list: string) =>
     .map((part) =>
       part
         .replace(/^\w+/, (name) => fieldNames.get(name) ?? name)
+        .replace(
+          / (unset|version|group)$/,
+          (_, word: string) => ` ${{ unset: '已取消', version: '版本', group: '分组' }[word]}`,
+        )
         .replace('->', '→')
         .replace(/true|false/g, (value) => (value === 'true' ? '是' : '否')),
     )
@@ -40,6 +45,8 @@ function detailOf(detail: string) {
 /** A duration of the API, such as "1m30s". */
 export const duration = (text: string) =>
   text.replace(/(ms|h|m|s)/g, (unit) => ` ${{ ms: '毫秒', h: '小时', m: '分', s: '秒' }[unit]} `).trim();
+
+const span = (seconds: number) => (seconds < 120 ? `${seconds} 秒` : `${Math.round(seconds / 60)} 分钟`);
 
 export function origin({ user, address, agent }: Schemas['Origin'] = {}) {
   const parts = [user && `用户 ${user}`, address && `来自 ${address}`, agent].filter(Boolean);
@@ -61,7 +68,8 @@ export function event({ kind, cause, silent, origin: by, detail }: Schemas['Even
   const why = silent ? `${duration(silent)}未收到心跳，` : kind === 'cleaned-up' ? '持续没有实例，' : causes.get(cause);
   if (!kinds.has(kind) || why === undefined) return;
   const who = cause === 'connection' || cause === 'node-lost' ? '' : origin(by);
-  return why + kinds.get(kind) + who + (detail ? `：${detailOf(detail)}` : '');
+  const ended = kind === 'override-cleared' ? '不再设为' : '';
+  return why + kinds.get(kind) + who + (detail ? `：${ended}${detailOf(detail)}` : '');
 }
 
 const outages = table({
@@ -80,16 +88,35 @@ const lags = table({
   oversized: '列表过大',
   poll_due: '等待下次轮询',
   disconnected: '连接已断开',
+  denied: '因凭据或权限被拒绝',
+  resubscribing: '已重连，尚未重新订阅',
+  keeps_old_list: '其 SDK 会忽略空列表',
+  several_processes: '可能包含多个进程',
 });
 
 function whereOf(miss: Schemas['NearMiss']) {
   const values = table({ namespace: miss.namespace, group: miss.group, cluster: miss.cluster });
-  const places = miss.differs.split(', ').map((part) => `${fields(part)} ${values.get(part) ?? ''}`);
-  return `；它的实例位于${places.join('、')}`;
+  const places = miss.differs
+    .split(', ')
+    .map((part) => (values.has(part) ? `${fields(part)} ${values.get(part)}` : `服务 ${miss.service}`));
+  return `；它的实例位于${[...new Set(places)].join('、')}`;
 }
 
-export function problem({ kind, cause, nearMiss, clusters, serving, lost = 0 }: Schemas['Problem']) {
+export function problem({
+  kind,
+  cause,
+  nearMiss,
+  clusters,
+  serving,
+  lost = 0,
+  minInstances,
+  gaps,
+  gapSeconds = 0,
+}: Schemas['Problem']) {
   const where = nearMiss ? whereOf(nearMiss) : '';
+  if (cause === 'below_minimum') return `有 ${serving} 个可用实例，至少需要 ${minInstances} 个${where}`;
+  if (gaps && outages.has(cause))
+    return `已中断 ${gaps} 次，共 ${span(gapSeconds)}；最近一次：${outages.get(cause)}${where}`;
   if (kind === 'down' && outages.has(cause)) return outages.get(cause) + where;
   if (kind === 'degraded') return `${lost + serving} 个实例中有 ${lost} 个发生故障，且没有新实例接替`;
   if (kind === 'behind' && lags.has(cause)) return `消费者没有最新的实例列表：${lags.get(cause)}`;
@@ -102,6 +129,8 @@ export function problem({ kind, cause, nearMiss, clusters, serving, lost = 0 }: 
 function configChange({ action = '', revision, from, gray, author, reason }: Schemas['Change']) {
   const what = table({
     publish: `发布为版本 ${revision}`,
+    create: '已创建',
+    update: '已更新',
     delete: '已删除',
     rollback: `回滚到版本 ${from}`,
     promote: `由灰度版本 ${from} 全量发布`,
@@ -113,16 +142,21 @@ function configChange({ action = '', revision, from, gray, author, reason }: Sch
   );
 }
 
+function outage({ length, ended, deleted, cause = '' }: Schemas['Outage']) {
+  const why = outages.has(cause) ? `：${outages.get(cause)}` : '';
+  return `${ended ? '中断' : '已中断'} ${duration(length.replace(/\.\d+/, ''))}${deleted ? '，直至服务被删除' : ''}${why}`;
+}
+
 /** A line of the timeline that is not one event. */
 export function change(line: Schemas['Change']) {
   const { kind, action = '', counts, partial, began, time } = line;
-  if (kind === 'config') return configChange(line);
+  if (line.outage) return outage(line.outage);
+  if (kind === 'config' || kind === 'mcp' || kind === 'agent') return configChange(line);
   if (kind === 'member') return kinds.has(action) && `成员状态变为：${kinds.get(action)}`;
   if (!counts || !Object.keys(counts).every((name) => kinds.has(name))) return;
   const parts = [...kinds].filter(([name]) => counts[name]).map(([name, word]) => `${word} ${counts[name]} 次`);
   const seconds = began ? Math.round((Date.parse(time) - Date.parse(began)) / 1000) : 0;
-  const took = seconds < 120 ? `${seconds} 秒` : `${Math.round(seconds / 60)} 分钟`;
-  return `${partial ? '至少' : ''}${parts.join('，')}${seconds > 0 ? `，历时 ${took}` : ''}`;
+  return `${partial ? '至少' : ''}${parts.join('，')}${seconds > 0 ? `，历时 ${span(seconds)}` : ''}`;
 }
 
 export const switches = table({

@@ -45,6 +45,7 @@ export default {
   down: '不可用',
   misdirected: '订阅落空',
   degraded: '容量受损',
+  outage: '服务中断',
   rollout: '滚动更新',
   instances: '实例变动',
   configuration: '配置',

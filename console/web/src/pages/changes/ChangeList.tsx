@@ -1,42 +1,52 @@
 import { Anchor } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
-import { configLink } from '../../app/location';
+import { aiLink, configLink, serviceTabLink } from '../../app/location';
 import { t, term, type Message } from '../../i18n';
-import { formatAddress } from '../../i18n/format';
+import { formatAddress, formatTime } from '../../i18n/format';
 import { changeText } from '../../i18n/sentences';
 import { HostAnchor } from '../../ui/anchors';
 import { Empty } from '../../ui/layout';
 import { Doubts } from '../../ui/problems';
-import { CompleteSince, eventTones, Place, ServiceAnchor } from '../../ui/registry';
+import { CompleteSince, eventTones, Place } from '../../ui/registry';
 import { Status, type Tone } from '../../ui/status';
 import { Ago, Hint, maxName, UserText } from '../../ui/text';
+import { kindNames } from '../ai/words';
 import './changes.css';
 
 type Change = Schemas['Change'];
 
 export const changeKinds = {
+  outage: 'Outages',
   rollout: 'Rollout of instances',
   instances: 'Instances',
   override: 'Overrides',
   service: 'Service',
   config: 'Configuration',
+  ...kindNames,
   member: 'Members',
 } as const satisfies Record<Change['kind'], Message>;
 
 function labelOf({ kind, action, event, counts = {} }: Change): [string, Tone] {
+  if (kind === 'outage') return [t('outage'), 'bad'];
+  if (kind === 'mcp' || kind === 'agent') return [t(kindNames[kind]), 'plain'];
   if (action === 'rollback') return [t('rollback'), 'warn'];
   if (event) return [term(event.kind), eventTones[event.kind] ?? 'plain'];
   const failed = counts.evicted || counts.unhealthy || counts.disconnected;
   return [term(kind === 'config' ? 'configuration' : kind), failed ? 'warn' : 'plain'];
 }
 
-function Subject({ kind, namespace = '', group = '', name }: Change) {
-  if (kind !== 'member' && kind !== 'config') return <ServiceAnchor of={{ namespace, group, service: name }} />;
-  const href = kind === 'member' ? '/nodes' : `${configLink({ namespace, group, dataId: name })}#history`;
+function linkOf({ kind, namespace = '', group = '', name }: Change) {
+  if (kind === 'member') return '/nodes';
+  if (kind === 'config') return `${configLink({ namespace, group, dataId: name })}#history`;
+  if (kind === 'mcp' || kind === 'agent') return aiLink({ namespace, kind, name });
+  return serviceTabLink({ namespace, group, service: name }, 'timeline');
+}
+
+function Subject(change: Change) {
   return (
-    <Anchor component={Link} href={href} fw={500}>
-      <UserText text={name} max={maxName} />
+    <Anchor component={Link} href={linkOf(change)} fw={500}>
+      <UserText text={change.name} max={maxName} />
     </Anchor>
   );
 }
@@ -57,6 +67,11 @@ function ChangeItem({ change }: { change: Change }) {
       </div>
       <div>
         {ip && <HostAnchor address={formatAddress({ ip, port })} />} <UserText text={changeText(change)} max={500} />
+        {change.outage && (
+          <Hint>
+            {formatTime(change.time)} – {change.outage.ended ? formatTime(change.outage.ended) : t('still down')}
+          </Hint>
+        )}
       </div>
       <Hint>
         <Ago time={change.time} />

@@ -48,6 +48,7 @@ const columns: Column<ConfigEvent>[] = [
         </Anchor>
         <Hint>
           <Place of={change} />
+          {change.appName && <UserText text={` · ${change.appName}`} />}
         </Hint>
       </Group>
     ),

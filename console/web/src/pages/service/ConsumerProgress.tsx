@@ -72,7 +72,9 @@ function useRollouts(services: Awaited[]) {
 /** Follows the consumers until the wait for each service has succeeded or failed. */
 export function ConsumerProgress({ services }: { services: Awaited[] }) {
   const { rollouts, error } = useRollouts(services);
-  const { done, current, total, behind, incomplete, lost, warnings, failures, leftOut, leftOutTotal } = sumUp(rollouts ?? []);
+  const { done, current, total, behind, incomplete, lost, warnings, failures, leftOut, leftOutTotal } = sumUp(
+    rollouts ?? [],
+  );
   const named = behind.slice(0, maxNamed);
   const unnamed = total - current - named.length;
   const label = t('{n} of {total} consumers up to date', { n: formatCount(current), total: formatCount(total) });
@@ -83,16 +85,13 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
     <Stack gap={6} role="group" aria-label={t('Progress')}>
       <Group gap="xs">
         <Status tone={tone}>{t(state)}</Status>
-        {rollouts && (total > 0 || state !== 'failed') && <Box c="var(--mantine-color-text)">{total > 0 ? label : t(leftOutTotal > 0 ? 'No consumer to wait for' : 'No known consumers')}</Box>}
+        {rollouts && (total > 0 || state !== 'failed') && (
+          <Box c="var(--mantine-color-text)">
+            {total > 0 ? label : t(leftOutTotal > 0 ? 'No consumer to wait for' : 'No known consumers')}
+          </Box>
+        )}
       </Group>
-      {total > 0 && (
-        <Progress
-          size="sm"
-          color={`var(--${tone})`}
-          value={(100 * current) / total}
-          aria-label={label}
-        />
-      )}
+      {total > 0 && <Progress size="sm" color={`var(--${tone})`} value={(100 * current) / total} aria-label={label} />}
       {failures.map(({ service, text }, i) => (
         <Notice key={i} tone="bad">
           {several && <UserText text={`${service}: `} />}
@@ -135,7 +134,15 @@ function Named({ consumer, withService, why }: { consumer: Subscriber; withServi
 }
 
 /** The consumers that the wait does not cover. */
-function LeftOut({ consumers, total, withService }: { consumers: Schemas['Rollout']['leftOut'] & {}; total: number; withService: boolean }) {
+function LeftOut({
+  consumers,
+  total,
+  withService,
+}: {
+  consumers: Schemas['Rollout']['leftOut'] & {};
+  total: number;
+  withService: boolean;
+}) {
   return (
     total > 0 && (
       <Hint>

@@ -97,7 +97,10 @@ function Box({ node, namespace }: { node: Node; namespace: string }) {
   );
   if (kind === 'more') return <a href={`#${depth < 0 ? listIds.dependencies : listIds.dependents}`}>{content}</a>;
   return (
-    <Link href={service ? serviceTabLink(service, 'dependencies') : applicationLink({ namespace, name })} title={revealControls(name)}>
+    <Link
+      href={service ? serviceTabLink(service, 'dependencies') : applicationLink({ namespace, name })}
+      title={revealControls(name)}
+    >
       {content}
     </Link>
   );

@@ -61,9 +61,10 @@ export function Instances({ service }: { service: Service }) {
   );
 }
 
-function Totals({ instances, unhealthy, disabled, protectThreshold = 0 }: Service) {
+function Totals({ instances, unhealthy, disabled, minInstances, protectThreshold = 0 }: Service) {
   const figures = [
     { label: t('Instances'), value: instances },
+    ...(minInstances === undefined ? [] : [{ label: t('Minimum'), value: minInstances }]),
     { label: t('Unhealthy'), value: unhealthy, alarm: unhealthy > 0 },
     { label: t('Disabled'), value: disabled },
     { label: t('Protect threshold'), value: protectThreshold },
@@ -181,7 +182,9 @@ export function InstanceState({ healthy, enabled, override }: Instance) {
       </Group>
       {override && (
         <Hint>
-          <UserText text={override.author} />{override.author && override.reason && ': '}<UserText text={override.reason} />
+          <UserText text={override.author} />
+          {override.author && override.reason && ': '}
+          <UserText text={override.reason} />
         </Hint>
       )}
       {override?.until && <Hint>{t('until {time}', { time: formatTime(override.until) })}</Hint>}

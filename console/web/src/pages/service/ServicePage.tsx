@@ -17,7 +17,7 @@ import { Consumers, CurrentConsumers } from './consumers';
 import { Dependencies } from './Dependencies';
 import { listIds } from './GraphPicture';
 import { Instances } from './Instances';
-import { ServiceDialog } from './settings';
+import { MinimumDialog, ServiceDialog } from './settings';
 
 export function ServicePage() {
   const key = useServiceKey();
@@ -37,9 +37,14 @@ function ServiceView({ name }: { name: ServiceKey }) {
         {t('Missing an instance?')}
       </Button>
       {writable && query.data && (
-        <ChangeButton label={t('Edit service')}>
-          <ServiceDialog service={query.data} />
-        </ChangeButton>
+        <>
+          <ChangeButton label={t('Set minimum')}>
+            <MinimumDialog service={query.data} />
+          </ChangeButton>
+          <ChangeButton label={t('Edit service')}>
+            <ServiceDialog service={query.data} />
+          </ChangeButton>
+        </>
       )}
       {(writable || (absent && down && mayWrite)) && <DeleteButton name={name} down={down} />}
     </>
@@ -57,7 +62,12 @@ function ServiceView({ name }: { name: ServiceKey }) {
     </Loaded>
   );
   return (
-    <Page title={name.service} status={<CurrentConsumers name={name} />} subtitle={<Place of={name} />} actions={actions}>
+    <Page
+      title={name.service}
+      status={<CurrentConsumers name={name} />}
+      subtitle={<Place of={name} />}
+      actions={actions}
+    >
       {problems && problems.length > 0 && (
         <section className="panel" aria-label={t('Problems')}>
           <ProblemList problems={problems} />
@@ -70,7 +80,10 @@ function ServiceView({ name }: { name: ServiceKey }) {
         tabs={{
           instances: { title: 'Instances', content: instances },
           consumers: { title: 'Consumers', content: <Consumers name={name} /> },
-          dependencies: { title: 'Dependencies', content: <Dependencies name={name} problems={problems?.map(problemKey).join()} /> },
+          dependencies: {
+            title: 'Dependencies',
+            content: <Dependencies name={name} problems={problems?.map(problemKey).join()} />,
+          },
           timeline: { title: 'Timeline', content: <Events name={name} /> },
         }}
       />

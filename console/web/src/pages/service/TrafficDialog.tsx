@@ -193,7 +193,9 @@ function waitsFor(outcomes: Outcome[]): Awaited[] {
   const services = new Map(outcomes.map(({ instance }) => [serviceLink(instance), serviceKey(instance)]));
   return [...services].map(([id, key]) => {
     const own = outcomes.filter(({ instance }) => serviceLink(instance) === id);
-    return own.every(({ withdrawn }) => withdrawn) ? { ...key, instance: own.map(({ instance }) => formatAddress(instance)) } : key;
+    return own.every(({ withdrawn }) => withdrawn)
+      ? { ...key, instance: own.map(({ instance }) => formatAddress(instance)) }
+      : key;
   });
 }
 

@@ -78,7 +78,8 @@ function Addresses({ label, addresses }: { label: Message; addresses: string[] }
 
 /** How the list of a consumer that is behind differs. Its index has to do where the server names no instance. */
 function Difference({ stale = [], missing = [], revision }: Subscriber) {
-  if (stale.length + missing.length === 0) return revision ? <Hint>{t('holds the list of index {n}', { n: revision })}</Hint> : null;
+  if (stale.length + missing.length === 0)
+    return revision ? <Hint>{t('holds the list of index {n}', { n: revision })}</Hint> : null;
   return (
     <div>
       <Addresses label="Still has" addresses={stale} />
@@ -165,11 +166,17 @@ export function CurrentConsumers({ name }: { name: ServiceKey }) {
   if (data?.current === undefined) return null;
   const counts = { n: formatCount(data.current), total: formatCount(data.total) };
   const text = [
-    data.total === 0 ? t('No known consumers') : t(data.total === 1 ? '{n} of 1 consumer current' : '{n} of {total} consumers current', counts),
+    data.total === 0
+      ? t('No known consumers')
+      : t(data.total === 1 ? '{n} of 1 consumer current' : '{n} of {total} consumers current', counts),
     error ? t('may be out of date') : data.incomplete && t('some may be missing'),
   ];
   return (
-    <Link className="status" data-tone={error ? 'plain' : toneOfConsumers(data)} href={serviceTabLink(name, 'consumers')}>
+    <Link
+      className="status"
+      data-tone={error ? 'plain' : toneOfConsumers(data)}
+      href={serviceTabLink(name, 'consumers')}
+    >
       {text.filter(Boolean).join(' · ')}
     </Link>
   );
@@ -191,8 +198,8 @@ export function Consumers({ name }: { name: ServiceKey }) {
 
 /** What a client, or all at an address, subscribe to. */
 export function Subscriptions({ of, command }: { of: { client: string } | { ip: string }; command: string }) {
- const list = useSubscribers(of, slowPollMs);
- const difference = differenceOf(list.query.data?.items);
+  const list = useSubscribers(of, slowPollMs);
+  const difference = differenceOf(list.query.data?.items);
   return (
     <ListPanel
       title={t('Subscribes to')}
@@ -220,4 +227,3 @@ export function Incomplete({ reasons = [] }: { reasons?: string[] }) {
     )
   );
 }
-

@@ -111,7 +111,12 @@ export async function drain(
   if (!host) await expectRevision(instance, revisionOf(before));
   const { outcome, override } = await putDrain(instance, host, { ...spec, reason }, reason);
   if (outcome === 'already_drained' || isDrained(instance))
-    return { instance, withdrawn: true, kept: outcome === 'already_drained', undo: async () => ({ instance, kept: true }) };
+    return {
+      instance,
+      withdrawn: true,
+      kept: outcome === 'already_drained',
+      undo: async () => ({ instance, kept: true }),
+    };
   const undo = async () => {
     // Ending the drain would bring back neither an enabled=true, nor the terms that it replaced below feature level 14.
     if (before?.enabled || !override?.drain) {
@@ -129,7 +134,10 @@ export async function endDrain(instance: Instance, host: boolean, reason: string
   if (!host) await expectRevision(instance, revisionOf(instance.override));
   const { outcome, override } = await deleteDrain(instance, host, reason);
   if (outcome !== 'ended') return { instance, kept: outcome === 'kept' };
-  return { instance, undo: () => drainAgain(instance, revisionOf(override)).then(() => ({ instance, withdrawn: true })) };
+  return {
+    instance,
+    undo: () => drainAgain(instance, revisionOf(override)).then(() => ({ instance, withdrawn: true })),
+  };
 }
 
 export async function remove(instance: Instance, reason: string): Promise<Outcome> {

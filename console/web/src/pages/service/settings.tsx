@@ -28,6 +28,40 @@ export function ServiceDialog({ service }: { service: Service }) {
   );
 }
 
+const maxMinimum = 20_000;
+
+/** The minimum has a route and a dialog of its own, since saving the other settings turns the service's protection on. */
+export function MinimumDialog({ service }: { service: Service }) {
+  const [text, setText] = useState(String(service.minInstances ?? ''));
+  const value = text.trim();
+  const invalid = !/^\d*$/.test(value) || Number(value) > maxMinimum;
+  const apply = (reason: string) => {
+    const target = withQuery({ ...serviceKey(service), reason });
+    return value === ''
+      ? api.DELETE('/service/minimum', target)
+      : api.PUT('/service/minimum', { ...target, body: { minInstances: Number(value) } });
+  };
+  return (
+    <ChangeDialog
+      action={t('Save')}
+      subject={service.service}
+      effect={t('With fewer serving instances, the service is a problem. No consumer gets a different list.')}
+      invalid={invalid}
+      apply={apply}
+    >
+      <TextInput
+        label={t('Minimum of instances')}
+        description={t('0 means that it may be empty, as a job may. Leave the field blank for no minimum.')}
+        inputMode="numeric"
+        maxLength={24}
+        error={invalid && t('“{value}” is not a whole number from 0 to {max}.', { value, max: maxMinimum })}
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+      />
+    </ChangeDialog>
+  );
+}
+
 /** A checker as texts. The API never returns headers and password, and keeps them when they are absent. */
 function toFields({ type, port, path = '', expectedCode, user = '', command = '' }: Schemas['Checker']) {
   return {

@@ -5,7 +5,8 @@ export const emptiedBy = (plan?: Schemas['DrainPlan']) =>
   (plan?.services ?? []).filter(({ serving, remaining }) => serving > 0 && remaining === 0);
 
 /** Being behind is ordinary for a while, as between two polls. The server says when it no longer is. */
-export const toneOfConsumer = ({ state, overdue }: Schemas['Subscriber']) => (overdue ? 'bad' : state === 'current' ? 'good' : 'plain');
+export const toneOfConsumer = ({ state, overdue }: Schemas['Subscriber']) =>
+  overdue ? 'bad' : state === 'current' ? 'good' : 'plain';
 
 /** Green only if all are current and none can be missing. */
 export function toneOfConsumers({ items, current, total, incomplete }: Schemas['Subscribers']) {

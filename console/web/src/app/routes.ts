@@ -20,7 +20,6 @@ import { useIsAdmin, useMayReadAI, useMayUseServices, useReadsOnlyAI, useReadsOn
 import type { Message } from '../i18n';
 import '../pages/ai/ai.css';
 import { ApplicationsPage } from '../pages/applications/ApplicationsPage';
-import { AuditPage } from '../pages/AuditPage';
 import { ChangesPage } from '../pages/changes/ChangesPage';
 import { ClientsPage } from '../pages/clients/ClientsPage';
 import { ConfigsPage } from '../pages/configs/ConfigsPage';
@@ -49,6 +48,7 @@ interface Section {
 
 const AIPage = pageOnDemand('ai', async () => (await import('../pages/ai/AIView')).AIView);
 const AccessPage = pageOnDemand('access', async () => (await import('../pages/access/AccessPage')).AccessPage);
+const AuditPage = pageOnDemand('audit', async () => (await import('../pages/AuditPage')).AuditPage);
 const NamespacesPage = pageOnDemand(
   'namespaces',
   async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage,

@@ -20,7 +20,7 @@ export function OnDemand<Module>({ name, load, children }: Props<Module>) {
   return <Loaded query={query}>{children}</Loaded>;
 }
 
-/** A page in a script of its own. Those needed in an incident stay in the first script, which outlives its node. */
+/** A page in a script of its own. The pages of services and configurations stay in the first script, which outlives its node. */
 export const pageOnDemand = (name: string, load: () => Promise<() => ReactNode>) => (): ReactNode => (
   <OnDemand name={name} load={async () => ({ View: await load() })}>
     {({ View }) => <View />}

@@ -173,6 +173,30 @@ export const switches = table({
 
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
+  [/^(\S+) of (.+?) is served again: /, '$2 的 $1 已重新提供服务：'],
+  [/^(\S+) of (.+?) is served: .*/, '$2 的 $1 仍在提供服务：它已注册且已启用'],
+  [
+    /^the list is empty for (\d+) of the consumers.*/,
+    '$1 个消费者的列表为空，其 SDK（Go、Python 或 Node.js）默认忽略空列表并继续调用原有的实例：请先启动另一个实例',
+  ],
+  [
+    /^The list is empty for some consumers.* ProtectEmpty .*/,
+    '部分消费者的列表为空，或其中没有可用实例。开启了 namingPushEmptyProtection 的 Java SDK 和开启了 ProtectEmpty 的 rollcall 客户端会继续调用原有的实例，节点无法感知。',
+  ],
+  [/^No such instance is known.*/, '未找到该实例，因此等待的是迄今的全部变更。'],
+  [
+    /^Several processes may hide behind (\d+) of the pollers[^:]*/,
+    '$1 个轮询客户端可能包含多个进程，轮询较晚的进程仍持有旧列表',
+  ],
+  [
+    /^Python clients without any subscription: (\d+).*/,
+    '$1 个 Python 客户端没有任何订阅。若其列表读自磁盘缓存，则收不到变更；可用 load_cache_at_start(False) 避免。',
+  ],
+  [
+    /^Clients that are reconnecting may be missing[^:]*: /,
+    '可能遗漏正在重连的客户端，因为以下成员运行 1.1.0 或断开的连接过多：',
+  ],
+  [/^the service or its consumers changed during the last look$/, '服务或其消费者在上次检查期间发生了变化'],
   [
     /^The list is empty for some consumers.*/,
     '部分消费者的列表为空，或其中没有可用实例。Go、Python、Node.js SDK 以及开启了 namingPushEmptyProtection 的 Java SDK 可能确认这样的列表，却继续调用原有的实例。',

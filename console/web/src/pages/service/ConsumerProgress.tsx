@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { api, bodyOf, isRefusal, withQuery, type Schemas } from '../../api/client';
 import { requestDeadline } from '../../api/queries';
 import type { ServiceKey } from '../../app/location';
-import { t, term, type Message } from '../../i18n';
+import { t, type Message } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { sentence } from '../../i18n/sentences';
 import { ErrorNotice, Notice, Status } from '../../ui/status';
@@ -14,11 +14,15 @@ import { hasEnded, sumUp } from './verdicts';
 type Subscriber = Schemas['Subscriber'];
 
 /** With instances, as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
-export type Awaited = ServiceKey & { instance?: string[] };
+export type Awaited = ServiceKey & { instance?: string[]; cluster?: string };
 
-const exemptions: Record<string, Message> = {
+const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
   exited: 'has exited',
   single_read: 'read the list only once',
+  closed: 'closed its connection',
+  replaced: 'replaced by a client at the same address',
+  not_resubscribed: 'reconnected, but has not subscribed again',
+  never_served: 'refused, and not known to have a list',
   silent: 'has fallen silent',
   app: 'left out by application',
   agent: 'left out by agent',
@@ -41,6 +45,7 @@ function useRollouts(services: Awaited[]) {
         if (hasEnded(rollouts[i])) continue;
         const query = {
           ...service,
+          service: [service.service],
           revision: rollouts[i]?.revision,
           timeout: i === slowest ? '1s' : '0s',
           limit: maxNamed,
@@ -101,7 +106,6 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
       {named.map((one, i) => (
         <Box key={i} fz="xs" c={one.overdue ? 'var(--bad)' : undefined}>
           <Named consumer={one} withService={several} why={whyOf(one) || t('behind')} />
-          {one.stale && <UserText text={` · ${t('Still has')} ${one.stale.join(', ')}`} />}
         </Box>
       ))}
       {unnamed > 0 && <Hint>{t('Others that are behind: {n}', { n: formatCount(unnamed) })}</Hint>}
@@ -133,25 +137,22 @@ function Named({ consumer, withService, why }: { consumer: Subscriber; withServi
   );
 }
 
-/** The consumers that the wait does not cover. */
-function LeftOut({
-  consumers,
-  total,
-  withService,
-}: {
-  consumers: Schemas['Rollout']['leftOut'] & {};
-  total: number;
-  withService: boolean;
-}) {
+/** The consumers that the wait does not cover. Each reason gets its own names, so that many exits cannot hide a silent one. */
+function LeftOut({ consumers, total, withService }: { consumers: Subscriber[]; total: number; withService: boolean }) {
   return (
     total > 0 && (
       <Hint>
         {t('Not waited for: {n}', { n: formatCount(total) })}
-        {consumers.slice(0, maxNamed).map(({ leftOutAs = '', ...one }, i) => (
-          <div key={i}>
-            <Named consumer={one} withService={withService} why={term(exemptions[leftOutAs] ?? leftOutAs)} />
-          </div>
-        ))}
+        {Object.entries(exemptions).map(([as, why]) =>
+          consumers
+            .filter(({ leftOutAs }) => leftOutAs === as)
+            .slice(0, maxNamed)
+            .map((one, i) => (
+              <div key={i}>
+                <Named consumer={one} withService={withService} why={t(why)} />
+              </div>
+            )),
+        )}
       </Hint>
     )
   );

@@ -188,14 +188,22 @@ async function each(items: Outcome[], step: (item: Outcome) => Promise<Outcome>)
   );
 }
 
+/** A wait takes no more instances. */
+const maxAwaited = 64;
+
 /** One wait for each service. It names the instances if the change has taken all of them out of traffic. */
 function waitsFor(outcomes: Outcome[]): Awaited[] {
   const services = new Map(outcomes.map(({ instance }) => [serviceLink(instance), serviceKey(instance)]));
   return [...services].map(([id, key]) => {
     const own = outcomes.filter(({ instance }) => serviceLink(instance) === id);
-    return own.every(({ withdrawn }) => withdrawn)
-      ? { ...key, instance: own.map(({ instance }) => formatAddress(instance)) }
-      : key;
+    if (own.length > maxAwaited || !own.every(({ withdrawn }) => withdrawn)) return key;
+    // The same address may go on serving in another cluster.
+    const [cluster, another] = new Set(own.map(({ instance }) => instance.cluster));
+    return {
+      ...key,
+      cluster: another ? undefined : cluster,
+      instance: own.map(({ instance }) => formatAddress(instance)),
+    };
   });
 }
 

@@ -27,6 +27,7 @@ const reasons: Record<NonNullable<Subscriber['reason']>, Message> = {
   denied: 'refused for its credentials',
   resubscribing: 'reconnected, but has not subscribed again',
   keeps_old_list: 'its SDK ignores an empty list',
+  instance_served: 'the instance is served',
   several_processes: 'may be several processes',
 };
 

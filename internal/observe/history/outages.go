@@ -74,7 +74,7 @@ var outageCauses = map[string]string{
 func outageSummary(o *apiv1.Outage) string {
 	length := time.Duration(o.Length)
 	if length > time.Second {
-		length = length.Round(time.Second)
+		length = length.Truncate(time.Second)
 	}
 	text := "down for " + length.String()
 	switch {

@@ -117,7 +117,7 @@ test('the progress names whom it leaves out, and fails when the drain is ended',
   await readList(cluster, node, key.service, '', { agent: 'curl/8.5.0' });
   await ui.open('/service?service=returning');
   await ui.change('Drain', ui.row(key.ip));
-  await expect(ui.progress).toContainText(/^waiting.*billing.*Not waited for: 1.*read the list only once/);
+  await expect(ui.progress).toContainText(/^waiting.*billing.*Not waited for: 1.*curl.*read the list only once/);
   await ui.shoot('progress-waiting');
   await cluster.call('DELETE /drain', key);
   await expect(ui.progress).toContainText(/^failed/);

@@ -6,6 +6,7 @@ import type { ServiceKey } from '../../app/location';
 import { t, type Message } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { sentence } from '../../i18n/sentences';
+import { hostOf } from '../../ui/addresses';
 import { ErrorNotice, Notice, Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import { Incomplete, whyOf } from './consumers';
@@ -129,9 +130,11 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
 
 function Named({ consumer, withService, why }: { consumer: Subscriber; withService: boolean; why: string }) {
   const { address, application, app, agent, service } = consumer;
+  // An application without a name is named by its host, which stands here already.
+  const name = application && application !== hostOf(address) ? application : (app ?? agent);
   return (
     <>
-      <UserText text={address} /> <UserText text={application ?? app ?? agent} max={40} />
+      <UserText text={address} /> <UserText text={name} max={40} />
       {withService && <UserText text={` · ${service}`} />} · {why}
     </>
   );

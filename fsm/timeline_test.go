@@ -60,7 +60,7 @@ func TestTimeline_SaysWhatWhoAndWhy(t *testing.T) {
 80 unhealthy because its beats stopped
 80 recovered on a beat
 80 evicted after 30.2s without a beat
-80 override cleared at its time limit: enabled false (disk swap)
+80 override cleared at its time limit: no longer drained (disk swap)
 80 registered from 10.0.0.9 (test)
 81 registered from 10.0.0.9 (test)
 81 deregistered from 10.0.0.9 (test)

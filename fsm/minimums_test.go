@@ -41,6 +41,7 @@ func TestMinimum_KeepsAnEmptyServiceAndChangesNoList(t *testing.T) {
 		t.Errorf("%+v became %+v; to clean up: %v", before, s, n.state.Empty)
 	}
 	cleanup := command.ServiceDelete{Key: key("orders"), IfRevision: before.Revision}
+	n.refused(command.ServiceDelete{Key: key("orders")}, registry.ErrInvalid)
 	n.refused(cleanup, registry.ErrGuardFailed)
 	n.all(command.ServiceMinimum{Key: key("orders")}, cleanup)
 }

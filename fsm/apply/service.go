@@ -78,6 +78,10 @@ func normalService(t *txn.Tx, s registry.ServiceSpec) (registry.ServiceSpec, err
 
 func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 	svc := t.Services.Get(c.Key)
+	// Programs that do not know minimums delete empty services, which is just when the alarm is needed.
+	if c.IfRevision == 0 && svc != nil && svc.Len() == 0 && svc.MinInstances != nil {
+		return t.Refuse(registry.ErrInvalid.Because("service has a minimum of instances: unset it first, with rollcall services set NAME --min-instances none"))
+	}
 	// An outage outlasts the cleanup of its empty service, so an operator can delete that afterwards too.
 	dismissed := c.IfRevision == 0 && (svc == nil || svc.Len() == 0) && t.State.RecordsOutages() &&
 		t.State.DismissOutage(c.Key, t.Now)

@@ -26,7 +26,7 @@ type ServiceMinimum struct {
 }
 
 // ServiceDelete removes a service without instances. Not there: ErrServiceNotFound;
-// with instances: ErrServiceNotEmpty. A non-zero IfRevision is the clean-up of empty
+// with instances: ErrServiceNotEmpty; with a minimum: ErrInvalid. A non-zero IfRevision is the clean-up of empty
 // services: it acts only if the revision still is that, the service is empty, has no minimum and was
 // not made by hand, else ErrGuardFailed. A namespace without a record is forgotten with
 // its last service.

@@ -45,10 +45,11 @@ func (f *Facts) loops() map[registry.ServiceKey]loop {
 }
 
 // recent are the gaps within loopWindow of the last one, and those before them that the service never settled after.
-// A deletion of the service starts the count anew.
+// A deletion of the service starts the count anew. So does settling after a long outage, which was a problem by itself.
 func (l loop) recent() loop {
 	for i, gap := range slices.Backward(l) {
-		if gap.Deleted || between(gap.Until, l.last().Until) > loopWindow && between(gap.Until, l[i+1].Since) >= settled {
+		hasSettled := gap != l.last() && between(gap.Until, l[i+1].Since) >= settled
+		if gap.Deleted || hasSettled && (between(gap.Until, l.last().Until) > loopWindow || between(gap.Since, gap.Until) >= restart) {
 			return l[i+1:]
 		}
 	}

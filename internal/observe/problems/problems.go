@@ -57,8 +57,8 @@ type problem struct {
 
 // Set is the problems that one caller may see.
 type Set struct {
-	// NeedsAllClients says that the result depends on subscriptions that a Screen does not select.
-	NeedsAllClients bool
+	// Needs are the services whose subscriptions the result depends on, although a Screen does not select them by itself.
+	Needs []registry.ServiceKey
 
 	byService map[registry.ServiceKey][]*problem
 	all       []*problem
@@ -102,7 +102,10 @@ func Find(facts Facts) *Set {
 			delete(f.found, key{apiv1.ProblemDegraded, k, causeFailed, ""})
 		}
 	}
-	set := &Set{NeedsAllClients: len(f.opaqueUsers) > 0, byService: map[registry.ServiceKey][]*problem{}}
+	set := &Set{byService: map[registry.ServiceKey][]*problem{}}
+	for group := range f.opaqueUsers {
+		set.Needs = slices.AppendSeq(set.Needs, maps.Keys(f.misses.dubboIn(group).opaque))
+	}
 	for _, k := range slices.SortedFunc(maps.Keys(f.found), compare) {
 		p := f.found[k]
 		p.finish()
@@ -163,7 +166,12 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 func (f *finder) isDown(k registry.ServiceKey) bool {
 	o := f.outages[k]
 	lasts := o != nil && o.Cause != outbox.Dismissed && (o.Cause != outbox.ByDeregistration || f.Now.Sub(time.UnixMilli(o.Since)) >= restart)
-	return (lasts || f.looping[k] != nil) && !f.mayBeEmpty(k)
+	if f.mayBeEmpty(k) { // workers that exit without deregistering are unhealthy until they expire
+		unhealthy := func(in *registry.Instance) bool { return in.Enabled && !in.Healthy }
+		s := cmp.Or(f.View.Service(k), &registry.Service{})
+		return lasts && f.Now.Sub(time.UnixMilli(o.Since)) >= restart && slices.ContainsFunc(s.Instances(), unhealthy)
+	}
+	return lasts || f.looping[k] != nil
 }
 
 // down finds or adds the problem of a service that has a loop or an outage.

@@ -6,7 +6,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// The bounds of Count. The first keeps a test namespace from using up the names that production needs.
+// The bounds of Count. The first keeps a test namespace from using up the names that production needs. The second is
+// for each kind, so that minor problems cannot use up those of outages.
 const maxNamedInNamespace, maxNamed, maxRests = 50, 1000, 1000
 
 // Series is the labels of a metric.
@@ -24,13 +25,14 @@ func Count(problems []apiv1.Problem, previous map[Series]int) map[Series]int {
 			added = append(added, s)
 		}
 	}
-	counts, namedIn, named := map[Series]int{}, map[Series]int{}, 0
+	counts, namedIn, namedAs, named := map[Series]int{}, map[Series]int{}, map[string]int{}, 0
 	for _, s := range append(old, added...) {
 		rest := Series{Kind: s.Kind, Namespace: s.Namespace}
 		switch {
 		case counts[s] > 0:
-		case named < maxNamed && namedIn[rest] < maxNamedInNamespace:
+		case namedAs[s.Kind] < maxNamed && namedIn[rest] < maxNamedInNamespace:
 			named++
+			namedAs[s.Kind]++
 			namedIn[rest]++
 		case counts[rest] > 0 || len(counts)-named < maxRests:
 			s = rest

@@ -215,7 +215,12 @@ func (r *Reach) askClients(ctx context.Context, q clientsQuestion) *topology.Cen
 // Problems finds those that a view shows, and returns the census that they come from. That is at most 1.5 s old, and has all
 // clients or only those that may have a problem. Each census waits up to two seconds for other members.
 func (r *Reach) Problems(ctx context.Context, view *topology.View, allClients bool) (*problems.Set, topology.Census) {
-	census := r.clients(ctx, allClients)
+	census := r.clients(ctx, allClients, nil)
+	found := problems.Find(r.facts(view, &census.Report))
+	if len(found.Needs) > 0 && !allClients {
+		census = r.clients(ctx, len(found.Needs) > maxAiling, found.Needs)
+		found = problems.Find(r.facts(view, &census.Report))
+	}
 	if r.opts.State.FeatureLevel() < command.LevelOutages {
 		census.Incomplete = append(slices.Clip(census.Incomplete),
 			fmt.Sprintf("services that are down are found only from feature level %d on: upgrade all members", command.LevelOutages))
@@ -223,18 +228,14 @@ func (r *Reach) Problems(ctx context.Context, view *topology.View, allClients bo
 	if err := r.opts.Node.Ready(); err != nil {
 		census.Incomplete = append(slices.Clip(census.Incomplete), r.opts.Node.ID()+" is not ready, so its lists may be old")
 	}
-	found := problems.Find(r.facts(view, &census.Report))
-	if found.NeedsAllClients && !allClients {
-		return r.Problems(ctx, view, true)
-	}
 	return found, census
 }
 
-func (r *Reach) clients(ctx context.Context, all bool) topology.Census {
+func (r *Reach) clients(ctx context.Context, all bool, needed []registry.ServiceKey) topology.Census {
 	if all {
 		return *r.everyone.get(nil, func() *topology.Census { return r.askClients(ctx, clientsQuestion{}) })
 	}
-	ailing := r.facts(topology.NewView(r.opts.State, nil), nil).Ailing()
+	ailing := slices.Concat(needed, r.facts(topology.NewView(r.opts.State, nil), nil).Ailing())
 	q := clientsQuestion{Troubled: true, Ailing: ailing[:min(len(ailing), maxAiling)]}
 	return *r.suspects.get(ailing, func() *topology.Census { return r.askClients(ctx, q) })
 }

@@ -70,6 +70,41 @@ func TestProblems_TwoRestartsAreNoLoopButThreeAre(t *testing.T) {
 	})
 }
 
+func TestProblems_ALongOutageDoesNotMakeLaterRestartsALoop(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := openCompany(t, 1, nil)
+		c.start("cart").needs("tax")
+		tax := c.start("tax").provides("tax", "10.0.0.1")
+		for _, gap := range []time.Duration{70 * time.Second, 3 * time.Second, 3 * time.Second} {
+			c.pass(65 * time.Second)
+			tax.Deregister("tax", "10.0.0.1")
+			c.pass(gap)
+			tax.provides("tax", "10.0.0.1")
+		}
+		c.problems("")
+	})
+}
+
+func TestProblems_AServiceThatMayBeEmptyMayNotStayUnhealthy(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := openCompany(t, 1, nil)
+		c.setMinimum("job", 0)
+		c.start("cart").needs("job")
+		c.Leader().MustRegister("job", "10.0.0.1", 80, "metadata=preserved.ip.delete.timeout%3D100000")
+		c.pass(40 * time.Second)
+		c.problems("")
+		c.pass(40 * time.Second)
+		c.problems("down job unhealthy cart:1")
+		c.pass(40 * time.Second)
+		c.problems("")
+		for _, route := range []string{"/api/v1/service?service=", "/nacos/v1/ns/service?serviceName=", "/nacos/v2/ns/service?serviceName=", "/nacos/v3/admin/ns/service?serviceName="} {
+			if a, err := c.Leader().Call(http.MethodDelete, route+"job", ""); err != nil || a.Status != http.StatusBadRequest || !strings.Contains(a.Body, "has a minimum") {
+				t.Errorf("%s: %+v, %v", route, a, err)
+			}
+		}
+	})
+}
+
 func TestProblems_AMinimumSaysHowManyAreEnough(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := openCompany(t, 1, nil)

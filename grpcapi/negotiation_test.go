@@ -123,11 +123,15 @@ func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
 				if c.calls {
 					client.OK("HealthCheckRequest", object{})
 				}
+				began := time.Now()
 				for err == nil {
 					var p *payload.Payload
 					if p, err = stream.Recv(); err == nil && p.Type == "ClientDetectionRequest" {
 						_ = stream.Send(&payload.Payload{Type: "ClientDetectionResponse", Body: []byte(`{"resultCode":200}`)})
 					}
+				}
+				if took := time.Since(began); took < 40*time.Second {
+					t.Errorf("the stream ended after %v, before a redo can have come", took)
 				}
 				if c.ends && err != io.EOF || !c.ends && (ctx.Err() == nil || status.Code(err) != codes.Canceled) {
 					t.Errorf("the stream ended with %v", err)

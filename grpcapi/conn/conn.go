@@ -210,10 +210,12 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 }
 
 // isLeftOver reports whether a Python client, which has just responded on the stream, does not use this connection: it
-// would have sent a health check within 10 s. That SDK leaves the connection of a failed negotiation open. If its
+// would have made its redo by now, even if a reconnect has ended its health checks.
+// That SDK leaves the connection of a failed negotiation open. If its
 // stream breaks later, the SDK gives up its working connection too, but it ignores a stream that ends without an error.
 func (c *Conn) isLeftOver() bool {
-	return !c.used.Load() && c.refusals.SDK() == refusal.Python && time.Since(c.opened) >= c.table.opts.IdleAfter
+	const redoAndMargin = 40 * time.Second
+	return !c.used.Load() && c.refusals.SDK() == refusal.Python && time.Since(c.opened) >= redoAndMargin
 }
 
 type connKey struct{}

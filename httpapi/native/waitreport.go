@@ -22,7 +22,7 @@ const (
 	// keepsOldList is the warning for a list that has become empty, and mayKeepOldList the one where the wait has allowed for the SDKs' defaults.
 	keepsOldList = "The list is empty for some consumers, or nothing in it serves. The Go, Python and Node.js SDKs, and Java with " +
 		"namingPushEmptyProtection, may acknowledge such a list but keep calling the instances that they had."
-	mayKeepOldList = "The list is empty for some consumers, or nothing in it serves. Java with namingPushEmptyProtection and " +
+	mayKeepOldList = "Nothing serves in the service, or in one of its clusters. Java with namingPushEmptyProtection and " +
 		"rollcall's client with ProtectEmpty then keep calling the instances that they had, which a node cannot see."
 )
 
@@ -141,8 +141,8 @@ func (r waitReport) unseen(limit int) (warnings []string) {
 		warnings = append(warnings, strings.TrimSuffix(text+": "+strings.Join(slices.Compact(names), ", "), ": ")+".")
 	}
 	if r.Idle > 0 && len(r.request.Instances) > 0 {
-		warnings = append(warnings, fmt.Sprintf("Python clients without any subscription: %d. If such a client has read this list from its disk cache, "+
-			"it hears of no change; load_cache_at_start(False) prevents that.", r.Idle))
+		warnings = append(warnings, fmt.Sprintf("Python clients in this namespace that do not subscribe: %d. "+
+			"Without load_cache_at_start(False), one may use the list from its disk cache.", r.Idle))
 	}
 	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
 	if len(r.request.Instances) == 0 && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {

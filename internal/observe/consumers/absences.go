@@ -86,6 +86,7 @@ func (a *Absences) Return(c *Consumer) Return {
 	first := left
 	if i, _ := slices.BinarySearch(next.all, max(left, c.Opened+1)); i < len(next.all) {
 		first = next.all[i]
+		next.all = slices.Delete(next.all, i, i+1) // another client of the host may take longer
 	}
 	since = max(since, c.Opened+1)
 	switch {
@@ -157,11 +158,11 @@ func Present(reports []Consumer, e Evidence, now time.Time) (present []Consumer)
 	absences := NewAbsences(reports, e, now)
 	for _, c := range Merge(reports, e) {
 		switch {
-		case c.Replaced, c.OnlyDenied:
+		case c.OnlyDenied:
 			continue
 		case c.Why != Denied && absences.Return(&c) == Returning:
 			c.Why = Resubscribing
-		case c.Closed:
+		case c.Closed, c.Replaced:
 			continue
 		}
 		present = append(present, c)

@@ -16,11 +16,13 @@ type Bar struct {
 	Want consumers.List
 	// Emptied says that one of those lists may be empty for some consumers.
 	Emptied bool `json:",omitempty"`
+	// Served says that even the present list is not good enough.
+	Served bool `json:",omitempty"`
 }
 
 // ClearedBy reports whether a consumer has reached the goal, whatever other nodes know.
 func (b Bar) ClearedBy(c *consumers.Consumer) bool {
-	return (c.Connected() || c.Closed) && c.Confirms(b.Want) && !(b.Emptied && c.KeepsOldList())
+	return !b.Served && (c.Connected() || c.Closed) && c.Confirms(b.Want) && !(b.Emptied && c.KeepsOldList())
 }
 
 // Goal is what a wait asks of the consumers of one service, in one state of it. It is not safe for concurrent use.
@@ -51,7 +53,7 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
 	default:
 		g.trace()
-		g.Emptied, g.changed = g.emptied(), h.TimeOf(g.Want.Revision)
+		g.Served, g.Emptied, g.changed = len(g.served) > 0, g.emptied(), h.TimeOf(g.Want.Revision)
 	}
 	return g
 }
@@ -130,7 +132,7 @@ func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
 	switch {
 	case len(asked) > 0 && len(g.clusters) > 0 && !slices.ContainsFunc(asked, func(name string) bool { return g.clusters[name] }):
 		return ""
-	case len(g.served) > 0:
+	case g.Served:
 		return consumers.Served
 	case c.Confirms(g.Want) && ignores(c.Holds.Revision):
 		return consumers.OldList

@@ -76,7 +76,7 @@ type Result struct {
 	Unknown []registry.ServiceKey
 	// Stuck counts the consumers whose list is empty now, and whose SDK keeps the old one.
 	Stuck int
-	// Idle counts the clients without any subscription whose SDK may use lists from its disk.
+	// Idle counts the clients that subscribe to none of the services, and whose SDK may use lists from its disk.
 	Idle int
 	// Forgetful are the members that could not keep or report all evidence.
 	Forgetful []string

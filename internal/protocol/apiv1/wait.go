@@ -20,7 +20,7 @@ var leftOutTexts = map[string]string{
 	"exited":           "deregistered and stopped polling",
 	"single_read":      "a single read by curl or a browser",
 	"closed":           "closed the connection, and no new one is known",
-	"replaced":         "its connection has ended, and a client with the same address and SDK has subscribed since",
+	"replaced":         "an earlier connection; a client with the same address and SDK has subscribed since",
 	"not_resubscribed": "seems to be connected again but has not subscribed, and may use a cached list",
 	"never_served":     "refused for lack of a permission, and not known to have a list",
 	"silent":           "silent for three intervals",

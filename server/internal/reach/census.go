@@ -32,7 +32,7 @@ type response struct {
 	Consumers []consumers.Consumer `json:",omitempty"`
 	Counted   int                  `json:",omitempty"`
 	consumers.Evidence
-	// Idle counts the namespace's clients without a subscription whose SDK may use lists from its disk.
+	// Idle counts the namespace's clients that subscribe to none of the Services, and whose SDK may use lists from its disk.
 	Idle int `json:",omitempty"`
 	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
 	Cut  bool `json:",omitempty"`
@@ -76,8 +76,11 @@ func (r *Reach) local(q question) response {
 	if len(out.Lists) == 1 {
 		out.Serves = &out.Lists[0]
 	}
-	bytes := 0
+	bytes, subscribed := 0, map[string]bool{}
 	visit := func(c consumers.Consumer) {
+		if len(q.Bars) > 0 && consumers.SDKOf(c.Agent).StartsFromDisk {
+			subscribed[c.Connection] = true
+		}
 		switch {
 		case q.counts(&c):
 			out.Counted++
@@ -94,7 +97,7 @@ func (r *Reach) local(q question) response {
 	}
 	out.Full = !r.opts.Memory.Each(&q.Query, visit)
 	if len(q.Bars) > 0 || q.Since != 0 {
-		r.addEvidence(&out, &q)
+		r.addEvidence(&out, &q, subscribed)
 	}
 	return out
 }
@@ -103,7 +106,8 @@ func textBytes(c *consumers.Consumer) int {
 	return len(c.Service.Grouped) + len(c.Clusters) + len(c.Agent) + len(c.App)
 }
 
-func (r *Reach) addEvidence(out *response, q *question) {
+// addEvidence takes the connections that are not Idle.
+func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bool) {
 	cut, bytes := false, 0
 	kept := r.opts.Memory.EachClosed(&q.Query, func(c consumers.Consumer) {
 		switch {
@@ -117,7 +121,7 @@ func (r *Reach) addEvidence(out *response, q *question) {
 	})
 	if r.opts.Port != nil {
 		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
-			if !opened.InUse && len(q.Services) > 0 && q.Services[0].Namespace == namespace && consumers.SDKOf(opened.Agent).StartsFromDisk {
+			if !subscribed[opened.Connection] && len(q.Services) > 0 && q.Services[0].Namespace == namespace && consumers.SDKOf(opened.Agent).StartsFromDisk {
 				out.Idle++
 			}
 			switch {
@@ -139,7 +143,7 @@ func (r *Reach) addEvidence(out *response, q *question) {
 
 // ask returns the responses of this node and of the others that give one in time, by member.
 func (r *Reach) ask(ctx context.Context, q question) map[string]response {
-	if len(q.Bars) == 1 && !q.Bars[0].Emptied && q.Since == 0 {
+	if len(q.Bars) == 1 && q.Bars[0] == (waits.Bar{Want: q.Bars[0].Want}) && q.Since == 0 {
 		q.Counted = &q.Bars[0].Want
 	}
 	responses := gather.Others[response](ctx, r.opts.Node.QueryPeers, Topic, q, peerTimeout)

@@ -175,6 +175,34 @@ func TestRemoval_WaitsForAClientThatReconnects(t *testing.T) {
 	})
 }
 
+func TestRemoval_WaitsForEachClientOfAHostThatReconnects(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		quick, slow := s.subscribe(python3, 0, ""), s.subscribe(python3, 0, "")
+		quick.Close()
+		slow.Close()
+		s.toggle()
+		s.subscribe(python3, 0, "")
+		time.Sleep(10 * time.Second)
+		s.connect(python3, 0)
+		s.wait("20s", toggled, "waiting 1/2 resubscribing -replaced")
+	})
+}
+
+func TestRemoval_WarnsOfPythonClientsThatMayUseTheirDisk(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.subscribe(python3, 0, "")
+		s.wait("2s", toggled, "failed 0/1 instance_served")
+		s.toggle()
+		if r := s.wait("2s", toggled, "done 1/1"); len(r.Warnings) > 0 {
+			t.Error(r.Warnings)
+		}
+		s.connect(python3, 0).Subscribe("tax", "")
+		if r := s.wait("2s", toggled, "done 1/1"); !strings.Contains(strings.Join(r.Warnings, ""), "load_cache_at_start") {
+			t.Error(r.Warnings)
+		}
+	})
+}
+
 func TestRemoval_DoesNotTakeALaterProviderForAConsumerThatReturns(t *testing.T) {
 	inShop(t, 1, func(t *testing.T, s *shop) {
 		s.subscribe(python3, 0, "").Close()

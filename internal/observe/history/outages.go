@@ -56,7 +56,11 @@ func (o Outages) Lines(since, now int64, mayBeEmpty func(registry.ServiceKey) bo
 		if gap.Until != 0 {
 			l.Outage.Ended, end = apiv1.Time(gap.Until), gap.Until
 		}
-		l.Outage.Length = apiv1.Millis(max(0, end-gap.Since)) // the start is by the leader's clock
+		length := time.Duration(max(0, end-gap.Since)) * time.Millisecond // the start is by the leader's clock
+		if length > time.Second {
+			length = length.Round(time.Second)
+		}
+		l.Outage.Length = apiv1.Duration(length)
 		lines = append(lines, l)
 	}
 	return lines
@@ -72,11 +76,7 @@ var outageCauses = map[string]string{
 }
 
 func outageSummary(o *apiv1.Outage) string {
-	length := time.Duration(o.Length)
-	if length > time.Second {
-		length = length.Truncate(time.Second)
-	}
-	text := "down for " + length.String()
+	text := "down for " + time.Duration(o.Length).String()
 	switch {
 	case o.Ended.IsZero():
 		text += " so far"

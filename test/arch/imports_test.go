@@ -16,7 +16,7 @@ const module = "github.com/rollcall-io/rollcall"
 // import in code that is not a test. "raft" among them stands for hashicorp/raft, "registry"
 // for the whole domain.
 var allowed = map[string][]string{
-	"registry":                        {"registry", "registry/...", "internal/text/servicename"},
+	"registry":                        {"registry", "registry/..."},
 	"internal/codec":                  {"internal/webhook/outbox", "internal/config", "registry", "internal/codec/..."},
 	"internal/codec/body":             {"internal/webhook/outbox", "internal/config", "registry", "internal/codec/value", "internal/codec/wire"},
 	"internal/codec/peermsg":          {"registry", "internal/codec/peerpb"},
@@ -40,9 +40,9 @@ var allowed = map[string][]string{
 	"internal/observe/consumers":      {"registry"},
 	"internal/observe/waits":          {"registry", "internal/observe/consumers", "internal/security/wildcard"},
 	"internal/observe/topology":       {"registry", "internal/observe/consumers", "internal/protocol/apiv1", "internal/webhook/outbox"},
-	"internal/observe/problems":       {"registry", "internal/config", "internal/text/servicename", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
-	"internal/observe/history":        {"registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1"},
-	"server/internal/reach":           {"registry", "internal/observe/waits", "internal/observe/problems", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/observe/consumers", "internal/system/clock", "server/gather"},
+	"internal/observe/problems":       {"registry", "internal/config", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/text/servicename"},
+	"internal/observe/history":        {"registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
+	"server/internal/reach":           {"registry", "internal/observe/problems", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/observe/consumers", "internal/system/clock", "server/gather", "internal/observe/waits"},
 	"internal/observe/note":           {"registry"},
 	"internal/observe/tracing":        {"registry"},
 	"internal/protocol/jsonwrite":     {},
@@ -88,7 +88,7 @@ var allowed = map[string][]string{
 	"console":                         {"internal/protocol/contextpath"},
 	"dnsapi":                          {"internal/system/sockets", "internal/protocol/readyonce", "registry"},
 	"auth":                            {"internal/security/signin/outside", "internal/security/wildcard", "registry"},
-	"httpapi":                         {"internal/observe/waits", "internal/observe/history", "internal/observe/problems", "internal/observe/topology", "internal/observe/consumers", "internal/security/permcheck", "internal/security/signin", "internal/security/signin/outside", "internal/security/pwhash", "internal/limits/quotaedit", "internal/limits/inflight", "internal/protocol/jsonwrite", "internal/text/printable", "internal/protocol/contextpath", "internal/config", "internal/config/airegistry", "internal/config/configplan", "internal/config/configservice", "internal/config/configsyntax", "internal/config/configzip", "internal/config/secrets", "internal/security/wildcard", "internal/protocol/jsonscan", "internal/limits/usage", "internal/protocol/readyonce", "internal/observe/tracing", "internal/protocol/listcache", "internal/observe/note", "registry", "auth", "internal/protocol/apiv1", "httpapi/..."},
+	"httpapi":                         {"internal/observe/waits", "internal/observe/history", "internal/observe/problems", "internal/observe/topology", "internal/observe/consumers", "internal/security/permcheck", "internal/security/signin", "internal/security/signin/outside", "internal/security/pwhash", "internal/limits/quotaedit", "internal/limits/inflight", "internal/protocol/jsonwrite", "internal/text/printable", "internal/protocol/contextpath", "internal/config", "internal/config/airegistry", "internal/config/configplan", "internal/config/configservice", "internal/config/configsyntax", "internal/config/configzip", "internal/config/secrets", "internal/security/wildcard", "internal/protocol/jsonscan", "internal/limits/usage", "internal/protocol/readyonce", "internal/observe/tracing", "internal/protocol/listcache", "internal/observe/note", "registry", "auth", "internal/protocol/apiv1", "httpapi/...", "internal/webhook/outbox"},
 	"server/internal/checks":          {"registry", "internal/protocol/apiv1", "health/probe"},
 	"server/internal/cleanup":         {"registry"},
 	"push":                            {"internal/observe/consumers", "internal/system/sockets", "internal/protocol/listsize", "registry", "push/..."},
@@ -172,7 +172,6 @@ var allowed = map[string][]string{
 	"internal/webhook/render":   {"registry", "internal/webhook/outbox"},
 	"internal/webhook/dispatch": {"registry", "internal/protocol/apiv1", "internal/system/clock", "internal/webhook/outbox", "internal/webhook", "internal/webhook/render"},
 
-	"internal/text/servicename":     {},
 	"internal/text/printable":       {},
 	"internal/config/secrets":       {"internal/protocol/jsonscan", "internal/protocol/jsonwrite"},
 	"internal/security/wildcard":    {},
@@ -212,7 +211,7 @@ var allowed = map[string][]string{
 	"internal/testkit/judge":          {"internal/testkit/judge/versions"},
 	"internal/testkit/judge/versions": {},
 
-	cliTree + "demo":     {"internal/testkit/sdkmodel", cliTree + "output"},
+	cliTree + "demo":     {"internal/system/clock", "internal/testkit/sdkmodel", cliTree + "output"},
 	cliTree + "devnode":  {"fsm", "raftnode", "server", "server/grpcport"},
 	cliTree + "nacosenv": {"internal/system/atomicfile", "internal/text/input", "internal/protocol/apiv1"},
 	cliTree + "certs":    commandsMay("internal/security/pki"),

@@ -14,6 +14,7 @@ const fieldNames = table({
   port: '端口',
   app: '应用',
   metadata: '元数据',
+  minInstances: '最少实例数',
   selector: '选择器',
 });
 
@@ -24,6 +25,10 @@ export const fields = (list: string) =>
     .map((part) =>
       part
         .replace(/^\w+/, (name) => fieldNames.get(name) ?? name)
+        .replace(
+          / (unset|version|group)$/,
+          (_, word: string) => ` ${{ unset: '已取消', version: '版本', group: '分组' }[word]}`,
+        )
         .replace('->', '→')
         .replace(/true|false/g, (value) => (value === 'true' ? '是' : '否')),
     )
@@ -40,6 +45,8 @@ function detailOf(detail: string) {
 /** A duration of the API, such as "1m30s". */
 export const duration = (text: string) =>
   text.replace(/(ms|h|m|s)/g, (unit) => ` ${{ ms: '毫秒', h: '小时', m: '分', s: '秒' }[unit]} `).trim();
+
+const span = (seconds: number) => (seconds < 120 ? `${seconds} 秒` : `${Math.round(seconds / 60)} 分钟`);
 
 export function origin({ user, address, agent }: Schemas['Origin'] = {}) {
   const parts = [user && `用户 ${user}`, address && `来自 ${address}`, agent].filter(Boolean);
@@ -61,7 +68,8 @@ export function event({ kind, cause, silent, origin: by, detail }: Schemas['Even
   const why = silent ? `${duration(silent)}未收到心跳，` : kind === 'cleaned-up' ? '持续没有实例，' : causes.get(cause);
   if (!kinds.has(kind) || why === undefined) return;
   const who = cause === 'connection' || cause === 'node-lost' ? '' : origin(by);
-  return why + kinds.get(kind) + who + (detail ? `：${detailOf(detail)}` : '');
+  const ended = kind === 'override-cleared' ? '不再设为' : '';
+  return why + kinds.get(kind) + who + (detail ? `：${ended}${detailOf(detail)}` : '');
 }
 
 const outages = table({
@@ -80,16 +88,35 @@ const lags = table({
   oversized: '列表过大',
   poll_due: '等待下次轮询',
   disconnected: '连接已断开',
+  denied: '因凭据或权限被拒绝',
+  resubscribing: '已重连，尚未重新订阅',
+  keeps_old_list: '其 SDK 会忽略空列表',
+  several_processes: '可能包含多个进程',
 });
 
 function whereOf(miss: Schemas['NearMiss']) {
   const values = table({ namespace: miss.namespace, group: miss.group, cluster: miss.cluster });
-  const places = miss.differs.split(', ').map((part) => `${fields(part)} ${values.get(part) ?? ''}`);
-  return `；它的实例位于${places.join('、')}`;
+  const places = miss.differs
+    .split(', ')
+    .map((part) => (values.has(part) ? `${fields(part)} ${values.get(part)}` : `服务 ${miss.service}`));
+  return `；它的实例位于${[...new Set(places)].join('、')}`;
 }
 
-export function problem({ kind, cause, nearMiss, clusters, serving, lost = 0 }: Schemas['Problem']) {
+export function problem({
+  kind,
+  cause,
+  nearMiss,
+  clusters,
+  serving,
+  lost = 0,
+  minInstances,
+  gaps,
+  gapSeconds = 0,
+}: Schemas['Problem']) {
   const where = nearMiss ? whereOf(nearMiss) : '';
+  if (cause === 'below_minimum') return `有 ${serving} 个可用实例，至少需要 ${minInstances} 个${where}`;
+  if (gaps && outages.has(cause))
+    return `已中断 ${gaps} 次，共 ${span(gapSeconds)}；最近一次：${outages.get(cause)}${where}`;
   if (kind === 'down' && outages.has(cause)) return outages.get(cause) + where;
   if (kind === 'degraded') return `${lost + serving} 个实例中有 ${lost} 个发生故障，且没有新实例接替`;
   if (kind === 'behind' && lags.has(cause)) return `消费者没有最新的实例列表：${lags.get(cause)}`;
@@ -102,6 +129,8 @@ export function problem({ kind, cause, nearMiss, clusters, serving, lost = 0 }: 
 function configChange({ action = '', revision, from, gray, author, reason }: Schemas['Change']) {
   const what = table({
     publish: `发布为版本 ${revision}`,
+    create: '已创建',
+    update: '已更新',
     delete: '已删除',
     rollback: `回滚到版本 ${from}`,
     promote: `由灰度版本 ${from} 全量发布`,
@@ -113,16 +142,21 @@ function configChange({ action = '', revision, from, gray, author, reason }: Sch
   );
 }
 
+function outage({ length, ended, deleted, cause = '' }: Schemas['Outage']) {
+  const why = outages.has(cause) ? `：${outages.get(cause)}` : '';
+  return `${ended ? '中断' : '已中断'} ${duration(length.replace(/\.\d+/, ''))}${deleted ? '，直至服务被删除' : ''}${why}`;
+}
+
 /** A line of the timeline that is not one event. */
 export function change(line: Schemas['Change']) {
   const { kind, action = '', counts, partial, began, time } = line;
-  if (kind === 'config') return configChange(line);
+  if (line.outage) return outage(line.outage);
+  if (kind === 'config' || kind === 'mcp' || kind === 'agent') return configChange(line);
   if (kind === 'member') return kinds.has(action) && `成员状态变为：${kinds.get(action)}`;
   if (!counts || !Object.keys(counts).every((name) => kinds.has(name))) return;
   const parts = [...kinds].filter(([name]) => counts[name]).map(([name, word]) => `${word} ${counts[name]} 次`);
   const seconds = began ? Math.round((Date.parse(time) - Date.parse(began)) / 1000) : 0;
-  const took = seconds < 120 ? `${seconds} 秒` : `${Math.round(seconds / 60)} 分钟`;
-  return `${partial ? '至少' : ''}${parts.join('，')}${seconds > 0 ? `，历时 ${took}` : ''}`;
+  return `${partial ? '至少' : ''}${parts.join('，')}${seconds > 0 ? `，历时 ${span(seconds)}` : ''}`;
 }
 
 export const switches = table({
@@ -139,6 +173,30 @@ export const switches = table({
 
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
+  [/^(\S+) of (.+?) is served again: /, '$2 的 $1 已重新提供服务：'],
+  [/^(\S+) of (.+?) is served: .*/, '$2 的 $1 仍在提供服务：它已注册且已启用'],
+  [
+    /^the list is empty for (\d+) of the consumers.*/,
+    '$1 个消费者的列表为空，其 SDK（Go、Python 或 Node.js）默认忽略空列表并继续调用原有的实例：请先启动另一个实例',
+  ],
+  [
+    /^The list is empty for some consumers.* ProtectEmpty .*/,
+    '部分消费者的列表为空，或其中没有可用实例。开启了 namingPushEmptyProtection 的 Java SDK 和开启了 ProtectEmpty 的 rollcall 客户端会继续调用原有的实例，节点无法感知。',
+  ],
+  [/^No such instance is known.*/, '未找到该实例，因此等待的是迄今的全部变更。'],
+  [
+    /^Several processes may hide behind (\d+) of the pollers[^:]*/,
+    '$1 个轮询客户端可能包含多个进程，轮询较晚的进程仍持有旧列表',
+  ],
+  [
+    /^Python clients without any subscription: (\d+).*/,
+    '$1 个 Python 客户端没有任何订阅。若其列表读自磁盘缓存，则收不到变更；可用 load_cache_at_start(False) 避免。',
+  ],
+  [
+    /^Clients that are reconnecting may be missing[^:]*: /,
+    '可能遗漏正在重连的客户端，因为以下成员运行 1.1.0 或断开的连接过多：',
+  ],
+  [/^the service or its consumers changed during the last look$/, '服务或其消费者在上次检查期间发生了变化'],
   [
     /^The list is empty for some consumers.*/,
     '部分消费者的列表为空，或其中没有可用实例。Go、Python、Node.js SDK 以及开启了 namingPushEmptyProtection 的 Java SDK 可能确认这样的列表，却继续调用原有的实例。',

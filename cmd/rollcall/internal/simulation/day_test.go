@@ -128,7 +128,7 @@ func (f *dayFleet) judge(done success, provider netip.Addr) {
 		switch as := done.leftOutAs(c.host); {
 		case as == "" && held:
 			f.t.Errorf("%s: the wait succeeded, but %s at %s had %s: %+v", judge.Clock(done.at), c.kind, c.host, provider, done.Rollout)
-		case as != "" && ran && !(c.kind == scriptAgent && (as == "agent" || as == "silent")):
+		case as != "" && ran && (c.kind != scriptAgent || as != "agent"):
 			f.t.Errorf("%s: the wait left out %s at %s as %s, although it still reads", judge.Clock(done.at), c.kind, c.host, as)
 		}
 	}

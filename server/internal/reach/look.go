@@ -29,7 +29,7 @@ func (r *Reach) newWait(request waits.Request) *wait {
 	}
 	request.Revision = min(cmp.Or(request.Revision, newest), newest)
 	w := &wait{Reach: r, names: topology.NewView(r.opts.State, request.MayRead)}
-	w.judge = waits.Judge{Request: &request, Goals: map[registry.ServiceKey]*waits.Goal{}, State: w, Began: time.Now()}
+	w.judge = waits.Judge{Request: &request, Goals: map[registry.ServiceKey]*waits.Goal{}, State: w, Began: time.Now(), ComeBack: r.opts.ComeBack}
 	return w
 }
 

@@ -28,22 +28,25 @@ func TestWait_KeepsAPollerThatHasLostItsPermission(t *testing.T) {
 		const (
 			permission = "/permission?role=reader&resource=public:DEFAULT_GROUP:naming/orders&action=r"
 			instance   = "?service=orders&ip=127.0.0.9&port=80"
-			wait       = "/subscribers/wait?service=orders&instance=127.0.0.9:80&ignore=silent&timeout=0s"
+			wait       = "/subscribers/wait?service=orders&instance=127.0.0.9:80&timeout=0s"
 		)
 		admin("PUT", "/role?role=reader&user=alice", "", "")
 		admin("PUT", permission, "", "")
 		admin("PUT", "/instance"+instance, `{"ephemeral":false}`, "")
 		poll("alice", 200)
+		python := call{user: "alice", method: "GET", target: "/nacos/v1/ns/instance/list?serviceName=orders", headers: []string{"User-Agent: Nacos-Python-Client:v1.0.0"}}
+		c.send(python)
 		admin("DELETE", permission, "", "")
+		c.send(python) // and never again
 		for range 12 {
 			time.Sleep(10 * time.Second)
 			poll("alice", 403)
 		}
 		poll("bob", 403)
 		admin("PUT", "/drain"+instance, "", "")
-		admin("GET", wait, "", `{"done":false,"behind":[{"reason":"denied"},{"reason":"denied"}],"leftOut":[{"app":"bob"},{"leftOutAs":"never_served"}]}`)
+		admin("GET", wait+"&ignore=silent", "", `{"done":false,"behind":[{"reason":"denied"},{"reason":"denied"}],"leftOut":[{"app":"bob"},{"leftOutAs":"never_served"},{"leftOutAs":"silent"}]}`)
 		admin("PUT", permission, "", "")
 		poll("alice", 200)
-		admin("GET", wait, "", `{"done":true,"current":2}`)
+		admin("GET", wait, "", `{"done":true,"current":2,"leftOutTotal":3}`)
 	})
 }

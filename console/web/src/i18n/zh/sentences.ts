@@ -180,7 +180,7 @@ const patterns: [RegExp, string][] = [
     '$1 个消费者的列表为空，其 SDK（Go、Python 或 Node.js）默认忽略空列表并继续调用原有的实例：请先启动另一个实例',
   ],
   [
-    /^The list is empty for some consumers.* ProtectEmpty .*/,
+    /^Nothing serves in the service, or in one of its clusters.*/,
     '部分消费者的列表为空，或其中没有可用实例。开启了 namingPushEmptyProtection 的 Java SDK 和开启了 ProtectEmpty 的 rollcall 客户端会继续调用原有的实例，节点无法感知。',
   ],
   [/^No such instance is known.*/, '未找到该实例，因此等待的是迄今的全部变更。'],
@@ -189,8 +189,8 @@ const patterns: [RegExp, string][] = [
     '$1 个轮询客户端可能包含多个进程，轮询较晚的进程仍持有旧列表',
   ],
   [
-    /^Python clients without any subscription: (\d+).*/,
-    '$1 个 Python 客户端没有任何订阅。若其列表读自磁盘缓存，则收不到变更；可用 load_cache_at_start(False) 避免。',
+    /^Python clients in this namespace that do not subscribe: (\d+).*/,
+    '此命名空间中有 $1 个 Python 客户端未订阅该服务。若未设置 load_cache_at_start(False)，它们可能仍在使用磁盘缓存中的列表。',
   ],
   [
     /^Clients that are reconnecting may be missing[^:]*: /,

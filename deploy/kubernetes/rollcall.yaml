@@ -63,8 +63,8 @@ spec:
   replicas: 3
   # No pod is ready before a majority runs, so they must start together.
   podManagementPolicy: Parallel
-  # The slowest gRPC clients need half a minute to publish again after their node stopped.
-  minReadySeconds: 30
+  # The slowest gRPC clients need half a minute to publish again. With the restart, this also outlasts a spare Python connection.
+  minReadySeconds: 40
   selector:
     matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
   template:

@@ -10,8 +10,8 @@ spec:
   replicas: {{ .Values.replicas }}
   # No pod is ready before a majority runs, so they must start together.
   podManagementPolicy: Parallel
-  # The slowest gRPC clients need half a minute to publish again after their node stopped.
-  minReadySeconds: 30
+  # The slowest gRPC clients need half a minute to publish again. With the restart, this also outlasts a spare Python connection.
+  minReadySeconds: 40
   selector:
     matchLabels: {{ include "rollcall.labels" . }}
   template:
@@ -91,7 +91,7 @@ spec:
           readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2}
           {{- else }}
           # Before 1.34 an update of parallel pods ignores minReadySeconds.
-          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2, initialDelaySeconds: 30}
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2, initialDelaySeconds: 40}
           {{- end }}
           {{- if and $stopDelay (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
           # The Service sends clients here for a moment after the pod was told to stop.

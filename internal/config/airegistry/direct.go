@@ -151,7 +151,8 @@ func (a Access) dropDirect(ctx context.Context, name string, key registry.Servic
 		return err
 	}
 	_, err := a.registry.via.Propose(ctx, command.ServiceDelete{Key: key})
-	if errors.Is(err, registry.ErrServiceNotEmpty) || errors.Is(err, registry.ErrServiceNotFound) {
+	// ErrInvalid says that it has a minimum of instances.
+	if errors.Is(err, registry.ErrServiceNotEmpty) || errors.Is(err, registry.ErrInvalid) || errors.Is(err, registry.ErrServiceNotFound) {
 		return nil
 	}
 	return err

@@ -155,6 +155,8 @@ type Query struct {
 	notify.SubscriberQuery
 	// LackingSince, unless 0, selects the connected consumers that may have lacked a change since before then.
 	LackingSince int64 `json:",omitempty"`
+	// Stopped adds the pollers that would be forgotten by now, if their SDK had not given up after a refusal.
+	Stopped bool `json:",omitempty"`
 }
 
 // Wants reports whether the query is about a service.

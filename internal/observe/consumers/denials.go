@@ -28,7 +28,7 @@ func (m *Memory) Deny(id Identity) {
 		return
 	}
 	if e, s := m.lock(&id, false); e != nil {
-		e.asked()
+		e.asked(m.keep)
 		if e.Holds.At != 0 && SDKOf(e.Agent).StopsAfterError {
 			e.seen += int64(keepStopped)
 		}

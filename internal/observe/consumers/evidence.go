@@ -30,10 +30,13 @@ type Evidence struct {
 	// Connections are open ones for naming. Both lists begin at a time that the question names; see EvidenceSince.
 	Connections     []Sign `json:",omitempty"`
 	Deregistrations []Sign `json:",omitempty"`
+	// Forgotten is the time up to which nodes forget pollers.
+	Forgotten int64 `json:",omitempty"`
 }
 
 // Add takes over the evidence of a node.
 func (e *Evidence) Add(node string, more Evidence) {
+	e.Forgotten = max(e.Forgotten, more.Forgotten)
 	e.Closed, e.Denied = append(e.Closed, At(node, more.Closed)...), append(e.Denied, At(node, more.Denied)...)
 	e.Connections, e.Deregistrations = append(e.Connections, more.Connections...), append(e.Deregistrations, more.Deregistrations...)
 }

@@ -191,14 +191,17 @@ func (m *Memory) lock(id *Identity, present bool) (*entry, *shard) {
 		return nil, nil
 	}
 	if present {
-		e.asked()
+		e.asked(m.keep)
 	}
 	return e, s
 }
 
-// asked notes a request.
-func (e *entry) asked() {
+// asked notes a request. A pause longer than keep is no interval, but a new start.
+func (e *entry) asked(keep time.Duration) {
 	e.seen = time.Now().UnixNano()
+	if time.Duration(e.seen-e.Heard) > keep {
+		e.Requests = Requests{}
+	}
 	e.Heard = e.seen
 	e.Requests.add(e.seen)
 }
@@ -264,7 +267,8 @@ func (m *Memory) Each(q *Query, visit func(Consumer)) (complete bool) {
 	}
 	scan := func(entries map[uint64]*entry) {
 		for _, e := range entries {
-			if !e.forgotten(oldest) && (q.Connection == "" || q.Connection == e.Connection) {
+			stopped := e.polls() && e.Heard <= oldest
+			if !e.forgotten(oldest) && (q.Stopped || !stopped) && (q.Connection == "" || q.Connection == e.Connection) {
 				visit(e.Consumer)
 			}
 		}

@@ -24,7 +24,7 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 		}
 	}
 	for _, same := range pollers {
-		merged = append(merged, lastRead(same))
+		merged = append(merged, lastRead(same, e.Forgotten))
 	}
 	for _, alike := range clients {
 		merged = append(merged, markReplaced(alike)...)
@@ -34,7 +34,7 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 
 // lastRead is a poller with the list that it took last. Java 1.x and Node.js discard the response to a poll if a
 // push has come since the poll before.
-func lastRead(reports []Consumer) Consumer {
+func lastRead(reports []Consumer, forgotten int64) Consumer {
 	c := slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Holds.At, b.Holds.At) })
 	for _, other := range reports {
 		if other.Holds.At < c.Holds.At {
@@ -48,7 +48,7 @@ func lastRead(reports []Consumer) Consumer {
 		}
 		c.Heard, c.Native = max(c.Heard, other.Heard), c.Native || other.Native
 	}
-	c.Requests = joinRequests(reports)
+	c.Requests = joinRequests(reports, forgotten)
 	if c.Requests[0] == 0 {
 		c.Heard = 0
 	}

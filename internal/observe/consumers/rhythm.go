@@ -38,7 +38,10 @@ func (r *Requests) times() []int64 {
 }
 
 // joinRequests is what one node would know if it had served all. It is empty if a member of 1.1.0 has served some.
-func joinRequests(reports []Consumer) (joined Requests) {
+//
+// Up to the time forgotten, requests can be missing, which would look like long pauses. So those from back then count
+// only if the later ones show no pause at all.
+func joinRequests(reports []Consumer, forgotten int64) (joined Requests) {
 	var all []int64
 	for _, c := range reports {
 		if c.Requests[0] == 0 {
@@ -47,7 +50,9 @@ func joinRequests(reports []Consumer) (joined Requests) {
 		all = append(all, c.Requests.times()...)
 	}
 	slices.Sort(all)
-	for _, at := range all {
+	reliable, _ := slices.BinarySearch(all, forgotten+1)
+	lastRound, _ := slices.BinarySearch(all, all[len(all)-1]-int64(burst))
+	for _, at := range all[max(0, min(reliable, lastRound-1)):] {
 		joined.add(at)
 	}
 	return joined

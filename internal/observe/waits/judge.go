@@ -23,8 +23,6 @@ type Judge struct {
 	State   State
 	// Began is when the wait began.
 	Began time.Time
-	// ComeBack is how long a silent poller counts. Nodes report only a few for longer.
-	ComeBack time.Duration
 }
 
 // Look judges what the nodes have reported at one time. It leaves the result's doubts about nodes to the caller.
@@ -111,7 +109,7 @@ func (j *Judge) absent(c *consumers.Consumer, back consumers.Return, absences *c
 		return SingleRead
 	case absences.Deregistered(c) && !j.State.Provides(&c.Identity):
 		return Exited
-	case c.Silent(now) && (j.Request.Ignore.silent || c.Protocol == consumers.HTTP && now.Sub(time.Unix(0, c.Heard)) > j.ComeBack):
+	case j.Request.Ignore.silent && c.Silent(now), absences.GaveUp(c):
 		return Silent
 	}
 	return ""

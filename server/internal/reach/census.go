@@ -138,6 +138,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 	if q.Since != 0 {
 		out.Deregistrations = r.opts.Memory.Deregistrations(q.Since)
 	}
+	out.Forgotten = time.Now().Add(-r.opts.ComeBack).UnixNano()
 	out.Denied, out.AllEvidence = r.opts.Memory.Denied(&q.Query), kept && !cut
 }
 

@@ -29,7 +29,7 @@ func (r *Reach) newWait(request waits.Request) *wait {
 	}
 	request.Revision = min(cmp.Or(request.Revision, newest), newest)
 	w := &wait{Reach: r, names: topology.NewView(r.opts.State, request.MayRead)}
-	w.judge = waits.Judge{Request: &request, Goals: map[registry.ServiceKey]*waits.Goal{}, State: w, Began: time.Now(), ComeBack: r.opts.ComeBack}
+	w.judge = waits.Judge{Request: &request, Goals: map[registry.ServiceKey]*waits.Goal{}, State: w, Began: time.Now()}
 	return w
 }
 
@@ -59,7 +59,7 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 	const rounds = 2
 	for range rounds {
 		// Times count up to the question, so that a slow member makes nobody else's consumers look silent.
-		q, asked := question{Query: consumers.Query{Services: w.judge.Request.Services}, Bars: w.bars(), Since: w.since}, time.Now()
+		q, asked := question{Query: consumers.Query{Services: w.judge.Request.Services, Stopped: true}, Bars: w.bars(), Since: w.since}, time.Now()
 		responses := w.ask(ctx, q)
 		result = w.result(q, responses, asked)
 		w.since = result.Since

@@ -43,6 +43,7 @@ func TestWait_KeepsAPollerThatHasLostItsPermission(t *testing.T) {
 			poll("alice", 403)
 		}
 		poll("bob", 403)
+		admin("GET", "/subscribers", "", `{"total":2}`)
 		admin("PUT", "/drain"+instance, "", "")
 		admin("GET", wait+"&ignore=silent", "", `{"done":false,"behind":[{"reason":"denied"},{"reason":"denied"}],"leftOut":[{"app":"bob"},{"leftOutAs":"never_served"},{"leftOutAs":"silent"}]}`)
 		admin("PUT", permission, "", "")

@@ -16,7 +16,6 @@ const (
 // Absences explains consumers that have stopped responding. It is not safe for concurrent use.
 type Absences struct {
 	now             time.Time
-	forgotten       int64
 	connections     map[Process][]Sign // the oldest first
 	deregistrations map[Process][]Sign
 	open            map[string]bool
@@ -32,7 +31,7 @@ type use struct {
 
 // NewAbsences indexes the evidence. reports must have all subscriptions that its connections have of the services in question.
 func NewAbsences(reports []Consumer, e Evidence, now time.Time) *Absences {
-	a := &Absences{now, e.Forgotten, map[Process][]Sign{}, map[Process][]Sign{}, map[string]bool{}, map[use]bool{}, map[seeker]*successors{}}
+	a := &Absences{now, map[Process][]Sign{}, map[Process][]Sign{}, map[string]bool{}, map[use]bool{}, map[seeker]*successors{}}
 	for _, s := range e.Deregistrations {
 		a.deregistrations[s.Process] = append(a.deregistrations[s.Process], s)
 	}
@@ -60,11 +59,6 @@ func NewAbsences(reports []Consumer, e Evidence, now time.Time) *Absences {
 // Deregistered reports whether a poller's client has deregistered, and it has missed two polls since.
 func (a *Absences) Deregistered(c *Consumer) bool {
 	return c.mayHaveExited(a.now) && slices.ContainsFunc(a.deregistrations[c.Process()], c.endedWith)
-}
-
-// GaveUp reports whether a poller is only known because its query asked for those that have Stopped.
-func (a *Absences) GaveUp(c *Consumer) bool {
-	return c.polls() && c.Heard != 0 && c.Heard <= a.forgotten
 }
 
 // Return is what has followed the end of a client's connection.

@@ -114,6 +114,8 @@ type Consumer struct {
 	Native bool `json:",omitempty"`
 	// Closed says that its connection ended at the client's side, which is mostly an exit.
 	Closed bool `json:",omitempty"`
+	// Stopped marks a poller that is reported only for Query.Stopped.
+	Stopped bool `json:",omitempty"`
 	// Merge sets these: a newer connection stands for it; or it is refused, and no node remembers giving it a list.
 	Replaced, OnlyDenied bool `json:"-"`
 	// Sent is the revision of the newest list that a gRPC client was sent.

@@ -142,13 +142,17 @@ func TestInterval(t *testing.T) {
 
 func TestMerge_TakesNoForgottenRequestsForAPause(t *testing.T) {
 	const s = int64(time.Second)
+	script := Consumer{Identity: poller(1), Requests: Requests{102 * s, 100 * s, 42 * s, 40 * s}}
+	if got := Merge([]Consumer{script}, Evidence{Forgotten: 85 * s})[0].Interval(); got != 58*time.Second {
+		t.Errorf("a script that reads twice a minute: every %v", got)
+	}
 	for want, requests := range map[time.Duration][]Requests{
 		10 * time.Second: {{100 * s, 40 * s}, {90 * s}}, // a third node had those in between
 		60 * time.Second: {{100 * s, 40 * s}},
 	} {
 		var reports []Consumer
 		for _, r := range requests {
-			reports = append(reports, Consumer{Identity: poller(1), Requests: r})
+			reports = append(reports, Consumer{Identity: Identity{Protocol: HTTP, Agent: "Nacos-Java-Client:v1.4.7"}, Requests: r})
 		}
 		if got := Merge(reports, Evidence{Forgotten: 85 * s})[0].Interval(); got != want {
 			t.Errorf("%v: every %v, want %v", requests, got, want)

@@ -267,8 +267,8 @@ func (m *Memory) Each(q *Query, visit func(Consumer)) (complete bool) {
 	}
 	scan := func(entries map[uint64]*entry) {
 		for _, e := range entries {
-			stopped := e.polls() && e.Heard <= oldest
-			if !e.forgotten(oldest) && (q.Stopped || !stopped) && (q.Connection == "" || q.Connection == e.Connection) {
+			e.Stopped = e.polls() && e.Heard <= oldest
+			if !e.forgotten(oldest) && (q.Stopped || !e.Stopped) && (q.Connection == "" || q.Connection == e.Connection) {
 				visit(e.Consumer)
 			}
 		}

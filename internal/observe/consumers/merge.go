@@ -47,6 +47,7 @@ func lastRead(reports []Consumer, forgotten int64) Consumer {
 			c.Why = Refused
 		}
 		c.Heard, c.Native = max(c.Heard, other.Heard), c.Native || other.Native
+		c.Stopped = c.Stopped && other.Stopped
 	}
 	c.Requests = joinRequests(reports, forgotten)
 	if c.Requests[0] == 0 {

@@ -3,6 +3,7 @@ package consumers
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -39,8 +40,8 @@ func (r *Requests) times() []int64 {
 
 // joinRequests is what one node would know if it had served all. It is empty if a member of 1.1.0 has served some.
 //
-// Up to the time forgotten, requests can be missing, which would look like long pauses. So those from back then count
-// only if the later ones show no pause at all.
+// Up to the time forgotten, requests can be missing, which would look like long pauses. An SDK polls evenly, so its
+// requests from back then count only if the later ones show no pause at all. A script's long pause may be real.
 func joinRequests(reports []Consumer, forgotten int64) (joined Requests) {
 	var all []int64
 	for _, c := range reports {
@@ -50,6 +51,9 @@ func joinRequests(reports []Consumer, forgotten int64) (joined Requests) {
 		all = append(all, c.Requests.times()...)
 	}
 	slices.Sort(all)
+	if !strings.HasPrefix(reports[0].Agent, "Nacos-") {
+		forgotten = 0
+	}
 	reliable, _ := slices.BinarySearch(all, forgotten+1)
 	lastRound, _ := slices.BinarySearch(all, all[len(all)-1]-int64(burst))
 	for _, at := range all[max(0, min(reliable, lastRound-1)):] {

@@ -109,7 +109,7 @@ func (j *Judge) absent(c *consumers.Consumer, back consumers.Return, absences *c
 		return SingleRead
 	case absences.Deregistered(c) && !j.State.Provides(&c.Identity):
 		return Exited
-	case j.Request.Ignore.silent && c.Silent(now), absences.GaveUp(c):
+	case j.Request.Ignore.silent && c.Silent(now), c.Stopped:
 		return Silent
 	}
 	return ""

@@ -120,6 +120,37 @@ func TestAwaitConsumers_SeesWhatThisClientHolds(t *testing.T) {
 	}
 }
 
+// slowLists is a network on which a request for a list takes 50 ms.
+type slowLists struct{}
+
+func (slowLists) RoundTrip(r *http.Request) (*http.Response, error) {
+	if strings.HasSuffix(r.URL.Path, "/instance/list") {
+		time.Sleep(50 * time.Millisecond)
+	}
+	return memnet.Client().Transport.RoundTrip(r)
+}
+
+func TestAwaitConsumers_LeavesAWatchTimeToFetchItsList(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		_, servers := startNodes(t, nil)
+		c, err := client.New(client.Options{Servers: servers, Protocol: client.HTTP, Transport: slowLists{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close(context.Background())
+		shop := client.ServiceName{Name: "shop"}
+		service, err := c.Follow(t.Context(), shop)
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		err = errors.Join(c.Register(t.Context(), steady("shop", 1)), c.AwaitConsumers(t.Context(), shop))
+		if held := service.Snapshot().Healthy(); err != nil || len(held) != 1 {
+			t.Errorf("after the wait it has %v: %v", held, err)
+		}
+	})
+}
+
 // withoutWatches is a proxy that fails watches while it is broken.
 type withoutWatches struct{ broken atomic.Bool }
 

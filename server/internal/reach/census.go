@@ -16,6 +16,10 @@ import (
 // maxEvidence bounds the closed subscriptions, and the connections, in one node's response.
 const maxEvidence = 5000
 
+// watchDelivery is the time that a watch's client gets to act on an event. A watch acknowledges nothing, and rollcall's
+// client then still has to fetch the list.
+const watchDelivery = 100 * time.Millisecond
+
 // question and response are JSON, so that nodes of different versions understand each other.
 type question struct {
 	consumers.Query
@@ -34,6 +38,8 @@ type response struct {
 	consumers.Evidence
 	// Idle counts the namespace's clients that subscribe to none of the Services, and whose SDK may use lists from its disk.
 	Idle int `json:",omitempty"`
+	// Delivering says that a watch was sent an event within watchDelivery.
+	Delivering bool `json:",omitempty"`
 	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
 	Cut  bool `json:",omitempty"`
 	Full bool `json:",omitempty"`
@@ -78,6 +84,9 @@ func (r *Reach) local(q question) response {
 	}
 	bytes, subscribed := 0, map[string]bool{}
 	visit := func(c consumers.Consumer) {
+		if c.Protocol == consumers.Watch && time.Since(time.Unix(0, c.Holds.At)) < watchDelivery {
+			out.Delivering = true
+		}
 		if len(q.Bars) > 0 && consumers.SDKOf(c.Agent).StartsFromDisk {
 			subscribed[c.Connection] = true
 		}

@@ -66,6 +66,9 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 		if !q.covers(result.Since) {
 			continue
 		}
+		if result.Done() && delivering(responses) {
+			time.Sleep(watchDelivery)
+		}
 		if !result.Done() || len(result.Lost) == 0 && len(w.judge.Request.Instances) == 0 {
 			return result, nil
 		}
@@ -84,6 +87,15 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 		result.Incomplete = []string{"the service or its consumers changed during the last look"}
 	}
 	return result, nil
+}
+
+func delivering(responses map[string]response) bool {
+	for _, r := range responses {
+		if r.Delivering {
+			return true
+		}
+	}
+	return false
 }
 
 // covers reports whether the responses have the evidence from a time on, which is 0 if none is needed.

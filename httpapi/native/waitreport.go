@@ -141,8 +141,8 @@ func (r waitReport) unseen(limit int) (warnings []string) {
 		warnings = append(warnings, strings.TrimSuffix(text+": "+strings.Join(slices.Compact(names), ", "), ": ")+".")
 	}
 	if r.Idle > 0 && len(r.request.Instances) > 0 {
-		warnings = append(warnings, fmt.Sprintf("Python clients in this namespace that do not subscribe: %d. "+
-			"Without load_cache_at_start(False), one may use the list from its disk cache.", r.Idle))
+		warnings = append(warnings, fmt.Sprintf("Go and Python clients that do not subscribe: %d. "+
+			"Without NotLoadCacheAtStart or load_cache_at_start(False), one may use the list from its disk cache.", r.Idle))
 	}
 	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
 	if len(r.request.Instances) == 0 && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {

@@ -11,6 +11,8 @@ type SDK struct {
 	KeepsOldList bool
 	// StartsFromDisk says that a new process may take a list from its disk cache, and then does not subscribe.
 	StartsFromDisk bool
+	// OmitsNamespace says that the connection of such a process does not tell which namespace it uses.
+	OmitsNamespace bool
 	// StopsAfterError says that it never polls again after a refusal, and goes on with its list.
 	StopsAfterError bool
 	// Poll is the interval of a client without pushes, 0 if the library has none.
@@ -26,7 +28,7 @@ var sdks = []struct {
 }{
 	{"Nacos-Java-Client:v1.0.0", SDK{KeepsOldList: true}}, // the Node.js SDK gives this name
 	{"Nacos-Java-Client", SDK{Reconnect: time.Second, Redo: 3 * time.Second}},
-	{"Nacos-Go-Client", SDK{KeepsOldList: true, Reconnect: time.Second}},
+	{"Nacos-Go-Client", SDK{KeepsOldList: true, StartsFromDisk: true, OmitsNamespace: true, Reconnect: time.Second}},
 	{"Nacos-Python-Client:v0", SDK{Poll: 7 * time.Second}},
 	{"Nacos-Python-Client:v1", SDK{StopsAfterError: true, Poll: 7 * time.Second}},
 	// Python 2 notices a broken connection only at its next health check.

@@ -130,7 +130,9 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 	})
 	if r.opts.Port != nil {
 		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
-			if !subscribed[opened.Connection] && len(q.Services) > 0 && q.Services[0].Namespace == namespace && consumers.SDKOf(opened.Agent).StartsFromDisk {
+			sdk := consumers.SDKOf(opened.Agent)
+			inNamespace := sdk.OmitsNamespace || len(q.Services) > 0 && q.Services[0].Namespace == namespace
+			if sdk.StartsFromDisk && inNamespace && !subscribed[opened.Connection] {
 				out.Idle++
 			}
 			switch {

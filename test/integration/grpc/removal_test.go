@@ -188,7 +188,7 @@ func TestRemoval_WaitsForEachClientOfAHostThatReconnects(t *testing.T) {
 	})
 }
 
-func TestRemoval_WarnsOfPythonClientsThatMayUseTheirDisk(t *testing.T) {
+func TestRemoval_WarnsOfClientsThatMayUseTheirDisk(t *testing.T) {
 	inShop(t, 1, func(t *testing.T, s *shop) {
 		s.subscribe(python3, 0, "")
 		s.wait("2s", toggled, "failed 0/1 instance_served")
@@ -197,7 +197,9 @@ func TestRemoval_WarnsOfPythonClientsThatMayUseTheirDisk(t *testing.T) {
 			t.Error(r.Warnings)
 		}
 		s.connect(python3, 0).Subscribe("tax", "")
-		if r := s.wait("2s", toggled, "done 1/1"); !strings.Contains(strings.Join(r.Warnings, ""), "load_cache_at_start") {
+		s.connect("Nacos-Go-Client:v2.3.5", 0)
+		s.connect(java2, 0)
+		if r := s.wait("2s", toggled, "done 1/1"); !strings.Contains(strings.Join(r.Warnings, ""), "do not subscribe: 2.") {
 			t.Error(r.Warnings)
 		}
 	})

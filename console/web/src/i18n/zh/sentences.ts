@@ -189,8 +189,8 @@ const patterns: [RegExp, string][] = [
     '$1 个轮询客户端可能包含多个进程，轮询较晚的进程仍持有旧列表',
   ],
   [
-    /^Python clients in this namespace that do not subscribe: (\d+).*/,
-    '此命名空间中有 $1 个 Python 客户端未订阅该服务。若未设置 load_cache_at_start(False)，它们可能仍在使用磁盘缓存中的列表。',
+    /^Go and Python clients that do not subscribe: (\d+).*/,
+    '$1 个 Go 或 Python 客户端未订阅该服务。若未设置 NotLoadCacheAtStart 或 load_cache_at_start(False)，它们可能仍在使用磁盘缓存中的列表。',
   ],
   [
     /^Clients that are reconnecting may be missing[^:]*: /,

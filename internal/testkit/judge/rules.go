@@ -45,7 +45,9 @@ type Violation struct {
 // Report is what the rules say of a run. The zero value is an empty report.
 type Report struct {
 	// Judged counts the observations that could have broken each rule. A run proves nothing of a rule without any.
-	Judged     map[Rule]int
+	Judged map[Rule]int
+	// Waived counts the observations to which a rule was not applied, because of a fault or an allowance.
+	Waived     map[Rule]int
 	Violations []Violation
 }
 
@@ -61,6 +63,9 @@ func (r *Report) Add(other Report) {
 	for rule, n := range other.Judged {
 		r.Count(rule, n)
 	}
+	for rule, n := range other.Waived {
+		r.Waive(rule, n)
+	}
 	r.Violations = append(r.Violations, other.Violations...)
 }
 
@@ -70,4 +75,12 @@ func (r *Report) Count(rule Rule, n int) {
 		r.Judged = map[Rule]int{}
 	}
 	r.Judged[rule] += n
+}
+
+// Waive adds observations to which a rule was not applied.
+func (r *Report) Waive(rule Rule, n int) {
+	if r.Waived == nil {
+		r.Waived = map[Rule]int{}
+	}
+	r.Waived[rule] += n
 }

@@ -18,6 +18,7 @@ type setup struct {
 	latency      time.Duration
 	faults       []fault
 	operations   []operation
+	traffic      []traffic
 	settings
 }
 
@@ -62,6 +63,11 @@ func newSetup(r *rand.Rand) setup {
 			}
 		}
 	}
+	for _, t := range traffics {
+		if r.IntN(3) == 0 {
+			s.traffic = append(s.traffic, t)
+		}
+	}
 	return s
 }
 
@@ -76,8 +82,8 @@ func (s settings) apply(o *server.Options) {
 
 func (s setup) String() string {
 	return fmt.Sprintf("%d nodes, latency %v, %s store, a snapshot every %v and %d entries with %d kept, session TTL %v, pause limit %v, "+
-		"stale restart window %v, held level %d, small shares %t, fast path %t", s.size, s.latency, s.logStore, s.snapshotInterval, s.snapshotEntries,
-		s.trailingLogs, s.sessionTTL, s.pauseLimit, s.staleRestartWindow, s.heldLevel, s.smallShare, s.fastPath)
+		"stale restart window %v, held level %d, small shares %t, fast path %t, traffic %q", s.size, s.latency, s.logStore, s.snapshotInterval, s.snapshotEntries,
+		s.trailingLogs, s.sessionTTL, s.pauseLimit, s.staleRestartWindow, s.heldLevel, s.smallShare, s.fastPath, s.traffic)
 }
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }

@@ -98,7 +98,7 @@ func playSeed(t *testing.T, seed uint64) {
 			t.Logf("the story of seed %d:\n%v", seed, s)
 		}
 		if *result != "" {
-			text, _ := json.Marshal(figures{Occurred: s.occurred, Judged: s.report.Judged})
+			text, _ := json.Marshal(figures{Occurred: s.occurred, Judged: s.report.Judged, Waived: s.report.Waived})
 			if err := os.WriteFile(*result, text, 0o600); err != nil {
 				t.Error(err)
 			}

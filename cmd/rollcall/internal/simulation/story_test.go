@@ -29,6 +29,22 @@ func (s *story) count(name string) {
 	s.occurred[name]++
 }
 
+// deadline is a kind of event that must be over in time.
+type deadline string
+
+const (
+	ofWaits         deadline = "waits"
+	ofNotifications deadline = "notifications of listeners"
+	ofDeaths        deadline = "deaths"
+)
+
+var deadlines = []deadline{ofWaits, ofNotifications, ofDeaths}
+
+func (d deadline) key(judged bool) string { return fmt.Sprint(d, ", judged ", judged) }
+
+// timed counts an event. It was judged if it would have broken a rule by missing its deadline.
+func (s *story) timed(d deadline, judged bool) { s.count(d.key(judged)) }
+
 func (s *story) check(rule judge.Rule, held bool, format string, args ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

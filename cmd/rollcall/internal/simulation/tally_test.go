@@ -14,10 +14,13 @@ import (
 // manySeeds are enough for every kind of fault, operation and event to occur.
 const manySeeds = 100
 
+// leastJudged is the percentage of events that must have had a deadline in so many seeds.
+const leastJudged = 80
+
 // figures are what one seed reports.
 type figures struct {
-	Occurred map[string]int
-	Judged   map[judge.Rule]int
+	Occurred       map[string]int
+	Judged, Waived map[judge.Rule]int
 
 	seed   uint64
 	failed bool
@@ -40,17 +43,25 @@ func (t *tally) add(f figures) {
 type row struct {
 	kind, name   string
 	times, seeds int
+	waived       int // occasions of a rule or a deadline that were not judged
 }
 
+// percent is the share of a rule's or a deadline's occasions that were judged.
+func (r row) percent() int { return 100 * r.times / max(1, r.times+r.waived) }
+
 func (t *tally) rows() (rows []row) {
-	add := func(kind, name string, of func(figures) int) {
+	add := func(kind, name string, of func(figures) (times, waived int)) {
 		r := row{kind: kind, name: name}
 		for _, f := range t.seeds {
-			r.times, r.seeds = r.times+of(f), r.seeds+min(of(f), 1)
+			times, waived := of(f)
+			r.times, r.seeds, r.waived = r.times+times, r.seeds+min(times, 1), r.waived+waived
 		}
 		rows = append(rows, r)
 	}
-	occurred := func(kind, name string) { add(kind, name, func(f figures) int { return f.Occurred[name] }) }
+	occurred := func(kind, name string) { add(kind, name, func(f figures) (int, int) { return f.Occurred[name], 0 }) }
+	for _, traffic := range traffics {
+		occurred("traffic", string(traffic))
+	}
 	for _, f := range faults {
 		occurred("fault", f.name)
 	}
@@ -61,7 +72,10 @@ func (t *tally) rows() (rows []row) {
 		occurred("event", event)
 	}
 	for _, rule := range judge.Rules {
-		add("rule", string(rule), func(f figures) int { return f.Judged[rule] })
+		add("rule", string(rule), func(f figures) (int, int) { return f.Judged[rule], f.Waived[rule] })
+	}
+	for _, d := range deadlines {
+		add("deadline", string(d), func(f figures) (int, int) { return f.Occurred[d.key(true)], f.Occurred[d.key(false)] })
 	}
 	return rows
 }
@@ -70,6 +84,8 @@ func (t *tally) rows() (rows []row) {
 func (t *tally) gaps() (gaps []string) {
 	for _, r := range t.rows() {
 		switch {
+		case r.kind == "deadline" && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
+			gaps = append(gaps, fmt.Sprintf("only %d%% of the %s were judged against a deadline", r.percent(), r.name))
 		case r.times > 0:
 		case r.kind == "rule" && len(t.seeds) >= len(fixedSeeds):
 			gaps = append(gaps, fmt.Sprintf("the rule %q had nothing to judge in %d seeds", r.name, len(t.seeds)))
@@ -86,9 +102,15 @@ func (t *tally) String() string {
 	}
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "\t\ttimes\tin seeds")
+	fmt.Fprintln(w, "\t\ttimes\tin seeds\tjudged")
 	for _, r := range t.rows() {
-		fmt.Fprintf(w, "%s\t%s\t%d\t%d\n", r.kind, r.name, r.times, r.seeds)
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d", r.kind, r.name, r.times, r.seeds)
+		if r.kind == "rule" || r.kind == "deadline" {
+			fmt.Fprintf(w, "\t%d%%", r.percent())
+		} else {
+			fmt.Fprint(w, "\t")
+		}
+		fmt.Fprintln(w)
 	}
 	w.Flush()
 	var cpu []time.Duration

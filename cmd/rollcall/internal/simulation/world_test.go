@@ -40,6 +40,9 @@ func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
 	story.tell("%v", w.setup)
+	for _, traffic := range w.setup.traffic {
+		story.count(string(traffic))
+	}
 	clitest.New(t, commands) // hides the settings of whoever runs the test
 	t.Setenv(cli.EnvName("timeout"), "")
 	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)

@@ -1,20 +1,28 @@
 package sdkmodel
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/netip"
+	"slices"
+	"strconv"
 	"time"
 )
 
-// Instance is ephemeral and enabled, and has weight 1.
+// Instance is ephemeral and enabled.
 type Instance struct {
 	IP       string
 	Port     int
 	Metadata map[string]string
+	// Weight 0 means 1.
+	Weight float64
+	// Cluster "" means DEFAULT.
+	Cluster string `json:"clusterName"`
 }
 
-// Discovery is a client for the default namespace and group. Its methods are safe for concurrent use.
+// Discovery is a client for one namespace and the default group. Its methods are safe for concurrent use.
 type Discovery interface {
 	Register(service string, in Instance) error
 	Deregister(service string, in Instance) error
@@ -24,7 +32,7 @@ type Discovery interface {
 	Close()
 }
 
-// Configuration is a client for the default namespace. Its methods are safe for concurrent use.
+// Configuration is a client for one namespace. Its methods are safe for concurrent use.
 type Configuration interface {
 	// Read returns "" if the node has no content. Where it returns an error, Java's getConfig returns null.
 	Read(group, dataID string) (string, error)
@@ -85,19 +93,39 @@ type EmptyObserver interface {
 
 // PollObserver is an Observer that also hears of Java1's requests for lists.
 type PollObserver interface {
-	// Polled is called when one has ended, after all its tries and before Listed.
-	Polled(service string, began time.Time, err error)
+	// Polled is called when one has ended, after all its tries and before Listed. node is the index of the one
+	// that responded, or -1 with an error.
+	Polled(service string, node int, began time.Time, err error)
+}
+
+// OriginObserver is an Observer that also hears where each list came from.
+type OriginObserver interface {
+	// Received is called right before each Listed and IgnoredEmpty, with no other list in between. node is the
+	// index of the sender. For a UDP push it is the first node on the sender's host, or -1 if there is none.
+	Received(service string, node int, pushed bool)
+}
+
+// origin is how a list reached the client.
+type origin struct {
+	node   int
+	pushed bool
+}
+
+func (o *Options) received(service string, from origin) {
+	if observer, wants := o.Observer.(OriginObserver); wants {
+		observer.Received(service, from.node, from.pushed)
+	}
 }
 
 // RedoObserver is an Observer that also hears of the registrations that the SDK repeats by itself.
 type RedoObserver interface {
 	// Repeated is called when one has ended, with any outcome.
-	Repeated(in Instance, began time.Time)
+	Repeated(service string, all []Instance, began time.Time)
 }
 
-func (o *Options) repeated(in Instance, began time.Time) {
+func (o *Options) repeated(service string, all []Instance, began time.Time) {
 	if observer, wants := o.Observer.(RedoObserver); wants {
-		observer.Repeated(in, began)
+		observer.Repeated(service, all, began)
 	}
 }
 
@@ -112,6 +140,11 @@ type Options struct {
 	Source netip.Addr
 	// Application, unless empty, is the name that a gRPC client reports, as Java does with project.name.
 	Application string
+	// Namespace is an id, or empty for the default one.
+	Namespace string
+	// Cluster, unless empty, has the nodes filter the lists of all subscriptions. Java 1.4 asks for that, and so did
+	// earlier gRPC SDKs. The modelled versions of those would filter the whole list themselves.
+	Cluster string
 	// Firewalled drops the UDP pushes to a client of Java1, which then learns of changes only by its polls.
 	Firewalled bool
 	// Observer may be nil.
@@ -125,15 +158,34 @@ func (o Options) observed() Options {
 	return o
 }
 
+func (o *Options) namingNamespace() string { return cmp.Or(o.Namespace, "public") }
+
+// nodeOn is the index of the first node on a host, or -1.
+func (o *Options) nodeOn(host string) int {
+	return slices.IndexFunc(o.Nodes, func(addr string) bool {
+		h, _, _ := net.SplitHostPort(addr) // an address without a port matches nothing
+		return h == host && h != ""
+	})
+}
+
 type unobserved struct{}
 
 func (unobserved) Listed(string, []byte) {}
 func (unobserved) Failed(Step, error)    {}
 
 func (in Instance) json() []byte {
-	return fmt.Appendf(nil, `{"ip":%s,"port":%d,"weight":1.0,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"DEFAULT","metadata":%s}`,
-		jsonOf(in.IP), in.Port, in.metadataJSON())
+	return fmt.Appendf(nil, `{"ip":%s,"port":%d,"weight":%s,"healthy":true,"enabled":true,"ephemeral":true,"clusterName":%q,"metadata":%s}`,
+		jsonOf(in.IP), in.Port, in.weight(), in.cluster(), in.metadataJSON())
 }
+
+func (in Instance) weight() string {
+	if in.Weight == 0 {
+		return "1.0"
+	}
+	return strconv.FormatFloat(in.Weight, 'f', -1, 64)
+}
+
+func (in Instance) cluster() string { return cmp.Or(in.Cluster, "DEFAULT") }
 
 func (in Instance) metadataJSON() string {
 	if len(in.Metadata) == 0 {

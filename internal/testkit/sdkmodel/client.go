@@ -23,10 +23,10 @@ type client struct {
 	ctx      context.Context // ends with Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
-	order    nodeOrder                      // of start, then of keep
-	pushes   func(kind string, body []byte) // gets the module's own
-	switches chan change                    // holds one, as the SDKs' queues do
-	renewed  chan struct{}                  // holds one: a redo or a listen may be due
+	order    nodeOrder                                // of start, then of keep
+	pushes   func(node int, kind string, body []byte) // gets the module's own
+	switches chan change                              // holds one, as the SDKs' queues do
+	renewed  chan struct{}                            // holds one: a redo or a listen may be due
 
 	mu     sync.Mutex
 	link   *link // nil before the first connection
@@ -40,7 +40,7 @@ type link struct {
 	node int
 }
 
-func newClient(o Options, module string, pushes func(kind string, body []byte)) *client {
+func newClient(o Options, module string, pushes func(node int, kind string, body []byte)) *client {
 	c := &client{Options: o.observed(), module: module, order: newNodeOrder(len(o.Nodes), o.Seed, module == "config" && o.SDK.shufflesConfigNodes),
 		pushes: pushes, switches: make(chan change, 1), renewed: make(chan struct{}, 1)}
 	c.ctx, c.cancel = context.WithCancel(context.Background())

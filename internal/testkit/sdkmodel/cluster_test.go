@@ -53,9 +53,10 @@ func (a *application) changed(content string) {
 	a.contents = append(a.contents, content)
 }
 
-func startApplication(t *testing.T, c *cluster.Cluster, sdk sdkmodel.SDK, number int) *application {
+func startApplication(t *testing.T, c *cluster.Cluster, o sdkmodel.Options, number int) *application {
+	sdk := o.SDK
 	a := &application{t: t, name: sdk.Name, instance: sdkmodel.Instance{IP: "127.0.0.1", Port: 80 + number, Metadata: map[string]string{"sdk": sdk.Name}}}
-	o := sdkmodel.Options{SDK: sdk, Observer: a}
+	o.Observer = a
 	for _, m := range c.Members() {
 		if sdk.HTTP() {
 			o.Nodes = append(o.Nodes, m.Node.HTTPAddr())
@@ -78,7 +79,7 @@ func TestSDKs_WorkWithACluster(t *testing.T) {
 		c := cluster.Start(t, 3, nil)
 		var all []*application
 		for i, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go, sdkmodel.Python, sdkmodel.Java1} {
-			all = append(all, startApplication(t, c, sdk, i))
+			all = append(all, startApplication(t, c, sdkmodel.Options{SDK: sdk}, i))
 		}
 		var contents []string
 		expectAfter := func(d time.Duration, list string) {

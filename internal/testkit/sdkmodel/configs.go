@@ -37,10 +37,10 @@ func (c *Configs) Read(group, dataID string) (string, error) {
 }
 
 func (c *Configs) query(timeout time.Duration, key configKey) (string, error) {
-	if c.SDK.listening == goListening && !c.limiter.allow(key.fields()) {
+	if c.SDK.listening == goListening && !c.limiter.allow(c.fields(key)) {
 		return "", ErrLimited
 	}
-	body, err := c.send(timeout, "ConfigQueryRequest", key.fields())
+	body, err := c.send(timeout, "ConfigQueryRequest", c.fields(key))
 	if refusal, is := errors.AsType[*light.Refusal](err); is && !refusal.Generic && refusal.Code == codeNoConfig {
 		return "", nil
 	} else if err != nil {
@@ -53,7 +53,7 @@ func (c *Configs) query(timeout time.Duration, key configKey) (string, error) {
 
 // Publish implements Configuration.
 func (c *Configs) Publish(group, dataID, content string) error {
-	_, err := c.send(configTimeout, "ConfigPublishRequest", configKey{group, dataID}.fields()+`,"content":`+jsonOf(content))
+	_, err := c.send(configTimeout, "ConfigPublishRequest", c.fields(configKey{group, dataID})+`,"content":`+jsonOf(content))
 	return err
 }
 
@@ -67,6 +67,6 @@ func (c *Configs) send(timeout time.Duration, kind, fields string) ([]byte, erro
 	return response, err
 }
 
-func (k configKey) fields() string {
-	return fmt.Sprintf(`"tenant":"","group":%s,"dataId":%s`, jsonOf(k.Group), jsonOf(k.DataID))
+func (c *Configs) fields(k configKey) string {
+	return fmt.Sprintf(`"tenant":%q,"group":%s,"dataId":%s`, c.Namespace, jsonOf(k.Group), jsonOf(k.DataID))
 }

@@ -43,7 +43,7 @@ func startHTTPConfigs(o Options) *httpConfigs {
 
 // Read implements Configuration.
 func (c *httpConfigs) Read(group, dataID string) (string, error) {
-	body, err := c.request(httpRequest{method: http.MethodGet, path: configsPath, query: url.Values{"dataId": {dataID}, "group": {group}},
+	body, err := c.request(httpRequest{method: http.MethodGet, path: configsPath, query: c.params(group, dataID, url.Values{}),
 		header: configHeader(), connect: readConnectTimeout, answer: configTimeout})
 	if statusOf(err) == http.StatusNotFound {
 		return "", nil
@@ -53,9 +53,17 @@ func (c *httpConfigs) Read(group, dataID string) (string, error) {
 
 // Publish implements Configuration.
 func (c *httpConfigs) Publish(group, dataID, content string) error {
-	_, err := c.request(httpRequest{method: http.MethodPost, path: configsPath, form: url.Values{"dataId": {dataID}, "group": {group}, "content": {content}, "type": {"text"}},
+	_, err := c.request(httpRequest{method: http.MethodPost, path: configsPath, form: c.params(group, dataID, url.Values{"content": {content}, "type": {"text"}}),
 		header: configHeader(), connect: connectTimeout, answer: configTimeout})
 	return err
+}
+
+func (c *httpConfigs) params(group, dataID string, more url.Values) url.Values {
+	more["group"], more["dataId"] = []string{group}, []string{dataID}
+	if c.Namespace != "" {
+		more.Set("tenant", c.Namespace)
+	}
+	return more
 }
 
 // configHeader has the JDK's User-Agent, since the SDK sets none.
@@ -126,10 +134,13 @@ func (c *httpConfigs) Listen(group, dataID string, changed func(content string))
 // poll returns the pause before the next one.
 func (c *httpConfigs) poll() time.Duration {
 	var probe strings.Builder
-	header := configHeader()
+	header, end := configHeader(), "\x01"
+	if c.Namespace != "" {
+		end = "\x02" + c.Namespace + end
+	}
 	header.Set("Long-Pulling-Timeout", strconv.FormatInt(longPoll.Milliseconds(), 10))
 	polled := c.watches.each(func(w *watch) bool {
-		fmt.Fprintf(&probe, "%s\x02%s\x02%s\x01", w.DataID, w.Group, w.md5)
+		fmt.Fprintf(&probe, "%s\x02%s\x02%s%s", w.DataID, w.Group, w.md5, end)
 		if !w.synced {
 			header.Set("Long-Pulling-Timeout-No-Hangup", "true")
 		}
@@ -143,7 +154,7 @@ func (c *httpConfigs) poll() time.Duration {
 	changed, _ := url.QueryUnescape(string(body)) // a damaged response names nothing
 	contents := map[*watch]string{}
 	for _, w := range polled {
-		if strings.Contains("\x01"+changed, "\x01"+w.DataID+"\x02"+w.Group+"\x01") {
+		if strings.Contains("\x01"+changed, "\x01"+w.DataID+"\x02"+w.Group+end) {
 			if content, err := c.Read(w.Group, w.DataID); err == nil {
 				contents[w] = content
 			}

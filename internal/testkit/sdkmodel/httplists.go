@@ -25,14 +25,13 @@ const pollPause, maxPollPause = time.Second, time.Minute
 
 // polledList is a list in Java1's cache. It is replaced, never changed.
 type polledList struct {
-	Name                     string
+	Name, Clusters           string
 	LastRefTime, CacheMillis int64
 	Hosts                    []listedHost
 }
 
 type listedHost struct {
 	Instance
-	Weight           float64
 	Healthy, Enabled bool
 }
 
@@ -58,7 +57,7 @@ func (n *httpNaming) poll(service string) {
 		if n.cached(service).LastRefTime <= seen {
 			err = n.update(service)
 		} else {
-			_, _ = n.query(service) // after a push the SDK only renews its subscription, and ignores the outcome
+			_, _, _ = n.query(service) // after a push the SDK only renews its subscription, and ignores the outcome
 		}
 		list := n.cached(service)
 		if err == nil {
@@ -79,26 +78,26 @@ func (n *httpNaming) cached(service string) *polledList {
 	return n.lists[service]
 }
 
-func (n *httpNaming) query(service string) (_ []byte, err error) {
+func (n *httpNaming) query(service string) (_ []byte, node int, err error) {
 	if observer, wants := n.Observer.(PollObserver); wants {
 		began := time.Now()
-		defer func() { observer.Polled(service, began, err) }()
+		defer func() { observer.Polled(service, node, began, err) }()
 	}
 	return n.request(http.MethodGet, instancePath+"/list", service,
-		url.Values{"clusters": {""}, "udpPort": {strconv.Itoa(n.udpPort)}, "clientIP": {n.ownAddress().String()}, "healthyOnly": {"false"}}, nil)
+		url.Values{"clusters": {n.Cluster}, "udpPort": {strconv.Itoa(n.udpPort)}, "clientIP": {n.ownAddress().String()}, "healthyOnly": {"false"}}, nil)
 }
 
 func (n *httpNaming) update(service string) error {
-	body, err := n.query(service)
+	body, node, err := n.query(service)
 	if err != nil {
 		return err
 	}
-	return n.take(body)
+	return n.take(origin{node: node}, body)
 }
 
 // take caches any list, also an empty or an older one. If the list changes an instance of the client's own,
-// its heartbeats begin anew with the listed metadata.
-func (n *httpNaming) take(body []byte) error {
+// its heartbeats begin anew with the listed weight and metadata.
+func (n *httpNaming) take(from origin, body []byte) error {
 	list := &polledList{CacheMillis: pollPause.Milliseconds()}
 	if err := json.Unmarshal(body, list); err != nil {
 		return err
@@ -107,7 +106,7 @@ func (n *httpNaming) take(body []byte) error {
 	n.state.Lock()
 	defer n.state.Unlock()
 	old := n.lists[service]
-	if old == nil {
+	if old == nil || list.Clusters != n.Cluster {
 		return nil
 	}
 	n.lists[service] = list
@@ -117,6 +116,7 @@ func (n *httpNaming) take(body []byte) error {
 			n.startBeats(service, h.Instance)
 		}
 	}
+	n.received(service, from)
 	n.Observer.Listed(service, body)
 	return nil
 }
@@ -147,14 +147,14 @@ func (n *httpNaming) receivePushes() {
 			if n.Firewalled {
 				continue
 			}
-			if ack, err := n.pushed(packet[:size]); err == nil {
+			if ack, err := n.pushed(n.nodeOn(from.Addr().Unmap().String()), packet[:size]); err == nil {
 				_, _ = conn.WriteToUDPAddrPort(ack, from) // as good as lost on the way
 			}
 		}
 	})
 }
 
-func (n *httpNaming) pushed(packet []byte) (ack []byte, err error) {
+func (n *httpNaming) pushed(node int, packet []byte) (ack []byte, err error) {
 	if bytes.HasPrefix(packet, []byte{0x1f, 0x8b}) {
 		if packet, err = gunzip(packet); err != nil {
 			return nil, err
@@ -166,7 +166,7 @@ func (n *httpNaming) pushed(packet []byte) (ack []byte, err error) {
 	}
 	kind := "unknown-ack"
 	if err = json.Unmarshal(packet, &push); err == nil && (push.Type == "dom" || push.Type == "service") {
-		kind, err = "push-ack", n.take([]byte(push.Data))
+		kind, err = "push-ack", n.take(origin{node, true}, []byte(push.Data))
 	}
 	return fmt.Appendf(nil, `{"type": "%s", "lastRefTime":"%s", "data":""}`, kind, push.LastRefTime), err
 }

@@ -58,7 +58,7 @@ func (n *httpNaming) Register(service string, in Instance) error {
 }
 
 func (n *httpNaming) register(service string, in Instance) error {
-	_, err := n.request(http.MethodPost, instancePath, service, in.params(url.Values{"groupName": {"DEFAULT_GROUP"}, "weight": {"1.0"},
+	_, _, err := n.request(http.MethodPost, instancePath, service, in.params(url.Values{"groupName": {"DEFAULT_GROUP"}, "weight": {in.weight()},
 		"enable": {"true"}, "healthy": {"true"}, "ephemeral": {"true"}, "metadata": {in.metadataJSON()}}), nil)
 	return err
 }
@@ -68,18 +68,18 @@ func (n *httpNaming) Deregister(service string, in Instance) error {
 	n.state.Lock()
 	delete(n.beats, beatKey{service, in.IP, in.Port})
 	n.state.Unlock()
-	_, err := n.request(http.MethodDelete, instancePath, service, in.params(url.Values{"ephemeral": {"true"}}), nil)
+	_, _, err := n.request(http.MethodDelete, instancePath, service, in.params(url.Values{"ephemeral": {"true"}}), nil)
 	return err
 }
 
 func (in Instance) params(more url.Values) url.Values {
-	more["clusterName"], more["ip"], more["port"] = []string{"DEFAULT"}, []string{in.IP}, []string{strconv.Itoa(in.Port)}
+	more["clusterName"], more["ip"], more["port"] = []string{in.cluster()}, []string{in.IP}, []string{strconv.Itoa(in.Port)}
 	return more
 }
 
 // request tries each node once without a pause, in turn from a random one, until one responds with 200.
-func (n *httpNaming) request(method, path, service string, query, form url.Values) (body []byte, err error) {
-	query["namespaceId"], query["serviceName"], query["app"] = []string{"public"}, []string{groupPrefix + service}, []string{"unknown"}
+func (n *httpNaming) request(method, path, service string, query, form url.Values) (body []byte, node int, err error) {
+	query["namespaceId"], query["serviceName"], query["app"] = []string{n.namingNamespace()}, []string{groupPrefix + service}, []string{"unknown"}
 	r := httpRequest{method: method, path: path, query: query, form: form, connect: connectTimeout, answer: namingAnswerTimeout, header: http.Header{
 		"User-Agent": {n.SDK.version}, "Client-Version": {"1.4.7"}, "Accept-Encoding": {"gzip,deflate,sdch"}, "Connection": {"Keep-Alive"}, "Request-Module": {"Naming"},
 	}}
@@ -90,11 +90,12 @@ func (n *httpNaming) request(method, path, service string, query, form url.Value
 		tries = singleNodeTries
 	}
 	for try := range tries {
-		if body, err = n.do(n.Nodes[(first+try)%len(n.Nodes)], r); err == nil {
-			break
+		node = (first + try) % len(n.Nodes)
+		if body, err = n.do(n.Nodes[node], r); err == nil {
+			return body, node, nil
 		}
 	}
-	return body, err
+	return nil, -1, err
 }
 
 // startBeats replaces the heartbeats of an address. The caller holds state.
@@ -121,15 +122,15 @@ func (n *httpNaming) startBeats(service string, in Instance) {
 func (n *httpNaming) beat(service string, in Instance, light bool, every time.Duration) time.Duration {
 	var form url.Values
 	if !light {
-		form = url.Values{"beat": {fmt.Sprintf(`{"port":%d,"ip":%s,"weight":1.0,"serviceName":%s,"cluster":"DEFAULT","metadata":%s,"scheduled":false,"period":%d,"stopped":false}`,
-			in.Port, jsonOf(in.IP), jsonOf(groupPrefix+service), in.metadataJSON(), every.Milliseconds())}}
+		form = url.Values{"beat": {fmt.Sprintf(`{"port":%d,"ip":%s,"weight":%s,"serviceName":%s,"cluster":%q,"metadata":%s,"scheduled":false,"period":%d,"stopped":false}`,
+			in.Port, jsonOf(in.IP), in.weight(), jsonOf(groupPrefix+service), in.cluster(), in.metadataJSON(), every.Milliseconds())}}
 	}
 	var response struct {
 		ClientBeatInterval *int64
 		LightBeatEnabled   bool
 		Code               int
 	}
-	body, err := n.request(http.MethodPut, instancePath+"/beat", service, in.params(url.Values{}), form)
+	body, _, err := n.request(http.MethodPut, instancePath+"/beat", service, in.params(url.Values{}), form)
 	if err != nil || json.Unmarshal(body, &response) != nil || response.ClientBeatInterval == nil {
 		return every
 	}
@@ -137,7 +138,7 @@ func (n *httpNaming) beat(service string, in Instance, light bool, every time.Du
 	n.lightBeats = response.LightBeatEnabled
 	n.state.Unlock()
 	if response.Code == codeNoInstance {
-		defer n.repeated(in, time.Now())
+		defer n.repeated(service, []Instance{in}, time.Now())
 		_ = n.register(service, in) // also after a deregistration meanwhile; the next heartbeat follows a failure
 	}
 	if *response.ClientBeatInterval > 0 {

@@ -45,14 +45,14 @@ func (c *Configs) Listen(group, dataID string, changed func(content string)) {
 	}
 }
 
-func (c *Configs) notified(kind string, body []byte) {
-	var key configKey
-	if kind != configChangeRequest || json.Unmarshal(body, &key) != nil {
+func (c *Configs) notified(_ int, kind string, body []byte) {
+	var key tenantKey
+	if kind != configChangeRequest || json.Unmarshal(body, &key) != nil || key.Tenant != c.Namespace {
 		return
 	}
 	c.watches.mu.Lock()
 	defer c.watches.mu.Unlock()
-	if w := c.watches.find(key); w != nil {
+	if w := c.watches.find(key.configKey); w != nil {
 		w.synced, w.notified = false, true
 		c.wake()
 	}
@@ -97,7 +97,7 @@ func (c *Configs) listen(due []*watch) (pause time.Duration, again bool) {
 		refusal, is := errors.AsType[*light.Refusal](err)
 		return javaListenPause, c.SDK.listening == javaListening && (!is || refusal.Generic)
 	}
-	unchanged := func(w *watch) bool { return !slices.Contains(changed, w.configKey) }
+	unchanged := func(w *watch) bool { return !slices.Contains(changed, tenantKey{w.configKey, c.Namespace}) }
 	for _, w := range due {
 		if !unchanged(w) {
 			c.refresh(w)
@@ -118,16 +118,16 @@ func (c *Configs) listen(due []*watch) (pause time.Duration, again bool) {
 	return roundTrip, len(changed) > 0
 }
 
-func (c *Configs) changedAmong(due []*watch) ([]configKey, error) {
+func (c *Configs) changedAmong(due []*watch) ([]tenantKey, error) {
 	contexts := make([]string, len(due))
 	for i, w := range due {
-		contexts[i] = fmt.Sprintf(`{%s,"md5":"%s"}`, w.fields(), w.md5)
+		contexts[i] = fmt.Sprintf(`{%s,"md5":"%s"}`, c.fields(w.configKey), w.md5)
 	}
 	body, err := c.send(configTimeout, "ConfigBatchListenRequest", `"listen":true,"configListenContexts":[`+strings.Join(contexts, ",")+"]")
 	if err != nil {
 		return nil, err
 	}
-	var response struct{ ChangedConfigs []configKey }
+	var response struct{ ChangedConfigs []tenantKey }
 	err = json.Unmarshal(body, &response)
 	return response.ChangedConfigs, err
 }

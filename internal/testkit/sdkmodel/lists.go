@@ -19,7 +19,7 @@ func (c *listCache) has(service string) bool {
 }
 
 // offer gives a list to the Observer if the SDK takes it.
-func (c *listCache) offer(o *Options, service string, body []byte) {
+func (c *listCache) offer(o *Options, service string, from origin, body []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var stamp int64
@@ -33,6 +33,7 @@ func (c *listCache) offer(o *Options, service string, body []byte) {
 	}
 	if o.SDK.ignoresEmptyLists && !bytes.Contains(body, []byte(`"hosts":[{`)) {
 		if observer, wants := o.Observer.(EmptyObserver); wants {
+			o.received(service, from)
 			observer.IgnoredEmpty(service, body)
 		}
 		return
@@ -41,6 +42,7 @@ func (c *listCache) offer(o *Options, service string, body []byte) {
 		c.stamps = map[string]int64{}
 	}
 	c.stamps[service] = stamp
+	o.received(service, from)
 	o.Observer.Listed(service, body)
 }
 

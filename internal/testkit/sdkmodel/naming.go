@@ -1,6 +1,8 @@
 package sdkmodel
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -22,7 +24,8 @@ type Naming struct {
 type wish struct {
 	service    string
 	subscribes bool
-	instance   Instance
+	batch      bool
+	instances  []Instance // one, unless it is a batch
 
 	// These are guarded by mu.
 	on            *link // where it was last confirmed
@@ -57,16 +60,45 @@ func StartNaming(o Options) *Naming {
 
 // Register implements Discovery. A client has one instance in a service. After an error it is left to the redo.
 func (n *Naming) Register(service string, in Instance) error {
+	return n.register(&wish{service: service, instances: []Instance{in}})
+}
+
+// RegisterBatch is Java's batchRegisterInstance. It replaces what the client has in the service, and is redone as Register is.
+func (n *Naming) RegisterBatch(service string, all []Instance) error {
+	return n.register(&wish{service: service, batch: true, instances: slices.Clone(all)})
+}
+
+var errEmptyBatch = errors.New("the batch has no instance to deregister")
+
+func (n *Naming) register(w *wish) error {
 	defer n.leaveToRedo()
-	w := &wish{service: service, instance: in}
 	n.remember(w)
 	return n.send(w, false)
 }
 
 // Deregister implements Discovery. After an error, Java and Python repeat it while the connection that confirmed
 // the registration lasts. Go does not repeat it, and forgets the registration only when the call has ended.
+// After RegisterBatch it registers the rest of the batch, as Java does, and fails if the batch was already empty.
 func (n *Naming) Deregister(service string, in Instance) error {
-	w := &wish{service: service, instance: in}
+	w := &wish{service: service, instances: []Instance{in}}
+	last := w
+	n.update(w, func(kept *wish) { last = kept })
+	switch {
+	case !last.batch:
+		return n.giveUp(w)
+	case len(last.instances) == 0:
+		return errEmptyBatch
+	}
+	return n.RegisterBatch(service, slices.DeleteFunc(slices.Clone(last.instances), func(had Instance) bool { return had.IP == in.IP && had.Port == in.Port }))
+}
+
+// Unsubscribe is Java's unsubscribe, and is repeated as Deregister is. The cache keeps its list and still takes pushes.
+// After an error, a Subscribe on the same connection is lost until the redo has ended the subscription, as in Java.
+func (n *Naming) Unsubscribe(service string) error {
+	return n.giveUp(&wish{service: service, subscribes: true})
+}
+
+func (n *Naming) giveUp(w *wish) error {
 	if n.SDK.redoEvery == 0 {
 		defer n.forget(w.same)
 	} else {
@@ -89,14 +121,31 @@ func (n *Naming) Subscribe(service string) error {
 	return n.send(w, true)
 }
 
-func (n *Naming) notified(kind string, body []byte) {
+func (n *Naming) notified(node int, kind string, body []byte) {
 	if kind == "NotifySubscriberRequest" {
-		n.lists.offer(&n.Options, string(light.Field(body, "serviceName")), body)
+		n.lists.offer(&n.Options, string(light.Field(body, "serviceName")), origin{node, true}, body)
 	}
 }
 
-func about(service, fields string) []byte {
-	return fmt.Appendf(nil, `{"module":"naming","namespace":"public","groupName":"DEFAULT_GROUP","serviceName":%s,%s}`, jsonOf(service), fields)
+// call sends a wish, or its withdrawal.
+func (n *Naming) call(w *wish, wanted bool) (response []byte, on *link, err error) {
+	kind := "InstanceRequest"
+	body := fmt.Appendf(nil, `{"module":"naming","namespace":%q,"groupName":"DEFAULT_GROUP","serviceName":%s,`, n.namingNamespace(), jsonOf(w.service))
+	switch {
+	case w.subscribes:
+		kind, body = "SubscribeServiceRequest", fmt.Appendf(body, `"subscribe":%t,"clusters":%q}`, wanted, n.Cluster)
+	case w.batch:
+		var all [][]byte
+		for _, in := range w.instances {
+			all = append(all, in.json())
+		}
+		kind, body = "BatchInstanceRequest", fmt.Appendf(body, `"type":"batchRegisterInstance","instances":[%s]}`, bytes.Join(all, []byte(",")))
+	case wanted:
+		body = fmt.Appendf(body, `"type":"registerInstance","instance":%s}`, w.instances[0].json())
+	default:
+		body = fmt.Appendf(body, `"type":"deregisterInstance","instance":%s}`, w.instances[0].json())
+	}
+	return n.request(n.SDK.callTimeout, kind, body)
 }
 
 // Settled reports whether the client is connected and a node has confirmed all its registrations and
@@ -138,23 +187,19 @@ func (n *Naming) leaveToRedo() {
 }
 
 func (n *Naming) send(w *wish, takeList bool) error {
-	kind, fields := "SubscribeServiceRequest", `"subscribe":true,"clusters":""`
-	if !w.subscribes {
-		kind, fields = "InstanceRequest", `"type":"registerInstance","instance":`+string(w.instance.json())
-	}
-	response, on, err := n.request(n.SDK.callTimeout, kind, about(w.service, fields))
+	response, on, err := n.call(w, true)
 	if err != nil {
 		return err
 	}
 	if w.subscribes && takeList {
-		n.lists.offer(&n.Options, w.service, response)
+		n.lists.offer(&n.Options, w.service, origin{node: on.node}, response)
 	}
 	n.update(w, func(kept *wish) { kept.on, kept.unregistering, n.confirmed = on, false, time.Now() })
 	return nil
 }
 
 func (n *Naming) withdraw(w *wish) error {
-	_, _, err := n.request(n.SDK.callTimeout, "InstanceRequest", about(w.service, `"type":"deregisterInstance","instance":`+string(w.instance.json())))
+	_, _, err := n.call(w, false)
 	if err == nil {
 		n.update(w, func(kept *wish) { kept.on, kept.unregistering = nil, true })
 		n.forget(func(kept *wish) bool { return kept.same(w) && kept.unwanted })
@@ -201,10 +246,10 @@ func (n *Naming) repeat(w *wish) {
 		_ = n.withdraw(w)
 	case !registered:
 		if n.SDK.redoRestoresWish && !w.subscribes {
-			n.remember(&wish{service: w.service, instance: w.instance})
+			n.remember(&wish{service: w.service, batch: w.batch, instances: w.instances})
 		}
 		if !w.subscribes {
-			defer n.repeated(w.instance, time.Now())
+			defer n.repeated(w.service, w.instances, time.Now())
 		}
 		_ = n.send(w, !n.SDK.dropsRedoneLists)
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -40,7 +39,7 @@ func (o *nodeOrder) take() int {
 
 // connect makes one attempt at a node. The last connection is closed only once there is a new one.
 func (c *client) connect(node int) bool {
-	conn, err := c.dial(c.Nodes[node])
+	conn, err := c.dial(node)
 	if err != nil {
 		c.Observer.Failed(Connecting, err)
 		return false
@@ -53,11 +52,12 @@ func (c *client) connect(node int) bool {
 	return true
 }
 
-func (c *client) dial(addr string) (*light.Light, error) {
+func (c *client) dial(node int) (*light.Light, error) {
+	pushed := func(kind string, body []byte) { c.pushed(node, kind, body) }
 	for end := time.Now().Add(connectTimeout); ; {
 		conn, err := light.Dial(c.ctx, light.LightOptions{
-			Addr: addr, Module: c.module, Version: c.SDK.version, Application: c.Application,
-			Source: c.Source, Timeout: time.Until(end), Pushed: c.pushed, Ack: c.SDK.ack,
+			Addr: c.Nodes[node], Module: c.module, Version: c.SDK.version, Application: c.Application,
+			Source: c.Source, Timeout: time.Until(end), Pushed: pushed, Ack: c.SDK.ack,
 		})
 		if err == nil || c.SDK.redialAfter == 0 || errors.Is(err, light.ErrRefused) ||
 			!clock.Sleep(c.ctx, min(c.SDK.redialAfter, time.Until(end))) || !time.Now().Before(end) {
@@ -66,12 +66,12 @@ func (c *client) dial(addr string) (*light.Light, error) {
 	}
 }
 
-func (c *client) pushed(kind string, body []byte) {
+func (c *client) pushed(node int, kind string, body []byte) {
 	if c.SDK.pushesDelayChecks {
 		c.touch()
 	}
 	if kind != resetRequest {
-		c.pushes(kind, body)
+		c.pushes(node, kind, body)
 	} else if _, usable := c.current(); usable && !c.SDK.ignoresMoves {
 		c.ask(c.moveTo(string(light.Field(body, "serverIp"))))
 	}
@@ -88,10 +88,7 @@ type change struct {
 
 // moveTo ignores the port of a request to move, as the SDKs do: it takes the first node on that host.
 func (c *client) moveTo(host string) change {
-	return change{checkFirst: host == "" && c.SDK.movesOnlyToTarget, node: slices.IndexFunc(c.Nodes, func(addr string) bool {
-		h, _, _ := net.SplitHostPort(addr) // an address without a port matches nothing
-		return h == host && h != ""
-	})}
+	return change{checkFirst: host == "" && c.SDK.movesOnlyToTarget, node: c.nodeOn(host)}
 }
 
 func (c *client) ask(ch change) {

@@ -6,7 +6,7 @@
 // A call that a node refuses returns an error, also where the SDK only logs it or returns false.
 //
 // It leaves out:
-//   - accounts, TLS, namespaces, groups of services, batches, persistent instances and the end of a subscription or listener
+//   - accounts, TLS, groups of services, persistent instances and the end of a listener
 //   - files: there is no snapshot of a list or content, as in a new container
 //   - gRPC requests of more than 16 KiB, gRPC's pings, and the deadline that Go and Python send with a call
 //   - the late start of a Java or Go configuration client, which connects only for its first call

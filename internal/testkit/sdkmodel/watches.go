@@ -9,6 +9,12 @@ import (
 
 type configKey struct{ Group, DataID string }
 
+// tenantKey is how a node names a changed configuration.
+type tenantKey struct {
+	configKey
+	Tenant string
+}
+
 // watch is a configuration with listeners: the SDKs' CacheData.
 type watch struct {
 	configKey

@@ -66,7 +66,7 @@ func (a *app) IgnoredEmpty(service string, body []byte) {
 	a.lists.take(service, body)
 }
 
-func (a *app) Polled(service string, began time.Time, err error) {
+func (a *app) Polled(service string, _ int, began time.Time, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err != nil || time.Since(began) > judge.ResponseTime {
@@ -74,10 +74,10 @@ func (a *app) Polled(service string, began time.Time, err error) {
 	}
 }
 
-func (a *app) Repeated(in sdkmodel.Instance, began time.Time) {
+func (a *app) Repeated(_ string, all []sdkmodel.Instance, began time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.repeats = append(a.repeats, judge.Call{Change: judge.Change{Op: judge.Register, Weight: 1, Metadata: in.Metadata},
+	a.repeats = append(a.repeats, judge.Call{Change: judge.Change{Op: judge.Register, Weight: 1, Metadata: all[0].Metadata},
 		Span: judge.Span{From: began, To: time.Now()}, Error: string(judge.LateRedo)})
 }
 

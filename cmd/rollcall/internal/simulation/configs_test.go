@@ -4,10 +4,12 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
@@ -95,4 +97,28 @@ func (l *listener) run(ctx context.Context, r *rand.Rand) {
 			l.mu.Unlock()
 		}
 	}
+}
+
+// judgeListeners checks that a version reached the listeners in time if no fault was near.
+func (w *world) judgeListeners(report *judge.Report) {
+	const lag, recovery = 6 * time.Second, 25 * time.Second // Go and Python listen in rounds of 5 s
+	for _, p := range w.publisher.acknowledged[1:] {        // the first precedes the listeners
+		near := after(p.At, lag)
+		for _, l := range w.listeners {
+			if near.From = p.At.Add(-recovery); l.http { // a long poll can hang for twice as long
+				near.From = p.At.Add(-2 * recovery)
+			}
+			if within(w.timeline.working(), after(p.At, lag)) && w.timeline.spared(l.host, near, w.everyNode()...) {
+				heard := slices.ContainsFunc(l.record.Callbacks, func(s versions.Sighting) bool {
+					return (s.Content == p.Content || s.At.After(p.At)) && s.At.Before(near.To)
+				})
+				report.Check(judge.Current, heard, "%s heard nothing of %q, which was published at %s", l.record.Name, p.Content, judge.Clock(p.At))
+			}
+		}
+	}
+	configs := w.publisher.history
+	for _, l := range w.listeners {
+		configs.Clients = append(configs.Clients, l.record)
+	}
+	report.Configs(configs, w.timeline.began.Truncate(time.Hour))
 }

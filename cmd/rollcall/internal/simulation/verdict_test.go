@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/internal/testkit/judge/versions"
 )
 
 // judge applies the rules to a run whose clients have ended.
@@ -18,11 +17,6 @@ func (w *world) judge() {
 	w.judgeWrites(&report)
 	w.judgeListeners(&report)
 	w.judgeNodes()
-	configs := w.publisher.history
-	for _, l := range w.listeners {
-		configs.Clients = append(configs.Clients, l.record)
-	}
-	report.Configs(configs, w.timeline.began.Truncate(time.Hour))
 	w.story.mu.Lock()
 	defer w.story.mu.Unlock()
 	w.story.report.Add(report)
@@ -101,50 +95,3 @@ func (w *world) judgeEvictions(report *judge.Report) {
 		}
 	}
 }
-
-// judgeListeners checks that a version reached the listeners in time if no fault was near.
-func (w *world) judgeListeners(report *judge.Report) {
-	const lag, recovery = 6 * time.Second, 25 * time.Second // Go and Python listen in rounds of 5 s
-	for _, p := range w.publisher.acknowledged[1:] {        // the first precedes the listeners
-		near := after(p.At, lag)
-		for _, l := range w.listeners {
-			if near.From = p.At.Add(-recovery); l.http { // a long poll can hang for twice as long
-				near.From = p.At.Add(-2 * recovery)
-			}
-			if within(w.timeline.working(), after(p.At, lag)) && w.timeline.spared(l.host, near, w.everyNode()...) {
-				heard := slices.ContainsFunc(l.record.Callbacks, func(s versions.Sighting) bool {
-					return (s.Content == p.Content || s.At.After(p.At)) && s.At.Before(near.To)
-				})
-				report.Check(judge.Current, heard, "%s heard nothing of %q, which was published at %s", l.record.Name, p.Content, judge.Clock(p.At))
-			}
-		}
-	}
-}
-
-func (w *world) judgeWrites(report *judge.Report) {
-	sound := map[int][]judge.Span{}
-	for _, node := range w.everyNode() {
-		sound[node] = w.member(node)
-	}
-	var writes []judge.Write
-	for _, write := range w.writers.writes {
-		write.Owed = within(sound[write.node], write.Span)
-		for _, r := range w.timeline.restores {
-			write.Replaced = write.Replaced || write.isConfig && overlap(judge.Span{From: r.save.From, To: r.restore.To}, write.Span)
-			write.Undone = write.Undone || write.isConfig && write.Outcome == judge.Acknowledged && write.From.After(r.save.To) && write.To.Before(r.restore.From)
-		}
-		if write.Owed || !write.unsent {
-			writes = append(writes, write.Write)
-		}
-		if within(sound[write.witness], write.unanswered) {
-			report.Check(judge.Available, false, "%s failed a linearizable read at %v", nodeID(write.witness), write.unanswered)
-		}
-		if write.Outcome == judge.Unknown && len(write.Final) > 0 {
-			w.story.count(map[bool]string{true: unknownApplied, false: unknownAbsent}[write.Final[0].Shown])
-		}
-	}
-	report.Writes(writes)
-}
-
-// That both occur shows that faults meet writes on their way.
-const unknownApplied, unknownAbsent = "a write of unknown outcome takes effect", "a write of unknown outcome does not"

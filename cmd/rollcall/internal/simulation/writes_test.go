@@ -129,3 +129,31 @@ func (ws *writers) audit(story *story, nodes []int) {
 		}
 	}
 }
+
+func (w *world) judgeWrites(report *judge.Report) {
+	sound := map[int][]judge.Span{}
+	for _, node := range w.everyNode() {
+		sound[node] = w.member(node)
+	}
+	var writes []judge.Write
+	for _, write := range w.writers.writes {
+		write.Owed = within(sound[write.node], write.Span)
+		for _, r := range w.timeline.restores {
+			write.Replaced = write.Replaced || write.isConfig && overlap(judge.Span{From: r.save.From, To: r.restore.To}, write.Span)
+			write.Undone = write.Undone || write.isConfig && write.Outcome == judge.Acknowledged && write.From.After(r.save.To) && write.To.Before(r.restore.From)
+		}
+		if write.Owed || !write.unsent {
+			writes = append(writes, write.Write)
+		}
+		if within(sound[write.witness], write.unanswered) {
+			report.Check(judge.Available, false, "%s failed a linearizable read at %v", nodeID(write.witness), write.unanswered)
+		}
+		if write.Outcome == judge.Unknown && len(write.Final) > 0 {
+			w.story.count(map[bool]string{true: unknownApplied, false: unknownAbsent}[write.Final[0].Shown])
+		}
+	}
+	report.Writes(writes)
+}
+
+// That both occur shows that faults meet writes on their way.
+const unknownApplied, unknownAbsent = "a write of unknown outcome takes effect", "a write of unknown outcome does not"

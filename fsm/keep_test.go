@@ -124,7 +124,7 @@ func TestKeepLive_ARunningInstanceHasItsOwnOverrideOrNone(t *testing.T) {
 		command.Patch{Key: at("127.0.1.3"), Weight: new(5.0), Named: command.FieldAddress | command.FieldWeight})
 	n.restoreLive(file)
 
-	for ip, want := range map[string]bool{"127.0.1.1": false, "127.0.1.2": true, "127.0.1.8": true, "127.0.1.9": false} {
+	for ip, want := range map[string]bool{"127.0.1.1": false, "127.0.1.2": true, "127.0.1.8": false, "127.0.1.9": true} {
 		if got := n.Inspector().Override(at(ip)) != nil; got != want {
 			t.Errorf("whether %s is drained is %t", ip, got)
 		}

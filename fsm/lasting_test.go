@@ -75,8 +75,8 @@ func TestKeepLive_GivesAPersistentInstanceTheBackupsEdit(t *testing.T) {
 	at := db.Spec.In(db.Service)
 	n.all(db, command.Patch{Key: at, Weight: new(2.0)})
 	file := save(t, n.FSM)
-	n.ok(command.Patch{Key: at, Weight: new(3.0), Enabled: new(false)})
-	if n.restoreLive(file); n.Instance(at).Weight != 2 || !n.Instance(at).Enabled {
+	n.ok(command.Patch{Key: at, Weight: new(3.0)})
+	if n.restoreLive(file); n.Instance(at).Weight != 2 {
 		t.Errorf("restored as %+v", n.Instance(at).Spec)
 	}
 }

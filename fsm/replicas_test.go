@@ -33,7 +33,7 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 		default:
 			var commands []command.Command
 			for range rapid.IntRange(0, 5).Draw(t, "commands") {
-				commands = append(commands, genEnvelope(t, genCommand(t, f, s), s))
+				commands = append(commands, genAttempt(t, genEnvelope(t, genCommand(t, f, s), s), s))
 			}
 			if rapid.IntRange(0, 4).Draw(t, "quota") == 0 {
 				limit := rapid.Int64Range(-1, 2)

@@ -95,11 +95,7 @@ func Entry(t *txn.Tx, index, term uint64, e *command.Entry, counts *measure.Coun
 	results := make([]command.Result, len(e.Commands))
 	run := entryRun{t: t, counts: counts}
 	for i, c := range e.Commands {
-		if batch, is := c.(command.PublishBatch); is && t.State.Globals.Level >= command.LevelPublishBatch {
-			results[i] = run.batch(batch)
-		} else {
-			results[i] = run.command(c)
-		}
+		results[i] = run.logged(c)
 	}
 	t.EndEntry()
 	return results
@@ -110,6 +106,30 @@ type entryRun struct {
 	t      *txn.Tx
 	counts *measure.Counts
 	next   uint32
+}
+
+// logged applies a command that may hold others. Below its feature level such a command is refused like any other.
+func (r *entryRun) logged(c command.Command) command.Result {
+	level := r.t.State.Globals.Level
+	if attempt, is := c.(command.Attempt); is && level >= command.LevelAttempts {
+		return r.attempt(attempt)
+	}
+	if batch, is := c.(command.PublishBatch); is && level >= command.LevelPublishBatch {
+		return r.batch(batch)
+	}
+	return r.command(c)
+}
+
+// attempt counts as its command, unless it is refused for its term.
+func (r *entryRun) attempt(c command.Attempt) (result command.Result) {
+	if c.Term == r.t.Term {
+		result = r.logged(c.Command)
+	} else {
+		result = r.t.Refuse(registry.ErrNotLeader)
+		r.counts.Add(command.KindAttempt, &result)
+	}
+	result.Attempt = c.ID
+	return result
 }
 
 func (r *entryRun) command(c command.Command) command.Result {
@@ -169,5 +189,5 @@ func digestCheck(t *txn.Tx, c command.DigestCheck) command.Result {
 
 // Known tells whether there is a function for a kind of command.
 func Known(k command.Kind) bool {
-	return k == command.KindEnvelope || k == command.KindPublishBatch || k < command.KindEnd && commands[k] != nil
+	return k == command.KindEnvelope || k == command.KindPublishBatch || k == command.KindAttempt || k < command.KindEnd && commands[k] != nil
 }

@@ -111,21 +111,25 @@ func (k *keeper) keepMarks() {
 }
 
 // edit is the present edit of a key, nil if it has none or that has ended. That of a persistent instance
-// gives way to the backup, as its instance does.
+// gives way to the backup, as its instance does, unless a drain pins it.
 func (k *keeper) edit(key registry.InstanceKey) *registry.InstanceEdit {
-	if in := k.live.Reg.Instance(key); in != nil && !in.Ephemeral {
+	if in := k.live.Reg.Instance(key); in != nil && !in.Ephemeral && !k.pinsEdit(key) {
 		return nil
 	}
-	if e := k.live.Edits.Get(key); e != nil && (e.Until == 0 || e.Until > k.live.Globals.LastTime) {
+	if e := k.live.Edits.Get(key); e != nil && k.inForce(e) {
 		return e
 	}
 	return nil
 }
 
+func (k *keeper) inForce(e *registry.InstanceEdit) bool {
+	return e.Until == 0 || e.Until > k.live.Globals.LastTime
+}
+
 func (k *keeper) mergeEdits() {
 	for _, e := range table.SortEdits(k.next.Edits.List()) {
 		in := k.next.Reg.Instance(e.Key)
-		if k.kept(e.Key) || k.edit(e.Key) != nil && (in == nil || in.Ephemeral) || e.Until == 0 && in == nil {
+		if k.kept(e.Key) || k.pinsEdit(e.Key) || k.edit(e.Key) != nil && (in == nil || in.Ephemeral) || e.Until == 0 && in == nil {
 			k.next.Edits.Drop(e.Key)
 			k.countEdit(e, -1)
 		}
@@ -135,7 +139,7 @@ func (k *keeper) mergeEdits() {
 		if in != nil {
 			own.Until = 0 // as when an instance registers again
 		}
-		if k.edit(e.Key) != nil && (isEphemeral(in) || in == nil && e.Until != 0) {
+		if k.edit(e.Key) != nil && (isEphemeral(in) || in != nil && k.pinsEdit(e.Key) || in == nil && e.Until != 0) {
 			k.next.Edits.Put(&own)
 			k.countEdit(&own, 1)
 		}
@@ -147,10 +151,10 @@ func (k *keeper) countEdit(e *registry.InstanceEdit, sign int64) {
 	k.next.ledger.AddBytes(e.Key.Service.Namespace, sign*usage.Edit(e))
 }
 
-// mergeOverrides leaves a running instance the override that it has, or none: that of the backup may
-// be a drain which has long ended. Beyond the limit the backup's last ones give way.
+// mergeOverrides leaves a running instance, and a key among the drains, the override that it has, or none.
+// Beyond the limit the backup's last ones give way.
 func (k *keeper) mergeOverrides() {
-	stays := func(key registry.InstanceKey) bool { return k.kept(key) || k.edit(key) != nil }
+	stays := func(key registry.InstanceKey) bool { return k.kept(key) || k.edit(key) != nil || k.drains[key] }
 	present := slices.DeleteFunc(k.live.Overrides.List(), func(o *registry.Override) bool { return !stays(o.Key) })
 	room := registry.MaxOverrides - len(present)
 	for _, o := range table.SortOverrides(k.next.Overrides.List()) {

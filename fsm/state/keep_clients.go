@@ -16,6 +16,8 @@ type keeper struct {
 	// foreign says that the backup is another cluster's. The connections of this cluster are either
 	// still open, and then in live, or have ended.
 	foreign bool
+	// drains are the keys that keep their present override and edit for the sake of a drain.
+	drains map[registry.InstanceKey]bool
 
 	leases []table.LeaseSlot
 	// freeLeases is how many the backup's instances can still get.
@@ -35,6 +37,7 @@ func keepClients(next, live *State, foreign bool) {
 	k.mergeSessions()
 	k.mergeChallenges()
 	k.keepMarks()
+	k.findDrains()
 	k.mergeEdits()
 	k.mergeOverrides()
 	applyOverlays(next)

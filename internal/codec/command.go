@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/rollcall-io/rollcall/internal/codec/body"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -54,6 +56,19 @@ func EncodeCommand(c command.Command) ([]byte, error) {
 			"the limit is "+strconv.Itoa(limit))
 	}
 	return e.Buf, nil
+}
+
+// PackAttempt encodes a command.Attempt around an encoded command, whose bytes it copies as they are.
+func PackAttempt(id, term uint64, encoded []byte) []byte {
+	e := wire.Encoder{Buf: make([]byte, 0, 40+len(encoded))}
+	e.Uint(1, command.Version(command.Attempt{}))
+	mark := e.Begin(protowire.Number(command.KindAttempt))
+	e.Uint(1, id)
+	e.Uint(2, term)
+	e.Tag(3, protowire.BytesType)
+	e.Buf = protowire.AppendBytes(e.Buf, encoded)
+	e.End(mark)
+	return e.Buf
 }
 
 // DecodeCommand is the inverse of EncodeCommand. Whatever EncodeCommand would not have

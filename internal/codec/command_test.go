@@ -94,6 +94,15 @@ func TestCommand_EveryKindHasASample(t *testing.T) {
 	}
 }
 
+func TestPackAttempt_WritesWhatEncodeCommandDoes(t *testing.T) {
+	for _, size := range []int{0, 100, 20_000} {
+		c := command.Deregister{ClientIP: strings.Repeat("a", size)}
+		if !bytes.Equal(codec.PackAttempt(1<<63, 7, encode(t, c)), encode(t, command.Attempt{ID: 1 << 63, Term: 7, Command: c})) {
+			t.Errorf("the bytes differ for a text of %d", size)
+		}
+	}
+}
+
 func TestEncodeCommand_Refusals(t *testing.T) {
 	bad := string([]byte{0xff})
 	for name, c := range map[string]command.Command{
@@ -101,6 +110,7 @@ func TestEncodeCommand_Refusals(t *testing.T) {
 		"metadata": command.MetadataBatch{Metadata: registry.Metadata{{Key: "b"}, {Key: "a"}}},
 		"repeated": command.MetadataBatch{Metadata: registry.Metadata{{Key: "a"}, {Key: "a"}}},
 		"envelope": command.IfRevision(command.NoOp{}, 1),
+		"attempt":  command.Attempt{Command: samples["attempt"]},
 		"kind":     command.Deregister{Kind: 3},
 		"code":     command.ClusterUpdate{Cluster: registry.Cluster{Checker: registry.Checker{ExpectedCode: -1}}},
 		"size":     command.NamespaceDelete{ID: strings.Repeat("a", codec.MaxCommand)},
@@ -122,6 +132,8 @@ func TestDecodeCommand_Refusals(t *testing.T) {
 		"new version":        {"0802c20100", "version 2"},
 		"field of version 2": {"08012a023801", "fields of version 2"},
 		"needless version 2": {"08022a00", "fields of version 1"},
+		"empty attempt":      {"0801da0300", "is missing"},
+		"nested attempt":     {"0801da03071a050801da0300", "cannot hold"},
 		"new kind":           {"0801a20600", "field 100"},
 		"session":            {"0801120161c20100", "field 2"},
 		"trailing":           {"0801c201001801", "more than one kind"},

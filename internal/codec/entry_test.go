@@ -27,6 +27,7 @@ var entryFiles = map[uint32]string{
 	command.LevelLastingEdits: "entry-v1-level14.hex",
 	command.LevelOutages:      "entry-v1-level15.hex",
 	command.LevelMinimums:     "entry-v1-level16.hex",
+	command.LevelAttempts:     "entry-v1-level17.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

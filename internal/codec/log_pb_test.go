@@ -162,6 +162,7 @@ type Command struct {
 	//	*Command_WebhookSighting
 	//	*Command_PublishBatch
 	//	*Command_ServiceMinimum
+	//	*Command_Attempt
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -720,6 +721,15 @@ func (x *Command) GetServiceMinimum() *ServiceMinimum {
 	return nil
 }
 
+func (x *Command) GetAttempt() *Attempt {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Attempt); ok {
+			return x.Attempt
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -944,6 +954,10 @@ type Command_ServiceMinimum struct {
 	ServiceMinimum *ServiceMinimum `protobuf:"bytes,58,opt,name=service_minimum,json=serviceMinimum,proto3,oneof"`
 }
 
+type Command_Attempt struct {
+	Attempt *Attempt `protobuf:"bytes,59,opt,name=attempt,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1053,6 +1067,8 @@ func (*Command_WebhookSighting) isCommand_Kind() {}
 func (*Command_PublishBatch) isCommand_Kind() {}
 
 func (*Command_ServiceMinimum) isCommand_Kind() {}
+
+func (*Command_Attempt) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5739,6 +5755,67 @@ func (x *ServiceMinimum) GetMinInstances() *Number {
 	return nil
 }
 
+// From feature level 17 on.
+type Attempt struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
+	Command       *Command               `protobuf:"bytes,3,opt,name=command,proto3" json:"command,omitempty"` // always there: a register, deregister, session_publish, publish_batch or envelope
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Attempt) Reset() {
+	*x = Attempt{}
+	mi := &file_log_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Attempt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Attempt) ProtoMessage() {}
+
+func (x *Attempt) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Attempt.ProtoReflect.Descriptor instead.
+func (*Attempt) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *Attempt) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Attempt) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Attempt) GetCommand() *Command {
+	if x != nil {
+		return x.Command
+	}
+	return nil
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5749,7 +5826,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcc\x1d\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x82\x1e\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5822,7 +5899,8 @@ const file_log_proto_rawDesc = "" +
 	"\x0fwebhook_advance\x187 \x01(\v2\x1f.rollcall.log.v1.WebhookAdvanceH\x00R\x0ewebhookAdvance\x12M\n" +
 	"\x10webhook_sighting\x188 \x01(\v2 .rollcall.log.v1.WebhookSightingH\x00R\x0fwebhookSighting\x12D\n" +
 	"\rpublish_batch\x189 \x01(\v2\x1d.rollcall.log.v1.PublishBatchH\x00R\fpublishBatch\x12J\n" +
-	"\x0fservice_minimum\x18: \x01(\v2\x1f.rollcall.log.v1.ServiceMinimumH\x00R\x0eserviceMinimumB\x06\n" +
+	"\x0fservice_minimum\x18: \x01(\v2\x1f.rollcall.log.v1.ServiceMinimumH\x00R\x0eserviceMinimum\x124\n" +
+	"\aattempt\x18; \x01(\v2\x18.rollcall.log.v1.AttemptH\x00R\aattemptB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -6213,7 +6291,11 @@ const file_log_proto_rawDesc = "" +
 	"\x0eServiceMinimum\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12<\n" +
-	"\rmin_instances\x18\x03 \x01(\v2\x17.rollcall.log.v1.NumberR\fminInstancesb\x06proto3"
+	"\rmin_instances\x18\x03 \x01(\v2\x17.rollcall.log.v1.NumberR\fminInstances\"a\n" +
+	"\aAttempt\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04term\x18\x02 \x01(\x04R\x04term\x122\n" +
+	"\acommand\x18\x03 \x01(\v2\x18.rollcall.log.v1.CommandR\acommandb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -6227,7 +6309,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 70)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6298,6 +6380,7 @@ var file_log_proto_goTypes = []any{
 	(*WebhookSighting)(nil),    // 66: rollcall.log.v1.WebhookSighting
 	(*PublishBatch)(nil),       // 67: rollcall.log.v1.PublishBatch
 	(*ServiceMinimum)(nil),     // 68: rollcall.log.v1.ServiceMinimum
+	(*Attempt)(nil),            // 69: rollcall.log.v1.Attempt
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -6356,45 +6439,47 @@ var file_log_proto_depIdxs = []int32{
 	66, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
 	67, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
 	68, // 55: rollcall.log.v1.Command.service_minimum:type_name -> rollcall.log.v1.ServiceMinimum
-	3,  // 56: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 57: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 58: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 59: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 60: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 61: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 62: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10, // 63: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,  // 64: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14, // 65: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15, // 66: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17, // 67: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 68: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19, // 69: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21, // 70: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23, // 71: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 72: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 73: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 74: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42, // 75: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 76: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44, // 77: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47, // 78: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48, // 79: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14, // 80: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59, // 81: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57, // 82: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 83: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14, // 84: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61, // 85: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14, // 86: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64, // 87: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43, // 88: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,  // 89: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	90, // [90:90] is the sub-list for method output_type
-	90, // [90:90] is the sub-list for method input_type
-	90, // [90:90] is the sub-list for extension type_name
-	90, // [90:90] is the sub-list for extension extendee
-	0,  // [0:90] is the sub-list for field type_name
+	69, // 56: rollcall.log.v1.Command.attempt:type_name -> rollcall.log.v1.Attempt
+	3,  // 57: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 58: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 59: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 60: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 61: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 62: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 63: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10, // 64: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,  // 65: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14, // 66: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15, // 67: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17, // 68: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 69: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19, // 70: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21, // 71: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23, // 72: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 73: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 74: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 75: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42, // 76: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 77: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44, // 78: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47, // 79: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48, // 80: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14, // 81: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59, // 82: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57, // 83: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 84: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14, // 85: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61, // 86: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14, // 87: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64, // 88: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43, // 89: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,  // 90: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,  // 91: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	92, // [92:92] is the sub-list for method output_type
+	92, // [92:92] is the sub-list for method input_type
+	92, // [92:92] is the sub-list for extension type_name
+	92, // [92:92] is the sub-list for extension extendee
+	0,  // [0:92] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6458,6 +6543,7 @@ func file_log_proto_init() {
 		(*Command_WebhookSighting)(nil),
 		(*Command_PublishBatch)(nil),
 		(*Command_ServiceMinimum)(nil),
+		(*Command_Attempt)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -6467,7 +6553,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   69,
+			NumMessages:   70,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -57,6 +57,7 @@ var samples = map[string]command.Command{
 	"probe-batch":      command.ProbeBatch{Term: 7, Items: []command.ProbeItem{{Key: sampleKey, Generation: registry.Position{Index: 9, Seq: 255}, Healthy: true}, {}}},
 	"evict-batch":      command.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
 	"service-create":   command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
+	"attempt":          command.Attempt{ID: 1<<63 | 6, Term: 7, Command: command.IfRevision(command.Deregister{Key: registry.InstanceKey{Service: sampleService}}, 3)},
 	"minimum":          command.ServiceMinimum{Key: sampleService, MinInstances: new(3)},
 	"minimum-zero":     command.ServiceMinimum{Key: sampleService, MinInstances: new(0)},
 	"minimum-unset":    command.ServiceMinimum{Key: sampleService},

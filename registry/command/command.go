@@ -60,6 +60,8 @@ type Result struct {
 	// Refusals has the refusal of each publish of a PublishBatch, nil for one that was taken. It is
 	// empty if all share the outcome of the command.
 	Refusals []*registry.Error
+	// Attempt is the ID of the Attempt that held the command, or 0. A leader's answer does not carry it.
+	Attempt uint64
 }
 
 // Entry is the content of one log entry.

@@ -79,8 +79,10 @@ const (
 
 	KindServiceMinimum Kind = 58
 
+	KindAttempt Kind = 59
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 59
+	KindEnd Kind = 60
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -142,10 +144,19 @@ const LevelOutages = 15
 // LevelMinimums is the feature level from which a service can have a minimum of instances, and outages are kept after their end.
 const LevelMinimums = 16
 
+// LevelAttempts is the feature level from which a follower repeats a registration or deregistration that was lost with its leader.
+const LevelAttempts = 17
+
+// LevelKeptDrains is the feature level from which a restore that keeps running clients also keeps the drains of absent and
+// persistent instances as they are.
+const LevelKeptDrains = 17
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindServiceMinimum:
+		return LevelAttempts
 	case k > KindPublishBatch:
 		return LevelMinimums
 	case k > KindWebhookSighting:

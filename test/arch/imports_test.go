@@ -64,7 +64,7 @@ var allowed = map[string][]string{
 	"fsm/measure":                     {"registry", "internal/codec"},
 	"fsm/intern":                      {"registry"},
 	"fsm/snapshot":                    {"registry", "internal/codec"},
-	"fsm/state":                       {"internal/webhook/outbox", "internal/config", "internal/limits/usage", "registry", "internal/codec", "fsm/intern", "fsm/snapshot", "fsm/table"},
+	"fsm/state":                       {"internal/webhook/outbox", "internal/config", "internal/limits/usage", "registry", "internal/codec", "internal/codec/lineage", "fsm/intern", "fsm/snapshot", "fsm/table"},
 	"fsm/table":                       {"registry"},
 	"raftnode":                        {"internal/codec/lineage", "internal/system/clock", "internal/limits/admission", "internal/observe/tracing", "internal/system/atomicfile", "internal/observe/note", "registry", "internal/codec", "internal/codec/peermsg", "internal/codec/peerpb", "raft", "raftnode/..."},
 	"health":                          {"internal/observe/note", "registry", "internal/system/clock", "health/..."},
@@ -205,7 +205,7 @@ var allowed = map[string][]string{
 	cliTree + "logstore": commandsMay("raftnode/store"),
 	cliTree + "backups":  commandsMay("internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
 
-	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/config"},
+	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/codec/lineage", "internal/config"},
 
 	cliTree + "simulation":            {},
 	"internal/testkit/judge":          {"internal/testkit/judge/versions"},

@@ -21,9 +21,10 @@ func Write(e *wire.Encoder, c command.Command) {
 }
 
 // Read reads the fields of a Command up to the decoder's end.
-func Read(d *wire.Decoder) command.Command { return read(d, false) }
+func Read(d *wire.Decoder) command.Command { return read(d, "", nil) }
 
-func read(d *wire.Decoder, enveloped bool) command.Command {
+// read reads a Command. One inside a message named holder must be of a kind that this holds.
+func read(d *wire.Decoder, holder string, holds func(command.Kind) bool) command.Command {
 	version := d.Uint64(1)
 	kind := d.Peek()
 	if d.Err != nil {
@@ -34,8 +35,8 @@ func read(d *wire.Decoder, enveloped bool) command.Command {
 		d.Fail("Command", kind, "unknown kind of command")
 		return nil
 	}
-	if enveloped && !command.Kind(kind).Recorded() {
-		d.Fail("Envelope", kind, "cannot hold this kind of command")
+	if holds != nil && !holds(command.Kind(kind)) {
+		d.Fail(holder, kind, "cannot hold this kind of command")
 		return nil
 	}
 	if version < 1 || version > k.Newest {
@@ -58,8 +59,11 @@ func read(d *wire.Decoder, enveloped bool) command.Command {
 	return c
 }
 
-// The envelope's functions read the table, so its row cannot stand in the table's initializer.
-func init() { bodies[command.KindEnvelope] = row("envelope", 1, writeEnvelope, readEnvelope) }
+// These functions read the table, so their rows cannot stand in the table's initializer.
+func init() {
+	bodies[command.KindEnvelope] = row("envelope", 1, writeEnvelope, readEnvelope)
+	bodies[command.KindAttempt] = row("attempt", 1, writeAttempt, readAttempt)
+}
 
 func writeEnvelope(e *wire.Encoder, c command.Envelope) {
 	if c.Command == nil || !c.Command.CommandKind().Recorded() {
@@ -84,7 +88,7 @@ func readEnvelope(d *wire.Decoder) (c command.Envelope) {
 		d.Fail("Envelope", 1, "is missing")
 		return c
 	}
-	c.Command = read(d, true)
+	c.Command = read(d, "Envelope", command.Kind.Recorded)
 	d.Finish("Command", outer)
 	c.Note.Origin = value.ReadOrigin(d, 2)
 	for range d.Count(5) {
@@ -94,5 +98,37 @@ func readEnvelope(d *wire.Decoder) (c command.Envelope) {
 		revision := value.ReadNumber(d, 6, math.MaxUint64)
 		c.IfRevision = &revision
 	}
+	return c
+}
+
+func attemptHolds(k command.Kind) bool {
+	switch k {
+	case command.KindRegister, command.KindDeregister, command.KindSessionPublish, command.KindPublishBatch, command.KindEnvelope:
+		return true
+	}
+	return false
+}
+
+func writeAttempt(e *wire.Encoder, c command.Attempt) {
+	if c.Command == nil || !attemptHolds(c.Command.CommandKind()) {
+		e.Err = wire.Unencodable("command", fmt.Sprintf("%T", c.Command), "cannot stand in an attempt")
+		return
+	}
+	e.Uint(1, c.ID)
+	e.Uint(2, c.Term)
+	mark := e.Begin(3)
+	Write(e, c.Command)
+	e.End(mark)
+}
+
+func readAttempt(d *wire.Decoder) command.Attempt {
+	c := command.Attempt{ID: d.Uint64(1), Term: d.Uint64(2)}
+	outer, found := d.Begin(3)
+	if !found {
+		d.Fail("Attempt", 3, "is missing")
+		return c
+	}
+	c.Command = read(d, "Attempt", attemptHolds)
+	d.Finish("Command", outer)
 	return c
 }

@@ -51,7 +51,7 @@ func listChanges(c outline.Changes) string {
 			t.Row("restore", what)
 		}
 		for _, k := range c.SkippedOverrides {
-			t.Row("not restore", fmt.Sprint("the override of the running instance ", k))
+			t.Row("not restore", fmt.Sprint("the override of the instance ", k))
 		}
 		configs("not restore", c.SkippedMappings)
 	}))

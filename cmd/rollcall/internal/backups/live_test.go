@@ -90,6 +90,42 @@ func TestRestore_ListsItsChangesKeepsRunningClientsAndIsUndone(t *testing.T) {
 	})
 }
 
+func TestRestore_LeavesTheDrainsOfAbsentInstancesAsItsPreviewSays(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		at := func(ip string) registry.InstanceKey {
+			return registry.Address{Cluster: "DEFAULT", IP: ip, Port: 80}.In(registry.NewServiceKey("", "", "orders"))
+		}
+		ended, newer := at("127.0.0.1"), at("127.0.0.2")
+		onlyDrained := func(s site, want registry.InstanceKey) {
+			t.Helper()
+			for _, k := range []registry.InstanceKey{ended, newer} {
+				if got := s.node.Node.State().Inspector().Override(k).Drained(); got != (k == want) {
+					t.Errorf("whether %v is drained is %t", k, got)
+				}
+			}
+		}
+		s := newSite(t, nil)
+		s.commit(command.OverrideSet{Override: registry.Override{Key: ended, Enabled: new(false)}})
+		s.Must("backup save $DIR/a")
+		s.commit(command.OverrideClear{Key: ended})
+		s.commit(command.OverrideSet{Override: registry.Override{Key: newer, Enabled: new(false)}})
+
+		s.Fails("backup verify --live $DIR/a", 0, "the override of the instance "+ended.String())
+		restore := s.Exec("backup restore $DIR/a --yes --undo-file $DIR/undo")
+		onlyDrained(s, newer)
+		s.undo(restore)
+		onlyDrained(s, newer)
+		s.Must("backup restore $DIR/a --exact --yes --undo-file $DIR/undo2")
+		onlyDrained(s, ended)
+
+		fresh, file := newSite(t, nil), s.Dir+"/a"
+		fresh.Fails("backup verify --live "+file, cli.ExitDiffers, "overrides")
+		fresh.Must("backup restore --yes --undo-file $DIR/undo " + file)
+		onlyDrained(fresh, ended)
+		fresh.Must("backup verify --live " + file)
+	})
+}
+
 func TestRestore_AnExactOneIsUndoneExactly(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := newSite(t, nil)

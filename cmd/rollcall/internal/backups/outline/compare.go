@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -26,7 +27,7 @@ type Changes struct {
 	// Others names each further part of the state that differs.
 	Others []string
 
-	// SkippedOverrides are those of the backup that a running instance would not get.
+	// SkippedOverrides are those of the backup that would be left out, for a running instance or a drain.
 	SkippedOverrides []registry.InstanceKey
 	// SkippedMappings would stay although the backup has them otherwise.
 	SkippedMappings []config.Key
@@ -48,12 +49,15 @@ type comparison struct {
 	Changes
 	live, backup *Outline
 	foreign      bool
+	// sameOrigin also holds for a backup from before a recovery.
+	sameOrigin bool
 }
 
 // Compare follows the rules of a restore in package state. For an exact one, Others leaves out what
 // running clients have registered.
 func Compare(live, backup *Outline, r Restore) Changes {
 	c := comparison{Restore: r, live: live, backup: backup, foreign: live.globals.ClusterID != backup.globals.ClusterID}
+	c.sameOrigin = lineage.Of(live.globals.ClusterID).Origin == lineage.Of(backup.globals.ClusterID).Origin
 	if backup.globals.Level >= command.LevelConfigs {
 		c.configs()
 		hold := live.globals.ConfigHold
@@ -148,7 +152,8 @@ func (c *comparison) persistent() (differ bool) {
 		if saved, found := c.backup.persistent[k]; !found {
 			c.Removed = append(c.Removed, k)
 		} else {
-			differ = differ || !c.kept(k) && c.live.persistent[k] != saved
+			editDiffers := c.live.edits[k] != c.backup.edits[k] && !c.drainPins(k)
+			differ = differ || !c.kept(k) && (c.live.persistent[k] != saved || editDiffers)
 		}
 	}
 	return differ
@@ -169,20 +174,36 @@ func (c *comparison) neverAdded() bool {
 }
 
 func (c *comparison) overrides() (differ bool) {
-	inForce := func(o override) override {
-		if o.until != 0 && o.until <= c.NowMs {
-			return override{}
-		}
-		return o
-	}
 	for _, k := range keysOf(c.live.overrides, c.backup.overrides) {
-		switch saved := inForce(c.backup.overrides[k]); {
-		case saved == inForce(c.live.overrides[k]):
-		case c.Exact || !c.kept(k) && !c.live.edited[k]:
+		_, persistent := c.live.persistent[k]
+		_, edited := c.live.edits[k]
+		stays := c.kept(k) || edited && !persistent || c.drainPins(k)
+		switch saved := c.inForce(c.backup.overrides[k]); {
+		case saved == c.inForce(c.live.overrides[k]):
+		case c.Exact || !stays:
 			differ = true
-		case saved != override{}:
+		case saved != overlay{}:
 			c.SkippedOverrides = append(c.SkippedOverrides, k)
 		}
 	}
 	return differ
+}
+
+func (c *comparison) inForce(o overlay) overlay {
+	if o.until != 0 && o.until <= c.NowMs {
+		return overlay{}
+	}
+	return o
+}
+
+// drainPins reports whether a key keeps its present override and edit, so that no drain ends or comes back.
+func (c *comparison) drainPins(k registry.InstanceKey) bool {
+	if c.Exact || c.live.globals.Level < command.LevelKeptDrains {
+		return false
+	}
+	_, saved := c.backup.persistent[k]
+	_, present := c.live.persistent[k]
+	recreated := saved && !present && !c.kept(k)
+	drains := func(o *Outline) bool { return o.overrides[k].drains || c.inForce(o.edits[k]).drains && !recreated }
+	return drains(c.live) || c.sameOrigin && drains(c.backup)
 }

@@ -37,8 +37,8 @@ type Outline struct {
 	persistent         map[registry.InstanceKey]checksum
 	// ephemeral tells of each whether a connection owns it.
 	ephemeral map[registry.InstanceKey]bool
-	edited    map[registry.InstanceKey]bool
-	overrides map[registry.InstanceKey]override
+	edits     map[registry.InstanceKey]overlay
+	overrides map[registry.InstanceKey]overlay
 	// contents are the formal and gray contents of each key, by gray name; mappings are formal texts.
 	contents map[config.Key]map[string]checksum
 	mappings map[config.Key]string
@@ -54,9 +54,11 @@ type service struct {
 	manual, healthy bool
 }
 
-type override struct {
+// overlay is an override or an edit. The zero value stands for none.
+type overlay struct {
 	values checksum
 	until  int64
+	drains bool
 }
 
 // Read reads a backup file as a stream.
@@ -74,7 +76,7 @@ func Read(file io.Reader) (*Outline, error) {
 	defer r.Close()
 	o := &Outline{
 		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]checksum{},
-		ephemeral: map[registry.InstanceKey]bool{}, edited: map[registry.InstanceKey]bool{}, overrides: map[registry.InstanceKey]override{},
+		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
 	}
 	unpacker := &codec.Unpacker{Level: header.Level}
@@ -121,13 +123,9 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordInstance:
 		o.addInstance(o.texts.InstanceKey(r.Instance.In(r.Key)), r.Instance)
 	case codec.RecordEdit:
-		if own, persistent := o.persistent[r.Edit.Key]; persistent { // it is restored with its instance
-			o.persistent[o.texts.InstanceKey(r.Edit.Key)] = sumOf([]any{own, text})
-		} else {
-			o.edited[o.texts.InstanceKey(r.Edit.Key)] = true
-		}
+		o.edits[o.texts.InstanceKey(r.Edit.Key)] = overlay{sumOf(text), r.Edit.Until, r.Edit.Enabled != nil && !*r.Edit.Enabled}
 	case codec.RecordOverride:
-		o.overrides[o.texts.InstanceKey(r.Override.Key)] = override{sumOf(text), r.Override.Until}
+		o.overrides[o.texts.InstanceKey(r.Override.Key)] = overlay{sumOf(text), r.Override.Until, r.Override.Drained()}
 	case codec.RecordConfigVersion:
 		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
 	}

@@ -22,6 +22,8 @@ type Pending struct {
 	Trace    string // the traceparent of a sampled command
 
 	ticket admission.Ticket // from its admission until it is queued
+	// attemptID and attemptTerm are those of the command.Attempt around Cmd in Encoded, or 0.
+	attemptID, attemptTerm uint64
 }
 
 func (p Pending) writesConfigs() bool {
@@ -32,6 +34,9 @@ func (p Pending) writesConfigs() bool {
 func (p *Pending) amend() {
 	if cmd, amended := p.ticket.Amended(); amended {
 		if encoded, err := codec.EncodeCommand(cmd); err == nil { // every valid write fits; Apply refuses the others
+			if p.attemptID != 0 {
+				encoded = codec.PackAttempt(p.attemptID|amendedBit, p.attemptTerm, encoded)
+			}
 			p.Cmd, p.Encoded = cmd, encoded
 		}
 	}
@@ -49,6 +54,9 @@ func LastDeadline(commands []Pending) time.Time {
 // forwarded the commands, nil when there is none.
 func (r *Router) ProposeHere(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) ([]peermsg.Outcome, error) {
 	began := r.opts.Tracer.Now()
+	for i := range commands {
+		commands[i].openAttempt()
+	}
 	outcomes, err := r.propose(ctx, commands, sender)
 	applied := r.opts.Tracer.Now()
 	last := uint64(0)

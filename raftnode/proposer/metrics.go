@@ -10,6 +10,7 @@ type Metrics struct {
 	entryCommands, entryBytes, entrySeconds prometheus.Histogram
 	inFlight                                prometheus.Gauge
 	proposeFaults, forwards, forwarded      *prometheus.CounterVec
+	resolved                                *prometheus.CounterVec
 	unchanged, unknown                      prometheus.Counter
 	forwardSeconds                          prometheus.Histogram
 }
@@ -36,6 +37,7 @@ func NewMetrics(reg prometheus.Registerer) *Metrics {
 		proposeFaults:  counters("proposer_faults_total", "Commands that got no result from the log, by fault.", "fault"),
 		forwards:       counters("forward_calls_total", "Calls that carried commands to the leader, by outcome.", "outcome"),
 		forwarded:      counters("forward_commands_total", "Commands carried to the leader, by outcome.", "outcome"),
+		resolved:       counters("forward_resolved_total", "Registrations and deregistrations that the leader did not answer, and that were found applied or were repeated.", "outcome"),
 		forwardSeconds: histogram("forward_seconds", "Time of one call that carried commands to the leader.", seconds),
 		unchanged:      counter("reregistrations_unchanged_total", "Registrations acknowledged without a log entry because nothing would change."),
 		unknown:        counter("unknown_outcomes_total", "Writes that ended with an unknown outcome."),

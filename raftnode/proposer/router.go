@@ -2,6 +2,7 @@ package proposer
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
@@ -22,10 +23,12 @@ type State interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// RouterOptions make a Router. All but VisibleConfig, IndexOffset, BeforeWrite, Unchanged, Gate and Tracer are needed.
+// RouterOptions make a Router. All but Level, VisibleConfig, IndexOffset, BeforeWrite, Unchanged, Gate and Tracer are needed.
 type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
+	// Level is the cluster's feature level. Without it nothing is repeated; see Router.Watch.
+	Level func() uint32
 	// Leads is the term that this node leads and may prove to lead, 0 without one; Verify
 	// proves it. Confirmed tells whether the term of the node that forwarded, if any, already does.
 	Leads     func() uint64
@@ -58,11 +61,14 @@ type Router struct {
 	m         *Metrics
 	proposer  *Proposer
 	forwarder *Forwarder
+	attempts  *attempts
+	// guarded is set once the level allows attempts. Levels never fall, and reading one waits for Apply.
+	guarded atomic.Bool
 }
 
 // NewRouter makes a router over a node's proposer and forwarder.
 func NewRouter(p *Proposer, f *Forwarder, opts RouterOptions) *Router {
-	return &Router{opts: opts, m: opts.Metrics, proposer: p, forwarder: f}
+	return &Router{opts: opts, m: opts.Metrics, proposer: p, forwarder: f, attempts: newAttempts()}
 }
 
 // Propose takes a command into the log from any node and returns once it is applied on
@@ -115,7 +121,7 @@ func resultOf(o peermsg.Outcome) (command.Result, error) {
 }
 
 // route brings the command to the leader, wherever it is. A definite refusal by a node
-// that does not lead is tried again while there is time: nothing was proposed then.
+// that does not lead is tried again while there is time, as is a lost attempt: neither can take effect.
 func (r *Router) route(ctx context.Context, p *Pending) peermsg.Outcome {
 	for {
 		v := r.opts.Observer.Load()
@@ -133,6 +139,9 @@ func (r *Router) route(ctx context.Context, p *Pending) peermsg.Outcome {
 // try hands the command to the leader of a view.
 func (r *Router) try(ctx context.Context, v *leaderview.View, p *Pending) peermsg.Outcome {
 	if !v.Self {
+		if r.repeats(p.Cmd) {
+			return r.attempt(ctx, v.Term, *p)
+		}
 		return r.forwarder.Forward(ctx, p)
 	}
 	outcomes, err := r.ProposeHere(ctx, []Pending{*p}, nil)

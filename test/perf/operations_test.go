@@ -137,7 +137,8 @@ func whileSyncing(b *testing.B, f func()) (longest time.Duration) {
 	return
 }
 
-// BenchmarkLeaderKill reports how long a kill of the leader holds writes up.
+// BenchmarkLeaderKill reports how long a kill of the leader holds up registrations and deregistrations on the
+// followers, and how many of them fail. Only the previous binary may fail any.
 func BenchmarkLeaderKill(b *testing.B) {
 	if *kills < 1 {
 		b.Fatalf("-kills %d: must be at least 1", *kills)
@@ -145,19 +146,76 @@ func BenchmarkLeaderKill(b *testing.B) {
 	eachBinary(b, func(b *testing.B, path string) {
 		c := nodes.Start(b, path, 3)
 		var holds turns.Series
+		calls, failed := 0, 0
 		for range *kills {
-			leader := c.Leader()
-			holds.Add(millis(whileWriting(b, c, func() {
-				time.Sleep(2 * time.Second)
-				leader.Kill()
-				time.Sleep(100 * time.Millisecond) // the writes in flight are waited for
-			})))
-			leader.Start()
-			c.WaitReady(leader)
+			var longest time.Duration
+			for _, w := range killLeader(b, c) {
+				longest, calls, failed = max(longest, w.longest), calls+w.calls, failed+w.failed
+			}
+			holds.Add(millis(longest))
 		}
-		figure(b.Name(), "%s ms in %d kills", holds.Text(0), *kills)
+		figure(b.Name(), "%s ms in %d kills; %d of %d calls failed", holds.Text(0), *kills, failed, calls)
+		if failed > 0 && path != *previous {
+			b.Errorf("%d calls failed", failed)
+		}
 		b.ReportMetric(0, "ns/op")
 	})
+}
+
+// toggler registers and deregisters one instance in turn.
+type toggler struct {
+	in            nodes.Instance
+	registered    bool
+	calls, failed int
+	longest       time.Duration
+}
+
+// toggle repeats a failed call, so that the time includes the whole outage.
+func (w *toggler) toggle(via *nodes.Node) {
+	method, began := http.MethodPost, time.Now()
+	if w.registered {
+		method = http.MethodDelete
+	}
+	for ; time.Since(began) < patience; time.Sleep(writePause) {
+		w.calls++
+		if a, err := via.Do(method, "/instance", w.in.Registration()); err == nil && a.OK() {
+			w.registered = !w.registered
+			break
+		}
+		w.failed++
+	}
+	w.longest = max(w.longest, time.Since(began))
+}
+
+// killLeader kills and restarts the leader among writers, and compares all lists with their last acknowledged calls.
+func killLeader(b *testing.B, c *nodes.Cluster) []toggler {
+	leader, followers, all := c.Leader(), c.Followers(), make([]toggler, writers)
+	var over atomic.Bool
+	var group sync.WaitGroup
+	for i := range all {
+		all[i].in = nodes.Instance{Service: "toggled", IP: "127.0.0.1", Port: 1 + int(written.Add(1))%60_000}.Lasting()
+		group.Go(func() {
+			for ; !over.Load(); time.Sleep(writePause) {
+				all[i].toggle(followers[i%len(followers)])
+			}
+		})
+	}
+	time.Sleep(2 * time.Second)
+	leader.Kill()
+	time.Sleep(100 * time.Millisecond)
+	over.Store(true)
+	group.Wait()
+	leader.Start()
+	c.WaitReady(leader)
+	for _, n := range c.Nodes() {
+		keys := n.Keys("toggled")
+		for _, w := range all {
+			if _, listed := keys[w.in.Key()]; listed != w.registered {
+				b.Errorf("whether %s lists %s is %t", n.ID, w.in.Key(), listed)
+			}
+		}
+	}
+	return all
 }
 
 // BenchmarkRestore reports the time from sending a backup of -instances to a follower until all

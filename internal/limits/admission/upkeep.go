@@ -13,6 +13,8 @@ func (g *Gate) Upkeep(c command.Command) (upkeep bool) {
 	switch opened := command.Open(c).Command.(type) {
 	case command.Deregister, command.SessionClose, command.SessionCloseEpochs, command.HeartbeatRenew:
 		return true
+	case command.NoOp: // by which a follower learns the outcome of the others
+		return true
 	case command.SessionPublish:
 		if len(opened.Specs) == 0 {
 			return true

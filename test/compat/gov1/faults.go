@@ -38,16 +38,10 @@ func (s faultChecks) leaderKilled() error {
 		if err != nil {
 			return err
 		}
-		// A follower that has yet to notice the kill responds "outcome unknown". A client with one address then asks it
-		// again. A client with three may spend its other two attempts on the dead node.
-		follower, err := s.newClient([]string{s.Servers[(probe.Index(leader)+1)%len(s.Servers)]}, nil)
-		if err != nil {
-			return err
-		}
 		stop := s.Watch(service)
 		if _, err = s.Fault("kill", leader); err == nil {
 			err = s.call("register without the old leader", func() (bool, error) {
-				return follower.RegisterInstance(instance("go-after-kill", 1, nil))
+				return c.RegisterInstance(instance("go-after-kill", 1, nil))
 			})
 		}
 		time.Sleep(12 * time.Second) // two of the short delete timeouts

@@ -24,10 +24,6 @@ async function newClient(options = {}) {
   return client;
 }
 
-// afterKill makes a client for a write just after a node is killed. If that was the leader, a follower that has yet to notice
-// responds "outcome unknown", and the SDK makes one attempt for each entry of its list.
-const afterKill = survivor => newClient({ serverList: [survivor, survivor] });
-
 const closeAll = () => Promise.all(open.map(client => client.close()));
 
 // call makes a call that must succeed at the first try, or, while leaders are being
@@ -56,4 +52,4 @@ async function many(client, name, first, n, more) {
   }));
 }
 
-module.exports = { newClient, afterKill, closeAll, instance, register, deregister, many, call, soon, pollWithin, retried: () => retried };
+module.exports = { newClient, closeAll, instance, register, deregister, many, call, soon, pollWithin, retried: () => retried };

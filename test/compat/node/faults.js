@@ -1,8 +1,8 @@
 'use strict';
 // Checks that stop and kill nodes, one after the other.
 
-const { servers, alone, fault, note, sleep, count, watch, stays, until, healthy } = require('./world');
-const { newClient, afterKill, instance, register, deregister, many, call, soon } = require('./client');
+const { alone, fault, note, sleep, count, watch, stays, until, healthy } = require('./world');
+const { newClient, instance, register, deregister, many, call, soon } = require('./client');
 
 // None of 200 instances may be missing or unhealthy on any node at any moment.
 async function leaderKilled() {
@@ -13,10 +13,9 @@ async function leaderKilled() {
   await alone(async () => {
     const stop = watch({ name: 'node-fleet' });
     const leader = await fault('leader');
-    const follower = await afterKill(servers.find((_, i) => `n${i + 1}` !== leader));
     await fault('kill', leader);
     try {
-      await call('register without the old leader', () => follower.registerInstance('node-after-kill', instance(1)));
+      await call('register without the old leader', () => client.registerInstance('node-after-kill', instance(1)));
       await sleep(17000); // longer than the beat timeout
     } finally {
       await fault('start', leader);

@@ -3,7 +3,7 @@
 
 const assert = require('assert');
 const { servers, alone, fault, until, count } = require('./world');
-const { newClient, afterKill, instance, register, deregister, soon } = require('./client');
+const { newClient, instance, register, deregister, soon } = require('./client');
 const { Series, subscribed, pollInterval } = require('./series');
 
 const resumeWithin = 25000; // two polls
@@ -94,7 +94,7 @@ async function askedKilled() {
     try {
       const killed = performance.now();
       const changer = await only(left[0]);
-      await register(await afterKill(left[0]), name, instance(99));
+      await register(changer, name, instance(99));
       const gap = await ear.heard('99*1')(resumeWithin) - killed;
       await until(resumeWithin, 'node that pushes to the client', async () => (await subscribed(left, name)).length > 0);
       const series = new Series(left);

@@ -1,0 +1,248 @@
+package consensus
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
+)
+
+// provider registers or deregisters 127.0.0.1:8080 in a service with one request.
+type provider func(service string, register bool) error
+
+var protocols = []string{"HTTP", "gRPC", "gRPC batch", "gRPC persistent"}
+
+func providerAt(t *testing.T, m *cluster.Member, protocol string) provider {
+	if protocol == "HTTP" {
+		return func(service string, register bool) error {
+			if register {
+				return refusalIn(m.Register(service, "127.0.0.1", 8080, cluster.Lasting))
+			}
+			return refusalIn(m.Deregister(service, "127.0.0.1", 8080))
+		}
+	}
+	client := grpcclient.Dial(t, m.Node.GRPC().Addr().String())
+	return func(service string, register bool) error {
+		kind, verb, batch := "InstanceRequest", "deregisterInstance", []grpcclient.Object{}
+		if register {
+			verb, batch = "registerInstance", []grpcclient.Object{{"ip": "127.0.0.1", "port": 8080}}
+		}
+		body := grpcclient.InstanceBody(service, verb, "127.0.0.1", 8080)
+		switch protocol {
+		case "gRPC batch":
+			kind, body = "BatchInstanceRequest", grpcclient.Object{"serviceName": service, "type": "batchRegisterInstance", "instances": batch}
+		case "gRPC persistent":
+			kind, body["instance"] = "PersistentInstanceRequest", grpcclient.Object{"ip": "127.0.0.1", "port": 8080, "ephemeral": false}
+		}
+		text, _ := json.Marshal(body)
+		answer, err := client.Try(kind, text)
+		if err == nil && !strings.Contains(string(answer.Body), `"resultCode":200`) {
+			err = fmt.Errorf("%s", answer.Body)
+		}
+		return err
+	}
+}
+
+func refusalIn(a cluster.Answer, err error) error {
+	if err == nil && a.Status != http.StatusOK {
+		return fmt.Errorf("%d %s", a.Status, a.Body)
+	}
+	return err
+}
+
+func providedIn(service string) registry.InstanceKey {
+	return registry.Address{Cluster: "DEFAULT", IP: "127.0.0.1", Port: 8080}.In(registry.NewServiceKey("", "", service))
+}
+
+func wantProvided(t *testing.T, c *cluster.Cluster, service string, want bool) {
+	t.Helper()
+	c.Sync()
+	for _, m := range c.Running() {
+		if hosts, err := m.List(service); err != nil || (len(hosts) == 1) != want {
+			t.Errorf("%s lists %v in %s, %v; whether it should have the instance is %t", m.ID, hosts, service, err, want)
+		}
+	}
+}
+
+// inFlight starts a call and lets it get as far as the links allow.
+func inFlight(call func() error) <-chan error {
+	outcome := make(chan error, 1)
+	go func() { outcome <- call() }()
+	time.Sleep(30 * time.Millisecond)
+	return outcome
+}
+
+// forwarding is a cluster in which a follower has a connection to the leader.
+func forwarding(t *testing.T, level uint32) (c *cluster.Cluster, leader, follower *cluster.Member) {
+	c = cluster.Start(t, 3, func(o *server.Options) { o.MaxFeatureLevel = level })
+	leader, follower = c.Leader(), c.Followers()[0]
+	c.Until("the feature level", func() bool { return follower.Node.State().FeatureLevel() == level })
+	follower.MustRegister("warm", "127.0.0.1", 1, cluster.Lasting)
+	return c, leader, follower
+}
+
+func succeeds(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestRepeat_OverwritesNothingThatFollowedACommittedCopy(t *testing.T) {
+	drain := command.OverrideSet{Override: registry.Override{Key: providedIn("orders"), Enabled: new(false)}}
+	successor := command.Register{Service: drain.Override.Key.Service, Spec: registry.Spec{
+		Address: drain.Override.Key.Address(), Ephemeral: true, Enabled: true, Healthy: true, Weight: 7,
+	}}
+	for _, row := range []struct {
+		name, protocol string
+		registers      bool
+		next           command.Command
+	}{
+		{"deregistration", "HTTP", true, command.Deregister{Key: drain.Override.Key}},
+		{"deregistration", "gRPC persistent", true, command.Deregister{Key: drain.Override.Key}},
+		{"successor", "HTTP", false, successor},
+		{"successor", "gRPC batch", true, successor},
+		{"drain", "HTTP", false, drain},
+		{"drain", "gRPC", false, drain},
+	} {
+		t.Run(row.name+" after "+row.protocol, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				c, leader, follower := forwarding(t, command.LevelAttempts)
+				call := providerAt(t, follower, row.protocol)
+				succeeds(t, call("orders", !row.registers))
+				c.Link(leader, follower, cluster.Fault{Drop: true})
+				outcome := inFlight(func() error { return call("orders", row.registers) })
+				if got := leader.Node.State().Instance(drain.Override.Key) != nil; got != row.registers {
+					t.Fatal("the first copy was not committed")
+				}
+				_, err := leader.Node.Raft().Propose(t.Context(), row.next)
+				succeeds(t, err)
+				shown := func(m *cluster.Member) string {
+					return fmt.Sprint(m.Node.State().Instance(drain.Override.Key), m.Node.State().Inspector().Override(drain.Override.Key).Drained())
+				}
+				want := shown(leader)
+				leader.Kill()
+				succeeds(t, <-outcome)
+				if got := shown(follower); got != want {
+					t.Errorf("the state is %s, want %s", got, want)
+				}
+			})
+		})
+	}
+}
+
+func TestRepeat_PassesASilentLeaderWhoseCopyArrivesLate(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c, leader, follower := forwarding(t, command.LevelAttempts)
+		call := providerAt(t, follower, "HTTP")
+		c.Isolate(leader, cluster.Fault{Drop: true})
+		succeeds(t, call("orders", true))
+		if follower.Healthy("orders") != 1 {
+			t.Error("acknowledged, but not listed")
+		}
+		succeeds(t, call("orders", false))
+		c.Heal()
+		c.WaitReady()
+		wantProvided(t, c, "orders", false)
+	})
+}
+
+func TestRepeat_LeavesOtherOutcomesUnknown(t *testing.T) {
+	kill := func(_ *cluster.Cluster, leader, _ *cluster.Member) { leader.Kill() }
+	for name, row := range map[string]struct {
+		level uint32
+		path  string
+		fault func(c *cluster.Cluster, leader, follower *cluster.Member)
+	}{
+		"below the level": {command.LevelAttempts - 1, "/instance", kill},
+		"another write":   {command.LevelAttempts, "/service", kill},
+		"no majority": {command.LevelAttempts, "/instance", func(c *cluster.Cluster, _, follower *cluster.Member) {
+			c.Isolate(follower, cluster.Fault{Reset: true})
+		}},
+		"the leader stays": {command.LevelAttempts, "/instance", func(c *cluster.Cluster, leader, follower *cluster.Member) {
+			c.Link(follower, leader, cluster.Fault{Reset: true})
+			time.Sleep(time.Millisecond)
+			c.Heal()
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				c, leader, follower := forwarding(t, row.level)
+				c.Link(follower, leader, cluster.Fault{Drop: true})
+				outcome := inFlight(func() error {
+					return refusalIn(follower.Do("POST", row.path, "serviceName=orders&ip=127.0.0.1&port=8080"))
+				})
+				row.fault(c, leader, follower)
+				if err := <-outcome; err == nil || !strings.Contains(err.Error(), "outcome unknown") {
+					t.Errorf("the response is %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestRepeat_KillsOfTheLeaderFailNoRegistrationOrDeregistration(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c, _, _ := forwarding(t, command.LevelAttempts)
+		kills := 3
+		if cluster.LongForm() {
+			kills = 20
+		}
+		for round := range kills {
+			for _, m := range c.Members() { // so that the kill meets writes at every stage
+				c.Isolate(m, cluster.Fault{Delay: time.Millisecond, Jitter: time.Millisecond})
+			}
+			leader := c.Leader()
+			killUnderWriters(t, c, round)
+			leader.Start()
+			c.WaitReady()
+		}
+	})
+}
+
+// killUnderWriters has 16 writers on the followers, of which two share each connection.
+func killUnderWriters(t *testing.T, c *cluster.Cluster, round int) {
+	var (
+		writers    sync.WaitGroup
+		killed     atomic.Bool
+		registered [16]bool
+		call       provider
+	)
+	leader, followers := c.Leader(), c.Followers()
+	service := func(i int) string { return fmt.Sprintf("s-%d-%d", round, i) }
+	for i := range registered {
+		if i%2 == 0 {
+			call = providerAt(t, followers[i/8], protocols[i/2%4])
+		}
+		own := call
+		writers.Go(func() {
+			for !killed.Load() { // so the call that meets the kill is the last
+				began := time.Now()
+				registered[i] = !registered[i]
+				if err := own(service(i), registered[i]); err != nil || time.Since(began) > 500*time.Millisecond {
+					t.Errorf("%s in round %d: %v after %v", protocols[i/2%4], round, err, time.Since(began))
+					return
+				}
+				time.Sleep(time.Millisecond)
+			}
+		})
+	}
+	time.Sleep(time.Duration(50+3*round) * time.Millisecond)
+	leader.Kill()
+	killed.Store(true)
+	writers.Wait()
+	for i, want := range registered {
+		wantProvided(t, c, service(i), want)
+	}
+}

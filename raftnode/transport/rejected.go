@@ -30,7 +30,7 @@ func (t *Transport) repeatRejected(id raft.ServerID, req *raft.AppendEntriesRequ
 			break
 		}
 		address, wanted := t.replicatesTo(id, req.Term)
-		if !wanted || t.checkStall() != nil {
+		if !wanted || t.awaitDisk(id, req.Term) != nil {
 			break
 		}
 		time.Sleep(rejectedPause)

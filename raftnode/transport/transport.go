@@ -123,13 +123,6 @@ func (t *Transport) Close() error {
 // SetHeartbeatHandler does nothing; see Transport.
 func (t *Transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-func (t *Transport) checkStall() error {
-	if t.opts.Hanging() > StallAfter {
-		return ErrDiskStalled
-	}
-	return nil
-}
-
 // AppendEntries sends entries or a heartbeat.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if parts := splitAppend(args); parts != nil {
@@ -139,7 +132,7 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 }
 
 func (t *Transport) appendWhole(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if err := t.checkStall(); err != nil {
+	if err := t.awaitDisk(id, args.Term); err != nil {
 		return err
 	}
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
@@ -188,7 +181,7 @@ func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 
 // InstallSnapshot sends a snapshot.
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	if err := t.checkStall(); err != nil {
+	if err := t.awaitDisk(id, args.Term); err != nil {
 		return err
 	}
 	err := t.snapshots.InstallSnapshot(id, target, args, resp, data)

@@ -74,7 +74,7 @@ func (t *Transport) resend(id raft.ServerID, req *raft.AppendEntriesRequest, res
 	for {
 		s, back := t.awaitReturn(id, req.Term)
 		address, wanted := t.replicatesTo(id, req.Term)
-		if !back || !wanted || t.checkStall() != nil {
+		if !back || !wanted || t.awaitDisk(id, req.Term) != nil {
 			return err
 		}
 		*resp = raft.AppendEntriesResponse{}

@@ -74,7 +74,8 @@ type pipeNode struct {
 	raft      *raft.Raft
 	local     *member.Local
 	transport *Transport
-	full      atomic.Bool // its disk
+	full      atomic.Bool  // its disk
+	hanging   atomic.Int64 // for how long its disk has hung
 	snapshot  atomic.Uint64
 }
 
@@ -95,7 +96,7 @@ func startPair(t *testing.T, electionTimeout time.Duration) (leader, follower *p
 		c.LocalID, c.Logger = n.local.ID(), hclog.NewNullLogger()
 		c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
 		n.transport = New(raft.NetworkTransportConfig{Stream: n.pipeEnd, MaxPool: MaxPool, Timeout: Timeout, Logger: c.Logger},
-			Options{Hanging: func() time.Duration { return 0 }, Local: n.local, SnapshotIndex: n.snapshot.Load})
+			Options{Hanging: func() time.Duration { return time.Duration(n.hanging.Load()) }, Local: n.local, SnapshotIndex: n.snapshot.Load})
 		log, snapshots := fillableLog{raft.NewInmemStore(), &n.full, &n.largest}, raft.NewInmemSnapshotStore()
 		err := raft.BootstrapCluster(c, log, log, snapshots, n.transport, members)
 		if err == nil {

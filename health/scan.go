@@ -43,6 +43,11 @@ type scanner struct {
 }
 
 func (s *scanner) pass() {
+	if _, _, self := s.term.opts.Cluster.Leader(); !self {
+		// Its disk hangs, so the others' heartbeats do not arrive. The term may outlast that.
+		s.term.clock.Skip(s.term.opts.ScanInterval)
+		return
+	}
 	sw := s.term.state.Switches()
 	again := sw.HealthCheckEnabled && !s.checked || sw.ExpireInstance && !s.expired
 	s.checked, s.expired = sw.HealthCheckEnabled, sw.ExpireInstance

@@ -22,22 +22,15 @@ const (
 // closeOtherEpochs closes the sessions of this node's other starts once the node was ready
 // for the TTL and any extra grace of theirs, and is tried until none is left. Without any there
 // is no log entry. The leader mostly comes first; this is for starts whose time begins anew
-// because leaders change.
+// because leaders lose their notes.
 func (m *Manager) closeOtherEpochs(ctx context.Context) {
-	if !m.serveFor(ctx, m.opts.TTL) {
+	served := stopwatch{last: m.opts.Now()}
+	if !m.serveFor(ctx, &served, m.opts.TTL) {
 		return
 	}
-	latest := m.opts.Now() + maxPostponement
-	if !m.serveFor(ctx, m.graceOfOtherEpochs()) {
-		return
-	}
-	for m.postponed.Load() && m.opts.Now() < latest {
-		if !clock.Sleep(ctx, epochRetry) {
-			return
-		}
-	}
+	lifetime := m.opts.TTL + m.graceOfOtherEpochs()
 	failing := false
-	for m.hasOtherEpochs() {
+	for m.serveFor(ctx, &served, lifetime) && m.hasOtherEpochs() {
 		proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
 		_, err := m.opts.Cluster.Propose(proposing, command.SessionCloseEpochs{Node: m.opts.Node, Epoch: m.opts.Epoch})
 		cancel()
@@ -54,18 +47,19 @@ func (m *Manager) closeOtherEpochs(ctx context.Context) {
 	}
 }
 
-// serveFor waits until this node has been ready for d in all, and is false if ctx ends first. It counts polls instead of reading
-// the clock, so a pause of the process counts as one poll: no client could register again during it.
-func (m *Manager) serveFor(ctx context.Context, d time.Duration) bool {
-	for d > 0 {
+// serveFor waits until this node is ready, has been so for d in all, and no postponement is left. It is false if ctx ends first.
+func (m *Manager) serveFor(ctx context.Context, served *stopwatch, d time.Duration) bool {
+	for {
 		if m.opts.Ready() {
-			d -= readyPoll
+			*served = served.at(m.opts.Now(), readyPoll, m.opts.TTL)
+			if served.total >= d && (!m.postponed.Load() || served.total >= m.opts.TTL+maxPostponement) {
+				return true
+			}
 		}
 		if !clock.Sleep(ctx, readyPoll) {
 			return false
 		}
 	}
-	return true
 }
 
 func (m *Manager) hasOtherEpochs() bool { return len(m.otherEpochs()) > 0 }

@@ -26,6 +26,7 @@ type term struct {
 	proposer *propose.Proposer
 	judge    *judge // the close loop's own
 	due      chan due
+	served   time.Duration // when a scan last found this node ready, on the clock
 }
 
 // Lead does a leader's work for one term: it takes renewals and closes the sessions of nodes
@@ -35,14 +36,14 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 	clock := lease.NewClock(m.opts.Now)
 	t := &term{
 		number: number, opts: &m.opts, log: m.log, metrics: m.metrics, clock: clock, due: make(chan due),
-		table:    newTable(m.opts, clock, m.notes.restored(number, m.opts.Now())),
+		table: newTable(m.opts, clock, number), served: m.opts.Now(),
 		proposer: propose.New(m.opts.Cluster, number, m.log, m.metrics.unknown.Inc),
 	}
 	t.judge = &judge{state: m.opts.State, table: t.table}
 	if m.postponed.Load() {
 		t.table.held = clock.Now() + postponeFor
 	}
-	t.table.scan(m.opts.State.SessionNodes())
+	t.table.inherit(m.notes.get(m.opts.Now()))
 	m.term.Store(t)
 	var group errgroup.Group
 	group.Go(func() error { t.scanLoop(ctx); return nil })
@@ -63,6 +64,13 @@ func (t *term) scanLoop(ctx context.Context) {
 }
 
 func (t *term) scan() {
+	now := t.opts.Now()
+	if now-t.served > outageAfter+t.opts.ScanInterval { // as while this node's disk hangs
+		t.table.outage()
+	}
+	if t.opts.Ready() {
+		t.served = now
+	}
 	d := t.table.scan(t.opts.State.SessionNodes())
 	t.metrics.setAges(t.table.ages())
 	if open, supported := challenges(t.opts.State); supported {

@@ -19,6 +19,8 @@ type Manager struct {
 	log     hclog.Logger
 	metrics *metrics
 	notes   notes
+	// excepted is the renew loop's own.
+	excepted exceptions
 	// term is the present term's work while this node leads.
 	term   atomic.Pointer[term]
 	fenced atomic.Bool
@@ -59,6 +61,7 @@ func (m *Manager) HandleRenewal(r liveness.SessionRenewal) (liveness.SessionRene
 	if err := t.table.renew(r); err != nil {
 		return liveness.SessionRenewalAnswer{}, fmt.Errorf("renewal of %s: %w", r.Node, err)
 	}
+	t.table.inherit(r.Notes)
 	list, _ := t.table.silent()
 	if m.term.Load() != t {
 		return liveness.SessionRenewalAnswer{}, registry.ErrNotLeader

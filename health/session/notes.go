@@ -7,13 +7,9 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
-const (
-	// listValid is how old a list of silent nodes may be at a take-over.
-	listValid = 10 * time.Second
-	// listGrowth bounds how much a list's ages grow until the take-over: for longer this node
-	// may have been cut off, and others been renewed.
-	listGrowth = 4 * time.Second
-)
+// listGrowth bounds how much a list's ages grow until the take-over: for longer this node
+// may have been cut off, and others been renewed.
+const listGrowth = 4 * time.Second
 
 // start names one start of a node.
 type start struct {
@@ -43,17 +39,34 @@ func (n *notes) set(term uint64, list []liveness.SilentNode, now time.Duration) 
 	}
 }
 
-// restored is what a new leader knows as its term begins at time now on the clock.
-func (n *notes) restored(term uint64, now time.Duration) map[start]silence {
+// get is the list at time now on the clock.
+func (n *notes) get(now time.Duration) liveness.SessionNotes {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	since := now - n.at
-	if n.term >= term || since > listValid {
-		return nil
+	return liveness.SessionNotes{Term: n.term, Age: now - n.at, Silent: n.list}
+}
+
+// inherit takes the ages of the starts that have not renewed in this term from a node's notes, if those
+// are the newest so far of an earlier term. The leader may have none of its own, as after a restart.
+func (t *table) inherit(n liveness.SessionNotes) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	n.Age = max(n.Age-(t.clock.Now()-t.began), 0) // as of the take-over
+	if had := t.inherited; n.Term == 0 || n.Term >= t.term || n.Term < had.Term || n.Term == had.Term && n.Age >= had.Age {
+		return
 	}
-	known := make(map[start]silence, len(n.list))
-	for _, s := range n.list {
-		known[start{s.Node, s.Epoch}] = silence{age: s.Age + min(since, listGrowth), graceUsed: min(s.GraceUsed, s.Age)}
+	t.inherited = n
+	known := make(map[start]silence, len(n.Silent))
+	for _, s := range n.Silent {
+		was := silence{age: s.Age + min(n.Age, listGrowth), graceUsed: min(s.GraceUsed, s.Age)}
+		if n.Age > outageAfter {
+			was = silence{age: afterOutage(s.Age, t.ttl)}
+		}
+		known[start{s.Node, s.Epoch}] = was
 	}
-	return known
+	for key, e := range t.entries {
+		if e.takenOver && !e.renewed {
+			e.seen, e.graceUsed = t.began-known[key].age, known[key].graceUsed
+		}
+	}
 }

@@ -44,11 +44,15 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 		return true
 	}
 	began := m.opts.Now()
-	answer, err := m.renewAtLeader(ctx)
+	r, excepted := m.renewal(began)
+	answer, err := m.renewAtLeader(ctx, r)
 	m.metrics.renewing.Add(max(m.opts.Now()-began, 0).Seconds())
 	if err == nil {
 		m.notes.set(answer.Term, answer.Silent, m.opts.Now())
 		m.postponed.Store(answer.Postpones)
+		if m.opts.Ready() { // a leader whose disk hangs still takes its own renewals
+			m.excepted = excepted
+		}
 		m.renewed(f)
 		return true
 	}
@@ -80,13 +84,19 @@ func (m *Manager) idle() bool {
 	return len(m.opts.State.SessionNodes()) == 0 && (m.opts.Connections == nil || m.opts.Connections.Connected() == 0)
 }
 
-func (m *Manager) renewAtLeader(ctx context.Context) (liveness.SessionRenewalAnswer, error) {
-	r := liveness.SessionRenewal{Node: m.opts.Node, Epoch: m.opts.Epoch}
+// renewal is what this node tells the leader at time now, and its exceptions if that succeeds.
+func (m *Manager) renewal(now time.Duration) (r liveness.SessionRenewal, excepted exceptions) {
+	r = liveness.SessionRenewal{Node: m.opts.Node, Epoch: m.opts.Epoch, Notes: m.notes.get(now)}
 	if m.opts.Connections != nil {
 		r.Exceptions = m.opts.Connections.Exceptions()
 		r.Exceptions = r.Exceptions[:min(len(r.Exceptions), liveness.MaxSessionExceptions)]
 	}
 	r.HoldsBack = m.opts.Admission != nil && m.opts.Admission.HoldsBack()
+	r.ExceptionAges, excepted = m.excepted.at(r.Exceptions, now, m.opts.TTL)
+	return r, excepted
+}
+
+func (m *Manager) renewAtLeader(ctx context.Context, r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 	if m.term.Load() != nil {
 		return m.HandleRenewal(r)
 	}

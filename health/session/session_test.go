@@ -97,7 +97,8 @@ func TestTakeOver_StartsFreshWhatNobodyKnowsToBeSilent(t *testing.T) {
 		w.die(n2)
 		time.Sleep(5 * time.Second)
 		w.depose()
-		time.Sleep(20 * time.Second) // longer than a list is good for
+		w.restart("n1")
+		w.restart("n3")
 		w.elect("n3")
 		within(t, "sessions without a known age", w.goneAfter(n2, time.Minute), time.Second)
 	})

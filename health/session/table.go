@@ -29,6 +29,8 @@ type entry struct {
 	// renewed tells whether it was renewed in this term; until then graceUsed counts.
 	renewed   bool
 	graceUsed time.Duration
+	// takenOver tells that seen rests on what earlier leaders knew.
+	takenOver bool
 	// renewals counts those of this term.
 	renewals uint64
 	// sessions is how many the state showed at the last scan.
@@ -43,21 +45,27 @@ type table struct {
 	ttl    time.Duration
 	grace  time.Duration
 	began  time.Duration
-	known  map[start]silence // those without an entry yet, until the first scan
-	pacing time.Duration     // the scan interval
+	term   uint64
+	pacing time.Duration // the scan interval
 
 	mu      sync.Mutex
 	entries map[start]*entry
 	scanned time.Duration // lease time of the last scan
 	held    time.Duration // lease time until which some node counts as holding clients back
+	// inherited are the notes that the ages were taken from, with their age at the take-over.
+	inherited liveness.SessionNotes
 }
 
-func newTable(o Options, clock *lease.Clock, known map[start]silence) *table {
+func newTable(o Options, clock *lease.Clock, term uint64) *table {
 	now := clock.Now()
-	return &table{
-		clock: clock, ttl: o.TTL, grace: o.grace(), began: now, known: known, pacing: o.ScanInterval,
+	t := &table{
+		clock: clock, ttl: o.TTL, grace: o.grace(), began: now, term: term, pacing: o.ScanInterval,
 		entries: make(map[start]*entry), scanned: now, held: math.MinInt64,
 	}
+	for _, n := range o.State.SessionNodes() {
+		t.entries[start{n.Node, n.Epoch}] = &entry{seen: now, takenOver: true, sessions: n.Sessions}
+	}
+	return t
 }
 
 // renew takes a renewal. It is refused when too many nodes renew, or too much of it is excepted.
@@ -82,15 +90,31 @@ func (t *table) renew(r liveness.SessionRenewal) error {
 		t.held = now + postponeFor
 	}
 	excepted := make(map[string]time.Duration, len(r.Exceptions))
-	for _, id := range r.Exceptions {
+	for i, id := range r.Exceptions {
 		since, listed := e.excepted[id]
 		if !listed {
 			since = now
+			if i < len(r.ExceptionAges) {
+				since -= r.ExceptionAges[i]
+			}
 		}
 		excepted[id] = since
 	}
 	e.excepted = excepted
 	return nil
+}
+
+// outage applies afterOutage to all ages, for a term that outlasts one.
+func (t *table) outage() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := t.clock.Now()
+	for _, e := range t.entries {
+		e.seen, e.takenOver = now-afterOutage(now-e.seen, t.ttl), false
+		for id, since := range e.excepted {
+			e.excepted[id] = now - afterOutage(now-since, t.ttl)
+		}
+	}
 }
 
 // postpones tells whether some node holds clients back.
@@ -132,7 +156,6 @@ func (t *table) scan(nodes []registry.SessionNode) due {
 	for _, n := range nodes {
 		t.sight(start{n.Node, n.Epoch}, now).sessions = n.Sessions
 	}
-	t.known = nil // whoever comes later is new
 	d := due{at: now, excepted: make(map[start][]string)}
 	for key, e := range t.entries {
 		switch {
@@ -156,17 +179,12 @@ func (t *table) scan(nodes []registry.SessionNode) due {
 	return d
 }
 
-// sight is the entry of a start that holds sessions. One that is seen for the first time
-// starts with the age that is known of it as the term begins, and fresh later.
+// sight is the entry of a start that holds sessions. One that is seen for the first time starts fresh.
 func (t *table) sight(key start, now time.Duration) *entry {
 	if e := t.entries[key]; e != nil {
 		return e
 	}
 	e := &entry{seen: now}
-	if t.known != nil {
-		was := t.known[key]
-		e.seen, e.graceUsed = t.began-was.age, was.graceUsed
-	}
 	t.entries[key] = e
 	return e
 }

@@ -13,6 +13,17 @@ type SessionRenewal struct {
 	// HoldsBack says that clients wait to be admitted to the node. They may be those of sessions that are
 	// about to expire.
 	HoldsBack bool
+	// ExceptionAges are for how long leaders have known each of Exceptions. Older versions send none.
+	ExceptionAges []time.Duration
+	// Notes let a new leader go on where the last one stopped.
+	Notes SessionNotes
+}
+
+// SessionNotes are the last list of silent nodes that a node got: Age ago, from the leader of Term. Term is 0 if it got none.
+type SessionNotes struct {
+	Term   uint64
+	Age    time.Duration
+	Silent []SilentNode
 }
 
 // SessionRenewalAnswer is the leader's answer to a renewal.

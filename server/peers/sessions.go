@@ -85,7 +85,14 @@ func AnswerRenewal(
 }
 
 func encodeRenewal(r liveness.SessionRenewal) ([]byte, error) {
-	b, err := proto.Marshal(&peerpb.SessionRenewal{Node: r.Node, Epoch: r.Epoch, Exceptions: r.Exceptions, HoldsBack: r.HoldsBack})
+	m := &peerpb.SessionRenewal{
+		Node: r.Node, Epoch: r.Epoch, Exceptions: r.Exceptions, HoldsBack: r.HoldsBack,
+		Notes: silentColumns(r.Notes.Term, r.Notes.Silent), NotesAgeMs: millis(r.Notes.Age),
+	}
+	for _, age := range r.ExceptionAges {
+		m.ExceptionAgeMs = append(m.ExceptionAgeMs, millis(age))
+	}
+	b, err := proto.Marshal(m)
 	if err != nil {
 		return nil, fmt.Errorf("encode renewal of sessions: %w", err)
 	}
@@ -100,15 +107,26 @@ func decodeRenewal(b []byte) (liveness.SessionRenewal, error) {
 	if n := len(m.Exceptions); n > liveness.MaxSessionExceptions {
 		return liveness.SessionRenewal{}, fmt.Errorf("renewal of sessions excepts %d, at most %d may be", n, liveness.MaxSessionExceptions)
 	}
-	return liveness.SessionRenewal{Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions, HoldsBack: m.HoldsBack}, nil
+	if n := len(m.ExceptionAgeMs); n != 0 && n != len(m.Exceptions) {
+		return liveness.SessionRenewal{}, fmt.Errorf("renewal of sessions has %d ages for %d exceptions", n, len(m.Exceptions))
+	}
+	silent, err := silentRows(m.Notes)
+	if err != nil {
+		return liveness.SessionRenewal{}, fmt.Errorf("notes in a renewal of sessions: %w", err)
+	}
+	r := liveness.SessionRenewal{
+		Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions, HoldsBack: m.HoldsBack,
+		Notes: liveness.SessionNotes{Term: m.Notes.GetTerm(), Age: fromMillis(m.NotesAgeMs), Silent: silent},
+	}
+	for _, age := range m.ExceptionAgeMs {
+		r.ExceptionAges = append(r.ExceptionAges, fromMillis(age))
+	}
+	return r, nil
 }
 
 func encodeAnswer(a liveness.SessionRenewalAnswer) ([]byte, error) {
-	m := &peerpb.SessionRenewalAnswer{Term: a.Term, Postpones: a.Postpones}
-	for _, s := range a.Silent {
-		m.Node, m.Epoch = append(m.Node, s.Node), append(m.Epoch, s.Epoch)
-		m.AgeMs, m.GraceUsedMs = append(m.AgeMs, millis(s.Age)), append(m.GraceUsedMs, millis(s.GraceUsed))
-	}
+	m := silentColumns(a.Term, a.Silent)
+	m.Postpones = a.Postpones
 	b, err := proto.Marshal(m)
 	if err != nil {
 		return nil, fmt.Errorf("encode answer to a renewal of sessions: %w", err)
@@ -116,26 +134,43 @@ func encodeAnswer(a liveness.SessionRenewalAnswer) ([]byte, error) {
 	return b, nil
 }
 
-// decodeAnswer refuses columns of different length and lists that are too long.
 func decodeAnswer(b []byte) (liveness.SessionRenewalAnswer, error) {
 	var m peerpb.SessionRenewalAnswer
 	if err := proto.Unmarshal(b, &m); err != nil {
 		return liveness.SessionRenewalAnswer{}, fmt.Errorf("decode answer to a renewal of sessions: %w", err)
 	}
+	silent, err := silentRows(&m)
+	if err != nil {
+		return liveness.SessionRenewalAnswer{}, fmt.Errorf("answer to a renewal of sessions: %w", err)
+	}
+	return liveness.SessionRenewalAnswer{Term: m.Term, Silent: silent, Postpones: m.Postpones}, nil
+}
+
+func silentColumns(term uint64, list []liveness.SilentNode) *peerpb.SessionRenewalAnswer {
+	m := &peerpb.SessionRenewalAnswer{Term: term}
+	for _, s := range list {
+		m.Node, m.Epoch = append(m.Node, s.Node), append(m.Epoch, s.Epoch)
+		m.AgeMs, m.GraceUsedMs = append(m.AgeMs, millis(s.Age)), append(m.GraceUsedMs, millis(s.GraceUsed))
+	}
+	return m
+}
+
+// silentRows refuses columns of different length and lists that are too long.
+func silentRows(m *peerpb.SessionRenewalAnswer) (list []liveness.SilentNode, err error) {
+	if m == nil {
+		return nil, nil
+	}
 	n := len(m.Node)
 	if n > liveness.MaxSilentNodes || len(m.Epoch) != n || len(m.AgeMs) != n || len(m.GraceUsedMs) != n {
-		return liveness.SessionRenewalAnswer{}, fmt.Errorf("answer to a renewal of sessions: columns of %d, %d, %d and %d, at most %d",
-			n, len(m.Epoch), len(m.AgeMs), len(m.GraceUsedMs), liveness.MaxSilentNodes)
+		return nil, fmt.Errorf("columns of %d, %d, %d and %d, at most %d", n, len(m.Epoch), len(m.AgeMs), len(m.GraceUsedMs), liveness.MaxSilentNodes)
 	}
-	a := liveness.SessionRenewalAnswer{Term: m.Term, Postpones: m.Postpones}
 	for i, node := range m.Node {
-		a.Silent = append(a.Silent, liveness.SilentNode{
-			Node: node, Epoch: m.Epoch[i],
-			Age: time.Duration(m.AgeMs[i]) * time.Millisecond, GraceUsed: time.Duration(m.GraceUsedMs[i]) * time.Millisecond,
-		})
+		list = append(list, liveness.SilentNode{Node: node, Epoch: m.Epoch[i], Age: fromMillis(m.AgeMs[i]), GraceUsed: fromMillis(m.GraceUsedMs[i])})
 	}
-	return a, nil
+	return list, nil
 }
+
+func fromMillis(ms uint32) time.Duration { return time.Duration(ms) * time.Millisecond }
 
 func millis(d time.Duration) uint32 {
 	return uint32(min(max(d.Milliseconds(), 0), math.MaxUint32))

@@ -35,6 +35,7 @@ func TestSessions_RenewalThereAndBack(t *testing.T) {
 	answer := liveness.SessionRenewalAnswer{Term: 7, Silent: []liveness.SilentNode{
 		{Node: "n3", Epoch: 5, Age: 4500 * time.Millisecond, GraceUsed: 200 * time.Millisecond}, {Node: "n4", Epoch: 6, Age: time.Second},
 	}}
+	want.ExceptionAges, want.Notes = []time.Duration{0, time.Minute}, liveness.SessionNotes{Term: 6, Age: time.Second, Silent: answer.Silent[:1]}
 	s := Sessions{wire{leader: AnswerRenewal(func(got liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("the leader read %+v, want %+v", got, want)
@@ -57,6 +58,8 @@ func TestSessions_WhatCannotBeRightIsRefused(t *testing.T) {
 	}
 	for name, question := range map[string][]byte{
 		"decode": {0xff}, "excepts 10001": mustMarshal(&peerpb.SessionRenewal{Exceptions: make([]string, liveness.MaxSessionExceptions+1)}),
+		"1 ages for 0": mustMarshal(&peerpb.SessionRenewal{ExceptionAgeMs: []uint32{1}}),
+		"columns":      mustMarshal(&peerpb.SessionRenewal{Notes: &peerpb.SessionRenewalAnswer{Node: []string{"n"}}}),
 	} {
 		answer := AnswerRenewal(func(liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) { panic("taken") })
 		if _, err := answer(t.Context(), question); err == nil || !strings.Contains(err.Error(), name) {
@@ -72,6 +75,14 @@ func TestSessions_WhatCannotBeRightIsRefused(t *testing.T) {
 		if _, err := s.RenewSessions(t.Context(), liveness.SessionRenewal{}); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("answer: %v, want %q", err, name)
 		}
+	}
+}
+
+func TestSessions_RenewalOfAnOlderVersionHasNoAges(t *testing.T) {
+	question, _ := proto.Marshal(&peerpb.SessionRenewal{Node: "n1", Epoch: 1, Exceptions: []string{"a"}})
+	got, err := decodeRenewal(question)
+	if want := (liveness.SessionRenewal{Node: "n1", Epoch: 1, Exceptions: []string{"a"}}); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("read %+v, %v", got, err)
 	}
 }
 

@@ -1833,11 +1833,16 @@ func (x *AskResponse) GetAnswer() []byte {
 
 // SessionRenewal is the question of topic "sessions.renew", to the leader.
 type SessionRenewal struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
-	Epoch         uint64                 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	Exceptions    []string               `protobuf:"bytes,3,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
-	HoldsBack     bool                   `protobuf:"varint,4,opt,name=holds_back,json=holdsBack,proto3" json:"holds_back,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Node       string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	Epoch      uint64                 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Exceptions []string               `protobuf:"bytes,3,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	HoldsBack  bool                   `protobuf:"varint,4,opt,name=holds_back,json=holdsBack,proto3" json:"holds_back,omitempty"`
+	// One for each exception, or none.
+	ExceptionAgeMs []uint32 `protobuf:"varint,5,rep,packed,name=exception_age_ms,json=exceptionAgeMs,proto3" json:"exception_age_ms,omitempty"`
+	// The last answer that the node got, and how long ago.
+	Notes         *SessionRenewalAnswer `protobuf:"bytes,6,opt,name=notes,proto3" json:"notes,omitempty"`
+	NotesAgeMs    uint32                `protobuf:"varint,7,opt,name=notes_age_ms,json=notesAgeMs,proto3" json:"notes_age_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1898,6 +1903,27 @@ func (x *SessionRenewal) GetHoldsBack() bool {
 		return x.HoldsBack
 	}
 	return false
+}
+
+func (x *SessionRenewal) GetExceptionAgeMs() []uint32 {
+	if x != nil {
+		return x.ExceptionAgeMs
+	}
+	return nil
+}
+
+func (x *SessionRenewal) GetNotes() *SessionRenewalAnswer {
+	if x != nil {
+		return x.Notes
+	}
+	return nil
+}
+
+func (x *SessionRenewal) GetNotesAgeMs() uint32 {
+	if x != nil {
+		return x.NotesAgeMs
+	}
+	return 0
 }
 
 // SessionRenewalAnswer is its answer. The nodes that do not renew travel as columns.
@@ -2135,7 +2161,7 @@ const file_peer_proto_rawDesc = "" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\bquestion\x18\x02 \x01(\fR\bquestion\"%\n" +
 	"\vAskResponse\x12\x16\n" +
-	"\x06answer\x18\x01 \x01(\fR\x06answer\"y\n" +
+	"\x06answer\x18\x01 \x01(\fR\x06answer\"\x83\x02\n" +
 	"\x0eSessionRenewal\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x1e\n" +
@@ -2143,7 +2169,11 @@ const file_peer_proto_rawDesc = "" +
 	"exceptions\x18\x03 \x03(\tR\n" +
 	"exceptions\x12\x1d\n" +
 	"\n" +
-	"holds_back\x18\x04 \x01(\bR\tholdsBack\"\xad\x01\n" +
+	"holds_back\x18\x04 \x01(\bR\tholdsBack\x12(\n" +
+	"\x10exception_age_ms\x18\x05 \x03(\rR\x0eexceptionAgeMs\x12<\n" +
+	"\x05notes\x18\x06 \x01(\v2&.rollcall.peer.v1.SessionRenewalAnswerR\x05notes\x12 \n" +
+	"\fnotes_age_ms\x18\a \x01(\rR\n" +
+	"notesAgeMs\"\xad\x01\n" +
 	"\x14SessionRenewalAnswer\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04node\x18\x02 \x03(\tR\x04node\x12\x14\n" +
@@ -2232,33 +2262,34 @@ var file_peer_proto_depIdxs = []int32{
 	15, // 19: rollcall.peer.v1.JoinRequest.node:type_name -> rollcall.peer.v1.Member
 	0,  // 20: rollcall.peer.v1.JoinResponse.leader:type_name -> rollcall.peer.v1.Hint
 	4,  // 21: rollcall.peer.v1.CommitNotice.last:type_name -> rollcall.peer.v1.Entry
-	2,  // 22: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
-	7,  // 23: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
-	9,  // 24: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
-	13, // 25: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
-	16, // 26: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
-	18, // 27: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
-	20, // 28: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
-	22, // 29: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
-	2,  // 30: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
-	22, // 31: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
-	24, // 32: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
-	3,  // 33: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
-	8,  // 34: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
-	11, // 35: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
-	14, // 36: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
-	17, // 37: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
-	19, // 38: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
-	21, // 39: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
-	23, // 40: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
-	3,  // 41: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
-	23, // 42: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
-	25, // 43: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
-	33, // [33:44] is the sub-list for method output_type
-	22, // [22:33] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	27, // 22: rollcall.peer.v1.SessionRenewal.notes:type_name -> rollcall.peer.v1.SessionRenewalAnswer
+	2,  // 23: rollcall.peer.v1.Peer.Propose:input_type -> rollcall.peer.v1.ProposeRequest
+	7,  // 24: rollcall.peer.v1.Peer.ReadIndex:input_type -> rollcall.peer.v1.ReadIndexRequest
+	9,  // 25: rollcall.peer.v1.Peer.Beats:input_type -> rollcall.peer.v1.BeatsRequest
+	13, // 26: rollcall.peer.v1.Peer.Progress:input_type -> rollcall.peer.v1.ProgressRequest
+	16, // 27: rollcall.peer.v1.Peer.Hello:input_type -> rollcall.peer.v1.HelloRequest
+	18, // 28: rollcall.peer.v1.Peer.Join:input_type -> rollcall.peer.v1.JoinRequest
+	20, // 29: rollcall.peer.v1.Peer.Commits:input_type -> rollcall.peer.v1.CommitNotice
+	22, // 30: rollcall.peer.v1.Peer.Term:input_type -> rollcall.peer.v1.TermRequest
+	2,  // 31: rollcall.peer.v1.Peer.ProposeStream:input_type -> rollcall.peer.v1.ProposeRequest
+	22, // 32: rollcall.peer.v1.Peer.TermStream:input_type -> rollcall.peer.v1.TermRequest
+	24, // 33: rollcall.peer.v1.Peer.Ask:input_type -> rollcall.peer.v1.AskRequest
+	3,  // 34: rollcall.peer.v1.Peer.Propose:output_type -> rollcall.peer.v1.ProposeResponse
+	8,  // 35: rollcall.peer.v1.Peer.ReadIndex:output_type -> rollcall.peer.v1.ReadIndexResponse
+	11, // 36: rollcall.peer.v1.Peer.Beats:output_type -> rollcall.peer.v1.BeatsResponse
+	14, // 37: rollcall.peer.v1.Peer.Progress:output_type -> rollcall.peer.v1.ProgressResponse
+	17, // 38: rollcall.peer.v1.Peer.Hello:output_type -> rollcall.peer.v1.HelloResponse
+	19, // 39: rollcall.peer.v1.Peer.Join:output_type -> rollcall.peer.v1.JoinResponse
+	21, // 40: rollcall.peer.v1.Peer.Commits:output_type -> rollcall.peer.v1.CommitAnswer
+	23, // 41: rollcall.peer.v1.Peer.Term:output_type -> rollcall.peer.v1.TermResponse
+	3,  // 42: rollcall.peer.v1.Peer.ProposeStream:output_type -> rollcall.peer.v1.ProposeResponse
+	23, // 43: rollcall.peer.v1.Peer.TermStream:output_type -> rollcall.peer.v1.TermResponse
+	25, // 44: rollcall.peer.v1.Peer.Ask:output_type -> rollcall.peer.v1.AskResponse
+	34, // [34:45] is the sub-list for method output_type
+	23, // [23:34] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_peer_proto_init() }

@@ -208,7 +208,7 @@ var allowed = map[string][]string{
 	cliTree + "backups/outline": {"registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/codec/lineage", "internal/config"},
 
 	cliTree + "simulation":            {},
-	"internal/testkit/judge":          {"internal/testkit/judge/versions"},
+	"internal/testkit/judge":          {},
 	"internal/testkit/judge/versions": {},
 
 	cliTree + "demo":     {"internal/system/clock", "internal/testkit/sdkmodel", cliTree + "output"},

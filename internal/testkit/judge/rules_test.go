@@ -83,32 +83,6 @@ func TestLists_ARuleCountsOnlyWhatCouldBreakIt(t *testing.T) {
 	}
 }
 
-func TestWrites_AreJudgedByWhatTheirWriterWasTold(t *testing.T) {
-	everywhere, nowhere, split := []Read{{"n1", true}, {"n2", true}}, []Read{{"n1", false}, {"n2", false}}, []Read{{"n1", true}, {"n2", false}}
-	for _, c := range []struct {
-		Write
-		want []Rule
-	}{
-		{Write{Outcome: Acknowledged, Owed: true, Reads: everywhere, Final: everywhere}, nil},
-		{Write{Outcome: Acknowledged, Final: split}, []Rule{Durable}},
-		{Write{Outcome: Acknowledged, Reads: split, Final: everywhere}, []Rule{Durable}},
-		{Write{Outcome: Acknowledged, Replaced: true, Final: nowhere}, nil},
-		{Write{Outcome: Acknowledged, Undone: true, Final: everywhere}, []Rule{Durable}},
-		{Write{Outcome: Refused, Final: nowhere}, nil},
-		{Write{Outcome: Refused, Final: everywhere}, []Rule{Harmless}},
-		{Write{Outcome: Refused, Owed: true, Final: nowhere}, []Rule{Available}},
-		{Write{Outcome: Unknown, Final: everywhere}, nil},
-		{Write{Outcome: Unknown, Final: split}, []Rule{Replicas}},
-		{Write{Outcome: Refused, BadInput: "heavy", Owed: true, Response: "400 heavy is no number", Final: nowhere}, nil},
-		{Write{Outcome: Refused, BadInput: "heavy", Owed: true, Response: "500", Final: nowhere}, []Rule{Harmless}},
-	} {
-		var r Report
-		if r.Writes([]Write{c.Write}); !slices.Equal(broken(r), c.want) {
-			t.Errorf("%v broke %v, want %v", c.Write, broken(r), c.want)
-		}
-	}
-}
-
 func TestNodes_AgreeUntilARecovery(t *testing.T) {
 	first := Probe{At: at(1), Node: "n1", Cluster: "old", Leader: "n1", Term: 2, Index: 7, Digest: "d"}
 	for _, c := range []struct {

@@ -40,6 +40,9 @@ type Configuration interface {
 	// Listen does not block. changed gets each content that the SDK would give its listener, in order and from
 	// one goroutine: the first one, and "" after a deletion. It is not called while there has never been a content.
 	Listen(group, dataID string, changed func(content string))
+	// Listening returns the index of the node from which the client expects to hear of changes: that of its long
+	// poll, or that of a connection on which its last listen succeeded.
+	Listening() (node int, ok bool)
 	Close()
 }
 
@@ -145,6 +148,8 @@ type Options struct {
 	// Cluster, unless empty, has the nodes filter the lists of all subscriptions. Java 1.4 asks for that, and so did
 	// earlier gRPC SDKs. The modelled versions of those would filter the whole list themselves.
 	Cluster string
+	// Username and Password, unless empty, log in.
+	Username, Password string
 	// Firewalled drops the UDP pushes to a client of Java1, which then learns of changes only by its polls.
 	Firewalled bool
 	// Observer may be nil.

@@ -13,6 +13,8 @@ import (
 // ErrNotConnected means that the tries of a call ran out while the client had no usable connection.
 var ErrNotConnected = errors.New("client not connected")
 
+var errNoLogin = errors.New("get access token failed")
+
 // The error codes that SDKs act on.
 const codeNoConfig, codeUnregistered = 300, 301
 
@@ -20,6 +22,7 @@ const codeNoConfig, codeUnregistered = 300, 301
 type client struct {
 	Options
 	module   string
+	login    login
 	ctx      context.Context // ends with Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
@@ -49,6 +52,9 @@ func newClient(o Options, module string, pushes func(node int, kind string, body
 
 // start makes the attempts of a start. If all fail, it goes on in the background.
 func (c *client) start() {
+	if !c.SDK.logsInForCalls {
+		c.login.start(c.ctx, &c.Options, c.running.Go)
+	}
 	for attempt := 1; !c.connect(c.order.take()); attempt++ {
 		if attempt == c.SDK.tries {
 			c.ask(change{node: anyNode})
@@ -82,6 +88,9 @@ func (c *client) touch() {
 // request makes a call with the SDK's tries, and returns the link on which it succeeded. When they run
 // out, no call is made until the connection has passed a health check or is replaced.
 func (c *client) request(timeout time.Duration, kind string, body []byte) (response []byte, on *link, err error) {
+	if c.SDK.logsInForCalls && !c.login.ensure(c.ctx, &c.Options) {
+		return nil, nil, errNoLogin
+	}
 	for try, end := 0, time.Now().Add(timeout); try < c.SDK.tries && time.Now().Before(end); try++ {
 		l, usable := c.current()
 		if err = ErrNotConnected; usable {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
@@ -15,8 +16,9 @@ const configTimeout = 3 * time.Second
 // Configs is the Configuration of the gRPC SDKs. An application's Naming has another connection.
 type Configs struct {
 	*client
-	watches watches
-	limiter limiter
+	watches  watches
+	limiter  limiter
+	listened atomic.Pointer[light.Light] // the connection of the last listen, if that succeeded
 }
 
 // StartConfigs blocks for the attempts of a start, as the SDK does before its first read. The caller closes the result.

@@ -32,6 +32,7 @@ var errUnreached = errors.New("not reached")
 // httpClient is what Java1's naming and configuration clients share: HttpURLConnection, and their goroutines.
 type httpClient struct {
 	Options
+	login   login
 	ctx     context.Context // ends with Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -76,6 +77,7 @@ func statusOf(err error) int {
 func newHTTPClient(o Options) *httpClient {
 	c := &httpClient{Options: o, idle: map[string][]*keptConn{}, busy: map[string]int{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.login.start(c.ctx, &c.Options, c.spawn)
 	return c
 }
 
@@ -176,6 +178,9 @@ func (c *httpClient) exchange(conn *keptConn, node string, r httpRequest) (body 
 		}
 	}()
 	request := r.to(node)
+	if token := c.login.current(); token != "" {
+		request.URL.RawQuery = strings.TrimPrefix(request.URL.RawQuery+"&accessToken="+url.QueryEscape(token), "&")
+	}
 	if err = conn.SetDeadline(time.Now().Add(r.answer)); err == nil {
 		err = request.Write(conn)
 	}

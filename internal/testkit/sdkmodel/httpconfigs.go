@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -15,7 +16,8 @@ import (
 )
 
 const (
-	configsPath = "/nacos/v1/cs/configs"
+	configsPath  = "/nacos/v1/cs/configs"
+	listenerPath = configsPath + "/listener"
 	// readConnectTimeout replaces connectTimeout for a read.
 	readConnectTimeout = time.Second
 	// A node may hold a poll for longPoll. The client waits half as long again, and pauses after a failure.
@@ -29,6 +31,7 @@ type httpConfigs struct {
 	*httpClient
 	watches watches
 	limiter limiter
+	polled  atomic.Pointer[int] // the node that has the long poll
 
 	state   sync.Mutex // guards what follows
 	order   nodeOrder
@@ -82,7 +85,7 @@ func (c *httpConfigs) request(r httpRequest) (body []byte, err error) {
 		if err = c.limiter.await(c.ctx, c.Nodes[node]+r.path+r.query.Encode()+r.form.Encode()); err != nil {
 			return nil, err
 		}
-		body, err = c.do(c.Nodes[node], r)
+		body, err = c.ask(node, r)
 		if responded(err) {
 			c.state.Lock()
 			defer c.state.Unlock()
@@ -96,6 +99,22 @@ func (c *httpConfigs) request(r httpRequest) (body []byte, err error) {
 			return nil, err
 		}
 	}
+}
+
+func (c *httpConfigs) ask(node int, r httpRequest) ([]byte, error) {
+	if r.path == listenerPath {
+		c.polled.Store(&node)
+		defer c.polled.Store(nil)
+	}
+	return c.do(c.Nodes[node], r)
+}
+
+// Listening implements Configuration.
+func (c *httpConfigs) Listening() (node int, ok bool) {
+	if polled := c.polled.Load(); polled != nil {
+		return *polled, true
+	}
+	return 0, false
 }
 
 func responded(err error) bool {
@@ -146,7 +165,7 @@ func (c *httpConfigs) poll() time.Duration {
 		}
 		return true
 	})
-	body, err := c.request(httpRequest{method: http.MethodPost, path: configsPath + "/listener", form: url.Values{"Listening-Configs": {probe.String()}},
+	body, err := c.request(httpRequest{method: http.MethodPost, path: listenerPath, form: url.Values{"Listening-Configs": {probe.String()}},
 		header: header, connect: connectTimeout, answer: longPoll * 3 / 2})
 	if !responded(err) {
 		return longPollPenalty

@@ -45,6 +45,40 @@ func (c *Configs) Listen(group, dataID string, changed func(content string)) {
 	}
 }
 
+// Unlisten is Java's removeListener for all listeners of a configuration. The next round tells the node.
+func (c *Configs) Unlisten(group, dataID string) {
+	c.watches.mu.Lock()
+	defer c.watches.mu.Unlock()
+	if w := c.watches.find(configKey{group, dataID}); w != nil {
+		c.watches.all = slices.DeleteFunc(c.watches.all, func(other *watch) bool { return other == w })
+		w.listeners, c.watches.discarded = nil, append(c.watches.discarded, w)
+		c.wake()
+	}
+}
+
+// discard leaves a failure to the next round.
+func (c *Configs) discard() {
+	c.watches.mu.Lock()
+	gone := slices.Clone(c.watches.discarded)
+	c.watches.mu.Unlock()
+	if len(gone) == 0 {
+		return
+	}
+	if _, err := c.batchListen(gone, false); err == nil {
+		c.watches.mu.Lock()
+		defer c.watches.mu.Unlock()
+		c.watches.discarded = slices.DeleteFunc(c.watches.discarded, func(w *watch) bool { return slices.Contains(gone, w) })
+	}
+}
+
+// Listening implements Configuration.
+func (c *Configs) Listening() (node int, ok bool) {
+	if l, usable := c.current(); usable && l.Light == c.listened.Load() {
+		return l.node, true
+	}
+	return 0, false
+}
+
 func (c *Configs) notified(_ int, kind string, body []byte) {
 	var key tenantKey
 	if kind != configChangeRequest || json.Unmarshal(body, &key) != nil || key.Tenant != c.Namespace {
@@ -69,6 +103,7 @@ func (c *Configs) listenInRounds() {
 		case <-c.renewed:
 		case <-timer.C:
 		}
+		c.discard()
 		l, _ := c.current()
 		reconnected, all := l != nil && l.Light != conn, time.Since(lastAll) >= c.SDK.listenAllEvery
 		if reconnected {
@@ -84,16 +119,17 @@ func (c *Configs) listenInRounds() {
 		if all {
 			lastAll = time.Now()
 		}
-		if pause, again := c.listen(due); again && clock.Sleep(c.ctx, pause) {
+		if pause, again := c.listen(conn, due); again && clock.Sleep(c.ctx, pause) {
 			c.wake()
 		}
 	}
 }
 
 // listen makes a round, and reports whether and when it calls for another.
-func (c *Configs) listen(due []*watch) (pause time.Duration, again bool) {
-	changed, err := c.changedAmong(due)
+func (c *Configs) listen(conn *light.Light, due []*watch) (pause time.Duration, again bool) {
+	changed, err := c.batchListen(due, true)
 	if err != nil {
+		c.listened.Store(nil)
 		refusal, is := errors.AsType[*light.Refusal](err)
 		return javaListenPause, c.SDK.listening == javaListening && (!is || refusal.Generic)
 	}
@@ -115,15 +151,17 @@ func (c *Configs) listen(due []*watch) (pause time.Duration, again bool) {
 	case goListening:
 		c.watches.each(func(w *watch) bool { w.synced = w.synced || unchanged(w); return false })
 	}
+	c.listened.Store(conn)
 	return roundTrip, len(changed) > 0
 }
 
-func (c *Configs) changedAmong(due []*watch) ([]tenantKey, error) {
+// batchListen returns the configurations that have changed.
+func (c *Configs) batchListen(due []*watch, listen bool) ([]tenantKey, error) {
 	contexts := make([]string, len(due))
 	for i, w := range due {
 		contexts[i] = fmt.Sprintf(`{%s,"md5":"%s"}`, c.fields(w.configKey), w.md5)
 	}
-	body, err := c.send(configTimeout, "ConfigBatchListenRequest", `"listen":true,"configListenContexts":[`+strings.Join(contexts, ",")+"]")
+	body, err := c.send(configTimeout, "ConfigBatchListenRequest", fmt.Sprintf(`"listen":%t,"configListenContexts":[%s]`, listen, strings.Join(contexts, ",")))
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,8 @@
 // A call that a node refuses returns an error, also where the SDK only logs it or returns false.
 //
 // It leaves out:
-//   - accounts, TLS, groups of services, persistent instances and the end of a listener
+//   - TLS, groups of services and persistent instances
+//   - the renewal of a token, and the SDKs' own timeouts for a login, which here has that of a call
 //   - files: there is no snapshot of a list or content, as in a new container
 //   - gRPC requests of more than 16 KiB, gRPC's pings, and the deadline that Go and Python send with a call
 //   - the late start of a Java or Go configuration client, which connects only for its first call
@@ -64,6 +65,9 @@ type SDK struct {
 	// pausesAfterErrors makes retryPause follow every failed try, not only one without a connection.
 	pausesAfterErrors bool
 
+	// logsInForCalls makes a call without a token log in first, and fail if that fails.
+	logsInForCalls bool
+
 	// healthTries is how many health checks in a row must get no response.
 	healthTries int
 	// healthyDespite3xx takes an error code from 300 to 399 for a passed health check.
@@ -119,7 +123,7 @@ var (
 		Name: "Python", version: "Nacos-Python-Client:v3.2.0", tries: 3, callTimeout: 3 * time.Second, setupPause: 100 * time.Millisecond,
 		firstBackOff: backOffStep, redialAfter: time.Second, healthTries: 1, healthyDespite3xx: true, redoEvery: 30 * time.Second,
 		ignoresMoves: true, redoRestoresWish: true, takesOnlyNewerLists: true, ignoresEmptyLists: true,
-		listening: pythonListening, listenAllEvery: 5 * time.Minute,
+		logsInForCalls: true, listening: pythonListening, listenAllEvery: 5 * time.Minute,
 	}
 	// Java1 is nacos-client 1.4.7: NamingProxy, BeatReactor, HostReactor, PushReceiver, ServerHttpAgent and ClientWorker.
 	Java1 = SDK{Name: "Java1", version: "Nacos-Java-Client:v1.4.7", http: true}

@@ -26,10 +26,11 @@ type watch struct {
 	notified  bool // a change was announced since the last listen began
 }
 
-// watches are those of a client. None is ever removed.
+// watches are those of a client.
 type watches struct {
-	mu  sync.Mutex
-	all []*watch
+	mu        sync.Mutex
+	all       []*watch
+	discarded []*watch // have lost their listeners, and the node is yet to be told
 }
 
 // find needs mu.
@@ -42,6 +43,7 @@ func (ws *watches) find(key configKey) *watch {
 
 // add needs mu.
 func (ws *watches) add(key configKey, listener func(string)) *watch {
+	ws.discarded = slices.DeleteFunc(ws.discarded, func(w *watch) bool { return w.configKey == key })
 	w := ws.find(key)
 	if w == nil {
 		w = &watch{configKey: key}

@@ -11,12 +11,13 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
 )
 
 func commands() []*cobra.Command {
-	return slices.Concat(members.Commands(), catalog.Commands(), diagnose.Commands(), []*cobra.Command{backups.Command()})
+	return slices.Concat(members.Commands(), catalog.Commands(), diagnose.Commands(), []*cobra.Command{backups.Command(), configs.Command()})
 }
 
 // rollcall runs a command line, from any goroutine.

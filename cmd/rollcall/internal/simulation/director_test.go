@@ -31,13 +31,13 @@ func (d *director) direct(end time.Time) {
 				count = 0
 			}
 		}
-		at := time.Now()
+		at := time.Now().Add(publishLead * d.setup.latency)
 		for range count {
 			d.plan(pick(d.rand, d.setup.faults...), at, end)
 			at = at.Add(between(d.rand, 0, pick(d.rand, 100*time.Millisecond, 3*time.Second, 10*time.Second)))
 		}
 		if op != nil {
-			d.wait(between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second)))
+			d.wait(publishLead*d.setup.latency + between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second)))
 			d.operate(*op)
 		}
 		for len(d.agenda) > 0 {
@@ -53,6 +53,7 @@ func (d *director) plan(f fault, at, end time.Time) {
 		return
 	}
 	r := branch(d.rand) // what the fault chooses does not shift the rest of the seed
+	d.publishBefore(r, at)
 	d.appoint(at, func() { d.writers.burst(r) })
 	d.appoint(at.Add(between(d.rand, 0, 6*d.setup.latency)), func() {
 		target := d.aim(r)
@@ -60,6 +61,7 @@ func (d *director) plan(f fault, at, end time.Time) {
 		d.story.count(f.name)
 		repair := f.inject(d.world, target)
 		d.writers.burst(r) // a leader that has lost its majority still appends these
+		d.publishDuring(r, target, lasts)
 		d.appoint(time.Now().Add(lasts), func() {
 			d.story.tell("end of: %s", f.name)
 			repair()

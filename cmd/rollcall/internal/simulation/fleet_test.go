@@ -53,6 +53,7 @@ func (f *fleet) options(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr) sdkmode
 
 func sdkOptions(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr, nodes []int) sdkmodel.Options {
 	o := sdkmodel.Options{SDK: sdk, Seed: r.IntN(1 << 20), Source: host}
+	o.Username, o.Password = appAccount()
 	for _, n := range nodes {
 		if sdk.HTTP() {
 			o.Nodes = append(o.Nodes, httpAddr(n))

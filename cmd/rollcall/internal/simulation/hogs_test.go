@@ -55,7 +55,7 @@ func holdBodies(ctx context.Context, from netip.Addr, node int) bool {
 			}
 			defer conn.Close()
 			defer context.AfterFunc(ctx, func() { conn.Close() })()
-			fmt.Fprintf(conn, "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: node\r\nContent-Length: %d\r\n\r\n%s", size, strings.Repeat("x", sent))
+			fmt.Fprintf(conn, "POST /nacos/v1/cs/configs?accessToken=%s HTTP/1.1\r\nHost: node\r\nContent-Length: %d\r\n\r\n%s", adminToken(), size, strings.Repeat("x", sent))
 			if response, _ := io.ReadAll(conn); strings.Contains(string(response), "memory") {
 				refusals.Store(conn, true)
 			}
@@ -70,7 +70,7 @@ func holdBodies(ctx context.Context, from netip.Addr, node int) bool {
 
 // holdSubscriptions subscribes until it is refused. Long filters make few subscriptions enough.
 func holdSubscriptions(ctx context.Context, from netip.Addr, node int) bool {
-	conn, err := light.Dial(ctx, light.LightOptions{Addr: grpcAddr(node), Module: "naming", Source: from, Timeout: 3 * time.Second})
+	conn, err := light.Dial(ctx, light.LightOptions{Addr: grpcAddr(node), Module: "naming", Source: from, Token: adminToken, Timeout: 3 * time.Second})
 	if err != nil {
 		return false
 	}

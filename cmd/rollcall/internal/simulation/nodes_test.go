@@ -36,12 +36,13 @@ type nodes struct {
 	all      []*node
 	// founding makes nodes start as the first node of a cluster that grew from one does.
 	founding bool
+	accounts bool
 }
 
 func nodeID(index int) string { return fmt.Sprint("n", index+1) }
 
 func startNodes(t *testing.T, s setup, story *story, network *network, readers *readers) *nodes {
-	ns := &nodes{story: story, network: network, readers: readers, settings: s.settings, disks: make([]disk, s.size+s.spares)}
+	ns := &nodes{story: story, network: network, readers: readers, settings: s.settings, accounts: s.has(withAccounts), disks: make([]disk, s.size+s.spares)}
 	ns.cluster = cluster.Start(t, s.size, ns.configure)
 	for _, m := range ns.cluster.Members() {
 		ns.adopt(m)
@@ -55,6 +56,7 @@ func (ns *nodes) configure(o *server.Options) {
 		index++
 	}
 	ns.settings.apply(o)
+	o.Auth = ns.accounts
 	if ns.founding {
 		o.BootstrapExpect, o.Join = 1, nil
 	}

@@ -180,7 +180,7 @@ func (d *director) rebalance() bool {
 	return r.Code == cli.ExitOK
 }
 
-// restore puts back a backup of some seconds ago. The publisher waits during both commands, so that the version is known.
+// restore puts back a backup of some seconds ago. The publisher waits during both commands, so that the contents are known.
 func (d *director) restore() bool {
 	dir := d.t.TempDir()
 	file := filepath.Join(dir, "backup")
@@ -190,13 +190,12 @@ func (d *director) restore() bool {
 		return judge.Span{From: began, To: time.Now()}
 	}
 	var r restore
-	var version int
-	d.withoutPublisher(func() { version, r.save = d.publisher.history.Last, timed("backup", "save", file, "--yes") })
+	d.withoutPublisher(func() { r.save = timed("backup", "save", file, "--yes") })
 	d.wait(between(d.rand, time.Second, 10*time.Second))
 	d.withoutPublisher(func() {
 		defer d.timeline.begin(trouble{})()
-		d.publisher.restored(version)
 		r.restore = timed("backup", "restore", file, "--yes", "--undo-file", filepath.Join(dir, "undo"))
+		d.publisher.restored(r)
 	})
 	d.timeline.restores = append(d.timeline.restores, r)
 	return true

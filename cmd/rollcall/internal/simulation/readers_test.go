@@ -134,6 +134,7 @@ func request(ctx context.Context, client *http.Client, method string, node int, 
 		return 0, "", err
 	}
 	req.Header.Set("User-Agent", "Nacos-Java-Client:v2.5.1")
+	authorize(req)
 	response, err := client.Do(req)
 	if err != nil {
 		return 0, "", err

@@ -68,7 +68,7 @@ func (t *tally) rows() (rows []row) {
 	for _, o := range operations {
 		occurred("operation", o.name)
 	}
-	for _, event := range slices.Concat(lastingEvents, finalEvents, []string{shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitFailed, waitMeetsOldList}) {
+	for _, event := range slices.Concat(lastingEvents, finalEvents, configEvents, []string{shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitFailed, waitMeetsOldList}) {
 		occurred("event", event)
 	}
 	for _, rule := range judge.Rules {

@@ -8,9 +8,15 @@ type traffic string
 const (
 	withNamespaces traffic = "two namespaces with the same names"
 	withAccounts   traffic = "accounts"
+
+	withDeletions     traffic = "absent and deleted configurations"
+	withGray          traffic = "gray releases"
+	withLateListeners traffic = "listeners that come and go"
+	withOwnListener   traffic = "rollcall's client as a listener"
+	withRewrites      traffic = "writers that overwrite, swap and delete"
 )
 
-var traffics = []traffic{withNamespaces, withAccounts}
+var traffics = []traffic{withNamespaces, withAccounts, withDeletions, withGray, withLateListeners, withOwnListener, withRewrites}
 
 // otherNamespace is used beside the default one.
 const otherNamespace = "staging"

@@ -3,13 +3,13 @@ package simulation
 import (
 	"context"
 	"math/rand/v2"
+	"net/netip"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -30,6 +30,7 @@ type world struct {
 	fleet     *fleet
 	publisher *publisher
 	listeners []*listener
+	guests    []*guest
 	running   sync.WaitGroup
 
 	ended time.Time
@@ -48,6 +49,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)
 	w.nodes = startNodes(t, w.setup, story, w.network, w.readers)
 	w.network.wires.SetOrigin(w.network.newHost()) // the operator's
+	w.createAccounts()
 	w.timeline = &timeline{began: time.Now(), removed: map[int]time.Time{}}
 	w.timeline.setVoters(w.setup.size)
 
@@ -84,9 +86,9 @@ func (w *world) everyNode() (all []int) {
 }
 
 func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
-	w.writers = &writers{client: httpFrom(w.network.newHost(), 20*time.Second), nodes: len(w.network.nodes)}
+	w.writers = w.newWriters(r)
 	w.fleet = &fleet{readers: w.readers, ctx: ctx, changes: changes, story: w.story, network: w.network, nodes: w.everyNode(), hooks: httpFrom(w.network.newHost(), 10*time.Second)}
-	w.publisher = startPublisher(ctx, w.fleet.options(r, pick(r, sdkmodel.Java, sdkmodel.Go), w.network.newHost()))
+	var steadyHosts []netip.Addr
 	gateway := r.IntN(len(sdks))
 	for slot := range len(sdks) + replaceable {
 		sdk, steady, own := pick(r, sdks...), slot < len(sdks), branch(r)
@@ -96,14 +98,13 @@ func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 		a := w.fleet.launch(own, slot, sdk, slot == gateway && w.setup.smallShare && !sdk.HTTP())
 		w.running.Go(func() { w.fleet.live(own, slot, a, steady) })
 		if steady {
-			l, own := startListener(a.name, w.fleet.options(r, sdk, a.host)), branch(r)
-			w.listeners = append(w.listeners, l)
-			w.running.Go(func() { l.run(ctx, own) })
+			steadyHosts = append(steadyHosts, a.host)
 		}
 	}
-	forWriters, forPublisher := branch(r), branch(r)
+	forWriters := branch(r)
 	w.running.Go(func() { w.writers.run(changes, forWriters) })
-	w.running.Go(func() { w.publisher.run(ctx, changes, forPublisher) })
+	w.startConfigs(ctx, changes, branch(r), steadyHosts)
+	w.startGuests(ctx, branch(r))
 }
 
 // stopClients ends the records of all lists first, since the applications' instances leave with them.
@@ -127,10 +128,7 @@ func (w *world) stopClients() {
 			a.close()
 		}
 	}
-	for _, l := range w.listeners {
-		l.client.Close()
-	}
-	w.publisher.client.Close()
+	w.stopConfigs()
 	w.writers.client.CloseIdleConnections()
 	w.fleet.hooks.CloseIdleConnections()
 }

@@ -13,7 +13,8 @@ const (
 
 	fieldMetadata, fieldBody protowire.Number = 2, 3
 	fieldType, fieldClientIP protowire.Number = 3, 8 // of the metadata
-	fieldValue               protowire.Number = 2    // of the body
+	fieldHeaders             protowire.Number = 7    // of the metadata
+	fieldKey, fieldValue     protowire.Number = 1, 2 // of a header; the body has a value too
 )
 
 var errNoPayload = errors.New("the message is no payload")
@@ -24,8 +25,11 @@ type envelope struct {
 	Body []byte
 }
 
-func (e envelope) appendTo(b []byte, clientIP string) []byte {
+func (e envelope) appendTo(b []byte, clientIP, token string) []byte {
 	metadata := appendField(appendField(make([]byte, 0, 64), fieldType, []byte(e.Type)), fieldClientIP, []byte(clientIP))
+	if token != "" {
+		metadata = appendField(metadata, fieldHeaders, appendField(appendField(nil, fieldKey, []byte("accessToken")), fieldValue, []byte(token)))
+	}
 	b = protowire.AppendTag(appendField(b, fieldMetadata, metadata), fieldBody, protowire.BytesType)
 	b = protowire.AppendVarint(b, uint64(protowire.SizeTag(fieldValue)+protowire.SizeBytes(len(e.Body))))
 	return appendField(b, fieldValue, e.Body)

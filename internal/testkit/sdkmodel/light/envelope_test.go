@@ -7,7 +7,7 @@ import (
 )
 
 func TestEnvelope_AgreesWithTheNodesCodec(t *testing.T) {
-	sent, err := payload.Parse(envelope{"InstanceRequest", []byte(`{"a":1}`)}.appendTo(nil, "127.0.0.2"))
+	sent, err := payload.Parse(envelope{"InstanceRequest", []byte(`{"a":1}`)}.appendTo(nil, "127.0.0.2", ""))
 	if err != nil || sent.Type != "InstanceRequest" || sent.ClientIP != "127.0.0.2" || string(sent.Body) != `{"a":1}` {
 		t.Fatalf("the node reads %+v, %v", sent, err)
 	}

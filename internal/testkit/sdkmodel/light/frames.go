@@ -75,7 +75,11 @@ func (c *Light) open(headers []byte) uint32 {
 
 // message queues a message, which is the last one of a call. The caller holds mu.
 func (c *Light) message(stream uint32, kind string, body []byte) error {
-	data := envelope{kind, body}.appendTo(make([]byte, prefixSize, 80+len(body)), c.clientIP)
+	var token string
+	if c.opts.Token != nil && stream != c.pushID {
+		token = c.opts.Token()
+	}
+	data := envelope{kind, body}.appendTo(make([]byte, prefixSize, 80+len(body)), c.clientIP, token)
 	binary.BigEndian.PutUint32(data[1:], uint32(len(data)-prefixSize))
 	if c.room -= len(data); stream == c.pushID {
 		c.pushRoom -= len(data)

@@ -54,6 +54,8 @@ type LightOptions struct {
 	Timeout time.Duration
 	// Pushed, unless nil, is called with each push before its acknowledgement. It must not keep body.
 	Pushed func(kind string, body []byte)
+	// Token, unless nil, returns the access token for a call, or "".
+	Token func() string
 	// Ack replaces AckOf unless it is nil. A push for which it returns "" is not acknowledged.
 	Ack func(kind string) string
 }

@@ -16,18 +16,18 @@ func TestSubscriber_HearsOfAChangeThatArrivesInASnapshot(t *testing.T) {
 			o.SnapshotEntries, o.SnapshotInterval, o.TrailingLogs = 10, 100*time.Millisecond, 16
 		})
 		leader, behind := c.Leader(), follower(c)
-		leader.MustRegister("orders", "10.0.0.1", 8080)
+		dial(t, leader).Register("orders", "10.0.0.1")
 		everywhere(c, "orders", "10.0.0.1")
 		consumer := dial(t, behind)
 		consumer.Subscribe("orders", "")
-		time.Sleep(2 * time.Second) // for the first push
+		time.Sleep(12 * time.Second) // a new subscription is sent its list again, which would hide a lost change
 
 		c.Isolate(behind, cluster.Fault{Drop: true})
 		for port := range 50 {
 			leader.MustRegister("other", "10.0.1.1", 1+port)
 			if port == 10 { // after the appends that the leader will repeat
 				time.Sleep(3 * time.Second)
-				leader.MustRegister("orders", "10.0.0.2", 8080)
+				dial(t, leader).Register("orders", "10.0.0.2")
 			}
 		}
 		time.Sleep(500 * time.Millisecond)

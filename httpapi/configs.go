@@ -58,6 +58,7 @@ func (s *Server) newConfigAPI() *configapi.API {
 	}
 	return configapi.New(configapi.Options{
 		Callers: s.configCallers(), MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls), Namespaces: s.opts.Reader.Namespaces, Ready: s.ready,
+		CutOff: s.opts.CutOff,
 	})
 }
 

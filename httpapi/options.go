@@ -112,7 +112,7 @@ type Options struct {
 	Watcher watch.Watcher
 
 	// Consumers, unless nil, is told which lists pollers and watches get. While CutOff, unless nil, reports that this node
-	// has long been without a leader, Java's subscribers that have a list get none from it.
+	// has long been without a leader, Java's subscribers that have a list get none from it, and long polls are sent away.
 	Consumers *consumers.Memory
 	CutOff    func() bool
 

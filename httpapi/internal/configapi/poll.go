@@ -22,6 +22,9 @@ const (
 	pollMargin = 10 * time.Second
 	// readyCheck is how often a long poll looks whether this node still serves.
 	readyCheck = 2 * time.Second
+	// A node that is cut off fails its long polls for sendAwayFor in each sendAwayEvery, so that their clients look
+	// for a majority. If there is none, a retry of Java 1.x still succeeds, and it does not report the servers as down.
+	sendAwayEvery, sendAwayFor = 40 * time.Second, 3 * readyCheck
 	// maxNamesInHeaders bounds the response to a short poll. The next poll finds the others.
 	maxNamesInHeaders = 64
 
@@ -101,26 +104,40 @@ func (c call) await(p *configservice.Poll, deadline time.Time) ([]configservice.
 	// A writer without deadlines has none to move.
 	control := http.NewResponseController(c.Gin.Writer)
 	_, _ = control.SetReadDeadline(time.Time{}), control.SetWriteDeadline(deadline.Add(pollMargin))
-	c.sleep(p.Arrived(), deadline)
+	if err := c.sleep(p.Arrived(), deadline); err != nil {
+		return nil, err
+	}
 	return p.Changed()
 }
 
 // sleep also ends when this node has stopped serving, since it may hear of no change any more. The
 // client's next poll gets a 503 and goes to another node.
-func (c call) sleep(woken <-chan struct{}, deadline time.Time) {
+func (c call) sleep(woken <-chan struct{}, deadline time.Time) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for left := time.Until(deadline); left > 0 && c.api.Ready() == nil; left = time.Until(deadline) {
 		timer.Reset(min(left, readyCheck))
 		select {
 		case <-timer.C:
+			if c.sendsAway() {
+				return errCutOff
+			}
 			continue
 		case <-woken:
 		case <-c.api.polls.closed:
 		case <-c.Context().Done():
 		}
-		return
+		break
 	}
+	return nil
+}
+
+var errCutOff = registry.ErrNotReady.Because("this node has long been without a leader: ask another, or keep the contents that you have")
+
+// sendsAway goes by the time of day, so that all nodes take polls again together.
+func (c call) sendsAway() bool {
+	now := time.Now()
+	return now.Sub(now.Truncate(sendAwayEvery)) < sendAwayFor && c.api.CutOff != nil && c.api.CutOff()
 }
 
 func (c call) respondChanged(changed []configservice.Name) error {

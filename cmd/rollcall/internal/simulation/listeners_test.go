@@ -32,7 +32,7 @@ type sitting struct {
 type listener struct {
 	name     string
 	host     netip.Addr
-	polls    bool // is Java 1.4
+	polls    bool // uses HTTP
 	client   configClient
 	configs  []*configuration
 	toRead   chan *configuration
@@ -75,7 +75,7 @@ func (w *world) startListeners(ctx context.Context, r *rand.Rand, hosts []netip.
 	}
 	if w.setup.has(withOwnListener) {
 		protocol := pick(r, client.HTTP, client.GRPC)
-		start(&listener{name: fmt.Sprint("rollcall's client over ", protocol)}, 0, func(namespace string) configClient {
+		start(&listener{name: fmt.Sprint("rollcall's client over ", protocol), polls: protocol == client.HTTP}, 0, func(namespace string) configClient {
 			return w.newOwnConfigs(ctx, protocol, namespace)
 		})
 	}

@@ -15,8 +15,8 @@ const (
 	relistenLimit = 5*time.Second + 5*time.Second + notifyLag
 	// Java, the slowest, leaves a silent node after 10 s without a response and four health checks of 3 s.
 	leaveLimit = 22*time.Second + relistenLimit
-	// A node without a majority sends a long poll away when that ends, once the session TTL has passed.
-	longPoll = 30 * time.Second
+	// A node without a majority has sent a long poll away within this time, once the session TTL has passed.
+	pollLeaveLimit = 46 * time.Second
 )
 
 func (w *world) judgeListeners(report *judge.Report) {
@@ -64,7 +64,7 @@ func (w *world) promisesTo(l *listener) (served, fresh []judge.Span, returns []j
 		served, fresh = calm, calm
 	}
 	if l.polls { // its reads need not go where its poll is
-		fresh, limit = calm, w.setup.sessionTTL+longPoll+notifyLag
+		fresh, limit = calm, w.setup.sessionTTL+pollLeaveLimit+notifyLag
 	}
 	return served, fresh, []judge.Promise{{During: calm, Within: relistenLimit}, {During: working, Within: limit}}
 }

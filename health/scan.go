@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -37,6 +38,8 @@ type scanner struct {
 	// checked and expired are the switches as the last pass saw them.
 	checked bool
 	expired bool
+	// hung is for how long passes have been skipped.
+	hung time.Duration
 	// storm is what is held back, nil when there is none.
 	storm storm
 	shown []report.StormGroup
@@ -46,8 +49,13 @@ func (s *scanner) pass() {
 	if _, _, self := s.term.opts.Cluster.Leader(); !self {
 		// Its disk hangs, so the others' heartbeats do not arrive. The term may outlast that.
 		s.term.clock.Skip(s.term.opts.ScanInterval)
+		s.hung += s.term.opts.ScanInterval
 		return
 	}
+	if s.hung > checkpoint.Valid {
+		s.term.table.Restart() // as a new leader would after so long
+	}
+	s.hung = 0
 	sw := s.term.state.Switches()
 	again := sw.HealthCheckEnabled && !s.checked || sw.ExpireInstance && !s.expired
 	s.checked, s.expired = sw.HealthCheckEnabled, sw.ExpireInstance

@@ -191,15 +191,15 @@ func TestTakeOver_UnhealthyStayUnhealthy(t *testing.T) {
 		key := w.register(specOf(address(1)))
 		time.Sleep(16 * time.Second)
 		w.kill()
-		time.Sleep(20 * time.Second) // an outage, which does not count
+		time.Sleep(20 * time.Second) // longer than notes are good for
 		w.elect("n3")
-		time.Sleep(13 * time.Second)
+		time.Sleep(29 * time.Second)
 		if got := w.health(key); got != "down" {
-			t.Fatalf("%s, want down: its delete timer stood still", got)
+			t.Fatalf("%s, want down: its delete timer started afresh", got)
 		}
-		time.Sleep(3 * time.Second)
+		time.Sleep(2 * time.Second)
 		if got := w.health(key); got != "gone" {
-			t.Errorf("%s after the rest of its delete timeout", got)
+			t.Errorf("%s after a fresh delete timeout", got)
 		}
 	})
 }

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// Valid is how old a list may be after a mere election. An older one is from before an
-	// outage: its ages have stood still, and its leases get their whole grace again.
+	// Valid is how old a list may be at a take-over. In an older one too many may
+	// have come back without this node's knowledge.
 	Valid = 10 * time.Second
 	// MaxGrowth bounds how much a list's ages grow until the take-over: the time for
 	// which beats are still taken after the last answered batch, and the time between two
@@ -52,7 +52,7 @@ func (r Restored) Silent() (n int) {
 
 // Merge makes one view of what several nodes note as a term begins. It keeps the newest
 // list of the highest term; a lease with a later beat on any node starts afresh. Lists that
-// are too long or not of an earlier term are left out.
+// are too old, too long or not of an earlier term are left out.
 func Merge(all []liveness.SilentNotes, term uint64) Restored {
 	newest := -1
 	for i, n := range all {
@@ -67,19 +67,16 @@ func Merge(all []liveness.SilentNotes, term uint64) Restored {
 		return Restored{}
 	}
 	leases := make(map[uint32]Silence, len(all[newest].Leases))
-	since, oldest := ms(all[newest].Age), Valid
-	if since > Valid {
-		oldest += since
-	}
+	grown := min(ms(all[newest].Age), MaxGrowth)
 	for _, l := range all[newest].Leases {
-		s := Silence{Age: ms(l.Age), grant: l.Grant}
-		if l.Age > 0 && since <= Valid {
-			s.Age, s.GraceUsed = s.Age+min(since, MaxGrowth), ms(min(l.Given, l.Age))
+		s := Silence{grant: l.Grant}
+		if l.Age > 0 {
+			s.Age, s.GraceUsed = ms(l.Age)+grown, ms(min(l.Given, l.Age))
 		}
 		leases[l.Number] = s
 	}
 	for _, n := range all {
-		if !usable(n, term) || ms(n.Age) > oldest {
+		if !usable(n, term) {
 			continue
 		}
 		for _, l := range n.Leases {
@@ -92,7 +89,7 @@ func Merge(all []liveness.SilentNotes, term uint64) Restored {
 }
 
 func usable(n liveness.SilentNotes, term uint64) bool {
-	return n.Term < term && len(n.Leases) <= liveness.MaxSilentLeases
+	return n.Term < term && ms(n.Age) <= Valid && len(n.Leases) <= liveness.MaxSilentLeases
 }
 
 func ms(n uint32) time.Duration { return time.Duration(n) * time.Millisecond }

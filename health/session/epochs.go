@@ -51,7 +51,7 @@ func (m *Manager) closeOtherEpochs(ctx context.Context) {
 func (m *Manager) serveFor(ctx context.Context, served *stopwatch, d time.Duration) bool {
 	for {
 		if m.opts.Ready() {
-			*served = served.at(m.opts.Now(), readyPoll, m.opts.TTL)
+			*served = served.at(m.opts.Now(), readyPoll, m.opts.fenceAfter())
 			if served.total >= d && (!m.postponed.Load() || served.total >= m.opts.TTL+maxPostponement) {
 				return true
 			}

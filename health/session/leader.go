@@ -26,7 +26,6 @@ type term struct {
 	proposer *propose.Proposer
 	judge    *judge // the close loop's own
 	due      chan due
-	served   time.Duration // when a scan last found this node ready, on the clock
 }
 
 // Lead does a leader's work for one term: it takes renewals and closes the sessions of nodes
@@ -36,7 +35,7 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 	clock := lease.NewClock(m.opts.Now)
 	t := &term{
 		number: number, opts: &m.opts, log: m.log, metrics: m.metrics, clock: clock, due: make(chan due),
-		table: newTable(m.opts, clock, number), served: m.opts.Now(),
+		table:    newTable(m.opts, clock, number),
 		proposer: propose.New(m.opts.Cluster, number, m.log, m.metrics.unknown.Inc),
 	}
 	t.judge = &judge{state: m.opts.State, table: t.table}
@@ -51,7 +50,7 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 	_ = group.Wait()
 	m.term.Store(nil)
 	list, as := t.table.silent()
-	m.notes.set(number, list, as+t.clock.Skipped())
+	m.notes.set(number, list, as)
 	m.metrics.setAges(nil)
 }
 
@@ -64,12 +63,9 @@ func (t *term) scanLoop(ctx context.Context) {
 }
 
 func (t *term) scan() {
-	now := t.opts.Now()
-	if now-t.served > outageAfter+t.opts.ScanInterval { // as while this node's disk hangs
-		t.table.outage()
-	}
-	if t.opts.Ready() {
-		t.served = now
+	if !t.opts.Ready() { // as while this node's disk hangs: no client can register
+		t.clock.Skip(t.opts.ScanInterval)
+		return
 	}
 	d := t.table.scan(t.opts.State.SessionNodes())
 	t.metrics.setAges(t.table.ages())

@@ -7,9 +7,9 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
-// listGrowth bounds how much a list's ages grow until the take-over: for longer this node
-// may have been cut off, and others been renewed.
-const listGrowth = 4 * time.Second
+// listGrowth bounds how much a list's ages grow until the take-over. Had its leader served for longer, there
+// would be a newer list.
+const listGrowth = renewEvery
 
 // start names one start of a node.
 type start struct {
@@ -51,18 +51,17 @@ func (n *notes) get(now time.Duration) liveness.SessionNotes {
 func (t *table) inherit(n liveness.SessionNotes) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	n.Age = max(n.Age-(t.clock.Now()-t.began), 0) // as of the take-over
+	n.Age -= t.clock.Now() + t.clock.Skipped() - t.began // as of the take-over
+	if n.Age < 0 || n.Age > t.outage {
+		return // of a leader that was already replaced, or from before an outage
+	}
 	if had := t.inherited; n.Term == 0 || n.Term >= t.term || n.Term < had.Term || n.Term == had.Term && n.Age >= had.Age {
 		return
 	}
 	t.inherited = n
 	known := make(map[start]silence, len(n.Silent))
 	for _, s := range n.Silent {
-		was := silence{age: s.Age + min(n.Age, listGrowth), graceUsed: min(s.GraceUsed, s.Age)}
-		if n.Age > outageAfter {
-			was = silence{age: afterOutage(s.Age, t.ttl)}
-		}
-		known[start{s.Node, s.Epoch}] = was
+		known[start{s.Node, s.Epoch}] = silence{age: s.Age + min(n.Age, listGrowth), graceUsed: min(s.GraceUsed, s.Age)}
 	}
 	for key, e := range t.entries {
 		if e.takenOver && !e.renewed {

@@ -129,5 +129,5 @@ func (o Options) grace() time.Duration { return min(10*time.Second, o.TTL/3) }
 
 // fenceAfter is for how long renewals fail before this node fences itself: with the seconds
 // in which connections are closed and those in which clients come back elsewhere it is
-// less than the TTL.
+// less than the TTL. A longer time without service is an outage: clients must reconnect, and get the whole TTL again.
 func (o Options) fenceAfter() time.Duration { return min(8*time.Second, o.TTL/3) }

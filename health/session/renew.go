@@ -92,7 +92,7 @@ func (m *Manager) renewal(now time.Duration) (r liveness.SessionRenewal, excepte
 		r.Exceptions = r.Exceptions[:min(len(r.Exceptions), liveness.MaxSessionExceptions)]
 	}
 	r.HoldsBack = m.opts.Admission != nil && m.opts.Admission.HoldsBack()
-	r.ExceptionAges, excepted = m.excepted.at(r.Exceptions, now, m.opts.TTL)
+	r.ExceptionAges, excepted = m.excepted.at(r.Exceptions, now, m.opts.fenceAfter())
 	return r, excepted
 }
 

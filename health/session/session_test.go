@@ -97,8 +97,7 @@ func TestTakeOver_StartsFreshWhatNobodyKnowsToBeSilent(t *testing.T) {
 		w.die(n2)
 		time.Sleep(5 * time.Second)
 		w.depose()
-		w.restart("n1")
-		w.restart("n3")
+		time.Sleep(20 * time.Second) // longer than a list is good for
 		w.elect("n3")
 		within(t, "sessions without a known age", w.goneAfter(n2, time.Minute), time.Second)
 	})
@@ -112,7 +111,7 @@ func TestPause_OfTheLeaderMakesNobodyOlder(t *testing.T) {
 		w.die(n3)
 		for range 3 {
 			time.Sleep(5 * time.Second)
-			n1.pause(time.Minute)
+			n1.pause(7 * time.Second) // a longer one is an outage
 		}
 		if got := w.left(n2) + w.left(n3); got != 6 {
 			t.Fatalf("%d of 6 sessions left after pauses", got)
@@ -293,10 +292,10 @@ func TestEpochs_TimeInWhichTheNodeDoesNotServeDoesNotCount(t *testing.T) {
 		w.die(n2)
 		w.start("n2", 2, func(o *Options) {
 			began := time.Now()
-			o.Ready = func() bool { return time.Since(began) < 5*time.Second || time.Since(began) > 15*time.Second }
+			o.Ready = func() bool { return time.Since(began) < 5*time.Second || time.Since(began) >= 8*time.Second }
 			o.TTL = MinTTL // shorter than the leader's
 		})
-		time.Sleep(19 * time.Second)
+		time.Sleep(12 * time.Second)
 		if got := w.left(n2); got != 4 {
 			t.Errorf("%d sessions of the earlier start after 9 s of service, want 4", got)
 		}

@@ -44,6 +44,7 @@ type table struct {
 	clock  *lease.Clock
 	ttl    time.Duration
 	grace  time.Duration
+	outage time.Duration // a longer time without service is one
 	began  time.Duration
 	term   uint64
 	pacing time.Duration // the scan interval
@@ -51,6 +52,7 @@ type table struct {
 	mu      sync.Mutex
 	entries map[start]*entry
 	scanned time.Duration // lease time of the last scan
+	skipped time.Duration // what the clock had skipped by then
 	held    time.Duration // lease time until which some node counts as holding clients back
 	// inherited are the notes that the ages were taken from, with their age at the take-over.
 	inherited liveness.SessionNotes
@@ -59,7 +61,7 @@ type table struct {
 func newTable(o Options, clock *lease.Clock, term uint64) *table {
 	now := clock.Now()
 	t := &table{
-		clock: clock, ttl: o.TTL, grace: o.grace(), began: now, term: term, pacing: o.ScanInterval,
+		clock: clock, ttl: o.TTL, grace: o.grace(), outage: o.fenceAfter(), began: now, term: term, pacing: o.ScanInterval,
 		entries: make(map[start]*entry), scanned: now, held: math.MinInt64,
 	}
 	for _, n := range o.State.SessionNodes() {
@@ -104,15 +106,17 @@ func (t *table) renew(r liveness.SessionRenewal) error {
 	return nil
 }
 
-// outage applies afterOutage to all ages, for a term that outlasts one.
-func (t *table) outage() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now := t.clock.Now()
+// interrupted tells whether an outage has followed the last scan, as of lease time now. It needs mu.
+func (t *table) interrupted(now time.Duration) bool {
+	return now-t.scanned+t.clock.Skipped()-t.skipped > t.outage+t.pacing
+}
+
+// restart starts all ages afresh. It needs mu.
+func (t *table) restart(now time.Duration) {
 	for _, e := range t.entries {
-		e.seen, e.takenOver = now-afterOutage(now-e.seen, t.ttl), false
-		for id, since := range e.excepted {
-			e.excepted[id] = now - afterOutage(now-since, t.ttl)
+		e.seen, e.takenOver = now, false
+		for id := range e.excepted {
+			e.excepted[id] = now
 		}
 	}
 }
@@ -148,7 +152,10 @@ func (t *table) scan(nodes []registry.SessionNode) due {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.clock.Now()
-	t.scanned = now
+	if t.interrupted(now) {
+		t.restart(now)
+	}
+	t.scanned, t.skipped = now, t.clock.Skipped()
 	for _, e := range t.entries {
 		e.sessions = 0
 		e.seen = min(e.seen, now) // stamped with a pause in it that was found only now
@@ -257,11 +264,16 @@ func (t *table) overdue(key start, ids []string, at, extra time.Duration) []stri
 
 // silent lists the starts that hold sessions and are silent, or were not renewed since the
 // take-over: should the term end soon, the next leader must not start them afresh again. The
-// ages end where the next scan is overdue: then the process stood still. as is that time.
+// ages end where the next scan is overdue: then the process stood still. as is that time,
+// on the node's clock. No age outlasts an outage.
 func (t *table) silent() (list []liveness.SilentNode, as time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := min(t.clock.Now(), t.scanned+t.pacing+lease.MaxLate)
+	as = now + t.skipped
+	if t.interrupted(t.clock.Now()) {
+		return nil, as
+	}
 	for key, e := range t.entries {
 		age := now - e.seen
 		if e.sessions == 0 || e.renewed && age <= silentAfter {
@@ -276,7 +288,7 @@ func (t *table) silent() (list []liveness.SilentNode, as time.Duration) {
 	slices.SortFunc(list, func(a, b liveness.SilentNode) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Epoch, b.Epoch))
 	})
-	return list[:min(len(list), liveness.MaxSilentNodes)], now
+	return list[:min(len(list), liveness.MaxSilentNodes)], as
 }
 
 // ages is for how long each node with sessions has not renewed them, the latest of its starts.

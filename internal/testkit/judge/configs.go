@@ -45,8 +45,9 @@ type Listener struct {
 	// Served is the deadline while its node is sound, and Returns bound the time in which it finds such a node.
 	Served  Promise
 	Returns []Promise
-	// Fresh are the times in which its reads went to a sound node.
-	Fresh []Span
+	// Fresh are the times in which its reads went to a sound node. During Slow, the round trip to
+	// a member could exceed publishWait, so that publishes did not wait for it.
+	Fresh, Slow []Span
 }
 
 func (l Listener) String() string {
@@ -151,12 +152,13 @@ func (r *Report) arrival(l Listener, i int) (judged bool) {
 func (r *Report) content(l Listener, read Content) {
 	owed, lately := l.acknowledged(read.From), read.From.Add(-l.Served.Within)
 	fresh := slices.ContainsFunc(l.Fresh, func(s Span) bool { return s.Contains(lately) && s.Contains(read.To) })
+	slow := slices.ContainsFunc(l.Slow, func(s Span) bool { return s.From.Before(read.To) && s.To.After(lately) })
 	switch last := l.Changes[owed]; {
 	case read.Text == "":
 	case !fresh && l.find(0, read.Text, read.To) >= 0:
 		r.Waive(Durable, 1)
 		return
-	case last.To.Sub(last.From) >= publishWait:
+	case slow || last.To.Sub(last.From) >= publishWait:
 		owed = l.acknowledged(lately)
 	}
 	r.Check(Durable, l.find(owed, read.Text, read.To) >= 0, "a read at %v gave %q to %v", read.Span, read.Text, l)

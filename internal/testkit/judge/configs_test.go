@@ -13,7 +13,7 @@ func TestListener_IsJudgedByItsServedTime(t *testing.T) {
 		changes[i].From = changes[i].To.Add(-time.Millisecond)
 	}
 	for name, e := range map[string]struct {
-		away         Span
+		away, slow   Span
 		heard, reads []Content
 		want         []Rule
 		untimed      bool // of b
@@ -27,12 +27,14 @@ func TestListener_IsJudgedByItsServedTime(t *testing.T) {
 		"sent back":            {heard: []Content{a, b, {span(20, 20), "a"}, c}, want: []Rule{Forward}},
 		"meant for others":     {heard: []Content{a, b, {span(20, 20), "gray"}, c}, want: []Rule{Forward}},
 		"a stale read":         {heard: []Content{a, b, c}, reads: []Content{{span(11, 11), "a"}}, want: []Rule{Durable}},
+		"a slow member":        {slow: span(9, 20), heard: []Content{a, b, c}, reads: []Content{{span(11, 11), "a"}}},
+		"a member too slow":    {slow: span(9, 20), heard: []Content{a, b, c}, reads: []Content{{span(15, 15), "a"}}, want: []Rule{Durable}},
 		"absent while away":    {away: span(9, 20), heard: []Content{a, b, c}, reads: []Content{{span(15, 15), ""}}, want: []Rule{Durable}},
 	} {
 		always := []Span{span(2, 100)}
 		served := Without(always, e.away)
 		var r Report
-		timed := r.Listener(Listener{Span: always[0], Changes: changes, Heard: e.heard, Reads: e.reads, Fresh: served,
+		timed := r.Listener(Listener{Span: always[0], Changes: changes, Heard: e.heard, Reads: e.reads, Fresh: served, Slow: []Span{e.slow},
 			Served: Promise{served, 4 * time.Second}, Returns: []Promise{{always, 30 * time.Second}}})
 		if !slices.Equal(broken(r), e.want) || !slices.Equal(timed, []bool{!e.untimed, true}) {
 			t.Errorf("%s: %v, want %v; timed %v", name, r.Violations, e.want, timed)

@@ -93,7 +93,9 @@ var faults = []fault{
 	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
 	{name: "reset a node's peer connections", betweenNodes: true, inject: toPeers(resetting, both)},
 	{name: "delay a node by 100 to 200 ms", betweenNodes: true, inject: func(w *world, t target) func() {
-		return w.network.harm(both.damages(distant, nodeHost(t.victim.index), w.everyNode())...) // which excuses nothing
+		began := time.Now()
+		return inOrder(w.network.harm(both.damages(distant, nodeHost(t.victim.index), w.everyNode())...),
+			func() { w.timeline.distant = append(w.timeline.distant, after(began, time.Since(began))) })
 	}},
 	{name: "delay what a node sends by 800 ms", betweenNodes: true, inject: toPeers(congested, outgoing)},
 	{name: "cut one link between nodes", betweenNodes: true, inject: toOther(both)},

@@ -26,6 +26,7 @@ func (w *world) judgeListeners(report *judge.Report) {
 		for _, c := range l.configs {
 			record := *l.records[c]
 			record.Served, record.Fresh, record.Returns = judge.Promise{During: served, Within: notifyLag}, fresh, returns
+			record.Slow = w.timeline.distant
 			record.Name += fmt.Sprintf(" (at %v)", l.sittings)
 			if !record.Left {
 				record.To = w.ended

@@ -15,14 +15,18 @@ import (
 // leader can complete the result.
 const amendedBit = 1
 
+// repeatBit is set in the id of an attempt that follows a lost one, and that the leader must screen.
+const repeatBit = 2
+
 // attempts finds the results of this node's command.Attempts among the entries that it applies.
 type attempts struct {
 	// applying is held from before entries are applied until their results are noted. The state shows their index sooner.
 	applying chan struct{}
 
-	mu   sync.Mutex
-	open map[uint64]sighting
-	term uint64 // of the last entry applied
+	mu    sync.Mutex
+	open  map[uint64]sighting
+	term  uint64 // of the last entry applied
+	prior uint64 // of the last entry before that term
 }
 
 // sighting is what the log has shown of an attempt.
@@ -39,7 +43,7 @@ func newAttempts() *attempts {
 // begin returns the id of a new attempt, which is looked for until end. Ids are random, so those of other nodes and
 // of earlier starts differ.
 func (a *attempts) begin() uint64 {
-	id := rand.Uint64()&^amendedBit | 1<<63
+	id := rand.Uint64()&^(amendedBit|repeatBit) | 1<<63
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.open[id] = sighting{}
@@ -66,20 +70,35 @@ func (a *attempts) fate(ctx context.Context, id, term uint64) (result command.Re
 	return s.result, s.result.Index == 0 && !s.hidden && a.term > term
 }
 
-// note takes the state machine's answers to entries of which the last is of term.
-func (a *attempts) note(answers []any, term uint64) {
+// termAfter is the only term after the given one of which entries were applied, or 0.
+func (a *attempts) termAfter(term uint64) uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.term = term; len(a.open) == 0 {
+	if a.prior > term || a.term <= term {
+		return 0
+	}
+	return a.term
+}
+
+// note takes entries and the state machine's answers to them.
+func (a *attempts) note(logs []*raft.Log, answers []any) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, l := range logs {
+		if l.Term != a.term {
+			a.prior, a.term = a.term, l.Term
+		}
+	}
+	if len(a.open) == 0 {
 		return
 	}
 	for _, answer := range answers {
 		results, _ := answer.([]command.Result)
 		for i := range results {
-			id := results[i].Attempt &^ amendedBit
+			id := results[i].Attempt &^ (amendedBit | repeatBit)
 			switch _, own := a.open[id]; {
 			case !own:
-			case id == results[i].Attempt:
+			case results[i].Attempt&amendedBit == 0:
 				a.open[id] = sighting{result: results[i]}
 			default:
 				a.open[id] = sighting{hidden: true}
@@ -113,9 +132,7 @@ func (f watchedFSM) ApplyBatch(logs []*raft.Log) []any {
 	f.attempts.applying <- struct{}{}
 	defer func() { <-f.attempts.applying }()
 	answers := f.BatchingFSM.ApplyBatch(logs)
-	if n := len(logs); n > 0 {
-		f.attempts.note(answers, logs[n-1].Term)
-	}
+	f.attempts.note(logs, answers)
 	return answers
 }
 

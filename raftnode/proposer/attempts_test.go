@@ -32,7 +32,7 @@ func TestAttempts_AreLostOnlyIfTheWholeTermWasSeenWithoutThem(t *testing.T) {
 		applied, lost bool
 	}{
 		"applied":          {func(f raft.FSM, id uint64) { f.Apply(&raft.Log{Index: id, Term: term}) }, term + 1, true, false},
-		"another's":        {func(f raft.FSM, id uint64) { f.Apply(&raft.Log{Index: id ^ 2, Term: term}) }, term + 1, false, true},
+		"another's":        {func(f raft.FSM, id uint64) { f.Apply(&raft.Log{Index: id ^ 4, Term: term}) }, term + 1, false, true},
 		"the term goes on": {func(raft.FSM, uint64) {}, term, false, false},
 		"a snapshot":       {func(f raft.FSM, _ uint64) { _ = f.Restore(nil) }, term + 1, false, false},
 		"amended":          {func(f raft.FSM, id uint64) { f.Apply(&raft.Log{Index: id | amendedBit, Term: term}) }, term + 1, false, false},
@@ -47,6 +47,16 @@ func TestAttempts_AreLostOnlyIfTheWholeTermWasSeenWithoutThem(t *testing.T) {
 				t.Errorf("%s: %+v, lost: %t", name, result, lost)
 			}
 		})
+	}
+}
+
+func TestAttempts_NameTheNextTermOnlyIfNoOtherCameBetween(t *testing.T) {
+	a := newAttempts()
+	a.note([]*raft.Log{{Term: 3}, {Term: 5}, {Term: 7}, {Term: 7}}, nil)
+	for term, want := range map[uint64]uint64{3: 0, 5: 7, 7: 0} {
+		if got := a.termAfter(term); got != want {
+			t.Errorf("%d after %d, want %d", got, term, want)
+		}
 	}
 }
 

@@ -24,6 +24,8 @@ type Pending struct {
 	ticket admission.Ticket // from its admission until it is queued
 	// attemptID and attemptTerm are those of the command.Attempt around Cmd in Encoded, or 0.
 	attemptID, attemptTerm uint64
+	// repeatIn is the only term that may take a repeat which could undo other writes, and 0 for any other command.
+	repeatIn uint64
 }
 
 func (p Pending) writesConfigs() bool {
@@ -93,6 +95,10 @@ func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb
 		}
 		return outcomes, nil
 	}
+	term := r.proposer.Term()
+	if held := r.overtaking.screen(term, commands, outcomes); held != nil {
+		defer r.overtaking.release(term, held)
+	}
 	unchanged, refused := r.answerUnchanged(ctx, commands, sender, outcomes), r.admit(commands, outcomes)
 	if refused > 0 {
 		r.confirmRefusals(ctx, commands, sender, outcomes)
@@ -132,6 +138,10 @@ func (r *Router) admit(commands []Pending, outcomes []peermsg.Outcome) (refused 
 	full := r.opts.Full()
 	for i := range commands {
 		if outcomes[i].Result.Index != 0 {
+			continue
+		}
+		if outcomes[i].Err != nil {
+			refused++
 			continue
 		}
 		if commands[i].ticket, outcomes[i].Err = r.ticketFor(commands[i].Cmd, full); outcomes[i].Err == nil {
@@ -209,7 +219,7 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender
 	logged := make(map[registry.InstanceKey]bool) // by earlier commands of the batch, which are not Busy yet
 	for i := range commands {
 		key, _ := command.KeyOf(commands[i].Cmd)
-		if i >= first && !logged[key] {
+		if i >= first && !logged[key] && outcomes[i].Err == nil {
 			if result, same := r.unchanged(commands[i].Cmd); same && result.Index != 0 {
 				outcomes[i].Result, outcomes[i].Offset = result, offset
 				count++

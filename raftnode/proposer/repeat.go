@@ -30,13 +30,27 @@ func (r *Router) repeats(cmd command.Command) bool {
 
 // attempt forwards a copy of the command that can take effect only in term. The fault is registry.ErrNotLeader
 // only if that copy has not taken effect and never will.
-func (r *Router) attempt(ctx context.Context, term uint64, p Pending) peermsg.Outcome {
+func (r *Router) attempt(ctx context.Context, term uint64, p *Pending) peermsg.Outcome {
 	id := r.attempts.begin()
 	defer r.attempts.end(id)
-	p.Encoded = codec.PackAttempt(id, term, p.Encoded)
-	o := r.forwarder.Forward(ctx, &p)
+	sent := *p
+	if p.repeatIn == 0 {
+		sent.Encoded = codec.PackAttempt(id, term, p.Encoded)
+	} else {
+		term = p.repeatIn
+		sent.Encoded = codec.PackAttempt(id|repeatBit, term, p.Encoded)
+	}
+	o := r.forwarder.Forward(ctx, &sent)
 	if is(o.Err, registry.CodeUncertain) {
 		o = r.resolve(ctx, id, term, p.Deadline, o)
+		if is(o.Err, registry.CodeNotLeader) && undoes(p.Cmd) != 0 {
+			// Only the leader that came next knows all that has overtaken the lost copy.
+			next := r.attempts.termAfter(term)
+			if next == 0 || p.repeatIn != 0 {
+				return peermsg.Outcome{Err: errOvertaken}
+			}
+			p.repeatIn = next
+		}
 	}
 	if is(o.Result.Err, registry.CodeNotLeader) { // it reached the leader of another term
 		return peermsg.Outcome{Err: registry.ErrNotLeader}
@@ -85,5 +99,8 @@ func is(e *registry.Error, code registry.Code) bool { return e != nil && e.Code 
 func (p *Pending) openAttempt() {
 	if a, wrapped := p.Cmd.(command.Attempt); wrapped {
 		p.Cmd, p.attemptID, p.attemptTerm = a.Command, a.ID, a.Term
+		if a.ID&repeatBit != 0 {
+			p.repeatIn = a.Term
+		}
 	}
 }

@@ -57,18 +57,19 @@ type RouterOptions struct {
 // Router brings a command into the log from any node, through the Proposer of this one or
 // by its Forwarder. Its methods are safe for concurrent use.
 type Router struct {
-	opts      RouterOptions
-	m         *Metrics
-	proposer  *Proposer
-	forwarder *Forwarder
-	attempts  *attempts
+	opts       RouterOptions
+	m          *Metrics
+	proposer   *Proposer
+	forwarder  *Forwarder
+	attempts   *attempts
+	overtaking overtaking
 	// guarded is set once the level allows attempts. Levels never fall, and reading one waits for Apply.
 	guarded atomic.Bool
 }
 
 // NewRouter makes a router over a node's proposer and forwarder.
 func NewRouter(p *Proposer, f *Forwarder, opts RouterOptions) *Router {
-	return &Router{opts: opts, m: opts.Metrics, proposer: p, forwarder: f, attempts: newAttempts()}
+	return &Router{opts: opts, m: opts.Metrics, proposer: p, forwarder: f, attempts: newAttempts(), overtaking: overtaking{window: opts.WriteTimeout}}
 }
 
 // Propose takes a command into the log from any node and returns once it is applied on
@@ -140,7 +141,7 @@ func (r *Router) route(ctx context.Context, p *Pending) peermsg.Outcome {
 func (r *Router) try(ctx context.Context, v *leaderview.View, p *Pending) peermsg.Outcome {
 	if !v.Self {
 		if r.repeats(p.Cmd) {
-			return r.attempt(ctx, v.Term, *p)
+			return r.attempt(ctx, v.Term, p)
 		}
 		return r.forwarder.Forward(ctx, p)
 	}

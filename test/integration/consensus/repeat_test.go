@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -138,6 +139,69 @@ func TestRepeat_OverwritesNothingThatFollowedACommittedCopy(t *testing.T) {
 					t.Errorf("the state is %s, want %s", got, want)
 				}
 			})
+		})
+	}
+}
+
+func TestRepeat_OverwritesNothingThatOvertookALostCopy(t *testing.T) {
+	key := providedIn("orders")
+	post := func(query string) func(*cluster.Member) error {
+		return func(m *cluster.Member) error {
+			return refusalIn(m.Do("POST", "/instance", "serviceName=orders&ip=127.0.0.1&"+query))
+		}
+	}
+	drain := func(m *cluster.Member) error {
+		_, err := m.Node.Raft().Propose(context.Background(), command.OverrideSet{Override: registry.Override{Key: key, Enabled: new(false)}})
+		return err
+	}
+	leave := func(m *cluster.Member) error { return refusalIn(m.Deregister("orders", "127.0.0.1", 8080)) }
+	for name, row := range map[string]struct {
+		lost, next       func(*cluster.Member) error
+		weight           float64 // afterwards; 0 without an instance
+		drained, unknown bool
+	}{
+		"a successor":                {leave, post("port=8080&weight=7"), 7, false, true},
+		"an identical successor":     {leave, post("port=8080"), 1, false, true},
+		"a drain":                    {leave, drain, 1, true, true},
+		"another instance":           {leave, post("port=8081"), 0, false, false},
+		"a registration's successor": {post("port=8080&weight=2"), post("port=8080&weight=7"), 7, false, true},
+		"a registration's drain":     {post("port=8080&weight=2"), drain, 2, true, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for at := range 2 { // either may lead next
+				memnet.Test(t, func(t *testing.T) {
+					c, leader, _ := forwarding(t, command.LevelAttempts)
+					follower := c.Followers()[at]
+					succeeds(t, post("port=8080")(follower))
+					for _, m := range c.Followers() { // so that the commit before the repeat takes time
+						c.Isolate(m, cluster.Fault{Delay: 15 * time.Millisecond})
+					}
+					c.Link(follower, leader, cluster.Fault{Drop: true})
+					outcome := inFlight(func() error { return row.lost(follower) })
+					_, term, _ := follower.Node.Raft().Leader()
+					next := inFlight(func() error {
+						for range 3000 { // until the election
+							if id, now, _ := follower.Node.Raft().Leader(); id == "" || now != term {
+								break
+							}
+							time.Sleep(time.Millisecond)
+						}
+						return row.next(follower)
+					})
+					leader.Kill()
+					succeeds(t, <-next)
+					if err := <-outcome; (err != nil) != row.unknown || err != nil && !strings.Contains(err.Error(), "outcome unknown") {
+						t.Errorf("the response is %v", err)
+					}
+					state, weight := follower.Node.State(), 0.0
+					if in := state.Instance(key); in != nil {
+						weight = in.Weight
+					}
+					if drained := state.Inspector().Override(key).Drained(); weight != row.weight || drained != row.drained {
+						t.Errorf("weight %v, drained: %t", weight, drained)
+					}
+				})
+			}
 		})
 	}
 }

@@ -111,3 +111,20 @@ func TestKeepLive_RestoresOtherOverridesOfAbsentInstances(t *testing.T) {
 		t.Error("the weight was not restored")
 	}
 }
+
+func TestKeepLive_RevivesNoInstanceWithoutItsDrain(t *testing.T) {
+	for _, drain := range []command.Command{drainCases()["absent"].drain, command.Patch{Key: drainedKey, Enabled: new(false)}} {
+		n, other := clusterNamed(t, "own"), clusterNamed(t, "other")
+		n.all(claimOf("c", "db", drainedKey.IP), register("db", drainedKey.IP, 80), drain) // the claim makes a patch an edit
+		n.closeSession("c")
+		file := save(t, n.FSM)
+		n.ok(command.Deregister{Key: drainedKey})
+		if n.restoreLive(file); n.Instance(drainedKey) != nil {
+			t.Errorf("%T: the instance is back, enabled: %t", drain, n.Instance(drainedKey).Enabled)
+		}
+		n.wantDrained("a successor", false)
+		if other.restoreLive(file); other.Instance(drainedKey) == nil || other.Instance(drainedKey).Enabled {
+			t.Errorf("%T: another cluster has %+v", drain, other.Instance(drainedKey))
+		}
+	}
+}

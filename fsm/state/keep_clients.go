@@ -148,7 +148,7 @@ func (k *keeper) restoredOf(saved, present *registry.Service, kept []*registry.I
 	for _, shown := range saved.Instances() {
 		in := shown.Registered() // nobody else has it yet, so it may be changed
 		k.countInstance(saved.Key, in, -1)
-		if isEphemeral(present.Instance(in.Address)) || in.Ephemeral && (served || room <= 0 || !k.revives(in.Session)) {
+		if isEphemeral(present.Instance(in.Address)) || in.Ephemeral && (served || room <= 0 || !k.revives(in.Session) || k.losesDrain(in.Address.In(saved.Key))) {
 			continue
 		}
 		if in.Lease != 0 {

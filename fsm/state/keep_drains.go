@@ -14,10 +14,25 @@ func (k *keeper) findDrains() {
 	}
 	k.drains = make(map[registry.InstanceKey]bool)
 	k.noteDrainsOf(k.live)
-	// A cluster with another origin has never had the backup's drains, so it has not ended them.
-	if lineage.Of(k.next.Globals.ClusterID).Origin == lineage.Of(k.live.Globals.ClusterID).Origin {
+	if k.sameOrigin() {
 		k.noteDrainsOf(k.next)
 	}
+}
+
+// sameOrigin reports whether this cluster has had the backup's drains. Any other cannot have ended them.
+func (k *keeper) sameOrigin() bool {
+	return lineage.Of(k.next.Globals.ClusterID).Origin == lineage.Of(k.live.Globals.ClusterID).Origin
+}
+
+// losesDrain reports whether the backup has a drain at a key, and the restore leaves that out. Its ephemeral instance
+// must then not return: it would get calls until it times out.
+func (k *keeper) losesDrain(key registry.InstanceKey) bool {
+	return k.live.Globals.Level >= command.LevelKeptDrains &&
+		(k.next.Overrides.Get(key).Drained() || k.disables(k.next.Edits.Get(key))) && k.sameOrigin()
+}
+
+func (k *keeper) disables(e *registry.InstanceEdit) bool {
+	return e != nil && e.Enabled != nil && !*e.Enabled && k.inForce(e)
 }
 
 func (k *keeper) noteDrainsOf(s *State) {
@@ -27,7 +42,7 @@ func (k *keeper) noteDrainsOf(s *State) {
 		}
 	}
 	for _, e := range s.Edits.List() {
-		if e.Enabled != nil && !*e.Enabled && k.inForce(e) && !k.recreated(e.Key) {
+		if k.disables(e) && !k.recreated(e.Key) {
 			k.drains[e.Key] = true
 		}
 	}

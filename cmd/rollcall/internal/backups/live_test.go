@@ -106,8 +106,9 @@ func TestRestore_LeavesTheDrainsOfAbsentInstancesAsItsPreviewSays(t *testing.T) 
 		}
 		s := newSite(t, nil)
 		s.commit(command.OverrideSet{Override: registry.Override{Key: ended, Enabled: new(false)}})
+		s.commit(command.Register{Service: ended.Service, Spec: registry.Spec{Address: ended.Address(), Ephemeral: true, Enabled: true, Weight: 1}})
 		s.Must("backup save $DIR/a")
-		s.commit(command.OverrideClear{Key: ended})
+		s.commit(command.Deregister{Key: ended})
 		s.commit(command.OverrideSet{Override: registry.Override{Key: newer, Enabled: new(false)}})
 
 		s.Fails("backup verify --live $DIR/a", 0, "the override of the instance "+ended.String())

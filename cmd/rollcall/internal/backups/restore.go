@@ -39,7 +39,8 @@ func restoreCommand() *cobra.Command {
 		Long: `Replace configurations, persistent instances, overrides, settings and accounts by those of a backup.
 The cluster keeps its id and members, the ephemeral instances of running clients with their overrides,
 and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance.
-From feature level 17 on, no drain ends and no ended one comes back.
+From feature level 17 on, no drain ends and no ended one comes back, except that a deleted persistent
+instance returns with its edit, also one that disables it.
 --exact replaces all of these too, as every restore does below feature level 9.
 
 Accounts, passwords and tokens that were removed or changed since the backup work again, and are

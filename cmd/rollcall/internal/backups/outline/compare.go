@@ -166,6 +166,9 @@ func (c *comparison) neverAdded() bool {
 		return false
 	}
 	for k, connection := range c.backup.ephemeral {
+		if c.sameOrigin && c.drainPins(k) && (c.backup.overrides[k].drains || c.backup.edits[k].drains) {
+			continue // it would return without its drain
+		}
 		if present := c.live.services[k.Service]; !c.kept(k) && (present == nil || !present.healthy) && (c.foreign || !connection) {
 			return true
 		}

@@ -34,9 +34,10 @@ func (c Call) String() string {
 }
 
 // Lists judges every list of every consumer. An instance gets one violation for each rule, with its history.
-func (r *Report) Lists(instances []Instance, consumers []Consumer) {
+// It returns the instances that needed an excuse.
+func (r *Report) Lists(instances []Instance, consumers []Consumer) (excused map[Reason]map[string]bool) {
 	v := Judge(instances, consumers)
-	r.Add(Report{Judged: v.Judged})
+	r.Add(Report{Judged: v.Judged, Waived: v.Waived})
 	told := map[[3]string]bool{}
 	for _, f := range v.Findings {
 		key := [3]string{string(f.Rule), f.Service, f.IP}
@@ -52,6 +53,7 @@ func (r *Report) Lists(instances []Instance, consumers []Consumer) {
 		consumers[slices.IndexFunc(consumers, func(c Consumer) bool { return c.Name == f.Consumer })].tell(&text, f.Service, f.IP)
 		r.Violations = append(r.Violations, Violation{f.Rule, text.String()})
 	}
+	return v.Excused
 }
 
 func describe(held *Values) string {
@@ -75,7 +77,7 @@ func (in Instance) tell(to *strings.Builder) {
 }
 
 func (c Consumer) tell(to *strings.Builder, service, ip string) {
-	fmt.Fprintf(to, "\n  %s, served %v, had it:", c.Name, c.Served)
+	fmt.Fprintf(to, "\n  %s, served %v, had it:", c.Name, Without(c.Served, c.Unsubscribed[service]...))
 	last := ""
 	for _, s := range c.Lists[service] {
 		if now := describe(s.held(ip)); now != last {

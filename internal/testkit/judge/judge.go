@@ -9,6 +9,9 @@ import (
 type Sighting struct {
 	Span
 	Hosts map[string]Values // the healthy, enabled instances, by IP
+	// Rewind is set if the SDK took the list at Rewind.To although it had a newer one. The sender's state was from
+	// Rewind.From or later.
+	Rewind Span `json:",omitzero"`
 }
 
 // held is what the list says of an instance, nil if it lacks it.
@@ -32,9 +35,8 @@ type Consumer struct {
 	Rewinds []time.Time
 	// Paused is when its process did not run. It reads the lists of that time afterwards.
 	Paused []Span
-	// Behind are the spans in which it could ask a node that was cut off from the majority, and so had the
-	// state of the span's start. That allows a rewind which goes back no further.
-	Behind []Span
+	// Cluster, unless empty, is the only one whose instances it may get.
+	Cluster string `json:",omitempty"`
 	// Left is set if it ended before the faults did, so that its last list need not be exact.
 	Left bool
 	// AddressesOnly is set when the lists carry no weights or metadata.
@@ -82,8 +84,15 @@ type Verdict struct {
 	// Excused has the IPs of the instances that were wrong in some list for a reason on the client's side.
 	Excused map[Reason]map[string]bool
 	Lists   int // how many sightings were checked
-	// Judged is that of a Report.
-	Judged map[Rule]int
+	// Judged and Waived are those of a Report.
+	Judged, Waived map[Rule]int
+}
+
+func (v *Verdict) excuse(reason Reason, ip string) {
+	if v.Excused[reason] == nil {
+		v.Excused[reason] = map[string]bool{}
+	}
+	v.Excused[reason][ip] = true
 }
 
 // Count returns the number of lists that were stale, or of instances that were missing or returned.
@@ -103,13 +112,17 @@ func (v Verdict) Count(fault Fault) int {
 
 // Judge checks every list of every consumer.
 func Judge(instances []Instance, consumers []Consumer) Verdict {
-	v := Verdict{Excused: map[Reason]map[string]bool{Cut: {}, SelfClosed: {}, LateRedo: {}, Rewound: {}, Expired: {}}, Judged: map[Rule]int{}}
+	v := Verdict{Excused: map[Reason]map[string]bool{}, Judged: map[Rule]int{}, Waived: map[Rule]int{}}
 	for _, in := range slices.Concat(instances, unknown(instances, consumers)) {
 		in = in.withLostEdits()
 		options := in.options()
 		for _, c := range consumers {
 			c.Served = Without(c.Served, c.Unsubscribed[in.Service]...)
-			t := trail{verdict: &v, instance: in, options: options, consumer: c}
+			t := newTrail(&v, in, options, c)
+			if c.Cluster != "" && c.Cluster != in.Cluster {
+				never := Instance{Service: in.Service, IP: in.IP}
+				t = newTrail(&v, never, never.options(), c)
+			}
 			for i, s := range c.Lists[in.Service] {
 				t.follow(s, !c.Left && i == len(c.Lists[in.Service])-1)
 			}

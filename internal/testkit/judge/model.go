@@ -91,6 +91,7 @@ type Excuse struct {
 // Instance is the history of one address in one service.
 type Instance struct {
 	Service, IP, Provider string
+	Cluster               string `json:",omitempty"`
 	// Heartbeats is set for an HTTP provider. An edit then replaces the values until the next
 	// registration; on a gRPC instance it overlays them until a deregistration.
 	Heartbeats bool

@@ -19,7 +19,7 @@ const (
 	Leaves Rule = "leaves"
 	// Drained: a drained instance leaves every list in time, and stays out.
 	Drained Rule = "drained"
-	// Awaited: once a wait for consumers has succeeded, none of them has the instance.
+	// Awaited: once a wait for consumers has succeeded, all of them have the change. It succeeds in time.
 	Awaited Rule = "awaited"
 	// Forward: no list or configuration goes back.
 	Forward Rule = "forward"

@@ -45,17 +45,17 @@ func TestLists_EachFindingNamesItsRule(t *testing.T) {
 func TestLists_AnOlderListNeedsANodeThatWasBehindSinceThen(t *testing.T) {
 	in := Instance{Service: "s", IP: "a", Calls: []Call{acked(1, register1), acked(20, register2)}}
 	for name, c := range map[string]struct {
-		behind  Span
-		rewinds []time.Time
-		want    []Rule
+		rewind Span
+		want   []Rule
 	}{
-		"cut off before the change":   {span(15, 40), []time.Time{at(30)}, nil},
-		"cut off long after it":       {span(25, 40), []time.Time{at(30)}, []Rule{Forward}},
-		"back before the list":        {span(15, 25), []time.Time{at(30)}, []Rule{Forward}},
-		"the list did not look older": {span(15, 40), nil, []Rule{Forward}},
+		"cut off before the change":   {span(15, 30), nil},
+		"cut off after it":            {span(25, 30), []Rule{Forward}},
+		"kept for too long":           {span(15, 22), []Rule{Forward}},
+		"the list did not look older": {Span{}, []Rule{Forward}},
 	} {
-		consumer := Consumer{Name: "c", Served: []Span{{To: Never}}, Lag: 5 * time.Second, Behind: []Span{c.behind}, Rewinds: c.rewinds, Lists: map[string][]Sighting{"s": {
-			{span(21, 21), map[string]Values{"a": *v2}}, {span(30, 30), map[string]Values{"a": *v1}}, {span(33, 33), map[string]Values{"a": *v2}},
+		consumer := Consumer{Name: "c", Served: []Span{{To: Never}}, Lag: 5 * time.Second, Lists: map[string][]Sighting{"s": {
+			{Span: span(21, 21), Hosts: map[string]Values{"a": *v2}}, {span(30, 30), map[string]Values{"a": *v1}, c.rewind},
+			{Span: span(33, 33), Hosts: map[string]Values{"a": *v2}},
 		}}}
 		var r Report
 		if r.Lists([]Instance{in}, []Consumer{consumer}); !slices.Equal(broken(r), c.want) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"time"
 )
 
 // state is what the registry may know of an instance.
@@ -28,6 +29,8 @@ func (s state) apply(c Change, heartbeats bool) state {
 		return state{claim: s.claim, drained: s.drained, lostBy: Expired}
 	case c.Op == lateDeregister: // its excuse covers the absence until the claim is back
 		return state{claim: s.claim, lostBy: LateRedo}
+	case c.Op == Die:
+		return state{drained: s.drained}
 	case c.Op != Edit:
 		return state{}
 	case heartbeats:
@@ -67,6 +70,19 @@ type option struct {
 	shown *Values
 	// madeBy and endedBy number the calls from 1. endedBy is 0 while no call has ended the option.
 	madeBy, endedBy int
+	// due is, in a trail, when its consumer must know of the end.
+	due time.Time
+}
+
+// rule is the one that says whether a list has the instance in this state.
+func (o option) rule() Rule {
+	switch {
+	case o.claim == nil:
+		return Leaves
+	case o.shown == nil:
+		return Drained
+	}
+	return Stays
 }
 
 // options lists the states of an instance in the order of the calls. A state is possible from the

@@ -23,6 +23,14 @@ type trail struct {
 	wrong              bool // the previous sighting is in the verdict's last finding
 }
 
+func newTrail(v *Verdict, in Instance, options []option, c Consumer) *trail {
+	t := &trail{verdict: v, instance: in, options: slices.Clone(options), consumer: c}
+	for i, o := range options {
+		t.options[i].due = c.due(o.To)
+	}
+	return t
+}
+
 func (t *trail) follow(s Sighting, final bool) {
 	held := s.held(t.instance.IP)
 	t.count(s, final)
@@ -35,13 +43,13 @@ func (t *trail) follow(s Sighting, final bool) {
 			t.reached = max(t.reached, option.madeBy)
 		}
 		if option.lostBy != "" && !excused {
-			t.verdict.Excused[option.lostBy][t.instance.IP] = true
+			t.verdict.excuse(option.lostBy, t.instance.IP)
 		}
 		t.wasListed, t.wasGone = held != nil, held == nil && option.madeBy > 0
 	case excused:
-		t.verdict.Excused[reason][t.instance.IP] = true
+		t.verdict.excuse(reason, t.instance.IP)
 	case !final && t.rewound(s, held):
-		t.verdict.Excused[Rewound][t.instance.IP] = true
+		t.verdict.excuse(Rewound, t.instance.IP)
 	default:
 		t.report(s, held, final)
 		t.wrong = true
@@ -68,13 +76,9 @@ func (t *trail) rewound(s Sighting, held *Values) bool {
 	})
 }
 
-// fromBehind reports whether the SDK took an older list while a node that it could ask may have been in that state.
+// fromBehind reports whether the SDK took an older list from a node that may have been in that state.
 func (t *trail) fromBehind(o option, s Sighting) bool {
-	return slices.ContainsFunc(t.consumer.Rewinds, func(at time.Time) bool {
-		return t.current(Span{at, at}, s) && slices.ContainsFunc(t.consumer.Behind, func(b Span) bool {
-			return b.Contains(at) && o.From.Before(at) && o.To.Add(rewindLimit).After(b.From)
-		})
-	})
+	return o.From.Before(s.Rewind.To) && o.To.After(s.Rewind.From) && t.current(s.Rewind, s)
 }
 
 // lastRewind is until when the consumer may read a list that was sent before a change. Pushes wait in the socket of a
@@ -102,7 +106,7 @@ func (t *trail) match(s Sighting, held *Values, final bool) (option, bool) {
 // possible reports whether the consumer may hold a state.
 func (t *trail) possible(o option, s Sighting, final bool) bool {
 	ended := o.endedBy != 0 && (final || o.endedBy <= t.reached)
-	return !ended && t.current(o.Span, s)
+	return !ended && !s.To.Before(o.From) && !s.From.After(o.due)
 }
 
 // demanded returns the rule that says whether a list must have the instance, and false if both are allowed.
@@ -111,16 +115,8 @@ func (t *trail) demanded(s Sighting, final bool) (rule Rule, demands bool) {
 		if !t.possible(o, s, final) {
 			continue
 		}
-		says := Stays
-		switch {
-		case o.madeBy == 0:
-			return "", false
-		case o.claim == nil:
-			says = Leaves
-		case o.shown == nil:
-			says = Drained
-		}
-		if rule != "" && (rule == Stays) != (says == Stays) {
+		says := o.rule()
+		if o.madeBy == 0 || rule != "" && (rule == Stays) != (says == Stays) {
 			return "", false
 		}
 		rule = says
@@ -128,18 +124,28 @@ func (t *trail) demanded(s Sighting, final bool) (rule Rule, demands bool) {
 	return rule, rule != ""
 }
 
-// count notes the rules that a sighting could break.
+// count notes the rules that a sighting could break, and those from which a fault has freed it. It is no occasion
+// for a rule while a change is under way.
 func (t *trail) count(s Sighting, final bool) {
-	rule, demands := t.demanded(s, final)
-	if _, excused := t.excuse(s, nil); demands && (rule != Stays || !excused) {
-		t.verdict.Judged[rule]++
+	note := func(rule Rule, judged bool) {
+		if judged {
+			t.verdict.Judged[rule]++
+		} else {
+			t.verdict.Waived[rule]++
+		}
 	}
 	if t.reached > 0 {
-		t.verdict.Judged[Forward]++
+		note(Forward, s.Rewind == Span{})
 	}
-	if final {
-		t.verdict.Judged[Current]++
+	i := slices.IndexFunc(t.options, func(o option) bool { return !s.From.After(o.To.Add(t.consumer.Lag)) })
+	if t.options[i].madeBy == 0 || i+1 < len(t.options) && !s.To.Before(t.options[i+1].From) {
+		return
 	}
+	_, demands := t.demanded(s, final)
+	_, excused := t.excuse(s, nil)
+	rule := t.options[i].rule()
+	note(rule, demands && (rule != Stays || !excused))
+	note(Current, !t.possible(t.options[i-1], s, final))
 }
 
 // broken returns the rule that a wrong sighting breaks.

@@ -5,17 +5,14 @@ import "time"
 // ResponseTime is how long a list that a node has sent over HTTP may be on its way.
 const ResponseTime = 500 * time.Millisecond
 
-// Awaited checks that a consumer did not have an instance in a span that begins with a successful wait for its removal.
-// A consumer holds a list until its next sighting. polls says that it acknowledges nothing.
-func (r *Report) Awaited(in Instance, c Consumer, out Span, polls bool) {
-	if polls {
-		out.From = out.From.Add(ResponseTime)
-	}
-	seen := c.Lists[in.Service]
+// Contradiction finds when a consumer had an instance with another weight than a wait had promised; 0 stands for
+// none. The span begins with the wait's success. A consumer holds a list until its next sighting.
+func Contradiction(seen []Sighting, ip string, weight float64, promised Span) (held Span, found bool) {
 	for i, s := range seen {
-		held := Span{From: later(s.From, out.From), To: Earlier(seen[min(i+1, len(seen)-1)].To, out.To)}
-		if held.From.Before(held.To) {
-			r.Check(Awaited, s.held(in.IP) == nil, "%s had %s of %s from %s to %s, although a wait had succeeded", c.Name, in.IP, in.Service, Clock(held.From), Clock(held.To))
+		held = Span{From: later(s.From, promised.From), To: Earlier(seen[min(i+1, len(seen)-1)].To, promised.To)}
+		if held.From.Before(held.To) && s.Hosts[ip].Weight != weight {
+			return held, true
 		}
 	}
+	return Span{}, false
 }

@@ -2,15 +2,12 @@ package simulation
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"net/netip"
-	"strconv"
+	"strings"
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
@@ -21,64 +18,91 @@ const (
 	nowhere = -1
 )
 
-// seat is the node at which a gRPC client had all its registrations and subscriptions, by its own account.
+// role is what the applications of one slot have in common.
+type role struct {
+	namespace string
+	// provides has a service for each instance. If batches is set, they are of one service and registered in one call.
+	provides []string
+	batches  bool
+	consumes []string
+	// cluster is that of its instances, and filter, unless empty, the only one that it subscribes to.
+	cluster, filter string
+	gateway         bool // has more subscriptions than a connection gets for free
+	steady          bool // is never replaced
+}
+
+// seat is a time in which a client had all its registrations and subscriptions at one node, by its own account, or at none.
 type seat struct {
-	at   time.Time
+	judge.Span
 	node int
 }
 
-// app is one process on a host of its own. It provides one service and consumes all. One goroutine
-// makes all calls that concern its instance, also the operator's, so they never overlap.
+// repeat is a registration that an SDK has made by itself.
+type repeat struct {
+	judge.Span
+	service string
+	all     []sdkmodel.Instance
+}
+
+// app is one process that provides and consumes services.
 type app struct {
 	*fleet
+	role
 	name      string
 	host      netip.Addr
 	sdk       sdkmodel.SDK
-	gateway   bool // has more subscriptions than a connection gets for free
 	discovery sdkmodel.Discovery
+	offers    []*offer
 	// lists has what the nodes have delivered, and cache what the SDK has kept of that. They differ after an empty list.
 	lists, cache *lists
-	instance     judge.Instance
-	version      int
-	awaited      []success
+	// doom kills it, unless it is steady or busy.
+	doom chan struct{}
 
-	// repeats are the SDK's own registrations. The fleet's lock guards them.
-	repeats []judge.Call
-	// badPolls are those that failed or hung, by service. The fleet's lock guards them.
-	badPolls  map[string][]judge.Span
+	from      origin // of the list that the SDK is taking
 	stopWatch func()
-	seats     []seat
-	// died is when its process was killed or its host died, and left when it ended in any way. The fleet's lock guards left.
-	died, left time.Time
-	hostDied   bool
+	began     time.Time
+	// died is when its process was killed or its host died. restarted is set if another has taken its address.
+	died                time.Time
+	hostDied, restarted bool
+
+	mu      sync.Mutex // guards what follows
+	seats   []seat
+	repeats []repeat
+	// badPolls are those that failed or hung, and unsubscribed is when it had no subscription. Both are by the service's name.
+	badPolls, unsubscribed map[string][]judge.Span
+	left                   time.Time // when it ended in any way
 }
 
-// Listed, IgnoredEmpty, Polled, Repeated and Failed make the app an observer of its SDK.
-func (a *app) Listed(service string, body []byte) {
-	a.lists.stillHeld()
-	a.lists.take(service, body)
-	a.cache.stillHeld()
-	a.cache.take(service, body)
+// Received, Listed, IgnoredEmpty, Polled, Repeated and Failed make the app an observer of its SDK.
+func (a *app) Received(_ string, node int, pushed bool) { a.from = origin{node, pushed} }
+
+func (a *app) Listed(name string, body []byte) { a.hold(name, a.lists.parse(body), a.from) }
+
+func (a *app) IgnoredEmpty(name string, body []byte) {
+	a.lists.replace(a.service(name), a.lists.parse(body), a.from)
 }
 
-func (a *app) IgnoredEmpty(service string, body []byte) {
-	a.lists.stillHeld()
-	a.lists.take(service, body)
+func (a *app) hold(name string, l list, from origin) {
+	a.lists.replace(a.service(name), l, from)
+	a.cache.replace(a.service(name), l, from)
+}
+
+func (a *app) service(name string) service {
+	return service{a.namespace, strings.TrimPrefix(name, "DEFAULT_GROUP@@")}
 }
 
 func (a *app) Polled(service string, _ int, began time.Time, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err != nil || time.Since(began) > judge.ResponseTime {
-		a.badPolls[service] = append(a.badPolls[service], judge.Span{From: began, To: time.Now()})
+		a.badPolls[service] = append(a.badPolls[service], since(began))
 	}
 }
 
-func (a *app) Repeated(_ string, all []sdkmodel.Instance, began time.Time) {
+func (a *app) Repeated(service string, all []sdkmodel.Instance, began time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.repeats = append(a.repeats, judge.Call{Change: judge.Change{Op: judge.Register, Weight: 1, Metadata: all[0].Metadata},
-		Span: judge.Span{From: began, To: time.Now()}, Error: string(judge.LateRedo)})
+	a.repeats = append(a.repeats, repeat{since(began), service, all})
 }
 
 func (a *app) Failed(step sdkmodel.Step, err error) {
@@ -87,9 +111,14 @@ func (a *app) Failed(step sdkmodel.Step, err error) {
 	}
 }
 
+// seated is a client that stays with one node.
+type seated interface {
+	Settled() (node int, since time.Time, ok bool)
+}
+
 func (a *app) node() int {
-	if naming, isGRPC := a.discovery.(*sdkmodel.Naming); isGRPC {
-		if node, _, settled := naming.Settled(); settled {
+	if client, stays := a.discovery.(seated); stays {
+		if node, _, settled := client.Settled(); settled {
 			return node
 		}
 	}
@@ -101,100 +130,89 @@ func (a *app) awaits(node int) bool {
 	return isHTTP && requester.Awaits(node)
 }
 
-const seatEvery = 250 * time.Millisecond
+// The seat is noted every seatEvery, and the lists at every listsEvery of those times.
+const seatEvery, listsEvery = 250 * time.Millisecond, 8
 
-func (a *app) watchSeat() {
+func (a *app) watch() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	a.stopWatch = inOrder(cancel, running.Wait)
+	a.stopWatch = inOrder(cancel, running.Wait, a.noteSeat)
 	running.Go(func() {
-		for !a.sdk.HTTP() && clock.Sleep(ctx, seatEvery) {
-			a.seats = append(a.seats, seat{time.Now(), a.node()})
+		for n := 1; clock.Sleep(ctx, seatEvery); n++ {
+			if a.noteSeat(); n%listsEvery == 0 {
+				a.lists.stillHeld()
+			}
 		}
 	})
 }
 
-// errNoEffect marks a failure after which nothing can have changed.
-var errNoEffect = errors.New("nothing was changed")
-
-// insist repeats a call until it is acknowledged or the run ends, and records each attempt.
-func (a *app) insist(change judge.Change, call func() error) {
-	for {
-		c := judge.Call{Change: change, Span: judge.Span{From: time.Now()}}
-		err := call()
-		if c.To, c.Acked = time.Now(), err == nil; err != nil {
-			c.Error = err.Error()
-		}
-		if !errors.Is(err, errNoEffect) {
-			a.instance.Calls = append(a.instance.Calls, c)
-		}
-		if err == nil {
-			return
-		}
-		if !clock.Sleep(a.ctx, time.Second) {
-			a.story.check(judge.Available, false, "%s never got through: %v", a.name, c)
-			return
-		}
+func (a *app) noteSeat() {
+	node := a.node()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if last := len(a.seats) - 1; last >= 0 && a.seats[last].node == node {
+		a.seats[last].To = time.Now()
+	} else {
+		a.seats = append(a.seats, seat{since(time.Now()), node})
 	}
 }
 
-func (a *app) described() sdkmodel.Instance {
-	return sdkmodel.Instance{IP: a.host.String(), Port: appPort, Metadata: map[string]string{judge.VersionKey: strconv.Itoa(a.version)}}
-}
-
-// register registers the next version of the instance.
+// register registers the next version of each instance, all at the same time.
 func (a *app) register() {
-	a.version++
-	in := a.described()
-	a.insist(judge.Change{Op: judge.Register, Weight: 1, Metadata: in.Metadata}, func() error { return a.discovery.Register(a.instance.Service, in) })
+	if a.batches {
+		a.registerBatch(len(a.offers))
+		return
+	}
+	a.forAll(a.registerOne)
 }
 
-func (a *app) deregister() {
-	a.insist(judge.Change{Op: judge.Deregister}, func() error { return a.discovery.Deregister(a.instance.Service, a.described()) })
+func (a *app) registerOne(o *offer) {
+	o.version++
+	in := o.described()
+	a.insist(effects{o: registration(in)}, func() error { return a.discovery.Register(o.service.name, in) })
 }
 
-func (a *app) subscribe() {
-	var wanted []string
+func (a *app) deregisterOne(o *offer) {
+	a.insist(effects{o: {Op: judge.Deregister}}, func() error { return a.discovery.Deregister(o.service.name, o.described()) })
+}
+
+// registerBatch registers the first instances, and so withdraws the others.
+func (a *app) registerBatch(count int) {
+	e := effects{}
+	var all []sdkmodel.Instance
+	for i, o := range a.offers {
+		if e[o] = (judge.Change{Op: judge.Deregister}); i < count {
+			o.version++
+			e[o], all = registration(o.described()), append(all, o.described())
+		}
+	}
+	a.insist(e, func() error { return a.discovery.(*sdkmodel.Naming).RegisterBatch(a.provides[0], all) })
+}
+
+func (a *app) forAll(call func(*offer)) {
+	var calls sync.WaitGroup
+	for _, o := range a.offers {
+		calls.Go(func() { call(o) })
+	}
+	calls.Wait()
+}
+
+func (a *app) subscribeAll() {
 	for i := 0; a.gateway && i < 45; i++ {
-		wanted = append(wanted, fmt.Sprint("backend-", i))
+		a.subscribe(fmt.Sprint("backend-", i), a.began)
 	}
-	for _, service := range append(wanted, services...) {
-		for a.discovery.Subscribe(service) != nil && clock.Sleep(a.ctx, time.Second) {
-		}
+	for _, name := range a.consumes {
+		a.subscribe(name, a.began)
 	}
 }
 
-// override is an operator's `rollcall drain` or its undo.
-func (a *app) override(op judge.Op) {
-	args := []string{"drain", a.instance.Service, netip.AddrPortFrom(a.host, appPort).String(), addrFlag(a.nodes...)}
-	if op == judge.Undrain {
-		args = append(args, "--undo")
+// subscribe ends a time without that subscription.
+func (a *app) subscribe(name string, without time.Time) {
+	for a.discovery.Subscribe(name) != nil && clock.Sleep(a.ctx, time.Second) {
 	}
-	a.insist(judge.Change{Op: op}, func() error {
-		switch r := rollcall(args...); r.Code {
-		case cli.ExitOK:
-			return nil
-		case cli.ExitUnavailable:
-			return fmt.Errorf("%w: %s", errNoEffect, r.Stderr)
-		default:
-			return errors.New(r.Stderr)
-		}
-	})
-}
-
-// edit is a deployment hook's v1 PUT, through each node in turn. With any other agent than Java's, it would register
-// an instance that is absent.
-func (a *app) edit(enabled bool) {
-	attempt := a.version
-	a.insist(judge.Change{Op: judge.Edit, Enabled: &enabled}, func() error {
-		attempt++
-		target := fmt.Sprintf("/nacos/v1/ns/instance?serviceName=%s&ip=%s&port=%d&enabled=%t", a.instance.Service, a.host, appPort, enabled)
-		status, body, err := request(a.ctx, a.hooks, http.MethodPut, a.nodes[attempt%len(a.nodes)], target)
-		if err == nil && status != http.StatusOK {
-			err = errors.New(body)
-		}
-		return err
-	})
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.unsubscribed[name] = append(a.unsubscribed[name], since(without))
 }
 
 // die ends the process without a deregistration. If its host dies, no node hears of that.
@@ -202,12 +220,15 @@ func (a *app) die(withHost bool) {
 	if a.died, a.hostDied = time.Now(), withHost; withHost {
 		a.network.harm(silence(a.host)...)
 	}
-	a.instance.Calls = append(a.instance.Calls, judge.Call{Change: judge.Change{Op: judge.Die}, Span: after(a.died, 0), Acked: true})
+	for _, o := range a.offers {
+		effects{o: {Op: judge.Die}}.record(a.died, nil)
+	}
 	a.exit()
 }
 
 func (a *app) exit() {
-	a.close()
+	a.endRecords()
+	a.discovery.Close()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.left = time.Now()
@@ -220,9 +241,15 @@ func (a *app) gone() bool {
 	return !a.left.IsZero()
 }
 
-func (a *app) close() {
+func (a *app) endRecords() {
 	a.stopWatch()
 	a.lists.close()
 	a.cache.close()
-	a.discovery.Close()
+}
+
+func (s seat) String() string {
+	if s.node == nowhere {
+		return s.Span.String() + " nowhere"
+	}
+	return s.Span.String() + " " + nodeID(s.node)
 }

@@ -49,8 +49,8 @@ func (c *caller) Listed(_ string, body []byte) {
 	for ip, until := range c.until {
 		c.until[ip] = judge.Earlier(until, time.Now())
 	}
-	for ip := range l.usable {
-		c.until[ip] = judge.Never
+	for addr := range l.usable {
+		c.until[netip.MustParseAddrPort(addr).Addr().String()] = judge.Never
 	}
 }
 

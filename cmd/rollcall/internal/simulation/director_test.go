@@ -16,9 +16,12 @@ type appointment struct {
 // the appointments go on, so faults strike in the middle of it.
 type director struct {
 	*world
-	rand   *rand.Rand
-	agenda []appointment // by time
+	rand    *rand.Rand
+	agenda  []appointment // by time
+	planned int           // faults
 }
+
+const longFault = "a fault lasts for over 70 s"
 
 // direct plays rounds of up to three overlapping faults and at most one operation, until end.
 func (d *director) direct(end time.Time) {
@@ -49,6 +52,14 @@ func (d *director) direct(end time.Time) {
 // plan has a fault begin at a time, in the middle of a burst of writes, and be repaired by end.
 func (d *director) plan(f fault, at, end time.Time) {
 	lasts := between(d.rand, 200*time.Millisecond, pick(d.rand, 3*time.Second, 15*time.Second, 45*time.Second))
+	switch {
+	case f.outrunsLog: // its clients are sent away after 8 s
+		lasts = between(d.rand, 4*time.Second, 6*time.Second)
+	case d.setup.longFault && d.planned == 0:
+		lasts = between(d.rand, 70*time.Second, active)
+		d.story.count(longFault)
+	}
+	d.planned++
 	if lasts = min(lasts, end.Sub(at)); lasts <= 0 {
 		return
 	}
@@ -56,10 +67,15 @@ func (d *director) plan(f fault, at, end time.Time) {
 	d.publishBefore(r, at)
 	d.appoint(at, func() { d.writers.burst(r) })
 	d.appoint(at.Add(between(d.rand, 0, 6*d.setup.latency)), func() {
-		target := d.aim(r)
+		target := d.aim(r, f)
 		d.story.tell("%s (%s) for %v", f.name, target.describe(f), lasts.Round(time.Millisecond))
 		d.story.count(f.name)
+		seated := d.fleet.seatedAt(target.victim.index)
 		repair := f.inject(d.world, target)
+		if !f.hitsClient && r.IntN(3) == 0 {
+			killOne(seated)
+		}
+		d.quiet.change(branch(r), target.other.index)
 		d.writers.burst(r) // a leader that has lost its majority still appends these
 		d.publishDuring(r, target, lasts)
 		d.appoint(time.Now().Add(lasts), func() {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/raftnode/transport"
 )
 
 // fault is something that goes wrong for a while.
@@ -17,7 +16,9 @@ type fault struct {
 	name   string
 	inject func(w *world, t target) (repair func())
 
-	betweenNodes, hitsClient, fillsShare bool
+	betweenNodes, hitsClient, fillsShare, restarts bool
+	// outrunsLog is set if a follower misses more entries than the leader keeps.
+	outrunsLog bool
 }
 
 // target is whom a fault may hit.
@@ -28,9 +29,12 @@ type target struct {
 }
 
 // aim prefers the leader, and for a client's fault the node that it is connected to.
-func (w *world) aim(r *rand.Rand) target {
+func (w *world) aim(r *rand.Rand, f fault) target {
 	members, leader := w.nodes.members(), w.nodes.leader()
 	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r)}
+	if f.outrunsLog {
+		t.victim = pick(r, without(members, leader)...)
+	}
 	t.other, t.leads = t.victim, t.victim == leader
 	if others := without(members, t.victim); len(others) > 0 {
 		t.other = pick(r, others...)
@@ -83,15 +87,19 @@ func (d direction) damages(l memnet.Link, host netip.Addr, others []int) (damage
 }
 
 var faults = []fault{
-	{name: "kill a node", inject: func(w *world, t target) func() { return w.takeDown(w.nodes.kill, t.victim) }},
-	{name: "stop a node", inject: func(w *world, t target) func() { return w.takeDown(w.nodes.stop, t.victim) }},
-	{name: "kill all nodes", inject: func(w *world, _ target) func() { return w.takeDown(w.nodes.kill, w.nodes.members()...) }},
-	{name: "a node's host dies", inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
+	{name: "kill a node", restarts: true, inject: func(w *world, t target) func() { return w.takeDown(w.nodes.kill, t.victim) }},
+	{name: "stop a node", restarts: true, inject: func(w *world, t target) func() { return w.takeDown(w.nodes.stop, t.victim) }},
+	{name: "kill all nodes", restarts: true, inject: func(w *world, _ target) func() { return w.takeDown(w.nodes.kill, w.nodes.members()...) }},
+	{name: "a node's host dies", restarts: true, inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
 	{name: "a node's host is cut off", betweenNodes: true, inject: func(w *world, t target) func() { return w.unplug(t.victim, true) }},
 	{name: "partition a node from its peers", betweenNodes: true, inject: toPeers(dropping, both)},
 	{name: "drop what a node sends to peers", betweenNodes: true, inject: toPeers(dropping, outgoing)},
 	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
 	{name: "reset a node's peer connections", betweenNodes: true, inject: toPeers(resetting, both)},
+	{name: "partition a follower until it needs a snapshot", betweenNodes: true, outrunsLog: true, inject: func(w *world, t target) func() {
+		w.quiet.outrun(t.other.index)
+		return toPeers(resetting, both)(w, t)
+	}},
 	{name: "delay a node by 100 to 200 ms", betweenNodes: true, inject: func(w *world, t target) func() {
 		began := time.Now()
 		return inOrder(w.network.harm(both.damages(distant, nodeHost(t.victim.index), w.everyNode())...),
@@ -110,7 +118,7 @@ var faults = []fault{
 	{name: "full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.full }, 3*time.Second)},
 	{name: "failing disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.failing }, 3*time.Second)},
 	{name: "slow disk", inject: func(_ *world, t target) func() { return raise(&t.victim.disk.slow) }},
-	{name: "hanging disk", inject: hangDisk},
+	{name: "hanging disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.hanging }, 6*time.Second)},
 	{name: "fill the request memory", fillsShare: true, inject: crowd(holdBodies)},
 	{name: "fill the subscription memory", fillsShare: true, inject: crowd(holdSubscriptions)},
 }
@@ -123,9 +131,15 @@ func inOrder(steps ...func()) func() {
 	}
 }
 
+// begin records a fault of some nodes. If they are followers of a settled cluster, the others must not notice it.
+func (w *world) begin(t trouble) (end func()) {
+	t.followers = !slices.Contains(t.nodes, w.nodes.leader().index) && within(w.timeline.working(), since(time.Now()))
+	return w.timeline.begin(t)
+}
+
 // takeDown ends nodes until they are released.
 func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
-	over := w.timeline.begin(trouble{nodes: indexes(victims...)})
+	over := w.begin(trouble{nodes: indexes(victims...), down: true})
 	for _, n := range victims {
 		end(n)
 	}
@@ -139,7 +153,7 @@ func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
 
 // unplug makes a node's host silent.
 func (w *world) unplug(n *node, runsOn bool) (plugIn func()) {
-	steps := []func(){w.network.harm(silence(nodeHost(n.index))...), w.timeline.begin(trouble{nodes: indexes(n), behind: runsOn, silent: true})}
+	steps := []func(){w.network.harm(silence(nodeHost(n.index))...), w.begin(trouble{nodes: indexes(n), behind: runsOn, silent: true, isolated: true})}
 	for _, a := range w.fleet.everyApp() {
 		// docs/ownership.md: Java 1.4 waits 50 s for a request that is under way, and sends no heartbeat meanwhile.
 		if a.awaits(n.index) {
@@ -156,7 +170,8 @@ func (w *world) powerOff(n *node) (powerOn func()) {
 
 func toPeers(l memnet.Link, d direction) func(*world, target) func() {
 	return func(w *world, t target) func() {
-		return inOrder(w.network.harm(d.damages(l, nodeHost(t.victim.index), w.everyNode())...), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true}))
+		return inOrder(w.network.harm(d.damages(l, nodeHost(t.victim.index), w.everyNode())...),
+			w.begin(trouble{nodes: indexes(t.victim), behind: true, isolated: d&outgoing != 0 && l != congested}))
 	}
 }
 
@@ -183,23 +198,7 @@ func toClient(l memnet.Link, d direction, allNodes bool) func(*world, target) fu
 
 func onDisk(counter func(*disk) *atomic.Int32, unnoticed time.Duration) func(*world, target) func() {
 	return func(w *world, t target) func() {
-		return inOrder(raise(counter(t.victim.disk)), w.timeline.begin(trouble{nodes: indexes(t.victim), behind: true, unnoticed: unnoticed}))
-	}
-}
-
-// raftBackOff is Raft's longest pause after failed replication. It pauses for about as long as it has failed.
-const raftBackOff = 10240 * time.Millisecond
-
-// hangDisk has the limit of docs/operations.md: a leader that the others could not replace resumes replication late.
-func hangDisk(w *world, t target) func() {
-	repair := onDisk(func(d *disk) *atomic.Int32 { return &d.hanging }, 6*time.Second)(w, t)
-	hang := w.timeline.troubles[len(w.timeline.troubles)-1]
-	return func() {
-		repair()
-		failed := hang.To.Sub(hang.From) - transport.StallAfter
-		if failed > 0 && w.setup.size > 1 && within(w.timeline.outages(), after(hang.To, 0)) {
-			hang.To = hang.To.Add(min(failed, raftBackOff))
-		}
+		return inOrder(raise(counter(t.victim.disk)), w.begin(trouble{nodes: indexes(t.victim), behind: true, unnoticed: unnoticed}))
 	}
 }
 

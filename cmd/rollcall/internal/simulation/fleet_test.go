@@ -1,50 +1,34 @@
 package simulation
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
 var sdks = []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go, sdkmodel.Python, sdkmodel.Java1}
 
-// What applications do, besides registering.
-const (
-	updated       = "an application changes its metadata"
-	drained       = "an operator drains an instance"
-	edited        = "a hook disables an instance"
-	paused        = "an application deregisters and returns"
-	rolledOut     = "an application is rolled out"
-	processKilled = "an application is killed"
-	hostDied      = "an application's host dies"
-)
+// replaceable is the number of applications that are killed and rolled out. Each SDK has a steady one besides.
+const replaceable = 4
 
-var (
-	lastingEvents = []string{updated, drained, edited, paused}
-	finalEvents   = []string{rolledOut, processKilled, hostDied}
-)
+// The clusters of instances. Only some seeds have the second.
+const defaultCluster, otherCluster = "DEFAULT", "east"
 
 // fleet is the applications. It is safe for concurrent use.
 type fleet struct {
+	*operator
+	setup   setup
 	readers *readers
-	// ctx ends with the run, and changes when the applications begin nothing new.
-	ctx, changes context.Context
-	story        *story
-	network      *network
-	nodes        []int // in every client's list, also those that do not run
-	hooks        *http.Client
+	network *network
 
-	mu            sync.Mutex
-	apps, current []*app // current has one for each slot
+	appsMu sync.Mutex
+	apps   []*app
 }
 
 func (f *fleet) options(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr) sdkmodel.Options {
@@ -64,76 +48,111 @@ func sdkOptions(r *rand.Rand, sdk sdkmodel.SDK, host netip.Addr, nodes []int) sd
 	return o
 }
 
-// launch starts an application in a slot, and returns once it has registered and subscribed.
-func (f *fleet) launch(r *rand.Rand, slot int, sdk sdkmodel.SDK, gateway bool) *app {
-	a := &app{fleet: f, host: f.network.newHost(), sdk: sdk, gateway: gateway, lists: newLists(f.readers), cache: newLists(f.readers)}
-	a.badPolls = map[string][]judge.Span{}
-	a.name = fmt.Sprint(sdk.Name, " at ", a.host)
-	a.instance = judge.Instance{Service: services[slot%len(services)], IP: a.host.String(), Provider: a.name, Heartbeats: sdk.HTTP()}
-	o := f.options(r, sdk, a.host)
-	o.Observer = a
-	a.discovery = sdkmodel.StartDiscovery(o)
-	a.watchSeat()
-	f.mu.Lock()
-	if f.apps = append(f.apps, a); slot == len(f.current) {
-		f.current = append(f.current, a)
+// launchFirst starts an application for each slot. The first are the steady ones of each SDK.
+func (f *fleet) launchFirst(r *rand.Rand) []*app {
+	gateway, filtering := r.IntN(len(sdks)), r.IntN(len(sdks))
+	plain := role{namespace: f.setup.namespace, consumes: slices.Concat(busyServices, quietServices), cluster: defaultCluster, steady: true}
+	for slot := range len(sdks) + replaceable {
+		sdk, as := pick(r, sdks...), plain
+		as.provides = []string{busyServices[slot%len(busyServices)]}
+		if as.steady = slot < len(sdks); as.steady {
+			sdk = sdks[slot]
+		} else {
+			as.consumes = busyServices
+		}
+		as.gateway = slot == gateway && f.setup.smallShare && !sdk.HTTP()
+		if f.setup.has(withClusters) && !as.steady && r.IntN(3) > 0 {
+			as.cluster = otherCluster
+		}
+		if f.setup.has(withClusters) && slot%len(sdks) == filtering {
+			as.filter = defaultCluster
+		}
+		switch {
+		case slot == 0 && f.setup.has(withBatches):
+			as.provides, as.batches = slices.Repeat(as.provides, 3), true
+		case slot%3 == 1 && f.setup.has(withSeveralServices):
+			as.provides = slices.Concat(busyServices, []string{interfaceService})
+		}
+		if f.setup.has(withSeveralServices) && slot == 0 {
+			as.consumes = slices.Concat(as.consumes, []string{interfaceService})
+		}
+		f.launch(r, as, sdk, f.network.newHost(), 0)
 	}
-	f.current[slot] = a
-	f.mu.Unlock()
+	if f.setup.has(withNamespaces) { // the same service and address as the first
+		twin := role{provides: busyServices[:1], consumes: busyServices[:1], cluster: defaultCluster, steady: true}
+		if f.setup.namespace == "" {
+			twin.namespace = otherNamespace
+		}
+		f.launch(r, twin, sdkmodel.Java, f.apps[0].host, 100)
+	}
+	if f.setup.has(withWatches) {
+		f.launch(r, plain, watchSDK, f.network.newHost(), 0)
+		one := plain
+		one.consumes = []string{pick(r, plain.consumes...)}
+		f.launch(r, one, watchSDK, f.network.newHost(), 0)
+	}
+	if f.setup.has(withOwnClient) {
+		plain.provides = busyServices[:1]
+		f.launch(r, plain, ownSDK, f.network.origin, 0)
+	}
+	return f.everyApp()
+}
+
+// launch starts an application whose instances begin after a version, and returns once it has registered and subscribed.
+func (f *fleet) launch(r *rand.Rand, as role, sdk sdkmodel.SDK, host netip.Addr, version int) *app {
+	a := &app{fleet: f, role: as, host: host, sdk: sdk, lists: newLists(f.readers), cache: newLists(f.readers), began: time.Now(),
+		doom: make(chan struct{}), badPolls: map[string][]judge.Span{}, unsubscribed: map[string][]judge.Span{}}
+	a.name = fmt.Sprint(sdk.Name, " at ", host, " since ", judge.Clock(a.began))
+	for i, name := range as.provides {
+		port := uint16(appPort)
+		if as.batches {
+			port += uint16(i)
+		}
+		a.offers = append(a.offers, &offer{service: a.service(name), addr: netip.AddrPortFrom(host, port), cluster: as.cluster, version: version})
+	}
+	switch sdk {
+	case watchSDK:
+		a.discovery = startWatcher(a, branch(r))
+	case ownSDK:
+		a.discovery = startOwnClient(a, r)
+	default:
+		o := f.options(r, sdk, host)
+		o.Observer, o.Namespace, o.Cluster = a, as.namespace, as.filter
+		a.discovery = sdkmodel.StartDiscovery(o)
+	}
+	a.watch()
+	f.appsMu.Lock()
+	f.apps = append(f.apps, a)
+	f.appsMu.Unlock()
 	a.register()
-	a.subscribe()
+	a.subscribeAll()
+	a.noteSeat()
 	return a
 }
 
 func (f *fleet) everyApp() []*app {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	f.appsMu.Lock()
+	defer f.appsMu.Unlock()
 	return slices.Clone(f.apps)
 }
 
+// anyApp is one that runs, and whose links a fault may hit.
 func (f *fleet) anyApp(r *rand.Rand) *app {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return pick(r, f.current...)
+	return pick(r, slices.DeleteFunc(f.everyApp(), func(a *app) bool { return a.gone() || a.host == f.network.origin })...)
 }
 
-// live plays the events of a slot, beginning with its first application. A steady slot keeps that one.
-func (f *fleet) live(r *rand.Rand, slot int, a *app, steady bool) {
-	events := lastingEvents
-	if !steady {
-		events = slices.Concat(lastingEvents, finalEvents, finalEvents)
-	}
-	for clock.Sleep(f.changes, between(r, time.Second, 30*time.Second)) {
-		event, away := pick(r, events...), between(r, 0, 20*time.Second)
-		if event == edited && a.sdk.HTTP() { // there a PUT replaces the client's own registration
-			event = drained
-		}
-		f.story.count(event)
-		switch event {
-		case updated:
-			a.register()
-		case drained:
-			a.override(judge.Drain)
-			a.stayOut(pick(r, f.nodes...), away)
-			a.override(judge.Undrain)
-		case edited:
-			a.edit(false)
-			a.stayOut(pick(r, f.nodes...), away)
-			a.edit(true)
-		case paused:
-			a.deregister()
-			clock.Sleep(f.changes, away)
-			a.register()
-		case rolledOut:
-			next := f.launch(r, slot, pick(r, sdks...), false)
-			a.override(judge.Drain)
-			a.stayOut(pick(r, f.nodes...), away/4)
-			a.deregister()
-			a.exit()
-			a = next
+// seatedAt are the replaceable applications at a node.
+func (f *fleet) seatedAt(node int) []*app {
+	return slices.DeleteFunc(f.everyApp(), func(a *app) bool { return a.steady || a.gone() || a.node() != node })
+}
+
+// killOne kills the first of some applications that is not busy.
+func killOne(apps []*app) {
+	for _, a := range apps {
+		select {
+		case a.doom <- struct{}{}:
+			return
 		default:
-			a.die(event == hostDied)
-			a = f.launch(r, slot, pick(r, sdks...), false)
 		}
 	}
 }

@@ -3,7 +3,7 @@ package simulation
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -12,14 +12,40 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
-// services are those that applications provide and consume.
-var services = []string{"orders", "stock"}
+// busyServices are those that applications provide, and quietServices those that change only during a fault.
+var busyServices, quietServices = []string{"orders", "stock"}, []string{"billing", "mail", "reports"}
+
+// interfaceService is a further one of the providers that have several.
+const interfaceService = "providers:shop.Cart::"
 
 // list is what a response or a push says of a service.
 type list struct {
 	stamp     int64
-	usable    map[string]judge.Values
+	usable    map[string]judge.Values // by address
 	unhealthy []string
+}
+
+// listed is an instance in a list.
+type listed struct {
+	IP               string
+	Port             int
+	Weight           float64
+	Healthy, Enabled bool
+	Metadata         map[string]string
+}
+
+func (h listed) addr() string { return fmt.Sprint(h.IP, ":", h.Port) }
+
+func listOf(stamp int64, hosts []listed) list {
+	l := list{stamp: stamp, usable: map[string]judge.Values{}}
+	for _, h := range hosts {
+		if h.Healthy && h.Enabled {
+			l.usable[h.addr()] = judge.Values{Weight: h.Weight, Metadata: h.Metadata}
+		} else if !h.Healthy {
+			l.unhealthy = append(l.unhealthy, h.addr())
+		}
+	}
+	return l
 }
 
 // parsed has the lists by their JSON, since most are seen many times.
@@ -34,86 +60,88 @@ func parse(body []byte) (list, error) {
 	}
 	var sent struct {
 		LastRefTime int64
-		Hosts       []struct {
-			IP               string
-			Weight           float64
-			Healthy, Enabled bool
-			Metadata         map[string]string
-		}
+		Hosts       []listed
 	}
 	if err := json.NewDecoder(bytes.NewReader(body)).Decode(&sent); err != nil {
 		return list{}, err
 	}
-	l := list{stamp: sent.LastRefTime, usable: map[string]judge.Values{}}
-	for _, h := range sent.Hosts {
-		if h.Healthy && h.Enabled {
-			l.usable[h.IP] = judge.Values{Weight: h.Weight, Metadata: h.Metadata}
-		} else if !h.Healthy {
-			l.unhealthy = append(l.unhealthy, h.IP)
-		}
-	}
+	l := listOf(sent.LastRefTime, sent.Hosts)
 	parsed.Store(string(body), l)
 	return l, nil
 }
 
-// lists records what one consumer holds. It is safe for concurrent use.
-type lists struct {
-	story   *story
-	readers *readers
-
-	mu      sync.Mutex
-	seen    map[string][]judge.Sighting
-	stamps  map[string]int64
-	taken   map[string][]time.Time
-	rewinds []time.Time
-	// unhealthy is when an address was last listed as that.
-	unhealthy map[string]time.Time
-	// protected says of each sighting whether its list had no healthy instance.
-	protected map[string][]bool
-	closed    bool
+// origin is how a list has reached a consumer.
+type origin struct {
+	node   int
+	pushed bool
 }
 
-func newLists(rs *readers) *lists {
-	return &lists{story: rs.story, readers: rs, protected: map[string][]bool{}, seen: map[string][]judge.Sighting{}, stamps: map[string]int64{},
-		taken: map[string][]time.Time{}, unhealthy: map[string]time.Time{}}
+// delivery is a list that a consumer has got.
+type delivery struct {
+	list
+	origin
+	// held has the time of its arrival, and then those at which a cache still had it.
+	held []time.Time
+	// protected is set if the service had no healthy instance, and the list shows all as healthy.
+	protected bool
+}
+
+func (d *delivery) span() judge.Span { return judge.Span{From: d.held[0], To: d.held[len(d.held)-1]} }
+
+// lists records what one consumer holds. It is safe for concurrent use until it is closed.
+type lists struct {
+	readers *readers
+
+	mu     sync.Mutex
+	of     map[service][]*delivery
+	closed bool
+}
+
+func newLists(rs *readers) *lists { return &lists{readers: rs, of: map[service][]*delivery{}} }
+
+func (ls *lists) parse(body []byte) list {
+	l, err := parse(body)
+	if err != nil {
+		ls.readers.story.check(judge.Current, false, "a list is no JSON: %v", err)
+	}
+	return l
 }
 
 // take records a list as the consumer gets it.
-func (ls *lists) take(service string, body []byte) {
-	if service = strings.TrimPrefix(service, "DEFAULT_GROUP@@"); !slices.Contains(services, service) {
+func (ls *lists) take(s service, l list, from origin) {
+	if strings.HasPrefix(s.name, "backend-") {
 		return
 	}
-	l, err := parse(body)
-	if err != nil {
-		ls.story.check(judge.Current, false, "a list of %s is no JSON: %v", service, err)
-	}
-	protected := len(l.usable) > 0 && len(l.unhealthy) == 0 && ls.readers.noneHealthy(service, l.stamp)
+	protected := len(l.usable) > 0 && len(l.unhealthy) == 0 && ls.readers.noneHealthy(s, l)
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	if ls.closed {
-		return
+	if !ls.closed {
+		ls.of[s] = append(ls.of[s], &delivery{list: l, origin: from, held: []time.Time{time.Now()}, protected: protected})
 	}
-	for _, ip := range l.unhealthy {
-		ls.unhealthy[ip] = time.Now()
+}
+
+// replace is take for a cache, which has had its last list until now.
+func (ls *lists) replace(s service, l list, from origin) {
+	ls.mu.Lock()
+	ls.prolong(ls.of[s])
+	ls.mu.Unlock()
+	ls.take(s, l, from)
+}
+
+// prolong needs mu.
+func (ls *lists) prolong(all []*delivery) {
+	if len(all) > 0 && !ls.closed {
+		last := all[len(all)-1]
+		last.held = append(last.held, time.Now())
 	}
-	if l.stamp < ls.stamps[service] {
-		ls.rewinds = append(ls.rewinds, time.Now())
-	}
-	ls.seen[service], ls.stamps[service] = append(ls.seen[service], judge.Sighting{Span: after(time.Now(), 0), Hosts: l.usable}), l.stamp
-	ls.taken[service] = append(ls.taken[service], time.Now())
-	ls.protected[service] = append(ls.protected[service], protected)
 }
 
 // stillHeld records that a cache has its last lists now.
 func (ls *lists) stillHeld() {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	if ls.closed {
-		return
-	}
-	for service, seen := range ls.seen {
-		ls.seen[service] = append(seen, judge.Sighting{Span: after(time.Now(), 0), Hosts: seen[len(seen)-1].Hosts})
-		ls.protected[service] = append(ls.protected[service], ls.protected[service][len(seen)-1])
+	for _, all := range ls.of {
+		ls.prolong(all)
 	}
 }
 
@@ -125,32 +153,14 @@ func (ls *lists) close() {
 	ls.closed = true
 }
 
-// markUnhealthy takes the dead instances out of the lists that showed unhealthy ones as healthy, and reports whether there was one.
-func (ls *lists) markUnhealthy(died map[string]time.Time) (found bool) {
-	for service, seen := range ls.seen {
-		for i, s := range seen {
-			for ip := range s.Hosts {
-				if !ls.protected[service][i] || died[ip].IsZero() || s.From.Before(died[ip]) {
-					continue
-				}
-				if s.From.After(ls.unhealthy[ip]) {
-					ls.unhealthy[ip] = s.From
-				}
-				seen[i].Hosts, found = maps.Clone(seen[i].Hosts), true
-				delete(seen[i].Hosts, ip)
-			}
-		}
-	}
-	return found
-}
-
-func (ls *lists) has(service, ip string) bool {
+// has reports whether the last list has an instance, healthy or not.
+func (ls *lists) has(o *offer) bool {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
-	seen := ls.seen[service]
-	if len(seen) == 0 {
+	all := ls.of[o.service]
+	if len(all) == 0 {
 		return false
 	}
-	_, listed := seen[len(seen)-1].Hosts[ip]
-	return listed
+	_, usable := all[len(all)-1].usable[o.addr.String()]
+	return usable || slices.Contains(all[len(all)-1].unhealthy, o.addr.String())
 }

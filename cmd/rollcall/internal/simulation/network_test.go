@@ -33,6 +33,8 @@ type network struct {
 	wires   *memnet.Network
 	latency time.Duration
 	nodes   []netip.Addr
+	// origin is the host of the operator, and of whatever else names none. Its links have no faults of their own.
+	origin netip.Addr
 
 	mu      sync.Mutex
 	clients []netip.Addr

@@ -21,17 +21,20 @@ type operation struct {
 
 	leastSize       int
 	adds, needsCalm bool
+	keepsNodes      bool // starts and stops none
 }
 
+const restoring = "back up and restore"
+
 var operations = []operation{
-	{name: "transfer the leadership", leastSize: 3, do: (*director).transfer},
+	{name: "transfer the leadership", leastSize: 3, keepsNodes: true, do: (*director).transfer},
 	{name: "restart in turn", do: (*director).restartInTurn},
 	{name: "add a member", leastSize: 3, adds: true, do: (*director).addMember},
 	{name: "remove a member", leastSize: 3, adds: true, do: (*director).shrink},
 	{name: "replace a disk", leastSize: 3, do: (*director).replaceDisk},
 	{name: "replace a machine", leastSize: 3, adds: true, do: (*director).replaceMachine},
-	{name: "rebalance the clients", leastSize: 3, do: (*director).rebalance},
-	{name: "back up and restore", do: (*director).restore},
+	{name: "rebalance the clients", leastSize: 3, keepsNodes: true, do: (*director).rebalance},
+	{name: restoring, keepsNodes: true, do: (*director).restore},
 	{name: "recover from a lost majority", leastSize: 3, needsCalm: true, do: (*director).recoverSurvivor},
 }
 
@@ -117,7 +120,7 @@ func (d *director) addMember() bool {
 	if !d.nodes.canAdd() {
 		return false
 	}
-	defer d.timeline.begin(trouble{nodes: []int{len(d.nodes.all)}})()
+	defer d.timeline.begin(trouble{nodes: []int{len(d.nodes.all)}, down: true})()
 	d.awaitVoters(d.nodes.add())
 	d.timeline.setVoters(len(d.nodes.members()))
 	return true
@@ -133,6 +136,7 @@ func (d *director) shrink() bool {
 	d.remove(n)
 	d.wait(between(d.rand, 0, 10*time.Second))
 	d.nodes.stop(n)
+	d.timeline.begin(trouble{nodes: indexes(n), down: true})()
 	return true
 }
 
@@ -145,7 +149,7 @@ func (d *director) remove(n *node) {
 
 func (d *director) replaceDisk() bool {
 	n := pick(d.rand, d.nodes.leader(), pick(d.rand, d.nodes.members()...))
-	defer d.timeline.begin(trouble{nodes: indexes(n)})()
+	defer d.timeline.begin(trouble{nodes: indexes(n), down: true})()
 	release := d.takeDown(d.nodes.kill, n)
 	n.Wipe()
 	d.wait(between(d.rand, 0, 10*time.Second))
@@ -191,12 +195,14 @@ func (d *director) restore() bool {
 	}
 	var r restore
 	d.withoutPublisher(func() { r.save = timed("backup", "save", file, "--yes") })
+	d.await(d.quiet.afterBackup)
 	d.wait(between(d.rand, time.Second, 10*time.Second))
 	d.withoutPublisher(func() {
 		defer d.timeline.begin(trouble{})()
 		r.restore = timed("backup", "restore", file, "--yes", "--undo-file", filepath.Join(dir, "undo"))
 		d.publisher.restored(r)
 	})
+	d.quiet.restored(r.restore)
 	d.timeline.restores = append(d.timeline.restores, r)
 	return true
 }
@@ -207,7 +213,7 @@ func (d *director) recoverSurvivor() bool {
 	members := d.nodes.members()
 	d.wait(settle)
 	d.awaitVoters(members...)
-	defer d.timeline.begin(trouble{nodes: indexes(members...)})()
+	defer d.timeline.begin(trouble{nodes: indexes(members...), down: true})()
 	survivor := pick(d.rand, members...)
 	lost := without(members, survivor)
 	release := d.takeDown(d.nodes.kill, lost...)

@@ -16,7 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/server"
 )
 
-// reader asks one start of a node for its lists every second, from the node's own host. It has none of an
+// reader asks one start of a node for the busy lists every second, from the node's own host. It has none of an
 // SDK's delays, so it shows exactly what that node would tell a client.
 type reader struct {
 	node  int
@@ -30,8 +30,9 @@ type reader struct {
 
 // readers starts and remembers readers. Only the director may call its methods.
 type readers struct {
-	story *story
-	all   []*reader
+	story     *story
+	namespace string
+	all       []*reader
 
 	mu     sync.Mutex
 	probes []judge.Probe
@@ -72,19 +73,22 @@ func (rs *readers) follow(r *reader, node *server.Node) {
 	}
 }
 
-// noneHealthy reports whether the list with that stamp has instances, and no healthy one. A node that holds
+// noneHealthy reports whether none of the instances in a list is really healthy. A node that holds
 // this list decides, since one that is cut off serves an older list than its peers have. If the list arrives
 // when every node has another, any of those counts. Any goroutine may call it.
-func (rs *readers) noneHealthy(service string, stamp int64) (anywhere bool) {
+func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	for _, node := range rs.nodes {
-		s := node.State().Service(registry.NewServiceKey("", "", service))
+		s := node.State().Service(registry.NewServiceKey(service.namespace, "", service.name))
 		if s == nil {
 			continue
 		}
-		none := s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return in.Healthy && in.Enabled })
-		if s.Stamp == stamp {
+		none := s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool {
+			_, shown := l.usable[fmt.Sprint(in.IP, ":", in.Port)]
+			return shown && in.Healthy
+		})
+		if s.Stamp == l.stamp {
 			return none
 		}
 		anywhere = anywhere || none
@@ -95,12 +99,13 @@ func (rs *readers) noneHealthy(service string, stamp int64) (anywhere bool) {
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }
 
 func (r *reader) read(ctx context.Context, client *http.Client) (served bool) {
-	for _, service := range services {
-		status, body, err := request(ctx, client, http.MethodGet, r.node, "/nacos/v1/ns/instance/list?serviceName="+service)
+	for _, name := range busyServices {
+		service := service{r.lists.readers.namespace, name}
+		status, body, err := request(ctx, client, http.MethodGet, r.node, "/nacos/v1/ns/instance/list?"+service.query())
 		if served = err == nil && status == http.StatusOK; !served {
 			return false
 		}
-		r.lists.take(service, []byte(body))
+		r.lists.take(service, r.lists.parse([]byte(body)), origin{node: r.node})
 	}
 	return served
 }
@@ -115,17 +120,16 @@ func (rs *readers) probe(r *reader, node *server.Node) {
 	rs.probes = append(rs.probes, p)
 }
 
-// elections are the times at which a new leader was first seen.
-func (rs *readers) elections() (times []judge.Span) {
+// leaderless counts the probes of a span in which a node knew no leader. They are a second apart.
+func (rs *readers) leaderless(node int, s judge.Span) (count int) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	seen := map[uint64]bool{}
 	for _, p := range rs.probes {
-		if p.Leader != "" && !seen[p.Term] {
-			seen[p.Term], times = true, append(times, after(p.At, 0))
+		if p.Leader == "" && s.Contains(p.At) && strings.HasPrefix(p.Node, nodeID(node)+" ") {
+			count++
 		}
 	}
-	return times
+	return count
 }
 
 func request(ctx context.Context, client *http.Client, method string, node int, target string) (status int, body string, err error) {

@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm"
@@ -19,6 +20,9 @@ type setup struct {
 	faults       []fault
 	operations   []operation
 	traffic      []traffic
+	namespace    string // of most applications
+	// longFault makes the first fault last for most of the run.
+	longFault bool
 	settings
 }
 
@@ -47,16 +51,17 @@ func newSetup(r *rand.Rand) setup {
 	if r.IntN(4) > 0 { // a node that was away for seconds then needs a snapshot
 		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = between(r, 2*time.Second, 8*time.Second), 10+r.Uint64N(30), 16+r.Uint64N(16)
 	}
+	restarts := r.IntN(4) > 0 // after one, no wait succeeds for 90 s
 	for len(s.faults) < 2 {
 		s.faults = nil
 		for _, f := range faults {
-			if (s.size > 1 || !f.betweenNodes) && r.IntN(3) == 0 {
+			if (s.size > 1 || !f.betweenNodes) && (restarts || !f.restarts) && r.IntN(3) == 0 {
 				s.faults, s.smallShare = append(s.faults, f), s.smallShare || f.fillsShare
 			}
 		}
 	}
 	for _, o := range operations {
-		if s.size >= o.leastSize && r.IntN(3) == 0 {
+		if s.size >= o.leastSize && (restarts || o.keepsNodes) && r.IntN(3) == 0 {
 			s.operations = append(s.operations, o)
 			if o.adds {
 				s.spares = 1
@@ -68,8 +73,23 @@ func newSetup(r *rand.Rand) setup {
 			s.traffic = append(s.traffic, t)
 		}
 	}
+	if s.has(withNamespaces) {
+		s.namespace = pick(r, "", otherNamespace)
+	}
+	if i := slices.IndexFunc(s.faults, func(f fault) bool { return f.outrunsLog }); i >= 0 {
+		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = time.Second, outrunEntries, 16
+		s.faults = append(s.faults, s.faults[i], s.faults[i])
+	}
+	s.longFault = r.IntN(16) == 0
 	return s
 }
+
+func (s setup) restores() bool {
+	return slices.ContainsFunc(s.operations, func(o operation) bool { return o.name == restoring })
+}
+
+// memory is how long a wait counts on a member or a consumer that it no longer hears of.
+func (s settings) memory() time.Duration { return s.sessionTTL + pythonGrace }
 
 func (s settings) apply(o *server.Options) {
 	o.LogStore, o.SnapshotInterval, o.SnapshotEntries, o.TrailingLogs = s.logStore, s.snapshotInterval, s.snapshotEntries, s.trailingLogs

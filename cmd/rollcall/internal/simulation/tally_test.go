@@ -68,8 +68,11 @@ func (t *tally) rows() (rows []row) {
 	for _, o := range operations {
 		occurred("operation", o.name)
 	}
-	for _, event := range slices.Concat(lastingEvents, finalEvents, configEvents, []string{shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitFailed, waitMeetsOldList}) {
+	for _, event := range slices.Concat(appEvents, quietEvents, configEvents, []string{longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList}) {
 		occurred("event", event)
+	}
+	for _, a := range allowances {
+		occurred("allowance", a.name)
 	}
 	for _, rule := range judge.Rules {
 		add("rule", string(rule), func(f figures) (int, int) { return f.Judged[rule], f.Waived[rule] })
@@ -86,6 +89,11 @@ func (t *tally) gaps() (gaps []string) {
 		switch {
 		case r.kind == "deadline" && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
 			gaps = append(gaps, fmt.Sprintf("only %d%% of the %s were judged against a deadline", r.percent(), r.name))
+		case r.kind == "allowance":
+			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })]
+			if len(t.seeds) >= manySeeds && r.times*manySeeds > a.inMany*len(t.seeds) {
+				gaps = append(gaps, fmt.Sprintf("the allowance %q applied %d times in %d seeds, and may %d times in %d", r.name, r.times, len(t.seeds), a.inMany, manySeeds))
+			}
 		case r.times > 0:
 		case r.kind == "rule" && len(t.seeds) >= len(fixedSeeds):
 			gaps = append(gaps, fmt.Sprintf("the rule %q had nothing to judge in %d seeds", r.name, len(t.seeds)))

@@ -21,6 +21,10 @@ type trouble struct {
 	unnoticed time.Duration
 	// behind is set if the nodes may serve an old state meanwhile, and silent if their clients get no response.
 	behind, silent bool
+	// down is set if their processes end, and isolated if no peer hears of them.
+	down, isolated bool
+	// followers is set if none of them led when it began.
+	followers bool
 }
 
 // cut is a time in which the links between a client's host and some nodes have a fault.
@@ -41,8 +45,8 @@ type voters struct {
 	count int
 }
 
-// timeline is what the director has done to the cluster. What a client may expect follows from it alone, and
-// never from the state of a node. Only the director changes it.
+// timeline is what the director has done to the cluster. What a client may expect follows from it, and
+// from no state of a node but its leader. Only the director changes it.
 type timeline struct {
 	began    time.Time
 	troubles []*trouble
@@ -78,6 +82,8 @@ func longer(s judge.Span, by time.Duration) judge.Span {
 }
 
 func after(t time.Time, d time.Duration) judge.Span { return judge.Span{From: t, To: t.Add(d)} }
+
+func since(t time.Time) judge.Span { return judge.Span{From: t, To: time.Now()} }
 
 func overlap(a, b judge.Span) bool { return !a.From.After(b.To) && !b.From.After(a.To) }
 
@@ -122,7 +128,12 @@ func (l *timeline) outages() (spans []judge.Span) {
 func (l *timeline) working() []judge.Span {
 	holes := l.outages()
 	for _, t := range l.troubles {
-		holes = append(holes, after(t.From, t.unnoticed+settle), after(t.To, settle))
+		alone := !slices.ContainsFunc(l.troubles, func(other *trouble) bool {
+			return other != t && overlap(longer(other.Span, settle), longer(t.Span, settle))
+		})
+		if !t.followers || !alone {
+			holes = append(holes, after(t.From, t.unnoticed+settle), after(t.To, settle))
+		}
 	}
 	return judge.Without(l.always(), holes...)
 }
@@ -138,20 +149,32 @@ func (l *timeline) sound(nodes ...int) []judge.Span {
 	return spans
 }
 
-// behind are the times in which some node may have served the state that it had at their start.
-func (l *timeline) behind() []judge.Span {
-	spans := l.outages()
-	for _, t := range l.troubles {
-		if t.behind {
-			spans = append(spans, longer(t.Span, settle))
-		}
-	}
-	return judge.Without(l.always(), judge.Without(l.always(), spans...)...) // merges those that overlap
+// troublesOf are those of a node, in the order of their starts.
+func (l *timeline) troublesOf(node int) []*trouble {
+	return slices.DeleteFunc(slices.Clone(l.troubles), func(t *trouble) bool { return !slices.Contains(t.nodes, node) })
 }
 
-// workedFor is when the majority has worked for d since from, in all.
-func (l *timeline) workedFor(from time.Time, d time.Duration) time.Time {
-	for _, s := range judge.Without(l.working(), judge.Span{To: from}) {
+// merged joins the spans that overlap, and sorts them.
+func merged(spans []judge.Span) []judge.Span {
+	return complement(complement(spans))
+}
+
+func complement(spans []judge.Span) []judge.Span {
+	return judge.Without([]judge.Span{{To: judge.Never}}, spans...)
+}
+
+// during are the parts of some spans that lie in another.
+func during(spans []judge.Span, s judge.Span) []judge.Span {
+	return judge.Without(spans, judge.Span{To: s.From}, judge.Span{From: s.To, To: judge.Never})
+}
+
+func meets(spans []judge.Span, s judge.Span) bool {
+	return slices.ContainsFunc(spans, func(other judge.Span) bool { return overlap(other, s) })
+}
+
+// inAll is when some sorted spans have added up to d since from.
+func inAll(spans []judge.Span, from time.Time, d time.Duration) time.Time {
+	for _, s := range judge.Without(spans, judge.Span{To: from}) {
 		if s.To.Sub(s.From) >= d {
 			return s.From.Add(d)
 		}
@@ -160,20 +183,36 @@ func (l *timeline) workedFor(from time.Time, d time.Duration) time.Time {
 	return judge.Never
 }
 
-// overdueFor is workedFor for a timeout of the leader's. Only the nodes' memory knows how long something has been
-// overdue, so the time starts again after an outage, a restore and the spans in more.
-func (l *timeline) overdueFor(from time.Time, d time.Duration, more ...judge.Span) time.Time {
-	restarts := append(l.outages(), more...)
-	for _, r := range l.restores {
-		restarts = append(restarts, r.restore)
-	}
-	slices.SortFunc(restarts, func(a, b judge.Span) int { return a.From.Compare(b.From) })
-	for _, s := range restarts {
-		if s.To.After(from) && s.From.Before(l.workedFor(from, d)) {
-			from = s.To
+// unbroken is when one of some sorted spans has lasted for d since from.
+func unbroken(spans []judge.Span, from time.Time, d time.Duration) time.Time {
+	for _, s := range judge.Without(spans, judge.Span{To: from}) {
+		if s.To.Sub(s.From) >= d {
+			return s.From.Add(d)
 		}
 	}
-	return l.workedFor(from, d)
+	return judge.Never
+}
+
+func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
+
+// workedFor is when the majority has worked for d since from, in all.
+func (l *timeline) workedFor(from time.Time, d time.Duration) time.Time {
+	return inAll(l.working(), from, d)
+}
+
+// broken are the times in which the link between a host and a node lost packets or connections.
+func (l *timeline) broken(host netip.Addr, node int) (spans []judge.Span) {
+	for _, c := range l.cuts {
+		if c.host == host && slices.Contains(c.nodes, node) {
+			spans = append(spans, longer(c.Span, time.Second))
+		}
+	}
+	for _, t := range l.troublesOf(node) {
+		if t.silent || t.down {
+			spans = append(spans, longer(t.Span, time.Second))
+		}
+	}
+	return spans
 }
 
 // cutsOf joins those that follow each other within settle.
@@ -190,14 +229,6 @@ func (l *timeline) cutsOf(host netip.Addr) (cuts []cut) {
 		}
 	}
 	return cuts
-}
-
-// spared reports whether a host and some nodes had no fault during a span, and nobody was asked to move.
-func (l *timeline) spared(host netip.Addr, s judge.Span, nodes ...int) bool {
-	meets := func(other judge.Span) bool { return overlap(longer(other, settle), s) }
-	return !slices.ContainsFunc(l.troubles, func(t *trouble) bool { return meets(t.Span) && share(t.nodes, nodes) }) &&
-		!slices.ContainsFunc(l.cutsOf(host), func(c cut) bool { return meets(c.Span) }) &&
-		!slices.ContainsFunc(slices.Concat(l.crowded, l.moves), func(m judge.Span) bool { return meets(longer(m, time.Minute)) })
 }
 
 func share(a, b []int) bool {

@@ -14,9 +14,18 @@ const (
 	withLateListeners traffic = "listeners that come and go"
 	withOwnListener   traffic = "rollcall's client as a listener"
 	withRewrites      traffic = "writers that overwrite, swap and delete"
+
+	withClusters        traffic = "clusters, and consumers of only one"
+	withSeveralServices traffic = "providers with several services and concurrent calls"
+	withBatches         traffic = "batch registrations"
+	withOldAddresses    traffic = "restarts on an old address"
+	withPersistent      traffic = "persistent instances"
+	withWatches         traffic = "watches"
+	withOwnClient       traffic = "rollcall's Go client"
 )
 
-var traffics = []traffic{withNamespaces, withAccounts, withDeletions, withGray, withLateListeners, withOwnListener, withRewrites}
+var traffics = []traffic{withNamespaces, withAccounts, withDeletions, withGray, withLateListeners, withOwnListener, withRewrites,
+withClusters, withSeveralServices, withBatches, withOldAddresses, withPersistent, withWatches, withOwnClient}
 
 // otherNamespace is used beside the default one.
 const otherNamespace = "staging"

@@ -2,7 +2,6 @@ package simulation
 
 import (
 	"slices"
-	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
@@ -12,39 +11,16 @@ func (w *world) judge() {
 	var report judge.Report
 	w.undoProtection()
 	w.judgeLists(&report)
-	w.judgeEvictions(&report)
+	w.judgeSeats(&report)
+	w.judgeDeaths(&report)
 	w.judgeWaits(&report)
 	w.judgeWrites(&report)
 	w.judgeListeners(&report)
 	w.judgeNodes()
+	w.judgeAllowances()
 	w.story.mu.Lock()
 	defer w.story.mu.Unlock()
 	w.story.report.Add(report)
-}
-
-// allShownHealthy is the rule of docs/compatibility.md for a v1 list without a healthy instance.
-const allShownHealthy = "a v1 list shows dead instances as healthy"
-
-// undoProtection takes a v1 list without a healthy instance for one that shows its dead instances as unhealthy.
-func (w *world) undoProtection() {
-	died := map[string]time.Time{}
-	var v1 []*lists
-	for _, a := range w.fleet.apps {
-		if a.sdk.HTTP() {
-			v1 = append(v1, a.lists)
-		}
-		if a.sdk.HTTP() && !a.died.IsZero() {
-			died[a.instance.IP] = a.died
-		}
-	}
-	for _, r := range w.readers.all {
-		v1 = append(v1, r.lists)
-	}
-	for _, ls := range v1 {
-		if ls.markUnhealthy(died) {
-			w.story.count(allShownHealthy)
-		}
-	}
 }
 
 // judgeNodes also works while the readers run.
@@ -57,41 +33,41 @@ func (w *world) judgeNodes() {
 }
 
 func (w *world) judgeLists(report *judge.Report) {
-	var instances []judge.Instance
 	var consumers []judge.Consumer
 	for _, r := range w.readers.all {
-		consumers = append(consumers, judge.Consumer{Name: "the reader of " + r.name(), Lag: pushLag, Served: w.member(r.node), Lists: r.lists.seen, Left: r.left})
-		owed := slices.DeleteFunc(r.refused, func(s judge.Span) bool { return !within(w.member(r.node), s) })
-		report.Check(judge.Available, len(owed) == 0, "the reader of %s got no lists from a node of a working majority: %v", r.name(), owed)
+		c := judge.Consumer{Name: "the reader of " + r.name(), Lag: pushLag, Served: w.member(r.node), Lists: r.lists.sightings(nil), Left: r.left}
+		owed := slices.DeleteFunc(r.refused, func(s judge.Span) bool { return !within(c.Served, s) })
+		report.Check(judge.Available, len(owed) == 0, "%s got no lists from a node of a working majority: %v", c.Name, owed)
+		consumers = append(consumers, c)
 	}
 	for _, a := range w.fleet.apps {
-		instances, consumers = append(instances, w.history(a)), append(consumers, w.consumer(a))
-	}
-	for _, c := range consumers {
-		for _, service := range services {
-			if seen := c.Lists[service]; !c.Left {
-				report.Check(judge.Current, len(seen) > 0 && seen[len(seen)-1].To.After(w.ended.Add(-pushLag)), "%s ends without a list of %s", c.Name, service)
+		consumers = append(consumers, w.consumer(a))
+		for _, name := range a.consumes {
+			if !a.gone() {
+				report.Check(judge.Current, len(a.lists.of[a.service(name)]) > 0, "%s ends without a list of %s", a.name, name)
 			}
 		}
 	}
-	report.Lists(instances, consumers)
+	excused := report.Lists(w.instances(), consumers)
+	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList} {
+		for range excused[reason] {
+			w.story.allow(a)
+		}
+	}
 }
 
-// judgeEvictions checks that dead HTTP instances do not stay as unhealthy ones, which the lists' judge takes for absent.
-func (w *world) judgeEvictions(report *judge.Report) {
+// instances joins the histories of the applications that had one address after each other.
+func (w *world) instances() []judge.Instance {
+	all := w.quiet.histories(w.timeline)
 	for _, a := range w.fleet.apps {
-		if !a.sdk.HTTP() || a.died.IsZero() {
-			continue
-		}
-		due := w.timeline.overdueFor(a.died, 3*heartbeatTimeout)
-		if w.undisturbed(a, 2*heartbeatTimeout+time.Second) {
-			due = a.died.Add(2*heartbeatTimeout + time.Second)
-		}
-		for _, r := range w.readers.all {
-			if last, seen := r.lists.unhealthy[a.instance.IP]; seen && within(w.member(r.node), after(last, 0)) {
-				report.Check(judge.Leaves, !last.After(due), "%s died at %s and was to be evicted by %s, but %s listed it at %s",
-					a.name, judge.Clock(a.died), judge.Clock(due), r.name(), judge.Clock(last))
+		for _, o := range a.offers {
+			in := w.history(a, o)
+			if i := slices.IndexFunc(all, func(old judge.Instance) bool { return old.Service == in.Service && old.IP == in.IP }); i >= 0 {
+				all[i].Calls, all[i].Excuses = append(all[i].Calls, in.Calls...), append(all[i].Excuses, in.Excuses...)
+			} else {
+				all = append(all, in)
 			}
 		}
 	}
+	return all
 }

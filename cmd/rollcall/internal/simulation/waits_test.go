@@ -3,22 +3,29 @@ package simulation
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"net/netip"
-	"slices"
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
-// That all occur shows that waits meet faults and empty lists.
+// That both occur shows that waits meet empty lists.
 const (
 	waitSucceeded    = "a wait for consumers succeeds"
-	waitFailed       = "a wait for consumers fails"
 	waitMeetsOldList = "a wait finds a consumer that ignores an empty list"
+)
+
+const (
+	// waitsAtOnce leaves most instances to other events while a restarted node holds up all waits.
+	waitsAtOnce = 3
+	// waitTimeout is that of the recipe in docs/consumers.md. A hook asks again after hookTimeout.
+	waitTimeout, hookTimeout = time.Minute, 5 * time.Second
 )
 
 // success is a wait that has succeeded.
@@ -37,74 +44,100 @@ func (s success) leftOutAs(host netip.Addr) string {
 	return ""
 }
 
-// stayOut lets some time pass after the instance has been taken out, in which a deployment hook waits for the consumers.
-// If its first wait fails, it goes on without the silent ones.
-func (a *app) stayOut(node int, d time.Duration) {
-	done := a.await(node, "")
-	end := time.Now().Add(d)
-	for !done && time.Until(end) > hookTimeout && clock.Sleep(a.changes, time.Second) {
-		done = a.await(node, "&ignore=silent")
-	}
-	clock.Sleep(a.changes, time.Until(end))
+// wait is a pipeline's wait for consumers, which it repeats after a timeout.
+type wait struct {
+	judge.Span
+	ignoresSilent bool
+	// weight is what consumers are to have for the instance, and 0 if they are to lack it.
+	weight float64
+	result apiv1.Rollout
+	// timeouts has what the earlier attempts said.
+	timeouts string
 }
 
-const hookTimeout = 3 * time.Second
+func (w *wait) over() bool { return w.result.Done || w.result.Failure != "" }
 
-func (a *app) await(node int, terms string) (done bool) {
-	var result apiv1.Rollout
-	target := fmt.Sprintf("/api/v1/subscribers/wait?timeout=%v&service=%s&instance=%s:%d%s", hookTimeout, a.instance.Service, a.host, appPort, terms)
-	status, body, err := request(a.ctx, a.hooks, http.MethodGet, node, target)
-	if err == nil && status == http.StatusOK {
-		err = json.Unmarshal([]byte(body), &result)
+// beginWait returns nil if too many waits are under way.
+func (op *operator) beginWait(r *rand.Rand) *wait {
+	w := &wait{Span: since(time.Now()), ignoresSilent: r.IntN(4) > 0}
+	select {
+	case op.waiting <- struct{}{}:
+		return w
+	default:
+		return nil
 	}
-	if slices.ContainsFunc(result.Behind, func(c apiv1.Subscriber) bool { return c.Reason == apiv1.ReasonOldList }) {
-		a.story.count(waitMeetsOldList)
-	}
-	if err != nil || !result.Done {
-		a.story.count(waitFailed)
+}
+
+func (op *operator) endWait(o *offer, w *wait) {
+	w.To = time.Now()
+	o.waits = append(o.waits, *w)
+	<-op.waiting
+}
+
+// goesOn pauses after an attempt that has timed out.
+func (op *operator) goesOn(w *wait, said string) bool {
+	if w.over() {
 		return false
 	}
-	if *nodeLogs != "" {
-		a.story.tell("the wait of %s at %s: %s", a.name, nodeID(node), body)
-	}
-	a.story.count(waitSucceeded)
-	a.awaited = append(a.awaited, success{time.Now(), result})
-	return true
+	w.timeouts += fmt.Sprintf("\n    %s %.700s", judge.Clock(time.Now()), said)
+	return time.Until(op.lastWait) > 2*time.Second && clock.Sleep(op.ctx, 500*time.Millisecond)
 }
 
-// judgeWaits checks that no consumer had an instance between a wait that succeeded and the next call about it.
-func (w *world) judgeWaits(report *judge.Report) {
-	for _, provider := range w.fleet.apps {
-		for _, done := range provider.awaited {
-			out := judge.Span{From: done.at, To: w.ended}
-			if next := slices.IndexFunc(provider.instance.Calls, func(c judge.Call) bool { return !c.From.Before(done.at) }); next >= 0 {
-				out.To = provider.instance.Calls[next].From
-			}
-			for _, a := range w.fleet.apps {
-				if !w.rightlyLeftOut(a, done) && !w.lostResponse(a, provider.instance.Service, done.at) {
-					report.Awaited(provider.instance, judge.Consumer{Name: a.name, Lists: a.cache.seen}, out, a.sdk.HTTP())
-				}
-			}
-			for _, r := range w.readers.all {
-				if within(w.member(r.node), out) {
-					report.Awaited(provider.instance, judge.Consumer{Name: "the reader of " + r.name(), Lists: r.lists.seen}, out, true)
-				}
-			}
+// carryOutAndWait runs a command with --wait, or follows it with a hook's wait.
+func (op *operator) carryOutAndWait(r *rand.Rand, o *offer, node int, what order) {
+	if what.change.Op == judge.Drain && r.IntN(2) == 0 {
+		op.carryOut(o, node, what)
+		op.waitAsHook(r, o, node)
+		return
+	}
+	w := op.beginWait(r)
+	if w == nil {
+		op.carryOut(o, node, what)
+		return
+	}
+	defer op.endWait(o, w)
+	w.weight = what.change.Weight
+	args := append(o.commandLine(what.name, what.flags...), "--wait", "-o", "json")
+	if w.ignoresSilent {
+		args = append(args, "--ignore", "silent")
+	}
+	for ; ; node++ {
+		began := time.Now()
+		ran := rollcall(append(args, op.through(node), "--wait-timeout", min(waitTimeout, time.Until(op.lastWait)).String())...)
+		var printed struct{ Wait apiv1.Rollout }
+		err := outcome(ran)
+		if ran.Code == cli.ExitDiffers { // the change is made
+			err = nil
+		}
+		if err == nil && (json.Unmarshal([]byte(ran.Stdout), &printed) != nil || printed.Wait.Done != (ran.Code == cli.ExitOK)) {
+			op.story.check(judge.Awaited, false, "the result of %q does not fit its exit code: %+v", args, ran)
+		}
+		effects{o: what.change}.record(began, err)
+		if w.result = printed.Wait; !op.goesOn(w, ran.Stderr) {
+			return
 		}
 	}
 }
 
-// rightlyLeftOut reports whether the result names a consumer as left out, and a fault has lately kept that from its nodes.
-func (w *world) rightlyLeftOut(a *app, done success) bool {
-	const lately = 5 * time.Second
-	return done.leftOutAs(a.host) != "" && !within(w.consumer(a).Served, after(done.at.Add(-lately), lately))
-}
-
-// lostResponse reports whether a poll had failed or hung on a faulty link, and the client had taken no list since. A node
-// counts a list as held once it has sent it over HTTP.
-func (w *world) lostResponse(a *app, service string, at time.Time) bool {
-	return slices.ContainsFunc(a.badPolls[service], func(poll judge.Span) bool {
-		return poll.From.Before(at) && !slices.ContainsFunc(a.cache.taken[service], judge.Span{From: poll.To, To: at}.Contains) &&
-			slices.ContainsFunc(w.timeline.cutsOf(a.host), func(c cut) bool { return overlap(c.Span, poll) })
-	})
+// waitAsHook asks the route whether anybody can still call an instance, and another node after an error.
+func (op *operator) waitAsHook(r *rand.Rand, o *offer, node int) {
+	w := op.beginWait(r)
+	if w == nil {
+		return
+	}
+	defer op.endWait(o, w)
+	target := fmt.Sprintf("/api/v1/subscribers/wait?timeout=%v&namespace=%s&service=%s&instance=%s&limit=1000", hookTimeout, o.service.namespaceID(), o.service.name, o.addr)
+	if w.ignoresSilent {
+		target += "&ignore=silent"
+	}
+	for {
+		w.result = apiv1.Rollout{}
+		status, body, err := request(op.ctx, op.hooks, http.MethodGet, node%len(op.nodes), target)
+		if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &w.result) != nil {
+			node, body = node+1, fmt.Sprint(body, err)
+		}
+		if !op.goesOn(w, body) {
+			return
+		}
+	}
 }

@@ -13,9 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/server"
 )
 
-// replaceable is the number of applications that are killed and rolled out. Each SDK has a steady one besides.
-const replaceable = 4
-
 // world is everything of one run.
 type world struct {
 	t        *testing.T
@@ -28,6 +25,7 @@ type world struct {
 	readers   *readers
 	writers   *writers
 	fleet     *fleet
+	quiet     *quiet
 	publisher *publisher
 	listeners []*listener
 	guests    []*guest
@@ -40,6 +38,7 @@ type world struct {
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
+	w.readers.namespace = w.setup.namespace
 	story.tell("%v", w.setup)
 	for _, traffic := range w.setup.traffic {
 		story.count(string(traffic))
@@ -48,7 +47,8 @@ func play(t *testing.T, seed uint64, story *story) {
 	t.Setenv(cli.EnvName("timeout"), "")
 	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)
 	w.nodes = startNodes(t, w.setup, story, w.network, w.readers)
-	w.network.wires.SetOrigin(w.network.newHost()) // the operator's
+	w.network.origin = w.network.newHost()
+	w.network.wires.SetOrigin(w.network.origin)
 	w.createAccounts()
 	w.timeline = &timeline{began: time.Now(), removed: map[int]time.Time{}}
 	w.timeline.setVoters(w.setup.size)
@@ -63,6 +63,9 @@ func play(t *testing.T, seed uint64, story *story) {
 	defer d.repairAll()
 	d.direct(end)
 	time.Sleep(max(rest, time.Until(end.Add(rest))))
+	for len(w.fleet.waiting) > 0 {
+		time.Sleep(time.Second)
+	}
 	w.awaitTheDead()
 	story.tell("the end")
 	w.ended = time.Now()
@@ -87,17 +90,15 @@ func (w *world) everyNode() (all []int) {
 
 func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 	w.writers = w.newWriters(r)
-	w.fleet = &fleet{readers: w.readers, ctx: ctx, changes: changes, story: w.story, network: w.network, nodes: w.everyNode(), hooks: httpFrom(w.network.newHost(), 10*time.Second)}
+	op := &operator{ctx: ctx, changes: changes, story: w.story, nodes: w.everyNode(), hooks: httpFrom(w.network.newHost(), 10*time.Second),
+		waiting: make(chan struct{}, waitsAtOnce), lastWait: time.Now().Add(active + w.setup.memory() + rest)}
+	w.fleet = &fleet{operator: op, setup: w.setup, readers: w.readers, network: w.network}
+	w.quiet = startQuiet(op, w.setup, branch(r))
 	var steadyHosts []netip.Addr
-	gateway := r.IntN(len(sdks))
-	for slot := range len(sdks) + replaceable {
-		sdk, steady, own := pick(r, sdks...), slot < len(sdks), branch(r)
-		if steady {
-			sdk = sdks[slot]
-		}
-		a := w.fleet.launch(own, slot, sdk, slot == gateway && w.setup.smallShare && !sdk.HTTP())
-		w.running.Go(func() { w.fleet.live(own, slot, a, steady) })
-		if steady {
+	for slot, a := range w.fleet.launchFirst(r) {
+		own := branch(r)
+		w.running.Go(func() { a.live(own) })
+		if slot < len(sdks) {
 			steadyHosts = append(steadyHosts, a.host)
 		}
 	}
@@ -116,16 +117,16 @@ func (w *world) stopClients() {
 		}
 	}
 	w.running.Wait()
+	w.quiet.running.Wait()
 	w.writers.running.Wait()
 	for _, a := range w.fleet.apps {
 		if !a.gone() {
-			a.lists.close()
-			a.cache.close()
+			a.endRecords()
 		}
 	}
 	for _, a := range w.fleet.apps {
 		if !a.gone() {
-			a.close()
+			a.discovery.Close()
 		}
 	}
 	w.stopConfigs()

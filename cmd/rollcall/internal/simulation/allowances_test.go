@@ -1,0 +1,264 @@
+package simulation
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+)
+
+// allowance is a wrong list that the judge accepts, because its cause is outside rollcall. docs/faults.md states each.
+type allowance struct {
+	name string
+	// inOne and inMany are how often it may apply in one seed, and on average in manySeeds.
+	inOne, inMany int
+}
+
+var (
+	providerCutOff   = allowance{"a provider's link is cut", 99, 9999}
+	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 99, 9999}
+	lateRedo         = allowance{"an SDK repeats an outdated registration", 99, 9999}
+	olderList        = allowance{"an SDK takes an older list", 99, 9999}
+	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 99, 9999}
+	noRoom           = allowance{"other clients have filled a node's memory", 99, 9999}
+	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 99, 9999}
+	emptyIgnored     = allowance{"an SDK ignores an empty list", 99, 9999}
+	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 99, 9999}
+	responseLost     = allowance{"a wait counts a list that was lost", 99, 9999}
+
+	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut, responseLost}
+)
+
+func (s *story) allow(a allowance) { s.count(a.name) }
+
+// judgeAllowances counts those that no rule has counted, and checks the caps.
+func (w *world) judgeAllowances() {
+	for _, a := range w.fleet.apps {
+		for range w.crowdedOut(a) {
+			w.story.allow(noRoom)
+		}
+		for s, delivered := range a.lists.of {
+			if len(delivered) > len(a.cache.of[s]) {
+				w.story.allow(emptyIgnored)
+			}
+		}
+	}
+	for _, a := range allowances {
+		if times := w.story.occurred[a.name]; times > a.inOne {
+			w.t.Errorf("the allowance %q applied %d times, and may %d times in a seed", a.name, times, a.inOne)
+		}
+	}
+}
+
+const (
+	// heartbeatSlack is how long a client may lack all nodes before its heartbeats can be too late.
+	heartbeatSlack = 7 * time.Second
+	// responseTimeout is how long Java 1.4 waits for a response.
+	responseTimeout = 50 * time.Second
+	// giveUpAfter is the shortest silence after which an SDK leaves its node.
+	giveUpAfter = 2900 * time.Millisecond
+	// slowerBy is how far a sound node may lag, with the way of its list.
+	slowerBy = time.Second
+
+	hungRequest judge.Reason = "request hangs on a cut link"
+)
+
+// history is an application's instance, with what the cuts of its links excuse.
+func (w *world) history(a *app, o *offer) judge.Instance {
+	in := o.history(a.name)
+	in.Heartbeats, in.Calls, in.Excuses = a.sdk.HTTP(), a.callsWithRaces(o), w.excuses(a, o)
+	if !a.died.IsZero() {
+		in.Calls[len(in.Calls)-1].GoneBy, _ = w.goneBy(a)
+	}
+	return in
+}
+
+func (w *world) excuses(a *app, o *offer) (all []judge.Excuse) {
+	for _, c := range w.timeline.cutsOf(a.host) {
+		if a.sdk.HTTP() {
+			all = append(all, w.missedHeartbeats(c)...)
+			continue
+		}
+		for _, absent := range w.unseatedBy(a, c) {
+			all = append(all, judge.Excuse{Reason: judge.Cut, Span: absent})
+			// Its node takes the connection for alive, so that claim outlasts the client's calls at another node.
+			lingers := judge.Span{From: c.From, To: w.timeline.workedFor(absent.From, w.setup.pauseLimit+deadHostDelay)}
+			for _, version := range o.versionsDuring(judge.Span{From: c.From, To: absent.To}) {
+				all = append(all, judge.Excuse{Reason: judge.Cut, Span: lingers, Version: version})
+			}
+		}
+	}
+	return all
+}
+
+func (w *world) missedHeartbeats(c cut) []judge.Excuse {
+	reason, end := judge.Cut, c.To
+	if slices.ContainsFunc(w.everyNode(), func(n int) bool { return !slices.Contains(c.nodes, n) && within(w.member(n), c.Span) }) {
+		if !c.hangs {
+			return nil
+		}
+		reason, end = hungRequest, judge.Earlier(c.To, c.From.Add(responseTimeout))
+	}
+	if c.To.Sub(c.From) <= heartbeatSlack {
+		return nil
+	}
+	return []judge.Excuse{{Reason: reason, Span: judge.Span{From: c.From.Add(heartbeatSlack), To: w.timeline.workedFor(end, heartbeatTimeout)}}}
+}
+
+// unseatedBy are the times from when a cut could end a gRPC client's connection until it had registered again.
+func (w *world) unseatedBy(a *app, c cut) (absent []judge.Span) {
+	if !c.resets {
+		c.From = c.From.Add(giveUpAfter)
+	}
+	if c.To.Before(c.From) {
+		return nil
+	}
+	exposed := []judge.Span{{From: c.From, To: unbroken(w.timeline.working(), c.To, returnTime(a.sdk))}}
+	for _, s := range a.seats {
+		if slices.Contains(c.nodes, s.node) {
+			s.From = latest(s.From, c.To.Add(time.Second))
+		}
+		if s.node != nowhere && !s.To.Before(s.From) {
+			exposed = judge.Without(exposed, s.Span)
+		}
+	}
+	for _, s := range during(exposed, w.lifetime(a)) {
+		keptSeat := slices.ContainsFunc(a.seats, func(at seat) bool { return at.node != nowhere && within([]judge.Span{at.Span}, longer(s, seatEvery)) }) &&
+			!slices.ContainsFunc(a.repeats, func(r repeat) bool { return overlap(r.Span, s) })
+		if overlap(s, c.Span) && !keptSeat {
+			absent = append(absent, s)
+		}
+	}
+	return absent
+}
+
+// versionsDuring are those that the application had registered at some time of a span.
+func (o *offer) versionsDuring(s judge.Span) (versions []string) {
+	for _, c := range o.calls {
+		if c.Op == judge.Register && c.From.Before(s.To) {
+			if c.Acked && c.To.Before(s.From) {
+				versions = nil
+			}
+			versions = append(versions, c.Metadata[judge.VersionKey])
+		}
+	}
+	return slices.Compact(versions)
+}
+
+// callsWithRaces adds, as calls of unknown outcome, the registrations that the SDK repeated while the application was replacing or
+// withdrawing them. No node can tell which of the two was meant; test/compat/README.md has the same from the real SDKs.
+func (a *app) callsWithRaces(o *offer) (calls []judge.Call) {
+	for _, c := range o.calls {
+		calls = append(calls, c)
+		for _, r := range a.repeats {
+			if r.service != o.service.name || c.Op != judge.Register && c.Op != judge.Deregister || !overlap(c.Span, r.Span) {
+				continue
+			}
+			change := judge.Change{Op: judge.Deregister}
+			if i := slices.IndexFunc(r.all, func(in sdkmodel.Instance) bool { return in.Port == int(o.addr.Port()) }); i >= 0 {
+				change = registration(r.all[i])
+			}
+			if !maps.Equal(c.Metadata, change.Metadata) {
+				calls = append(calls, judge.Call{Change: change, Span: c.Span, Error: string(judge.LateRedo)})
+				a.story.allow(lateRedo)
+				break
+			}
+		}
+	}
+	return calls
+}
+
+// rewinds are the lists that an SDK took in place of a newer one, and that their sender could not have kept in order:
+// the newer one came another way. Each has the time from which the sender's state may have been.
+func (w *world) rewinds(a *app) map[*delivery]judge.Span {
+	found := map[*delivery]judge.Span{}
+	for _, all := range a.lists.of {
+		newest := all[0]
+		for _, d := range all {
+			if d.stamp >= newest.stamp {
+				newest = d
+				continue
+			}
+			if from := w.behindSince(a, d.node, d.held[0]); d.origin != newest.origin || a.sdk.HTTP() || from.Before(d.held[0]) {
+				found[d] = judge.Span{From: from.Add(-slowerBy), To: d.held[0]}
+			}
+		}
+	}
+	return found
+}
+
+// behindSince is when a fault began to keep changes from a node, or its responses from an application.
+func (w *world) behindSince(a *app, node int, at time.Time) time.Time {
+	stale, away := w.timeline.outages(), w.timeline.broken(a.host, node)
+	for _, t := range w.timeline.troublesOf(node) {
+		if away = append(away, longer(t.Span, settle)); t.behind || t.silent {
+			stale = append(stale, longer(t.Span, settle))
+		}
+	}
+	for _, c := range w.timeline.cutsOf(a.host) {
+		if slices.Contains(c.nodes, node) {
+			stale = append(stale, longer(c.Span, time.Second))
+		}
+	}
+	for _, s := range merged(slices.Concat(stale, away)) {
+		if s.Contains(at) && meets(stale, after(at, 0)) {
+			return s.From
+		}
+	}
+	return at
+}
+
+// crowdedOut are the times in which a gateway may have met a node without room. Its refused lists then pause.
+func (w *world) crowdedOut(a *app) (spans []judge.Span) {
+	for _, crowded := range w.timeline.crowded {
+		subscribed := slices.ContainsFunc(a.repeats, func(r repeat) bool { return overlap(r.Span, crowded) }) ||
+			slices.ContainsFunc(a.seats, func(s seat) bool {
+				return longer(crowded, seatEvery).Contains(s.From) || s.node == nowhere && overlap(s.Span, crowded)
+			})
+		for _, without := range a.unsubscribed {
+			subscribed = subscribed || meets(without, crowded)
+		}
+		if a.gateway && subscribed {
+			spans = append(spans, longer(crowded, 2*settle))
+		}
+	}
+	return spans
+}
+
+// undoProtection takes a v1 list without a healthy instance for one that shows its dead instances as unhealthy.
+func (w *world) undoProtection() {
+	var v1 []*lists
+	for _, r := range w.readers.all {
+		v1 = append(v1, r.lists)
+	}
+	for _, a := range w.fleet.apps {
+		if a.sdk.HTTP() || a.sdk == ownSDK {
+			v1 = append(v1, a.lists)
+		}
+	}
+	for _, a := range w.fleet.apps {
+		for _, o := range a.offers {
+			shown := false
+			for _, ls := range v1 {
+				shown = a.sdk.HTTP() && !a.died.IsZero() && ls.markUnhealthy(o, a.died) || shown
+			}
+			if shown {
+				w.story.allow(allShownHealthy)
+			}
+		}
+	}
+}
+
+// markUnhealthy corrects the lists that showed a dead instance as healthy for want of another, and reports whether there was one.
+func (ls *lists) markUnhealthy(o *offer, died time.Time) (found bool) {
+	for _, d := range ls.of[o.service] {
+		if d.protected && d.held[0].After(died) && d.usable[o.addr.String()].Metadata[judge.VersionKey] == strconv.Itoa(o.version) {
+			d.usable, d.unhealthy, found = maps.Clone(d.usable), append(slices.Clone(d.unhealthy), o.addr.String()), true
+			delete(d.usable, o.addr.String())
+		}
+	}
+	return found
+}

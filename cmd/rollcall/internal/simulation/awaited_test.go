@@ -1,0 +1,184 @@
+package simulation
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+)
+
+// This file judges waits by docs/consumers.md.
+const (
+	// waitLag is how long a wait may last while nothing holds it up.
+	waitLag = 5 * time.Second
+	// A consumer is silent after three of its intervals.
+	silentOverGRPC, silentPoller = 15 * time.Second, 30 * time.Second
+)
+
+func (w *world) judgeWaits(report *judge.Report) {
+	for _, o := range w.quiet.offers() {
+		w.judgeWaitsFor(report, o, nil)
+	}
+	for _, a := range w.fleet.apps {
+		for _, o := range a.offers {
+			w.judgeWaitsFor(report, o, w.excuses(a, o))
+		}
+	}
+}
+
+func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Excuse) {
+	for _, wait := range o.waits {
+		delays := w.delaysOf(o, wait)
+		for _, e := range excuses { // the command needs a registered instance
+			delays = append(delays, e.Span)
+		}
+		due := unbroken(judge.Without(w.timeline.working(), delays...), wait.From, waitLag)
+		w.story.timed(ofWaits, due.Before(w.fleet.lastWait.Add(-settle)))
+		result, _ := json.Marshal(wait.result)
+		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:%s\n    %s",
+			o.addr, o.service, wait.ignoresSilent, wait.Span, judge.Clock(due), wait.timeouts, result)
+		switch {
+		case wait.result.Done:
+			w.story.count(waitSucceeded)
+			w.judgeSuccess(report, o, wait, result)
+		case wait.over():
+			w.story.count(waitMeetsOldList)
+			report.Check(judge.Awaited, w.metEmptyList(o, wait), "the wait for %v of %v failed at %s: %s", o.addr, o.service, judge.Clock(wait.To), result)
+		}
+	}
+}
+
+// consumersOf are the applications whose lists may have an instance.
+func (w *world) consumersOf(o *offer) []*app {
+	return slices.DeleteFunc(w.fleet.everyApp(), func(a *app) bool {
+		return a.namespace != o.service.namespace || !slices.Contains(a.consumes, o.service.name) || a.filter != "" && a.filter != o.cluster
+	})
+}
+
+// delaysOf are the times in which a wait cannot know that every consumer has a change.
+func (w *world) delaysOf(o *offer, wait wait) (delays []judge.Span) {
+	memory := w.setup.memory()
+	for _, t := range w.timeline.troubles {
+		if delays = append(delays, longer(t.Span, settle)); t.down {
+			delays = append(delays, judge.Span{From: t.From, To: inAll(w.timeline.sound(t.nodes...), t.To, 0).Add(memory)})
+		}
+	}
+	for _, a := range w.consumersOf(o) {
+		life := w.lifetime(a)
+		away := judge.Without([]judge.Span{life}, w.served(a, o.service.name)...)
+		for _, s := range away {
+			if s.To.Sub(s.From) > 2*seatEvery || len(w.timeline.cutsOf(a.host)) > 0 {
+				delays = append(delays, s)
+			}
+		}
+		if a.gone() {
+			delays = append(delays, after(a.left, w.countedOn(a, wait, meets(away, after(a.left.Add(-seatEvery), seatEvery)))))
+		}
+	}
+	return delays
+}
+
+// countedOn is for how long a wait counts on an application that has ended.
+func (w *world) countedOn(a *app, wait wait, unserved bool) time.Duration {
+	memory := w.setup.memory()
+	switch {
+	case a.sdk.HTTP() && wait.ignoresSilent && len(a.badPolls) == 0 && !a.lists.hadEmpty():
+		return silentPoller
+	case a.sdk.HTTP():
+		return memory
+	case !a.hostDied && !unserved:
+		return scans
+	case wait.ignoresSilent && !unserved:
+		return silentOverGRPC
+	case wait.ignoresSilent:
+		return returnTime(a.sdk)
+	}
+	return w.setup.pauseLimit + deadHostDelay + memory
+}
+
+func (ls *lists) hadEmpty() bool {
+	for _, all := range ls.of {
+		if slices.ContainsFunc(all, func(d *delivery) bool { return len(d.usable) == 0 }) {
+			return true
+		}
+	}
+	return false
+}
+
+// metEmptyList reports whether a wait has failed for the one reason that this traffic gives: some list had no instance left.
+func (w *world) metEmptyList(o *offer, wait wait) bool {
+	return slices.ContainsFunc(wait.result.Behind, func(c apiv1.Subscriber) bool { return c.Reason == apiv1.ReasonOldList }) &&
+		slices.ContainsFunc(w.consumersOf(o), func(a *app) bool {
+			return a.filter != "" && !within(w.served(a, o.service.name), after(wait.To, pushLag)) ||
+				slices.ContainsFunc(a.lists.of[o.service], func(d *delivery) bool { return len(d.usable) == 0 && overlap(d.span(), longer(wait.Span, time.Minute)) })
+		})
+}
+
+// judgeSuccess checks that every consumer had the change from a wait's end until the next call about the instance.
+func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, result []byte) {
+	promised := judge.Span{From: wait.To, To: w.ended}
+	if next := slices.IndexFunc(o.calls, func(c judge.Call) bool { return !c.From.Before(wait.To) }); next >= 0 {
+		promised.To = o.calls[next].From
+	}
+	polled := judge.Span{From: promised.From.Add(judge.ResponseTime), To: promised.To}
+	check := func(name string, held judge.Span, wrong bool) {
+		report.Check(judge.Awaited, !wrong, "%s lacked the change of %v of %v from %v, although the wait from %v had succeeded: %s", name, o.addr, o.service, held, wait.Span, result)
+	}
+	for _, a := range w.consumersOf(o) {
+		if !overlap(w.lifetime(a), promised) || meets(a.unsubscribed[o.service.name][1:], longer(wait.Span, seatEvery)) {
+			continue
+		}
+		span := polled
+		if _, acknowledges := a.discovery.(*sdkmodel.Naming); acknowledges {
+			span = promised
+		}
+		held, wrong := judge.Contradiction(sightings(a.cache.of[o.service], nil), o.addr.String(), wait.weight, span)
+		if cause, outside := w.outsideCause(a, o, wait); wrong && outside {
+			w.story.allow(cause)
+			report.Waive(judge.Awaited, 1)
+		} else {
+			check(a.name, held, wrong)
+		}
+	}
+	for _, r := range w.readers.all {
+		for _, span := range during(w.member(r.node), polled) {
+			if all := r.lists.of[o.service]; len(all) > 0 {
+				held, wrong := judge.Contradiction(sightings(all, nil), o.addr.String(), wait.weight, span)
+				check("the reader of "+r.name(), held, wrong)
+			}
+		}
+	}
+}
+
+// outsideCause is why no node could know what a consumer held at the end of a wait.
+func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, found bool) {
+	var cuts []judge.Span
+	for _, node := range w.everyNode() {
+		cuts = append(cuts, w.timeline.broken(a.host, node)...)
+	}
+	// lastList is when the consumer last heard of the service.
+	lastList := a.began
+	for _, d := range a.lists.of[o.service] {
+		if d.held[0].Before(wait.To) {
+			lastList = d.held[0]
+		}
+	}
+	unheard := judge.Span{From: lastList, To: wait.To}
+	awayFor := func(d time.Duration) bool {
+		return !meets(w.served(a, o.service.name), judge.Span{From: wait.To.Add(-d), To: wait.To.Add(-2 * seatEvery)})
+	}
+	switch (success{wait.To, wait.result}).leftOutAs(a.host) {
+	case "silent": // its last request may be one interval before the fault
+		return namedAsLeftOut, wait.ignoresSilent && awayFor(silentOverGRPC*2/3-time.Second)
+	case "closed", "not_resubscribed":
+		return namedAsLeftOut, awayFor(time.Second) && meets(cuts, unheard)
+	}
+	// A node counts a list as held once it has sent it over HTTP.
+	if a.sdk == watchSDK {
+		return responseLost, meets(cuts, longer(wait.Span, judge.ResponseTime))
+	}
+	return responseLost, slices.ContainsFunc(a.badPolls[o.service.name], func(poll judge.Span) bool { return overlap(poll, unheard) && meets(cuts, poll) })
+}

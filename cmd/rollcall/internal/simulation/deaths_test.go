@@ -1,0 +1,212 @@
+package simulation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+)
+
+// This file gives each death the deadline of its row in docs/ownership.md.
+const (
+	heartbeatTimeout, evictionTimeout = 15 * time.Second, 30 * time.Second
+	// A dead host is noticed within deadHostDelay after the pause limit. Changing leaders add as much to a timeout, once.
+	deadHostDelay = 12 * time.Second
+	pythonGrace   = time.Minute
+	// heartbeatGrace is what is left of a heartbeat's timeout at least, after a lost majority.
+	heartbeatGrace = 9 * time.Second
+	// A node keeps the session of a connection that ends so soon after its own trouble, or after a Python client's reconnect.
+	afterTrouble, afterReconnect = 10 * time.Second, 20 * time.Second
+	// scans covers the leader's rounds and a commit.
+	scans = 3 * time.Second
+)
+
+// timeout is one that runs only in some spans. After each gap, least of it is left.
+type timeout struct {
+	length, least time.Duration
+	runs, gaps    []judge.Span
+	// forgotten are the gaps after which no node remembers how long it has run.
+	forgotten []judge.Span
+}
+
+func (t timeout) from(start time.Time) time.Time {
+	due := inAll(t.runs, start, t.length)
+	for _, gap := range merged(t.gaps) {
+		if left := t.least; gap.To.After(start) && gap.From.Before(due) {
+			if meets(t.forgotten, gap) {
+				left = t.length
+			}
+			due = latest(due, inAll(t.runs, gap.To, left))
+		}
+	}
+	return due
+}
+
+// leadersTimeout is when a timeout has run out that passes from leader to leader.
+func (w *world) leadersTimeout(start time.Time, length, least time.Duration) time.Time {
+	t := timeout{length: length + deadHostDelay, least: least, runs: w.timeline.working(), gaps: w.timeline.outages()}
+	if within(t.runs, after(start.Add(-time.Second), length+2*time.Second)) {
+		return start.Add(length + time.Second)
+	}
+	for _, outage := range merged(t.gaps) {
+		ignorant := slices.DeleteFunc(w.everyNode(), func(node int) bool {
+			return !slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool {
+				return overlap(longer(t.Span, settle), outage) && (t.down || t.From.Before(outage.From))
+			})
+		})
+		if 2*len(ignorant) > min(w.setup.size, 3) {
+			t.forgotten = append(t.forgotten, outage)
+		}
+	}
+	return t.from(start)
+}
+
+// lastHeartbeat is the death, or later if a cut link may have held one back.
+func (w *world) lastHeartbeat(a *app) time.Time {
+	last := a.died
+	for _, c := range w.timeline.cutsOf(a.host) {
+		if c.hangs && c.Contains(a.died) && !a.hostDied {
+			last = c.To
+		}
+	}
+	return last
+}
+
+// goneBy is when the instances of a dead application must have left. If the faults leave open which row applies, it takes
+// the latest, and exact is false.
+func (w *world) goneBy(a *app) (due time.Time, exact bool) {
+	if a.sdk.HTTP() {
+		return w.leadersTimeout(w.lastHeartbeat(a), heartbeatTimeout, heartbeatGrace), true
+	}
+	last := seat{after(a.began, 0), nowhere}
+	for _, s := range a.seats {
+		if s.node != nowhere {
+			last = s
+		}
+	}
+	if due = a.died; last.node != nowhere {
+		due, exact = w.sessionEnd(a, last)
+	}
+	if last.node == nowhere || a.registeredAfter(last.To) { // on a connection to any node
+		for _, node := range w.everyNode() {
+			if end, _ := w.sessionEnd(a, seat{after(a.died, 0), node}); end != judge.Never {
+				due, exact = latest(due, end), false
+			}
+		}
+	}
+	return due, exact
+}
+
+func (a *app) registeredAfter(t time.Time) bool {
+	return slices.ContainsFunc(a.repeats, func(r repeat) bool { return r.To.After(t) }) || slices.ContainsFunc(a.offers, func(o *offer) bool {
+		return slices.ContainsFunc(o.calls, func(c judge.Call) bool { return c.Op == judge.Register && c.To.After(t) })
+	})
+}
+
+// sessionEnd is goneBy for the session at one node.
+func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
+	noticed := a.died
+	if a.hostDied || slices.ContainsFunc(w.timeline.cutsOf(a.host), func(c cut) bool {
+		return slices.Contains(c.nodes, at.node) && overlap(c.Span, judge.Span{From: at.To, To: a.died})
+	}) {
+		noticed = noticed.Add(w.setup.pauseLimit + deadHostDelay)
+	}
+	ttl, least := w.setup.sessionTTL, w.setup.sessionTTL/2+scans
+	if a.sdk == sdkmodel.Python {
+		ttl, least = ttl+pythonGrace, least+pythonGrace
+	}
+	sound, troubles := w.member(at.node), w.timeline.troublesOf(at.node)
+	kept, exact := w.keepsSession(a, at, judge.Span{From: at.To.Add(settle - afterTrouble), To: noticed})
+	switch {
+	case kept:
+		t := timeout{length: ttl + scans, least: least, runs: sound, gaps: w.timeline.outages()}
+		for _, trouble := range troubles {
+			t.gaps = append(t.gaps, trouble.Span)
+		}
+		due = t.from(noticed)
+	case within(sound, after(noticed, time.Second)):
+		due = noticed.Add(time.Second)
+	default:
+		due = inAll(sound, noticed, settle)
+	}
+	for _, t := range troubles { // if the node is lost first, the leader ends its sessions
+		if !t.down && !t.isolated || !t.To.After(at.To) || t.From.After(due) {
+			continue
+		}
+		if lost := w.leadersTimeout(t.From, ttl, least); t.down || t.To.After(lost) {
+			return latest(lost, a.died), true
+		}
+	}
+	return due, exact
+}
+
+// keepsSession reports whether a node may take the end of a connection in some span for its own fault.
+func (w *world) keepsSession(a *app, at seat, end judge.Span) (may, known bool) {
+	for _, t := range w.timeline.troublesOf(at.node) {
+		if overlap(longer(t.Span, settle), end) {
+			may, known = true, known || t.down || t.isolated
+		}
+	}
+	moved := judge.Span{From: at.To.Add(-settle), To: end.To}
+	if a.sdk == sdkmodel.Python { // which does not move when it is asked to
+		moved.From = at.To.Add(-time.Minute)
+	}
+	lately := judge.Span{From: at.To.Add(-afterReconnect), To: a.died}
+	reconnected := a.sdk == sdkmodel.Python && !a.hostDied && (lately.Contains(at.From) && (at.From.Sub(a.began) > time.Second || w.hadPredecessor(a)) ||
+		slices.ContainsFunc(a.repeats, func(r repeat) bool { return overlap(r.Span, lately) }))
+	leaderless := w.readers.leaderless(at.node, judge.Span{From: end.From.Add(-settle - time.Second), To: end.To})
+	if known || reconnected || leaderless > 2 {
+		return true, true
+	}
+	may = may || leaderless > 0 || meets(w.timeline.outages(), end) || meets(w.timeline.moves, moved)
+	return may, !may
+}
+
+func (w *world) hadPredecessor(a *app) bool {
+	return slices.ContainsFunc(w.fleet.everyApp(), func(old *app) bool { return old.host == a.host && old.began.Before(a.began) })
+}
+
+func (w *world) evictedBy(a *app) time.Time {
+	if !a.sdk.HTTP() {
+		due, _ := w.goneBy(a)
+		return due
+	}
+	return w.leadersTimeout(w.lastHeartbeat(a), evictionTimeout, heartbeatGrace)
+}
+
+// theDead are the applications that have died, and whose address nobody has taken.
+func (w *world) theDead() []*app {
+	return slices.DeleteFunc(w.fleet.everyApp(), func(a *app) bool { return !a.gone() || a.died.IsZero() || a.restarted })
+}
+
+// awaitTheDead prolongs the run while an instance of a dead application is listed and still has time to leave.
+func (w *world) awaitTheDead() {
+	apps := w.fleet.everyApp()
+	for _, dead := range w.theDead() {
+		for due := judge.Earlier(w.evictedBy(dead).Add(pushLag), time.Now().Add(active)); time.Now().Before(due) && slices.ContainsFunc(apps, func(a *app) bool {
+			return !a.gone() && slices.ContainsFunc(dead.offers, a.lists.has)
+		}); {
+			time.Sleep(pushLag)
+		}
+	}
+	time.Sleep(pushLag) // for the readers
+}
+
+// judgeDeaths checks that dead HTTP instances do not stay as unhealthy ones, which the lists' judge takes for absent.
+func (w *world) judgeDeaths(report *judge.Report) {
+	for _, a := range w.theDead() {
+		_, exact := w.goneBy(a)
+		if w.story.timed(ofDeaths, exact); !a.sdk.HTTP() {
+			continue
+		}
+		due, o := w.evictedBy(a), a.offers[0]
+		for _, r := range w.readers.all {
+			sound := w.member(r.node)
+			late := slices.IndexFunc(r.lists.of[o.service], func(d *delivery) bool {
+				return d.held[0].After(due) && slices.Contains(d.unhealthy, o.addr.String()) && within(sound, d.span())
+			})
+			report.Check(judge.Leaves, late < 0, "%s died at %s and was to be evicted by %s, but %s listed it later", a.name, judge.Clock(a.died), judge.Clock(due), r.name())
+		}
+	}
+}

@@ -38,8 +38,8 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		due := unbroken(judge.Without(w.timeline.working(), delays...), wait.From, waitLag)
 		w.story.timed(ofWaits, due.Before(w.fleet.lastWait.Add(-settle)))
 		result, _ := json.Marshal(wait.result)
-		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:%s\n    %s",
-			o.addr, o.service, wait.ignoresSilent, wait.Span, judge.Clock(due), wait.timeouts, result)
+		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:\n    %s\n    %s",
+			o.addr, o.service, wait.ignoresSilent, wait.Span, judge.Clock(due), wait.saidBy(due), result)
 		switch {
 		case wait.result.Done:
 			w.story.count(waitSucceeded)

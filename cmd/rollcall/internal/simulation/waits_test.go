@@ -24,8 +24,9 @@ const (
 const (
 	// waitsAtOnce leaves most instances to other events while a restarted node holds up all waits.
 	waitsAtOnce = 3
-	// waitTimeout is that of the recipe in docs/consumers.md. A hook asks again after hookTimeout.
-	waitTimeout, hookTimeout = time.Minute, 5 * time.Second
+	// Few commands have the timeout of the recipe in docs/consumers.md, since a node asks all members five times a second.
+	// The other attempts have shortTimeout. After that the pipeline asks for the progress, with waitPause in between.
+	recipeTimeout, shortTimeout, waitPause = time.Minute, 3 * time.Second, 2 * time.Second
 )
 
 // success is a wait that has succeeded.
@@ -51,8 +52,23 @@ type wait struct {
 	// weight is what consumers are to have for the instance, and 0 if they are to lack it.
 	weight float64
 	result apiv1.Rollout
-	// timeouts has what the earlier attempts said.
-	timeouts string
+	// attempts are those that have timed out or failed.
+	attempts []attempt
+}
+
+type attempt struct {
+	ended time.Time
+	said  string
+}
+
+// saidBy is what the last attempt before a time has said.
+func (w *wait) saidBy(t time.Time) (said string) {
+	for _, a := range w.attempts {
+		if said == "" || a.ended.Before(t) {
+			said = judge.Clock(a.ended) + " " + a.said
+		}
+	}
+	return said
 }
 
 func (w *wait) over() bool { return w.result.Done || w.result.Failure != "" }
@@ -79,8 +95,8 @@ func (op *operator) goesOn(w *wait, said string) bool {
 	if w.over() {
 		return false
 	}
-	w.timeouts += fmt.Sprintf("\n    %s %.700s", judge.Clock(time.Now()), said)
-	return time.Until(op.lastWait) > 2*time.Second && clock.Sleep(op.ctx, 500*time.Millisecond)
+	w.attempts = append(w.attempts, attempt{time.Now(), said})
+	return time.Now().Before(op.lastWait) && clock.Sleep(op.ctx, waitPause)
 }
 
 // carryOutAndWait runs a command with --wait, or follows it with a hook's wait.
@@ -97,13 +113,17 @@ func (op *operator) carryOutAndWait(r *rand.Rand, o *offer, node int, what order
 	}
 	defer op.endWait(o, w)
 	w.weight = what.change.Weight
-	args := append(o.commandLine(what.name, what.flags...), "--wait", "-o", "json")
+	timeout := shortTimeout
+	if r.IntN(12) == 0 {
+		timeout = recipeTimeout
+	}
+	args := append(o.commandLine(what.name, what.flags...), "--wait", "--wait-timeout", timeout.String(), "-o", "json")
 	if w.ignoresSilent {
 		args = append(args, "--ignore", "silent")
 	}
 	for ; ; node++ {
 		began := time.Now()
-		ran := rollcall(append(args, op.through(node), "--wait-timeout", min(waitTimeout, time.Until(op.lastWait)).String())...)
+		ran := rollcall(append(args, op.through(node))...)
 		var printed struct{ Wait apiv1.Rollout }
 		err := outcome(ran)
 		if ran.Code == cli.ExitDiffers { // the change is made
@@ -116,23 +136,33 @@ func (op *operator) carryOutAndWait(r *rand.Rand, o *offer, node int, what order
 		if w.result = printed.Wait; !op.goesOn(w, ran.Stderr) {
 			return
 		}
+		if err == nil {
+			op.ask(o, w, node, 0)
+			return
+		}
 	}
 }
 
-// waitAsHook asks the route whether anybody can still call an instance, and another node after an error.
+// waitAsHook waits until nobody can call an instance.
 func (op *operator) waitAsHook(r *rand.Rand, o *offer, node int) {
-	w := op.beginWait(r)
-	if w == nil {
-		return
+	if w := op.beginWait(r); w != nil {
+		op.ask(o, w, node, shortTimeout)
+		op.endWait(o, w)
 	}
-	defer op.endWait(o, w)
-	target := fmt.Sprintf("/api/v1/subscribers/wait?timeout=%v&namespace=%s&service=%s&instance=%s&limit=1000", hookTimeout, o.service.namespaceID(), o.service.name, o.addr)
+}
+
+// ask goes on with a wait through the route, and at another node after an error.
+func (op *operator) ask(o *offer, w *wait, node int, timeout time.Duration) {
+	target := fmt.Sprintf("/api/v1/subscribers/wait?namespace=%s&service=%s&limit=1000", o.service.namespaceID(), o.service.name)
+	if w.weight == 0 {
+		target += "&instance=" + o.addr.String()
+	}
 	if w.ignoresSilent {
 		target += "&ignore=silent"
 	}
-	for {
+	for ; ; timeout = 0 {
 		w.result = apiv1.Rollout{}
-		status, body, err := request(op.ctx, op.hooks, http.MethodGet, node%len(op.nodes), target)
+		status, body, err := request(op.ctx, op.hooks, http.MethodGet, node%len(op.nodes), fmt.Sprint(target, "&timeout=", timeout))
 		if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &w.result) != nil {
 			node, body = node+1, fmt.Sprint(body, err)
 		}

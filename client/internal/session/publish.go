@@ -23,6 +23,8 @@ type publication struct {
 	set  []naming.Registration // never changed in place
 	conn *rpc.Conn             // on which the set was acknowledged
 	at   time.Time
+	// unsure is the last update if it got no response. Consumers may have it, so a redo must not take it back.
+	unsure *naming.Registration
 }
 
 func (p publication) has(key naming.Key) bool {
@@ -42,6 +44,16 @@ func (p publication) sendWith(ctx context.Context, conn *rpc.Conn, r naming.Regi
 		}
 	}
 	return conn.Publish(ctx, set)
+}
+
+// resend publishes the set again, with the unsure update unless the server refuses that.
+func (p publication) resend(ctx context.Context, conn *rpc.Conn) error {
+	if p.unsure != nil && p.has(p.unsure.Key()) {
+		if err := p.sendWith(ctx, conn, *p.unsure); !nacosapi.Refused(err) {
+			return err
+		}
+	}
+	return conn.Publish(ctx, p.set)
 }
 
 // edit applies a change to a publication and returns the publication as it was before.
@@ -92,9 +104,16 @@ func (s *Session) Register(ctx context.Context, r naming.Registration, once bool
 	name := naming.ServiceOf(r.Key())
 	return s.write(ctx, "register", once, name, func(ctx context.Context, conn *rpc.Conn) error {
 		err := s.publication(name).sendWith(ctx, conn, r)
-		if err == nil {
-			s.edit(name, func(p *publication) { *p = publication{append(p.without(r.Key()), r), conn, time.Now()} })
-		}
+		s.edit(name, func(p *publication) {
+			switch {
+			case err == nil:
+				*p = publication{set: append(p.without(r.Key()), r), conn: conn, at: time.Now()}
+			case nacosapi.Refused(err):
+				p.unsure = nil
+			default:
+				p.unsure = &r
+			}
+		})
 		return err
 	})
 }
@@ -134,11 +153,11 @@ func (s *Session) Verify(ctx context.Context, r naming.Registration) (published 
 // republish needs the service's lock. It forgets a set that the server refuses: Verify then
 // reports its instances as lost, and they are registered one by one.
 func (s *Session) republish(ctx context.Context, conn *rpc.Conn, name naming.ServiceName) error {
-	set := s.publication(name).set
-	if len(set) == 0 {
+	p := s.publication(name)
+	if len(p.set) == 0 {
 		return nil
 	}
-	err := conn.Publish(ctx, set)
+	err := p.resend(ctx, conn)
 	if err == nil {
 		s.edit(name, func(p *publication) { p.conn, p.at = conn, time.Now() })
 	} else if nacosapi.Refused(err) && !nacosapi.Denied(err) {

@@ -25,7 +25,7 @@ const (
 )
 
 var traffics = []traffic{withNamespaces, withAccounts, withDeletions, withGray, withLateListeners, withOwnListener, withRewrites,
-withClusters, withSeveralServices, withBatches, withOldAddresses, withPersistent, withWatches, withOwnClient}
+	withClusters, withSeveralServices, withBatches, withOldAddresses, withPersistent, withWatches, withOwnClient}
 
 // otherNamespace is used beside the default one.
 const otherNamespace = "staging"

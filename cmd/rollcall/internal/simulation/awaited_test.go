@@ -15,7 +15,7 @@ const (
 	// waitLag is how long a wait may last while nothing holds it up.
 	waitLag = 5 * time.Second
 	// A consumer is silent after three of its intervals.
-	silentOverGRPC, silentPoller = 15 * time.Second, 30 * time.Second
+	silentOverGRPC, silentPoller, silentWatch = 15 * time.Second, 30 * time.Second, 45 * time.Second
 )
 
 func (w *world) judgeWaits(report *judge.Report) {
@@ -74,11 +74,32 @@ func (w *world) delaysOf(o *offer, wait wait) (delays []judge.Span) {
 				delays = append(delays, s)
 			}
 		}
+		delays = append(delays, w.abandoned(a, wait)...)
 		if a.gone() {
 			delays = append(delays, after(a.left, w.countedOn(a, wait, meets(away, after(a.left.Add(-seatEvery), seatEvery)))))
 		}
 	}
 	return delays
+}
+
+// abandoned are the times in which a wait counts on a connection that its client has left behind a silent link.
+// Nothing tells the nodes that it is the same client which has connected elsewhere.
+func (w *world) abandoned(a *app, wait wait) (spans []judge.Span) {
+	for _, node := range w.everyNode() {
+		for _, s := range w.timeline.broken(a.host, node) {
+			left := a.sdk == ownSDK || slices.ContainsFunc(a.seats, func(at seat) bool { return at.node == node && s.Contains(at.To.Add(seatEvery)) })
+			switch {
+			case !left:
+			case !wait.ignoresSilent:
+				spans = append(spans, longer(s, w.setup.memory()))
+			case a.sdk == ownSDK || a.sdk == watchSDK:
+				spans = append(spans, longer(s, silentWatch))
+			default:
+				spans = append(spans, longer(s, silentOverGRPC))
+			}
+		}
+	}
+	return spans
 }
 
 // countedOn is for how long a wait counts on an application that has ended.

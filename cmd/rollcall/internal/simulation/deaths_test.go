@@ -14,52 +14,29 @@ const (
 	// A dead host is noticed within deadHostDelay after the pause limit. Changing leaders add as much to a timeout, once.
 	deadHostDelay = 12 * time.Second
 	pythonGrace   = time.Minute
-	// heartbeatGrace is what is left of a heartbeat's timeout at least, after a lost majority.
-	heartbeatGrace = 9 * time.Second
 	// A node keeps the session of a connection that ends so soon after its own trouble, or after a Python client's reconnect.
 	afterTrouble, afterReconnect = 10 * time.Second, 20 * time.Second
 	// scans covers the leader's rounds and a commit.
 	scans = 3 * time.Second
 )
 
-// timeout is one that runs only in some spans. After each gap, least of it is left.
-type timeout struct {
-	length, least time.Duration
-	runs, gaps    []judge.Span
-	// forgotten are the gaps after which no node remembers how long it has run.
-	forgotten []judge.Span
-}
-
-func (t timeout) from(start time.Time) time.Time {
-	due := inAll(t.runs, start, t.length)
-	for _, gap := range merged(t.gaps) {
-		if left := t.least; gap.To.After(start) && gap.From.Before(due) {
-			if meets(t.forgotten, gap) {
-				left = t.length
-			}
-			due = latest(due, inAll(t.runs, gap.To, left))
+// runsOut is when a timeout ends that runs only in some spans, and starts again after each of some gaps.
+func runsOut(start time.Time, length time.Duration, runs, gaps []judge.Span) time.Time {
+	due := inAll(runs, start, length)
+	for _, gap := range merged(gaps) {
+		if gap.To.After(start) && gap.From.Before(due) {
+			due = inAll(runs, gap.To, length)
 		}
 	}
 	return due
 }
 
 // leadersTimeout is when a timeout has run out that passes from leader to leader.
-func (w *world) leadersTimeout(start time.Time, length, least time.Duration) time.Time {
-	t := timeout{length: length + deadHostDelay, least: least, runs: w.timeline.working(), gaps: w.timeline.outages()}
-	if within(t.runs, after(start.Add(-time.Second), length+2*time.Second)) {
+func (w *world) leadersTimeout(start time.Time, length time.Duration) time.Time {
+	if within(w.timeline.working(), after(start.Add(-time.Second), length+2*time.Second)) {
 		return start.Add(length + time.Second)
 	}
-	for _, outage := range merged(t.gaps) {
-		ignorant := slices.DeleteFunc(w.everyNode(), func(node int) bool {
-			return !slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool {
-				return overlap(longer(t.Span, settle), outage) && (t.down || t.From.Before(outage.From))
-			})
-		})
-		if 2*len(ignorant) > min(w.setup.size, 3) {
-			t.forgotten = append(t.forgotten, outage)
-		}
-	}
-	return t.from(start)
+	return runsOut(start, length+deadHostDelay, w.timeline.working(), w.timeline.outages())
 }
 
 // lastHeartbeat is the death, or later if a cut link may have held one back.
@@ -77,7 +54,7 @@ func (w *world) lastHeartbeat(a *app) time.Time {
 // the latest, and exact is false.
 func (w *world) goneBy(a *app) (due time.Time, exact bool) {
 	if a.sdk.HTTP() {
-		return w.leadersTimeout(w.lastHeartbeat(a), heartbeatTimeout, heartbeatGrace), true
+		return w.leadersTimeout(w.lastHeartbeat(a), heartbeatTimeout), true
 	}
 	last := seat{after(a.began, 0), nowhere}
 	for _, s := range a.seats {
@@ -112,19 +89,19 @@ func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
 	}) {
 		noticed = noticed.Add(w.setup.pauseLimit + deadHostDelay)
 	}
-	ttl, least := w.setup.sessionTTL, w.setup.sessionTTL/2+scans
+	ttl := w.setup.sessionTTL
 	if a.sdk == sdkmodel.Python {
-		ttl, least = ttl+pythonGrace, least+pythonGrace
+		ttl += pythonGrace
 	}
 	sound, troubles := w.member(at.node), w.timeline.troublesOf(at.node)
 	kept, exact := w.keepsSession(a, at, judge.Span{From: at.To.Add(settle - afterTrouble), To: noticed})
 	switch {
 	case kept:
-		t := timeout{length: ttl + scans, least: least, runs: sound, gaps: w.timeline.outages()}
-		for _, trouble := range troubles {
-			t.gaps = append(t.gaps, trouble.Span)
+		gaps := w.timeline.outages()
+		for _, t := range troubles {
+			gaps = append(gaps, t.Span)
 		}
-		due = t.from(noticed)
+		due = runsOut(noticed, ttl+scans, sound, gaps)
 	case within(sound, after(noticed, time.Second)):
 		due = noticed.Add(time.Second)
 	default:
@@ -134,7 +111,7 @@ func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
 		if !t.down && !t.isolated || !t.To.After(at.To) || t.From.After(due) {
 			continue
 		}
-		if lost := w.leadersTimeout(t.From, ttl, least); t.down || t.To.After(lost) {
+		if lost := w.leadersTimeout(t.From, ttl); t.down || t.To.After(lost) {
 			return latest(lost, a.died), true
 		}
 	}
@@ -172,7 +149,7 @@ func (w *world) evictedBy(a *app) time.Time {
 		due, _ := w.goneBy(a)
 		return due
 	}
-	return w.leadersTimeout(w.lastHeartbeat(a), evictionTimeout, heartbeatGrace)
+	return w.leadersTimeout(w.lastHeartbeat(a), evictionTimeout)
 }
 
 // theDead are the applications that have died, and whose address nobody has taken.

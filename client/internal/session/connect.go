@@ -40,7 +40,11 @@ func (s *Session) Run(ctx context.Context) {
 		return
 	}
 	var old *rpc.Conn
-	defer func() { old.Close() }()
+	defer func() {
+		for _, conn := range append(s.replaced, old) {
+			conn.Close()
+		}
+	}()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		conn, err := s.connect(ctx, old)
 		s.setState(conn, err)
@@ -50,14 +54,25 @@ func (s *Session) Run(ctx context.Context) {
 		s.opts.Logger.Info("connected over gRPC", "server", conn.Server)
 		began := time.Now()
 		s.redo(ctx, conn)
-		old.Close() // only now: closing it first would unlist the instances for a moment
-		old = conn
+		s.replaced, old = append(s.replaced, old), conn
+		s.closeReplaced()
 		s.monitor(ctx, conn)
 		if time.Since(began) > longestPause {
 			pause = firstPause
 		}
 		backoff.Pause(ctx, pause)
 	}
+}
+
+// closeReplaced keeps the connections whose instances have not moved yet, since closing one would unlist them.
+func (s *Session) closeReplaced() {
+	s.replaced = slices.DeleteFunc(s.replaced, func(conn *rpc.Conn) bool {
+		if s.publishesOn(conn) {
+			return false
+		}
+		conn.Close()
+		return true
+	})
 }
 
 // connect dials until it has a successor for old, which may be nil. Errors: ErrNotOffered, ErrClosed.
@@ -153,6 +168,9 @@ func (s *Session) monitor(ctx context.Context, conn *rpc.Conn) {
 		case <-conn.Retired():
 			s.opts.Logger.Warn("replacing the gRPC connection", "server", conn.Server, "reason", conn.Err())
 			return
+		case <-s.moved:
+			s.closeReplaced()
+			continue
 		case <-ticker.C:
 		}
 		if servers, err := s.opts.API.Servers(ctx); err == nil && !slices.Contains(servers, conn.Server) {

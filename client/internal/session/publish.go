@@ -67,7 +67,24 @@ func (s *Session) edit(name naming.ServiceName, change func(*publication)) publi
 	if len(after.set) == 0 {
 		delete(s.published, name)
 	}
+	if before.conn != nil && s.published[name].conn != before.conn {
+		select {
+		case s.moved <- struct{}{}:
+		default:
+		}
+	}
 	return before
+}
+
+func (s *Session) publishesOn(conn *rpc.Conn) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, p := range s.published {
+		if p.conn == conn {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Session) publication(name naming.ServiceName) publication {
@@ -124,6 +141,9 @@ func (s *Session) Deregister(ctx context.Context, r naming.Registration, once bo
 	before := s.edit(name, func(p *publication) { p.set = p.without(r.Key()) })
 	return s.write(ctx, "deregister", once, name, func(ctx context.Context, conn *rpc.Conn) error {
 		err := conn.Withdraw(ctx, r, s.publication(name).set)
+		if err == nil {
+			s.edit(name, func(p *publication) { p.conn, p.unsure = conn, nil })
+		}
 		if err != nil || !conn.Rollcall || before.conn == conn && before.has(r.Key()) {
 			return err
 		}

@@ -35,6 +35,9 @@ type Session struct {
 
 	publishing, subscribing serviceLocks
 
+	replaced []*rpc.Conn   // earlier connections that are still open; only Run uses it
+	moved    chan struct{} // holds one: a publication has left a connection
+
 	mu        sync.Mutex
 	published map[naming.ServiceName]publication
 	watches   map[naming.ServiceName][]*watch
@@ -50,7 +53,7 @@ type state struct {
 // New makes a Session. Its calls need Run to be running.
 func New(o Options) *Session {
 	s := &Session{
-		opts: o, needed: make(chan struct{}),
+		opts: o, needed: make(chan struct{}), moved: make(chan struct{}, 1),
 		published: map[naming.ServiceName]publication{}, watches: map[naming.ServiceName][]*watch{},
 	}
 	s.opts.Conn.Pushed = s.pushed

@@ -117,6 +117,9 @@ func (s *Subscription) run() {
 			s.save()
 			saved = time.Now()
 		}
+		if failures > 0 || behind > 0 { // the list that the events have announced is yet to come
+			told = health.told
+		}
 		if health.check(s, asked, told) {
 			next = min(next, streamLate)
 		}

@@ -54,9 +54,9 @@ type timeline struct {
 	voters   []voters
 	// crowded is when a share of memory was filled, moves when clients were asked to move, and distant when a node's peer links were slow.
 	crowded, moves, distant []judge.Span
-	restores       []restore
-	recoveries     []time.Time
-	removed        map[int]time.Time // by node
+	restores                []restore
+	recoveries              []time.Time
+	removed                 map[int]time.Time // by node
 }
 
 // begin records a trouble that lasts until end is called.

@@ -32,7 +32,7 @@ const (
 var ErrDiskStalled = errors.New("held back: the log store hangs")
 
 // Transport is Raft's network transport with the changes below, and those of pipeline, commitNotifier,
-// answerStaleSnapshot, trimCovered, unreachable, repeatRejected, loneRestore and pastClosedConnections.
+// answerStaleSnapshot, refuseLaterTerm, trimCovered, unreachable, repeatRejected, loneRestore and pastClosedConnections.
 //
 // Heartbeats go through Raft's main loop. With the handler that Raft sets for them the
 // transport's own goroutine would change the term while the main loop of a leader is
@@ -84,7 +84,7 @@ func (t *Transport) intercept(rpc raft.RPC) bool {
 	if t.opts.Local == nil {
 		return false
 	}
-	if t.answerStaleSnapshot(rpc) || t.refuseForLoneRestore(rpc) {
+	if t.answerStaleSnapshot(rpc) || refuseLaterTerm(rpc) || t.refuseForLoneRestore(rpc) {
 		return true
 	}
 	t.trimCovered(rpc)

@@ -159,6 +159,9 @@ func (r *Report) content(l Listener, read Content) {
 		r.Waive(Durable, 1)
 		return
 	case slow || last.To.Sub(last.From) >= publishWait:
+		if l.find(owed, read.Text, read.To) < 0 {
+			r.LateReads++
+		}
 		owed = l.acknowledged(lately)
 	}
 	r.Check(Durable, l.find(owed, read.Text, read.To) >= 0, "a read at %v gave %q to %v", read.Span, read.Text, l)

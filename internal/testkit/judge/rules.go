@@ -47,7 +47,9 @@ type Report struct {
 	// Judged counts the observations that could have broken each rule. A run proves nothing of a rule without any.
 	Judged map[Rule]int
 	// Waived counts the observations to which a rule was not applied, because of a fault or an allowance.
-	Waived     map[Rule]int
+	Waived map[Rule]int
+	// LateReads counts the reads that lacked a configuration because its publish could not wait for a slow member.
+	LateReads  int
 	Violations []Violation
 }
 
@@ -66,6 +68,7 @@ func (r *Report) Add(other Report) {
 	for rule, n := range other.Waived {
 		r.Waive(rule, n)
 	}
+	r.LateReads += other.LateReads
 	r.Violations = append(r.Violations, other.Violations...)
 }
 

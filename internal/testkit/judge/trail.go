@@ -39,7 +39,7 @@ func (t *trail) follow(s Sighting, final bool) {
 	excused = excused && !final
 	switch {
 	case allowed:
-		if !excused { // otherwise the list does not prove that the consumer saw the call
+		if !excused && s.Rewind == (Span{}) { // otherwise the list does not prove that the consumer saw the call
 			t.reached = max(t.reached, option.madeBy)
 		}
 		if option.lostBy != "" && !excused {

@@ -28,8 +28,9 @@ var (
 	emptyIgnored     = allowance{"an SDK ignores an empty list", 99, 9999}
 	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 99, 9999}
 	responseLost     = allowance{"a wait counts a list that was lost", 99, 9999}
+	slowMember       = allowance{"a read misses a publish on a slow member", 99, 9999}
 
-	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut, responseLost}
+	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut, responseLost, slowMember}
 )
 
 func (s *story) allow(a allowance) { s.count(a.name) }

@@ -41,6 +41,9 @@ func (w *world) judgeListeners(report *judge.Report) {
 		}
 		report.Check(judge.Available, reads > 0, "%s never read a configuration", l.name)
 	}
+	for range report.LateReads {
+		w.story.allow(slowMember)
+	}
 }
 
 func (s sitting) String() string { return fmt.Sprint(nodeID(s.node), " ", s.Span) }

@@ -13,6 +13,9 @@ import (
 // Faults, operations and the clients' changes last for active. The rest lets the slowest SDK come back.
 const active, rest = 2 * time.Minute, time.Minute
 
+// keepsDrains is the feature level from which a restore leaves drains alone.
+const keepsDrains = 17
+
 // setup is what a seed chooses for the whole run.
 type setup struct {
 	size, spares int // nodes at first, and those that may be added
@@ -79,6 +82,9 @@ func newSetup(r *rand.Rand) setup {
 	if i := slices.IndexFunc(s.faults, func(f fault) bool { return f.outrunsLog }); i >= 0 {
 		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = time.Second, outrunEntries, 16
 		s.faults = append(s.faults, s.faults[i], s.faults[i])
+	}
+	if s.restores() && s.heldLevel < keepsDrains {
+		s.heldLevel = 0
 	}
 	s.longFault = r.IntN(16) == 0
 	return s

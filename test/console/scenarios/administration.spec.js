@@ -25,7 +25,7 @@ test('a login survives a reload, hides from scripts and forged requests, and end
   if (!warned) expect((await useCopy()).status).toBe(401);
 });
 
-test('a read-only role sees no change buttons', async ({ ui, page, cluster }) => {
+test('a read-only role sees no change buttons', daily, async ({ ui, page, cluster }) => {
   const reader = { user: 'rita', password: 'only-for-this-scenario' };
   await cluster.register({ service: 'guarded', ip: '10.4.0.1' });
   await ui.open('/access');
@@ -74,25 +74,25 @@ test('a permission is built from lists, and a typed one is checked', daily, asyn
   await expect(ui.result).toContainText('No namespace has the id "later"');
 });
 
-test('the role of administrators is granted and withdrawn, but not from the last one', async ({
-  ui,
-  page,
-  cluster,
-}) => {
-  await cluster.call('POST /users/import', {}, { user: 'deputy' });
-  await ui.open('/access');
-  const deputy = ui.row('No password yet');
-  await ui.change('Make admin', deputy);
-  await expect(deputy).toContainText('ROLE_ADMIN');
-  await ui.change('Withdraw admin', deputy);
-  await expect(deputy).not.toContainText('ROLE_ADMIN');
+test(
+  'the role of administrators is granted and withdrawn, but not from the last one',
+  daily,
+  async ({ ui, page, cluster }) => {
+    await cluster.call('POST /users/import', {}, { user: 'deputy' });
+    await ui.open('/access');
+    const deputy = ui.row('No password yet');
+    await ui.change('Make admin', deputy);
+    await expect(deputy).toContainText('ROLE_ADMIN');
+    await ui.change('Withdraw admin', deputy);
+    await expect(deputy).not.toContainText('ROLE_ADMIN');
 
-  await ui.button('Withdraw admin').click();
-  const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Reason').fill('by mistake');
-  await dialog.getByRole('button', { name: 'Withdraw admin' }).click();
-  await expect(dialog).toContainText('is the last administrator');
-});
+    await ui.button('Withdraw admin').click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Reason').fill('by mistake');
+    await dialog.getByRole('button', { name: 'Withdraw admin' }).click();
+    await expect(dialog).toContainText('is the last administrator');
+  },
+);
 
 test('changes of namespaces and switches are audited with user and reason', async ({ ui, page }) => {
   await ui.open('/namespaces');

@@ -29,29 +29,30 @@ const overflowing = () =>
     .filter((part) => part.scrollWidth > part.clientWidth + 1)
     .map((part) => part.innerText.slice(0, 80));
 
-/** Outside a long run, only these are also checked for their colors as a dark phone. */
-const darkSample = ['override dialog', 'services', 'config'];
+/** Outside a long run, axe checks only these. Text and layout are always checked on every page. */
+const axeSample = ['override dialog', 'services', 'config'];
 
 /** Checks the page as a light desktop and as a dark phone. */
 async function inspect(page, name) {
+  const withAxe = process.env.ROLLCALL_E2E === 'long' || axeSample.includes(name);
   const desktop = page.viewportSize();
   await expect(page.locator('body script, img[src=x]'), name).toHaveCount(0);
   expect(await page.locator('body').innerText(), name).not.toContain('\u202e');
   expect((await page.locator('option').allTextContents()).join(), name).not.toContain('\u202e');
   await expect.poll(() => page.evaluate(overflowing), name).toEqual([]);
-  await expectAccessible(page, name);
+  if (withAxe) await expectAccessible(page, name);
 
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.setViewportSize(phone);
   await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', 'dark');
   await expect.poll(() => page.evaluate(overflowing), `${name}, phone`).toEqual([]);
-  if (process.env.ROLLCALL_E2E === 'long' || darkSample.includes(name))
+  if (withAxe)
     await expectAccessible(page, `${name}, dark`, ['color-contrast', 'button-name', 'scrollable-region-focusable']);
   await page.emulateMedia({ colorScheme: 'light' });
   await page.setViewportSize(desktop);
 }
 
-test('with hostile text, every page passes axe and keeps its layout', async ({ ui, page, cluster }) => {
+test('with hostile text, pages pass axe and keep their layout', async ({ ui, page, cluster }) => {
   await cluster.register(key, { metadata: { [hostile]: hostile + 'W'.repeat(16_000) } });
   await cluster.register({ ...key, ip: '10.5.0.2' }, { healthy: false });
   await cluster.call('PUT /namespace', { namespace: 'hostile' }, { description: hostile });

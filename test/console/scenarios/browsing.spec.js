@@ -1,5 +1,5 @@
 import { inParallel } from '../kit/cluster.js';
-import { expect, test } from '../kit/fixtures.js';
+import { daily, expect, test } from '../kit/fixtures.js';
 import { phone } from '../kit/pages.js';
 
 test('the service table is virtual, and its filters live in the URL', async ({ ui, page, cluster }) => {
@@ -33,39 +33,47 @@ test('counts follow the watch stream, with polling switched off', async ({ ui, p
   }
 });
 
-test('a node that reports lag is marked as behind', async ({ ui, page, cluster }) => {
+test('a node that reports lag is marked as behind', daily, async ({ ui, page, cluster }) => {
   const json = { ...(await cluster.call('GET /status')), leader: 'n2', lagMs: 5000 };
   await page.route('**/api/v1/status', (route) => route.fulfill({ json }));
   await ui.open('/settings');
   await expect(ui.connection).toHaveText('Behind');
 });
 
-test('the palette goes to a service by keyboard; language and color scheme are kept', async ({ ui, page, cluster }) => {
-  await cluster.register({ namespace: 'far', service: 'needle', ip: '10.3.0.1' });
-  await ui.open('/settings');
-  await page.keyboard.press('Control+k');
-  await expect(ui.field('Search')).toBeFocused();
-  await page.keyboard.type('needl');
-  await expect(ui.dialog.getByRole('option', { selected: true })).toHaveText([/needle/]);
-  await page.keyboard.press('Enter');
-  await expect(ui.row('10.3.0.1')).toBeVisible();
+test(
+  'the palette goes to a service by keyboard; language and color scheme are kept',
+  daily,
+  async ({ ui, page, cluster }) => {
+    await cluster.register({ namespace: 'far', service: 'needle', ip: '10.3.0.1' });
+    await ui.open('/settings');
+    await page.keyboard.press('Control+k');
+    await expect(ui.field('Search')).toBeFocused();
+    await page.keyboard.type('needl');
+    await expect(ui.dialog.getByRole('option', { selected: true })).toHaveText([/needle/]);
+    await page.keyboard.press('Enter');
+    await expect(ui.row('10.3.0.1')).toBeVisible();
 
-  await ui.button('Dark mode').click();
-  await ui.button('English / 中文').click();
-  await expect(ui.link('概览')).toBeVisible();
-  await page.reload();
-  await expect(ui.button('浅色模式')).toBeVisible();
-  await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-});
+    await ui.button('Dark mode').click();
+    await ui.button('English / 中文').click();
+    await expect(ui.link('概览')).toBeVisible();
+    await page.reload();
+    await expect(ui.button('浅色模式')).toBeVisible();
+    await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
+  },
+);
 
-test('on a phone without accounts, an empty registry leads to a first drain', async ({ ui, page, openCluster }) => {
-  await page.setViewportSize(phone);
-  await page.goto(`${openCluster.nodes[0].url}/nacos/`);
-  const [, url] = (await page.locator('code').innerText()).split("'");
-  await expect(async () => expect(await page.request.post(url)).toBeOK()).toPass();
-  await ui.button('Menu').click();
-  await ui.link('Services').click();
-  await ui.link('demo', page.getByRole('table')).click();
-  await ui.drainLast();
-  expect((await openCluster.call('GET /overrides')).items).toMatchObject([{ service: 'demo', enabled: false }]);
-});
+test(
+  'on a phone without accounts, an empty registry leads to a first drain',
+  daily,
+  async ({ ui, page, openCluster }) => {
+    await page.setViewportSize(phone);
+    await page.goto(`${openCluster.nodes[0].url}/nacos/`);
+    const [, url] = (await page.locator('code').innerText()).split("'");
+    await expect(async () => expect(await page.request.post(url)).toBeOK()).toPass();
+    await ui.button('Menu').click();
+    await ui.link('Services').click();
+    await ui.link('demo', page.getByRole('table')).click();
+    await ui.drainLast();
+    expect((await openCluster.call('GET /overrides')).items).toMatchObject([{ service: 'demo', enabled: false }]);
+  },
+);

@@ -62,7 +62,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   expect(await contentOf(cluster, key)).toBe('pool:\n  size: 15\n');
 });
 
-test('two editors conflict, a login expires, and no text is lost', async ({ ui, page, cluster, browser }) => {
+test('two editors conflict, a login expires, and no text is lost', daily, async ({ ui, page, cluster, browser }) => {
   const key = { namespace: 'team', dataId: 'shared.properties' };
   await cluster.publish({ ...key, content: 'a=1\nb=1\n' });
   const account = await cluster.createUser('lin', 'team:*:config/*', 'rw');
@@ -102,7 +102,7 @@ test('two editors conflict, a login expires, and no text is lost', async ({ ui, 
   await lin.page.close();
 });
 
-test('an edit keeps the bytes of other lines, and markup stays text', async ({ ui, page, cluster }) => {
+test('an edit keeps the bytes of other lines, and markup stays text', daily, async ({ ui, page, cluster }) => {
   const markup = '<img src=x>\u202e\u0007';
   const shown = '<img src=x>‹U+202E›‹U+0007›';
   for (const [dataId, before, after] of [
@@ -125,7 +125,7 @@ test('an edit keeps the bytes of other lines, and markup stays text', async ({ u
   }
 });
 
-test('a configuration is created, forced, cloned, exported and imported', async ({ ui, page, cluster }) => {
+test('a configuration is created, forced, cloned, exported and imported', daily, async ({ ui, page, cluster }) => {
   await cluster.call('PUT /namespace', { namespace: 'copy' }, {});
   const key = { dataId: 'rules.json' };
   const copy = { ...key, namespace: 'copy' };

@@ -1,38 +1,42 @@
 import { readList } from '../kit/clients.js';
 import { daily, expect, test } from '../kit/fixtures.js';
 
-test("a host's drain shows its plan, and it and its undo keep a separate drain", async ({ ui, page, cluster }) => {
-  const ip = '10.7.0.1';
-  for (const service of ['host-web', 'host-rpc', 'host-faulty']) await cluster.register({ service, ip });
-  await cluster.register({ service: 'host-web', ip: '10.7.0.2' });
-  await cluster.call('PUT /drain', { service: 'host-faulty', ip, port: 8080 }, { reason: 'keep out' });
-  const drains = async () =>
-    (await cluster.call('GET /instances', { ip, health: 'disabled' })).items.map(
-      ({ service, override }) => `${service}: ${override.reason}${override.drain.host ? ', host' : ''}`,
-    );
-  const all = ['host-faulty: keep out', 'host-rpc: reboot, host', 'host-web: reboot, host'];
-  const kept = `Separate or earlier drains were kept: DEFAULT_GROUP / host-faulty ${ip}:8080`;
-  const whole = page.getByLabel(`Also the other instances at ${ip}`);
+test(
+  "a host's drain shows its plan, and it and its undo keep a separate drain",
+  daily,
+  async ({ ui, page, cluster }) => {
+    const ip = '10.7.0.1';
+    for (const service of ['host-web', 'host-rpc', 'host-faulty']) await cluster.register({ service, ip });
+    await cluster.register({ service: 'host-web', ip: '10.7.0.2' });
+    await cluster.call('PUT /drain', { service: 'host-faulty', ip, port: 8080 }, { reason: 'keep out' });
+    const drains = async () =>
+      (await cluster.call('GET /instances', { ip, health: 'disabled' })).items.map(
+        ({ service, override }) => `${service}: ${override.reason}${override.drain.host ? ', host' : ''}`,
+      );
+    const all = ['host-faulty: keep out', 'host-rpc: reboot, host', 'host-web: reboot, host'];
+    const kept = `Separate or earlier drains were kept: DEFAULT_GROUP / host-faulty ${ip}:8080`;
+    const whole = page.getByLabel(`Also the other instances at ${ip}`);
 
-  await ui.open('/service?service=host-web');
-  await ui.button('Drain', ui.row(ip)).click();
-  await expect(ui.dialog).toContainText('A normal restart ends the drain');
-  await expect(ui.dialog.getByRole('heading')).toContainText('public / DEFAULT_GROUP / host-web');
-  await expect(ui.plan).toContainText(/2 → 1.*10\.7\.0\.1:808050% → 0%.*10\.7\.0\.2:808050% → 100%/);
-  await whole.check();
-  await expect(ui.plan).toContainText('host-rpcServing instances: 1 → 0');
-  await ui.consent('Leave no serving instance');
-  await ui.confirm({ Reason: 'reboot' });
-  await expect.poll(drains).toEqual(all);
+    await ui.open('/service?service=host-web');
+    await ui.button('Drain', ui.row(ip)).click();
+    await expect(ui.dialog).toContainText('A normal restart ends the drain');
+    await expect(ui.dialog.getByRole('heading')).toContainText('public / DEFAULT_GROUP / host-web');
+    await expect(ui.plan).toContainText(/2 → 1.*10\.7\.0\.1:808050% → 0%.*10\.7\.0\.2:808050% → 100%/);
+    await whole.check();
+    await expect(ui.plan).toContainText('host-rpcServing instances: 1 → 0');
+    await ui.consent('Leave no serving instance');
+    await ui.confirm({ Reason: 'reboot' });
+    await expect.poll(drains).toEqual(all);
 
-  await ui.button('Enable').click();
-  await whole.check();
-  await ui.confirm();
-  await expect(ui.result.filter({ hasText: 'Enable: stored' })).toContainText(kept);
-  await expect.poll(drains).toEqual(['host-faulty: keep out']);
-  await ui.button('Undo').click();
-  await expect.poll(drains).toEqual(all);
-});
+    await ui.button('Enable').click();
+    await whole.check();
+    await ui.confirm();
+    await expect(ui.result.filter({ hasText: 'Enable: stored' })).toContainText(kept);
+    await expect.poll(drains).toEqual(['host-faulty: keep out']);
+    await ui.button('Undo').click();
+    await expect.poll(drains).toEqual(all);
+  },
+);
 
 test('the progress names a consumer until it has the drain', async ({ ui, page, cluster }) => {
   const service = 'awaited';

@@ -30,14 +30,14 @@ test('log in, find a service, drain an instance, see a real client lose it, undo
   await client.close();
 });
 
-test('an IPv6 address has one pair of brackets, however it was registered', async ({ ui, cluster }) => {
+test('an IPv6 address has one pair of brackets, however it was registered', daily, async ({ ui, cluster }) => {
   await cluster.register({ service: 'six', ip: '[::1]', port: 80 });
   await cluster.register({ service: 'six', ip: '::1', port: 81 });
   await ui.open('/service?service=six');
   for (const port of [80, 81]) await expect(ui.row(`[::1]:${port}`).first()).toBeVisible();
 });
 
-test('a bad weight and a missing reason are refused', async ({ ui, cluster }) => {
+test('a bad weight and a missing reason are refused', daily, async ({ ui, cluster }) => {
   const key = { service: 'weights', ip: '10.0.1.1', port: 8080 };
   await cluster.register(key);
   await ui.open('/service?service=weights');
@@ -58,7 +58,7 @@ test('a bad weight and a missing reason are refused', async ({ ui, cluster }) =>
   expect(await cluster.call('GET /instance', key)).toMatchObject({ weight: 2.1, metadata: { track: 'canary' } });
 });
 
-test('undo restores the earlier override, but never overwrites a later one', async ({ ui, page, cluster }) => {
+test('undo restores the earlier override, but never overwrites a later one', daily, async ({ ui, page, cluster }) => {
   const key = { service: 'undo', ip: '10.0.2.1', port: 8080 };
   await cluster.register(key);
   await cluster.call('PUT /override', key, { weight: 3, reason: 'earlier' });

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { expect, test } from '../kit/fixtures.js';
+import { daily, expect, test } from '../kit/fixtures.js';
 
 test('a downloaded backup verifies', async ({ ui, page }) => {
   await ui.open('/nodes');
@@ -8,7 +8,7 @@ test('a downloaded backup verifies', async ({ ui, page }) => {
   execFileSync(process.env.ROLLCALL_BINARY, ['backup', 'verify', await (await download).path()]);
 });
 
-test('leadership is transferred', async ({ ui, cluster }) => {
+test('leadership is transferred', daily, async ({ ui, cluster }) => {
   const [, follower] = await cluster.byRole();
   await ui.open('/nodes');
   await ui.change('Make leader', ui.row(follower.flags['peer-addr']));

@@ -55,33 +55,32 @@ test('a crashed service leads the overview, its graph and its host, until it is 
   await expect(ui.panel('Recent changes')).toContainText(/outagetax.*down for \S+, until the service was deleted/);
 });
 
-test('an account sees only the problems and applications of what it may read', async ({
-  ui,
-  page,
-  cluster,
-  connect,
-}) => {
-  for (const namespace of ['ours', 'theirs']) {
-    await cluster.register({ namespace, service: `ledger-${namespace}`, ip: '127.31.1.1' });
-    await connect(cluster, `app-${namespace}`, { namespace, ip: '127.31.1.2' }).subscribe({
-      service: `ledger-${namespace}`,
-      group: 'SHOP',
-    });
-  }
-  const account = await cluster.createUser('on-call', 'ours:*:naming/*', 'r');
-  await page.goto(cluster.nodes[0].url);
-  await ui.logIn(account);
-  await expect(ui.panel('Problems').getByRole('listitem')).toHaveText([
-    /^misdirectedledger-oursours \/ SHOP.*app-ours.*Near miss: ledger-ours \(ours \/ DEFAULT_GROUP\)/,
-  ]);
-  await expect(ui.main).not.toContainText('theirs');
-  await ui.link('ledger-ours', ui.panel('Problems')).first().click();
-  await expect(ui.main).toContainText('This service does not exist');
-  await expect(ui.button('Delete')).toHaveCount(0);
-  await ui.row('app-ours', ui.panel('Consumers')).getByRole('link', { name: /^127/ }).click();
-  await expect(ui.panel('Subscribes to')).toContainText('app-ours');
-  await expect(ui.main).not.toContainText('theirs');
-});
+test(
+  'an account sees only the problems and applications of what it may read',
+  daily,
+  async ({ ui, page, cluster, connect }) => {
+    for (const namespace of ['ours', 'theirs']) {
+      await cluster.register({ namespace, service: `ledger-${namespace}`, ip: '127.31.1.1' });
+      await connect(cluster, `app-${namespace}`, { namespace, ip: '127.31.1.2' }).subscribe({
+        service: `ledger-${namespace}`,
+        group: 'SHOP',
+      });
+    }
+    const account = await cluster.createUser('on-call', 'ours:*:naming/*', 'r');
+    await page.goto(cluster.nodes[0].url);
+    await ui.logIn(account);
+    await expect(ui.panel('Problems').getByRole('listitem')).toHaveText([
+      /^misdirectedledger-oursours \/ SHOP.*app-ours.*Near miss: ledger-ours \(ours \/ DEFAULT_GROUP\)/,
+    ]);
+    await expect(ui.main).not.toContainText('theirs');
+    await ui.link('ledger-ours', ui.panel('Problems')).first().click();
+    await expect(ui.main).toContainText('This service does not exist');
+    await expect(ui.button('Delete')).toHaveCount(0);
+    await ui.row('app-ours', ui.panel('Consumers')).getByRole('link', { name: /^127/ }).click();
+    await expect(ui.panel('Subscribes to')).toContainText('app-ours');
+    await expect(ui.main).not.toContainText('theirs');
+  },
+);
 
 test('Delete plans again when a gray release has begun since its dialog opened', daily, async ({ ui, cluster }) => {
   const key = { namespace: 'late-gray', dataId: 'a' };

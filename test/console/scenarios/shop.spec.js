@@ -1,4 +1,4 @@
-import { expect, test } from '../kit/fixtures.js';
+import { daily, expect, test } from '../kit/fixtures.js';
 import { deadDatabase, dubbo, production, seedShop, spring, staging } from '../kit/shop.js';
 
 const at = (path, query) => `${path}?${new URLSearchParams(query)}`;
@@ -6,7 +6,7 @@ const labelOf = ({ id, name }) => `${name} (${id})`;
 
 test.beforeAll(({ cluster }) => seedShop(cluster));
 
-test('twelve instances fit on a laptop, in numeric order and with whole names', async ({ ui, page }) => {
+test('twelve instances fit on a laptop, in numeric order and with whole names', daily, async ({ ui, page }) => {
   await ui.open(at('/services', { namespace: production.id }));
   await expect(ui.field('Namespace').locator(':checked')).toHaveText(labelOf(production));
   const cut = (cells) =>
@@ -35,32 +35,32 @@ test('twelve instances fit on a laptop, in numeric order and with whole names', 
   await expect(rows.last().getByText('zone=cn-east-c')).toBeInViewport({ ratio: 1 });
 });
 
-test('a dead instance shows its probe and is removed; its service is deleted and created', async ({
-  ui,
-  page,
-  cluster,
-}) => {
-  const { namespace, service } = deadDatabase;
-  await ui.open(at('/service', { namespace, service }));
-  await expect(ui.row(deadDatabase.ip)).toContainText(/TCP probe of 127\.20\.9\.1:1\s*connection refused/);
-  await ui.change('Remove');
-  await expect(ui.progress).toContainText(/^done/);
-  await ui.tab('Timeline').click();
-  await expect(ui.panel('Timeline')).toContainText('by admin from 127.0.0.1 (console)');
-  await ui.change('Delete');
-  await expect(ui.link(spring.service)).toBeVisible();
-  await expect(cluster.call('GET /service', { namespace, service })).rejects.toThrow('404');
+test(
+  'a dead instance shows its probe and is removed; its service is deleted and created',
+  daily,
+  async ({ ui, page, cluster }) => {
+    const { namespace, service } = deadDatabase;
+    await ui.open(at('/service', { namespace, service }));
+    await expect(ui.row(deadDatabase.ip)).toContainText(/TCP probe of 127\.20\.9\.1:1\s*connection refused/);
+    await ui.change('Remove');
+    await expect(ui.progress).toContainText(/^done/);
+    await ui.tab('Timeline').click();
+    await expect(ui.panel('Timeline')).toContainText('by admin from 127.0.0.1 (console)');
+    await ui.change('Delete');
+    await expect(ui.link(spring.service)).toBeVisible();
+    await expect(cluster.call('GET /service', { namespace, service })).rejects.toThrow('404');
 
-  await ui.button('New service').click();
-  await ui.submit({ Service: spring.service, 'Protect threshold': '0.5' });
-  await expect(ui.dialog.getByRole('alert')).toHaveText('This service exists already.');
-  await ui.confirm({ Service: service });
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText(service);
-  expect(await cluster.call('GET /service', { namespace, service })).toMatchObject({ protectThreshold: 0.5 });
-  expect(await cluster.call('GET /service', spring)).toMatchObject({ protectThreshold: 0 });
-});
+    await ui.button('New service').click();
+    await ui.submit({ Service: spring.service, 'Protect threshold': '0.5' });
+    await expect(ui.dialog.getByRole('alert')).toHaveText('This service exists already.');
+    await ui.confirm({ Service: service });
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText(service);
+    expect(await cluster.call('GET /service', { namespace, service })).toMatchObject({ protectThreshold: 0.5 });
+    expect(await cluster.call('GET /service', spring)).toMatchObject({ protectThreshold: 0 });
+  },
+);
 
-test('a quota is set, and an API token is created, used and revoked', async ({ ui, cluster }) => {
+test('a quota is set, and an API token is created, used and revoked', daily, async ({ ui, cluster }) => {
   await ui.open('/namespaces');
   await ui.change('Quota', ui.row(staging.name), { Instances: '2', 'Memory in MiB': '1.5' });
   await expect(ui.row(staging.name)).toContainText(/2 \/ 2.*\/ 1\.5 MiB/);

@@ -194,7 +194,7 @@ test(
   },
 );
 
-test('an error with the state of another sign-in is not shown', async ({ ui, page, site }) => {
+test('an error with the state of another sign-in is not shown', daily, async ({ ui, page, site }) => {
   await page.goto(`${site}/ui/nodes`);
   await ui.button('Sign in with Example SSO').click();
   await expect(ui.field('Employee')).toBeVisible();
@@ -203,20 +203,19 @@ test('an error with the state of another sign-in is not shown', async ({ ui, pag
   expect(await page.getByRole('alert').textContent()).toContain('was not started in this tab');
 });
 
-test('revoking a role that a group also gives says that the person keeps it', async ({
-  ui,
-  page,
-  cluster,
-  directory,
-}) => {
-  await cluster.call('POST /login', {}, directory.hire('pat', 'shop'));
-  await cluster.call('PUT /role', { role: 'shop', user: 'LDAP_pat' });
-  await ui.open('/access');
-  const revoke = ui.row('LDAP_pat', ui.panel('Roles')).getByRole('button', { name: 'Revoke' });
-  await revoke.click();
-  await ui.field('Reason', ui.dialog).fill('moved');
-  await ui.dialog.getByRole('button', { name: 'Revoke' }).click();
-  await expect(page.getByRole('status').filter({ hasText: 'the user keeps it' })).toBeVisible();
-  await expect(ui.dialog).toBeHidden();
-  await expect(revoke).toHaveCount(0);
-});
+test(
+  'revoking a role that a group also gives says that the person keeps it',
+  daily,
+  async ({ ui, page, cluster, directory }) => {
+    await cluster.call('POST /login', {}, directory.hire('pat', 'shop'));
+    await cluster.call('PUT /role', { role: 'shop', user: 'LDAP_pat' });
+    await ui.open('/access');
+    const revoke = ui.row('LDAP_pat', ui.panel('Roles')).getByRole('button', { name: 'Revoke' });
+    await revoke.click();
+    await ui.field('Reason', ui.dialog).fill('moved');
+    await ui.dialog.getByRole('button', { name: 'Revoke' }).click();
+    await expect(page.getByRole('status').filter({ hasText: 'the user keeps it' })).toBeVisible();
+    await expect(ui.dialog).toBeHidden();
+    await expect(revoke).toHaveCount(0);
+  },
+);

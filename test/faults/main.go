@@ -19,7 +19,7 @@ func main() {
 	asJSON := flag.Bool("json", false, "print JSON instead of a table")
 	only := flag.String("only", "", "only rows whose number or fault contains the text")
 	from := flag.String("from", "", "print the table of a file of figures instead of running anything")
-	first := flag.Bool("first", false, "of each planted fault try only the first test that must catch it")
+	first := flag.Bool("first", false, "of each planted fault try only the first test that must catch it, and the simulation")
 	planted := flag.String("planted", "", "directories of planted faults, separated as in PATH: show that a test catches each")
 	flag.Parse()
 	if *planted != "" {

@@ -130,18 +130,18 @@ func catch(dir, only string, first bool) (code int) {
 	return code
 }
 
-// attemptsOf are the tests to run, of each fault all or only the first. The simulation comes last.
+// attemptsOf are the tests to run, of each fault all or only the first. The simulation follows in both cases.
 func attemptsOf(all []plant, only string, first bool) (attempts []*attempt) {
 	for _, p := range all {
 		if only != "" && !strings.Contains(p.name, only) {
 			continue
 		}
 		tests := p.catches
-		if len(p.rules) > 0 {
-			tests = append(slices.Clone(tests), simulation)
-		}
 		if first {
 			tests = tests[:min(1, len(tests))]
+		}
+		if len(p.rules) > 0 {
+			tests = append(slices.Clone(tests), simulation)
 		}
 		for _, test := range tests {
 			attempts = append(attempts, &attempt{plant: p, test: test, done: make(chan struct{})})

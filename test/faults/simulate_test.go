@@ -33,10 +33,10 @@ func TestSearch_OnlyANamedRuleCatchesAFault(t *testing.T) {
 }
 
 func TestAttempts_TheSimulationComesAfterTheTests(t *testing.T) {
-	all := []plant{{name: "both", catches: []string{"a.TestA"}, rules: []string{"stays"}}, {name: "rule", rules: []string{"stays"}}, {name: "fleet"}}
+	all := []plant{{name: "both", catches: []string{"a.TestA", "b.TestB"}, rules: []string{"stays"}}, {name: "rule", rules: []string{"stays"}}, {name: "fleet"}}
 	for first, want := range map[bool][]string{
-		false: {"both a.TestA", "both " + simulation, "rule " + simulation},
-		true:  {"both a.TestA", "rule " + simulation},
+		false: {"both a.TestA", "both b.TestB", "both " + simulation, "rule " + simulation},
+		true:  {"both a.TestA", "both " + simulation, "rule " + simulation},
 	} {
 		var got []string
 		for _, a := range attemptsOf(all, "", first) {

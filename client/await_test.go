@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -107,7 +109,7 @@ func TestAwaitConsumers_SeesWhatThisClientHolds(t *testing.T) {
 					t.Fatal(protocol, err)
 				}
 			}
-			for port := 1; port <= 20; port++ {
+			for port := 1; port <= longform.Either(6, 20); port++ {
 				if change(port); len(service.Snapshot().Healthy()) != port {
 					t.Fatalf("%s: after the wait it has %d of %d", protocol, len(service.Snapshot().Healthy()), port)
 				}
@@ -163,7 +165,7 @@ func (p *withoutWatches) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestAwaitConsumers_SeesAClientWhoseWatchDoesNotOpen(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		_, servers := startNodes(t, nil)
+		_, servers := startNodes(t, cluster.Idle)
 		proxy, shop := new(withoutWatches), client.ServiceName{Name: "shop"}
 		proxy.broken.Store(true)
 		c, err := client.New(client.Options{Servers: servers, Transport: proxy})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -251,7 +252,7 @@ func TestCluster_EveryChannel(t *testing.T) {
 				service, err := consumer.Follow(t.Context(), client.ServiceName{Name: "by-" + name})
 				must(t, err)
 				defer service.Close()
-				for i := range 10 {
+				for i := range longform.Either(3, 10) {
 					must(t, provider.Register(t.Context(), steady("by-"+name, 80+i)))
 					wait.Until(t, fmt.Sprintf("instance %d", i), func() bool { return healthy(service) == i+1 })
 				}

@@ -13,11 +13,12 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 var (
-	fleetFor     = flag.Duration("fleet", 25*time.Second, "how long the fleet tests keep 10,000 instances alive; 5m is their long form")
+	fleetFor     = flag.Duration("fleet", 25*time.Second, "how long the fleet tests keep their instances alive; 5m is their long form")
 	fleetServers = flag.String("fleet-servers", "", "URLs of a running cluster for TestFleet_AgainstServers, with commas")
 )
 
@@ -26,9 +27,9 @@ const (
 	fleetEach     = 100
 )
 
-// fleet are 10,000 registrations that beat at this interval.
-func fleet(interval time.Duration) (all []client.Registration) {
-	for s := range fleetServices {
+// fleet are the registrations of so many services, which beat at this interval.
+func fleet(services int, interval time.Duration) (all []client.Registration) {
+	for s := range services {
 		for i := range fleetEach {
 			all = append(all, client.Registration{Service: fmt.Sprint("fleet-", s), IP: fmt.Sprintf("10.0.%d.%d", s, i), Port: 80, Metadata: map[string]string{
 				client.MetaBeatInterval:  fmt.Sprint(interval.Milliseconds()),
@@ -58,22 +59,23 @@ func cpu(t *testing.T) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// 10,000 instances send heartbeats from five goroutines, each at its interval. The clock is
+// Up to 10,000 instances send heartbeats from five goroutines, each at its interval. The clock is
 // virtual, so a heartbeat is late only if the scheduler or its workers make it late.
-func TestFleet_TenThousandInstancesFiveGoroutines(t *testing.T) {
+func TestFleet_ThousandsOfInstancesFiveGoroutines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const (
 			interval = 10 * time.Second
 			queueing = 100 * time.Millisecond // for a free worker
 		)
+		services := longform.Either(fleetServices/5, fleetServices)
 		// At this latency the fleet needs more than one worker.
-		s := newHeartbeatRecorder(interval, 1200*time.Microsecond)
+		s := newHeartbeatRecorder(interval, 1200*time.Microsecond*time.Duration(fleetServices/services))
 		c := newClient(t, func(o *client.Options) { o.Transport = s }, "127.0.0.1")
-		must(t, c.RegisterAll(t.Context(), fleet(interval)))
+		must(t, c.RegisterAll(t.Context(), fleet(services, interval)))
 		<-time.After(*fleetFor)
 		synctest.Wait()
 		instances, longest := s.longestSilence()
-		if instances != fleetServices*fleetEach || longest > interval+queueing {
+		if instances != services*fleetEach || longest > interval+queueing {
 			t.Errorf("%d instances are registered; one had no heartbeat for %s at an interval of %s", instances, longest, interval)
 		}
 		if n := beatGoroutines(); n != 5 {
@@ -96,12 +98,12 @@ func checkRegistered(t *testing.T, c *client.Client) {
 // ever seen unhealthy by a second client.
 func TestFleet_AgainstServers(t *testing.T) {
 	if *fleetServers == "" {
-		t.Skip("no -fleet-servers: TestFleet_TenThousandInstancesFiveGoroutines runs without any")
+		t.Skip("no -fleet-servers: TestFleet_ThousandsOfInstancesFiveGoroutines runs without any")
 	}
 	servers := strings.Split(*fleetServers, ",")
 	provider, consumer := newClient(t, nil, servers...), newClient(t, nil, servers...)
 	begin := time.Now()
-	must(t, provider.RegisterAll(t.Context(), fleet(5*time.Second)))
+	must(t, provider.RegisterAll(t.Context(), fleet(fleetServices, 5*time.Second)))
 	t.Logf("10,000 registered in %s", time.Since(begin).Round(time.Millisecond))
 	w, seen := &watcher{}, atomic.Int64{}
 	for s := range fleetServices {

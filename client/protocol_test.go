@@ -66,6 +66,9 @@ func TestProtocol_RNacos(t *testing.T) {
 func runProtocol(t *testing.T, cannot map[string]string, serve func(t *testing.T, play func(*testing.T, target))) {
 	for _, p := range []client.Protocol{client.HTTP, client.GRPC, client.Auto} {
 		for name, scenario := range protocol {
+			if p == client.Auto && name != "subscribe" && name != "removed" && !longform.Asked() {
+				continue // once it has chosen gRPC, it repeats those cases
+			}
 			t.Run(string(p)+"/"+name, func(t *testing.T) {
 				if why := cmp.Or(cannot[name], cannot[string(p)+"/"+name]); why != "" {
 					t.Skip("this server cannot: " + why)

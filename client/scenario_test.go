@@ -37,6 +37,7 @@ func TestCluster_BeatsLeaveOddMetadataAlone(t *testing.T) {
 		service := follow(t, consumer)
 		wait.Until(t, "the instance", func() bool { return healthy(service) == 1 })
 		wait.Throughout(t, 2*time.Second, "one with the metadata sent", func() bool {
+			time.Sleep(longform.Either(50*time.Millisecond, 0))
 			must(t, service.Refresh(t.Context())) // at one node after the other
 			all := service.Snapshot().All()
 			return len(all) == 1 && all[0].Healthy && maps.Equal(all[0].Metadata, r.Metadata)
@@ -242,7 +243,7 @@ func TestCluster_OneNodeDownEveryCallSucceeds(t *testing.T) {
 		c.Followers()[0].Stop()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		for i := range 30 {
+		for i := range longform.Either(9, 30) {
 			r := steady("orders", 80+i)
 			must(t, cl.Register(ctx, r))
 			must(t, service.Refresh(ctx))

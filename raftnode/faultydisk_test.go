@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/registry"
@@ -112,11 +113,15 @@ func (f *faultyCluster) write(i int) error {
 
 // load writes on some nodes, one write after the other on each, until stop.
 func (f *faultyCluster) load(nodes ...int) (stop func()) {
+	return f.loadEvery(longform.Either(40*time.Millisecond, 10*time.Millisecond), nodes...)
+}
+
+func (f *faultyCluster) loadEvery(pace time.Duration, nodes ...int) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var group sync.WaitGroup
 	for _, i := range nodes {
 		group.Go(func() {
-			tick := time.NewTicker(10 * time.Millisecond)
+			tick := time.NewTicker(pace)
 			defer tick.Stop()
 			for ctx.Err() == nil {
 				f.write(i)

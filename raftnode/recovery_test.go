@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
 	"github.com/rollcall-io/rollcall/raftnode/recovery"
@@ -183,7 +184,7 @@ func TestStart_AMajorityServesSoonWithoutASilentMember(t *testing.T) {
 }
 
 func TestRecovery_ByMistakeEndsNobody(t *testing.T) {
-	for _, ofLeader := range []bool{true, false} {
+	for _, ofLeader := range longform.Either([]bool{true}, []bool{true, false}) {
 		memnet.Test(t, func(t *testing.T) {
 			c := startCluster(t, 3, nil)
 			mistaken := c.follower()

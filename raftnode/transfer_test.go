@@ -21,7 +21,7 @@ func TestTransfer_LoopUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 		for _, disk := range f.disks {
 			disk.setSlow(7 * time.Millisecond) // so that each transfer meets writes in flight
 		}
-		stop := f.load(0, 1, 2, 0, 1, 2, 0, 1, 2, 0, 1, 2)
+		stop := f.loadEvery(10*time.Millisecond, 0, 1, 2, 0, 1, 2, 0, 1, 2, 0, 1, 2)
 		for round := range 15 {
 			eventually(t, 30*time.Second, "writes in between", func() error {
 				f.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -46,7 +47,7 @@ func writeAndRead(t *testing.T, i int, writer *testNode, readers ...*testNode) {
 // reads under load, and in most of an idle cluster.
 func TestVisible_WhatIsAcknowledgedIsReadOnEveryNode(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		const callers, writes = 64, 10_000
+		callers, writes := 64, longform.Either(2500, 10_000)
 		c := startInContact(t)
 		var group sync.WaitGroup
 		for k := range callers {

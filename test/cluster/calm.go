@@ -35,6 +35,14 @@ func StartCalm(t testing.TB, n int, tweak func(*server.Options)) *Cluster {
 	return start(t, n, calmElection, tweak)
 }
 
+// Idle is a tweak for tests that let minutes of virtual time pass under one leader. Most of their cost is Raft's heartbeats
+// and empty appends, so it makes those rarer. The long form keeps the defaults.
+func Idle(o *server.Options) {
+	if !LongForm() {
+		o.ElectionTimeout, o.CommitTimeout = 3*time.Second, 500*time.Millisecond
+	}
+}
+
 // hurryElection lets the running node with the longest log campaign, unless there is a leader or a
 // candidate. It reports false while a node has not started Raft.
 func (c *Cluster) hurryElection() (done bool) {

@@ -188,6 +188,11 @@ func TestBitFlipped_NodeRefusesOrServesTheSameState(t *testing.T) {
 	}
 	// The others may be a page that is free, a head that is old, or have a second copy.
 	surely := map[string]bool{"term": true, "vote": true, "log cut off": true, "log nearly gone": true, "identity": true}
+	if !long() { // these have a sibling in the same file
+		for _, place := range []string{"vote", "first page", "log nearly gone"} {
+			delete(places, place)
+		}
+	}
 	for place, damage := range places {
 		t.Run(place, func(t *testing.T) {
 			c, n, want := withSnapshot(t)

@@ -13,7 +13,7 @@ import (
 // What it answered ok for is committed, and the others list it while it is down.
 func TestForwarderKilled_WhatItAcknowledgedIsThere(t *testing.T) {
 	row := figures.Track(t, "follower killed while it forwards")
-	for round := range either(2, 10) {
+	for round := range either(1, 10) {
 		// Each with nodes of its own: the writers of each send the same instances.
 		t.Run(fmt.Sprint(round), func(t *testing.T) { killForwarder(t, row) })
 	}

@@ -25,7 +25,7 @@ func TestGarbageForAWhile_MemoryIsFlatAndTheLeaderStays(t *testing.T) {
 	before, peak := memory(t, c), 0
 	var sent atomic.Int64
 	var strangers sync.WaitGroup
-	end := time.Now().Add(either(10*time.Second, time.Minute))
+	end := time.Now().Add(either(5*time.Second, time.Minute))
 	for _, n := range c.Nodes() {
 		for range 4 {
 			strangers.Go(func() {

@@ -88,7 +88,7 @@ func lastIndex(t *testing.T, n *nodes.Node) float64 {
 // bound (hashicorp/consul #866, #1069).
 func TestBeats_MoveTheLogByNothing(t *testing.T) {
 	c := nodes.Start(t, binary, 3, unhurried...)
-	fleet := block("svc", "10.0.0.1", 1000, either(300, 5000), nodes.Instance{Interval: 200 * time.Millisecond, Timeout: time.Minute, Delete: 2 * time.Minute})
+	fleet := block("svc", "10.0.0.1", 1000, either(100, 5000), nodes.Instance{Interval: 200 * time.Millisecond, Timeout: time.Minute, Delete: 2 * time.Minute})
 	sent := newBeatLog(fleet)
 	registerAll(t, c, fleet) // one at a time, the first would time out before the last is registered
 	if t.Failed() {

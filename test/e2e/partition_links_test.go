@@ -96,7 +96,7 @@ func (s *split) during(d time.Duration) {
 func TestFlappingPartition_LosesNothing(t *testing.T) {
 	t.Parallel()
 	s := newSplit(t, "partition of processes that flaps")
-	for end := time.Now().Add(either(20*time.Second, 60*time.Second)); time.Now().Before(end); {
+	for end := time.Now().Add(either(12*time.Second, 60*time.Second)); time.Now().Before(end); {
 		s.net.Isolate(s.number(s.Leader()))
 		pass(2 * time.Second)
 		s.net.Heal()

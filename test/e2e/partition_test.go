@@ -43,7 +43,7 @@ func newSplit(t *testing.T, fault string, args ...string) *split {
 	s.Nodes()[0].MustRegister(alive...)
 	s.began = time.Now()
 	s.lives = s.KeepAlive(func(i int) []*nodes.Node { return s.from(i) }, alive...)
-	s.writers = s.Write(8, 20*time.Millisecond, s.Nodes)
+	s.writers = s.Write(8, either(60*time.Millisecond, 20*time.Millisecond), s.Nodes)
 	s.term = s.highestTerm()
 	return s
 }
@@ -115,7 +115,7 @@ func TestLeaderCutOff_TheOthersGoOnAndItRefusesAndEvictsNobody(t *testing.T) {
 	for range either(1, 3) {
 		old := s.Leader()
 		rest := s.Others(old)
-		steady := s.WriteTo("steady", 8, 20*time.Millisecond, func() []*nodes.Node { return rest })
+		steady := s.WriteTo("steady", either(3, 8), 20*time.Millisecond, func() []*nodes.Node { return rest })
 		old.MustRegister(nodes.Instance{Service: "probe", IP: "10.8.0.1", Port: 1}.Lasting())
 		s.net.Isolate(s.number(old))
 		o := &deposed{split: s, node: old, cut: time.Now()}

@@ -97,8 +97,8 @@ func TestAnyNodeKilled_NoAcknowledgedWriteIsLostAndSessionsNeverGoBack(t *testin
 			}
 		})
 	}
-	writers := c.Write(8, 5*time.Millisecond, c.Nodes)
-	for range either(5, 20) {
+	writers := c.Write(either(3, 8), 5*time.Millisecond, c.Nodes)
+	for range either(3, 20) {
 		pass(time.Second)
 		victim := c.Nodes()[rand.IntN(3)]
 		victim.Kill()

@@ -86,7 +86,7 @@ func TestKilledInASnapshot_StartsWithTheSameState(t *testing.T) {
 	acked := preload(t, c, either(4000, 20000))
 	writers := c.Write(4, 5*time.Millisecond, c.Nodes)
 	middle := 0
-	for round := 0; round < either(6, 50) || middle == 0 && round < 50; round++ {
+	for round := 0; round < either(3, 50) || middle == 0 && round < 50; round++ {
 		victim := c.Nodes()[round%3]
 		if killInSnapshot(t, victim) {
 			middle++

@@ -74,7 +74,7 @@ func (s *shop) explain(instance, want string) {
 
 func TestWait_NamesTheSubscriberThatDoesNotAcknowledge(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s := openShop(t, 3, nil)
+		s := openShop(t, 3, cluster.Idle)
 		s.expect("done 0/0")
 		s.subscriber(s.via)
 		s.subscriber(s.Followers()[0])
@@ -118,7 +118,7 @@ func TestWait_NamesTheSubscriberThatDoesNotAcknowledge(t *testing.T) {
 
 func TestWait_CountsWhomTheNodeDisconnected(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s := openShop(t, 3, nil)
+		s := openShop(t, 3, cluster.Idle)
 		at := s.Followers()[0]
 		kick := func() { at.Node.GRPC().Kick(at.Node.GRPC().Roster().Connections("")[0].ID) }
 		s.subscriber(at).Close()
@@ -146,7 +146,7 @@ func TestWait_CountsWhomTheNodeDisconnected(t *testing.T) {
 
 func TestWait_FollowsPollersAndWatchesAcrossNodes(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s := openShop(t, 3, nil)
+		s := openShop(t, 3, cluster.Idle)
 		for i, route := range []string{"/nacos/v1/ns/instance/list", "/nacos/v2/ns/instance/list", "/nacos/v3/client/ns/instance/list"} {
 			s.Members()[i].Must(t, http.MethodGet, route, "serviceName=shop")
 			s.expect("done 1/1")
@@ -212,7 +212,7 @@ func TestWait_WarnsOfAMistypedName(t *testing.T) {
 
 func TestWait_IsIncompleteWhileAMembersClientsMayComeBack(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s := openShop(t, 3, nil)
+		s := openShop(t, 3, cluster.Idle)
 		lost := s.Followers()[0]
 		s.subscriber(lost)
 		lost.Kill()

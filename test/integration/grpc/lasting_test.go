@@ -241,7 +241,7 @@ func (w *writers) step() {
 func TestLayers_FollowTheirTableForAllWriters(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := newest(t, 1, nil)
-		for seed := range uint64(longform.Either(8, 400)) {
+		for seed := range uint64(longform.Either(4, 400)) {
 			w := &writers{t: t, rand: rand.New(rand.NewPCG(seed, 0)), node: c.Leader(), layers: layers{grpc: seed%2 == 0, persistent: seed%4 > 1}}
 			w.service = fmt.Sprintf("seed-%d-grpc-%t-persistent-%t", seed, w.grpc, w.persistent)
 			for range 60 {

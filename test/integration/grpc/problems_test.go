@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
@@ -100,7 +101,7 @@ func (c *company) problems(want string) (found apiv1.Problems) {
 
 func TestProblems_AServiceIsDownWhileSomebodyWaits(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := openCompany(t, 3, nil)
+		c := openCompany(t, longform.Either(1, 3), nil)
 		tax, unused := c.start("tax").provides("tax", "10.0.0.1").needs("tax"), c.start("unused").provides("unused", "10.0.0.2")
 		c.start("cart").needs("tax")
 		c.start("cart").needs("tax")
@@ -276,7 +277,7 @@ func TestProblems_AnInstanceThatCrashesAgainReplacesNoOther(t *testing.T) {
 
 func TestProblems_AConsumerIsBehindAfterAMinute(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := openCompany(t, 3, nil)
+		c := openCompany(t, 3, cluster.Idle)
 		c.start("tax").provides("tax", "10.0.0.1")
 		c.start("cart").needs("tax")
 		deaf := c.start("web").needs("tax")

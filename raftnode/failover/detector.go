@@ -62,8 +62,9 @@ type Detector struct {
 	tick         time.Duration // between checks while the leader is silent
 	elections    prometheus.Counter
 
-	lostAt       atomic.Pointer[time.Time] // the last check, if it found the leader dead
-	campaignedAt atomic.Pointer[time.Time] // never nil
+	lostAt         atomic.Pointer[time.Time] // the last check, if it found the leader dead
+	campaignedAt   atomic.Pointer[time.Time] // never nil
+	campaignedWith atomic.Uint64             // the last index at that time
 }
 
 // New makes a detector. It reports no lost leader before Run.
@@ -137,6 +138,7 @@ func (d *Detector) campaignIfChosen(ctx context.Context, leader raft.ServerID) {
 		return
 	}
 	now := time.Now()
+	d.campaignedWith.Store(d.opts.Status().LastIndex)
 	d.campaignedAt.Store(&now)
 	ctx, cancel := context.WithTimeout(ctx, d.tick)
 	defer cancel()
@@ -151,8 +153,9 @@ func (d *Detector) report() report {
 	return report{
 		ID: d.opts.ID, Term: s.Term, LastIndex: s.LastIndex,
 		Lost: lostAt != nil && s.Contact.Before(*lostAt) && s.State != raft.Leader && !s.Busy,
-		// One attempt per silence, so that failing elections cannot inflate the term.
-		Eligible:    s.State == raft.Follower && campaignedAt.Before(s.Contact),
+		// One attempt until some leader has appended: failing elections must not inflate the term, and a
+		// node whose disk takes no entry must not win each time.
+		Eligible:    s.State == raft.Follower && campaignedAt.Before(s.Contact) && (campaignedAt.IsZero() || s.LastIndex != d.campaignedWith.Load()),
 		Campaigning: time.Since(campaignedAt) < d.suspectAfter,
 	}
 }

@@ -112,6 +112,26 @@ func TestDetector(t *testing.T) {
 	}
 }
 
+// A node with a full disk wins, cannot append and steps down, which Raft counts as contact with a leader.
+func TestDetector_AWinnerThatAppendsNothingLetsAnotherTry(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var f follower
+		contact := time.Now()
+		d := New(Options{ID: "a", ElectionTimeout: timeout, Log: hclog.NewNullLogger(),
+			Status:   func() Status { return f.status(contact) },
+			Servers:  func() []raft.Server { return []raft.Server{{ID: "a"}} },
+			Campaign: func(context.Context) bool { time.Sleep(time.Millisecond); contact = time.Now(); return true },
+		})
+		time.Sleep(timeout)
+		if d.check(t.Context(), time.Now(), time.Hour); d.report().Eligible {
+			t.Error("it would campaign again")
+		}
+		if f.lastIndex++; !d.report().Eligible {
+			t.Error("it would not campaign after a leader has appended")
+		}
+	})
+}
+
 func TestDetector_OwnPauseIsNotSilence(t *testing.T) {
 	d := New(Options{ElectionTimeout: timeout, Status: func() Status {
 		return follower{candidate: true}.status(time.Now().Add(-time.Hour))

@@ -166,7 +166,7 @@ func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
 		subscribes := c.views > 0
 		c.mu.Unlock()
 		id := c.consumer(info, registry.ServiceKey{}, "")
-		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano(), InUse: subscribes},
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano(), InUse: subscribes, Heard: c.active.Load()},
 			cmp.Or(info.namespace, registry.DefaultNamespace))
 	}
 }

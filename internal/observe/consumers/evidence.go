@@ -14,8 +14,10 @@ type Sign struct {
 	App        string `json:",omitempty"`
 	Connection string `json:",omitempty"`
 	At         int64
-	// InUse says that the connection has a subscription or an instance.
+	// InUse says that the connection has a subscription or an instance, and is not in the middle of its calls.
 	InUse bool `json:",omitempty"`
+	// Heard is when the connection's node last heard of the client.
+	Heard int64 `json:"-"`
 }
 
 // fits compares the applications, where both are known. Go and Python name theirs only in some requests.

@@ -141,7 +141,8 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 				cut = true
 			default:
 				_, provides := r.opts.State.Session(opened.Connection)
-				opened.InUse = opened.InUse || provides
+				// An SDK repeats its calls one after the other, so the awaited subscription may be the next.
+				opened.InUse = (opened.InUse || provides) && time.Since(time.Unix(0, opened.Heard)) > time.Second
 				out.Connections = append(out.Connections, opened)
 			}
 		})

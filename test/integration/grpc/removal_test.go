@@ -147,6 +147,20 @@ func TestWait_EndsWhileConsumersComeAndGo(t *testing.T) {
 	})
 }
 
+// A late connection that is used for something else counts as another process, but not while its redo is under way.
+func TestRemoval_WaitsForTheRestOfARedo(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.subscribe(python3, 0, "").Close()
+		s.toggle()
+		time.Sleep(5 * time.Second)
+		python := s.connect(python3, 0)
+		time.Sleep(10 * time.Second)
+		python.Subscribe("another", "")
+		s.wait("0s", toggled, "waiting 0/1 resubscribing")
+		s.wait("3s", toggled, "done 0/0 -not_resubscribed")
+	})
+}
+
 func TestRemoval_WaitsForAClientThatReconnects(t *testing.T) {
 	inShop(t, 3, func(t *testing.T, s *shop) {
 		s.subscribe(python3, 0, "").Close()

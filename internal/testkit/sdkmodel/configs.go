@@ -59,6 +59,12 @@ func (c *Configs) Publish(group, dataID, content string) error {
 	return err
 }
 
+// Swap is Publish on the condition that the node's content is old.
+func (c *Configs) Swap(group, dataID, old, content string) error {
+	_, err := c.send(configTimeout, "ConfigPublishRequest", c.fields(configKey{group, dataID})+`,"content":`+jsonOf(content)+`,"casMd5":`+jsonOf(md5Of(old)))
+	return err
+}
+
 func (c *Configs) send(timeout time.Duration, kind, fields string) ([]byte, error) {
 	if c.SDK.listening == javaListening {
 		if err := c.limiter.await(c.ctx, kind+fields); err != nil {

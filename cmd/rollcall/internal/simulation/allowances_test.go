@@ -3,7 +3,6 @@ package simulation
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
@@ -162,7 +161,7 @@ func (a *app) callsWithRaces(o *offer) (calls []judge.Call) {
 			if i := slices.IndexFunc(r.all, func(in sdkmodel.Instance) bool { return in.Port == int(o.addr.Port()) }); i >= 0 {
 				change = registration(r.all[i])
 			}
-			if !maps.Equal(c.Metadata, change.Metadata) {
+			if c.Weight != change.Weight || !maps.Equal(c.Metadata, change.Metadata) {
 				calls = append(calls, judge.Call{Change: change, Span: c.Span, Error: string(judge.LateRedo)})
 				a.story.allow(lateRedo)
 				break
@@ -256,7 +255,7 @@ func (w *world) undoProtection() {
 // markUnhealthy corrects the lists that showed a dead instance as healthy for want of another, and reports whether there was one.
 func (ls *lists) markUnhealthy(o *offer, died time.Time) (found bool) {
 	for _, d := range ls.of[o.service] {
-		if d.protected && d.held[0].After(died) && d.usable[o.addr.String()].Metadata[judge.VersionKey] == strconv.Itoa(o.version) {
+		if d.protected && d.held[0].After(died) && d.usable[o.addr.String()].Metadata[judge.VersionKey] == o.described().Metadata[judge.VersionKey] {
 			d.usable, d.unhealthy, found = maps.Clone(d.usable), append(slices.Clone(d.unhealthy), o.addr.String()), true
 			delete(d.usable, o.addr.String())
 		}

@@ -13,7 +13,8 @@ import (
 // This file judges waits by docs/consumers.md.
 const (
 	// waitLag is how long a wait may last while nothing holds it up.
-	waitLag = 5 * time.Second
+	// Where a member is distant or lost, each look takes up to 2 s.
+	waitLag, slowWaitLag = 5 * time.Second, 12 * time.Second
 	// A consumer is silent after three of its intervals.
 	silentOverGRPC, silentPoller, silentWatch = 15 * time.Second, 30 * time.Second, 45 * time.Second
 )
@@ -35,7 +36,8 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		for _, e := range excuses { // the command needs a registered instance
 			delays = append(delays, e.Span)
 		}
-		due := unbroken(judge.Without(w.timeline.working(), delays...), wait.From, waitLag)
+		free := judge.Without(w.timeline.working(), delays...)
+		due := judge.Earlier(unbroken(judge.Without(free, w.slowLooks()...), wait.From, waitLag), unbroken(free, wait.From, slowWaitLag))
 		w.story.timed(ofWaits, due.Before(w.fleet.lastWait.Add(-settle)))
 		result, _ := json.Marshal(wait.result)
 		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:\n    %s\n    %s",
@@ -51,6 +53,14 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 	}
 }
 
+func (w *world) slowLooks() []judge.Span {
+	spans := slices.Clone(w.timeline.distant)
+	for _, t := range w.timeline.troubles {
+		spans = append(spans, t.Span)
+	}
+	return spans
+}
+
 // consumersOf are the applications whose lists may have an instance.
 func (w *world) consumersOf(o *offer) []*app {
 	return slices.DeleteFunc(w.fleet.everyApp(), func(a *app) bool {
@@ -62,9 +72,14 @@ func (w *world) consumersOf(o *offer) []*app {
 func (w *world) delaysOf(o *offer, wait wait) (delays []judge.Span) {
 	memory := w.setup.memory()
 	for _, t := range w.timeline.troubles {
-		if delays = append(delays, longer(t.Span, settle)); t.down {
-			delays = append(delays, judge.Span{From: t.From, To: inAll(w.timeline.sound(t.nodes...), t.To, 0).Add(memory)})
+		delay := []judge.Span{longer(t.Span, settle)}
+		if t.down {
+			delay[0].To = inAll(w.timeline.sound(t.nodes...), t.To, 0).Add(memory)
 		}
+		if lost := t.From.Add(memory + settle); t.held && lost.Before(t.To) { // the wait goes on without it
+			delay = judge.Without(delay, judge.Span{From: lost, To: t.To})
+		}
+		delays = append(delays, delay...)
 	}
 	for _, a := range w.consumersOf(o) {
 		life := w.lifetime(a)
@@ -89,7 +104,7 @@ func (w *world) abandoned(a *app, wait wait) (spans []judge.Span) {
 		for _, s := range w.timeline.broken(a.host, node) {
 			left := a.sdk == ownSDK || slices.ContainsFunc(a.seats, func(at seat) bool { return at.node == node && s.Contains(at.To.Add(seatEvery)) })
 			switch {
-			case !left:
+			case !left || w.endsProcess(node, s):
 			case !wait.ignoresSilent:
 				spans = append(spans, longer(s, w.setup.memory()))
 			case a.sdk == ownSDK || a.sdk == watchSDK:
@@ -100,6 +115,11 @@ func (w *world) abandoned(a *app, wait wait) (spans []judge.Span) {
 		}
 	}
 	return spans
+}
+
+// endsProcess reports whether a span begins with the end of a node's process, which forgets its connections.
+func (w *world) endsProcess(node int, s judge.Span) bool {
+	return slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool { return t.held && t.From.Equal(s.From) })
 }
 
 // countedOn is for how long a wait counts on an application that has ended.

@@ -75,8 +75,8 @@ type publisher struct {
 	hosts     []netip.Addr // for gray releases
 	all       []*configuration
 	http      *http.Client
-	sdk       sdkmodel.Configuration // in the default namespace
-	failures  atomic.Int64           // of the SDK's tries
+	sdk       *sdkmodel.Configs // in the default namespace
+	failures  atomic.Int64      // of the SDK's tries
 	published func(*rand.Rand, *configuration)
 	running   sync.WaitGroup
 
@@ -94,7 +94,7 @@ func (w *world) startConfigs(ctx, changes context.Context, r *rand.Rand, hosts [
 	p := &publisher{ctx: ctx, setup: w.setup, story: w.story, hosts: hosts, http: httpFrom(host, 5*time.Second), published: w.readBack}
 	o := sdkOptions(r, pick(r, sdkmodel.Java, sdkmodel.Go), host, w.everyNode())
 	o.Observer = p
-	w.publisher, p.sdk = p, sdkmodel.StartConfiguration(o)
+	w.publisher, p.sdk = p, sdkmodel.StartConfigs(o)
 	p.populate(r)
 	w.startListeners(ctx, r, hosts)
 	w.running.Go(func() {
@@ -167,7 +167,10 @@ func (p *publisher) change(r *rand.Rand, node int, delay time.Duration) {
 			time.Sleep(between(r, 0, 4*p.setup.latency))
 			p.apply(r, c, event, node)
 		}
-		p.published(r, c)
+		if p.published(r, c); p.setup.has(withRewrites) && !p.setup.has(withDeletions) && c.namespace == "" && r.IntN(4) == 0 { // a swap creates an absent one
+			err := p.sdk.Swap(configGroup, c.dataID, "never its content", "swapped")
+			p.story.check(judge.Harmless, err != nil, "a swap of %s with a wrong checksum has succeeded", c.dataID)
+		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if c.doubtful == nil {

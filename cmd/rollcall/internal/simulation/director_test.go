@@ -21,7 +21,7 @@ type director struct {
 	planned int           // faults
 }
 
-const longFault = "a fault lasts for over 70 s"
+const longFault = "a fault lasts for the rest of the run"
 
 // direct plays rounds of up to three overlapping faults and at most one operation, until end.
 func (d *director) direct(end time.Time) {
@@ -53,11 +53,11 @@ func (d *director) direct(end time.Time) {
 func (d *director) plan(f fault, at, end time.Time) {
 	lasts := between(d.rand, 200*time.Millisecond, pick(d.rand, 3*time.Second, 15*time.Second, 45*time.Second))
 	switch {
-	case f.outrunsLog: // its clients are sent away after 8 s
-		lasts = between(d.rand, 4*time.Second, 6*time.Second)
 	case d.setup.longFault && d.planned == 0:
-		lasts = between(d.rand, 70*time.Second, active)
+		f, lasts = pick(d.rand, f, faults[0]), active // the first kills a node
 		d.story.count(longFault)
+	case f.least > 0:
+		lasts = between(d.rand, f.least, f.least*3/2)
 	}
 	d.planned++
 	if lasts = min(lasts, end.Sub(at)); lasts <= 0 {

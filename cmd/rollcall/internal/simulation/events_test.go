@@ -14,7 +14,7 @@ import (
 
 // What happens to applications.
 const (
-	updated       = "an application changes its weight and metadata"
+	updated       = "an application changes its weight or metadata"
 	drained       = "an operator drains an instance"
 	hostDrained   = "an operator drains a host"
 	edited        = "a hook disables an instance"

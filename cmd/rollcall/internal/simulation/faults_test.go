@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
 // fault is something that goes wrong for a while.
@@ -19,6 +20,10 @@ type fault struct {
 	betweenNodes, hitsClient, fillsShare, restarts bool
 	// outrunsLog is set if a follower misses more entries than the leader keeps.
 	outrunsLog bool
+	// hitsHeartbeats chooses a client of Java 1.4.
+	hitsHeartbeats bool
+	// least, unless 0, is how long it lasts at least. It then lasts at most half as long again.
+	least time.Duration
 }
 
 // target is whom a fault may hit.
@@ -32,6 +37,9 @@ type target struct {
 func (w *world) aim(r *rand.Rand, f fault) target {
 	members, leader := w.nodes.members(), w.nodes.leader()
 	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r)}
+	if f.hitsHeartbeats {
+		t.client = w.fleet.everyApp()[slices.Index(sdks, sdkmodel.Java1)]
+	}
 	if f.outrunsLog {
 		t.victim = pick(r, without(members, leader)...)
 	}
@@ -96,7 +104,7 @@ var faults = []fault{
 	{name: "drop what a node sends to peers", betweenNodes: true, inject: toPeers(dropping, outgoing)},
 	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
 	{name: "reset a node's peer connections", betweenNodes: true, inject: toPeers(resetting, both)},
-	{name: "partition a follower until it needs a snapshot", betweenNodes: true, outrunsLog: true, inject: func(w *world, t target) func() {
+	{name: "partition a follower until it needs a snapshot", betweenNodes: true, outrunsLog: true, least: 4 * time.Second, inject: func(w *world, t target) func() {
 		w.quiet.outrun(t.other.index)
 		return toPeers(resetting, both)(w, t)
 	}},
@@ -113,6 +121,8 @@ var faults = []fault{
 	{name: "drop what a client sends", hitsClient: true, inject: toClient(dropping, outgoing, true)},
 	{name: "drop what a client's node sends to it", hitsClient: true, inject: toClient(dropping, incoming, false)},
 	{name: "reset a client's connections", hitsClient: true, inject: toClient(resetting, both, false)},
+	{name: "stop a client's heartbeats until after an election", betweenNodes: true, hitsClient: true, hitsHeartbeats: true, least: 18 * time.Second,
+		inject: func(w *world, t target) func() { return inOrder(w.handOver, toClient(resetting, both, true)(w, t)) }},
 	{name: "delay a client by 100 to 200 ms", hitsClient: true, inject: toClient(distant, both, true)},
 	{name: "nearly full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.low }, 3*time.Second)},
 	{name: "full disk", inject: onDisk(func(d *disk) *atomic.Int32 { return &d.full }, 3*time.Second)},
@@ -137,9 +147,15 @@ func (w *world) begin(t trouble) (end func()) {
 	return w.timeline.begin(t)
 }
 
+// handOver asks for another leader once. That may fail during another fault.
+func (w *world) handOver() {
+	defer w.timeline.begin(trouble{})()
+	rollcall("members", "transfer-leader", addrFlag(w.nodes.leader().index))
+}
+
 // takeDown ends nodes until they are released.
 func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
-	over := w.begin(trouble{nodes: indexes(victims...), down: true})
+	over := w.begin(trouble{nodes: indexes(victims...), down: true, held: true})
 	for _, n := range victims {
 		end(n)
 	}

@@ -43,10 +43,10 @@ type offer struct {
 	waits   []wait
 }
 
-// described is the present version. Each has another weight than the one before.
+// described is the present version. In turn, it differs from the one before in its weight and in its metadata.
 func (o *offer) described() sdkmodel.Instance {
-	return sdkmodel.Instance{IP: o.addr.Addr().String(), Port: int(o.addr.Port()), Cluster: o.cluster, Weight: float64(1 + o.version%3),
-		Metadata: map[string]string{judge.VersionKey: strconv.Itoa(o.version)}}
+	return sdkmodel.Instance{IP: o.addr.Addr().String(), Port: int(o.addr.Port()), Cluster: o.cluster, Weight: float64(1 + o.version/2%3),
+		Metadata: map[string]string{judge.VersionKey: strconv.Itoa((o.version + 1) / 2)}}
 }
 
 func registration(in sdkmodel.Instance) judge.Change {

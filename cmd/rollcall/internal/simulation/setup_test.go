@@ -86,7 +86,7 @@ func newSetup(r *rand.Rand) setup {
 	if s.restores() && s.heldLevel < keepsDrains {
 		s.heldLevel = 0
 	}
-	s.longFault = r.IntN(16) == 0
+	s.longFault = r.IntN(12) == 0
 	return s
 }
 

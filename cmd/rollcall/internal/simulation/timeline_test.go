@@ -23,6 +23,8 @@ type trouble struct {
 	behind, silent bool
 	// down is set if their processes end, and isolated if no peer hears of them.
 	down, isolated bool
+	// held is set if they do not run at any time of it.
+	held bool
 	// followers is set if none of them led when it began.
 	followers bool
 }

@@ -23,7 +23,7 @@ const (
 	// readyCheck is how often a long poll looks whether this node still serves.
 	readyCheck = 2 * time.Second
 	// A node that is cut off fails its long polls for sendAwayFor in each sendAwayEvery, so that their clients look
-	// for a majority. If there is none, a retry of Java 1.x still succeeds, and it does not report the servers as down.
+	// for a majority. If there is none, a retry of Java 1.4.7 still succeeds, and it does not report the servers as down.
 	sendAwayEvery, sendAwayFor = 40 * time.Second, 3 * readyCheck
 	// maxNamesInHeaders bounds the response to a short poll. The next poll finds the others.
 	maxNamesInHeaders = 64

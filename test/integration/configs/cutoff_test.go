@@ -43,19 +43,32 @@ func TestLongPoll_LeavesANodeThatIsCutOff(t *testing.T) {
 	})
 }
 
-// The SDK pauses, and reports the servers as down, only when all tries of a poll have failed.
+// Java 1.4.7 pauses, and reports the servers as down, only when the tries of a poll have failed for 45 s.
 func TestLongPoll_NeverFailsWithoutAnyMajority(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		nodes := start(t, 3, nil)
-		p := startLongPoller(t, nodes)
-		for _, m := range nodes.Members() {
-			nodes.Isolate(m, cluster.Fault{Drop: true})
+	for name, killed := range map[string]bool{"the others are cut off": false, "the others are killed": true} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				nodes := start(t, 3, nil)
+				p := startLongPoller(t, nodes)
+				at, _ := p.Listening()
+				for i, m := range nodes.Members() {
+					if !killed {
+						nodes.Isolate(m, cluster.Fault{Drop: true})
+					} else if i != at {
+						m.Kill()
+					}
+				}
+				p.mustKeepPolling(t)
+			})
+		})
+	}
+}
+
+func (p *longPoller) mustKeepPolling(t *testing.T) {
+	for second := range 150 {
+		time.Sleep(time.Second)
+		if _, polls := p.Listening(); !polls {
+			t.Fatalf("no poll after %d s", second)
 		}
-		for second := range 150 {
-			time.Sleep(time.Second)
-			if _, polls := p.Listening(); !polls {
-				t.Fatalf("no poll after %d s", second)
-			}
-		}
-	})
+	}
 }

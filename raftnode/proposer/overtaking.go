@@ -34,6 +34,11 @@ func undoes(cmd command.Command) effects {
 	return 0
 }
 
+// allOf is the key that stands for every instance of a service.
+func allOf(service registry.ServiceKey) registry.InstanceKey {
+	return registry.InstanceKey{Service: service}
+}
+
 // eachEffect visits the instances that a command names.
 func eachEffect(cmd command.Command, visit func(registry.InstanceKey, effects)) {
 	key, _ := command.KeyOf(cmd)
@@ -46,6 +51,13 @@ func eachEffect(cmd command.Command, visit func(registry.InstanceKey, effects)) 
 		visit(key, sets)
 	case command.Deregister:
 		visit(key, removes)
+	case command.MetadataBatch:
+		if len(c.Targets) == 0 {
+			visit(allOf(c.Service), sets)
+		}
+		for _, target := range c.Targets {
+			visit(target.In(c.Service), sets)
+		}
 	case command.OverrideSet:
 		visit(c.Override.Key, overrides)
 	case command.SessionPublish:
@@ -104,18 +116,32 @@ func (o *overtaking) screen(term uint64, commands []Pending, outcomes []peermsg.
 
 func (o *overtaking) fault(term uint64, p *Pending) (fault *registry.Error) {
 	if p.repeatIn != 0 {
-		if key, _ := command.KeyOf(p.Cmd); p.repeatIn != term || term != o.term || o.keys == nil || o.keys[key].effects&undoes(p.Cmd) != 0 {
+		key, _ := command.KeyOf(p.Cmd)
+		since := o.keys[key].effects | o.keys[allOf(key.Service)].effects
+		if p.repeatIn != term || term != o.term || o.keys == nil || since&undoes(p.Cmd) != 0 {
 			return errOvertaken
 		}
 	}
 	if o.keys != nil {
 		eachEffect(p.Cmd, func(key registry.InstanceKey, _ effects) {
-			if o.keys[key].repeating {
+			if o.repeating(key) {
 				fault = registry.ErrNotLeader // its router tries again
 			}
 		})
 	}
 	return fault
+}
+
+func (o *overtaking) repeating(key registry.InstanceKey) bool {
+	if key != allOf(key.Service) {
+		return o.keys[key].repeating
+	}
+	for other, w := range o.keys {
+		if w.repeating && other.Service == key.Service {
+			return true
+		}
+	}
+	return false
 }
 
 // release lets other writes follow the repeats that screen has passed in term.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestOvertaking_PassesARepeatOnlyIfItIsKnownToBeFirst(t *testing.T) {
@@ -30,4 +31,30 @@ func TestOvertaking_PassesARepeatOnlyIfItIsKnownToBeFirst(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		screen("a late one", Pending{Cmd: instance(2), repeatIn: term}, errOvertaken)
 	})
+}
+
+func TestOvertaking_CountsAMetadataBatchAsAnUpdate(t *testing.T) {
+	const term = 4
+	service := instance(1).Service
+	only := func(i int) []registry.Target { return []registry.Target{{Address: instance(i).Spec.Address}} }
+	for name, c := range map[string]struct {
+		batch command.MetadataBatch
+		meets bool
+	}{
+		"the instance":     {command.MetadataBatch{Service: service, Targets: only(1)}, true},
+		"another instance": {command.MetadataBatch{Service: service, Targets: only(2)}, false},
+		"the service":      {command.MetadataBatch{Service: service}, true},
+		"another service":  {command.MetadataBatch{Service: registry.NewServiceKey("public", "", "other")}, false},
+	} {
+		batch, repeat := Pending{Cmd: c.batch}, Pending{Cmd: instance(1), repeatIn: term}
+		for refusal, order := range map[*registry.Error][]Pending{errOvertaken: {batch, repeat}, registry.ErrNotLeader: {repeat, batch}} {
+			if !c.meets {
+				refusal = nil
+			}
+			o, outcomes := overtaking{window: time.Hour}, make([]peermsg.Outcome, 2)
+			if o.screen(term, order, outcomes); outcomes[0].Err != nil || outcomes[1].Err != refusal {
+				t.Errorf("%s: %v and %v, want nil and %v", name, outcomes[0].Err, outcomes[1].Err, refusal)
+			}
+		}
+	}
 }

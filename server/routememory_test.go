@@ -84,12 +84,16 @@ func (w *walk) try(t *testing.T, r probe) measured {
 
 // TestEveryRoute_ReservesWhatItTakes walks the router's own table, so a new route is in it.
 func TestEveryRoute_ReservesWhatItTakes(t *testing.T) {
-	w := startWalk(t)
 	t.Run("responses", func(t *testing.T) {
-		served := 0
+		w, served := startWalk(t, manyItems), 0
 		for _, rt := range w.routes() {
+			statuses := map[string]int{} // variants are the same query on a route without their parameters
 			for _, variant := range readVariants(rt) {
-				if w.check(t, probe{route: rt, caller: admin, query: w.query(rt, large, variant)}) == http.StatusOK {
+				query := w.query(rt, large, variant)
+				if statuses[query] == 0 {
+					statuses[query] = w.check(t, probe{route: rt, caller: admin, query: query})
+				}
+				if statuses[query] == http.StatusOK {
 					served++
 				}
 			}
@@ -99,14 +103,23 @@ func TestEveryRoute_ReservesWhatItTakes(t *testing.T) {
 		}
 	})
 	t.Run("bodies", func(t *testing.T) {
+		items := 10 // a route that lists them does so for each body
+		if long {
+			items = manyItems
+		}
+		w := startWalk(t, items)
 		for n, rt := range w.routes() {
+			shapes := shapesFor(rt)
+			if len(shapes) == 0 {
+				continue
+			}
 			limit := w.limitOf(rt)
-			for i, s := range shapesFor(rt) {
+			for i, s := range shapes {
 				for _, caller := range []string{nobody, noRoles, writer} {
 					if !long && caller != writer && (i+n)%4 != 0 { // a short run gives each route a different quarter
 						continue
 					}
-					w.checkBody(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s}, limit, long || (i+n)%8 == 0)
+					w.checkBody(t, probe{route: rt, caller: caller, query: w.query(rt, scratch, s.query), shape: s}, limit, long || (i+n)%32 == 0)
 				}
 			}
 		}

@@ -69,7 +69,7 @@ func (r probe) size() int {
 	return len(r.body)
 }
 
-func startWalk(t *testing.T) *walk {
+func startWalk(t *testing.T, items int) *walk {
 	o := DefaultOptions()
 	o.DataDir, o.HTTPAddr, o.GRPCAddr, o.PeerAddr = t.TempDir(), "127.0.0.1:0", "off", freeport.FreeAddress(t)
 	o.Auth, o.Stdout, o.StateBudget, o.RequestMemory = true, io.Discard, "off", "2GiB"
@@ -92,12 +92,12 @@ func startWalk(t *testing.T) *walk {
 			t.Fatal(err)
 		}
 	}
-	w.populate(t)
+	w.populate(t, items)
 	w.readParams(t)
 	return w
 }
 
-func (w *walk) populate(t *testing.T) {
+func (w *walk) populate(t *testing.T, items int) {
 	post := func(path, form string) {
 		if m := w.send(probe{route: route{http.MethodPost, path}, caller: admin, shape: shape{contentType: typeForm}, body: form}); m.status != http.StatusOK {
 			t.Errorf("%s: %d %s", path, m.status, m.start)
@@ -109,7 +109,7 @@ func (w *walk) populate(t *testing.T) {
 	var all sync.WaitGroup
 	for first := range 100 {
 		all.Go(func() {
-			for i := first; i < manyItems; i += 100 {
+			for i := first; i < items; i += 100 {
 				post(instance, fmt.Sprintf("serviceName=%s&ip=127.0.0.2&port=%d&metadata=%s", large, i+1, metadata))
 				post(instance, fmt.Sprintf("serviceName=%0300d&ip=127.0.0.2&port=1&metadata=%s", i, metadata))
 				post(configs, fmt.Sprintf("group=DEFAULT_GROUP&dataId=%0200d&content=%0300d", i, i))

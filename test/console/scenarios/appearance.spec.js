@@ -30,7 +30,7 @@ const overflowing = () =>
     .map((part) => part.innerText.slice(0, 80));
 
 /** Outside a long run, axe checks only these. Text and layout are always checked on every page. */
-const axeSample = ['override dialog', 'services', 'config'];
+const axeSample = ['login', 'override dialog', 'services', 'config'];
 
 /** Checks the page as a light desktop and as a dark phone. */
 async function inspect(page, name) {

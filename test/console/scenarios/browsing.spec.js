@@ -40,27 +40,23 @@ test('a node that reports lag is marked as behind', daily, async ({ ui, page, cl
   await expect(ui.connection).toHaveText('Behind');
 });
 
-test(
-  'the palette goes to a service by keyboard; language and color scheme are kept',
-  daily,
-  async ({ ui, page, cluster }) => {
-    await cluster.register({ namespace: 'far', service: 'needle', ip: '10.3.0.1' });
-    await ui.open('/settings');
-    await page.keyboard.press('Control+k');
-    await expect(ui.field('Search')).toBeFocused();
-    await page.keyboard.type('needl');
-    await expect(ui.dialog.getByRole('option', { selected: true })).toHaveText([/needle/]);
-    await page.keyboard.press('Enter');
-    await expect(ui.row('10.3.0.1')).toBeVisible();
+test('the palette goes to a service by keyboard; language and color scheme are kept', async ({ ui, page, cluster }) => {
+  await cluster.register({ namespace: 'far', service: 'needle', ip: '10.3.0.1' });
+  await ui.open('/settings');
+  await page.keyboard.press('Control+k');
+  await expect(ui.field('Search')).toBeFocused();
+  await page.keyboard.type('needl');
+  await expect(ui.dialog.getByRole('option', { selected: true })).toHaveText([/needle/]);
+  await page.keyboard.press('Enter');
+  await expect(ui.row('10.3.0.1')).toBeVisible();
 
-    await ui.button('Dark mode').click();
-    await ui.button('English / 中文').click();
-    await expect(ui.link('概览')).toBeVisible();
-    await page.reload();
-    await expect(ui.button('浅色模式')).toBeVisible();
-    await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-  },
-);
+  await ui.button('Dark mode').click();
+  await ui.button('English / 中文').click();
+  await expect(ui.link('概览')).toBeVisible();
+  await page.reload();
+  await expect(ui.button('浅色模式')).toBeVisible();
+  await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
+});
 
 test(
   'on a phone without accounts, an empty registry leads to a first drain',

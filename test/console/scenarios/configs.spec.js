@@ -62,7 +62,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   expect(await contentOf(cluster, key)).toBe('pool:\n  size: 15\n');
 });
 
-test('two editors conflict, a login expires, and no text is lost', daily, async ({ ui, page, cluster, browser }) => {
+test('two editors conflict, a login expires, and no text is lost', async ({ ui, page, cluster, browser }) => {
   const key = { namespace: 'team', dataId: 'shared.properties' };
   await cluster.publish({ ...key, content: 'a=1\nb=1\n' });
   const account = await cluster.createUser('lin', 'team:*:config/*', 'rw');

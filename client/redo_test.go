@@ -1,6 +1,8 @@
 package client_test
 
 import (
+	"context"
+	"errors"
 	"net/netip"
 	"sync/atomic"
 	"testing"
@@ -8,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -30,14 +33,21 @@ func steer(t *testing.T, nodes *cluster.Cluster, first *cluster.Member) *steered
 	return s
 }
 
-func setResponses(of *cluster.Member, l memnet.Link) {
-	memnet.Current().SetLink(netip.MustParseAddrPort(of.Node.GRPC().Addr().String()).Addr(), steeredHost, l)
+// setResponses sets the link from all nodes, which share a host.
+func setResponses(l memnet.Link) {
+	memnet.Current().SetLink(netip.MustParseAddr("127.0.0.1"), steeredHost, l)
 }
 
-func expectHealthyFor(t *testing.T, at *cluster.Member, want int, d time.Duration) {
+func expectListedFor(t *testing.T, at *cluster.Member, want int, d time.Duration) {
 	t.Helper()
 	for began := time.Now(); time.Since(began) < d; time.Sleep(50 * time.Millisecond) {
-		if got := at.Healthy("orders"); got != want {
+		got := 0
+		for _, in := range at.Node.State().Service(registry.NewServiceKey("", "", "orders")).Instances() {
+			if in.Enabled {
+				got++
+			}
+		}
+		if got != want {
 			t.Fatalf("after %v, %d instances are listed, want %d", time.Since(began), got, want)
 		}
 	}
@@ -51,15 +61,16 @@ func TestRedo_DoesNotTakeBackAnUpdate(t *testing.T) {
 		c, r := steer(t, nodes, old), instances("orders", 1)[0]
 		must(t, c.Register(t.Context(), r))
 		c.next.Store(next)
-		setResponses(old, memnet.Link{Drop: true})
-		defer setResponses(old, memnet.Link{})
-		setResponses(next, memnet.Link{Delay: 100 * time.Millisecond})
+		setResponses(memnet.Link{Drop: true})
 		r.Disabled = true
-		done := make(chan error, 1)
-		go func() { done <- c.Update(t.Context(), r) }()
-		nodes.Until("the effect of the update", func() bool { return witness.Healthy("orders") == 0 })
-		expectHealthyFor(t, witness, 0, 8*time.Second)
-		must(t, <-done)
+		impatient, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if err := c.Update(impatient, r); !errors.Is(err, client.ErrPending) {
+			t.Fatalf("the update gave %v", err)
+		}
+		setResponses(memnet.Link{Reset: true})
+		setResponses(memnet.Link{Delay: 100 * time.Millisecond})
+		expectListedFor(t, witness, 0, 15*time.Second)
 	})
 }
 
@@ -73,14 +84,14 @@ func TestRedo_KeepsTheOldConnectionUntilTheInstancesHaveMoved(t *testing.T) {
 		c.next.Store(cutOff)
 		time.Sleep(4500 * time.Millisecond)
 		nodes.Isolate(cutOff, cluster.Fault{Drop: true})
-		setResponses(old, memnet.Link{Drop: true})
+		setResponses(memnet.Link{Drop: true})
 		time.Sleep(5 * time.Second)
-		setResponses(old, memnet.Link{})
-		expectHealthyFor(t, witness, 1, 15*time.Second)
+		setResponses(memnet.Link{})
+		expectListedFor(t, witness, 1, 15*time.Second)
 
 		c.next.Store(witness)
 		nodes.Heal()
 		nodes.Until("the end of the old connection", func() bool { return len(old.Node.GRPC().Roster().Connections("")) == 0 })
-		expectHealthyFor(t, witness, 1, time.Second)
+		expectListedFor(t, witness, 1, time.Second)
 	})
 }

@@ -40,11 +40,7 @@ func (s *Session) Run(ctx context.Context) {
 		return
 	}
 	var old *rpc.Conn
-	defer func() {
-		for _, conn := range append(s.replaced, old) {
-			conn.Close()
-		}
-	}()
+	defer func() { old.Close(); s.closeCarrier() }()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		conn, err := s.connect(ctx, old)
 		s.setState(conn, err)
@@ -53,9 +49,14 @@ func (s *Session) Run(ctx context.Context) {
 		}
 		s.opts.Logger.Info("connected over gRPC", "server", conn.Server)
 		began := time.Now()
-		s.redo(ctx, conn)
-		s.replaced, old = append(s.replaced, old), conn
-		s.closeReplaced()
+		moved := s.redo(ctx, conn)
+		if s.carrier == nil {
+			s.carrier, old = old, nil
+		}
+		if old.Close(); moved {
+			s.closeCarrier()
+		}
+		old = conn
 		s.monitor(ctx, conn)
 		if time.Since(began) > longestPause {
 			pause = firstPause
@@ -64,15 +65,10 @@ func (s *Session) Run(ctx context.Context) {
 	}
 }
 
-// closeReplaced keeps the connections whose instances have not moved yet, since closing one would unlist them.
-func (s *Session) closeReplaced() {
-	s.replaced = slices.DeleteFunc(s.replaced, func(conn *rpc.Conn) bool {
-		if s.publishesOn(conn) {
-			return false
-		}
-		conn.Close()
-		return true
-	})
+// closeCarrier unlists the instances that have not moved to a later connection.
+func (s *Session) closeCarrier() {
+	s.carrier.Close()
+	s.carrier = nil
 }
 
 // connect dials until it has a successor for old, which may be nil. Errors: ErrNotOffered, ErrClosed.
@@ -168,8 +164,11 @@ func (s *Session) monitor(ctx context.Context, conn *rpc.Conn) {
 		case <-conn.Retired():
 			s.opts.Logger.Warn("replacing the gRPC connection", "server", conn.Server, "reason", conn.Err())
 			return
-		case <-s.moved:
-			s.closeReplaced()
+		case writable := <-s.written:
+			if writable == conn && s.carrier != nil { // its claims must not outlast a deregistration on conn
+				s.redo(ctx, conn)
+				s.closeCarrier()
+			}
 			continue
 		case <-ticker.C:
 		}

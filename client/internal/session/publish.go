@@ -23,16 +23,32 @@ type publication struct {
 	set  []naming.Registration // never changed in place
 	conn *rpc.Conn             // on which the set was acknowledged
 	at   time.Time
-	// unsure is the last update if it got no response. Consumers may have it, so a redo must not take it back.
-	unsure *naming.Registration
+	// unsure are the updates that got no response. Consumers may have them, so no other request may take them back.
+	unsure []naming.Registration // never changed in place
 }
 
 func (p publication) has(key naming.Key) bool {
 	return slices.ContainsFunc(p.set, func(r naming.Registration) bool { return r.Key() == key })
 }
 
-func (p publication) without(key naming.Key) []naming.Registration {
-	return slices.DeleteFunc(slices.Clone(p.set), func(r naming.Registration) bool { return r.Key() == key })
+func (p publication) without(key naming.Key) []naming.Registration { return without(p.set, key) }
+
+func without(all []naming.Registration, key naming.Key) []naming.Registration {
+	return slices.DeleteFunc(slices.Clone(all), func(r naming.Registration) bool { return r.Key() == key })
+}
+
+// withUnsure makes a request with the unsure updates in the set, and without them if the server refuses that.
+func (p publication) withUnsure(request func(publication) error) error {
+	if len(p.unsure) > 0 {
+		updated := p
+		for _, r := range p.unsure {
+			updated.set = append(updated.without(r.Key()), r)
+		}
+		if err := request(updated); !nacosapi.Refused(err) {
+			return err
+		}
+	}
+	return request(p)
 }
 
 // sendWith publishes the set with r added or replaced.
@@ -46,16 +62,6 @@ func (p publication) sendWith(ctx context.Context, conn *rpc.Conn, r naming.Regi
 	return conn.Publish(ctx, set)
 }
 
-// resend publishes the set again, with the unsure update unless the server refuses that.
-func (p publication) resend(ctx context.Context, conn *rpc.Conn) error {
-	if p.unsure != nil && p.has(p.unsure.Key()) {
-		if err := p.sendWith(ctx, conn, *p.unsure); !nacosapi.Refused(err) {
-			return err
-		}
-	}
-	return conn.Publish(ctx, p.set)
-}
-
 // edit applies a change to a publication and returns the publication as it was before.
 func (s *Session) edit(name naming.ServiceName, change func(*publication)) publication {
 	s.mu.Lock()
@@ -67,24 +73,7 @@ func (s *Session) edit(name naming.ServiceName, change func(*publication)) publi
 	if len(after.set) == 0 {
 		delete(s.published, name)
 	}
-	if before.conn != nil && s.published[name].conn != before.conn {
-		select {
-		case s.moved <- struct{}{}:
-		default:
-		}
-	}
 	return before
-}
-
-func (s *Session) publishesOn(conn *rpc.Conn) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, p := range s.published {
-		if p.conn == conn {
-			return true
-		}
-	}
-	return false
 }
 
 func (s *Session) publication(name naming.ServiceName) publication {
@@ -111,24 +100,33 @@ func (s *Session) write(
 			if err := f(ctx, conn); err != nil {
 				return err
 			}
+			s.noteWritten(conn)
 			return conn.Err() // the redo may have missed this write
 		})
 	})
+}
+
+func (s *Session) noteWritten(conn *rpc.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	select {
+	case <-s.written:
+	default:
+	}
+	s.written <- conn
 }
 
 // Register adds an ephemeral instance to its service's set, or replaces its values.
 func (s *Session) Register(ctx context.Context, r naming.Registration, once bool) error {
 	name := naming.ServiceOf(r.Key())
 	return s.write(ctx, "register", once, name, func(ctx context.Context, conn *rpc.Conn) error {
-		err := s.publication(name).sendWith(ctx, conn, r)
+		s.edit(name, func(p *publication) { p.unsure = without(p.unsure, r.Key()) })
+		err := s.publication(name).withUnsure(func(p publication) error { return p.sendWith(ctx, conn, r) })
 		s.edit(name, func(p *publication) {
-			switch {
-			case err == nil:
-				*p = publication{set: append(p.without(r.Key()), r), conn: conn, at: time.Now()}
-			case nacosapi.Refused(err):
-				p.unsure = nil
-			default:
-				p.unsure = &r
+			if err == nil {
+				*p = publication{append(p.without(r.Key()), r), conn, time.Now(), p.unsure}
+			} else if !nacosapi.Refused(err) && p.has(r.Key()) {
+				p.unsure = append(slices.Clone(p.unsure), r)
 			}
 		})
 		return err
@@ -138,12 +136,9 @@ func (s *Session) Register(ctx context.Context, r naming.Registration, once bool
 // Deregister removes an ephemeral instance. Even when it fails, no redo publishes the instance again.
 func (s *Session) Deregister(ctx context.Context, r naming.Registration, once bool) error {
 	name := naming.ServiceOf(r.Key())
-	before := s.edit(name, func(p *publication) { p.set = p.without(r.Key()) })
+	before := s.edit(name, func(p *publication) { p.set, p.unsure = p.without(r.Key()), without(p.unsure, r.Key()) })
 	return s.write(ctx, "deregister", once, name, func(ctx context.Context, conn *rpc.Conn) error {
-		err := conn.Withdraw(ctx, r, s.publication(name).set)
-		if err == nil {
-			s.edit(name, func(p *publication) { p.conn, p.unsure = conn, nil })
-		}
+		err := s.publication(name).withUnsure(func(p publication) error { return conn.Withdraw(ctx, r, p.set) })
 		if err != nil || !conn.Rollcall || before.conn == conn && before.has(r.Key()) {
 			return err
 		}
@@ -173,11 +168,11 @@ func (s *Session) Verify(ctx context.Context, r naming.Registration) (published 
 // republish needs the service's lock. It forgets a set that the server refuses: Verify then
 // reports its instances as lost, and they are registered one by one.
 func (s *Session) republish(ctx context.Context, conn *rpc.Conn, name naming.ServiceName) error {
-	p := s.publication(name)
-	if len(p.set) == 0 {
+	last := s.publication(name)
+	if len(last.set) == 0 {
 		return nil
 	}
-	err := p.resend(ctx, conn)
+	err := last.withUnsure(func(p publication) error { return conn.Publish(ctx, p.set) })
 	if err == nil {
 		s.edit(name, func(p *publication) { p.conn, p.at = conn, time.Now() })
 	} else if nacosapi.Refused(err) && !nacosapi.Denied(err) {
@@ -186,8 +181,8 @@ func (s *Session) republish(ctx context.Context, conn *rpc.Conn, name naming.Ser
 	return err
 }
 
-// redo publishes all sets on a new connection. It blocks for the time of one call at most.
-func (s *Session) redo(ctx context.Context, conn *rpc.Conn) {
+// redo publishes all sets on a new connection, and reports whether the server has decided on them. It blocks for the time of one call at most.
+func (s *Session) redo(ctx context.Context, conn *rpc.Conn) (decided bool) {
 	s.mu.Lock()
 	names := slices.Collect(maps.Keys(s.published))
 	s.mu.Unlock()
@@ -209,4 +204,5 @@ func (s *Session) redo(ctx context.Context, conn *rpc.Conn) {
 	if err != nil && ctx.Err() == nil {
 		s.opts.Logger.Warn("registration on the new connection failed, will be repeated", "error", err)
 	}
+	return conn.Err() == nil && (err == nil || nacosapi.Refused(err))
 }

@@ -35,8 +35,9 @@ type Session struct {
 
 	publishing, subscribing serviceLocks
 
-	replaced []*rpc.Conn   // earlier connections that are still open; only Run uses it
-	moved    chan struct{} // holds one: a publication has left a connection
+	// carrier is a replaced connection that stays open for its instances, until a later one takes writes. Only Run uses it.
+	carrier *rpc.Conn
+	written chan *rpc.Conn // holds the connection of the last successful write
 
 	mu        sync.Mutex
 	published map[naming.ServiceName]publication
@@ -53,7 +54,7 @@ type state struct {
 // New makes a Session. Its calls need Run to be running.
 func New(o Options) *Session {
 	s := &Session{
-		opts: o, needed: make(chan struct{}), moved: make(chan struct{}, 1),
+		opts: o, needed: make(chan struct{}), written: make(chan *rpc.Conn, 1),
 		published: map[naming.ServiceName]publication{}, watches: map[naming.ServiceName][]*watch{},
 	}
 	s.opts.Conn.Pushed = s.pushed

@@ -49,6 +49,7 @@ func (s *Server) runFence(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+		s.opts.Conn.Consumers.Prolong()
 		all := s.conns.All()
 		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		start := time.Now()

@@ -164,6 +164,30 @@ func (m *Memory) Left(c Consumer, link *Link) {
 	}
 }
 
+// Prolong starts the time of the disconnected gRPC clients anew. A node calls it when it sends its clients away, since
+// those of the last time may not have been able to subscribe again.
+func (m *Memory) Prolong() {
+	if m == nil {
+		return
+	}
+	oldest, now := m.oldest(), time.Now().UnixNano()
+	for i := range m.shards {
+		m.shards[i].prolong(oldest, now)
+	}
+}
+
+func (s *shard) prolong(oldest, now int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, entries := range s.services {
+		for _, e := range entries {
+			if e.Protocol == GRPC && e.Why == Disconnected && !e.forgotten(oldest) {
+				e.seen = now
+			}
+		}
+	}
+}
+
 // Forget drops what Left has recorded.
 func (m *Memory) Forget(id Identity) {
 	if e, s := m.lock(&id, false); e != nil {

@@ -142,7 +142,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 			default:
 				_, provides := r.opts.State.Session(opened.Connection)
 				// An SDK repeats its calls one after the other, so the awaited subscription may be the next.
-				opened.InUse = (opened.InUse || provides) && time.Since(time.Unix(0, opened.Heard)) > time.Second
+				opened.InUse = (opened.InUse || provides) && time.Since(time.Unix(0, opened.Heard)) > longestCall
 				out.Connections = append(out.Connections, opened)
 			}
 		})
@@ -190,3 +190,6 @@ func join(responses map[string]response) (reports []consumers.Consumer, evidence
 	}
 	return reports, evidence
 }
+
+// longestCall is how long a registration over gRPC can take.
+const longestCall = 3 * time.Second

@@ -157,7 +157,22 @@ func TestRemoval_WaitsForTheRestOfARedo(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		python.Subscribe("another", "")
 		s.wait("0s", toggled, "waiting 0/1 resubscribing")
-		s.wait("3s", toggled, "done 0/0 -not_resubscribed")
+		s.wait("4s", toggled, "done 0/0 -not_resubscribed")
+	})
+}
+
+// During a long outage, a node can send a client away each time before its SDK has subscribed again.
+func TestRemoval_RemembersAClientThatIsSentAwayAgain(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.subscribe(python3, 0, "")
+		for range 4 {
+			s.via.Node.GRPC().Shed()
+			time.Sleep(5 * time.Second)
+			s.connect(python3, 0)
+			time.Sleep(20 * time.Second)
+		}
+		s.toggle()
+		s.wait("0s", toggled, "waiting 0/1 resubscribing")
 	})
 }
 

@@ -28,8 +28,10 @@ var (
 	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 99, 9999}
 	responseLost     = allowance{"a wait counts a list that was lost", 99, 9999}
 	slowMember       = allowance{"a read misses a publish on a slow member", 99, 9999}
+	oldConnection    = allowance{"a wait counts on a connection that its client has left", 99, 9999}
 
-	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut, responseLost, slowMember}
+	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
+		responseLost, slowMember, oldConnection}
 )
 
 func (s *story) allow(a allowance) { s.count(a.name) }

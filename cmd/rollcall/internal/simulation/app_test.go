@@ -68,6 +68,8 @@ type app struct {
 	mu      sync.Mutex // guards what follows
 	seats   []seat
 	repeats []repeat
+	// polls has, by the service's name, the subscription that each successful poll has made or renewed.
+	polls map[string][]seat
 	// badPolls are those that failed or hung, and unsubscribed is when it had no subscription. Both are by the service's name.
 	badPolls, unsubscribed map[string][]judge.Span
 	left                   time.Time // when it ended in any way
@@ -91,9 +93,12 @@ func (a *app) service(name string) service {
 	return service{a.namespace, strings.TrimPrefix(name, "DEFAULT_GROUP@@")}
 }
 
-func (a *app) Polled(service string, _ int, began time.Time, err error) {
+func (a *app) Polled(service string, node int, began time.Time, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if err == nil {
+		a.polls[service] = append(a.polls[service], seat{after(began, udpLease), node})
+	}
 	if err != nil || time.Since(began) > judge.ResponseTime {
 		a.badPolls[service] = append(a.badPolls[service], since(began))
 	}

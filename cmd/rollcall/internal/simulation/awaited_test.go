@@ -32,13 +32,15 @@ func (w *world) judgeWaits(report *judge.Report) {
 
 func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Excuse) {
 	for _, wait := range o.waits {
-		delays := w.delaysOf(o, wait)
+		delays, feared := w.delaysOf(o, wait)
 		for _, e := range excuses { // the command needs a registered instance
 			delays = append(delays, e.Span)
 		}
-		free := judge.Without(w.timeline.working(), delays...)
-		due := judge.Earlier(unbroken(judge.Without(free, w.slowLooks()...), wait.From, waitLag), unbroken(free, wait.From, slowWaitLag))
-		w.story.timed(ofWaits, due.Before(w.fleet.lastWait.Add(-settle)))
+		exact, due := w.waitDue(wait, delays), w.waitDue(wait, slices.Concat(delays, feared))
+		w.story.timed(ofWaits, due.Equal(exact) && due.Before(w.fleet.lastWait))
+		if wait.To.After(exact) {
+			w.story.allow(oldConnection)
+		}
 		result, _ := json.Marshal(wait.result)
 		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:\n    %s\n    %s",
 			o.addr, o.service, wait.ignoresSilent, wait.Span, judge.Clock(due), wait.saidBy(due), result)
@@ -53,12 +55,12 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 	}
 }
 
-func (w *world) slowLooks() []judge.Span {
-	spans := slices.Clone(w.timeline.distant)
+func (w *world) waitDue(wait wait, delays []judge.Span) time.Time {
+	free, slow := judge.Without(w.timeline.working(), delays...), slices.Clone(w.timeline.distant)
 	for _, t := range w.timeline.troubles {
-		spans = append(spans, t.Span)
+		slow = append(slow, t.Span)
 	}
-	return spans
+	return judge.Earlier(unbroken(judge.Without(free, slow...), wait.From, waitLag), unbroken(free, wait.From, slowWaitLag))
 }
 
 // consumersOf are the applications whose lists may have an instance.
@@ -68,8 +70,9 @@ func (w *world) consumersOf(o *offer) []*app {
 	})
 }
 
-// delaysOf are the times in which a wait cannot know that every consumer has a change.
-func (w *world) delaysOf(o *offer, wait wait) (delays []judge.Span) {
+// delaysOf are the times in which a wait cannot know that every consumer has a change. Whether it can in those
+// of feared depends on more than the judge knows.
+func (w *world) delaysOf(o *offer, wait wait) (delays, feared []judge.Span) {
 	memory := w.setup.memory()
 	for _, t := range w.timeline.troubles {
 		delay := []judge.Span{longer(t.Span, settle)}
@@ -89,30 +92,45 @@ func (w *world) delaysOf(o *offer, wait wait) (delays []judge.Span) {
 				delays = append(delays, s)
 			}
 		}
-		delays = append(delays, w.abandoned(a, wait)...)
+		feared = append(feared, w.abandoned(a, o, wait)...)
 		if a.gone() {
 			delays = append(delays, after(a.left, w.countedOn(a, wait, meets(away, after(a.left.Add(-seatEvery), seatEvery)))))
 		}
 	}
-	return delays
+	return delays, feared
 }
 
-// abandoned are the times in which a wait counts on a connection that its client has left behind a silent link.
-// Nothing tells the nodes that it is the same client which has connected elsewhere.
-func (w *world) abandoned(a *app, wait wait) (spans []judge.Span) {
+// abandoned are the times in which a wait may count on a connection that its client has left behind a silent link, or
+// after which it no longer subscribes. Nothing tells the nodes that it is the same client which has connected elsewhere.
+func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
+	var ends []judge.Span
 	for _, node := range w.everyNode() {
 		for _, s := range w.timeline.broken(a.host, node) {
 			left := a.sdk == ownSDK || slices.ContainsFunc(a.seats, func(at seat) bool { return at.node == node && s.Contains(at.To.Add(seatEvery)) })
-			switch {
-			case !left || w.endsProcess(node, s):
-			case !wait.ignoresSilent:
-				spans = append(spans, longer(s, w.setup.memory()))
-			case a.sdk == ownSDK || a.sdk == watchSDK:
-				spans = append(spans, longer(s, silentWatch))
-			default:
-				spans = append(spans, longer(s, silentOverGRPC))
+			if left && !w.endsProcess(node, s) {
+				ends = append(ends, s)
 			}
 		}
+	}
+	if a.gone() && !wait.ignoresSilent { // a node that sends its clients away remembers the earlier ones anew
+		for _, t := range w.timeline.troubles {
+			if t.behind && t.To.After(a.began) && t.To.Sub(t.From) > settle {
+				ends = append(ends, longer(t.Span, settle))
+			}
+		}
+	}
+	counted := silentOverGRPC
+	switch {
+	case !wait.ignoresSilent:
+		counted = w.setup.memory()
+	case a.sdk == ownSDK || a.sdk == watchSDK:
+		counted = silentWatch
+	}
+	for _, s := range ends {
+		spans = append(spans, longer(s, counted))
+	}
+	for _, r := range a.repeats { // which follow a reconnect
+		spans = append(spans, during(a.unsubscribed[o.service.name], longer(r.Span, counted))...)
 	}
 	return spans
 }
@@ -125,12 +143,13 @@ func (w *world) endsProcess(node int, s judge.Span) bool {
 // countedOn is for how long a wait counts on an application that has ended.
 func (w *world) countedOn(a *app, wait wait, unserved bool) time.Duration {
 	memory := w.setup.memory()
+	expectedBack, _ := w.keepsSession(a, a.seats[len(a.seats)-1], judge.Span{From: a.left.Add(settle - afterTrouble), To: a.left})
 	switch {
 	case a.sdk.HTTP() && wait.ignoresSilent && len(a.badPolls) == 0 && !a.lists.hadEmpty():
 		return silentPoller
 	case a.sdk.HTTP():
 		return memory
-	case !a.hostDied && !unserved:
+	case !a.hostDied && !unserved && !expectedBack:
 		return scans
 	case wait.ignoresSilent && !unserved:
 		return silentOverGRPC
@@ -219,7 +238,9 @@ func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, foun
 	}
 	// A node counts a list as held once it has sent it over HTTP.
 	if a.sdk == watchSDK {
-		return responseLost, meets(cuts, longer(wait.Span, judge.ResponseTime))
+		return responseLost, slices.ContainsFunc(a.seats, func(s seat) bool {
+			return s.To.After(lastList.Add(-seatEvery)) && meets(during(w.timeline.broken(a.host, s.node), longer(s.Span, seatEvery)), longer(unheard, judge.ResponseTime))
+		})
 	}
 	return responseLost, slices.ContainsFunc(a.badPolls[o.service.name], func(poll judge.Span) bool { return overlap(poll, unheard) && meets(cuts, poll) })
 }

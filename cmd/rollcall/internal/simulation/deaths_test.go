@@ -20,10 +20,10 @@ const (
 	scans = 3 * time.Second
 )
 
-// runsOut is when a timeout ends that runs only in some spans, and starts again after each of some gaps.
+// runsOut is when a timeout ends that runs only in some spans, and starts again after each of some sorted gaps.
 func runsOut(start time.Time, length time.Duration, runs, gaps []judge.Span) time.Time {
 	due := inAll(runs, start, length)
-	for _, gap := range merged(gaps) {
+	for _, gap := range gaps {
 		if gap.To.After(start) && gap.From.Before(due) {
 			due = inAll(runs, gap.To, length)
 		}
@@ -31,12 +31,20 @@ func runsOut(start time.Time, length time.Duration, runs, gaps []judge.Span) tim
 	return due
 }
 
+// restarting are the gaps that may have been long enough for an outage, or in which nodes lost their memory.
+func (w *world) restarting(gaps []judge.Span) []judge.Span {
+	const outage = 8 * time.Second
+	return slices.DeleteFunc(merged(gaps), func(gap judge.Span) bool {
+		return gap.To.Sub(gap.From) < outage && !slices.ContainsFunc(w.timeline.troubles, func(t *trouble) bool { return t.down && overlap(longer(t.Span, settle), gap) })
+	})
+}
+
 // leadersTimeout is when a timeout has run out that passes from leader to leader.
 func (w *world) leadersTimeout(start time.Time, length time.Duration) time.Time {
 	if within(w.timeline.working(), after(start.Add(-time.Second), length+2*time.Second)) {
 		return start.Add(length + time.Second)
 	}
-	return runsOut(start, length+deadHostDelay, w.timeline.working(), w.timeline.outages())
+	return runsOut(start, length+deadHostDelay, w.timeline.working(), w.restarting(w.timeline.outages()))
 }
 
 // lastHeartbeat is the death, or later if a cut link may have held one back.
@@ -99,9 +107,9 @@ func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
 	case kept:
 		gaps := w.timeline.outages()
 		for _, t := range troubles {
-			gaps = append(gaps, t.Span)
+			gaps = append(gaps, longer(t.Span, settle))
 		}
-		due = runsOut(noticed, ttl+scans, sound, gaps)
+		due = runsOut(noticed, ttl+scans, sound, w.restarting(gaps))
 	case within(sound, after(noticed, time.Second)):
 		due = noticed.Add(time.Second)
 	default:
@@ -129,7 +137,7 @@ func (w *world) keepsSession(a *app, at seat, end judge.Span) (may, known bool) 
 	if a.sdk == sdkmodel.Python { // which does not move when it is asked to
 		moved.From = at.To.Add(-time.Minute)
 	}
-	lately := judge.Span{From: at.To.Add(-afterReconnect), To: a.died}
+	lately := judge.Span{From: at.To.Add(-afterReconnect), To: a.left}
 	reconnected := a.sdk == sdkmodel.Python && !a.hostDied && (lately.Contains(at.From) && (at.From.Sub(a.began) > time.Second || w.hadPredecessor(a)) ||
 		slices.ContainsFunc(a.repeats, func(r repeat) bool { return overlap(r.Span, lately) }))
 	leaderless := w.readers.leaderless(at.node, judge.Span{From: end.From.Add(-settle - time.Second), To: end.To})

@@ -12,7 +12,7 @@ import (
 const (
 	// pushLag covers a push and a challenged claim.
 	pushLag = judge.OldClaimLimit + time.Second
-	// udpLease is for how long after a poll its node pushes, less the poll's way.
+	// udpLease is for how long after a poll its node pushes.
 	udpLease = 89 * time.Second
 	// pollBackOff is the longest pause of Java 1.4 between two polls.
 	pollBackOff = time.Minute
@@ -66,19 +66,28 @@ func (w *world) soundSeats(a *app) (spans []judge.Span) {
 	return spans
 }
 
-// pushedOverUDP counts from each poll until its subscription ends, a packet may be lost, or the SDK takes an older list.
+// pushedOverUDP counts from each list until the subscription at its node ends, a packet may be lost, or the SDK takes an older list.
 func (w *world) pushedOverUDP(a *app, name string) (spans []judge.Span) {
-	all, newest := a.lists.of[a.service(name)], int64(0)
+	all, newest, sound := a.lists.of[a.service(name)], int64(0), map[int][]judge.Span{}
 	for _, d := range all {
 		at := d.held[0]
 		if newest = max(newest, d.stamp); d.stamp < newest {
 			spans = during(spans, judge.Span{To: at})
 		}
-		if whole := judge.Without([]judge.Span{after(at, udpLease)}, w.timeline.broken(a.host, d.node)...); !d.pushed && within(whole, after(at, 0)) {
-			spans = append(spans, during(w.member(d.node), whole[0])...)
+		lease := after(at, 0)
+		for _, poll := range a.polls[name] {
+			if poll.node == d.node && !poll.From.After(lease.To) {
+				lease.To = latest(lease.To, poll.To)
+			}
+		}
+		if _, known := sound[d.node]; !known {
+			sound[d.node] = w.member(d.node)
+		}
+		if whole := judge.Without([]judge.Span{lease}, w.timeline.broken(a.host, d.node)...); within(whole, after(at, 0)) {
+			spans = merged(append(spans, during(sound[d.node], whole[0])...))
 		}
 	}
-	return merged(spans)
+	return spans
 }
 
 // ownClientServed assumes the worst, since that client does not tell its node: that it uses each one that fails,
@@ -86,9 +95,12 @@ func (w *world) pushedOverUDP(a *app, name string) (spans []judge.Span) {
 func (w *world) ownClientServed() []judge.Span {
 	spans := w.timeline.working()
 	for _, t := range w.timeline.troubles {
-		hole := longer(t.Span, 2*settle)
+		hole := longer(t.Span, settle)
 		if t.down && !t.silent {
 			hole.To = judge.Earlier(hole.To, w.timeline.workedFor(t.From, 2*settle))
+		}
+		if t.isolated && !t.silent {
+			hole.To = judge.Earlier(hole.To, w.timeline.workedFor(t.From, w.setup.sessionTTL+time.Minute))
 		}
 		spans = judge.Without(spans, hole)
 	}
@@ -122,7 +134,9 @@ func (w *world) judgeSeats(report *judge.Report) {
 		case watchSDK:
 			limit += w.setup.sessionTTL
 		case sdkmodel.Java1:
-			limit += pollBackOff
+			if len(a.badPolls) > 0 || a.lists.hadEmpty() {
+				limit += pollBackOff
+			}
 		}
 		for _, name := range a.consumes {
 			away := judge.Without(owed, w.served(a, name)...)

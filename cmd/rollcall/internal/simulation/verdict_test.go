@@ -49,7 +49,7 @@ func (w *world) judgeLists(report *judge.Report) {
 		}
 	}
 	excused := report.Lists(w.instances(), consumers)
-	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList} {
+	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, judge.Expired: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList} {
 		for range excused[reason] {
 			w.story.allow(a)
 		}

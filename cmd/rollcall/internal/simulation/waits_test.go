@@ -87,6 +87,7 @@ func (op *operator) beginWait(r *rand.Rand) *wait {
 func (op *operator) endWait(o *offer, w *wait) {
 	w.To = time.Now()
 	o.waits = append(o.waits, *w)
+	time.Sleep(time.Second) // in which a consumer can show a success to be false
 	<-op.waiting
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // changesOf works out what the restore of a file would change. It downloads the present state.
@@ -44,14 +45,25 @@ func listChanges(c outline.Changes) string {
 		if n := len(c.Created); n > 0 {
 			t.Row("create", output.Count(n, "configuration"))
 		}
-		for _, k := range c.Removed {
-			t.Row("remove", fmt.Sprint("persistent instance ", k))
+		instances := func(verb, what string, keys []registry.InstanceKey) {
+			for _, k := range keys {
+				t.Row(verb, what+" "+k.String())
+			}
 		}
+		instances("remove", "persistent instance", c.Removed)
+		instances("enable", "persistent instance", c.Enabled)
+		instances("disable", "persistent instance", c.Disabled)
+		instances("end", "the drain of the instance", c.EndedDrains)
+		instances("bring back", "the drain of the instance", c.RevivedDrains)
 		for _, what := range c.Others {
 			t.Row("restore", what)
 		}
-		for _, k := range c.SkippedOverrides {
-			t.Row("not restore", fmt.Sprint("the override of the instance ", k))
+		for _, o := range c.SkippedOverrides {
+			what := fmt.Sprint("the override of the instance ", o.Key)
+			if o.DrainEnded {
+				what += ": its drain has ended since the backup"
+			}
+			t.Row("not restore", what)
 		}
 		configs("not restore", c.SkippedMappings)
 	}))

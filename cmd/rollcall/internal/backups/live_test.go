@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -173,5 +174,44 @@ func TestVerify_TellsANewClusterFromARestoredOne(t *testing.T) {
 		s.node.Must(t, "DELETE", "/instance", "serviceName=billing&ip=127.0.0.2&port=80") // as its timeout would
 		s.Must("backup verify --live --keep-accounts " + file)
 		s.Fails("backup verify --live "+file, cli.ExitDiffers, "accounts")
+	})
+}
+
+func TestRestore_NamesThePersistentInstancesThatItEnablesOrDisables(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := newSite(t, nil)
+		at := func(ip string) registry.InstanceKey {
+			return registry.Address{Cluster: "DEFAULT", IP: ip, Port: 80}.In(registry.NewServiceKey("", "", "db"))
+		}
+		send := func(method string, k registry.InstanceKey, enabled bool) {
+			s.node.Must(t, method, "/instance", fmt.Sprintf("serviceName=db&ip=%s&port=80&ephemeral=false&enabled=%t", k.IP, enabled))
+		}
+		out, back, drained, undrained := at("127.0.0.1"), at("127.0.0.2"), at("127.0.0.3"), at("127.0.0.4")
+		for _, k := range []registry.InstanceKey{out, back, drained, undrained} {
+			send("POST", k, k != back)
+		}
+		s.commit(command.OverrideSet{Override: registry.Override{Key: undrained, Enabled: new(false)}})
+		s.Must("backup save $DIR/a")
+		send("PUT", out, false)
+		send("PUT", back, true)
+		send("PUT", drained, false)
+		s.commit(command.OverrideSet{Override: registry.Override{Key: drained, Enabled: new(false)}})
+		s.commit(command.OverrideClear{Key: undrained})
+
+		restore := func(flags string, enabled, disabled registry.InstanceKey, more ...string) {
+			t.Helper()
+			got := strings.Join(strings.Fields(s.Exec("backup restore $DIR/a --yes "+flags).Stderr), " ")
+			for _, want := range append(more, "enable persistent instance "+enabled.String(), "disable persistent instance "+disabled.String()) {
+				if !strings.Contains(got, want) {
+					t.Errorf("%q is missing in: %s", want, got)
+				}
+			}
+			if strings.Count(got, "persistent instance ") != 2 {
+				t.Errorf("want two persistent instances in: %s", got)
+			}
+		}
+		restore("--undo-file $DIR/undo", out, back, undrained.String()+": its drain has ended since the backup")
+		restore("--undo-file $DIR/undo2 --exact", drained, undrained, "ends 1 drain and brings back 1",
+			"end the drain of the instance "+drained.String(), "bring back the drain of the instance "+undrained.String())
 	})
 }

@@ -41,7 +41,11 @@ The cluster keeps its id and members, the ephemeral instances of running clients
 and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance.
 From feature level 17 on, no drain ends and no ended one comes back, except that a deleted persistent
 instance returns with its edit, also one that disables it.
---exact replaces all of these too, as every restore does below feature level 9.
+--exact replaces all of these too, as every restore does below feature level 9: it ends the drains
+that the backup lacks, and brings back those that have ended since.
+
+A v1 or v2 hook that sets "enabled" on a persistent instance registered over HTTP changes the
+registration. That is no drain, so every restore undoes it; use "rollcall drain" instead.
 
 Accounts, passwords and tokens that were removed or changed since the backup work again, and are
 listed afterwards; --keep-accounts keeps the present ones instead.
@@ -57,7 +61,7 @@ the key that opened the backup, unless --recipient names others.`,
 	f := cmd.Flags()
 	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services or configurations")
 	f.BoolVar(&r.keepAccounts, "keep-accounts", false, "keep the cluster's users, permissions, tokens and revocations")
-	f.BoolVar(&r.exact, "exact", false, "also replace the instances of running clients and Dubbo's mappings")
+	f.BoolVar(&r.exact, "exact", false, "also replace the instances of running clients and Dubbo's mappings, end newer drains and bring back ended ones")
 	f.BoolVar(&r.ignoreMemory, "ignore-memory", false, "restore although it does not fit the memory of every member")
 	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state, - for the standard output (default: before-restore-TIME.rcbak)")
 	f.StringVar(&r.reason, "reason", "", "why, for the audit log")
@@ -180,7 +184,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded, file *
 	if err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
 	}
-	if !changes.None() || changes.Skips() {
+	if !changes.None() || changes.Skips() || changes.ReplacesDrains() {
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
 	}
 	r.warn(s, now, b, changes)
@@ -196,6 +200,9 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 		s.Note("the cluster is at feature level %d, and below %d every restore is exact: %s", now.Level, command.LevelLiveClients, harm)
 	} else if r.exact {
 		s.Note("with --exact, %s", harm)
+	}
+	if changes.ReplacesDrains() {
+		s.Note("this exact restore ends %s and brings back %d, as listed above", output.Count(len(changes.EndedDrains), "drain"), len(changes.RevivedDrains))
 	}
 	if changes.EndsHold {
 		s.Note("listeners hold configurations that this cluster has never had: they take the backup's contents, even if theirs " +

@@ -22,19 +22,31 @@ type Restore struct {
 type Changes struct {
 	// Changed, Deleted and Created are configurations.
 	Changed, Deleted, Created []config.Key
-	// Removed are persistent instances.
-	Removed []registry.InstanceKey
+	// Removed, Enabled and Disabled are persistent instances.
+	Removed, Enabled, Disabled []registry.InstanceKey
+	// EndedDrains and RevivedDrains are filled in for an exact restore only.
+	EndedDrains, RevivedDrains []registry.InstanceKey
 	// Others names each further part of the state that differs.
 	Others []string
 
 	// SkippedOverrides are those of the backup that would be left out, for a running instance or a drain.
-	SkippedOverrides []registry.InstanceKey
+	SkippedOverrides []SkippedOverride
 	// SkippedMappings would stay although the backup has them otherwise.
 	SkippedMappings []config.Key
 	// EndsHold says that listeners would lose the configurations that the backup lacks, and KeepsHold
 	// that they would not hear of deletions.
 	EndsHold, KeepsHold bool
 }
+
+// SkippedOverride is an override of the backup that a restore would leave out.
+type SkippedOverride struct {
+	Key registry.InstanceKey
+	// DrainEnded says that it drains the instance, and that this cluster has ended the drain since.
+	DrainEnded bool
+}
+
+// ReplacesDrains reports whether an exact restore would end a drain or bring one back.
+func (c *Changes) ReplacesDrains() bool { return len(c.EndedDrains)+len(c.RevivedDrains) > 0 }
 
 // None reports whether the cluster has all that the restore would give it.
 func (c *Changes) None() bool {
@@ -70,6 +82,9 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	c.other("persistent instances", c.persistent())
 	c.other("ephemeral instances", c.neverAdded())
 	c.other("overrides", c.overrides())
+	if r.Exact {
+		c.replacedDrains()
+	}
 	return c.Changes
 }
 
@@ -154,6 +169,9 @@ func (c *comparison) persistent() (differ bool) {
 		} else {
 			editDiffers := c.live.edits[k] != c.backup.edits[k] && !c.drainPins(k)
 			differ = differ || !c.kept(k) && (c.live.persistent[k] != saved || editDiffers)
+			if present, found := c.live.persistent[k]; found {
+				c.switched(k, present, saved)
+			}
 		}
 	}
 	return differ
@@ -186,7 +204,7 @@ func (c *comparison) overrides() (differ bool) {
 		case c.Exact || !stays:
 			differ = true
 		case saved != overlay{}:
-			c.SkippedOverrides = append(c.SkippedOverrides, k)
+			c.SkippedOverrides = append(c.SkippedOverrides, SkippedOverride{k, saved.drains && c.sameOrigin && !c.drained(c.live, k)})
 		}
 	}
 	return differ

@@ -34,7 +34,7 @@ type Outline struct {
 	settings, accounts state.Sum
 	hasAccounts        bool
 	services           map[registry.ServiceKey]*service
-	persistent         map[registry.InstanceKey]checksum
+	persistent         map[registry.InstanceKey]registration
 	// ephemeral tells of each whether a connection owns it.
 	ephemeral map[registry.InstanceKey]bool
 	edits     map[registry.InstanceKey]overlay
@@ -54,11 +54,21 @@ type service struct {
 	manual, healthy bool
 }
 
+// registration is a persistent instance without its edit and override.
+type registration struct {
+	values  checksum
+	enabled bool
+}
+
 // overlay is an override or an edit. The zero value stands for none.
 type overlay struct {
-	values checksum
-	until  int64
-	drains bool
+	values          checksum
+	until           int64
+	drains, enables bool
+}
+
+func overlayOf(record string, until int64, enabled *bool) overlay {
+	return overlay{values: sumOf(record), until: until, drains: enabled != nil && !*enabled, enables: enabled != nil && *enabled}
 }
 
 // Read reads a backup file as a stream.
@@ -75,7 +85,7 @@ func Read(file io.Reader) (*Outline, error) {
 	}
 	defer r.Close()
 	o := &Outline{
-		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]checksum{},
+		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]registration{},
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
 	}
@@ -123,9 +133,9 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordInstance:
 		o.addInstance(o.texts.InstanceKey(r.Instance.In(r.Key)), r.Instance)
 	case codec.RecordEdit:
-		o.edits[o.texts.InstanceKey(r.Edit.Key)] = overlay{sumOf(text), r.Edit.Until, r.Edit.Enabled != nil && !*r.Edit.Enabled}
+		o.edits[o.texts.InstanceKey(r.Edit.Key)] = overlayOf(text, r.Edit.Until, r.Edit.Enabled)
 	case codec.RecordOverride:
-		o.overrides[o.texts.InstanceKey(r.Override.Key)] = overlay{sumOf(text), r.Override.Until, r.Override.Drained()}
+		o.overrides[o.texts.InstanceKey(r.Override.Key)] = overlayOf(text, r.Override.Until, r.Override.Enabled)
 	case codec.RecordConfigVersion:
 		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
 	}
@@ -165,7 +175,7 @@ func (o *Outline) addInstance(k registry.InstanceKey, in *registry.Instance) {
 		return
 	}
 	in.Healthy = false // probes decide that
-	o.persistent[k] = sumOf(in.Spec)
+	o.persistent[k] = registration{sumOf(in.Spec), in.Enabled}
 }
 
 // addVersion is given the versions of a key in their order.

@@ -18,6 +18,7 @@ var foreign = []string{
 	"internal/transport",           // grpc-go
 	"Options.TLS.RootCAs", "t.Run", // members of the standard library's types
 	"console/namespaces", "server/status", // ends of Nacos' routes
+	"app.version",                           // a key of metadata
 	"list_instances", "load_cache_at_start", // the Python SDK
 	"concat", "now", // SQL
 	"./client/internal/snapshot.X", "rollcall.NAMESPACE.svc", // with a placeholder

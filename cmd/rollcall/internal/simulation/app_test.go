@@ -55,8 +55,8 @@ type app struct {
 	offers    []*offer
 	// lists has what the nodes have delivered, and cache what the SDK has kept of that. They differ after an empty list.
 	lists, cache *lists
-	// doom kills it, unless it is steady or busy.
-	doom chan struct{}
+	// urged takes an event that is to meet a fault, unless it is busy.
+	urged chan string
 
 	from      origin // of the list that the SDK is taking
 	stopWatch func()

@@ -72,8 +72,11 @@ func (d *director) plan(f fault, at, end time.Time) {
 		d.story.count(f.name)
 		seated := d.fleet.seatedAt(target.victim.index)
 		repair := f.inject(d.world, target)
-		if !f.hitsClient && r.IntN(3) == 0 {
-			killOne(seated)
+		if !f.hitsClient && r.IntN(2) == 0 { // at once, or when the node has noticed its fault
+			d.appoint(time.Now().Add(pick(r, 0, min(lasts, 5*time.Second))), func() { urge(seated, killedAtFault) })
+		}
+		if r.IntN(2) == 0 { // a call that its node may still send to the old leader
+			urge(d.fleet.seatedAt(pick(r, target.victim, target.other).index), pick(r, paused, paused, updated))
 		}
 		d.quiet.change(branch(r), target.other.index)
 		d.writers.burst(r) // a leader that has lost its majority still appends these

@@ -62,8 +62,7 @@ func (a *app) live(r *rand.Rand) {
 		select {
 		case <-a.changes.Done():
 			return
-		case <-a.doom:
-			event = killedAtFault
+		case event = <-a.urged:
 		case <-time.After(between(r, time.Second, 30*time.Second)):
 		}
 		a.story.count(event)

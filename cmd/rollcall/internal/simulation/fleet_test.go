@@ -101,7 +101,7 @@ func (f *fleet) launchFirst(r *rand.Rand) []*app {
 // launch starts an application whose instances begin after a version, and returns once it has registered and subscribed.
 func (f *fleet) launch(r *rand.Rand, as role, sdk sdkmodel.SDK, host netip.Addr, version int) *app {
 	a := &app{fleet: f, role: as, host: host, sdk: sdk, lists: newLists(f.readers), cache: newLists(f.readers), began: time.Now(),
-		doom: make(chan struct{}), polls: map[string][]seat{}, badPolls: map[string][]judge.Span{}, unsubscribed: map[string][]judge.Span{}}
+		urged: make(chan string), polls: map[string][]seat{}, badPolls: map[string][]judge.Span{}, unsubscribed: map[string][]judge.Span{}}
 	a.name = fmt.Sprint(sdk.Name, " at ", host, " since ", judge.Clock(a.began))
 	for i, name := range as.provides {
 		port := uint16(appPort)
@@ -146,11 +146,11 @@ func (f *fleet) seatedAt(node int) []*app {
 	return slices.DeleteFunc(f.everyApp(), func(a *app) bool { return a.steady || a.gone() || a.node() != node })
 }
 
-// killOne kills the first of some applications that is not busy.
-func killOne(apps []*app) {
+// urge has an event happen now to the first of some applications that is not busy.
+func urge(apps []*app, event string) {
 	for _, a := range apps {
 		select {
-		case a.doom <- struct{}{}:
+		case a.urged <- event:
 			return
 		default:
 		}

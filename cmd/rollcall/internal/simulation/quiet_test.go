@@ -45,7 +45,7 @@ type fixture struct {
 	timedFrom time.Time
 }
 
-// quiet is the services that change only once during a fault, so that no later push repairs a lost one.
+// quiet is the services that change only during a fault, so that no later push repairs a lost one.
 // Only the director may call its methods.
 type quiet struct {
 	*operator
@@ -151,7 +151,10 @@ func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 		q.carryOut(f.offer, node, undrain)
 	case f.absent || choice < 2:
 		f.absent = false
-		q.register(f, node)
+		if q.register(f, node); r.IntN(3) > 0 { // while a consumer may not have acknowledged the first
+			time.Sleep(between(r, 0, 300*time.Millisecond))
+			q.register(f, node)
+		}
 	case choice < 4 && mayLeave:
 		f.absent = true
 		q.send(f.offer, node, judge.Change{Op: judge.Deregister}, http.MethodDelete, fmt.Sprint("&ephemeral=", !f.persistent))

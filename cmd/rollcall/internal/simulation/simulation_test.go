@@ -27,7 +27,7 @@ var (
 	result    = flag.String("result", "", "the file in which -seed leaves its figures")
 )
 
-// fixedSeeds are those of every test run. In 42 a node is cut off while its peers have no healthy instance.
+// fixedSeeds are those of every test run.
 var fixedSeeds = []uint64{1, 2, 3, 4, 5, 6, 42}
 
 // hung is the real time after which a seed is taken for a deadlock.

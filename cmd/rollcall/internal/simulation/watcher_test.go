@@ -54,11 +54,11 @@ func startWatcher(a *app, r *rand.Rand) *watcher {
 	w.node.Store(nowhere)
 	running.Go(func() {
 		for node := pick(r, a.nodes...); ctx.Err() == nil; node = (node + 1) % len(a.nodes) {
-			stay, leave := context.WithTimeout(ctx, between(r, 5*time.Second, 2*time.Minute))
+			stay, leave := context.WithTimeout(ctx, between(r, 5*time.Second, time.Minute))
 			w.follow(stay, node)
 			if w.node.Store(nowhere); stay.Err() != nil { // it misses some events by its own will
 				left := time.Now()
-				clock.Sleep(a.changes, between(r, 0, 5*time.Second))
+				clock.Sleep(a.changes, between(r, 0, pick(r, time.Second, 20*time.Second)))
 				for _, name := range a.consumes {
 					a.subscribe(name, left)
 				}

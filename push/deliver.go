@@ -28,7 +28,7 @@ func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since tim
 		p.headStarts.Go(func() { p.resumeAfter(othersIn, t.Key()) })
 	}
 	for v, targets := range groups {
-		packet, err := udp.Packet(p.opts.Renderer.PushList(shown, v.clusters, v.grouped), shown.Stamp)
+		packet, err := udp.Packet(p.opts.Renderer.PushList(shown, v.clusters, v.grouped), p.nextPacketID(targets, shown.Stamp))
 		if err != nil {
 			p.metrics.dropEncode.Add(float64(len(targets)))
 			p.opts.Logger.Error("push packet", "service", t.Key().String(), "err", err)
@@ -140,7 +140,7 @@ func (p *Pusher) expect(packet []byte, targets []*subscriber, shown *registry.Se
 		}
 		sub.stopWaiting(p.metrics.superseded)
 		if fits(len(packet), sub.MaxPacket) {
-			sub.waits = waiting{stamp: shown.Stamp, list: consumers.ListOf(shown), at: now, retried: retry, sends: sends}
+			sub.waits = waiting{stamp: sub.packet.id, list: consumers.ListOf(shown), at: now, retried: retry, sends: sends}
 		} else {
 			p.opts.Consumers.Missed(consumers.Subscribed(sub.Subscriber), consumers.Oversized)
 		}

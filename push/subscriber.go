@@ -48,6 +48,8 @@ type subscriber struct {
 	again bool
 	// waits is the last packet while its acknowledgement is awaited.
 	waits waiting
+	// packet is the last one that was made for it.
+	packet packetID
 }
 
 // waiting is a packet on its way. The zero value is none.

@@ -89,6 +89,9 @@ func (a *Absences) Return(c *Consumer) Return {
 		next.all = slices.Delete(next.all, i, i+1) // another client of the host may take longer
 	}
 	since = max(since, c.Opened+1)
+	if !c.Closed { // nothing says that it has exited, so a late connection need not be that of a new process
+		left = first
+	}
 	switch {
 	case next.due.take(since, first+reconnect), next.inUse.take(since, left+reconnect):
 		return Returning

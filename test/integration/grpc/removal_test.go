@@ -173,6 +173,10 @@ func TestRemoval_RemembersAClientThatIsSentAwayAgain(t *testing.T) {
 		}
 		s.toggle()
 		s.wait("0s", toggled, "waiting 0/1 resubscribing")
+		s.via.Node.GRPC().Shed()
+		time.Sleep(5 * time.Second)
+		s.connect(python3, 0).Subscribe("another", "") // which is no sign of a new process, since the old one is expected back
+		s.wait("20s", toggled+"&ignore=silent", "waiting 0/1 resubscribing")
 	})
 }
 

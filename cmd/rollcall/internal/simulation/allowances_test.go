@@ -75,6 +75,15 @@ func (w *world) history(a *app, o *offer) judge.Instance {
 	if !a.died.IsZero() {
 		in.Calls[len(in.Calls)-1].GoneBy, _ = w.goneBy(a)
 	}
+	drained := false
+	for _, c := range o.calls {
+		// A deregistration ends a drain only with the last claim.
+		if c.Op == judge.Deregister && drained && slices.ContainsFunc(in.Excuses, func(e judge.Excuse) bool { return e.Version != "" && overlap(e.Span, c.Span) }) {
+			in.Calls = append(in.Calls, judge.Call{Change: drain.change, Span: c.Span, Error: string(judge.Cut)}) // the judge sorts them
+			continue
+		}
+		drained = c.Op == judge.Drain || drained && (!c.Acked || c.Op != judge.Undrain && c.Op != judge.Deregister)
+	}
 	return in
 }
 

@@ -129,6 +129,13 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 	for _, s := range ends {
 		spans = append(spans, longer(s, counted))
 	}
+	for _, other := range w.fleet.apps { // a neighbour's new connection may be taken for its own
+		for _, r := range other.repeats {
+			if other != a && other.host == a.host {
+				spans = append(spans, after(r.From, settle))
+			}
+		}
+	}
 	for _, r := range a.repeats { // which follow a reconnect
 		spans = append(spans, during(a.unsubscribed[o.service.name], longer(r.Span, counted))...)
 	}

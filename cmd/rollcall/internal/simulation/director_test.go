@@ -21,7 +21,7 @@ type director struct {
 	planned int           // faults
 }
 
-const longFault = "a fault lasts for the rest of the run"
+const longFault = "a fault lasts for two minutes"
 
 // direct plays rounds of up to three overlapping faults and at most one operation, until end.
 func (d *director) direct(end time.Time) {
@@ -49,12 +49,14 @@ func (d *director) direct(end time.Time) {
 	}
 }
 
-// plan has a fault begin at a time, in the middle of a burst of writes, and be repaired by end.
+// plan has a fault begin at a time, in the middle of a burst of writes, and be repaired by end unless it is the long one.
 func (d *director) plan(f fault, at, end time.Time) {
 	lasts := between(d.rand, 200*time.Millisecond, pick(d.rand, 3*time.Second, 15*time.Second, 45*time.Second))
+	changes := 1
 	switch {
 	case d.setup.longFault && d.planned == 0:
-		f, lasts = pick(d.rand, f, faults[0]), active // the first kills a node
+		f, lasts, end = pick(d.rand, f, faults[0]), active, at.Add(active) // the first kills a node
+		changes = waitsAtOnce
 		d.story.count(longFault)
 	case f.least > 0:
 		lasts = between(d.rand, f.least, f.least*3/2)
@@ -78,7 +80,9 @@ func (d *director) plan(f fault, at, end time.Time) {
 		if r.IntN(2) == 0 { // a call that its node may still send to the old leader
 			urge(d.fleet.seatedAt(pick(r, target.victim, target.other).index), pick(r, paused, paused, updated))
 		}
-		d.quiet.change(branch(r), target.other.index)
+		for range changes {
+			d.quiet.change(branch(r), target.other.index)
+		}
 		d.writers.burst(r) // a leader that has lost its majority still appends these
 		d.publishDuring(r, target, lasts)
 		d.appoint(time.Now().Add(lasts), func() {

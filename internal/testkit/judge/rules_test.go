@@ -105,3 +105,37 @@ func TestNodes_AgreeUntilARecovery(t *testing.T) {
 		}
 	}
 }
+
+func TestLists_AConsumerOfOneClusterGetsNoOther(t *testing.T) {
+	in := Instance{Service: "s", IP: "a", Cluster: "east", Calls: []Call{acked(1, register1)}}
+	for _, cluster := range []string{"", "east", "west"} {
+		for _, hosts := range []map[string]Values{nil, {"a": *v1}} {
+			c := Consumer{Cluster: cluster, Served: []Span{{To: Never}}, Lists: map[string][]Sighting{"s": {{Span: span(9, 9), Hosts: hosts}}}}
+			if right := len(Judge([]Instance{in}, []Consumer{c}).Findings) == 0; right != ((hosts == nil) == (cluster == "west")) {
+				t.Errorf("a consumer of %q with %v: right is %t", cluster, hosts, right)
+			}
+		}
+	}
+}
+
+func TestLists_ASightingWithoutADeadlineIsWaived(t *testing.T) {
+	in := Instance{Service: "s", IP: "a", Calls: []Call{acked(1, register1), acked(20, Change{Op: Deregister})}}
+	c := Consumer{Served: []Span{span(0, 15), span(40, 60)}, Lag: 5 * time.Second, Lists: map[string][]Sighting{"s": {
+		{Span: span(10, 10), Hosts: map[string]Values{"a": *v1}}, {Span: span(30, 30), Hosts: map[string]Values{"a": *v1}}, {Span: span(50, 50)},
+	}}}
+	if v := Judge([]Instance{in}, []Consumer{c}); len(v.Findings) > 0 || v.Judged[Stays] != 1 || v.Waived[Leaves] != 1 || v.Judged[Leaves] != 1 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestContradiction_AListIsHeldUntilTheNext(t *testing.T) {
+	seen := []Sighting{{Span: span(1, 1), Hosts: map[string]Values{"a": {Weight: 2}}}, {Span: span(10, 10)}, {Span: span(20, 20)}}
+	for _, c := range []struct {
+		weight         float64
+		promised, want Span
+	}{{0, span(5, 20), span(5, 10)}, {0, span(10, 20), Span{}}, {2, span(5, 10), Span{}}, {2, span(5, 15), span(10, 15)}} {
+		if got, _ := Contradiction(seen, "a", c.weight, c.promised); got != c.want {
+			t.Errorf("weight %g from %v: %v, want %v", c.weight, c.promised, got, c.want)
+		}
+	}
+}

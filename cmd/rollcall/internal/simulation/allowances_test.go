@@ -17,18 +17,18 @@ type allowance struct {
 }
 
 var (
-	providerCutOff   = allowance{"a provider's link is cut", 99, 9999}
-	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 99, 9999}
-	lateRedo         = allowance{"an SDK repeats an outdated registration", 99, 9999}
-	olderList        = allowance{"an SDK takes an older list", 99, 9999}
-	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 99, 9999}
-	noRoom           = allowance{"other clients have filled a node's memory", 99, 9999}
-	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 99, 9999}
-	emptyIgnored     = allowance{"an SDK ignores an empty list", 99, 9999}
-	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 99, 9999}
-	responseLost     = allowance{"a wait counts a list that was lost", 99, 9999}
-	slowMember       = allowance{"a read misses a publish on a slow member", 99, 9999}
-	oldConnection    = allowance{"a wait counts on a connection that its client has left", 99, 9999}
+	providerCutOff   = allowance{"a provider's link is cut", 8, 80}
+	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 3, 5}
+	lateRedo         = allowance{"an SDK repeats an outdated registration", 10, 40}
+	olderList        = allowance{"an SDK takes an older list", 15, 120}
+	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 10, 30}
+	noRoom           = allowance{"other clients have filled a node's memory", 6, 20}
+	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 3, 5}
+	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 400}
+	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 15, 40}
+	responseLost     = allowance{"a wait counts a list that was lost", 6, 10}
+	slowMember       = allowance{"a read misses a publish on a slow member", 10, 15}
+	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
 		responseLost, slowMember, oldConnection}

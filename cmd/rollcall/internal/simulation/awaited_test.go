@@ -88,6 +88,9 @@ func (w *world) delaysOf(o *offer, wait wait) (delays, feared []judge.Span) {
 		life := w.lifetime(a)
 		away := judge.Without([]judge.Span{life}, w.served(a, o.service.name)...)
 		for _, s := range away {
+			if meets(a.badPolls[o.service.name], s) { // Java 1.4 discards one response after a push, and no node knows which
+				s = longer(s, silentPoller/3)
+			}
 			if s.To.Sub(s.From) > 2*seatEvery || len(w.timeline.cutsOf(a.host)) > 0 {
 				delays = append(delays, s)
 			}

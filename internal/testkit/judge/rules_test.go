@@ -78,7 +78,7 @@ func TestLists_AnOldClaimExcusesNoLostDrain(t *testing.T) {
 
 func TestLists_ARuleCountsOnlyWhatCouldBreakIt(t *testing.T) {
 	e := example{calls: []Call{acked(1, register1)}, lists: []saw{{2, v1}, {10, v1}, {20, v1}, {40, v1}}, excuses: []Excuse{{Span: span(15, 25), Reason: Cut}}}
-	if got := e.judge().Judged; got[Stays] != 2 || got[Leaves] != 0 || got[Drained] != 0 || got[Current] != 1 {
+	if got := e.judge().Judged; got[Stays] != 2 || got[Leaves] != 0 || got[Drained] != 0 || got[Current] != 3 {
 		t.Errorf("judged %v", got)
 	}
 }

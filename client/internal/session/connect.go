@@ -165,8 +165,8 @@ func (s *Session) monitor(ctx context.Context, conn *rpc.Conn) {
 			s.opts.Logger.Warn("replacing the gRPC connection", "server", conn.Server, "reason", conn.Err())
 			return
 		case writable := <-s.written:
-			if writable == conn && s.carrier != nil { // its claims must not outlast a deregistration on conn
-				s.redo(ctx, conn)
+			// The carrier's claims must not outlast a deregistration, even if other instances have not moved.
+			if writable == conn && s.carrier != nil && (s.redo(ctx, conn) || s.withdrawn.Load() == conn) {
 				s.closeCarrier()
 			}
 			continue

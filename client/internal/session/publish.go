@@ -120,13 +120,14 @@ func (s *Session) noteWritten(conn *rpc.Conn) {
 func (s *Session) Register(ctx context.Context, r naming.Registration, once bool) error {
 	name := naming.ServiceOf(r.Key())
 	return s.write(ctx, "register", once, name, func(ctx context.Context, conn *rpc.Conn) error {
-		s.edit(name, func(p *publication) { p.unsure = without(p.unsure, r.Key()) })
-		err := s.publication(name).withUnsure(func(p publication) error { return p.sendWith(ctx, conn, r) })
+		last := s.publication(name)
+		last.unsure = without(last.unsure, r.Key())
+		err := last.withUnsure(func(p publication) error { return p.sendWith(ctx, conn, r) })
 		s.edit(name, func(p *publication) {
 			if err == nil {
-				*p = publication{append(p.without(r.Key()), r), conn, time.Now(), p.unsure}
+				*p = publication{append(p.without(r.Key()), r), conn, time.Now(), without(p.unsure, r.Key())}
 			} else if !nacosapi.Refused(err) && p.has(r.Key()) {
-				p.unsure = append(slices.Clone(p.unsure), r)
+				p.unsure = append(without(p.unsure, r.Key()), r)
 			}
 		})
 		return err
@@ -139,6 +140,9 @@ func (s *Session) Deregister(ctx context.Context, r naming.Registration, once bo
 	before := s.edit(name, func(p *publication) { p.set, p.unsure = p.without(r.Key()), without(p.unsure, r.Key()) })
 	return s.write(ctx, "deregister", once, name, func(ctx context.Context, conn *rpc.Conn) error {
 		err := s.publication(name).withUnsure(func(p publication) error { return conn.Withdraw(ctx, r, p.set) })
+		if err == nil {
+			s.withdrawn.Store(conn)
+		}
 		if err != nil || !conn.Rollcall || before.conn == conn && before.has(r.Key()) {
 			return err
 		}

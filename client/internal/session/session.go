@@ -36,8 +36,9 @@ type Session struct {
 	publishing, subscribing serviceLocks
 
 	// carrier is a replaced connection that stays open for its instances, until a later one takes writes. Only Run uses it.
-	carrier *rpc.Conn
-	written chan *rpc.Conn // holds the connection of the last successful write
+	carrier   *rpc.Conn
+	written   chan *rpc.Conn           // holds the connection of the last successful write
+	withdrawn atomic.Pointer[rpc.Conn] // that of the last deregistration
 
 	mu        sync.Mutex
 	published map[naming.ServiceName]publication

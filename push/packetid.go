@@ -3,25 +3,22 @@ package push
 // packetID is the lastRefTime of a packet with the list of some stamp. An acknowledgement names nothing else.
 type packetID struct{ id, stamp int64 }
 
-// nextPacketID is the list's stamp, unless one of the clients may still acknowledge another list with that id.
+// nextPacketID is the list's stamp, or else above every id that one of the clients has had for another list.
 // Services that change together have the same stamp, and the acknowledgement of one must not count for another that was lost.
 func (p *Pusher) nextPacketID(targets []*subscriber, stamp int64) int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	taken := map[int64]bool{}
+	last, id, again := targets[0].packet, stamp, true
 	for _, sub := range targets {
-		for _, other := range p.byAddr[sub.Addr] {
-			if other.packet.id >= stamp && (other.Service != sub.Service || other.Clusters != sub.Clusters || other.packet.stamp != stamp) {
-				taken[other.packet.id] = true
-			}
+		id, again = max(id, p.lastID[sub.Addr]+1), again && sub.packet == last
+	}
+	if again && last.stamp == stamp {
+		return last.id
+	}
+	for _, sub := range targets {
+		if sub.packet = (packetID{id, stamp}); p.byAddr[sub.Addr] != nil {
+			p.lastID[sub.Addr] = id
 		}
-	}
-	id := stamp
-	for taken[id] {
-		id++
-	}
-	for _, sub := range targets {
-		sub.packet = packetID{id, stamp}
 	}
 	return id
 }

@@ -35,6 +35,7 @@ type Pusher struct {
 	mu     sync.Mutex
 	subs   map[subscriberKey]*subscriber
 	byAddr map[addrKey][]*subscriber
+	lastID map[addrKey]int64 // of a packet, for the addresses in byAddr
 	topics map[registry.ServiceKey]*topic
 	named  udp.Strangers
 }
@@ -57,7 +58,7 @@ func New(opts Options) (*Pusher, error) {
 	}
 	p := &Pusher{
 		opts: opts, socket: socket, stopped: make(chan struct{}),
-		subs: make(map[subscriberKey]*subscriber), byAddr: make(map[addrKey][]*subscriber),
+		subs: make(map[subscriberKey]*subscriber), byAddr: make(map[addrKey][]*subscriber), lastID: make(map[addrKey]int64),
 		topics: make(map[registry.ServiceKey]*topic), named: udp.NewStrangers(),
 	}
 	p.schedule = schedule.New(schedule.Options{

@@ -162,6 +162,7 @@ func (p *Pusher) remove(sub *subscriber) {
 	}
 	if len(rest) == 0 {
 		delete(p.byAddr, sub.Addr)
+		delete(p.lastID, sub.Addr)
 	} else {
 		p.byAddr[sub.Addr] = rest
 	}

@@ -159,3 +159,15 @@ func TestMerge_TakesNoForgottenRequestsForAPause(t *testing.T) {
 		}
 	}
 }
+
+func TestMerge_ANewConnectionMayPrecedeTheEndOfTheOld(t *testing.T) {
+	const second = int64(1e9)
+	for opened, want := range map[int64]bool{100*second - 1: true, 98*second + 1: false, 90 * second: false} {
+		old := Consumer{Identity: Identity{Protocol: GRPC, Connection: "old"}, Why: Disconnected, Opened: second, Heard: 99 * second, Left: 100 * second}
+		for _, c := range Merge([]Consumer{old, {Identity: Identity{Protocol: GRPC, Connection: "new"}, Opened: opened}}, Evidence{}) {
+			if c.Connection == "old" && c.Replaced != want {
+				t.Errorf("with a connection from %d, replaced is %t", opened, c.Replaced)
+			}
+		}
+	}
+}

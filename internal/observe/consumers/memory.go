@@ -164,8 +164,8 @@ func (m *Memory) Left(c Consumer, link *Link) {
 	}
 }
 
-// Prolong starts the time of the disconnected gRPC clients anew. A node calls it when it sends its clients away, since
-// those of the last time may not have been able to subscribe again.
+// Prolong starts the time of the disconnected gRPC clients with a slow redo anew, up to three times its length in all. A node
+// calls it when it sends its clients away, since those of the last time may not have been able to subscribe again.
 func (m *Memory) Prolong() {
 	if m == nil {
 		return
@@ -179,9 +179,10 @@ func (m *Memory) Prolong() {
 func (s *shard) prolong(oldest, now int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	const slowRedo = 8 * time.Second // the shortest time between two calls
 	for _, entries := range s.services {
 		for _, e := range entries {
-			if e.Protocol == GRPC && e.Why == Disconnected && !e.forgotten(oldest) {
+			if e.Protocol == GRPC && e.Why == Disconnected && !e.forgotten(oldest) && now-e.Left < 2*(now-oldest) && SDKOf(e.Agent).Redo > slowRedo {
 				e.seen = now
 			}
 		}

@@ -75,7 +75,11 @@ func markReplaced(alike []Consumer) []Consumer {
 	slices.SortFunc(alike, func(a, b Consumer) int { return cmp.Compare(a.Left, b.Left) })
 	for _, closed := range []bool{false, true} { // those that are expected back come first
 		for i, c := range alike {
-			next, _ := slices.BinarySearch(opened, max(c.Left, c.Opened+1))
+			left := c.Left
+			if c.Protocol == GRPC && c.Why == Disconnected && c.Heard != 0 { // SDKs open the new connection first
+				left = min(left, max(left-int64(overlap), c.Heard+1))
+			}
+			next, _ := slices.BinarySearch(opened, max(left, c.Opened+1))
 			if c.Left != 0 && c.Closed == closed && next < len(opened) {
 				opened, alike[i].Replaced = slices.Delete(opened, next, next+1), true
 			}

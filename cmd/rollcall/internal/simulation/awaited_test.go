@@ -44,15 +44,29 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		result, _ := json.Marshal(wait.result)
 		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:\n    %s\n    %s",
 			o.addr, o.service, wait.ignoresSilent, wait.Span, judge.Clock(due), wait.saidBy(due), result)
+		expiry := editExpiry(o, wait, excuses)
 		switch {
+		case wait.To.After(expiry):
+			w.story.allow(providerCutOff)
 		case wait.result.Done:
 			w.story.count(waitSucceeded)
-			w.judgeSuccess(report, o, wait, result)
+			w.judgeSuccess(report, o, wait, judge.Span{From: wait.To, To: judge.Earlier(w.ended, expiry)}, result)
 		case wait.over():
 			w.story.count(waitMeetsOldList)
 			report.Check(judge.Awaited, w.metEmptyList(o, wait), "the wait for %v of %v failed at %s: %s", o.addr, o.service, judge.Clock(wait.To), result)
 		}
 	}
+}
+
+// editExpiry is when the edit that a wait follows may end, because a cut has kept its provider away for so long.
+func editExpiry(o *offer, wait wait, excuses []judge.Excuse) time.Time {
+	edited := slices.ContainsFunc(o.calls, func(c judge.Call) bool { return c.Op == judge.Edit && c.To.Equal(wait.From) })
+	for _, e := range excuses {
+		if at := e.From.Add(judge.EditRetention); edited && e.Version == "" && e.Contains(at) && at.After(wait.From) {
+			return at
+		}
+	}
+	return judge.Never
 }
 
 func (w *world) waitDue(wait wait, delays []judge.Span) time.Time {
@@ -115,11 +129,10 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 			}
 		}
 	}
-	if a.gone() && !wait.ignoresSilent { // a node that sends its clients away remembers the earlier ones anew
-		for _, t := range w.timeline.troubles {
-			if t.behind && t.To.After(a.began) && t.To.Sub(t.From) > settle {
-				ends = append(ends, longer(t.Span, settle))
-			}
+	for _, t := range w.timeline.troubles {
+		// A node that sends its clients away again remembers Python's old connections anew. rollcall's client overlaps its connections.
+		if (a.sdk == sdkmodel.Python || a.sdk == ownSDK) && !wait.ignoresSilent && t.behind && t.To.After(a.began) && t.To.Sub(t.From) > settle {
+			ends = append(ends, longer(t.Span, settle))
 		}
 	}
 	counted := silentOverGRPC
@@ -188,10 +201,9 @@ func (w *world) metEmptyList(o *offer, wait wait) bool {
 }
 
 // judgeSuccess checks that every consumer had the change from a wait's end until the next call about the instance.
-func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, result []byte) {
-	promised := judge.Span{From: wait.To, To: w.ended}
+func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised judge.Span, result []byte) {
 	if next := slices.IndexFunc(o.calls, func(c judge.Call) bool { return !c.From.Before(wait.To) }); next >= 0 {
-		promised.To = o.calls[next].From
+		promised.To = judge.Earlier(promised.To, o.calls[next].From)
 	}
 	polled := judge.Span{From: promised.From.Add(judge.ResponseTime), To: promised.To}
 	check := func(name string, held judge.Span, wrong bool) {

@@ -47,12 +47,17 @@ func (w *world) leadersTimeout(start time.Time, length time.Duration) time.Time 
 	return runsOut(start, length+deadHostDelay, w.timeline.working(), w.restarting(w.timeline.outages()))
 }
 
-// lastHeartbeat is the death, or later if a cut link may have held one back.
+// lastHeartbeat is the death, or later if a cut link or node may have held one back.
 func (w *world) lastHeartbeat(a *app) time.Time {
 	last := a.died
+	for _, t := range w.timeline.troubles {
+		if t.behind && t.Contains(a.died) && t.To.Before(a.died.Add(settle)) {
+			last = latest(last, t.To.Add(time.Second))
+		}
+	}
 	for _, c := range w.timeline.cutsOf(a.host) {
 		if c.hangs && c.Contains(a.died) && !a.hostDied {
-			last = c.To
+			last = latest(last, c.To)
 		}
 	}
 	return last

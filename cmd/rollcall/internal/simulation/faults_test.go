@@ -22,6 +22,8 @@ type fault struct {
 	outrunsLog bool
 	// hitsHeartbeats chooses a client of Java 1.4.
 	hitsHeartbeats bool
+	// silent is set if the node's clients get no sign of it.
+	silent bool
 	// least, unless 0, is how long it lasts at least. It then lasts at most half as long again.
 	least time.Duration
 }
@@ -37,6 +39,9 @@ type target struct {
 func (w *world) aim(r *rand.Rand, f fault) target {
 	members, leader := w.nodes.members(), w.nodes.leader()
 	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r)}
+	if node := w.fleet.everyApp()[slices.Index(sdks, sdkmodel.Python)].node(); f.silent && node != nowhere && !w.nodes.all[node].removed {
+		t.victim = pick(r, t.victim, w.nodes.all[node], w.nodes.all[node]) // whose client needs longest to move
+	}
 	if f.hitsHeartbeats {
 		t.client = w.fleet.everyApp()[slices.Index(sdks, sdkmodel.Java1)]
 	}
@@ -98,8 +103,8 @@ var faults = []fault{
 	{name: "kill a node", restarts: true, inject: func(w *world, t target) func() { return w.takeDown(w.nodes.kill, t.victim) }},
 	{name: "stop a node", restarts: true, inject: func(w *world, t target) func() { return w.takeDown(w.nodes.stop, t.victim) }},
 	{name: "kill all nodes", restarts: true, inject: func(w *world, _ target) func() { return w.takeDown(w.nodes.kill, w.nodes.members()...) }},
-	{name: "a node's host dies", restarts: true, inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
-	{name: "a node's host is cut off", betweenNodes: true, inject: func(w *world, t target) func() { return w.unplug(t.victim, true) }},
+	{name: "a node's host dies", silent: true, restarts: true, inject: func(w *world, t target) func() { return w.powerOff(t.victim) }},
+	{name: "a node's host is cut off", silent: true, betweenNodes: true, inject: func(w *world, t target) func() { return w.unplug(t.victim, true) }},
 	{name: "partition a node from its peers", betweenNodes: true, inject: toPeers(dropping, both)},
 	{name: "drop what a node sends to peers", betweenNodes: true, inject: toPeers(dropping, outgoing)},
 	{name: "drop what peers send to a node", betweenNodes: true, inject: toPeers(dropping, incoming)},
@@ -205,8 +210,9 @@ func toClient(l memnet.Link, d direction, allNodes bool) func(*world, target) fu
 			nodes = w.everyNode()
 		}
 		repair := w.network.harm(d.damages(l, t.client.host, nodes)...)
-		if !l.Drop && !l.Reset { // a delay excuses nothing
-			return repair
+		if !l.Drop && !l.Reset {
+			began := time.Now()
+			return inOrder(repair, func() { w.timeline.far[t.client.host] = append(w.timeline.far[t.client.host], since(began)) })
 		}
 		return inOrder(repair, w.timeline.beginCut(cut{host: t.client.host, nodes: nodes, resets: l.Reset, hangs: slices.ContainsFunc(nodes, t.client.awaits)}))
 	}

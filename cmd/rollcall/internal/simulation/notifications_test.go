@@ -70,6 +70,7 @@ func (w *world) promisesTo(l *listener) (served, fresh []judge.Span, returns []j
 	if l.polls { // its reads need not go where its poll is
 		fresh, limit = calm, w.setup.sessionTTL+pollLeaveLimit+notifyLag
 	}
-	// Between distant nodes each check with the leader takes a second, and an SDK makes its calls one after the other.
-	return judge.Without(served, w.timeline.distant...), fresh, []judge.Promise{{During: served, Within: relistenLimit}, {During: calm, Within: relistenLimit}, {During: working, Within: limit}}
+	// Over slow links a call takes up to a second, and an SDK makes its calls one after the other.
+	quick := judge.Without(judge.Without(served, w.timeline.distant...), w.timeline.far[l.host]...)
+	return quick, fresh, []judge.Promise{{During: served, Within: relistenLimit}, {During: calm, Within: relistenLimit}, {During: working, Within: limit}}
 }

@@ -57,6 +57,7 @@ type timeline struct {
 	// crowded is when a share of memory was filled, moves when clients were asked to move, and distant when a node's peer links were slow.
 	crowded, moves, distant []judge.Span
 	restores                []restore
+	far                     map[netip.Addr][]judge.Span // when the links of a client's host were slow
 	recoveries              []time.Time
 	removed                 map[int]time.Time // by node
 }

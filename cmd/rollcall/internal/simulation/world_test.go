@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -50,7 +51,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	w.network.origin = w.network.newHost()
 	w.network.wires.SetOrigin(w.network.origin)
 	w.createAccounts()
-	w.timeline = &timeline{began: time.Now(), removed: map[int]time.Time{}}
+	w.timeline = &timeline{began: time.Now(), far: map[netip.Addr][]judge.Span{}, removed: map[int]time.Time{}}
 	w.timeline.setVoters(w.setup.size)
 
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute) // ends calls that never get through

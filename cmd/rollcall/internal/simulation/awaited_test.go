@@ -252,11 +252,12 @@ func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, foun
 	awayFor := func(d time.Duration) bool {
 		return !meets(w.served(a, o.service.name), judge.Span{From: wait.To.Add(-d), To: wait.To.Add(-2 * seatEvery)})
 	}
-	switch (success{wait.To, wait.result}).leftOutAs(a.host) {
-	case "silent": // its last request may be one interval before the fault
-		return namedAsLeftOut, wait.ignoresSilent && awayFor(silentOverGRPC*2/3-time.Second)
-	case "closed", "not_resubscribed":
-		return namedAsLeftOut, awayFor(time.Second) && meets(cuts, unheard)
+	named := func(as ...string) bool {
+		return slices.ContainsFunc(wait.result.LeftOut, func(c apiv1.Subscriber) bool { return isOn(c, a.host) && slices.Contains(as, c.LeftOutAs) })
+	}
+	if named("silent") && wait.ignoresSilent && awayFor(silentOverGRPC*2/3-time.Second) || // its last request may be one interval before the fault
+		named("closed", "not_resubscribed") && awayFor(time.Second) && meets(cuts, unheard) {
+		return namedAsLeftOut, true
 	}
 	// A node counts a list as held once it has sent it over HTTP.
 	if a.sdk == watchSDK {

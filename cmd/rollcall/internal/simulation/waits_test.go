@@ -38,11 +38,16 @@ type success struct {
 // leftOutAs is why the result names the consumer on a host as left out, or "".
 func (s success) leftOutAs(host netip.Addr) string {
 	for _, c := range s.LeftOut {
-		if ip, _, _ := strings.Cut(c.Address, ":"); ip == host.String() {
+		if isOn(c, host) {
 			return c.LeftOutAs
 		}
 	}
 	return ""
+}
+
+func isOn(c apiv1.Subscriber, host netip.Addr) bool {
+	ip, _, _ := strings.Cut(c.Address, ":")
+	return ip == host.String()
 }
 
 // wait is a pipeline's wait for consumers, which it repeats after a timeout.

@@ -55,9 +55,12 @@ func (rs *readers) start(index int, node *server.Node) *reader {
 		client := httpFrom(nodeHost(index), 5*time.Second)
 		defer client.CloseIdleConnections()
 		for pause := time.Millisecond; clock.Sleep(ctx, pause); pause = min(2*pause, time.Second) { // often at first, while it catches up
-			if asked := time.Now(); r.read(ctx, client) {
+			asked := time.Now()
+			status := r.read(ctx, client)
+			if status == http.StatusOK || status == http.StatusForbidden { // a second cluster has other accounts
 				rs.probe(r, node)
-			} else if ctx.Err() == nil {
+			}
+			if status != http.StatusOK && ctx.Err() == nil {
 				r.refused = append(r.refused, judge.Span{From: asked, To: time.Now()})
 			}
 		}
@@ -98,16 +101,20 @@ func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
 
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }
 
-func (r *reader) read(ctx context.Context, client *http.Client) (served bool) {
+// read returns the first status other than 200, which is 0 without a response.
+func (r *reader) read(ctx context.Context, client *http.Client) int {
 	for _, name := range busyServices {
 		service := service{r.lists.readers.namespace, name}
 		status, body, err := request(ctx, client, http.MethodGet, r.node, "/nacos/v1/ns/instance/list?"+service.query())
-		if served = err == nil && status == http.StatusOK; !served {
-			return false
+		if err != nil {
+			return 0
+		}
+		if status != http.StatusOK {
+			return status
 		}
 		r.lists.take(service, r.lists.parse([]byte(body)), origin{node: r.node})
 	}
-	return served
+	return http.StatusOK
 }
 
 func (rs *readers) probe(r *reader, node *server.Node) {

@@ -122,7 +122,7 @@ func (o *Options) received(service string, from origin) {
 
 // RedoObserver is an Observer that also hears of the registrations that the SDK repeats by itself.
 type RedoObserver interface {
-	// Repeated is called when one has ended, with any outcome.
+	// Repeated is called when one has ended, with any outcome. began is when the SDK chose what to repeat.
 	Repeated(service string, all []Instance, began time.Time)
 }
 

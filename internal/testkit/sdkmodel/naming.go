@@ -224,16 +224,17 @@ func (n *Naming) open() (open []*wish) {
 // redo handles each open wish once, in the SDK's order.
 func (n *Naming) redo() {
 	for _, subscribes := range []bool{n.SDK.subscribesFirst, !n.SDK.subscribesFirst} {
+		began := time.Now()
 		for _, w := range n.open() {
 			if w.subscribes == subscribes && n.ctx.Err() == nil {
-				n.repeat(w)
+				n.repeat(w, began)
 			}
 		}
 	}
 }
 
 // repeat ignores errors: the Observer has heard of them, and the wish stays open.
-func (n *Naming) repeat(w *wish) {
+func (n *Naming) repeat(w *wish, began time.Time) {
 	n.mu.Lock()
 	registered, unwanted, unregistering := w.on != nil && w.on == n.link, w.unwanted, w.unregistering
 	waits := !n.usable && n.SDK.redoEvery > 0
@@ -249,7 +250,7 @@ func (n *Naming) repeat(w *wish) {
 			n.remember(&wish{service: w.service, batch: w.batch, instances: w.instances})
 		}
 		if !w.subscribes {
-			defer n.repeated(w.service, w.instances, time.Now())
+			defer n.repeated(w.service, w.instances, began)
 		}
 		_ = n.send(w, !n.SDK.dropsRedoneLists)
 	}

@@ -7,6 +7,8 @@ import uvicorn
 from fastapi import FastAPI
 from v2.nacos import ClientConfigBuilder, DeregisterInstanceParam, ListInstanceParam, NacosNamingService, RegisterInstanceParam
 
+import nacos_reconnect  # noqa: F401 - without it, the SDK can stay unregistered after an outage
+
 SERVICE = "fastapi-greeter"
 REGISTRY = os.getenv("REGISTRY", "127.0.0.1:8848")
 IP = os.getenv("IP", "127.0.0.1")

@@ -77,6 +77,7 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 		Query: registry.Query{Clusters: q.Clusters, HealthyOnly: q.HealthyOnly}, Now: h.Now().UnixMilli(),
 	}
 	answer := h.Inspector.Explain(asked)
+	h.addReconnection(c, &answer, asked)
 	var instance *apiv1.Instance
 	if answer.Instance != nil {
 		instance = &h.describe(c, placed{key, answer.Instance})[0]

@@ -82,7 +82,7 @@ type Answer struct {
 
 // Fact is the outcome of one check.
 type Fact struct {
-	// Check is permission, service, instance, cluster, enabled, healthy, probe, threshold, weight, edit or override.
+	// Check is permission, service, instance, cluster, enabled, healthy, probe, threshold, weight, edit, override or connection.
 	Check  string
 	OK     bool
 	Detail string

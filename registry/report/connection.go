@@ -25,6 +25,8 @@ type Connection struct {
 type ConnectionQuery struct {
 	// ID selects one connection.
 	ID string
+	// ClientIP selects the connections whose clients report that address. Nodes up to 1.1.0 ignore it and return all.
+	ClientIP string `json:",omitempty"`
 	// Local leaves the other nodes out.
 	Local bool
 }

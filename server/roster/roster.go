@@ -83,7 +83,8 @@ func (r Roster) Answer(text []byte) ([]byte, error) {
 
 func (r Roster) local(q question) (a answer) {
 	if r.Port != nil && q.Connections != nil {
-		a.Connections = r.Port.Connections(q.Connections.ID)
+		ip := q.Connections.ClientIP
+		a.Connections = slices.DeleteFunc(r.Port.Connections(q.Connections.ID), func(c report.Connection) bool { return ip != "" && c.ClientIP != ip })
 	}
 	if r.Port != nil && q.Subscribers != nil {
 		a.Subscribers = r.Port.Subscribers(*q.Subscribers)

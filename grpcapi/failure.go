@@ -66,7 +66,7 @@ func (c *call) failure(err error) *payload.Payload {
 // take that response for good health and stay, with its calls failing, so it loses its connection at once.
 func (s *Server) notReady(kind string, c *conn.Conn) *payload.Payload {
 	s.metrics.count(kind, outcomeStarting)
-	if c != nil && c.IsSetUp() && c.Refusals().SDK() == refusal.Go {
+	if c != nil && c.IsSetUp() && c.SDK().StaysWhenNotReady {
 		c.Close(conn.Fenced)
 	}
 	return message.Error(message.ErrorStarting, starting)

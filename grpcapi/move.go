@@ -3,7 +3,6 @@ package grpcapi
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
@@ -59,7 +58,7 @@ func (s *Server) ShedTo(order report.Shed) (moved int) {
 		}
 		_, ignored := c.AskedToMove()
 		switch {
-		case !ignored && !isKind(c, "python"): // which cannot parse the request
+		case !ignored && !c.SDK().IgnoresMoves:
 			if ask(c, order.To) {
 				moved++
 			}
@@ -79,16 +78,10 @@ func (s *Server) Move(ctx context.Context, id string, to report.Destination) boo
 }
 
 func ask(c *conn.Conn, to report.Destination) bool {
-	if isKind(c, "go") && !to.Up { // it would try a server that is down for ever
+	if c.SDK().NeedsLiveTarget && !to.Up { // it would try a server that is down for ever
 		to = report.Destination{Host: unlistedHost, Port: "0"}
 	}
 	return c.AskToMove(to.Host, to.Port)
-}
-
-func isKind(c *conn.Conn, language string) bool {
-	info, _ := c.Info()
-	kind, _, _ := strings.Cut(info.Kind(), " ")
-	return kind == language
 }
 
 // isMoving reports whether a connection has ended because its client did as it was asked. SDKs close

@@ -5,7 +5,6 @@ import (
 	"hash/maphash"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
@@ -84,11 +84,9 @@ func (h *handshakes) await(ctx context.Context, c *conn.Conn, reported string) {
 // negotiates reports whether a caller is offered the negotiation of abilities, and may wait for its turn. Python
 // refuses every call about MCP servers and agents without it, and says only later whether it is such a client.
 func (s *Server) negotiates(ctx context.Context, c *conn.Conn, reported string) bool {
-	python := slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, "user-agent"), func(agent string) bool {
-		return strings.Contains(agent, "grpc-python")
-	})
-	if python && c != nil && s.handshakes.join(c) && !s.opts.NoPythonNegotiation {
+	collides := slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, "user-agent"), sdk.NegotiationMayCollide)
+	if collides && c != nil && s.handshakes.join(c) && !s.opts.NoPythonNegotiation {
 		s.handshakes.await(ctx, c, reported)
 	}
-	return !python || !s.opts.NoPythonNegotiation
+	return !collides || !s.opts.NoPythonNegotiation
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
-	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
@@ -78,7 +77,7 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	switch err := c.conn.Subscribe(key, clusters, service); {
 	case err != nil && !lacksMemory(err):
 		return nil, err
-	case err != nil && (unsent != nil || c.conn.Refusals().SDK() != refusal.Go):
+	case err != nil && (unsent != nil || !c.conn.SDK().RedoesInRounds):
 		c.conn.Unserved(key, clusters, consumers.List{})
 		return nil, withheld{cmp.Or(unsent, err)}
 	case unsent != nil:

@@ -8,7 +8,6 @@ import (
 	"weak"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -62,7 +61,7 @@ func (r *replacements) grant(key registry.InstanceKey, connection string) bool {
 // noteRegistration remembers a Python connection that registers what another one holds: its client has reconnected. If the
 // other one is open here, they are more likely two workers that share a port.
 func (s *Server) noteRegistration(c *conn.Conn, change publish.Change) {
-	if len(change.Specs) == 0 || c.Refusals().SDK() != refusal.Python || time.Since(c.Opened()) >= replacedWithin {
+	if len(change.Specs) == 0 || !c.SDK().ConnectsTwice || time.Since(c.Opened()) >= replacedWithin {
 		return
 	}
 	if service := s.opts.State.Service(change.Service); service != nil {
@@ -76,7 +75,7 @@ func (s *Server) noteRegistration(c *conn.Conn, change publish.Change) {
 // mayBeReplaced reports whether a Python client has just reconnected with this connection. If it closes it now, that
 // is probably for its other attempt, and it registers again only with its next redo, up to 30 s later.
 func (s *Server) mayBeReplaced(c *conn.Conn) bool {
-	if c.Refusals().SDK() != refusal.Python || time.Since(c.Opened()) >= replacedWithin {
+	if !c.SDK().ConnectsTwice || time.Since(c.Opened()) >= replacedWithin {
 		return false
 	}
 	value, _ := s.handshakes.joined.Load(weak.Make(c))

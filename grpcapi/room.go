@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
-	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 
@@ -78,7 +77,7 @@ func (s *Server) sendToRoom(order report.Shed) (moved int) {
 			continue
 		}
 		s.sentAway.add(c, now)
-		if c.Refusals().SDK() == refusal.Python { // which cannot parse the request
+		if c.SDK().IgnoresMoves {
 			c.Close(conn.NoRoom)
 		} else if !ask(c, order.To) {
 			continue

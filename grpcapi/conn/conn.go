@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -63,6 +64,9 @@ type Conn struct {
 	acks      map[string]*awaited
 	later     map[*delivery]time.Time // those that are to be sent again
 }
+
+// SDK is what the client's library does. It is sdk.Unknown until the connection is set up.
+func (c *Conn) SDK() *sdk.Traits { return c.refusals.SDK() }
 
 // PasswordCaller is whom password headers last proved on the connection, or nil.
 func (c *Conn) PasswordCaller() account.Caller {
@@ -180,9 +184,10 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 		c.mu.Unlock()
 		return ErrEnded
 	}
-	c.stream, c.gzip = s, info.mayGzip() && payload.UseGzip(s)
+	traits := sdk.Of(info.Version)
+	c.stream, c.gzip = s, !traits.NoGzip && payload.UseGzip(s)
 	c.mu.Unlock()
-	c.refusals.Open(info.sdk(), subscriber{c})
+	c.refusals.Open(traits, subscriber{c})
 	defer c.writer.Wait()
 	leftOver := false
 	defer func() {
@@ -215,7 +220,7 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 // stream breaks later, the SDK gives up its working connection too, but it ignores a stream that ends without an error.
 func (c *Conn) isLeftOver() bool {
 	const redoAndMargin = 40 * time.Second
-	return !c.used.Load() && c.refusals.SDK() == refusal.Python && time.Since(c.opened) >= redoAndMargin
+	return !c.used.Load() && c.SDK().ConnectsTwice && time.Since(c.opened) >= redoAndMargin
 }
 
 type connKey struct{}

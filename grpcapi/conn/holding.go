@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -43,7 +42,7 @@ func (c *Conn) Returned(key registry.ServiceKey, clusters string, service *regis
 	defer c.mu.Unlock()
 	if _, v := c.subs.find(key, clusters); v != nil && (v.holding.at == 0 || v.holding.held < list.Revision) {
 		v.took(list, now, v.since)
-		v.holding.unconfirmed, v.holding.settled = c.refusals.SDK() != refusal.Go, false
+		v.holding.unconfirmed, v.holding.settled = !c.SDK().KeepsReturnedList, false
 	}
 	c.forgetUnserved(key, clusters)
 	if known := c.table.opts.Consumers; known.HasDenials() {
@@ -70,7 +69,7 @@ func (c *Conn) Unserved(key registry.ServiceKey, clusters string, holds consumer
 	}
 	c.unserved = cmp.Or(c.unserved, new(consumers.Link))
 	var link *consumers.Link // Java and Python repeat the request for as long as they want the list
-	if c.refusals.SDK() == refusal.Go {
+	if c.SDK().RedoesInRounds {
 		link = c.unserved
 	}
 	if left.Holds.List = holds; holds == (consumers.List{}) {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -55,31 +56,7 @@ func clean(s string) string {
 }
 
 // Kind is the client's language and release, out of a bounded set: what metrics count by.
-func (i Info) Kind() string {
-	name, version, _ := strings.Cut(i.Version, ":")
-	kind := "other"
-	switch strings.ToLower(name) {
-	case "nacos-java-client":
-		kind = "java"
-	case "nacos-go-client":
-		kind = "go"
-	case "nacos-python-client":
-		kind = "python"
-	case "nacos-node-client", "nacos-nodejs-client":
-		kind = "node"
-	case "nacos-csharp-client":
-		kind = "csharp"
-	case "nacos-rust-client":
-		kind = "rust"
-	case "nacos-cpp-client", "nacos-c-client":
-		kind = "cpp"
-	}
-	version = strings.TrimPrefix(strings.ToLower(version), "v")
-	if len(version) > 1 && version[0] >= '1' && version[0] <= '4' && version[1] == '.' {
-		return kind + " " + version[:1] + ".x"
-	}
-	return kind
-}
+func (i Info) Kind() string { return sdk.Label(i.Version) }
 
 // moduleLabel is the module out of a bounded set.
 func (i Info) moduleLabel() string {

@@ -1,17 +1,14 @@
 package conn
 
 import (
+	"cmp"
 	"context"
 	"math"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry"
 )
-
-// pythonMessage is gRPC's default limit. The Python SDK misspells the option that raises it.
-const pythonMessage = 4 << 20
 
 // boundedLists are Lists that refuse large lists, compress and reserve memory; render.Cache documents the methods.
 type boundedLists interface {
@@ -44,29 +41,10 @@ func bounded(l Lists) boundedLists {
 
 // List renders a list for this client. The error says that it is too large.
 func (c *Conn) List(s *registry.Service, v message.View) ([]byte, error) {
-	info, _ := c.Info()
-	return c.table.lists.Within(s, v, info.maxMessage())
+	return c.table.lists.Within(s, v, cmp.Or(c.SDK().MaxMessage, math.MaxInt))
 }
 
 // Lend is List for a response, whose loan reserves the list. The error may also be the loan's.
 func (c *Conn) Lend(ctx context.Context, s *registry.Service, v message.View, loan *inflight.Loan) ([]byte, error) {
-	info, _ := c.Info()
-	return c.table.lists.Lend(ctx, s, v, info.maxMessage(), loan)
+	return c.table.lists.Lend(ctx, s, v, cmp.Or(c.SDK().MaxMessage, math.MaxInt), loan)
 }
-
-// is reports whether the client has this name.
-func (i Info) is(name string) bool {
-	own, _, _ := strings.Cut(i.Version, ":")
-	return strings.EqualFold(own, name)
-}
-
-// maxMessage is the largest message that the client accepts however it is configured.
-func (i Info) maxMessage() int {
-	if i.is("Nacos-Python-Client") {
-		return pythonMessage
-	}
-	return math.MaxInt
-}
-
-// mayGzip is false for rollcall bench: older releases offer gzip, but unpack only 256 KiB.
-func (i Info) mayGzip() bool { return !i.is("rollcall-bench") }

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
-// Refusals is what the connection was refused. Its SDK is Unknown until the connection is set up.
+// Refusals is what the connection was refused.
 func (c *Conn) Refusals() *refusal.Ledger { return &c.refusals }
 
 // Refuse is the response to a read whose list is too large or that finds no memory, in the form that suits the
@@ -25,19 +25,6 @@ func (c *Conn) Refuse(_ context.Context, request string, why error) *payload.Pay
 		r.Cause, r.Code = refusal.Overloaded, message.ErrorServer
 	}
 	return c.refusals.Respond(r)
-}
-
-// sdk is how the client reacts to a refusal.
-func (i Info) sdk() refusal.SDK {
-	switch {
-	case i.is("Nacos-Java-Client"), i.is("rollcall-go"):
-		return refusal.Java
-	case i.is("Nacos-Python-Client"):
-		return refusal.Python
-	case i.is("Nacos-Go-Client"):
-		return refusal.Go
-	}
-	return refusal.Unknown
 }
 
 // redo asks a client to repeat what it was refused, if that is due. The Go SDK takes a request to move that names no

@@ -1,7 +1,9 @@
 package conn
 
 import (
+	"cmp"
 	"errors"
+	"math"
 	"strings"
 	"time"
 
@@ -39,9 +41,8 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 	if s.Stamp <= newerThan {
 		return m, false
 	}
-	info, _ := v.conn.Info()
 	v.conn.pushing.Again(v.starved)
-	list, deflated, err := t.lists.LendPushed(s, message.View{Clusters: v.clusters}, info.maxMessage(), v.conn.gzip, &v.conn.pushing)
+	list, deflated, err := t.lists.LendPushed(s, message.View{Clusters: v.clusters}, cmp.Or(v.conn.SDK().MaxMessage, math.MaxInt), v.conn.gzip, &v.conn.pushing)
 	if v.starved = errors.Is(err, registry.ErrOverloaded); v.starved {
 		return rendered{version: s.Stamp, starved: true}, true
 	}

@@ -1,8 +1,9 @@
 package session
 
 import (
-	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 )
 
 // SlowReconnectGrace is added to the TTL for clients that take long to register again after they
@@ -20,8 +21,7 @@ const (
 
 // extraGrace is how much longer than the TTL a session outlives the loss of its node.
 func extraGrace(state State, id string) time.Duration {
-	const python = "Nacos-Python-Client"
-	if s, found := state.Session(id); found && strings.HasPrefix(s.Agent, python) {
+	if s, found := state.Session(id); found && sdk.Of(s.Agent).SlowRedo {
 		return SlowReconnectGrace
 	}
 	return 0

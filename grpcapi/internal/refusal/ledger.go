@@ -1,12 +1,14 @@
 package refusal
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 )
 
 // redoPause is the least time between two checks whether a Go client should repeat what it was refused.
@@ -22,9 +24,9 @@ type Connection interface {
 	Fits(bytes int64) bool
 }
 
-// Ledger keeps what one connection was refused. It is safe for concurrent use. Before Open the client is Unknown; Short needs Open.
+// Ledger keeps what one connection was refused. It is safe for concurrent use. Before Open the client is unknown; Short needs Open.
 type Ledger struct {
-	sdk  atomic.Uint32 // an SDK, stored after conn
+	sdk  atomic.Pointer[sdk.Traits] // stored after conn
 	conn Connection
 
 	mu       sync.Mutex
@@ -37,18 +39,22 @@ type Ledger struct {
 }
 
 // Open says who the client is.
-func (l *Ledger) Open(sdk SDK, conn Connection) {
+func (l *Ledger) Open(traits *sdk.Traits, conn Connection) {
 	l.conn = conn
-	l.sdk.Store(uint32(sdk))
+	l.sdk.Store(traits)
 }
 
-// SDK is the kind of the client.
-func (l *Ledger) SDK() SDK { return SDK(l.sdk.Load()) }
+// SDK is what the client does.
+func (l *Ledger) SDK() *sdk.Traits { return cmp.Or(l.sdk.Load(), sdk.Unknown) }
 
 // Respond returns the response to a refused request. Known SDKs get one of the request's own type, since they take an
 // ErrorResponse for a fault of the connection and hold up their other calls.
 func (l *Ledger) Respond(r Refusal) *payload.Payload {
-	if sdk := l.SDK(); sdk == Unknown && r.repeatable() || sdk == Go && l.failsGo(r) {
+	fails := !l.SDK().SeesTypedFailures && r.repeatable()
+	if l.SDK().RedoesInRounds {
+		fails = l.failsGo(r)
+	}
+	if fails {
 		return message.Error(r.Code, r.Text)
 	}
 	return message.Typed(r.Request, r.Code, r.Text)
@@ -69,7 +75,7 @@ func (l *Ledger) failsGo(r Refusal) bool {
 
 // Served notes that a subscription has got its list.
 func (l *Ledger) Served(s Subject) {
-	if l.SDK() != Go {
+	if !l.SDK().RedoesInRounds {
 		return
 	}
 	l.mu.Lock()
@@ -82,7 +88,7 @@ func (l *Ledger) Served(s Subject) {
 // RedoDue reports whether the client must be asked to repeat its subscriptions and registrations, because a cause
 // for which it was refused may have ended. Only the Go SDK needs that. accounts is when they last changed.
 func (l *Ledger) RedoDue(now, accounts time.Time) bool {
-	if l.SDK() != Go {
+	if !l.SDK().RedoesInRounds {
 		return false
 	}
 	l.mu.Lock()

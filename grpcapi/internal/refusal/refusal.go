@@ -11,21 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// SDK is the kind of a client.
-type SDK uint8
-
-// The kinds.
-const (
-	// Unknown may take a failure in a response of its request's type for a success.
-	Unknown SDK = iota
-	// Java reports such a failure, and repeats the request every 3 s. So does rollcall's own client.
-	Java
-	// Python reports it too, and repeats the request every 30 s.
-	Python
-	// Go takes it for an empty list and never repeats it. An ErrorResponse makes it repeat everything; see rounds.
-	Go
-)
-
 // Cause says what must happen before a refused request takes effect.
 type Cause uint8
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 )
 
 const (
@@ -15,9 +16,9 @@ const (
 	goPatience = 5 * time.Second
 	// javaSilence is the time without a refusal after which a client that repeats every 3 s has all it wants.
 	javaSilence = 5 * time.Second
-	// The Python SDK subscribes only from a timer of 30 s, also after a reconnect. It moves between pythonFrom and pythonUntil
-	// after the first refusal of one round, and thus shortly before the next. A refusal after pythonPeriod begins that one.
-	pythonFrom, pythonUntil, pythonPeriod = 18 * time.Second, 24 * time.Second, 28 * time.Second
+	// A client with a slow redo subscribes only from its timer, also after a reconnect. So it moves shortly before that
+	// runs again: from moveFrom to moveUntil before. A refusal less than redoEarly before belongs to that next run.
+	moveFrom, moveUntil, redoEarly = 12 * time.Second, 6 * time.Second, 2 * time.Second
 )
 
 // shortage is the subscription memory that a client was refused.
@@ -30,8 +31,11 @@ type shortage struct {
 func (l *Ledger) Short(bytes int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := &l.shortage
-	if s.last = time.Now(); s.last.Sub(s.since) >= pythonPeriod {
+	s, period := &l.shortage, sdk.Unknown.Redo
+	if l.SDK().SlowRedo {
+		period = l.SDK().Redo
+	}
+	if s.last = time.Now(); s.last.Sub(s.since) >= period-redoEarly {
 		s.since = s.last
 	}
 	s.bytes = min(s.bytes+bytes, maxShortage)
@@ -51,11 +55,11 @@ func (l *Ledger) Needs(now time.Time) int64 {
 // mayMove needs mu.
 func (l *Ledger) mayMove(now time.Time) bool {
 	first, last := now.Sub(l.shortage.since), now.Sub(l.shortage.last)
-	switch l.SDK() {
-	case Go:
+	switch traits := l.SDK(); {
+	case traits.RedoesInRounds:
 		return (last >= settle || first >= goPatience) && l.rounds.idle(now)
-	case Python:
-		return first >= pythonFrom && first < pythonUntil
+	case traits.SlowRedo:
+		return first >= traits.Redo-moveFrom && first < traits.Redo-moveUntil
 	}
 	return first >= settle && last < javaSilence
 }

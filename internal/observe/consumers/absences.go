@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 )
 
 const (
@@ -82,7 +84,7 @@ func (a *Absences) Return(c *Consumer) Return {
 	if c.Protocol != GRPC || since == 0 || c.Why == Refused {
 		return NoReturn
 	}
-	next, left, reconnect := a.successorsOf(c), cmp.Or(c.Left, c.Heard), int64(SDKOf(c.Agent).Reconnect)
+	next, left, reconnect := a.successorsOf(c), cmp.Or(c.Left, c.Heard), int64(sdk.Of(c.Agent).Reconnect)
 	first := left
 	if i, _ := slices.BinarySearch(next.all, max(left, c.Opened+1)); i < len(next.all) {
 		first = next.all[i]
@@ -130,7 +132,7 @@ func (a *Absences) successorsOf(c *Consumer) *successors {
 	if known := a.successors[key]; known != nil {
 		return known
 	}
-	next, redo := new(successors), SDKOf(c.Agent).Redo+redoMargin
+	next, redo := new(successors), sdk.Of(c.Agent).Redo+redoMargin
 	for _, s := range a.connections[key.Process] {
 		if !s.fits(c) {
 			continue
@@ -153,7 +155,7 @@ func (a *Absences) successorsOf(c *Consumer) *successors {
 
 // MayReconnect reports whether a connection was closed so lately that its client may not have opened the next one yet.
 func (c *Consumer) MayReconnect(now time.Time) bool {
-	return c.Closed && age(c.Left, now) < SDKOf(c.Agent).Reconnect
+	return c.Closed && age(c.Left, now) < sdk.Of(c.Agent).Reconnect
 }
 
 // Present merges reports into the consumers that still run, as far as the evidence tells.

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
@@ -29,7 +30,7 @@ func (m *Memory) Deny(id Identity) {
 	}
 	if e, s := m.lock(&id, false); e != nil {
 		e.asked(m.keep)
-		if e.Holds.At != 0 && SDKOf(e.Agent).StopsAfterError {
+		if e.Holds.At != 0 && sdk.Of(e.Agent).StopsAfterError {
 			e.seen += int64(keepStopped)
 		}
 		s.mu.Unlock()

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -182,7 +183,7 @@ func (s *shard) prolong(oldest, now int64) {
 	const slowRedo = 8 * time.Second // the shortest time between two calls
 	for _, entries := range s.services {
 		for _, e := range entries {
-			if e.Protocol == GRPC && e.Why == Disconnected && !e.forgotten(oldest) && now-e.Left < 2*(now-oldest) && SDKOf(e.Agent).Redo > slowRedo {
+			if e.Protocol == GRPC && e.Why == Disconnected && !e.forgotten(oldest) && now-e.Left < 2*(now-oldest) && sdk.Of(e.Agent).Redo > slowRedo {
 				e.seen = now
 			}
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 )
 
 const (
@@ -71,7 +73,7 @@ func (c *Consumer) Interval() time.Duration {
 	if c.Protocol == HTTP && len(times) > 3 {
 		interval = burst
 	}
-	interval = cmp.Or(SDKOf(c.Agent).Poll, interval)
+	interval = cmp.Or(sdk.Of(c.Agent).Poll, interval)
 	for i := 1; i < len(times); i++ {
 		interval = max(interval, time.Duration(times[i-1]-times[i]))
 	}
@@ -81,7 +83,7 @@ func (c *Consumer) Interval() time.Duration {
 // hasInterval is false for a poller of which only one round is known, unless its SDK tells. It may ask once a minute.
 func (c *Consumer) hasInterval() bool {
 	times := c.Requests.times()
-	return c.Protocol != HTTP || SDKOf(c.Agent).Poll != 0 || len(times) > 1 && time.Duration(times[0]-times[len(times)-1]) >= burst
+	return c.Protocol != HTTP || sdk.Of(c.Agent).Poll != 0 || len(times) > 1 && time.Duration(times[0]-times[len(times)-1]) >= burst
 }
 
 // missed reports whether the consumer has let n of its intervals pass without a sign of life.
@@ -113,13 +115,13 @@ func (c *Consumer) Shared() bool {
 	if c.Protocol != HTTP || r[1] == 0 {
 		return false
 	}
-	shortest := SDKOf(c.Agent).Poll - jitter
+	shortest := sdk.Of(c.Agent).Poll - jitter
 	return time.Duration(r[0]-r[1]) < shortest || r[2] != 0 && time.Duration(r[1]-r[2]) < shortest
 }
 
 // MayBeShared reports whether a poller's requests do not rule out several processes.
 func (c *Consumer) MayBeShared() bool {
-	return c.Shared() || c.Protocol == HTTP && SDKOf(c.Agent).Poll == 0 && len(c.Requests.times()) > 1
+	return c.Shared() || c.Protocol == HTTP && sdk.Of(c.Agent).Poll == 0 && len(c.Requests.times()) > 1
 }
 
 // AllPolledSince reports whether each process behind a poller has had its turn since a change.
@@ -133,7 +135,7 @@ func (c *Consumer) Overdue(behind time.Duration) bool {
 	case c.Why == Refused, c.Why == Denied, c.Why == Oversized, c.Why == OldList:
 		return true
 	case c.Why == Resubscribing, c.Why == Disconnected:
-		return behind > SDKOf(c.Agent).Redo+ackPatience
+		return behind > sdk.Of(c.Agent).Redo+ackPatience
 	case c.Connected():
 		return behind > ackPatience
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
@@ -87,7 +88,7 @@ func (r *Reach) local(q question) response {
 		if c.Protocol == consumers.Watch && time.Since(time.Unix(0, c.Holds.At)) < watchDelivery {
 			out.Delivering = true
 		}
-		if len(q.Bars) > 0 && consumers.SDKOf(c.Agent).StartsFromDisk {
+		if len(q.Bars) > 0 && sdk.Of(c.Agent).StartsFromDisk {
 			subscribed[c.Connection] = true
 		}
 		switch {
@@ -130,9 +131,9 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 	})
 	if r.opts.Port != nil {
 		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
-			sdk := consumers.SDKOf(opened.Agent)
-			inNamespace := sdk.OmitsNamespace || len(q.Services) > 0 && q.Services[0].Namespace == namespace
-			if sdk.StartsFromDisk && inNamespace && !subscribed[opened.Connection] {
+			traits := sdk.Of(opened.Agent)
+			inNamespace := traits.OmitsNamespace || len(q.Services) > 0 && q.Services[0].Namespace == namespace
+			if traits.StartsFromDisk && inNamespace && !subscribed[opened.Connection] {
 				out.Idle++
 			}
 			switch {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // ready tells whether calls are served.
@@ -92,15 +93,11 @@ func (s *Server) Kick(id string) bool {
 }
 
 // Redirect asks a client to move to a server of its own list, by that server's address and
-// main port; false when there is no connection of that id, or it is too young to be
-// asked. Go asks a server that is down for ever, and Python does not know the message; Move and
-// ShedTo allow for that.
+// main port; false when there is no connection of that id, it is too young to be asked, or its
+// SDK cannot move. The caller vouches that the server is up: the Go SDK would try it for ever.
 func (s *Server) Redirect(id, host, port string) bool {
 	c := s.conns.ByID(id)
-	if c == nil || time.Since(c.Opened()) < s.opts.Conn.Quiet {
-		return false
-	}
-	return c.AskToMove(host, port)
+	return c != nil && s.move(c, moveOrder{to: report.Destination{Host: host, Port: port, Up: true}, again: true})
 }
 
 // Status is how the port is.

@@ -51,19 +51,17 @@ func (s *Server) ShedTo(order report.Shed) (moved int) {
 	if want <= 0 {
 		return 0
 	}
+	how := moveOrder{to: order.To}
+	if order.Force {
+		how.orClose = conn.Operator
+	}
 	slices.SortFunc(all, func(a, b *conn.Conn) int { return a.Opened().Compare(b.Opened()) })
 	for _, c := range all {
-		if moved == want || time.Since(c.Opened()) < max(order.MinAge, s.opts.Conn.Quiet) {
+		if moved == want || time.Since(c.Opened()) < order.MinAge {
 			break
 		}
-		_, ignored := c.AskedToMove()
-		switch {
-		case !ignored && !c.SDK().IgnoresMoves:
-			if ask(c, order.To) {
-				moved++
-			}
-		case order.Force:
-			c.Close(conn.Operator)
+		sent := s.move(c, how)
+		if sent {
 			moved++
 		}
 	}
@@ -71,17 +69,34 @@ func (s *Server) ShedTo(order report.Shed) (moved int) {
 }
 
 // Move asks the client of one connection to move, and reports whether it did. For a new
-// connection it first waits up to a second.
+// connection it first waits up to a second. A client whose SDK cannot move is not asked.
 func (s *Server) Move(ctx context.Context, id string, to report.Destination) bool {
 	c := s.conns.ByID(id)
-	return c != nil && clock.Sleep(ctx, s.opts.Conn.Quiet-time.Since(c.Opened())) && ask(c, to)
+	return c != nil && clock.Sleep(ctx, s.opts.Conn.Quiet-time.Since(c.Opened())) && s.move(c, moveOrder{to: to, again: true})
 }
 
-func ask(c *conn.Conn, to report.Destination) bool {
-	if c.SDK().NeedsLiveTarget && !to.Up { // it would try a server that is down for ever
-		to = report.Destination{Host: unlistedHost, Port: "0"}
+// moveOrder says where a client is to go, and how firmly.
+type moveOrder struct {
+	to      report.Destination
+	again   bool        // ask even a client that was lately asked and has stayed
+	orClose conn.Reason // unless empty, disconnect a client that is not asked
+}
+
+// move decides every move, and reports whether the client was asked or disconnected. It never asks a client that
+// cannot move, because the node would then take that client's death for the move, and keep its instances.
+func (s *Server) move(c *conn.Conn, how moveOrder) bool {
+	_, stayed := c.AskedToMove()
+	futile := c.SDK().IgnoresMoves || stayed && !how.again
+	switch {
+	case time.Since(c.Opened()) < s.opts.Conn.Quiet, futile && how.orClose == "":
+		return false
+	case futile:
+		c.Close(how.orClose)
+		return true
+	case c.SDK().NeedsLiveTarget && !how.to.Up:
+		return c.AskToMove(unlistedHost, "0")
 	}
-	return c.AskToMove(to.Host, to.Port)
+	return c.AskToMove(how.to.Host, how.to.Port)
 }
 
 // isMoving reports whether a connection has ended because its client did as it was asked. SDKs close

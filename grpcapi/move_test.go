@@ -1,6 +1,7 @@
 package grpcapi_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -102,6 +103,28 @@ func TestMove_NamesAServerThatTheSDKCanUse(t *testing.T) {
 			if got := client.Push(resetRequest)["serverIp"]; got != c.want {
 				t.Errorf("%+v: the request names %v, want %v", c.to, got, c.want)
 			}
+		})
+	}
+}
+
+// A request to move would make the node take the client's death for that move, and keep its instances.
+func TestMove_AsksNoClientThatCannotMove(t *testing.T) {
+	for name, move := range map[string]func(*world, string) bool{
+		"Move":     func(w *world, id string) bool { return w.server.Move(context.Background(), id, report.Destination{}) },
+		"Redirect": func(w *world, id string) bool { return w.server.Redirect(id, "", "") },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := startVirtual(t, nil)
+			client := w.dialAs(pythonSetup)
+			client.Register("orders", "10.0.0.1")
+			time.Sleep(2 * time.Second)
+			asked := move(w, w.server.Roster().Connections("")[0].ID)
+			if asked || len(resets(client)) > 0 || client.Gone() {
+				t.Errorf("%s has asked or disconnected the client", name)
+			}
+			client.Close()
+			time.Sleep(time.Second)
+			same(t, "what a dead client publishes after "+name, w.instances("orders"))
 		})
 	}
 }

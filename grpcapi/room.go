@@ -77,13 +77,11 @@ func (s *Server) sendToRoom(order report.Shed) (moved int) {
 			continue
 		}
 		s.sentAway.add(c, now)
-		if c.SDK().IgnoresMoves {
-			c.Close(conn.NoRoom)
-		} else if !ask(c, order.To) {
-			continue
+		sent := s.move(c, moveOrder{to: order.To, orClose: conn.NoRoom})
+		if sent {
+			order.Room -= need
+			moved++
 		}
-		order.Room -= need
-		moved++
 	}
 	if moved > 0 {
 		s.opts.Logger.Warn("clients were sent to another node for lack of subscription memory; raise --subscription-memory", "clients", moved)

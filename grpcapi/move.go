@@ -98,10 +98,3 @@ func (s *Server) move(c *conn.Conn, how moveOrder) bool {
 	}
 	return c.AskToMove(how.to.Host, how.to.Port)
 }
-
-// isMoving reports whether a connection has ended because its client did as it was asked. SDKs close
-// the old connection before they register over the new one.
-func isMoving(c *conn.Conn, why conn.Reason) bool {
-	_, asked := c.AskedToMove()
-	return asked && why == conn.ClientGone
-}

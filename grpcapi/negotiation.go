@@ -3,12 +3,9 @@ package grpcapi
 import (
 	"context"
 	"hash/maphash"
-	"runtime"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
-	"weak"
 
 	"google.golang.org/grpc/metadata"
 
@@ -32,10 +29,6 @@ const (
 // Hosts share a fixed number of lines, which at worst makes one wait without need. It is safe for concurrent use.
 type handshakes struct {
 	lines [1024]atomic.Pointer[handshake]
-	// joined has a weak pointer to each Python connection. Only its first handshake enters a line, or it could hold up all.
-	// The value is nil, or its first takeover.
-	// It is allocated apart, so that its cleanups do not keep the server alive.
-	joined *sync.Map
 }
 
 // handshake is the last arrival in a line.
@@ -44,16 +37,6 @@ type handshake struct {
 	// begun is set before turn is closed.
 	turn  chan struct{}
 	begun time.Time
-}
-
-// join reports whether this is the connection's first handshake.
-func (h *handshakes) join(c *conn.Conn) bool {
-	key := weak.Make(c)
-	_, again := h.joined.LoadOrStore(key, nil)
-	if !again {
-		runtime.AddCleanup(c, h.joined.Delete, any(key))
-	}
-	return !again
 }
 
 // await returns when the previous handshake of the host is over, or the patience is. reported is the address that the
@@ -85,7 +68,8 @@ func (h *handshakes) await(ctx context.Context, c *conn.Conn, reported string) {
 // refuses every call about MCP servers and agents without it, and says only later whether it is such a client.
 func (s *Server) negotiates(ctx context.Context, c *conn.Conn, reported string) bool {
 	collides := slices.ContainsFunc(metadata.ValueFromIncomingContext(ctx, "user-agent"), sdk.NegotiationMayCollide)
-	if collides && c != nil && s.handshakes.join(c) && !s.opts.NoPythonNegotiation {
+	first := c != nil && !c.State().Greeted.Swap(true)
+	if collides && first && !s.opts.NoPythonNegotiation {
 		s.handshakes.await(ctx, c, reported)
 	}
 	return !collides || !s.opts.NoPythonNegotiation

@@ -24,17 +24,21 @@ func (o *Options) TolerateClientPause(d time.Duration) {
 	o.Conn.BlockedAfter = max(o.Conn.BlockedAfter, d+responseTime)
 }
 
-// keepsInstances reports whether the client of a connection that ended is expected back. SDKs close
-// their connection to a node that has paused, is cut off or does not serve, and then register through another.
-func (s *Server) keepsInstances(c *conn.Conn, why conn.Reason) bool {
-	return why.Keeps() || why == conn.ClientGone &&
-		(time.Since(s.conns.Resumed()) < reconnectWindow || s.wasCutOff(c) || !s.ready() || s.mayBeReplaced(c))
-}
-
-// keepsLists reports whether the client of a connection that ends may go on calling the instances that it knows. Only one
-// that closed the connection by itself, at a node in good order, is taken to have exited.
-func (s *Server) keepsLists(c *conn.Conn, why conn.Reason) bool {
-	return why != conn.ClientGone || c.Abandoned() || isMoving(c, why) || s.keepsInstances(c, why)
+// decideEnd decides, once, what outlasts a connection. It notes on the connection whether the instances stay, and reports
+// whether the client may go on using its lists. Only one that has closed the connection without a cause is taken to have exited.
+func (s *Server) decideEnd(c *conn.Conn, why conn.Reason) (listsStay bool) {
+	_, moves := c.AskedToMove()
+	var comesBack bool
+	switch {
+	case why != conn.ClientGone:
+		comesBack = why.Keeps()
+	case moves, time.Since(s.conns.Resumed()) < reconnectWindow, s.wasCutOff(c), !s.ready():
+		comesBack = true // SDKs close the old connection before they register over the new one
+	case s.mayBeReplaced(c):
+		comesBack = s.replacements.grant(c.State().Takeover.Load().Key)
+	}
+	c.State().InstancesStay.Store(comesBack)
+	return comesBack || why != conn.ClientGone || c.Abandoned()
 }
 
 // wasCutOff reports whether this node has just been out of touch while a connection was open.

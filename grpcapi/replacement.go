@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 	"time"
-	"weak"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/connstate"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -25,36 +25,24 @@ const (
 	verdictWithin = 3 * time.Second
 )
 
-// takeover is a registration of what another session held.
-type takeover struct {
-	key  registry.InstanceKey
-	from string
-	at   time.Time
-}
-
 // replacements remembers the instances that were kept because their connection may have been replaced. It is safe for concurrent use.
 type replacements struct {
 	mu   sync.Mutex
-	kept map[registry.InstanceKey]replacement
+	kept map[registry.InstanceKey]time.Time
 }
 
-type replacement struct {
-	connection string
-	at         time.Time
-}
-
-// grant has the same result when it is repeated for a connection.
-func (r *replacements) grant(key registry.InstanceKey, connection string) bool {
+// grant uses up the allowance of an instance, and reports whether it had one.
+func (r *replacements) grant(key registry.InstanceKey) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.kept, func(_ registry.InstanceKey, e replacement) bool { return time.Since(e.at) >= replacedOnceIn })
-	if earlier, found := r.kept[key]; found {
-		return earlier.connection == connection
+	maps.DeleteFunc(r.kept, func(_ registry.InstanceKey, at time.Time) bool { return time.Since(at) >= replacedOnceIn })
+	if _, found := r.kept[key]; found {
+		return false
 	}
 	if r.kept == nil {
-		r.kept = map[registry.InstanceKey]replacement{}
+		r.kept = map[registry.InstanceKey]time.Time{}
 	}
-	r.kept[key] = replacement{connection, time.Now()}
+	r.kept[key] = time.Now()
 	return true
 }
 
@@ -67,7 +55,7 @@ func (s *Server) noteRegistration(c *conn.Conn, change publish.Change) {
 	if service := s.opts.State.Service(change.Service); service != nil {
 		in := service.Instance(change.Specs[0].Address)
 		if in != nil && in.Session != "" && s.conns.ByID(in.Session) == nil && time.Since(time.UnixMilli(in.Since)) >= redoneAfter {
-			s.handshakes.joined.CompareAndSwap(weak.Make(c), nil, takeover{in.Address.In(service.Key), in.Session, time.Now()})
+			c.State().Takeover.CompareAndSwap(nil, &connstate.Takeover{Key: in.Address.In(service.Key), From: in.Session, At: time.Now()})
 		}
 	}
 }
@@ -75,15 +63,11 @@ func (s *Server) noteRegistration(c *conn.Conn, change publish.Change) {
 // mayBeReplaced reports whether a Python client has just reconnected with this connection. If it closes it now, that
 // is probably for its other attempt, and it registers again only with its next redo, up to 30 s later.
 func (s *Server) mayBeReplaced(c *conn.Conn) bool {
-	if !c.SDK().ConnectsTwice || time.Since(c.Opened()) >= replacedWithin {
+	t := c.State().Takeover.Load()
+	if t == nil || time.Since(c.Opened()) >= replacedWithin {
 		return false
 	}
-	value, _ := s.handshakes.joined.Load(weak.Make(c))
-	t, took := value.(takeover)
-	if !took {
-		return false
-	}
-	earlier, open := s.opts.State.Session(t.from)
-	alive := open && time.Since(t.at) >= verdictWithin && slices.Contains(earlier.Publication(t.key.Service), t.key.Address())
-	return !alive && s.replacements.grant(t.key, c.ID())
+	earlier, open := s.opts.State.Session(t.From)
+	alive := open && time.Since(t.At) >= verdictWithin && slices.Contains(earlier.Publication(t.Key.Service), t.Key.Address())
+	return !alive
 }

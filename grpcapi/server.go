@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -47,7 +46,6 @@ type Server struct {
 
 	handshakes   handshakes
 	replacements replacements
-	placements   placements
 
 	sentAway sentAway
 	draining atomic.Bool
@@ -86,7 +84,6 @@ func New(o Options) (*Server, error) {
 		State: o.State, Logger: o.Logger, Metrics: o.Metrics,
 	})
 	s := &Server{opts: o, load: busy.New(new(busy.Runtime)), lists: lists, configs: newConfigs(o), ai: newAI(o), fenceCh: make(chan struct{}, 1)}
-	s.handshakes.joined = new(sync.Map)
 	s.assemble()
 	s.backlog = backlog.New(s.conns)
 	s.grpc = transport.NewServerWith(transport.ServerOptions{
@@ -129,16 +126,15 @@ func (s *Server) assemble() {
 		c.Load = s.load
 	}
 	c.Publishes = func(c *conn.Conn) bool { return s.sessions.Publishes(c.ID()) }
-	c.Stays = s.keepsLists
+	c.Stays = s.decideEnd
 	c.Opened = func(c *conn.Conn) {
 		info, _ := c.Info()
 		s.sessions.Open(c.ID(), info.ClientIP, info.App, info.Version)
 	}
 	c.Ended = func(c *conn.Conn, why conn.Reason) {
 		s.sessions.LogEnd(c.ID(), string(why))
-		s.sessions.Close(c.ID(), s.keepsInstances(c, why) || isMoving(c, why))
+		s.sessions.Close(c.ID(), c.State().InstancesStay.Load())
 		s.watches.Leave(c)
-		s.placements.leave(c)
 	}
 	s.conns = conn.New(c)
 	if o.Access != nil {

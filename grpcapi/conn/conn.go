@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/connstate"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
@@ -34,7 +35,13 @@ type Conn struct {
 	refusals refusal.Ledger
 	known    chan struct{} // closed when the client has told who it is
 
-	peer *wire.Peer
+	peer  *wire.Peer
+	state connstate.State
+
+	// ending sets why and stays for the first Close. It is apart from mu because Options.Stays may call the connection.
+	ending sync.Once
+	why    Reason
+	stays  bool
 
 	// writer is the goroutine that sends, while there is one. pushing holds its present message.
 	writer  sync.WaitGroup
@@ -68,6 +75,9 @@ type Conn struct {
 // SDK is what the client's library does. It is sdk.Unknown until the connection is set up.
 func (c *Conn) SDK() *sdk.Traits { return c.refusals.SDK() }
 
+// State is what package grpcapi keeps on the connection.
+func (c *Conn) State() *connstate.State { return &c.state }
+
 // PasswordCaller is whom password headers last proved on the connection, or nil.
 func (c *Conn) PasswordCaller() account.Caller {
 	if who := c.password.Load(); who != nil {
@@ -98,14 +108,14 @@ func (c *Conn) Ended() bool {
 
 // Close ends the connection, once: the client notices at once and makes a new one.
 func (c *Conn) Close(why Reason) {
-	stays := c.table.opts.Stays != nil && c.table.opts.Stays(c, why)
+	c.ending.Do(func() { c.why, c.stays = why, c.table.opts.Stays != nil && c.table.opts.Stays(c, why) })
 	c.mu.Lock()
 	if c.ended {
 		c.mu.Unlock()
 		return
 	}
-	c.unserved.End(stays)
-	if stays {
+	c.unserved.End(c.stays)
+	if c.stays {
 		c.remember()
 	} else {
 		c.rememberClosed()
@@ -136,7 +146,7 @@ func (c *Conn) Close(why Reason) {
 			a.done(false)
 		}
 	}
-	c.table.remove(c, why)
+	c.table.remove(c, c.why)
 }
 
 // CloseSoon ends the connection when the answer to the call that is under way had time to

@@ -51,7 +51,7 @@ type Options struct {
 	// Publishes, unless nil, tells whether a connection holds instances. It must not block.
 	Publishes func(c *Conn) bool
 	// Consumers, unless nil, remembers refused subscriptions, and those of a connection that ends if Stays
-	// says that its client may still use their lists. Stays must not block.
+	// says that its client may still use their lists. Stays is called once, before Ended, and must not block or close.
 	Consumers *consumers.Memory
 	Stays     func(c *Conn, why Reason) bool
 	// Load, unless nil, lets pushes that only add instances wait while the node is busy, for 10 s at most.

@@ -3,6 +3,7 @@ package conn
 import (
 	"maps"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,5 +126,24 @@ func TestRoster_CountsTheVersionsOfOpenConnections(t *testing.T) {
 	pair(t, table, "127.0.0.1:80").Close(ClientGone)
 	if s := (Roster{Table: table}).Status(); s.Connections != 3 || !maps.Equal(s.Clients, map[string]int{"java": 2, "unknown": 1}) {
 		t.Errorf("%d connections of %v", s.Connections, s.Clients)
+	}
+}
+
+// The stream and the transport each report the end of a connection that the node has closed.
+func TestClose_DecidesOnceAndForTheFirstReason(t *testing.T) {
+	var calls []Reason
+	o := DefaultOptions()
+	o.Ended = func(_ *Conn, why Reason) { calls = append(calls, "ended "+why) }
+	o.Stays = func(_ *Conn, why Reason) bool {
+		calls = append(calls, "stays "+why)
+		return true
+	}
+	table := New(o)
+	c := pair(t, table, "127.0.0.1:80")
+	table.setUp(c, Info{})
+	c.Close(Fenced)
+	c.Close(ClientGone)
+	if !slices.Equal(calls, []Reason{"stays fenced", "ended fenced"}) {
+		t.Errorf("the calls were %q", calls)
 	}
 }

@@ -35,7 +35,7 @@ func (s *Server) decideEnd(c *conn.Conn, why conn.Reason) (listsStay bool) {
 	case moves, time.Since(s.conns.Resumed()) < reconnectWindow, s.wasCutOff(c), !s.ready():
 		comesBack = true // SDKs close the old connection before they register over the new one
 	case s.mayBeReplaced(c):
-		comesBack = s.replacements.grant(c.State().Takeover.Load().Key)
+		comesBack = s.replaced.add(c.State().Takeover.Load().Key, time.Now(), replacedOnceIn)
 	}
 	c.State().InstancesStay.Store(comesBack)
 	return comesBack || why != conn.ClientGone || c.Abandoned()

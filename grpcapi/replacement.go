@@ -1,15 +1,12 @@
 package grpcapi
 
 import (
-	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/connstate"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (
@@ -24,27 +21,6 @@ const (
 	// verdictWithin is how soon after a takeover the leader ends the earlier claim, unless its connection is alive.
 	verdictWithin = 3 * time.Second
 )
-
-// replacements remembers the instances that were kept because their connection may have been replaced. It is safe for concurrent use.
-type replacements struct {
-	mu   sync.Mutex
-	kept map[registry.InstanceKey]time.Time
-}
-
-// grant uses up the allowance of an instance, and reports whether it had one.
-func (r *replacements) grant(key registry.InstanceKey) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	maps.DeleteFunc(r.kept, func(_ registry.InstanceKey, at time.Time) bool { return time.Since(at) >= replacedOnceIn })
-	if _, found := r.kept[key]; found {
-		return false
-	}
-	if r.kept == nil {
-		r.kept = map[registry.InstanceKey]time.Time{}
-	}
-	r.kept[key] = time.Now()
-	return true
-}
 
 // noteRegistration remembers a Python connection that registers what another one holds: its client has reconnected. If the
 // other one is open here, they are more likely two workers that share a port.

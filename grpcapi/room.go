@@ -2,9 +2,7 @@ package grpcapi
 
 import (
 	"hash/maphash"
-	"maps"
 	"net/netip"
-	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
@@ -14,15 +12,9 @@ import (
 // sentAwayFor is how long a client that comes back is not sent away again. Its server list may lack the node with room.
 const sentAwayFor = 10 * time.Minute
 
-// sentAway remembers the clients that were sent to a node with more subscription memory. Nothing names a client across
-// its connections, so those with the same addresses, application and SDK count as one. It is safe for concurrent use.
-type sentAway struct {
-	mu sync.Mutex
-	at map[uint64]time.Time
-}
-
 var clientSeed = maphash.MakeSeed()
 
+// clientOf stands for a client across its connections. Nothing names it, so all with the same addresses, application and SDK count as one.
 func clientOf(c *conn.Conn) uint64 {
 	type client struct {
 		addr netip.Addr
@@ -33,35 +25,15 @@ func clientOf(c *conn.Conn) uint64 {
 }
 
 // cameBack reports whether a connection was opened after its client was sent away.
-func (s *sentAway) cameBack(c *conn.Conn, now time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	at, found := s.at[clientOf(c)]
-	return found && !c.Opened().Before(at) && now.Sub(at) < sentAwayFor
-}
-
-// add keeps the earlier time of a client that is known, so that all its new connections count as returns.
-func (s *sentAway) add(c *conn.Conn, now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.at == nil {
-		s.at = make(map[uint64]time.Time)
-	}
-	if _, found := s.at[clientOf(c)]; !found {
-		s.at[clientOf(c)] = now
-	}
-}
-
-func (s *sentAway) expire(now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	maps.DeleteFunc(s.at, func(_ uint64, at time.Time) bool { return now.Sub(at) >= sentAwayFor })
+func (s *Server) cameBack(c *conn.Conn, now time.Time) bool {
+	at := s.sentAway.added(clientOf(c))
+	return !c.Opened().Before(at) && now.Sub(at) < sentAwayFor
 }
 
 // roomNeeded is the subscription memory that a client should find on another node, or 0 if it is to stay.
 func (s *Server) roomNeeded(c *conn.Conn, now time.Time) int64 {
 	need := c.Refusals().Needs(now)
-	if _, asked := c.AskedToMove(); need == 0 || asked || s.sentAway.cameBack(c, now) {
+	if _, asked := c.AskedToMove(); need == 0 || asked || s.cameBack(c, now) {
 		return 0
 	}
 	return need
@@ -70,13 +42,12 @@ func (s *Server) roomNeeded(c *conn.Conn, now time.Time) int64 {
 // sendToRoom moves clients whose subscriptions were refused, as far as they fit into the order's room.
 func (s *Server) sendToRoom(order report.Shed) (moved int) {
 	now := time.Now()
-	s.sentAway.expire(now)
 	for _, c := range s.conns.All() {
 		need := s.roomNeeded(c, now)
 		if need == 0 || need > order.Room || moved == order.Limit {
 			continue
 		}
-		s.sentAway.add(c, now)
+		s.sentAway.add(clientOf(c), now, sentAwayFor)
 		sent := s.move(c, moveOrder{to: order.To, orClose: conn.NoRoom})
 		if sent {
 			order.Room -= need

@@ -44,10 +44,10 @@ type Server struct {
 	grpc     *grpc.Server
 	listener atomic.Pointer[transport.Listener] // nil before Listen
 
-	handshakes   handshakes
-	replacements replacements
+	handshakes handshakes
+	replaced   recent[registry.InstanceKey] // kept because their connection may have been replaced
+	sentAway   recent[uint64]               // the clients that were sent to a node with more subscription memory
 
-	sentAway sentAway
 	draining atomic.Bool
 	fenced   atomic.Bool
 	shedding atomic.Bool

@@ -308,7 +308,7 @@ endpoint-test unserved-test:
 .PHONY: ai-test
 ai-test:
 	test/compat/run ai
-	test/compat/run ai -reconnect 200
+	test/compat/run ai -reconnect 400
 
 # SDKs with a password from an LDAP directory, through the ends of their tokens.
 .PHONY: directory-test

@@ -90,9 +90,3 @@ func (a *Agent) FailedHandshakes(ctx context.Context) (int, error) {
 	l, err := a.callOnce(ctx, Request{Do: "ai-handshakes"})
 	return l.Count, err
 }
-
-// Redoers is how many clients of the Python agent still have the task that registers again after a reconnect.
-func (a *Agent) Redoers(ctx context.Context) (int, error) {
-	l, err := a.callOnce(ctx, Request{Do: "ai-redoers"})
-	return l.Count, err
-}

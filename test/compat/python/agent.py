@@ -13,6 +13,7 @@ import os
 import sys
 import time
 
+import reconnects
 from configs import Configs
 from v2.nacos import (
     BatchRegisterInstanceParam,
@@ -115,6 +116,8 @@ class Agent:
             return await self.configs.call(request)
         if do.startswith("ai-"):
             return await self.ai.call(request)
+        if do.startswith("reconnect-"):
+            return await reconnects.call(request, self.clients | (self.ai.clients if self.ai else {}))
         if do == "open":
             return await self.open(request)
         if do not in self.ACTIONS:

@@ -1,6 +1,5 @@
 """The MCP servers and agent cards of nacos-sdk-python 3, for `agent.py ai_sdk`."""
 
-import asyncio
 import logging
 
 from a2a.types import AgentCapabilities, AgentCard, AgentSkill
@@ -31,8 +30,6 @@ class Ai:
         do = request["do"]
         if do == "ai-handshakes":
             return {"count": self.failed_handshakes}
-        if do == "ai-redoers":
-            return {"count": sum(task.get_coro().__qualname__.endswith("_execute_redo_task") for task in asyncio.all_tasks())}
         if do == "ai-open":
             self.clients[request["client"]] = await NacosAIService.create_ai_service(self.settings(request))
             return {}

@@ -35,7 +35,7 @@ func main() {
 	o := options{commands: make(map[string]string)}
 	flag.StringVar(&o.binary, "rollcall", "", "the rollcall `binary`")
 	flag.BoolVar(&o.quick, "quick", false, "only with accounts, by queries in place of subscriptions, and without a node's failure")
-	clients := flag.Int("reconnect", 0, "only take this `number` of Python clients through an outage")
+	clients := flag.Int("reconnect", 0, "only check Python's reconnects, and take this `number` of clients through five outages")
 	only := flag.String("only", "", "only the runs with this `word` in their name")
 	keep := flag.Bool("keep", false, "keep the logs")
 	flag.Parse()
@@ -45,7 +45,7 @@ func main() {
 	}
 	runs := []run{{"open", lifecycle(false)}, {"accounts", lifecycle(true)}}
 	if *clients > 0 {
-		runs = outages(*clients)
+		runs = []run{{"interrupted", interrupted}, {"outages", outages(*clients)}}
 	} else if o.quick {
 		runs = runs[1:]
 	}

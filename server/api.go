@@ -31,7 +31,9 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.Logger, apiOpts.Metrics = n.log.Named("http"), metrics
 	apiOpts.Status, apiOpts.Condition, apiOpts.Tracer = n.status, n.raft.Condition, n.tracer
 	apiOpts.Questions = n.openQuestions
-	apiOpts.HasPeers = func() bool { return n.opts.clustered() || len(n.state.Members()) > 1 }
+	if !n.opts.NoJavaShortConnections {
+		apiOpts.HasPeers = func() bool { return n.opts.clustered() || len(n.state.Members()) > 1 }
+	}
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Consumers, apiOpts.CutOff = n.consumers, n.cutOff
 	apiOpts.Salvageable = n.raft.Salvageable

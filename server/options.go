@@ -100,6 +100,8 @@ type Options struct {
 	PushAtOnce bool
 	// NoPythonNegotiation withholds the negotiation of abilities from the Python SDK, which then has no MCP servers and agents.
 	NoPythonNegotiation bool
+	// NoJavaShortConnections lets Java clients keep their HTTP connections. A heartbeat to a dead host can then outlast its instance.
+	NoJavaShortConnections bool
 	// GRPCMaxListMiB bounds a gRPC message that carries an instance list; 0 means the default.
 	GRPCMaxListMiB int
 	// EmptyServiceTTL is how long a service made by a registration stays without

@@ -97,7 +97,9 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.IntVar(&o.PushBudgetMiB, "push-budget", o.PushBudgetMiB,
 		"`MiB` a second that the services share for their pushes to this node's gRPC clients (default: 24 for each core)")
 	f.VarPF(negated{&o.NoPythonNegotiation}, "python-negotiation", "",
-		"negotiate abilities with the Python SDK, which needs that for MCP servers and agents").NoOptDefVal = "true"
+		"negotiate abilities with the Python SDK, which needs that for MCP servers and agents; turning it off does not keep clients registered").NoOptDefVal = "true"
+	f.VarPF(negated{&o.NoJavaShortConnections}, "java-short-connections", "",
+		"have Java 1.x open a connection for each request, so that a dead node does not hold up its heartbeats; false relieves connection tracking").NoOptDefVal = "true"
 	f.BoolVar(&o.PushAtOnce, "push-at-once", o.PushAtOnce, "do not keep new instances from gRPC subscribers for 5 to 10s while the node is busy; a large fleet then starts more slowly")
 	f.IntVar(&o.GRPCMaxListMiB, "grpc-max-list-size", o.GRPCMaxListMiB,
 		"`MiB` beyond which an instance list is not sent over gRPC; Python clients get at most 4")

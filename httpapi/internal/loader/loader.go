@@ -4,6 +4,7 @@ package loader
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -28,7 +30,7 @@ type Balancer interface {
 	Start(ctx context.Context, plan apiv1.RebalancePlan) (apiv1.Rebalance, error)
 	// Reduce begins to move this node's clients away until keep are left.
 	Reduce(keep int, to report.Destination) apiv1.Rebalance
-	// Move asks one client of this node to move, and reports whether there is one.
+	// Move asks one client of this node to move, and reports whether it did.
 	Move(ctx context.Context, id string, to report.Destination) bool
 }
 
@@ -122,10 +124,27 @@ func (h *Loader) move(r *request.Context) error {
 		return envelope.Unbound("connectionId")
 	}
 	to, err := h.destination(r)
-	if err == nil {
-		h.audit(r, "clients.move", id, map[string]bool{"asked": h.Balancer.Move(r.Context(), id, to)}, nil)
+	if err != nil {
+		return err
 	}
+	asked := h.Balancer.Move(r.Context(), id, to)
+	if !asked && id != "" { // an empty id would select all connections
+		err = h.whyNotAsked(r.Context(), id)
+	}
+	h.audit(r, "clients.move", id, map[string]bool{"asked": asked}, err)
 	return err
+}
+
+// whyNotAsked is nil if this node has no such connection.
+func (h *Loader) whyNotAsked(ctx context.Context, id string) error {
+	open := h.Connections(ctx, report.ConnectionQuery{ID: id, Local: true})
+	switch {
+	case len(open) == 0:
+		return nil
+	case sdk.Of(open[0].Agent).IgnoresMoves:
+		return registry.Invalid("connectionId", id, "is a client of "+open[0].Agent+", which cannot move on request")
+	}
+	return fmt.Errorf("%w: the request to move could not be queued for connection %s", registry.ErrOverloaded, id)
 }
 
 func (h *Loader) destination(r *request.Context) (report.Destination, error) {

@@ -87,7 +87,7 @@ func (b *Balancer) Reduce(keep int, to report.Destination) apiv1.Rebalance {
 	return b.begin(r)
 }
 
-// Move asks the client of one connection of this node to move, and reports whether there is one.
+// Move asks the client of one connection of this node to move, and reports whether it did.
 func (b *Balancer) Move(ctx context.Context, id string, to report.Destination) bool {
 	return b.port != nil && b.port.Move(ctx, id, to)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
@@ -64,6 +65,39 @@ func TestLoaderRoutes_MoveClientsUnseen(t *testing.T) {
 		}
 		if a, err := nodes[0].Call(http.MethodGet, v2+"reloadCurrent?count=0", "", "Sec-Fetch-Site: cross-site"); a.Status != http.StatusForbidden {
 			t.Errorf("a page of another site moved the clients: %d %v", a.Status, err)
+		}
+	})
+}
+
+func TestLoaderRoutes_RefuseAClientThatCannotMove(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 1, longTTL)
+		levelled(c)
+		node := c.Members()[0]
+		call := func(method, target string, status int, wants ...string) {
+			t.Helper()
+			a, err := node.Call(method, target, "")
+			for _, want := range wants {
+				if err != nil || a.Status != status || !strings.Contains(a.Body, want) {
+					t.Errorf("%s: %d %s %v, want %d %s", target, a.Status, a.Body, err, status, want)
+				}
+			}
+		}
+		client := grpcclient.Open(t, address(node), nil)
+		client.SetUp(`{"clientVersion":"` + python3 + `"}`)
+		client.Register("orders", "10.0.0.1")
+		id := node.Node.GRPC().Roster().Connections("")[0].ID
+
+		const reload = "/core/loader/reloadClient?connectionId="
+		call(http.MethodGet, "/nacos/v2"+reload+id, http.StatusBadRequest, python3, "cannot move")
+		call(http.MethodPost, "/nacos/v3/admin"+reload+id, http.StatusBadRequest, python3, "cannot move")
+		call(http.MethodGet, "/api/v1/audit?action=clients.move", http.StatusOK, `"outcome":"refused"`, `"asked":false`)
+		call(http.MethodGet, "/nacos/v2"+reload+"unknown", http.StatusOK, "success")
+
+		client.Close()
+		time.Sleep(2 * time.Second)
+		if len(shown(node, "orders")) > 0 {
+			t.Error("the instance has outlived its client")
 		}
 	})
 }

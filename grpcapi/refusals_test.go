@@ -241,6 +241,45 @@ func TestRefusals_GoRepeatsWhatWasDeniedAfterTheAccountsChange(t *testing.T) {
 	})
 }
 
+// An error starts a round, which is harmless only if the SDK has nothing to repeat.
+func TestRefusals_EachServiceListFailsForAGoClientWithNothingToRepeat(t *testing.T) {
+	const calls, attempts = 4, 3
+	call := func(kind string, body object) func(*grpcclient.Client) {
+		return func(c *grpcclient.Client) { c.Call(kind, body) }
+	}
+	register := func(service string) func(*grpcclient.Client) {
+		return call("InstanceRequest", object{"type": "registerInstance", "serviceName": service, "instance": object{"ip": "10.0.0.1", "port": 80}})
+	}
+	for name, c := range map[string]struct {
+		before func(*grpcclient.Client)
+		failed int
+	}{
+		"nothing":                {func(*grpcclient.Client) {}, calls},
+		"a refused query":        {call("ServiceQueryRequest", object{"serviceName": "closed"}), calls},
+		"a subscription":         {func(c *grpcclient.Client) { goRound(c, "open") }, 1},
+		"a refused subscription": {func(c *grpcclient.Client) { goRound(c, "closed", "closed") }, 1},
+		"a registration":         {register("open"), 1},
+		"a refused registration": {register("closed"), 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				client := startVirtual(t, func(o *grpcapi.Options) { o.Access = new(permits) }).dial()
+				c.before(client)
+				errs := 0
+				for range calls * attempts {
+					answer, _ := client.Call("ServiceListRequest", object{"pageNo": 1, "pageSize": 10})
+					if answer == "ErrorResponse" {
+						errs++
+					}
+				}
+				if errs != c.failed*attempts {
+					t.Errorf("%d attempts got an error, want %d", errs, c.failed*attempts)
+				}
+			})
+		})
+	}
+}
+
 func TestRefusals_ANodeThatStopsServingCostsNoRegistration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var condition atomic.Uint32

@@ -69,6 +69,16 @@ func (s subscriber) Subscriptions() []refusal.Subject {
 	return all
 }
 
+func (s subscriber) Empty() bool {
+	publishes := s.conn.table.opts.Publishes
+	if publishes != nil && publishes(s.conn) {
+		return false
+	}
+	s.conn.mu.Lock()
+	defer s.conn.mu.Unlock()
+	return s.conn.views == 0
+}
+
 func (s subscriber) Held() int64 {
 	s.conn.mu.Lock()
 	defer s.conn.mu.Unlock()

@@ -18,6 +18,8 @@ const redoPause = 5 * time.Second
 type Connection interface {
 	// Subscriptions are those that the node follows for the client.
 	Subscriptions() []Subject
+	// Empty reports whether the connection has neither subscriptions nor registrations.
+	Empty() bool
 	// Held is the subscription memory that the connection holds, in bytes.
 	Held() int64
 	// Fits reports whether the connection could have some bytes more of it. If not, that counts as a refusal.
@@ -35,6 +37,7 @@ type Ledger struct {
 	rounds     rounds
 	denied     time.Time // the oldest denial since the last redo
 	overloaded bool
+	repeats    bool // a subscription or write was refused, which the SDK keeps for its rounds
 	nextRedo   time.Time
 }
 
@@ -63,8 +66,12 @@ func (l *Ledger) Respond(r Refusal) *payload.Payload {
 func (l *Ledger) failsGo(r Refusal) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if r.Request == message.TypeServiceList && !l.repeats && l.shortage.bytes == 0 && l.conn.Empty() {
+		return true // the round that this error starts has nothing to repeat, and so nothing to lose
+	}
 	now := time.Now()
 	if r.Request != message.TypeServiceQuery && r.Request != message.TypeServiceList { // no round repeats those
+		l.repeats = true
 		l.overloaded = l.overloaded || r.Cause == Overloaded
 		if r.Cause == Denied && l.denied.IsZero() {
 			l.denied = now

@@ -206,6 +206,22 @@ func (*permission) end(ctx context.Context, w *world) error {
 	return w.send(ctx, http.MethodPost, "/nacos/v1/auth/permissions", "role", "apps", "resource", specialResource, "action", "r")
 }
 
+// listServices fails unless a Go client that does nothing else gets an error each time. The account may not read the namespace.
+func (*permission) listServices(ctx context.Context, w *world) error {
+	c, err := w.open(ctx, w.helpers, w.account, w.Nodes[2])
+	if err != nil {
+		return err
+	}
+	w.clients = append(w.clients, c)
+	for i := range 5 {
+		_, _, err := c.List(ctx, "", group, 1, 10)
+		if err == nil || !strings.Contains(err.Error(), "authorization failed") {
+			return fmt.Errorf("forbidden list %d returned the error %v", i+1, err)
+		}
+	}
+	return nil
+}
+
 // notReady has a node that never finds its cluster in the applications' lists, next after the one that is lost.
 type notReady struct{}
 

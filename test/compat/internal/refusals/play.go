@@ -36,6 +36,9 @@ func (r *run) play(ctx context.Context, c testCase) error {
 		return err
 	}
 	w.each(func(a *application) error { return w.whileRefused(ctx, a) })
+	if p, is := w.cause.(*permission); is {
+		r.report(helperKind, c.name, p.listServices(ctx, w), "lists of services")
+	}
 	ended := time.Now()
 	if err := w.cause.end(ctx, w); err != nil {
 		return err

@@ -229,8 +229,8 @@ func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*paylo
 // That SDK leaves the connection of a failed negotiation open. If its
 // stream breaks later, the SDK gives up its working connection too, but it ignores a stream that ends without an error.
 func (c *Conn) isLeftOver() bool {
-	const redoAndMargin = 40 * time.Second
-	return !c.used.Load() && c.SDK().ConnectsTwice && time.Since(c.opened) >= redoAndMargin
+	const margin = 10 * time.Second
+	return !c.used.Load() && c.SDK().ConnectsTwice && time.Since(c.opened) >= c.SDK().Redo+margin
 }
 
 type connKey struct{}

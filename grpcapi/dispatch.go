@@ -89,7 +89,7 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 	if p.Type == message.TypeServerCheck {
 		// Our Go client recognizes rollcall by this header. Setting it fails only when the call is over.
 		_ = grpc.SetHeader(ctx, metadata.Pairs("x-rollcall-node", s.opts.Node))
-		return s.serverCheck(c, s.negotiates(ctx, c, p.ClientIP))
+		return s.serverCheck(c, s.negotiates(ctx))
 	}
 	if c == nil || !setUp(ctx, c, s.opts.SetupWait) {
 		return s.unregistered(p.Type, c)

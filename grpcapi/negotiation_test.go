@@ -4,8 +4,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"slices"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,67 +31,16 @@ func TestServerCheck_WithholdsNegotiationFromPythonOnlyIfToldTo(t *testing.T) {
 	}
 }
 
-// checkedAfter has some clients begin a handshake at once, and returns when each had its response, in order.
-func checkedAfter(t *testing.T, agent string, clients int, setUp bool) (waits []time.Duration) {
+func TestServerCheck_WaitsForNoOtherClientOfTheHost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startConfigs(t, nil)
-		waits = make([]time.Duration, clients)
+		w := startVirtual(t, nil)
 		dialer := grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) })
-		var all sync.WaitGroup
-		begun := time.Now()
-		for i := range clients {
-			c := grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(agent), dialer)
-			all.Go(func() {
-				if _, err := c.Try("ServerCheckRequest", []byte("{}")); err != nil {
-					t.Error(err)
-				}
-				if waits[i] = time.Since(begun); setUp {
-					c.SetUp(grpcclient.JavaSetup)
-				}
-			})
+		began := time.Now()
+		for range 3 {
+			grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(pythonAgent), dialer).OK("ServerCheckRequest", object{})
 		}
-		all.Wait()
-	})
-	slices.Sort(waits)
-	return waits
-}
-
-func TestServerCheck_PythonHandshakesOfOneHostDoNotOverlap(t *testing.T) {
-	const gap, patience = 50 * time.Millisecond, 1100 * time.Millisecond
-	if waits := checkedAfter(t, pythonAgent, 3, true); waits[0] >= gap || waits[1]-waits[0] < gap || waits[2]-waits[1] < gap || waits[2] > 3*gap {
-		t.Errorf("three handshakes began after %v", waits)
-	}
-	if waits := checkedAfter(t, javaAgent, 3, true); waits[2] >= gap {
-		t.Errorf("Java waited: %v", waits)
-	}
-	if waits := checkedAfter(t, pythonAgent, 60, true); waits[59] > patience {
-		t.Errorf("a long line took %v, and the SDK gives up after 3 s", waits[59])
-	}
-	if waits := checkedAfter(t, pythonAgent, 2, false); waits[1] > patience {
-		t.Errorf("a client that never sets up has held another for %v", waits[1])
-	}
-}
-
-func TestServerCheck_AConnectionJoinsOnlyOneLine(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := startConfigs(t, nil)
-		dialer := grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) })
-		check := func(reported ...string) time.Duration {
-			c, begun := grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(pythonAgent), dialer), time.Now()
-			for _, ip := range reported {
-				if _, err := c.API.Request(t.Context(), &payload.Payload{Type: "ServerCheckRequest", ClientIP: ip, Body: []byte("{}")}); err != nil {
-					t.Fatal(err)
-				}
-			}
-			return time.Since(begun)
-		}
-		free := func(host string) bool {
-			check("10.0.0.1", host)
-			return check(host) < 50*time.Millisecond
-		}
-		// Any one of these may share the first host's line by chance.
-		if !slices.ContainsFunc([]string{"10.0.0.2", "10.0.0.3", "10.0.0.4"}, free) {
-			t.Error("a connection has held up the second host that it named")
+		if took := time.Since(began); took >= 50*time.Millisecond {
+			t.Errorf("three handshakes took %v of virtual time", took)
 		}
 	})
 }

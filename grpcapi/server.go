@@ -44,9 +44,8 @@ type Server struct {
 	grpc     *grpc.Server
 	listener atomic.Pointer[transport.Listener] // nil before Listen
 
-	handshakes handshakes
-	replaced   recent[registry.InstanceKey] // kept because their connection may have been replaced
-	sentAway   recent[uint64]               // the clients that were sent to a node with more subscription memory
+	replaced recent[registry.InstanceKey] // kept because their connection may have been replaced
+	sentAway recent[uint64]               // the clients that were sent to a node with more subscription memory
 
 	draining atomic.Bool
 	fenced   atomic.Bool

@@ -12,8 +12,6 @@ import (
 
 // State belongs to one connection. It is safe for concurrent use.
 type State struct {
-	// Greeted is set by the first handshake. Only that one enters a line, or a connection could hold up all lines.
-	Greeted atomic.Bool
 	// Takeover is the connection's first, or nil.
 	Takeover atomic.Pointer[Takeover]
 	// InstancesStay is set at the connection's end if its client is expected to register through another.
